@@ -43,5 +43,7 @@ const view = await definition.start({
   setting: (name, otherwise) => settings[name] ?? otherwise,
   report: { informed: refuse, up: refuse, down: refuse },
   onRumor: refuse,
+  stdin: { write: refuse, end: refuse },
+  onStdout: refuse,
 });
 setInterval(() => process.send!(view!()), LOOK_MS);

@@ -100,9 +100,9 @@ it("lets each module read the data files that it names, and no others", async ()
     "a.node.ts": `import old from "old"; import modern from "modern"; import { readFileSync } from "node:fs";
       export default { async start() {
         console.log(...old, ...(await modern));
-        try { readFileSync(import.meta.dirname + "/secret.txt"); } catch ({ code }) { console.log(code); }
+        try { readFileSync(import.meta.dirname + "/secret.pem"); } catch ({ code }) { console.log(code); }
       } };`,
-    "secret.txt": "",
+    "secret.pem": "",
     "node_modules/old/package.json": '{ "main": "lib/a.js", "version": "1.2.3" }',
     "node_modules/old/lib/a.wasm": "old",
     "node_modules/old/lib/snippet.js": 'module.exports = require("fs");',
@@ -118,14 +118,39 @@ it("lets each module read the data files that it names, and no others", async ()
       export default Promise.all([require("./package.json").version, readFile(new URL("a.wasm", import.meta.url), "utf8")]);`,
   };
   const bundle = await bundleNode(project(files));
-  const { printed } = await runNodes(bundle, { seconds: 1 });
-  expect(printed(0)).toEqual([
-    "1.2.3 3 undefined 4.5.6 modern",
-    expect.stringContaining("is not simulated"),
-    "ERR_NOT_SIMULATED",
-  ]);
+  const { printed, refusals } = await runNodes(bundle, { seconds: 1 });
+  expect(printed(0)).toEqual(["1.2.3 3 undefined 4.5.6 modern", "ENOENT"]);
+  expect(refusals).toEqual([expect.stringMatching(/^reading \/secret\.pem, which no node has/)]);
   const other = await bundleNode(project({ ...files, "node_modules/old/lib/a.wasm": "new" }));
   expect(other.key).not.toBe(bundle.key);
+});
+
+it("runs an application's entry file with its arguments, variables and standard streams", async () => {
+  const files = {
+    "a.node.ts": `import "./early.js";
+      export default { argv: ({ id }) => ["--id", id], env: { MODE: 7 }, async start({ id, stdin, onStdout }) {
+        onStdout((line) => console.error("got", line));
+        await (id === 0 ? import("./app/main.cjs") : import("./app/main.mjs"));
+        stdin.write("one\\ntw");
+        setTimeout(() => (stdin.write("o\\n"), stdin.end()), 10);
+      } };`,
+    "early.js": "globalThis.mode = process.env.MODE;",
+    "app/part.cjs": 'if (require.main === module) console.log("never");',
+    "app/main.cjs": `require("./part.cjs");
+      if (require.main === module) console.log(process.argv.slice(1).join(" "), typeof process.env.MODE);
+      require("readline").createInterface({ input: process.stdin })
+        .on("line", (line) => require("fs").writeSync(1, line + "\\n")).on("close", () => console.error("end"));`,
+    "app/main.mjs": `import fs from "node:fs";
+      console.log(import.meta.main, import.meta.url === "file://" + fs.realpathSync(process.argv[1]));
+      fs.createReadStream("/dev/stdin").pipe(process.stdout);`,
+  };
+  const { printed, refusals } = await runNodes(await bundleNode(project(files)), { seconds: 2 });
+  const lines = ["got one", "got two"];
+  expect(printed(0).slice(1)).toEqual(["got /project/app/main.cjs --id 0 string", ...lines, "end"]);
+  expect(printed(1)).toEqual(["got true true", ...lines]);
+  expect(refusals).toEqual([
+    "a module read process.env.MODE before env was set; load it with import() in start",
+  ]);
 });
 
 it("gives copies of a project one key, and names their own files in the map", async () => {

@@ -50,7 +50,7 @@ export async function bundleNode(file: string): Promise<NodeBundle> {
     sourcemap: "external",
     sourcesContent: false,
     legalComments: "none",
-    plugins: [{ name: "node", setup: (bundler) => setup(bundler, folder, found) }],
+    plugins: [{ name: "node", setup: (bundler) => setup(bundler, path, found) }],
     logLevel: "silent",
   }).catch((error: unknown) => {
     throw bundleFailure(error, file, folder);
@@ -83,9 +83,19 @@ function fromHere(text: string, folder: string): string {
   return JSON.stringify({ ...map, sources });
 }
 
-function setup(bundler: Esbuild.PluginBuild, folder: string, files: Map<string, string>): void {
+function setup(bundler: Esbuild.PluginBuild, file: string, files: Map<string, string>): void {
+  // A file of the user that the node's file loads with import() is an application's entry.
+  const entries = new Set<string>();
+  bundler.onResolve(
+    { filter: /^(\.|\/|\w:)/ },
+    async ({ path, kind, importer, resolveDir, pluginData }) => {
+      if (kind !== "dynamic-import" || importer !== file || pluginData === INNER) return undefined;
+      entries.add((await bundler.resolve(path, { kind, resolveDir, pluginData: INNER })).path);
+      return undefined;
+    },
+  );
   bundler.onLoad({ filter: /\.[cm]?[jt]s$/, namespace: "file" }, ({ path }) => {
-    const contents = preparedSource(path, folder, files);
+    const contents = preparedSource(path, dirname(file), files, entries.has(path));
     return contents === undefined ? undefined : { contents, loader: "default" };
   });
   bundler.onResolve({ filter: /^hearsay\/node$/ }, ({ path }) => ({ path, namespace: SPACE.own }));

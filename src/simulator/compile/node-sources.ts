@@ -1,6 +1,6 @@
 /**
- * Prepares the modules that use their own place on the disk. A node has no files, and the bundler follows only
- * imports. So the data files that such a module names are copied into the bundle, and the module gets a folder of its own.
+ * Prepares the modules that use their own place on the disk. A node has no real files, and the bundler follows
+ * only imports. So the data files that such a module names are copied into the bundle, and the module gets a folder of its own.
  */
 import { readFileSync, statSync } from "node:fs";
 import { dirname, join, posix, relative } from "node:path";
@@ -15,36 +15,43 @@ export const PLACE_NAMES = {
 
 const MAY_CHANGE = /\b(?:__dirname|__filename|import\.meta|require\(String\.raw)\b/;
 /** The end of a string that names a data file, with the strings before it in a call such as join(here, "..", "a.json"). */
-const DATA_FILE = /((?:["'][\w@./-]+["']\s*,\s*){0,6})["'`}]([\w@./-]+\.(?:wasm|json|proto))["'`]/g;
+const DATA_FILE =
+  /((?:["'][\w@./-]+["']\s*,\s*){0,6})["'`}]([\w@./-]+\.(?:wasm|json|proto|types|txt|ya?ml|toml|html|sql|graphql))["'`]/g;
 /** The bundler follows a `require` only if the module has not declared that name. */
 const OWN_REQUIRE =
   /\b(?:const|let|var)\s+require\s*=\s*(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=[ \t]*[;\r\n])/g;
 const REQUIRE_AT_ONCE = /\b(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=\()/g;
 /** wasm-bindgen writes this for a plain name. */
 const RAW_REQUIRE = /(?<=\brequire\()String\.raw(?=`[^`\\$]*`\))/g;
+/** How a file of CommonJS asks whether it is the program. */
+const IS_MAIN = /\brequire\.main *[!=]==? *module\b|\bmodule *[!=]==? *require\.main\b/g;
 /** What must stay at the start of a module. */
 const PROLOGUE =
   /^\uFEFF?(?:#!.*\s)?(?:(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)*["']use strict["'];?)?/;
 
 /** A statement that gives a module its place. */
-export function placeText(filename: string): string {
+export function placeText(filename: string, isMain = false): string {
   const meta = { url: `file://${encodeURI(filename)}`, filename, dirname: posix.dirname(filename) };
-  return `;var ${META} = ${JSON.stringify(meta)};`;
+  const text = `;var ${META} = ${JSON.stringify(isMain ? { ...meta, main: true } : meta)};`;
+  return isMain ? `${text}globalThis.process.argv[1] = ${META}.filename;` : text;
 }
 
 /**
  * @param folder that of the node's file
  * @param files gets the module's data files; see NodeBundle
+ * @param isMain the module is to find that it is the program, as with `node FILE`
  * @returns the new text of the module, with the same lines; undefined if it needs no change
  */
 export function preparedSource(
   file: string,
   folder: string,
   files: Map<string, string>,
+  isMain = false,
 ): string | undefined {
   const source = readFileSync(file, "utf8");
-  if (!MAY_CHANGE.test(source)) return undefined;
-  const text = source
+  if (!MAY_CHANGE.test(source) && !(isMain && source.includes("require.main"))) return undefined;
+  const answer = (test: string): string => padded(String(!test.includes("!")))(test);
+  const text = (isMain ? source.replace(IS_MAIN, answer) : source)
     .replace(OWN_REQUIRE, padded("{}"))
     .replace(REQUIRE_AT_ONCE, padded("require"))
     .replace(RAW_REQUIRE, padded(""));
@@ -56,8 +63,10 @@ export function preparedSource(
     const bytes = readFileSync(join(dirname(file), name), "base64");
     files.set(posix.join(posix.dirname(place), name), bytes);
   }
-  if (names.length === 0) return text === source ? undefined : text;
-  return text.replace(PROLOGUE, (start) => start + placeText(place));
+  // Its folder must exist, and so must the file for `realpath`.
+  if (isMain) files.set(place, "");
+  else if (names.length === 0) return text === source ? undefined : text;
+  return text.replace(PROLOGUE, (start) => start + placeText(place, isMain));
 }
 
 const padded = (text: string) => (old: string) => text + old.slice(text.length).replace(/./g, " ");

@@ -23,6 +23,7 @@ export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): Wo
     setAlarm: nothing,
     newConnection: () => 2 * count++,
     diskOf: () => new Disk(),
+    diskDelayMs: () => 0,
     setting: (_, otherwise) => otherwise,
     reportInformed: nothing,
     reportMember: nothing,

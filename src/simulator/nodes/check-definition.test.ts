@@ -15,6 +15,8 @@ it.each([
   [start, "got a function"],
   [{}, "start must be a function, got nothing"],
   [{ start, eventualy: {} }, 'got "eventualy"; did you mean eventually?'],
+  [{ start, argv: "--port 1" }, "argv must be a list"],
+  [{ start, env: { A: [] } }, "env.A must be a string or a number, got a list"],
   [{ start, always: holds }, "always must be an object"],
   [{ start, always: [holds] }, "got a list"],
   [{ start, always: new Map([["a", holds]]) }, "got an object of the class Map"],

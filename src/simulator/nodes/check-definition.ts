@@ -18,6 +18,8 @@ const SECONDS = inRange({ min: 1, max: SECONDS_MAX, unit: "seconds" });
 
 const CHECKS: Readonly<Record<keyof NodeDefinition, Check>> = {
   start: ofType("function", "a function"),
+  argv: (key, value) => void (typeof value === "function" || checkedArgv(key, value)),
+  env: (key, value) => void (typeof value === "function" || checkedEnv(key, value)),
   always: checkLaws,
   eventually: checkLaws,
   sometimes: checkLaws,
@@ -48,6 +50,26 @@ export function checkDefinition(exported: unknown): NodeDefinition {
   if (exported["rumorAt"] !== undefined && exported["reportsMembers"] === true)
     throw new InputError("a run measures a rumor or members: remove rumorAt or reportsMembers");
   return exported as unknown as NodeDefinition;
+}
+
+function checkedText(key: string, value: unknown): string {
+  if (typeof value === "string" || typeof value === "number") return String(value);
+  throw new InputError(`${key} must be a string or a number, got ${kindOf(value)}`);
+}
+
+/** @throws InputError */
+export function checkedArgv(key: string, argv: unknown): string[] {
+  if (Array.isArray(argv)) return argv.map((each, index) => checkedText(`${key}[${index}]`, each));
+  throw new InputError(`${key} must be a list such as ["--port", 7000], got ${kindOf(argv)}`);
+}
+
+/** @throws InputError */
+export function checkedEnv(key: string, env: unknown): [name: string, value: string][] {
+  if (!isPlainObject(env))
+    throw new InputError(`${key} must be an object such as { PORT: 7000 }, got ${kindOf(env)}`);
+  return Object.entries(env)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => [name, checkedText(`${key}.${name}`, value)]);
 }
 
 function checkLaws(key: string, laws: unknown): void {

@@ -30,6 +30,10 @@ export interface NodeContext {
   /** The number of the node with this address. */
   readonly nodeOf: (address: string) => number;
   readonly disk: NodeDisk;
+  /** Feeds the node's `process.stdin`. */
+  readonly stdin: { write(data: string | Uint8Array): void; end(): void };
+  /** The listener gets each line that the node writes to its standard output from now on, in place of the log. */
+  readonly onStdout: (listener: (line: string) => unknown) => void;
   /** The value of `--set name=value`, else `otherwise`, which must be a constant. */
   readonly setting: (name: string, otherwise: number) => number;
   readonly report: NodeReports;
@@ -40,12 +44,19 @@ export interface NodeContext {
 /** Conditions by their names. Each gets the views of the nodes that run, and the numbers of these nodes. */
 type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean>>;
 
+/** A value for all nodes, or a function that gives one for each. */
+type ForEachNode<Value> = Value | ((context: NodeContext) => Value);
+
 type Started<View> = (() => View) | void;
 
 /** The default export of NAME.node.ts. */
 export interface NodeDefinition<View = unknown> {
   /** Starts a node, also after a crash. It may return a function for the view of the node: all that laws see of it. */
   start(context: NodeContext): Started<View> | Promise<Started<View>>;
+  /** The arguments in `process.argv`, after the program. They are set just before `start`. */
+  readonly argv?: ForEachNode<readonly (string | number)[]>;
+  /** The variables in `process.env`. They are set just before `start`. */
+  readonly env?: ForEachNode<Readonly<Record<string, string | number | undefined>>>;
   /** Conditions that must hold at all times. */
   readonly always?: NodeLaws<View>;
   /** Conditions that should hold in the end. Each is measured as the time until it holds. */

@@ -1,8 +1,20 @@
-/** What a node keeps through a crash. Values are copied in and out, so only `set` changes what is stored. */
+/** What a node keeps through a crash: its files, and values. These are copied in and out, so only `set` changes them. */
+import { posix } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { NodeDisk } from "./definition.js";
+import { INSTEAD } from "./errors.js";
+import type { Volume } from "./files/volume.js";
 
 export class Disk implements NodeDisk {
+  /** undefined until the node calls a function of node:fs. */
+  volume: Volume | undefined;
+  /** The paths that the node wanted to read, and did not find. */
+  readonly missing = new Set<string>();
+  /** The paths of the files and folders that it created. */
+  readonly created = new Set<string>();
+  /** The calls of `set` and `delete`. */
+  writes = 0;
+  #wipedFiles = 0;
   readonly #stored = new Map<string, Buffer>();
 
   /** A copy of the value, or undefined. */
@@ -14,6 +26,7 @@ export class Disk implements NodeDisk {
 
   /** Stores at once. @throws Error for a value that `structuredClone` cannot copy */
   set(key: string, value: unknown): void {
+    this.writes++;
     this.#stored.set(key, serialize(value));
   }
 
@@ -22,6 +35,7 @@ export class Disk implements NodeDisk {
   }
 
   delete(key: string): boolean {
+    this.writes++;
     return this.#stored.delete(key);
   }
 
@@ -29,7 +43,44 @@ export class Disk implements NodeDisk {
     return [...this.#stored.keys()];
   }
 
+  /** The files whose content the node has changed, in all its lives. */
+  get filesWritten(): number {
+    return this.#wipedFiles + (this.volume?.filesWritten ?? 0);
+  }
+
+  get isEmpty(): boolean {
+    return this.#stored.size === 0 && !this.volume?.filesWritten;
+  }
+
   clear(): void {
     this.#stored.clear();
+    this.#wipedFiles = this.filesWritten;
+    this.volume = undefined;
   }
+}
+
+type Disks = readonly (Disk | undefined)[];
+
+/** Counts of all nodes of a trial. One that is 0 is left out. */
+export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: number } {
+  const filesWritten = disks.reduce((sum, disk) => sum + (disk?.filesWritten ?? 0), 0);
+  const diskWrites = disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0);
+  return { ...(filesWritten > 0 && { filesWritten }), ...(diskWrites > 0 && { diskWrites }) };
+}
+
+/**
+ * The note on data files that the bundle lacks. A node's own state is also missing at its first start, but then some node
+ * creates that file, or a folder above it.
+ */
+export function missingFiles(disks: Disks): string[] {
+  const all = disks.flatMap((disk) => disk ?? []);
+  const created = new Set(all.flatMap((disk) => [...disk.created]));
+  const isState = (path: string): boolean =>
+    path !== "/" && (created.has(path) || isState(posix.dirname(path)));
+  const lacked = new Set(all.flatMap((disk) => [...disk.missing].filter((path) => !isState(path))));
+  const [first] = lacked;
+  const others = lacked.size > 1 ? ` and ${lacked.size - 1} more` : "";
+  return first === undefined
+    ? []
+    : [`reading ${first}${others}, which no node has; ${INSTEAD.data}`];
 }

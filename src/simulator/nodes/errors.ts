@@ -20,6 +20,11 @@ export function systemError(
   return Object.assign(new Error(`${syscall} ${code}${where}`), { errno, code, syscall }, place);
 }
 
+export function abortError({ reason }: AbortSignal): Error {
+  const error = new Error("The operation was aborted", { cause: reason });
+  return Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
+}
+
 export function checkFunction(value: unknown, name = "callback"): void {
   if (typeof value === "function") return;
   throw coded("ERR_INVALID_ARG_TYPE", `The "${name}" argument must be of type function`, TypeError);
@@ -42,7 +47,8 @@ export function refused(name: string, instead: string): () => never {
 /** What to use instead. */
 export const INSTEAD = {
   network: "use node:net or node:dgram",
-  files: "keep state in the `disk` that start() gets",
+  files: "keep state in files of node:fs",
+  data: "name a data file in a string, relative to __dirname or import.meta, or write it in start()",
   threads: "do the work in the node itself",
   names: "use the addresses of addressOf()",
   none: "a node must do without it",

@@ -74,7 +74,7 @@ describe("what is not simulated", () => {
       for (const name of need("module").builtinModules) need(name);
       const unused = need("dgram").createSocket("udp6");
       class Own extends need("http").Server {}
-      const calls = [() => new Own(), () => need("fs").promises.readFile("a"), () => need("child_process").spawn("a"),
+      const calls = [() => new Own(), () => need("fs").watch("a"), () => need("child_process").spawn("a"),
         () => need("tls").connect(1), () => need("zlib").createGzip(), () => need("cluster").fork(), () => fetch("a"),
         () => need("dgram").createSocket("udp4").addMembership("224.0.0.1"), () => need("net").connect("/a"),
         () => need("crypto").publicEncrypt(), () => need("a.node"), () => unused.send("a", 1), () => need("optional")];
@@ -82,7 +82,7 @@ describe("what is not simulated", () => {
     }`);
     expect(refusals).toEqual([
       "Server of node:http is not simulated; use node:net or node:dgram",
-      "readFile of node:fs/promises is not simulated; keep state in the `disk` that start() gets",
+      "watch of node:fs is not simulated; a node is the only writer of its files",
       "spawn of node:child_process is not simulated; do the work in the node itself",
       "connect of node:tls is not simulated; use node:net or node:dgram",
       "createGzip of node:zlib is not simulated; use its functions for whole buffers, such as gzipSync",

@@ -8,6 +8,7 @@ import { TrialFailure } from "../../shared/errors.js";
 import { performance, SimulatedDate, uptimeMs, wallMs } from "./clock.js";
 import { webcrypto } from "./crypto/web.js";
 import { checkFunction, INSTEAD, refused } from "./errors.js";
+import { loadMemfs } from "./files/volume.js";
 import { Kept } from "./kept.js";
 import { replaceLocale } from "./locale.js";
 import { guarded, perNode, runningOrNone, type Callback } from "./loop.js";
@@ -241,7 +242,8 @@ const realWork = (): string[] =>
  * Runs a trial of nodes. `run` must not wait.
  * @throws InputError when this Node cannot run nodes; TrialFailure when a node reached the real event loop
  */
-export function inSimulation<T>(run: () => T): Promise<T> {
+export async function inSimulation<T>(run: () => T): Promise<T> {
+  await loadMemfs();
   return outsideMicrotask(() => {
     const before = realWork();
     const kept = new Kept();

@@ -2,16 +2,17 @@
 import { Script } from "node:vm";
 import type { NodeBundle } from "../../protocols/program.js";
 import { addressOf, nodeOf } from "./addresses.js";
-import { checkDefinition } from "./check-definition.js";
+import { checkDefinition, checkedArgv, checkedEnv } from "./check-definition.js";
 import type { NodeContext, NodeDefinition } from "./definition.js";
 import { receiveDatagram } from "./dgram.js";
-import { ownFiles } from "./files.js";
+import { attachDisk } from "./files/module.js";
 import { ownGlobal } from "./globals.js";
-import { Loop } from "./loop.js";
+import { Loop, running } from "./loop.js";
 import { need, ownProcess } from "./modules.js";
 import { receiveSegment, takeBackSegment } from "./net/connection.js";
-import { ownConsole } from "./process.js";
+import { ownConsole, unsetVariables } from "./process.js";
 import { BUNDLE_URL } from "./stack.js";
+import { ownStdio } from "./stdio.js";
 import { PACKET, type Packet, type World } from "./world.js";
 
 const PARAMETERS = "require, __need, __loaded, globalThis, global, process, console";
@@ -32,6 +33,20 @@ function compile({ key, code }: NodeBundle): Evaluate {
     compiled.set(key, script.runInThisContext() as Evaluate);
   }
   return compiled.get(key)!;
+}
+
+/** The definition is known only after the modules have loaded, so those of `import` statements come too early for it. */
+function setArguments({ argv = [], env = {} }: NodeDefinition, context: NodeContext): void {
+  const given = (value: unknown): unknown =>
+    typeof value === "function" ? (value as (context: NodeContext) => unknown)(context) : value;
+  const own = ownProcess() as NodeJS.Process;
+  const missed = new Set(unsetVariables());
+  own.argv.push(...checkedArgv("argv", given(argv)));
+  for (const [name, value] of checkedEnv("env", given(env))) {
+    own.env[name] = value;
+    const why = `a module read process.env.${name} before env was set`;
+    if (missed.has(name)) running().world.noteRefusal(`${why}; load it with import() in start`);
+  }
 }
 
 export class Life {
@@ -57,7 +72,9 @@ export class Life {
   start(): void {
     this.#begin(async () => {
       await this.#load();
-      const view: unknown = await this.definition!.start(this.#context());
+      const context = this.#context();
+      setArguments(this.definition!, context);
+      const view: unknown = await this.definition!.start(context);
       if (view !== undefined && typeof view !== "function")
         throw new TypeError(
           "start() must return a function that gives the node's view, or nothing",
@@ -90,7 +107,7 @@ export class Life {
   async #load(): Promise<void> {
     let exported: unknown;
     const loaded = (value: unknown): unknown => (exported = value);
-    ownFiles().files = this.bundle.files;
+    attachDisk(this.loop.world.diskOf(this.loop.id), this.bundle);
     const global = ownGlobal();
     const own = [global, global, ownProcess(), ownConsole()];
     await compile(this.bundle)(need, need, loaded, ...own);
@@ -112,6 +129,8 @@ export class Life {
         return node;
       },
       disk: world.diskOf(id),
+      stdin: { write: (data) => ownStdio().feed(data), end: () => ownStdio().feed(null) },
+      onStdout: (listener) => ownStdio().takeLines(listener),
       setting: (name, otherwise) => loop.world.setting(name, otherwise),
       report: {
         informed: () => loop.world.reportInformed(),

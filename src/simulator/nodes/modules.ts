@@ -9,7 +9,7 @@ import { performance } from "./clock.js";
 import { crypto, privateKeys } from "./crypto/module.js";
 import { dgram } from "./dgram.js";
 import { coded, INSTEAD, refusal, refused } from "./errors.js";
-import { fs, fsPromises } from "./files.js";
+import { fs, fsPromises } from "./files/module.js";
 import type { Kept } from "./kept.js";
 import { perNode, withCallback, type Callback } from "./loop.js";
 import { net } from "./net/module.js";
@@ -27,7 +27,7 @@ const NEVER_LOADED =
 
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(https?|http2|tls|quic)$/, INSTEAD.network],
-  [/^(fs|sqlite)/, INSTEAD.files],
+  [/^sqlite/, INSTEAD.files],
   [/^(child_process|cluster|worker_threads)$/, INSTEAD.threads],
   [/^dns/, INSTEAD.names],
   [/^zlib$/, "use its functions for whole buffers, such as gzipSync"],
@@ -56,8 +56,8 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
   perf_hooks: () => ({ performance }),
   dns: () => ({ lookup, promises: need("dns/promises") }),
   "dns/promises": () => ({ lookup: promisedLookup }),
-  fs: () => ({ ...fs, promises: need("fs/promises") }),
-  "fs/promises": () => fsPromises,
+  fs: () => ({ ...fs(), promises: need("fs/promises") }),
+  "fs/promises": fsPromises,
   // Clients make an agent as they load. It does nothing without a request.
   http: () => ({ Agent: function () {} }),
   https: () => ({ Agent: function () {} }),

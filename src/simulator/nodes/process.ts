@@ -3,27 +3,16 @@ import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import { constants } from "node:os";
 import real from "node:process";
-import { Writable } from "node:stream";
 import { addressOf, hostnameOf, LOOPBACK } from "./addresses.js";
 import { hrtime, uptimeMs } from "./clock.js";
 import { INSTEAD, refused } from "./errors.js";
 import { perNode, running, type Callback } from "./loop.js";
+import { ownStdio, print } from "./stdio.js";
 
 const MS_PER_S = 1000;
 const MEMORY_BYTES = 2 ** 32;
-
-function print(text: string): void {
-  const { failure, world } = running();
-  if (failure === undefined) world.print(text);
-}
-
-const output = perNode(() => {
-  const write = (chunk: Buffer, _: unknown, done: () => void): void => {
-    print(chunk.toString());
-    done();
-  };
-  return Object.assign(new Writable({ write }), { isTTY: false });
-});
+/** The number of a node's user, and of its group. */
+export const USER = 1000;
 
 /** Warnings that Node gives once in a thread are left out: the log of a trial must not depend on earlier trials. */
 export function emitWarning(warning: string | Error, kind?: string | { type?: string }): void {
@@ -39,7 +28,15 @@ function exit(code = 0): never {
   throw error;
 }
 
-const memoryUsage = () => ({ rss: 0, heapTotal: 0, heapUsed: 0, external: 0, arrayBuffers: 0 });
+/** Those of an idle process. The real figures would differ from run to run. */
+const MEMORY = {
+  rss: 2 ** 26,
+  heapTotal: 2 ** 24,
+  heapUsed: 2 ** 23,
+  external: 0,
+  arrayBuffers: 0,
+};
+const user = (): number => USER;
 
 const SHARED = {
   title: "node",
@@ -57,32 +54,66 @@ const SHARED = {
   nextTick: (callback: Callback, ...values: unknown[]) => real.nextTick(callback, ...values),
   hrtime,
   uptime: () => uptimeMs() / MS_PER_S,
-  memoryUsage: Object.assign(memoryUsage, { rss: () => 0 }),
+  memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
+  constrainedMemory: () => 0,
+  availableMemory: () => MEMORY_BYTES,
+  getuid: user,
+  geteuid: user,
+  getgid: user,
+  getegid: user,
+  getgroups: () => [USER],
+  argv0: "node",
+  exitCode: undefined,
+  config: { target_defaults: {}, variables: {} },
+  report: { getReport: refused("process.report", INSTEAD.none) },
+  ...Object.fromEntries(
+    "resourceUsage getActiveResourcesInfo loadEnvFile setuid setgid setUncaughtExceptionCaptureCallback"
+      .split(" ")
+      .map((name) => [name, refused(`process.${name}`, INSTEAD.none)]),
+  ),
   cpuUsage: () => ({ user: 0, system: 0 }),
   emitWarning,
   exit,
   abort: () => exit(134),
   kill: refused("process.kill", "use the flag --crash"),
-  chdir: refused("process.chdir", INSTEAD.files),
+  chdir: refused("process.chdir", "use absolute paths"),
   binding: refused("process.binding", INSTEAD.none),
   dlopen: refused("a native add-on", "use a package in JavaScript or WebAssembly"),
   [Symbol.toStringTag]: "process",
 };
 
 /** Streams are made when they are first used. The getters are own properties, so that `import { stdout }` finds them. */
-const STREAMS = { get: output, enumerable: true, configurable: true };
+const STREAMS = Object.fromEntries(
+  (["stdin", "stdout", "stderr"] as const).map((name) => [
+    name,
+    { get: () => ownStdio()[name], enumerable: true, configurable: true },
+  ]),
+);
+
+/** The variables that the node's modules asked for, and that were not set. */
+export const unsetVariables = perNode(() => new Set<PropertyKey>());
+
+/** As in Node, each value becomes a string. */
+const ENV: ProxyHandler<Record<PropertyKey, unknown>> = {
+  get: (values, name) => values[name] ?? void unsetVariables().add(name),
+  set: (values, name, value) => Reflect.set(values, name, String(value)),
+};
 
 /** A new `process` for the running node. */
 export function newProcess(getBuiltinModule: (name: string) => unknown): object {
   const events = new EventEmitter();
   running().events = events;
-  const own = { env: {}, argv: [SHARED.execPath, "/node.js"], execArgv: [], getBuiltinModule };
-  Object.defineProperties(events, { stdout: STREAMS, stderr: STREAMS });
+  const argv = [SHARED.execPath, "/node.js"];
+  const own = { env: new Proxy({}, ENV), argv, execArgv: [], getBuiltinModule };
+  Object.defineProperties(events, STREAMS);
   return Object.assign(events, SHARED, own);
 }
 
 /** A Console takes 10 kB, and most nodes print nothing. */
-const realConsole = perNode(() => new Console({ stdout: output(), colorMode: false }));
+const realConsole = perNode(() => {
+  const { stdout, stderr } = ownStdio();
+  return new Console({ stdout, stderr, colorMode: false });
+});
 const started = perNode(() => new Map<string, number>());
 
 function printTime(label = "default"): void {
@@ -99,7 +130,7 @@ const CONSOLE = {
   ...Object.fromEntries(
     PRINTING.map((name) => [name, (...values: unknown[]) => realConsole()[name](...values)]),
   ),
-  trace: (...values: unknown[]) => realConsole().log(new Error(values.join(" "))),
+  trace: (...values: unknown[]) => realConsole().error(new Error(values.join(" "))),
   time: (label = "default") => void started().set(label, uptimeMs()),
   timeLog: printTime,
   timeEnd: (label = "default") => (printTime(label), void started().delete(label)),
@@ -140,7 +171,7 @@ export const os = {
   endianness: () => "LE",
   homedir: () => "/",
   tmpdir: () => "/tmp",
-  userInfo: () => ({ uid: 1000, gid: 1000, username: "node", homedir: "/", shell: null }),
+  userInfo: () => ({ uid: USER, gid: USER, username: "node", homedir: "/", shell: null }),
   availableParallelism: () => 1,
   cpus: () => [
     { model: "simulated", speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },

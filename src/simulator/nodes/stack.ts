@@ -6,6 +6,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 /** The name of every bundle in stacks, profiles and counts of blocks. */
 export const BUNDLE_URL = "hearsay-node.js";
 const PLACE = /hearsay-node\.js:(\d+):(\d+)/g;
+const LACKED = "a node has only the files of its bundle, and those that it wrote";
 const FRAME = /^\s+at /;
 
 /** The maps of the last bundles. Reading one takes up to a second. */
@@ -63,5 +64,7 @@ export function describeThrown(bundle: NodeBundle, error: unknown): Thrown {
   const frame = stack.find((each) => !each.includes("node_modules")) ?? stack[0];
   const place = frame && (/\((.*)\)$/.exec(frame)?.[1] ?? frame.replace(/^async /, ""));
   const text = `${error.name}: ${error.message}`.replace(/\s*\n\s*/g, " ");
-  return { cause: place === undefined ? text : `${text} at ${place}`, stack };
+  const { code, syscall } = error as { code?: unknown; syscall?: unknown };
+  const hint = code === "ENOENT" && syscall === "open" ? `; ${LACKED}` : "";
+  return { cause: (place === undefined ? text : `${text} at ${place}`) + hint, stack };
 }

@@ -1,7 +1,7 @@
 /** node:timers and node:timers/promises in simulated time. A node never exits by itself, so `unref` only sets a flag. */
 import { AsyncResource } from "node:async_hooks";
 import { promisify } from "node:util";
-import { checkFunction } from "./errors.js";
+import { abortError, checkFunction } from "./errors.js";
 import { guarded, perNode, running, type Callback, type Loop } from "./loop.js";
 import type { Scheduled } from "./schedule.js";
 
@@ -117,11 +117,6 @@ function clearTimer(timer: unknown): void {
 
 interface Options {
   readonly signal?: AbortSignal | undefined;
-}
-
-function abortError({ reason }: AbortSignal): Error {
-  const error = new Error("The operation was aborted", { cause: reason });
-  return Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
 }
 
 /** A promise of the value for the time when a timer fires. The signal clears the timer. */

@@ -41,6 +41,8 @@ export interface World {
   /** A number for the first end of a connection. It is even, and no earlier life of any node had it. */
   newConnection(): number;
   diskOf(node: number): Disk;
+  /** What a slow disk adds to each asynchronous system call on files. */
+  diskDelayMs(node: number): number;
   setting(name: string, otherwise: number): number;
   reportInformed(): void;
   reportMember(node: number, isUp: boolean): void;

@@ -303,7 +303,7 @@ export class ProgramHost {
     const { outages } = stage.plan.environment;
     if (!outages.some(({ diskLost }, index) => diskLost && (own & (1 << index)) !== 0)) return;
     const disk = this.scripts.diskOf(node);
-    this.#lostDisk ||= disk.keys().length > 0;
+    this.#lostDisk ||= !disk.isEmpty;
     disk.clear();
   }
 

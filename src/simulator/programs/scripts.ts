@@ -6,7 +6,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { idleWorld, loadAlone } from "../nodes/alone.js";
 import type { NodeDefinition } from "../nodes/definition.js";
-import { Disk } from "../nodes/disk.js";
+import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
 import { Life } from "../nodes/life.js";
 import { running } from "../nodes/loop.js";
@@ -44,6 +44,9 @@ export interface ScriptOutput {
   readonly work?: ScriptWork;
   /** What nodes used although it is not simulated. A library may have caught the error. */
   readonly refusals?: readonly string[];
+  /** The files whose content nodes changed, and their writes to `disk`. Each is absent if it is 0. */
+  readonly filesWritten?: number;
+  readonly diskWrites?: number;
 }
 
 type ViewListener = (atMs: number, node: number) => void;
@@ -200,7 +203,9 @@ export class ScriptHost implements Runner {
     this.#close(life);
   }
 
-  end(node: number): void {
+  /** @param isKilled only the process ends, so what it wrote to files stays, also without fsync */
+  end(node: number, isKilled = false): void {
+    if (!isKilled) this.#disks[node]?.volume?.losePower(this.#world.nowMs());
     this.#lives[node] = undefined;
   }
 
@@ -214,10 +219,15 @@ export class ScriptHost implements Runner {
   }
 
   output(): RunnerOutput & ScriptOutput {
-    const [work, refusals] = [this.#work, [...this.#refusals]];
+    const [work, refusals] = [this.#work, [...this.#refusals, ...missingFiles(this.#disks)]];
     const { code } = this.#parts.stage.program.module as NodeBundle;
     const instanceBytes = NODE_BYTES.least + NODE_BYTES.perChar * code.length;
-    return { instanceBytes, ...(work && { work }), ...(refusals.length > 0 && { refusals }) };
+    return {
+      instanceBytes,
+      ...(work && { work }),
+      ...(refusals.length > 0 && { refusals }),
+      ...diskUse(this.#disks),
+    };
   }
 
   /** A turn is over. @throws what ended the node, or the trial */
@@ -282,6 +292,7 @@ export class ScriptHost implements Runner {
         calls.setTimer(id, Math.max(1, Math.ceil((atMs - nowMs()) / clock.tickMs - ROUNDING))),
       newConnection: () => 2 * this.#connections++,
       diskOf: (node) => this.diskOf(node),
+      diskDelayMs: () => 0,
       setting: (name, otherwise) => {
         if (typeof name === "string" && Number.isFinite(otherwise))
           return calls.setting(name, otherwise);

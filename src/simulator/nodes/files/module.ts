@@ -1,0 +1,291 @@
+/**
+ * node:fs on the node's volume. Only the synchronous functions of memfs do the work. An asynchronous call waits for a
+ * seeded time first, so messages, timers and crashes can come in between. The promises of memfs and the streams of Node
+ * are built on these calls.
+ */
+import real from "node:fs";
+import { posix } from "node:path";
+import { promisify } from "node:util";
+import type { NodeBundle } from "../../../protocols/program.js";
+import type { Disk } from "../disk.js";
+import { abortError, checkFunction, coded, refusal, refused } from "../errors.js";
+import { perNode, running, type Callback } from "../loop.js";
+import { randomUnit } from "../random.js";
+import { ownStdio } from "../stdio.js";
+import { Timeout } from "../timers.js";
+import { fileClasses, Volume } from "./volume.js";
+
+type Functions = Record<string, Callback>;
+/** The system calls of one function. It yields the least time of each before it makes it. */
+type Steps = (...values: unknown[]) => Generator<number, unknown>;
+
+interface Options {
+  readonly encoding?: string;
+  readonly flag?: string | number;
+  readonly mode?: number;
+  readonly flush?: boolean;
+  readonly signal?: AbortSignal;
+  readonly fd?: number | { readonly fd: number };
+}
+
+/** A call takes up to three times as long, as on an SSD behind Node's thread pool. */
+const CALL_MS = 1;
+const SYNC_MS = 5;
+const NAMES =
+  `access appendFile chmod chown close copyFile cp exists fchmod fchown fdatasync fstat fsync ftruncate futimes glob lchown
+  link lstat lutimes mkdir mkdtemp open opendir read readdir readFile readlink readv realpath rename rm rmdir stat statfs
+  symlink truncate unlink utimes write writeFile writev`.split(/\s+/);
+/** Their callbacks also get the buffer. With `promisify` they give an object that has this field. */
+const COUNTED: Readonly<Record<string, string>> = {
+  read: "bytesRead",
+  readv: "bytesRead",
+  write: "bytesWritten",
+  writev: "bytesWritten",
+};
+const DEVICES: Readonly<Record<string, number>> = {
+  "/dev/stdin": 0,
+  "/dev/stdout": 1,
+  "/dev/stderr": 2,
+};
+const NO_WATCH = "a node is the only writer of its files";
+
+const mounted = perNode((): { disk?: Disk; bundle?: NodeBundle } => ({}));
+
+/** Call it in the first turn of a life. The volume itself is made when the node first calls a function. */
+export function attachDisk(disk: Disk, bundle: NodeBundle): void {
+  Object.assign(mounted(), { disk, bundle });
+  disk.volume?.restart();
+}
+
+const optionsOf = (given: unknown): Options =>
+  typeof given === "string" ? { encoding: given } : { ...(given as Options | undefined) };
+const fileOf = (file: unknown): unknown =>
+  typeof file === "string" && Object.hasOwn(DEVICES, file) ? DEVICES[file] : file;
+
+/** memfs of the running node. Its functions with callbacks are replaced, because its promises call them. */
+const own = perNode(() => {
+  const { disk, bundle } = mounted();
+  const volume = (disk!.volume ??= new Volume(disk!.created));
+  const memfs = volume.mount(bundle!);
+  const plain = Object.fromEntries(
+    NAMES.map((name) => [name, (Reflect.get(memfs, `${name}Sync`) as Callback).bind(memfs)]),
+  );
+  plain["fsync"] = plain["fdatasync"] = (fd) => volume.sync(fd as number);
+  Object.assign(memfs, WITH_CALLBACKS, { createReadStream, createWriteStream });
+  return { volume, plain, promises: memfs.promises as unknown as Functions };
+});
+
+/** One system call. */
+function call(name: string, ...values: unknown[]): unknown {
+  const file = (values[0] = fileOf(values[0]));
+  if (file === 0 && name.startsWith("read"))
+    throw refusal(`${name} of the standard input`, "listen to process.stdin");
+  if (name === "open" && typeof file === "number") return file;
+  if (name === "open" && /^(as|sa)\+?$/.test(String(values[1]))) {
+    // memfs does not know these flags.
+    const { O_APPEND, O_CREAT, O_RDWR, O_SYNC, O_WRONLY } = fileClasses().constants;
+    values[1] = O_APPEND | O_CREAT | O_SYNC | (String(values[1]).endsWith("+") ? O_RDWR : O_WRONLY);
+  }
+  if (name === "close" && (file === 0 || file === 1 || file === 2)) return undefined;
+  try {
+    const result = own().plain[name]!(...values);
+    if (name === "exists" && result === false) noteMissing(file);
+    // A small buffer shares its memory with others.
+    if (name !== "readFile" || !Buffer.isBuffer(result)) return result;
+    return Buffer.from(new Uint8Array(result).buffer);
+  } catch (error) {
+    const isRead = name === "readFile" || (name === "open" && (values[1] ?? "r") === "r");
+    if (isRead && (error as { code?: string }).code === "ENOENT") noteMissing(file);
+    throw error;
+  }
+}
+
+function noteMissing(file: unknown): void {
+  const path = file instanceof URL ? decodeURI(file.pathname) : String(file);
+  mounted().disk!.missing.add(posix.resolve("/", path));
+}
+
+/** As in Node, these are several system calls. A reader or a crash between them finds the file empty. */
+const writer = (usualFlag: string): Steps =>
+  function* (target, data, given) {
+    const { flag = usualFlag, mode, encoding, flush, signal } = optionsOf(given);
+    if (typeof data !== "string" && !ArrayBuffer.isView(data)) {
+      const kinds = "of type string or an instance of Buffer, TypedArray, or DataView";
+      throw coded("ERR_INVALID_ARG_TYPE", `The "data" argument must be ${kinds}`, TypeError);
+    }
+    const isOpen = typeof fileOf(target) === "number";
+    if (!isOpen) yield CALL_MS;
+    if (signal?.aborted === true) throw abortError(signal);
+    const fd = isOpen ? fileOf(target) : call("open", target, flag, mode);
+    try {
+      yield own().volume.isSynchronous(fd) ? SYNC_MS : CALL_MS;
+      call("writeFile", fd, data, encoding);
+      if (flush === true) yield* stepsOf("fsync")(fd);
+    } finally {
+      if (!isOpen) yield* stepsOf("close")(fd);
+    }
+  };
+
+function stepsOf(name: string): Steps {
+  if (name === "writeFile") return writer("w");
+  if (name === "appendFile") return writer("a");
+  return function* (...values) {
+    const isWrite = name.startsWith("write") && own().volume.isSynchronous(values[0]);
+    yield isWrite || name.endsWith("sync") ? SYNC_MS : CALL_MS;
+    const { signal } = name === "readFile" ? optionsOf(values[1]) : {};
+    if (signal?.aborted === true) throw abortError(signal);
+    return call(name, ...values);
+  };
+}
+
+function atOnce(name: string): Callback {
+  const steps = stepsOf(name);
+  return (...values) => {
+    const run = steps(...values);
+    for (;;) {
+      const { done, value } = run.next();
+      if (done === true) return value;
+    }
+  };
+}
+
+function withCallback(name: string): Callback {
+  const steps = stepsOf(name);
+  return (...values) => {
+    if (name === "close" && values[1] === undefined) values[1] = () => undefined;
+    const done = values.pop() as Callback;
+    checkFunction(done, "cb");
+    if (name === "read") values = readArguments(values);
+    const file = fileOf(values[0]);
+    if (name === "read" && file === 0) return readInput(values, done);
+    if (name === "readFile" && file === 0) return readAllInput(optionsOf(values[1]), done);
+    const run = steps(...values);
+    const wait = (leastMs: number): void => {
+      const loop = running();
+      if (file === 1 || file === 2) return loop.onInput(advance);
+      // Calls that overlap end in any order, as in the thread pool.
+      const ms = leastMs + Math.floor(randomUnit() * (2 * leastMs + 1));
+      new Timeout(advance, ms + loop.world.diskDelayMs(loop.id), [], false);
+    };
+    const advance = (): unknown => {
+      let step;
+      try {
+        step = run.next();
+      } catch (error) {
+        return done(error);
+      }
+      if (step.done !== true) return wait(step.value);
+      if (name === "exists") return done(step.value);
+      if (name in COUNTED) return done(null, step.value, values[1]);
+      return step.value === undefined ? done(null) : done(null, step.value);
+    };
+    // Wrong arguments throw here, as in Node.
+    return wait(run.next().value as number);
+  };
+}
+
+/** `read` has forms without a buffer, and with options. */
+function readArguments([fd, ...rest]: unknown[]): unknown[] {
+  if (!ArrayBuffer.isView(rest[0])) {
+    const { buffer = Buffer.alloc(2 ** 14) } = (rest[0] ?? {}) as { buffer?: unknown };
+    rest.unshift(buffer);
+  }
+  if (typeof rest[1] === "number") return [fd, ...rest];
+  const given = (rest[1] ?? {}) as { offset?: number; length?: number; position?: number };
+  const { offset = 0, length = (rest[0] as Buffer).byteLength - offset, position } = given;
+  return [fd, rest[0], offset, length, position ?? null];
+}
+
+function readInput(values: unknown[], done: Callback): void {
+  const [, target, offset, length] = values as [0, Uint8Array, number, number];
+  const { stdin } = ownStdio();
+  const attempt = (): void => {
+    stdin.off("readable", attempt).off("end", attempt);
+    const bytes = stdin.read(Math.min(length, stdin.readableLength || 1)) as Buffer | null;
+    if (bytes === null && !stdin.readableEnded)
+      return void stdin.on("readable", attempt).on("end", attempt);
+    if (bytes !== null) target.set(bytes, offset);
+    done(null, bytes?.length ?? 0, target);
+  };
+  running().onInput(attempt);
+}
+
+function readAllInput({ encoding }: Options, done: Callback): void {
+  const parts: Buffer[] = [];
+  const { stdin } = ownStdio();
+  stdin.on("data", (bytes: Buffer) => parts.push(bytes));
+  stdin.on("end", () => {
+    const all = Buffer.concat(parts);
+    done(null, encoding ? all.toString(encoding as BufferEncoding) : all);
+  });
+}
+
+const WITH_CALLBACKS: Functions = Object.fromEntries(
+  NAMES.map((name) => [name, withCallback(name)]),
+);
+
+for (const [name, field] of Object.entries(COUNTED)) {
+  const buffer = name.endsWith("v") ? "buffers" : "buffer";
+  const value = (...values: unknown[]) =>
+    new Promise((resolve, reject) =>
+      WITH_CALLBACKS[name]!(...values, (error: Error | null, count: number, bytes: unknown) =>
+        error === null ? resolve({ [field]: count, [buffer]: bytes }) : reject(error),
+      ),
+    );
+  Object.assign(WITH_CALLBACKS[name]!, { [promisify.custom]: value });
+}
+Object.assign(WITH_CALLBACKS["exists"]!, {
+  [promisify.custom]: (path: unknown) =>
+    new Promise((done) => WITH_CALLBACKS["exists"]!(path, done)),
+});
+
+/** Node's stream, with the node's functions. It is no class, because graceful-fs calls it on an object of its own. */
+function streamOf(name: "ReadStream" | "WriteStream") {
+  function Stream(this: unknown, path?: unknown, given?: unknown): unknown {
+    const self: unknown = this instanceof Stream ? this : Object.create(Stream.prototype as object);
+    const { fd, ...options } = optionsOf(given);
+    const handle =
+      typeof fd === "object" && fd !== null ? (fd as real.promises.FileHandle) : undefined;
+    const close = (_: number, done: Callback): void =>
+      void handle!.close().then(() => done(), done);
+    const fs = handle === undefined ? WITH_CALLBACKS : { ...WITH_CALLBACKS, close };
+    Reflect.apply(real[name], self, [path, { fs, ...options, fd: handle?.fd ?? fd }]);
+    return self;
+  }
+  Object.setPrototypeOf(Stream.prototype, real[name].prototype);
+  return Object.defineProperty(Stream, "name", { value: name });
+}
+
+const [ReadStream, WriteStream] = [streamOf("ReadStream"), streamOf("WriteStream")];
+const createReadStream = (path: unknown, options: unknown) => ReadStream(path, options);
+const createWriteStream = (path: unknown, options: unknown) => WriteStream(path, options);
+
+const promised =
+  (name: string): Callback =>
+  (...values) =>
+    own().promises[name]!(...values);
+
+const PROMISES = {
+  ...Object.fromEntries(
+    NAMES.filter((name) => name in real.promises).map((name) => [name, promised(name)]),
+  ),
+  watch: refused("watch of node:fs/promises", NO_WATCH),
+};
+
+const MEMBERS: Functions = {
+  ...WITH_CALLBACKS,
+  ...Object.fromEntries(NAMES.map((name) => [`${name}Sync`, atOnce(name)])),
+  watch: refused("watch of node:fs", NO_WATCH),
+  watchFile: refused("watchFile of node:fs", NO_WATCH),
+  ReadStream,
+  WriteStream,
+  FileReadStream: ReadStream,
+  FileWriteStream: WriteStream,
+  createReadStream,
+  createWriteStream,
+};
+for (const name of ["realpath", "realpathSync"])
+  Object.assign(MEMBERS[name]!, { native: MEMBERS[name] });
+
+export const fsPromises = (): object => ({ ...PROMISES, constants: fileClasses().constants });
+export const fs = (): object => ({ ...MEMBERS, ...fileClasses() });

@@ -1,0 +1,253 @@
+/**
+ * The files of one node, through all its lives. memfs has the paths, flags and errors. This file adds a page cache and a
+ * journal like those of ext4: it records how to undo each change that is not durable yet, and undoes some after a loss
+ * of power. It uses the inodes and links of memfs, whose version is pinned.
+ */
+import { posix } from "node:path";
+import type * as Memfs from "memfs";
+import type { NodeBundle } from "../../../protocols/program.js";
+import { running } from "../loop.js";
+import { USER } from "../process.js";
+import { randomUnit } from "../random.js";
+import { ownStdio } from "../stdio.js";
+
+type Core = Memfs.Volume["_core"];
+type Link = Core["root"];
+type Inode = Link["node"];
+
+/** Linux writes dirty pages back after this time, vm.dirty_expire_centisecs. */
+const WRITE_BACK_MS = 30_000;
+/** ext4 commits its journal this often, and with each fsync. */
+const COMMIT_MS = 5000;
+/** A disk overwrites a sector whole or not at all. */
+const SECTOR_BYTES = 512;
+/** Node itself has the descriptors below. */
+const FIRST_FD = 17;
+/** The flags of Linux, which memfs has on every machine. O_SYNC includes O_DSYNC. */
+const O_CREAT = 0o100;
+const O_DSYNC = 0o10000;
+
+/** A write, or a truncation at `at`. */
+interface DataChange {
+  readonly atMs: number;
+  readonly inode: Inode;
+  readonly at: number;
+  /** Of a write; 0 for a truncation. */
+  readonly length: number;
+  readonly oldSize: number;
+  readonly oldBytes: Buffer;
+  isSynced: boolean;
+}
+
+interface NameChange {
+  readonly atMs: number;
+  readonly removed?: Link;
+  undo(): void;
+}
+
+let memfs: Omit<typeof Memfs, "default"> | undefined;
+
+/** Only runs of nodes pay for it. It must not load during a trial, because it keeps the globals that it finds. */
+export async function loadMemfs(): Promise<void> {
+  memfs ??= (await import("memfs")).default;
+}
+
+/** The members of node:fs that belong to no volume. The constants are those of Linux, on every machine. */
+export function fileClasses() {
+  const { constants, Stats, Dirent, Dir } = memfs!.fs;
+  return { constants, Stats, Dirent, Dir };
+}
+
+/** The data files of each bundle. All volumes share these bytes until they write. */
+const decoded = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
+
+const nowMs = (): number => running().world.nowMs();
+const upTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
+
+export class Volume {
+  /** The number of files whose content the node has changed. */
+  filesWritten = 0;
+  readonly #core: Core;
+  readonly #created: Set<string>;
+  /** Both are in the order of time. */
+  #data: DataChange[] = [];
+  #names: NameChange[] = [];
+  readonly #unsynced = new WeakMap<Inode, DataChange[]>();
+  readonly #shared = new WeakSet<Inode>();
+  #isRecording = false;
+  #powerLostMs: number | undefined;
+  #bundleKey: string | undefined;
+
+  /** @param created gets the path of each file and folder that the node creates */
+  constructor(created: Set<string>) {
+    this.#created = created;
+    const core = (this.#core = new memfs!.Volume()._core);
+    const process = { cwd: () => "/", platform: "linux", env: {}, emitWarning: () => undefined };
+    Object.assign(core, { process: { ...process, getuid: () => USER, getgid: () => USER } });
+    const [createNode, write] = [core.createNode.bind(core), core.write.bind(core)];
+    core.createNode = (mode) => this.#watchInode(createNode(mode));
+    // A removed file may come back, so its number is not used again.
+    core.deleteNode = () => undefined;
+    // memfs counts descriptors in a static field, which would outlive the trial.
+    core["newFdNumber"] = () => {
+      let fd = FIRST_FD;
+      while (fd in core.fds) fd++;
+      core.releasedFds.length = 0;
+      return fd;
+    };
+    core.write = (fd, bytes, offset = 0, length = bytes.length - offset, position) => {
+      if (fd === 1 || fd === 2)
+        return (ownStdio().write(fd, bytes.subarray(offset, offset + length)), length);
+      const written = write(fd, bytes, offset, length, position);
+      if (this.isSynchronous(fd)) this.sync(fd);
+      return written;
+    };
+    this.#watchInode(core.root.node);
+    this.#watchFolder(core.root);
+    core.mkdirp("/tmp", 0o777);
+  }
+
+  /** The functions of memfs on these files, for one life. */
+  mount(bundle: NodeBundle): Memfs.Volume {
+    if (bundle.key !== this.#bundleKey) this.#install(bundle);
+    this.#isRecording = true;
+    return new memfs!.Volume(this.#core);
+  }
+
+  /** The next `restart` undoes changes that were not durable at this time. */
+  losePower(atMs: number): void {
+    this.#powerLostMs ??= atMs;
+  }
+
+  /** Call it in the first turn of each life. */
+  restart(): void {
+    Object.assign(this.#core, { fds: {}, openFiles: 0 });
+    const lostMs = this.#powerLostMs;
+    if (lostMs === undefined) return;
+    [this.#powerLostMs, this.#isRecording] = [undefined, false];
+    const names = this.#names.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
+    for (const change of names.slice(upTo(names.length)).reverse()) change.undo();
+    const dirty = this.#data.filter((each) => !each.isSynced && each.atMs + WRITE_BACK_MS > lostMs);
+    for (const changes of Map.groupBy(dirty, ({ inode }) => inode).values()) tear(changes);
+    [this.#names, this.#data] = [[], []];
+  }
+
+  /** fsync: the content of this file, and all names. */
+  sync(fd: number): void {
+    if (fd === 1 || fd === 2) return;
+    const { node } = this.#core.getFileByFdOrThrow(fd, "fsync");
+    for (const change of this.#unsynced.get(node)?.splice(0) ?? []) change.isSynced = true;
+    this.#names = [];
+  }
+
+  /** true for a descriptor whose writes are durable when they return. */
+  isSynchronous(fd: unknown): boolean {
+    return typeof fd === "number" && ((this.#core.fds[fd]?.flags ?? 0) & O_DSYNC) !== 0;
+  }
+
+  #install(bundle: NodeBundle): void {
+    const files = Object.entries(bundle.files ?? {});
+    if (!decoded.has(bundle))
+      decoded.set(
+        bundle,
+        files.map(([path, text]) => [path, copyOf(Buffer.from(text, "base64"))]),
+      );
+    [this.#bundleKey, this.#isRecording] = [bundle.key, false];
+    for (const [path, bytes] of decoded.get(bundle)!) {
+      this.#core.mkdirp(posix.dirname(path), 0o777);
+      const fd = this.#core.open(path, O_CREAT, 0o666);
+      const file = this.#core.fds[fd]!;
+      Object.assign(file.node, { buf: bytes, size: bytes.length, capacity: bytes.length });
+      this.#shared.add(file.node);
+      this.#core.close(fd);
+    }
+  }
+
+  #watchInode(inode: Inode): Inode {
+    const [write, truncate] = [inode.write.bind(inode), inode.truncate.bind(inode)];
+    // Nothing reads this table, and it would hold each replaced file.
+    delete this.#core.inodes[inode.ino];
+    inode.write = (bytes, offset = 0, length = bytes.length, at = 0) => {
+      if (length > 0) this.#noteData(inode, at, length);
+      return write(bytes, offset, length, at);
+    };
+    inode.truncate = (size = 0) => {
+      if (size !== inode.getSize()) this.#noteData(inode, size, 0);
+      truncate(size);
+    };
+    // memfs would ask for the user of the real process.
+    inode.canRead = () => (inode.perm & 0o400) !== 0;
+    inode.canWrite = () => (inode.perm & 0o200) !== 0;
+    inode.canExecute = () => (inode.perm & 0o100) !== 0;
+    return inode;
+  }
+
+  #noteData(inode: Inode, at: number, length: number): void {
+    if (!this.#isRecording) return;
+    if (this.#shared.delete(inode)) inode.buf = copyOf(inode.buf);
+    const [atMs, oldSize] = [nowMs(), inode.getSize()];
+    const end = length === 0 ? oldSize : Math.min(oldSize, at + length);
+    const oldBytes = copyOf(inode.buf.subarray(at, end));
+    const change = { atMs, inode, at, length, oldSize, oldBytes, isSynced: false };
+    if (!this.#unsynced.has(inode)) {
+      this.#unsynced.set(inode, []);
+      this.filesWritten++;
+    }
+    this.#data = withRecent(this.#data, change, WRITE_BACK_MS);
+    this.#unsynced.set(inode, withRecent(this.#unsynced.get(inode)!, change, WRITE_BACK_MS));
+  }
+
+  #watchFolder(folder: Link): void {
+    const [add, remove] = [folder.setChild.bind(folder), folder.deleteChild.bind(folder)];
+    const putBack = (name: string, link: Link): void => {
+      Object.assign(link, { name, steps: [...folder.steps, name] });
+      link.node.nlink ||= 1;
+      add(name, link);
+    };
+    folder.deleteChild = (removed) => {
+      const name = removed.getName();
+      remove(removed);
+      this.#noteName({ atMs: nowMs(), removed, undo: () => putBack(name, removed) });
+    };
+    folder.setChild = (name, given) => {
+      const [link, replaced] = [given!, folder.children.get(name)];
+      if (replaced !== undefined) remove(replaced);
+      if (link.node.isDirectory() && !Object.hasOwn(link, "setChild")) this.#watchFolder(link);
+      // A rename removes and adds in one change.
+      const moved = this.#names.at(-1)?.removed === link ? this.#names.pop() : undefined;
+      const undo = (): void => {
+        remove(link);
+        if (replaced !== undefined) putBack(name, replaced);
+        moved?.undo();
+      };
+      this.#noteName({ atMs: nowMs(), undo });
+      if (this.#isRecording) this.#created.add(link.getPath());
+      return add(name, link);
+    };
+  }
+
+  #noteName(change: NameChange): void {
+    if (this.#isRecording) this.#names = withRecent(this.#names, change, COMMIT_MS);
+  }
+}
+
+const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
+
+/** Adds a change. Those that have become durable by their age are dropped in batches. */
+function withRecent<T extends { atMs: number }>(changes: T[], change: T, ageMs: number): T[] {
+  changes.push(change);
+  if (changes[0]!.atMs + 2 * ageMs > change.atMs) return changes;
+  return changes.filter(({ atMs }) => atMs + ageMs > change.atMs);
+}
+
+/** Keeps a random number of the first changes of a file, and a part of the next one. */
+function tear(changes: readonly DataChange[]): void {
+  const lost = changes.slice(upTo(changes.length)).reverse();
+  for (const change of lost) {
+    const { inode, at, length, oldSize, oldBytes } = change;
+    let end = change === lost.at(-1) && length > 0 ? at + upTo(length - 1) : at;
+    if (end < oldSize) end = Math.max(at, end - (end % SECTOR_BYTES));
+    inode.truncate(end > at ? Math.max(oldSize, end) : oldSize);
+    inode.write(oldBytes, end - at, oldBytes.length - (end - at), end);
+  }
+}

@@ -1,0 +1,62 @@
+/** The standard streams of a node. Output goes to the log, unless a wrapper takes the lines of stdout. */
+import { Readable, Writable } from "node:stream";
+import { StringDecoder } from "node:string_decoder";
+import { guarded, perNode, running, type Callback } from "./loop.js";
+
+/** Adds text to the log of the running node. */
+export function print(text: string): void {
+  const { failure, world } = running();
+  if (failure === undefined) world.print(text);
+}
+
+/** Each stream is made when it is first used. */
+class Stdio {
+  #stdin: Readable | undefined;
+  readonly #outputs: Writable[] = [];
+  readonly #decoders: StringDecoder[] = [];
+  #onLine: Callback | undefined;
+  #unfinished = "";
+
+  get stdin(): Readable {
+    const same = (): unknown => this.#stdin;
+    this.#stdin ??= Object.assign(new Readable({ read() {} }), { fd: 0, ref: same, unref: same });
+    return this.#stdin;
+  }
+
+  get stdout(): Writable {
+    return this.#output(1);
+  }
+
+  get stderr(): Writable {
+    return this.#output(2);
+  }
+
+  /** The bytes arrive as input, later in this turn. @param data null ends the input */
+  feed(data: string | Uint8Array | null): void {
+    const bytes = data === null ? null : Buffer.from(data);
+    running().onInput(() => this.stdin.push(bytes));
+  }
+
+  /** The listener is called during the write, so it also gets the last lines of a node that then exits. */
+  takeLines(listener: (line: string) => unknown): void {
+    this.#onLine = listener as Callback;
+  }
+
+  write(fd: 1 | 2, bytes: Uint8Array): void {
+    const text = (this.#decoders[fd] ??= new StringDecoder()).write(bytes);
+    if (fd === 2 || this.#onLine === undefined) return print(text);
+    const lines = (this.#unfinished + text).split(/\r?\n/);
+    this.#unfinished = lines.pop()!;
+    for (const line of lines) guarded(this.#onLine, [line]);
+  }
+
+  #output(fd: 1 | 2): Writable {
+    const write = (bytes: Buffer, _: unknown, done: () => void): void => {
+      this.write(fd, bytes);
+      done();
+    };
+    return (this.#outputs[fd] ??= Object.assign(new Writable({ write }), { fd, isTTY: false }));
+  }
+}
+
+export const ownStdio = perNode(() => new Stdio());
