@@ -14,7 +14,7 @@ export { clearLinks } from "./runtime/peers/overlay";
 export * from "./runtime/nodes/programs";
 export { acquit, convict, countBeliever, forgetBelievers, measureBeliefs, subjectOf } from "./runtime/models/subjects";
 export { firstActor, nextActor, sortPhases } from "./runtime/nodes/timers";
-export { reconnect } from "./runtime/network/stalls";
+export { reconnect, stalledUntil } from "./runtime/network/stalls";
 export { endDepartures } from "./runtime/network/transport";
 export { openStretch, skipToMessages } from "./runtime/messages/wheel";
 /** Overlays that change during a trial. */

@@ -30,7 +30,7 @@ it("fails a commit that doubles the traffic, and names the measure", async () =>
     ...FLAGS,
   );
   expect(stdout.replace(/\s+/g, " ")).toMatch(
-    /ring\.node\.ts regressed: bytesPerNode .* \+100 %\./,
+    /bytesPerNode [^%]* \+100 %.*ring\.node\.ts regressed: payloadBytesPerNode /,
   );
   expect(code).toBe(1);
 });
@@ -41,6 +41,8 @@ it("passes a commit that changes nothing in the cluster, and has compared each m
   expect(Object.fromEntries(rows.map(({ metric, verdict }) => [metric, verdict.state]))).toEqual({
     messagesPerNode: "same",
     bytesPerNode: "same",
+    payloadBytesPerNode: "same",
+    writesPerNode: "same",
     workPerNode: "same",
     allHaveHeardAfterFault: "same",
     allHaveHeardLasting: "same",

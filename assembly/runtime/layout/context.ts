@@ -298,6 +298,10 @@ export const LATER_LOSS_BELOW: u32 = 273;
 export const LATER_UNACKED_BELOW: u32 = 274;
 /** Memory for the record that `recover` returns (recovery in network.ts). */
 export const RECOVERY: u32 = 268; // length RECOVERY_WORDS
+/** 1 when messages over connections wait for a link beyond queueMs, because their senders have flow control. */
+export const STREAMS_WAIT: u32 = 279;
+/** Outages that end only the process of a node, by bit. Its machine answers a connection with a reset. */
+export const KILLING_OUTAGES: u32 = 280;
 /** Ticks after which a connection without an acknowledgement breaks; kind of the timer that reports it, or 0. */
 export const BREAK_TICKS: u32 = 281;
 export const BREAK_KIND: u32 = 282;

@@ -4,15 +4,18 @@
  */
 import { getU32, setU32 } from "../../memory";
 import {
-  BREAK_KIND, BREAK_TICKS, CHECKS_HELD, EVENT_CLOCK, KIND_FLAGS_AT, LEAVING_BREAK, LEAVING_HELD, OWN_WORDS_END,
-  RETURN_KIND, STRETCH_TICKS, TICK,
+  BREAK_KIND, BREAK_TICKS, CHECKS_HELD, EVENT_CLOCK, KILLING_OUTAGES, KIND_FLAGS_AT, LEAVING_BREAK, LEAVING_HELD,
+  OUTAGES_NOW, OUTAGE_HITS_AT, OWN_WORDS_END, RETURN_KIND, STRETCH_TICKS, TICK,
 } from "../layout/context";
 import {
-  ABANDONED, COUNTING_FLAGS, HEADER_WORDS, MARKED, MESSAGE_FROM, MESSAGE_INFO, ON_STREAM, OVER_TCP, PACKET_HANDLE, WAITED,
+  ABANDONED, COUNTING_FLAGS, HEADER_WORDS, IN_ORDER, MARKED, MESSAGE_FROM, MESSAGE_INFO, ON_STREAM, OVER_TCP, PACKET_HANDLE,
+  WAITED,
 } from "../layout/message";
+import { NO_EDGE } from "../layout/values";
 import { messageDelay, messageFrom, messageKind, messageTo } from "../messages/message";
 import { delayBits, writeMessage } from "../messages/write";
 import { ticksDown, wasDown } from "../nodes/lives";
+import { latencyOf } from "./delay";
 import { DROPPED } from "./links";
 import { beginsWithin, longestCut } from "./partitions";
 
@@ -79,12 +82,18 @@ export function ticksUntilBreak(c: u32, m: u32): u32 {
   if (kind == 0 || (getU32(getU32(c, KIND_FLAGS_AT), messageKind(m)) & OVER_TCP) == 0) return 0;
   if (kind == getU32(c, RETURN_KIND) && (getU32(m, PACKET_HANDLE) & ON_STREAM) == 0) return 0;
   if (getU32(c, EVENT_CLOCK) == 0) return 1;
+  if (isKilled(c, messageTo(m))) return latencyOf(c, messageTo(m), messageFrom(m), IN_ORDER, NO_EDGE);
   // A node that is back answers with a reset. One that stays down is silent.
   const limit = getU32(c, BREAK_TICKS);
   const left = limit > messageDelay(m) ? limit - messageDelay(m) : 0;
   const down = ticksDown(c, messageTo(m));
   const reset = (down < left ? down : left) + getU32(c, STRETCH_TICKS);
   return reset > left && left >= getU32(c, STRETCH_TICKS) ? left : reset;
+}
+
+function isKilled(c: u32, node: u32): bool {
+  const killing = getU32(c, KILLING_OUTAGES) & getU32(c, OUTAGES_NOW);
+  return killing != 0 && (getU32(getU32(c, OUTAGE_HITS_AT), node) & killing) != 0;
 }
 
 /**

@@ -32,11 +32,12 @@ function rateOf(c: u32, node: u32, direction: u32): f64 {
 
 /**
  * Adds work to a queue, which is the time at which it will be empty.
+ * @param waits true: the work is never dropped
  * @returns ticks until the work starts; FULL, and the drop is counted, when that would be later than queueMs
  */
-function enqueue(c: u32, table: u32, index: u32, ticks: f64): f64 {
+function enqueue(c: u32, table: u32, index: u32, ticks: f64, waits: bool): f64 {
   const now = toF64(getU32(c, TICK));
-  if (getF64(table, index) - now <= getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT)) return extend(c, table, index, ticks);
+  if (waits || getF64(table, index) - now <= getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT)) return extend(c, table, index, ticks);
   setU32(c, QUEUE_DROPS, getU32(c, QUEUE_DROPS) + 1);
   return FULL;
 }
@@ -50,12 +51,12 @@ function extend(c: u32, table: u32, index: u32, ticks: f64): f64 {
 }
 
 /** Queues a message that uses the uplink for `ticks`, behind all earlier ones. @returns its wait, or FULL */
-export function queueUp(c: u32, node: u32, ticks: f64): f64 {
-  return enqueue(c, getU32(c, UPLINK_AT), node, ticks);
+export function queueUp(c: u32, node: u32, ticks: f64, waits: bool): f64 {
+  return enqueue(c, getU32(c, UPLINK_AT), node, ticks, waits);
 }
 /** A small message over a connection waits only for other small ones and for datagrams. Later bursts wait for it. */
-export function queueSmallUp(c: u32, node: u32, ticks: f64): f64 {
-  const wait = enqueue(c, trafficOf(c, node), SMALL_BUSY, ticks);
+export function queueSmallUp(c: u32, node: u32, ticks: f64, waits: bool): f64 {
+  const wait = enqueue(c, trafficOf(c, node), SMALL_BUSY, ticks, waits);
   if (wait != FULL) extend(c, getU32(c, UPLINK_AT), node, ticks);
   return wait;
 }
@@ -74,9 +75,9 @@ export function downlinkTicks(c: u32, node: u32, bytes: f64): f64 {
  * Puts a message into the queue of a downlink. It takes its bytes from the open transfers.
  * @returns whole ticks, or DROPPED
  */
-export function queueDown(c: u32, node: u32, bytes: f64): u32 {
+export function queueDown(c: u32, node: u32, bytes: f64, waits: bool): u32 {
   const ticks = bytes / rateOf(c, node, DOWN);
-  const wait = enqueue(c, getU32(c, DOWNLINK_AT), node, ticks);
+  const wait = enqueue(c, getU32(c, DOWNLINK_AT), node, ticks, waits);
   if (wait == FULL) return DROPPED;
   if (getU32(c, NODE_TRAFFIC_AT) != 0) shareDown(c, node, bytes, ticks);
   return wholeTicks(wait + ticks);
@@ -102,7 +103,7 @@ export function passesDownAtOnce(c: u32, node: u32, bytes: f64): bool {
 export function openTransfer(c: u32, node: u32, bytes: f64): u32 {
   const traffic = trafficOf(c, node);
   const rate = rateOf(c, node, DOWN);
-  const wait = enqueue(c, traffic, DRAINED, bytes / rate);
+  const wait = enqueue(c, traffic, DRAINED, bytes / rate, false);
   if (wait == FULL) return DROPPED;
   serve(c, traffic, rate);
   const open = getU32(traffic, OPEN_TRANSFERS);

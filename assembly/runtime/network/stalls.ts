@@ -46,6 +46,15 @@ export function reconnect(c: u32, from: u32, to: u32): void {
   const connection = getU32(c, RECOVERS) == 0 ? 0 : findConnection(c, from, to);
   if (hasRecovered(c, connection) || (connection != 0 && isInterrupted(c, stallOf(c, connection)))) forget(c, connection);
 }
+
+/** The tick at which the last stall from one node to the other ends, or breaks their connection; 0 without any. */
+export function stalledUntil(c: u32, from: u32, to: u32): u32 {
+  const connection = getU32(c, RECOVERS) == 0 ? 0 : findConnection(c, from, to);
+  if (connection == 0) return 0;
+  const stall = stallOf(c, connection);
+  return getU32(stall, isGivenUp(stall) ? BREAKS_AT : RESUME);
+}
+
 function forget(c: u32, connection: u32): void {
   clearShort(stallOf(c, connection), STALL_WORDS << 2);
   setU32(connection, REACH, 0);

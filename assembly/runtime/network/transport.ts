@@ -11,7 +11,7 @@ import {
   ALL_CUTS, BURSTS, BUSY_CLOSED, BYTES_LEFT, CHECKS_DEPARTURES, CONNECTED_LEFT, CONNECTION_STATE, DATAGRAMS_LEFT, DOWNLINK_AT,
   EVENT_CLOCK, HANDSHAKE_RTTS, HAS_TAILS, LAST_SENT_AT, LEAVING_BREAK, LEAVING_DUE, LEAVING_HELD, LEAVING_LATENCY, LEAVING_SIZE,
   NODE_TRAFFIC_AT, OUTAGE_AMOUNTS_AT, OUTAGE_HITS_AT, OWN_WORDS_END, RECOVERS, RESEND_TICKS, RESENT_TO, SHARES_DOWNLINK,
-  SHARES_UPLINK, SLOW_NOW, TICK, UNACKED_BELOW, UPLINK_AT, WAITS_FOR_WINDOW,
+  SHARES_UPLINK, SLOW_NOW, STREAMS_WAIT, TICK, UNACKED_BELOW, UPLINK_AT, WAITS_FOR_WINDOW,
 } from "../layout/context";
 import {
   ABANDONED, CONNECTED, COUNTING_FLAGS, DUE_TICK, HEADER_WORDS, IN_ORDER, MARKED, MESSAGE_FROM, MESSAGE_INFO, MESSAGE_TO,
@@ -107,7 +107,7 @@ function sizeWord(size: f64, isConnected: bool): u32 {
 /** Queues a datagram. It sets LEAVING_DUE for a large one. @returns as `departure` @inline */
 export function throughUplink(c: u32, from: u32, size: f64, delay: u32): u32 {
   const ticks = uplinkTicks(c, from, size);
-  const wait = queueUp(c, from, ticks);
+  const wait = queueUp(c, from, ticks, false);
   if (wait == FULL) return DROPPED;
   if (getU32(c, SHARES_UPLINK) != 0) noteDatagramUp(c, from, ticks);
   const due = wait + ticks + 0.5 < 1.0 ? delay : delay + wholeTicks(wait + ticks);
@@ -237,7 +237,8 @@ function leaveUplink(c: u32, node: u32, size: f64): f64 {
   if (getU32(c, UPLINK_AT) == 0) return 0.0;
   const ticks = uplinkTicks(c, node, size / PAYLOAD_SHARE);
   const isSmall = getU32(c, SHARES_UPLINK) != 0 && size < toF64(LARGE_BYTES);
-  const wait = isSmall ? queueSmallUp(c, node, ticks) : queueUp(c, node, ticks);
+  const waits = getU32(c, STREAMS_WAIT) != 0;
+  const wait = isSmall ? queueSmallUp(c, node, ticks, waits) : queueUp(c, node, ticks, waits);
   if (wait == FULL) return FULL;
   if (!opensBurst(c)) return wait + ticks;
   const traffic = trafficOf(c, node);
@@ -399,7 +400,7 @@ function enterDownlink(c: u32, m: u32): u32 {
   const isConnected = (getU32(tail, TAIL_SIZE) & CONNECTED) != 0 && getU32(c, NODE_TRAFFIC_AT) != 0;
   if (isConnected) connect(c, to, getU32(m, MESSAGE_FROM));
   if (getU32(c, DOWNLINK_AT) == 0) return 0;
-  if (!isConnected) return queueDown(c, to, toF64(size));
+  if (!isConnected) return queueDown(c, to, toF64(size), false);
   const bytes = toF64(size) / PAYLOAD_SHARE;
   const now = getU32(c, TICK);
   const held = getU32(trafficOf(c, to), HELD_UNTIL);
@@ -409,7 +410,7 @@ function enterDownlink(c: u32, m: u32): u32 {
     takeNumber(c, m, openConnection(c, to, getU32(m, MESSAGE_FROM)), goal | TRANSFERRING);
     return held < now ? 0 : held > now ? held - now : 1;
   }
-  const ticks = queueDown(c, to, bytes);
+  const ticks = queueDown(c, to, bytes, getU32(c, STREAMS_WAIT) != 0);
   if (ticks == DROPPED) return DROPPED;
   const connection = getU32(trafficOf(c, to), NUMBERED) == 0 ? 0 : findConnection(c, to, getU32(m, MESSAGE_FROM));
   if (connection != 0 && getU32(connection, NEXT_NUMBER) != getU32(connection, TURN)) takeNumber(c, m, connection, RECEIVED);

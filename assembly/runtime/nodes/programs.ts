@@ -3,17 +3,27 @@
  * stores the bytes of their messages; see src/simulator/programs. A message identifies its bytes by a handle. The
  * handle stays the same when the message returns to its sender undelivered.
  */
-import { setU32 } from "../../memory";
+import { addF64, getF64, getU32, setU32, toF64 } from "../../memory";
+import { BANDWIDTH_AT, BYTES_LEFT, DC_SIZE, DOWNLINK_AT, SLOW_NOW, UPLINK_AT } from "../layout/context";
 import { ARRIVED } from "../layout/counters";
-import { ALARM_LEFT, ALARM_LIFE, COPY, OVER_TCP, PACKET, PACKET_BYTES, PACKET_HANDLE, WAIT_MAX } from "../layout/message";
+import { ALARM_LEFT, ALARM_LIFE, COPY, IN_ORDER, OVER_TCP, PACKET, PACKET_BYTES, PACKET_HANDLE, WAIT_MAX } from "../layout/message";
+import { LONGEST_WAIT } from "../layout/network";
 import { NO_EDGE, NO_LINK } from "../layout/values";
-import { addArrived, countArrived } from "../access";
+import { addArrived, countArrived, countBytes } from "../access";
 import { later } from "../messages/mailbox";
 import { postOne } from "../messages/post-slowly";
 import { countPosted, enter, leave } from "../network/carry";
 import { latencyOf } from "../network/delay";
 import { DROPPED } from "../network/links";
+import { downlinkTicks, uplinkTicks } from "../network/rates";
+import { slowTicks } from "../network/transport";
+import { countCarried } from "../network/zones";
 import { hops, receiveRumor } from "../rumor/infection";
+
+/** Linux sizes a send buffer for twice the bytes in flight. */
+const WINDOW_ROUND_TRIPS: f64 = 2.0;
+/** One stream fills this share of a link's queue, so datagrams beside a few streams are not dropped. */
+const QUEUE_SHARE: f64 = 0.25;
 
 /** A datagram: the network may lose it. */
 export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32): void {
@@ -34,6 +44,23 @@ export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32
   const inOrder = ticks < after ? after : ticks;
   writePacket(enter(c, from, to, kind, 0, bytes, NO_LINK, latency, inOrder), handle, bytes);
   return ticks == DROPPED ? after : inOrder;
+}
+
+/** The bytes in flight that keep the slower link of a stream busy. Called while links have rates. */
+export function streamWindow(c: u32, from: u32, to: u32): f64 {
+  const up: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, 1.0);
+  const down: f64 = getU32(c, DOWNLINK_AT) == 0 ? 0.0 : downlinkTicks(c, to, 1.0);
+  const slow: u32 = getU32(c, SLOW_NOW) == 0 ? 0 : slowTicks(c, from, to);
+  const roundTrip = toF64((latencyOf(c, from, to, IN_ORDER, NO_EDGE) + slow) << 1);
+  const ticks = WINDOW_ROUND_TRIPS * roundTrip + QUEUE_SHARE * getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT);
+  return ticks / (up > down ? up : down);
+}
+
+/** Adds headers and acknowledgements of a stream to the traffic. They take no time: rates leave a share for them. */
+export function countHeaders(c: u32, from: u32, to: u32, bytes: u32): void {
+  countBytes(c, toF64(bytes));
+  addF64(c, BYTES_LEFT, toF64(bytes));
+  if (getU32(c, DC_SIZE) != 0) countCarried(c, to, from, bytes);
 }
 
 function writePacket(m: u32, handle: u32, bytes: u32): void {

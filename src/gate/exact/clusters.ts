@@ -28,10 +28,18 @@ const OUTPUT_BYTES_MAX = 2 ** 28;
 const NETWORK = ["--latency", "uniform:5:50", "--loss", "0.01"];
 const CRASH = { ofMembers: "1@20s", ofOthers: "1@10s..15s" } as const;
 /** Measures of cost. The times are those of the run's answer. */
-const COSTS = ["messagesPerNode", "bytesPerNode", "workPerNode"];
+const COSTS = [
+  "messagesPerNode",
+  "bytesPerNode",
+  "payloadBytesPerNode",
+  "writesPerNode",
+  "workPerNode",
+];
 const UNITS: Readonly<Record<string, string>> = {
   messagesPerNode: "messages",
   bytesPerNode: "bytes",
+  payloadBytesPerNode: "bytes",
+  writesPerNode: "writes",
   workPerNode: "blocks",
 };
 

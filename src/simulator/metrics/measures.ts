@@ -74,10 +74,32 @@ export const NODE_TEXTS = {
   },
 } as const satisfies Record<string, MeasureText>;
 
+/** Exact counts of TypeScript nodes. Their `bytesPerNode` adds an estimate of headers and acknowledgements. */
+const SOCKET_TEXTS = {
+  payloadBytesPerNode: {
+    label: "payload per node",
+    says: "# of payload per node",
+    total: true,
+    unit: "bytes",
+    better: "lower",
+    meaning:
+      "that a node sends in a trial, exactly; its traffic adds an estimate of headers and acknowledgements",
+  },
+  writesPerNode: {
+    label: "writes per node",
+    says: "# writes per node",
+    total: true,
+    unit: "number",
+    better: "lower",
+    meaning: "system calls with which a node writes to its sockets in a trial",
+  },
+} as const satisfies Record<string, MeasureText>;
+
 function programTexts({ declared, watch }: Program): Readonly<Record<string, MeasureText>> {
   const { cpuMsPerNode, workPerNode } = NODE_TEXTS;
   return {
     ...PROGRAM_TEXTS,
+    ...(declared !== undefined && SOCKET_TEXTS),
     // Counting and sampling slow the code down.
     ...(declared !== undefined && watch === undefined && { cpuMsPerNode }),
     ...(watch === "count" && { workPerNode }),

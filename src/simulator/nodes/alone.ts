@@ -11,6 +11,8 @@ import type { World } from "./world.js";
 
 /** A module may wait for timers as it loads. The copy runs this many of them without waiting. */
 const ALARMS_MAX = 10_000;
+/** Any size works: the copy can only connect to itself. */
+const IDLE_WINDOW_BYTES = 2 ** 20;
 
 /** A world in which nothing that a node does has an effect on the trial. */
 export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): World {
@@ -22,6 +24,12 @@ export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): Wo
     send: nothing,
     setAlarm: nothing,
     newConnection: () => 2 * count++,
+    streams: {
+      windowBytes: () => IDLE_WINDOW_BYTES,
+      readBytes: (waiting) => waiting,
+      noteWrite: nothing,
+      noteBreak: nothing,
+    },
     diskOf: () => new Disk(),
     diskDelayMs: () => 0,
     setting: (_, otherwise) => otherwise,

@@ -9,7 +9,12 @@ import { attachDisk } from "./files/module.js";
 import { ownGlobal } from "./globals.js";
 import { Loop, running } from "./loop.js";
 import { need, ownProcess } from "./modules.js";
-import { receiveSegment, takeBackSegment } from "./net/connection.js";
+import {
+  receiveSegment,
+  remoteConnections,
+  takeBackSegment,
+  type PeerFate,
+} from "./net/connection.js";
 import { ownConsole, unsetVariables } from "./process.js";
 import { BUNDLE_URL } from "./stack.js";
 import { ownStdio } from "./stdio.js";
@@ -89,14 +94,43 @@ export class Life {
     for (const listener of this.#rumorListeners) this.loop.turn(listener);
   }
 
+  /** Takes a packet, and runs a turn for it. */
   receive(packet: Packet): void {
     const take = packet.kind === PACKET.datagram ? receiveDatagram : receiveSegment;
     this.loop.turn(() => take(packet));
   }
 
-  /** The engine gave up a packet that this node sent on a connection. */
-  takeBack(packet: Packet, hasPeerRestarted: boolean): void {
-    this.loop.turn(() => takeBackSegment(packet, hasPeerRestarted));
+  /** Takes a packet that the node reads in its next turn. */
+  buffer(packet: Packet): void {
+    if (packet.kind === PACKET.datagram) this.loop.onInput(() => receiveDatagram(packet));
+    else this.#inKernel(() => receiveSegment(packet));
+  }
+
+  /** One pass of the event loop, in Node's order: the timers that are due, all input, and only then the immediates. */
+  wake(alarms: readonly number[] = []): void {
+    for (const alarm of alarms) this.loop.ring(alarm);
+    this.loop.turn(() => undefined);
+  }
+
+  /** The engine gave up a packet that this node sent on a connection. The node learns that in its next turn. */
+  takeBack(packet: Packet, fate: PeerFate): void {
+    this.#inKernel(() => takeBackSegment(packet, fate));
+  }
+
+  /** Breaks this node's ends of the connections to some peers, in the same way. @returns how many were in use */
+  sever(isPeer: (peer: number) => boolean): number {
+    const severed = () => remoteConnections().filter((each) => isPeer(each.peer) && each.sever());
+    return this.#inKernel(severed).length;
+  }
+
+  /** The process is killed, and its kernel resets the connections. */
+  resetConnections(): void {
+    this.#inKernel(() => remoteConnections().forEach((each) => each.reset()));
+  }
+
+  /** Runs none of the node's own code. */
+  #inKernel<T>(work: () => T): T {
+    return this.loop.look(this.loop.world, work);
   }
 
   /** A node that cannot start has failed, also when it listens for errors. */

@@ -183,6 +183,57 @@ const CASES: Readonly<Record<string, Case>> = {
     client: ({ net, stream, host }, port) =>
       stream(net.connect(port, host)).end(Buffer.alloc(2 ** 20, "abcdefg")),
   },
+  "small writes to a reader that has not begun": {
+    server: ({ net, stream }) =>
+      net.createServer({ pauseOnConnect: true }, (socket) =>
+        setTimeout(() => stream(socket).resume(), 100),
+      ),
+    client: ({ net, host }, port) => {
+      const socket = net.connect(port, host, () => {
+        socket.write("a");
+        setImmediate(() => socket.write("b", () => setImmediate(() => socket.end("c"))));
+      });
+    },
+  },
+  "destroy with unread bytes": {
+    server: ({ net }) =>
+      net.createServer({ pauseOnConnect: true }, (socket) =>
+        setTimeout(() => socket.destroy(), 100),
+      ),
+    client: ({ net, stream, host }, port) => stream(net.connect(port, host)).write("unread"),
+  },
+  "a write that waits for its reader": {
+    server: ({ net, say }) =>
+      net.createServer({ pauseOnConnect: true }, (socket) => {
+        socket.on("end", () => say(socket.bytesRead));
+        setTimeout(() => socket.resume(), 150);
+      }),
+    client: ({ net, watch, say, host }, port) => {
+      const socket = watch(net.connect(port, host), "drain finish close").resume();
+      socket.on("connect", () => {
+        say(socket.write(Buffer.alloc(2 ** 24), () => (say("written"), socket.end())));
+        setImmediate(() => say(socket.bytesWritten, socket.writableLength));
+      });
+    },
+  },
+  "destroy while a write waits": {
+    server: ({ net }) => net.createServer({ pauseOnConnect: true }),
+    client: ({ net, stream, say, host }, port) => {
+      const socket = stream(net.connect(port, host)).on("connect", () => {
+        socket.write(Buffer.alloc(2 ** 24), (error) => say("callback", error));
+        setTimeout(() => socket.destroy(), 50);
+      });
+    },
+  },
+  "the peer's address after close, and wrong timeouts": {
+    server: ({ net, say }) =>
+      net.createServer((socket) => socket.resume().on("close", () => say(socket.remoteAddress))),
+    client: ({ net, say, host, attempt }, port) => {
+      const socket = net.connect(port, host, () => (say(typeof socket.remotePort), socket.end()));
+      socket.resume().on("close", () => say(typeof socket.remotePort));
+      for (const ms of ["100", -1]) attempt(() => socket.setTimeout(ms as number));
+    },
+  },
   "datagrams in each form": {
     server: udpEcho,
     client: ({ udp, say, host }, port) => {

@@ -11,6 +11,9 @@ export const PACKET = {
   reset: 5,
   probe: 6,
   alive: 7,
+  /** Data, after which the sender expects `window` as soon as the receiver has read it. */
+  push: 8,
+  window: 9,
 } as const;
 
 export interface Packet {
@@ -24,6 +27,18 @@ export interface Packet {
   /** Counts the packets that one end has sent with data, and its last one. */
   readonly number: number;
   readonly body: Buffer;
+}
+
+/** What the kernel of a node asks about its connections, and tells of them. */
+export interface StreamRules {
+  /** The most bytes that may be under way to a peer, or unread there. */
+  windowBytes(peer: number): number;
+  /** How many of the waiting bytes the next read takes; at least one. */
+  readBytes(waiting: number): number;
+  /** A system call has written bytes. @param addsSegment true: they share no segment with the write before them */
+  noteWrite(peer: number, addsSegment: boolean): void;
+  /** An open connection has ended with an error. */
+  noteBreak(end: number): void;
 }
 
 export interface World {
@@ -40,6 +55,7 @@ export interface World {
   setAlarm(id: number, atMs: number): void;
   /** A number for the first end of a connection. It is even, and no earlier life of any node had it. */
   newConnection(): number;
+  readonly streams: StreamRules;
   diskOf(node: number): Disk;
   /** What a slow disk adds to each asynchronous system call on files. */
   diskDelayMs(node: number): number;

@@ -1,6 +1,7 @@
 /** What a program may ask of its host: the imports of its module. */
 import { BrokenLaw } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
+import { NEVER } from "../engine/environment/environment.js";
 import type { Beliefs } from "./beliefs.js";
 import { NodeFault } from "./fault.js";
 import {
@@ -43,11 +44,15 @@ export class Calls {
   readonly skews: Skews;
   usesDatagrams = false;
   reportedMember = false;
+  /** The tick at which the bytes of streams arrive that were sent before the last fault ended, and their backoff is over. */
+  heldUntil = 0;
   readonly laws = new ReportedLaws();
   /** Set once: instances import from here. */
   instances!: Instances;
   readonly #stage: Stage;
   readonly #parts: Parts;
+  /** The last tick at which a fault begins or ends. */
+  readonly #calmFrom: number;
   readonly #values: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
@@ -64,7 +69,12 @@ export class Calls {
     this.skews = new Skews(stage);
     this.#parts = parts;
     this.#values = values;
-    const { nodes } = stage.plan;
+    const { nodes, environment } = stage.plan;
+    const edges = [
+      ...environment.outages.flatMap(({ from, until, ends = 0 }) => [from, until, ends]),
+      ...environment.partitions.flatMap(({ from, until }) => [from, until]),
+    ];
+    this.#calmFrom = Math.max(0, ...edges.filter((tick) => tick < NEVER));
     this.#randomCount = new Uint32Array(nodes);
     this.#informed = new Uint8Array(nodes);
   }
@@ -143,6 +153,9 @@ export class Calls {
     // The low bits of a handle are free.
     const ticks = kernels.sendOnStream(context, self, to, place + STREAM, length, after);
     this.#streams.set(stream, tick + ticks);
+    if (tick >= this.#calmFrom) return;
+    const stalled = kernels.stalledUntil(context, self, to);
+    this.heldUntil = Math.max(this.heldUntil, tick + ticks, stalled);
   }
 
   setTimer(id: number, ticks: number): void {

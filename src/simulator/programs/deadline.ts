@@ -13,6 +13,7 @@ export const CALL = {
   returned: 5,
   view: 6,
   law: 7,
+  wake: 8,
 } as const;
 export const CALL_NAMES: readonly string[] = ["", ...Object.keys(CALL)];
 
@@ -24,6 +25,7 @@ const SCRIPT_CALLS: Readonly<Record<string, string>> = {
   inform: "the listener of onRumor",
   returned: "the handler of a broken connection",
   view: "its view",
+  wake: "a timer or the handler of a packet",
 };
 
 /** u32 words of the field `calls`: the node, the call, how many there were, 1 while it runs. */

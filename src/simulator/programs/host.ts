@@ -16,6 +16,7 @@ import {
   MESSAGE_TO,
   PACKET_BYTES,
   PACKET_HANDLE,
+  WAITED,
 } from "../../../assembly/runtime/layout/message.js";
 import type { TrialPlan } from "../engine/plan/plan.js";
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
@@ -57,6 +58,8 @@ export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork {
   readonly settings: Readonly<Record<string, number>>;
   readonly log: readonly string[];
   readonly usesStreams: boolean;
+  /** When the bytes arrive that TCP held at the end of the last fault, even if the trial ends before. Absent without any. */
+  readonly heldUntilMs?: number;
   /** Each is set if it happened: a node sent a datagram; read a skewed clock; lost data with its disk. */
   readonly usesDatagrams?: boolean;
   readonly sawSkew?: boolean;
@@ -142,7 +145,7 @@ export class ProgramHost {
   #receive(context: number): void {
     const { kernels, words } = this.#stage;
     this.#stage.context = context;
-    this.#startAfterPause();
+    this.#endPauses();
     kernels.openInbox(context);
     for (let m = kernels.nextMessage(context); m !== 0; m = kernels.nextMessage(context)) {
       const at = m >>> 2;
@@ -152,10 +155,14 @@ export class ProgramHost {
       else if (kind === CHANGE) this.#followChurn(node);
       else this.#take(node, at);
     }
+    for (const node of this.scripts?.heldNodes() ?? []) this.#call(node, CALL.wake, node, 0, 0, 0);
   }
 
-  /** A node that was paused at the time of its start starts when the pause ends, before it gets the messages that waited. */
-  #startAfterPause(): void {
+  /**
+   * A node that was paused at the time of its start starts when the pause ends, before it gets the messages that waited.
+   * One that was running continues with all of them at once.
+   */
+  #endPauses(): void {
     const stage = this.#stage;
     const [shard, pauses] = [stage.at(CONTEXT.SHARD), stage.at(CONTEXT.PAUSES_NOW)];
     const over = this.#pauses[shard]! & ~pauses;
@@ -163,9 +170,10 @@ export class ProgramHost {
     if (over === 0) return;
     const hits = stage.fieldAt("outageHits")!;
     for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++) {
-      const wasHeld =
-        this.#states[node] === STATE.waiting && (stage.words[hits + node]! & over) !== 0;
-      if (wasHeld && stage.kernels.isUp(stage.context, node) === 1) this.#start(node);
+      const wasPaused = (stage.words[hits + node]! & over) !== 0;
+      if (!wasPaused || stage.kernels.isUp(stage.context, node) === 0) continue;
+      if (this.#states[node] === STATE.waiting) this.#start(node);
+      if (this.#states[node] === STATE.running && !this.#isPaused(node)) this.scripts?.hold(node);
     }
   }
 
@@ -223,7 +231,9 @@ export class ProgramHost {
 
   output(): ProgramOutput {
     const { settings, log, usesStreams, usesDatagrams, skews } = this.#calls;
+    const heldUntilMs = this.#calls.heldUntil * this.#stage.plan.clock.tickMs;
     const happened = {
+      ...(heldUntilMs > 0 && { heldUntilMs }),
       ...(usesDatagrams && { usesDatagrams }),
       ...(skews.isSeen && { sawSkew: true }),
       ...(this.#lostDisk && { lostDisk: true }),
@@ -375,6 +385,8 @@ export class ProgramHost {
       const comesAgain = this.#stage.at(CONTEXT.INBOX_REPEAT) !== 0;
       const state = this.#states[node];
       if (isHeard && !(comesAgain && how === STREAM)) {
+        const hasWaited = how === STREAM && (words[at + MESSAGE_INFO]! & WAITED) !== 0;
+        if (state === STATE.running && hasWaited) this.scripts?.hold(node);
         if (state === STATE.running) this.#call(node, CALL.message, from, place, length, how);
         else if (state !== STATE.dead && how === STREAM)
           this.#runner.early?.(node, from, place, length);
@@ -406,6 +418,7 @@ export class ProgramHost {
       else if (kind === CALL.timer) runner.timer(node, value);
       else if (kind === CALL.inform) runner.inform(node);
       else if (kind === CALL.returned) runner.returned!(node, value, length);
+      else if (kind === CALL.wake) this.scripts!.wake(node);
       else runner.start(node);
     } catch (error) {
       this.#bury(node, kind, error);

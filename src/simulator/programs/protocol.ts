@@ -19,7 +19,7 @@ import { CALL_WORDS } from "./deadline.js";
 import { declaredProtocol } from "./declared/measures.js";
 import { isRolling } from "./mix.js";
 
-/** UDP over IPv4: 20 + 8 bytes. The larger header of TCP is ignored. */
+/** UDP over IPv4: 20 + 8 bytes. TypeScript nodes add what TCP needs beyond that (streams.ts). */
 const HEADER_BYTES = 28;
 /** Of the engine's table of parameters one entry is that of tracked subjects. */
 export const SETTINGS_MAX = PARAMETERS_MAX - 1;

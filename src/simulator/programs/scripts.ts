@@ -18,6 +18,7 @@ import { DATAGRAM, REPORT, STREAM } from "./interface.js";
 import { HeldMemory } from "./memory-limit.js";
 import { moduleOf } from "./mix.js";
 import type { Death, Runner, RunnerOutput, RunnerParts } from "./runner.js";
+import { Streams, type StreamOutput } from "./streams.js";
 
 /** The words before the bytes of a packet. They stand for the headers of UDP and TCP, which the engine counts itself. */
 const HEAD = { kind: 0, ports: 1, end: 2, number: 3, to: 4 } as const;
@@ -33,6 +34,8 @@ const VIEW_DEPTH = 4;
 const VIEW_ITEMS_MAX = 200;
 /** A time that is this share of a tick too late is an error of rounding. */
 const ROUNDING = 1e-6;
+/** The id of a timer that only gives a node a turn. The alarms of a loop count from 1. */
+const WAKE = 0;
 
 /** What the nodes of a trial cost. It is measured, so a seed does not repeat it. */
 export interface ScriptWork {
@@ -40,7 +43,7 @@ export interface ScriptWork {
   readonly cpuMs: number;
 }
 
-export interface ScriptOutput {
+export interface ScriptOutput extends StreamOutput {
   readonly work?: ScriptWork;
   /** What nodes used although it is not simulated. A library may have caught the error. */
   readonly refusals?: readonly string[];
@@ -61,6 +64,7 @@ class ScriptDeath extends Error {
 }
 
 export class ScriptHost implements Runner {
+  readonly streams: Streams;
   readonly #parts: RunnerParts;
   readonly #world: World;
   /** The world of a node while the host reads its view. */
@@ -68,6 +72,9 @@ export class ScriptHost implements Runner {
   readonly #lives: (Life | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
   readonly #early = new Map<number, Packet[]>();
+  /** The nodes that only buffer what reaches them until `wake`, and their alarms that have rung. */
+  readonly #held = new Map<number, number[]>();
+  readonly #killed = new Set<number>();
   readonly #started = new Set<number>();
   readonly #refusals = new Set<string>();
   readonly #memory = new HeldMemory();
@@ -82,6 +89,7 @@ export class ScriptHost implements Runner {
   constructor(parts: RunnerParts) {
     const { nodes } = parts.stage.plan;
     this.#parts = parts;
+    this.streams = new Streams(parts.stage);
     this.#lives = new Array<Life | undefined>(nodes).fill(undefined);
     this.#world = this.#newWorld();
     this.#idle = {
@@ -161,16 +169,61 @@ export class ScriptHost implements Runner {
     const life = new Life(bundle, node, this.#world);
     this.#lives[node] = life;
     this.#started.add(node);
+    this.#killed.delete(node);
     life.start();
-    for (const packet of this.#early.get(node) ?? []) life.receive(packet);
+    for (const packet of this.#early.get(node) ?? []) life.buffer(packet);
+    if (this.#early.has(node)) life.wake();
     this.#early.delete(node);
     this.#close(life);
   }
 
   message(node: number, from: number, place: number, length: number): void {
     const life = this.#lives[node]!;
-    life.receive(this.#packetAt(place, length, from));
+    const packet = this.#packetAt(place, length, from);
+    if (this.#held.has(node)) {
+      life.loop.onInput(() => (this.#parts.stage.from = from));
+      life.buffer(packet);
+    } else life.receive(packet);
     this.#close(life);
+  }
+
+  /** The packets and alarms of a running node in this tick have waited together, so it gets one turn for all of them. */
+  hold(node: number): void {
+    if (!this.#held.has(node)) this.#held.set(node, []);
+  }
+
+  /** Each needs `wake` when the messages of the tick are delivered. */
+  heldNodes(): Iterable<number> {
+    return this.#held.keys();
+  }
+
+  wake(node: number): void {
+    const [life, alarms] = [this.#lives[node]!, this.#held.get(node)];
+    this.#held.delete(node);
+    life.wake(alarms);
+    this.#close(life);
+  }
+
+  /**
+   * The fault `reset`, at one node of the shard that runs: its ends of the connections to these peers break, and it drops
+   * their bytes that are under way. Call it between turns, and for the peers too.
+   * @returns the ends that broke
+   */
+  reset(node: number, isPeer: (peer: number) => boolean): number {
+    const { calls } = this.#parts;
+    calls.open(node, node);
+    const count = this.#lives[node]?.sever(isPeer) ?? 0;
+    // The timer waits for a node that is paused.
+    if (count > 0) calls.setTimer(WAKE, 1);
+    return count;
+  }
+
+  /** The fault `kill`: call it before `end`. Until the next start, the node's machine answers with resets. */
+  kill(node: number): void {
+    this.#parts.calls.open(node, node);
+    this.#killed.add(node);
+    this.#lives[node]?.resetConnections();
+    if (this.#interrupted !== undefined) throw this.#interrupted.error;
   }
 
   /** TCP would send the packet again until the node is there. */
@@ -187,13 +240,18 @@ export class ScriptHost implements Runner {
     // A peer that is back starts later in this tick.
     const isNew = this.#lives[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
     const isBack = isNew && stage.kernels.isUp(stage.context, peer) === 1;
-    life.takeBack(this.#packetAt(place, 0, peer), isBack);
+    const fate = isBack ? "restarted" : this.#killed.has(peer) ? "killed" : "silent";
+    life.takeBack(this.#packetAt(place, 0, peer), fate);
+    if (!this.#held.has(node)) life.wake();
     this.#close(life);
   }
 
   timer(node: number, id: number): void {
     const life = this.#lives[node]!;
-    life.loop.ring(id);
+    const alarms = this.#held.get(node);
+    if (alarms !== undefined) alarms.push(id);
+    else if (id === WAKE) life.wake();
+    else life.loop.ring(id);
     this.#close(life);
   }
 
@@ -204,9 +262,10 @@ export class ScriptHost implements Runner {
   }
 
   /** @param isKilled only the process ends, so what it wrote to files stays, also without fsync */
-  end(node: number, isKilled = false): void {
+  end(node: number, isKilled = this.#killed.has(node)): void {
     if (!isKilled) this.#disks[node]?.volume?.losePower(this.#world.nowMs());
     this.#lives[node] = undefined;
+    this.#held.delete(node);
   }
 
   /** A node also gets the packets for its earlier lives, and resets their connections. */
@@ -227,6 +286,7 @@ export class ScriptHost implements Runner {
       ...(work && { work }),
       ...(refusals.length > 0 && { refusals }),
       ...diskUse(this.#disks),
+      ...this.streams.output(),
     };
   }
 
@@ -291,6 +351,7 @@ export class ScriptHost implements Runner {
       setAlarm: (id, atMs) =>
         calls.setTimer(id, Math.max(1, Math.ceil((atMs - nowMs()) / clock.tickMs - ROUNDING))),
       newConnection: () => 2 * this.#connections++,
+      streams: this.streams,
       diskOf: (node) => this.diskOf(node),
       diskDelayMs: () => 0,
       setting: (name, otherwise) => {
@@ -331,9 +392,11 @@ export class ScriptHost implements Runner {
     }
   }
 
-  #send({ kind, peer, fromPort, toPort, end, number, body }: Packet): void {
+  #send(packet: Packet): void {
+    const { kind, peer, fromPort, toPort, end, number, body } = packet;
     const { payloads, calls, stage } = this.#parts;
     if (this.#interrupted !== undefined) return;
+    this.streams.notePacket(packet);
     const place = payloads.reserve(body.length);
     const { words, bytes } = payloads.kept;
     const at = place >>> 2;

@@ -47,6 +47,10 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
   };
   if (result.output !== undefined) metrics["diedNodes"] = result.output.crashes.length;
   if (result.output?.blocks !== undefined) metrics["workPerNode"] = result.output.blocks / nodes;
+  if (result.output?.sent !== undefined) {
+    metrics["payloadBytesPerNode"] = result.output.sent.payloadBytes / nodes;
+    metrics["writesPerNode"] = result.output.sent.writes / nodes;
+  }
   const machine = workFields(scenario, result);
   const nsPerNodeRound = (elapsedMs * NS_PER_MS) / (nodes * Math.max(ranRounds, 1));
   const measures = {

@@ -42,6 +42,8 @@ interface ConnectionPlan {
   readonly handshakeRtts: number;
   readonly windowBytes: number;
   readonly waitsForWindow?: true;
+  /** true: the senders have flow control, so a full queue drops none of their messages. */
+  readonly streamsWait?: true;
   readonly lossWindow: number;
   /** true: loss or cuts act on connections. */
   readonly recovers: boolean;
@@ -113,6 +115,7 @@ function planConnections(
   const { state = "warm", handshakeRtts = 0, windowBytes = 0 } = connections ?? {};
   const isFair = bandwidth?.sharing === undefined;
   const { nodes } = settings;
+  const hasScripts = protocol.program !== undefined && "code" in protocol.program.module;
   const slots = slotsOf(settings, state === "warm");
   const cells = Math.min(nodes, Math.max(CELLS.least, Math.floor(CELLS.inAll / nodes)));
   return {
@@ -123,6 +126,7 @@ function planConnections(
     handshakeRtts,
     windowBytes,
     ...(connections?.windowUpdates === "whole" && { waitsForWindow: true }),
+    ...(hasScripts && { streamsWait: true }),
     lossWindow: lossWindowOf(network.lossRatio, windowBytes),
     recovers,
     sharesUplink: isFair && links.uplink > 0,
@@ -265,6 +269,7 @@ export function transportContext(
     [CONTEXT.HANDSHAKE_RTTS, handshakeRtts],
     [CONTEXT.WINDOW_BYTES, windowBytes],
     [CONTEXT.WAITS_FOR_WINDOW, Number(plan.connections?.waitsForWindow ?? false)],
+    [CONTEXT.STREAMS_WAIT, Number(plan.connections?.streamsWait ?? false)],
     [CONTEXT.LOSS_WINDOW, lossWindow],
   ];
 }

@@ -1,15 +1,25 @@
 /**
- * What the operating system does for node:net: ports, opening, closing and resets. Order, loss and resending are those
- * of the engine's connections. A packet that the engine gives up breaks its connection.
+ * What the kernel does for node:net: ports, opening, buffers, flow control, closing and resets. Order, loss and resending
+ * are those of the engine's connections. A packet that the engine gives up breaks its connection.
+ *
+ * A packet only changes the state of its connection. The socket learns of that when the node next polls for input, so
+ * it reads at once all bytes that have arrived until then.
  */
 import { freePort, isReachable } from "../addresses.js";
-import { perNode, running } from "../loop.js";
+import { guarded, perNode, running } from "../loop.js";
 import { drain } from "../queues.js";
 import { Timeout } from "../timers.js";
 import { PACKET, type Packet } from "../world.js";
+import { ByteQueue } from "./byte-queue.js";
 
-/** Node reads at most this much at a time. */
-const PACKET_BYTES_MAX = 2 ** 16;
+/** Node reads at most this much at a time. A packet is no larger. */
+const READ_BYTES_MAX = 2 ** 16;
+/** libuv reads a socket again while the reads are full, up to this many times in one poll. */
+const READS_MAX = 32;
+/** What the kernel takes beyond a full window. With the least window it is about Linux's first send buffer of 87 kB. */
+const SPARE_BYTES = 2 ** 16;
+/** The sender asks for this many updates in each window, so the rest of the window keeps the link busy meanwhile. */
+const UPDATES_PER_WINDOW = 4;
 /** Linux gives up after six repeated attempts, net.ipv4.tcp_syn_retries. */
 const OPEN_MS = 127_000;
 /** Node asks for ten probes, one each second. */
@@ -18,11 +28,18 @@ const NOTHING = Buffer.alloc(0);
 
 export type Break = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
 
+/** What became of the peer to which the engine could not deliver a packet. */
+export type PeerFate = "silent" | "restarted" | "killed";
+
 /** The socket of a connection. */
 export interface Owner {
   opened(): void;
   /** @param bytes null: the peer sends no more */
   read(bytes: Buffer | null): void;
+  /** A part of the write that waits has left. It must not call the node's code. */
+  progressed(): void;
+  /** The write that waited has found room, or the connection is gone. */
+  written(): void;
   broke(code: Break): void;
 }
 
@@ -58,19 +75,39 @@ export class Connection {
   readonly remotePort: number;
   /** undefined before the server has accepted, and after the socket was closed. */
   owner: Owner | undefined;
-  /** Bytes that were written in this turn. */
-  unsentBytes = 0;
+  /** TCP_NODELAY. It changes only the estimate of the headers: no write waits for an earlier one. */
+  hasNoDelay = false;
+  /** What broke the connection. */
+  error: Break | undefined;
   readonly #end: number;
   #state: "opening" | "accepting" | "open" | "gone";
-  #written: Buffer[] = [];
-  #isFlushing = false;
-  #sent = 0;
-  #received = 0;
-  #hasEnded = false;
-  #hasPeerEnded = false;
+  /** true: the connection has opened, and the node does not know it yet. */
+  #isNew = false;
+  #isClosed = false;
+  #isPolling = false;
   /** Ends the wait for an answer to the opening packet, or to a probe. */
   #patience: Timeout | undefined;
   #keepAlive: Timeout | undefined;
+
+  readonly #unsent = new ByteQueue();
+  /** The bytes that each awaited update of the window will free, their sum, and the bytes sent after them. */
+  readonly #awaited: number[] = [];
+  #awaitedBytes = 0;
+  #laterBytes = 0;
+  /** The size of the write that waits for room, or 0. */
+  #blockedBytes = 0;
+  #writesInTurn = 0;
+  #isFlushing = false;
+  #sent = 0;
+  #ownEnd: "none" | "waiting" | "sent" = "none";
+
+  readonly #unread = new ByteQueue();
+  /** The values of `#readBytes` at which the peer expects an update of its window. */
+  readonly #updatesAt: number[] = [];
+  #readBytes = 0;
+  #isReading = true;
+  #received = 0;
+  #peerEnd: "none" | "arrived" | "read" = "none";
 
   /** @param end even at the node that opens the connection */
   constructor(peer: number, end: number, localPort: number, remotePort: number) {
@@ -79,43 +116,67 @@ export class Connection {
     this.remotePort = remotePort;
     this.#end = end;
     tables().connections.set(end, this);
-    if ((end & 1) === 0) tables().dialling.add(localPort);
-    this.#state = (end & 1) === 0 ? "opening" : "accepting";
+    if (this.#isDialled) tables().dialling.add(localPort);
+    this.#state = this.#isDialled ? "opening" : "accepting";
     this.#waitFor(OPEN_MS);
-    this.#send((end & 1) === 0 ? PACKET.open : PACKET.accept);
+    this.#send(this.#isDialled ? PACKET.open : PACKET.accept);
   }
 
   get isGone(): boolean {
     return this.#state === "gone";
   }
 
-  /** The writes of one turn leave together. */
-  write(bytes: Buffer): void {
-    this.#written.push(bytes);
-    this.unsentBytes += bytes.length;
+  get hasPeerEnded(): boolean {
+    return this.#peerEnd !== "none";
+  }
+
+  /**
+   * One system call. The writes of a turn leave together.
+   * @returns false when the send buffer is full: the owner must not write again before `written`
+   */
+  write(bytes: Buffer): boolean {
+    if (bytes.length === 0) return true;
+    // With Nagle's rule the first write leaves alone, and all that follow it share their segments.
+    const addsSegment = this.hasNoDelay ? this.#writesInTurn > 0 : this.#writesInTurn === 1;
+    running().world.streams.noteWrite(this.peer, addsSegment);
+    this.#writesInTurn++;
+    this.#unsent.push(bytes);
     this.#flushLater();
+    if (this.#excessBytes() > 0) this.#blockedBytes = bytes.length;
+    return this.#blockedBytes === 0;
+  }
+
+  /** While the socket does not read, bytes wait in the kernel, and the window of the peer closes. */
+  setReading(isReading: boolean): void {
+    this.#isReading = isReading;
+    this.#pollLater();
   }
 
   /** This end sends no more. */
   finish(): void {
-    if (this.#hasEnded || this.#state !== "open") return;
+    if (this.#ownEnd !== "none" || this.#state !== "open") return;
+    this.#ownEnd = "waiting";
     this.#flush();
-    this.#hasEnded = true;
-    this.#send(PACKET.end, this.#sent++);
-    if (this.#hasPeerEnded) this.#forget();
   }
 
-  /** The socket is closed. Data that still arrives is answered with a reset. */
+  /** The socket is closed. The send buffer still leaves. Bytes that are unread, or still arrive, cause a reset. */
   close(): void {
     this.owner = undefined;
+    this.#isClosed = true;
     this.keepAlive(undefined);
-    if (this.#state === "open") this.finish();
+    const cancelled = Math.min(this.#blockedBytes, this.#excessBytes());
+    if (cancelled > 0) {
+      const all = this.#unsent.take(Infinity);
+      this.#unsent.push(all.subarray(0, Math.max(0, all.length - cancelled)));
+    }
+    if (this.#unread.length > 0) this.reset();
+    else if (this.#state === "open") this.finish();
     else this.#forget();
   }
 
   reset(): void {
-    if (this.isGone) return;
     this.#flush();
+    if (this.isGone) return;
     this.#send(PACKET.reset);
     this.#forget();
   }
@@ -133,58 +194,141 @@ export class Connection {
     this.#keepAlive = new Timeout(probe, idleMs, [], false);
   }
 
-  take({ kind, number, body }: Packet): void {
-    if (kind === PACKET.reset)
-      return this.break(this.#state === "opening" ? "ECONNREFUSED" : "ECONNRESET");
+  take(packet: Packet): void {
+    const { kind } = packet;
+    if (kind === PACKET.reset) return this.#takeReset();
     this.#patience?.close();
     this.#patience = undefined;
     this.#keepAlive?.refresh();
     if (kind === PACKET.probe) this.#send(PACKET.alive);
     else if (kind === PACKET.accept) this.#open();
-    else if (kind === PACKET.data || kind === PACKET.end) this.#takeInOrder(number, kind, body);
+    else if (kind === PACKET.window) this.#takeUpdate();
+    else if (kind !== PACKET.alive && kind !== PACKET.open) this.#takeInOrder(packet);
+    this.#pollLater();
   }
 
   /** The engine gave up a packet of this connection. */
-  takeBack({ kind }: Packet, hasPeerRestarted: boolean): void {
+  takeBack({ kind }: Packet, fate: PeerFate): void {
+    if (fate === "silent") this.#break("ETIMEDOUT");
     // TCP repeats its opening packet, so a peer that is back answers it.
-    if (kind === PACKET.open && hasPeerRestarted) this.#send(kind);
-    else this.break(hasPeerRestarted ? "ECONNRESET" : "ETIMEDOUT");
+    else if (kind === PACKET.open && fate === "restarted") this.#send(kind);
+    else this.#takeReset();
   }
 
-  break(code: Break): void {
-    this.#forget();
-    this.owner?.broke(code);
+  /** The fault `reset`. @returns false for a connection that still opens, which it spares */
+  sever(): boolean {
+    if (this.#state === "opening") return false;
+    const wasUsed = this.#state === "open" && !this.#isClosed;
+    this.#break("ECONNRESET");
+    return wasUsed;
+  }
+
+  get #isDialled(): boolean {
+    return (this.#end & 1) === 0;
   }
 
   #open(): void {
     this.#state = "open";
+    this.#isNew = true;
     // The server learns of the connection from the next packet, so one leaves also without data.
-    this.write(NOTHING);
-    this.owner!.opened();
+    if (this.#isDialled) this.#flushLater();
   }
 
-  #takeInOrder(number: number, kind: number, body: Buffer): void {
+  #takeReset(): void {
+    this.#break(this.#state === "opening" ? "ECONNREFUSED" : "ECONNRESET");
+  }
+
+  #takeUpdate(): void {
+    this.#awaitedBytes -= this.#awaited.shift()!;
+    if (this.#blockedBytes > 0) this.owner?.progressed();
+    this.#flushLater();
+  }
+
+  #takeInOrder({ number, kind, body }: Packet): void {
     // The engine gave up a packet before this one, and its sender will learn that.
     if (number !== this.#received++) {
-      this.reset();
-      return this.break("ECONNRESET");
+      this.#send(PACKET.reset);
+      return this.#break("ECONNRESET");
     }
-    if (this.#state === "accepting") {
-      const listener = listeners().get(this.localPort);
-      if (listener === undefined) return this.reset();
-      this.#state = "open";
-      listener.accept(this);
-      // Node runs its queues between the event of a connection and that of its first data.
+    if (this.#state === "accepting") this.#open();
+    if (this.#isClosed && body.length > 0) return this.reset();
+    this.#unread.push(body);
+    if (kind === PACKET.push) this.#updatesAt.push(this.#readBytes + this.#unread.length);
+    if (kind !== PACKET.end) return;
+    this.#peerEnd = "arrived";
+    if (this.#ownEnd === "sent") this.#forget();
+  }
+
+  #break(code: Break): void {
+    if (this.#state === "open" && !this.#isClosed) running().world.streams.noteBreak(this.#end);
+    this.#forget();
+    this.error = code;
+    this.#pollLater();
+  }
+
+  #pollLater(): void {
+    if (this.#isPolling || !(this.#isNew || this.#isReadable() || this.#isWritable())) return;
+    this.#isPolling = true;
+    running().onInput(() => {
+      guarded(() => (this.#isNew ? this.#announce() : this.#poll()));
+      this.#isPolling = false;
+      this.#pollLater();
+    });
+  }
+
+  /** After the peer's end Node does not read, so only a write finds a break. */
+  #isReadable(): boolean {
+    if (this.owner === undefined || !this.#isReading || this.#peerEnd === "read") return false;
+    return this.#unread.length > 0 || this.#peerEnd === "arrived" || this.error !== undefined;
+  }
+
+  #isWritable(): boolean {
+    if (this.owner === undefined || this.#blockedBytes === 0) return false;
+    return this.isGone || this.#excessBytes() <= 0;
+  }
+
+  #announce(): void {
+    this.#isNew = false;
+    if (this.#isDialled) return this.owner?.opened();
+    const listener = listeners().get(this.localPort);
+    if (listener === undefined) this.reset();
+    else listener.accept(this);
+  }
+
+  /** Node runs its queues after each callback. */
+  #poll(): void {
+    for (let reads = 0, isFull = true; isFull && reads < READS_MAX && this.#isReadable(); reads++) {
+      isFull = this.#read() === READ_BYTES_MAX;
       drain();
     }
-    if (kind === PACKET.end) {
-      this.#hasPeerEnded = true;
-      if (this.#hasEnded) this.#forget();
-      this.owner?.read(null);
-    } else if (body.length > 0) {
-      if (this.owner === undefined) this.reset();
-      else this.owner.read(body);
+    if (!this.#isWritable() || running().failure !== undefined) return;
+    this.#blockedBytes = 0;
+    this.owner!.written();
+  }
+
+  /** Bytes that arrived before an end or a reset come first. @returns how many it has read */
+  #read(): number {
+    const [owner, { world, failure }] = [this.owner!, running()];
+    if (failure !== undefined) return 0;
+    if (this.#unread.length > 0) {
+      const length = world.streams.readBytes(Math.min(READ_BYTES_MAX, this.#unread.length));
+      this.#readBytes += length;
+      for (; this.#readBytes >= (this.#updatesAt[0] ?? Infinity); this.#updatesAt.shift())
+        if (!this.isGone) this.#send(PACKET.window);
+      owner.read(this.#unread.take(length));
+      return length;
     }
+    const hasEnded = this.#peerEnd === "arrived";
+    this.#peerEnd = "read";
+    if (hasEnded) owner.read(null);
+    else owner.broke(this.error!);
+    return 0;
+  }
+
+  /** By how much the bytes that the peer has not read exceed the send buffer. */
+  #excessBytes(): number {
+    const windowBytes = running().world.streams.windowBytes(this.peer);
+    return this.#awaitedBytes + this.#unsent.length - windowBytes - SPARE_BYTES;
   }
 
   #flushLater(): void {
@@ -193,30 +337,44 @@ export class Connection {
     running().atLast(() => {
       this.#isFlushing = false;
       this.#flush();
+      this.#pollLater();
     });
   }
 
+  /** Sends what the window allows. Only bytes with an awaited update count, so a full window always opens again. */
   #flush(): void {
-    const written = this.#written;
-    if (written.length === 0) return;
-    const all = written.length === 1 ? written[0]! : Buffer.concat(written);
-    [this.#written, this.unsentBytes] = [[], 0];
-    if (this.isGone || (all.length === 0 && this.#sent > 0)) return;
-    this.#keepAlive?.refresh();
-    let at = 0;
-    do this.#send(PACKET.data, this.#sent++, all.subarray(at, at + PACKET_BYTES_MAX));
-    while ((at += PACKET_BYTES_MAX) < all.length);
+    this.#writesInTurn = 0;
+    if (this.#state !== "open") return;
+    const windowBytes = running().world.streams.windowBytes(this.peer);
+    const partBytes = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
+    const unsent = this.#unsent;
+    const needsFirst = (): boolean => this.#isDialled && this.#sent === 0;
+    while ((unsent.length > 0 && this.#awaitedBytes < windowBytes) || needsFirst()) {
+      const body = unsent.take(Math.min(READ_BYTES_MAX, partBytes));
+      this.#laterBytes += body.length;
+      const asks = this.#laterBytes >= partBytes;
+      this.#send(asks ? PACKET.push : PACKET.data, this.#sent++, body);
+      this.#keepAlive?.refresh();
+      if (!asks) continue;
+      this.#awaited.push(this.#laterBytes);
+      this.#awaitedBytes += this.#laterBytes;
+      this.#laterBytes = 0;
+    }
+    if (this.#ownEnd !== "waiting" || unsent.length > 0) return;
+    this.#ownEnd = "sent";
+    this.#send(PACKET.end, this.#sent++);
+    if (this.hasPeerEnded) this.#forget();
   }
 
   #send(kind: number, number = 0, body: Buffer = NOTHING): void {
     // What a node wrote before it failed has left its process.
-    if (running().failure !== undefined && kind !== PACKET.data) return;
+    if (running().failure !== undefined && kind !== PACKET.data && kind !== PACKET.push) return;
     const { peer, localPort: fromPort, remotePort: toPort } = this;
     transmit({ kind, peer, fromPort, toPort, end: this.#end, number, body });
   }
 
   #waitFor(ms: number): void {
-    this.#patience = new Timeout(() => this.break("ETIMEDOUT"), ms, [], false);
+    this.#patience = new Timeout(() => this.#break("ETIMEDOUT"), ms, [], false);
   }
 
   #forget(): void {
@@ -225,7 +383,7 @@ export class Connection {
     this.#patience?.close();
     this.#keepAlive?.close();
     tables().connections.delete(this.#end);
-    if ((this.#end & 1) === 0) tables().dialling.delete(this.localPort);
+    if (this.#isDialled) tables().dialling.delete(this.localPort);
   }
 }
 
@@ -238,7 +396,8 @@ export function receiveSegment(packet: Packet): void {
   const listener = kind === PACKET.open ? listeners().get(toPort) : undefined;
   if (listener !== undefined && isReachable(listener.address, peer))
     new Connection(peer, end, toPort, fromPort);
-  else if (kind !== PACKET.reset)
+  // A late update of the window is no news for a connection that both ends have finished.
+  else if (kind !== PACKET.reset && kind !== PACKET.window)
     transmit({
       kind: PACKET.reset,
       peer,
@@ -250,6 +409,11 @@ export function receiveSegment(packet: Packet): void {
     });
 }
 
-export function takeBackSegment(packet: Packet, hasPeerRestarted: boolean): void {
-  tables().connections.get(packet.end)?.takeBack(packet, hasPeerRestarted);
+export function takeBackSegment(packet: Packet, fate: PeerFate): void {
+  tables().connections.get(packet.end)?.takeBack(packet, fate);
+}
+
+/** The connections of the running node to other nodes. */
+export function remoteConnections(): Connection[] {
+  return [...tables().connections.values()].filter(({ peer }) => peer !== running().id);
 }

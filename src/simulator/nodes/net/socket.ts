@@ -17,8 +17,6 @@ import { running, type Callback } from "../loop.js";
 import { Timeout } from "../timers.js";
 import { Connection, freeStreamPort, type Break } from "./connection.js";
 
-/** A write waits when its turn has written more than Linux buffers, so a loop that writes until it must wait ends. */
-const BUFFER_BYTES = 4 * 2 ** 20;
 /** Linux's default, net.ipv4.tcp_keepalive_time. It holds when a socket asks for less than a second. */
 const KEEP_ALIVE_MS = 7_200_000;
 const MS_PER_S = 1000;
@@ -28,6 +26,9 @@ export interface SocketOptions {
   readonly highWaterMark?: number | undefined;
   readonly keepAlive?: boolean | undefined;
   readonly keepAliveInitialDelay?: number | undefined;
+  readonly noDelay?: boolean | undefined;
+  /** An option of the server that accepts the socket. */
+  readonly pauseOnConnect?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -52,6 +53,11 @@ export function optionsOf([first, second]: readonly unknown[]): ConnectOptions {
   return options;
 }
 
+/** A write to a connection that broke. After the peer's end, Linux reports the reset as a broken pipe. */
+function writeError({ error, hasPeerEnded }: Connection): Error {
+  return systemError("write", error === undefined || hasPeerEnded ? "EPIPE" : error);
+}
+
 /** Gives an accepted connection to a new socket. @param closed is called when the socket is destroyed */
 export let adopt: (socket: Socket, connection: Connection, closed: () => void) => void;
 
@@ -61,9 +67,14 @@ export class Socket extends Duplex {
   timeout: number | undefined;
   #connection: Connection | undefined;
   #remote: { readonly address: string; readonly port: number } | undefined;
+  /** Node asks the kernel for the peer only on demand, and then remembers it. */
+  #knowsRemote = false;
   #closed: (() => void) | undefined;
   #sentBytes = 0;
-  #hasPeerEnded = false;
+  /** The write that waits for room in the send buffer. */
+  #blocked: { readonly done: Done; readonly bytes: number } | undefined;
+  #hasNoDelay: boolean;
+  readonly #startsPaused: boolean;
   #resets = false;
   #idle: Timeout | undefined;
   #keepAliveMs: number | undefined;
@@ -74,6 +85,7 @@ export class Socket extends Duplex {
       socket.#remote = { address, port: connection.remotePort };
       socket.#closed = closed;
       socket.#join(connection);
+      connection.setReading(!socket.#startsPaused);
     };
   }
 
@@ -82,6 +94,8 @@ export class Socket extends Duplex {
     super({ allowHalfOpen, highWaterMark, signal, emitClose: false });
     if ("fd" in options || "onread" in options)
       throw refusal("a socket with `fd` or `onread`", "connect it to a port, and listen for data");
+    this.#hasNoDelay = options.noDelay === true;
+    this.#startsPaused = options.pauseOnConnect === true;
     if (options.keepAlive === true) this.setKeepAlive(true, options.keepAliveInitialDelay);
   }
 
@@ -109,7 +123,7 @@ export class Socket extends Duplex {
   #reuse(): void {
     (this as unknown as { _undestroy(): void })._undestroy();
     this.#connection = this.#remote = undefined;
-    this.#hasPeerEnded = this.#resets = false;
+    this.#knowsRemote = this.#resets = false;
     this.bytesRead = this.#sentBytes = 0;
   }
 
@@ -135,6 +149,7 @@ export class Socket extends Duplex {
   #join(connection: Connection): void {
     this.#connection = connection;
     connection.keepAlive(this.#keepAliveMs);
+    connection.hasNoDelay = this.#hasNoDelay;
     connection.owner = {
       opened: () => {
         this.connecting = false;
@@ -145,18 +160,24 @@ export class Socket extends Duplex {
       read: (bytes) => {
         this.#idle?.refresh();
         this.bytesRead += bytes?.length ?? 0;
-        this.#hasPeerEnded = bytes === null;
-        this.push(bytes);
+        if (!this.push(bytes)) connection.setReading(false);
         if (bytes === null) this.read(0);
       },
+      progressed: () => this.#idle?.refresh(),
+      written: () => this.#unblock(connection.isGone ? writeError(connection) : undefined),
       broke: (code) => this.#broke(code),
     };
   }
 
   #broke(code: Break): void {
     if (this.connecting) this.destroy(systemError("connect", code, this.#remote));
-    // After the peer's end Node does not read, so only a write finds the break.
-    else if (!this.#hasPeerEnded) this.destroy(systemError("read", code));
+    else this.destroy(systemError("read", code));
+  }
+
+  #unblock(error: Error | undefined): void {
+    const { done } = this.#blocked!;
+    this.#blocked = undefined;
+    done(error);
   }
 
   override write(chunk: unknown, ...values: unknown[]): boolean {
@@ -169,18 +190,30 @@ export class Socket extends Duplex {
     return false;
   }
 
-  override _read(): void {}
+  override _read(): void {
+    this.#connection?.setReading(true);
+  }
 
-  override _write(chunk: Buffer, encoding: BufferEncoding, done: Done): void {
-    if (this.connecting) return this.#afterConnect(() => this._write(chunk, encoding, done), done);
+  override _write(chunk: Buffer, _: BufferEncoding, done: Done): void {
+    this.#write([chunk], done);
+  }
+
+  /** Writes that were corked, or waited for another, reach the kernel as one. */
+  override _writev(writes: readonly { readonly chunk: Buffer }[], done: Done): void {
+    const chunks = writes.map(({ chunk }) => chunk);
+    this.#write(chunks, done);
+  }
+
+  #write(chunks: readonly Buffer[], done: Done): void {
+    if (this.connecting) return this.#afterConnect(() => this.#write(chunks, done), done);
     const connection = this.#connection;
     if (connection === undefined) return done(coded("ERR_SOCKET_CLOSED", "Socket is closed"));
-    if (connection.isGone) return done(systemError("write", "EPIPE"));
+    if (connection.isGone) return done(writeError(connection));
     this.#idle?.refresh();
-    this.#sentBytes += chunk.length;
-    connection.write(Buffer.from(chunk));
-    if (connection.unsentBytes <= BUFFER_BYTES) done();
-    else new Timeout(() => done(), 1, [], false);
+    const bytes = Buffer.concat(chunks);
+    this.#sentBytes += bytes.length;
+    if (connection.write(bytes)) done();
+    else this.#blocked = { done, bytes: bytes.length };
   }
 
   override _final(done: Done): void {
@@ -213,6 +246,8 @@ export class Socket extends Duplex {
     done(error);
     if (hadHandle) running().onClosing(() => this.emit("close", error !== null));
     else process.nextTick(() => this.emit("close"));
+    // The loop runs this before the event "close".
+    if (this.#blocked) running().onClosing(() => this.#unblock(systemError("write", "ECANCELED")));
     this.#closed?.();
     this.#closed = undefined;
   }
@@ -233,6 +268,14 @@ export class Socket extends Duplex {
 
   setTimeout(ms: number, listener?: Callback): this {
     if (this.destroyed) return this;
+    if (typeof ms !== "number")
+      throw coded("ERR_INVALID_ARG_TYPE", 'The "msecs" argument must be of type number', TypeError);
+    if (!(ms >= 0 && ms < Infinity))
+      throw coded(
+        "ERR_OUT_OF_RANGE",
+        `The value of "msecs" is out of range. It must be a non-negative finite number. Received ${ms}`,
+        RangeError,
+      );
     this.timeout = ms;
     this.#idle?.close();
     this.#idle = ms > 0 ? new Timeout(() => this.emit("timeout"), ms, [], false) : undefined;
@@ -247,8 +290,9 @@ export class Socket extends Duplex {
     return this;
   }
 
-  /** Writes never wait for earlier ones, as with TCP_NODELAY. */
-  setNoDelay(): this {
+  setNoDelay(isOn: unknown = true): this {
+    this.#hasNoDelay = Boolean(isOn);
+    if (this.#connection !== undefined) this.#connection.hasNoDelay = this.#hasNoDelay;
     return this;
   }
 
@@ -277,12 +321,17 @@ export class Socket extends Duplex {
     return this.#connection && "IPv4";
   }
 
+  get #peerName() {
+    this.#knowsRemote ||= !this.pending;
+    return this.#knowsRemote ? this.#remote : undefined;
+  }
+
   get remoteAddress(): string | undefined {
-    return this.connecting ? undefined : this.#remote?.address;
+    return this.#peerName?.address;
   }
 
   get remotePort(): number | undefined {
-    return this.connecting ? undefined : this.#remote?.port;
+    return this.#peerName?.port;
   }
 
   get remoteFamily(): string | undefined {
@@ -290,7 +339,7 @@ export class Socket extends Duplex {
   }
 
   get bytesWritten(): number {
-    return this.#sentBytes + this.writableLength;
+    return this.#sentBytes + this.writableLength - (this.#blocked?.bytes ?? 0);
   }
 
   get bufferSize(): number {

@@ -100,6 +100,12 @@ const MESSAGE_COSTS: readonly Cost[] = [
   ["Messages sent", (run) => formatValue(allMessages(run, 1), "count")],
 ];
 
+/** TypeScript nodes count these exactly. */
+const SOCKET_COSTS: readonly Cost[] = [
+  metricCost("Payload per node", "payloadBytesPerNode"),
+  metricCost("Writes per node", "writesPerNode"),
+];
+
 function allMessages(run: Run, per: number): number | null {
   const copies = meanOf(run, "messages");
   return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / per;
@@ -112,7 +118,10 @@ export function costTable(runs: readonly Run[], shown: readonly string[] = []): 
   )
     ? MESSAGE_COSTS
     : COPY_COSTS;
-  const costs = all.filter(([, , name = ""]) => !shown.includes(name));
+  const hasSockets = runs.some((run) => meanOf(run, "writesPerNode") !== null);
+  const costs = [...all, ...(hasSockets ? SOCKET_COSTS : [])].filter(
+    ([, , name = ""]) => !shown.includes(name),
+  );
   const hasTop = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
   const hasZones = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
   const load = (name: "p50" | "p99" | "max"): Cost => [

@@ -1,0 +1,32 @@
+/** A buffer of the kernel: bytes leave in the order in which they came, and keep no borders between the writes. */
+
+export class ByteQueue {
+  length = 0;
+  readonly #parts: Buffer[] = [];
+
+  /** The queue owns the bytes from now on. */
+  push(bytes: Buffer): void {
+    if (bytes.length === 0) return;
+    this.#parts.push(bytes);
+    this.length += bytes.length;
+  }
+
+  /** Removes the first bytes. @param most fewer come when the queue has fewer */
+  take(most: number): Buffer {
+    const parts = this.#parts;
+    const length = Math.min(most, this.length);
+    this.length -= length;
+    if (parts[0]?.length === length && parts[0].byteOffset === 0) return parts.shift()!;
+    // As in Node, the bytes of a read have a buffer of their own.
+    const bytes = Buffer.alloc(length);
+    let used = 0;
+    for (let at = 0; at < length;) {
+      const copied = parts[used]!.copy(bytes, at);
+      at += copied;
+      if (copied === parts[used]!.length) used++;
+      else parts[used] = parts[used]!.subarray(copied);
+    }
+    parts.splice(0, used);
+    return bytes;
+  }
+}

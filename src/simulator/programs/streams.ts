@@ -1,0 +1,100 @@
+/** The engine's side of the connections of TypeScript nodes: the size of their windows and reads, and their traffic. */
+import { threefry } from "../../shared/kernels/random.js";
+import { PACKET, type Packet, type StreamRules } from "../nodes/world.js";
+import { OWN_STREAM } from "./calls.js";
+import type { Stage } from "./stage.js";
+
+/** The first window of a connection (RFC 6928), and the largest send buffer of Linux (net.ipv4.tcp_wmem). */
+const WINDOW_BYTES = { min: 14_600, max: 4 * 2 ** 20 } as const;
+/** IPv4 and TCP with timestamps, as Linux sends them. The engine itself counts the 28 bytes of IPv4 and UDP. */
+const HEADER_BYTES = { tcp: 52, counted: 28 } as const;
+/** The payload of a segment at an MTU of 1,500 bytes. */
+const SEGMENT_BYTES = 1448;
+/** A receiver acknowledges every second full segment (RFC 5681, 4.2). */
+const SEGMENTS_PER_ACK = 2;
+/** The length of a message is mostly among its first bytes, and a delimiter among its last. */
+const EDGE_BYTES = 8;
+/** The cuts of reads do not use up a node's own random numbers. */
+const SPLIT_STREAM = OWN_STREAM + 1;
+const US_PER_MS = 1000;
+
+export interface StreamOutput {
+  /** Of all nodes, without what a node sends to itself: bytes without headers, and calls that hand bytes to the kernel. */
+  readonly sent?: { readonly payloadBytes: number; readonly writes: number };
+  /** Open connections that ended with an error at a living node. Absent when no node opened a connection. */
+  readonly brokenConnections?: number;
+  /** Reads that the fault `split` cut short. Absent in the same case. */
+  readonly splitReads?: number;
+}
+
+export class Streams implements StreamRules {
+  /** true while the reads of a node may end at any byte. */
+  splitsReads: (node: number) => boolean = () => false;
+  readonly #stage: Stage;
+  readonly #sent = { payloadBytes: 0, writes: 0 };
+  readonly #broken = new Set<number>();
+  #hasConnections = false;
+  #splitReads = 0;
+  #draws = 0;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  windowBytes(peer: number): number {
+    const { kernels, context, self, plan } = this.#stage;
+    const { uplink, downlink } = plan.environment;
+    if (peer === self || uplink + downlink === 0) return WINDOW_BYTES.max;
+    const bytes = Math.floor(kernels.streamWindow(context, self, peer));
+    return Math.min(WINDOW_BYTES.max, Math.max(WINDOW_BYTES.min, bytes));
+  }
+
+  /** Half of the reads stay whole, so a message has few pieces. The others end near an edge, or anywhere. */
+  readBytes(waiting: number): number {
+    const { seed, self } = this.#stage;
+    if (waiting < 2 || !this.splitsReads(self)) return waiting;
+    const below = (end: number): number => threefry(seed, SPLIT_STREAM, self, this.#draws++) % end;
+    if (below(2) === 0) return waiting;
+    this.#splitReads++;
+    const nearEdge = 1 + below(Math.min(EDGE_BYTES, waiting - 1));
+    return [nearEdge, waiting - nearEdge, 1 + below(waiting - 1)][below(3)]!;
+  }
+
+  noteWrite(peer: number, addsSegment: boolean): void {
+    const { kernels, context, self } = this.#stage;
+    if (peer === self) return;
+    if (this.#isCounting) this.#sent.writes++;
+    if (addsSegment) kernels.countHeaders(context, self, peer, HEADER_BYTES.tcp);
+  }
+
+  noteBreak(end: number): void {
+    this.#broken.add(end >>> 1);
+  }
+
+  /** Counts a packet that the running node sends to another. Segments that TCP sends again are left out. */
+  notePacket({ kind, peer, body }: Packet): void {
+    const { kernels, context, self } = this.#stage;
+    if (this.#isCounting) {
+      this.#sent.payloadBytes += body.length;
+      if (kind === PACKET.datagram) this.#sent.writes++;
+    }
+    if (kind === PACKET.datagram) return;
+    this.#hasConnections = true;
+    const segments = Math.max(1, Math.ceil(body.length / SEGMENT_BYTES));
+    const isAcknowledged = body.length > 0 || kind === PACKET.end;
+    const acks = isAcknowledged ? Math.ceil(segments / SEGMENTS_PER_ACK) : 0;
+    const bytes = (segments + acks) * HEADER_BYTES.tcp - HEADER_BYTES.counted;
+    kernels.countHeaders(context, self, peer, bytes);
+  }
+
+  output(): StreamOutput {
+    const counts = { brokenConnections: this.#broken.size, splitReads: this.#splitReads };
+    return { sent: this.#sent, ...(this.#hasConnections && counts) };
+  }
+
+  /** Like the other measures of traffic, these leave out the time before a rumor begins. */
+  get #isCounting(): boolean {
+    const { program, now } = this.#stage;
+    return !program.spreads || now >= US_PER_MS * (program.rumorAtMs ?? 0);
+  }
+}
