@@ -104,7 +104,7 @@ describe("this repository", () => {
     expect(product.flatMap(({ imports }) => imports).length).toBeGreaterThan(15);
     expect(modules.flatMap(({ functions }) => functions).length).toBeGreaterThan(50);
     const own = modules.find(({ path }) => path === "test/architecture/architecture.slow.test.ts");
-    expect(own?.imports.map(({ target }) => target)).toContain("test/architecture/laws.ts");
+    expect(own?.imports.map(({ target }) => target)).toContain("test/architecture/rules.ts");
   });
 
   it("imports each third-party package in one place only", () => {
