@@ -3,7 +3,7 @@
  * errors.
  */
 
-/** Units in which a quantity may be written, with their factors, by the unit in which it is stored. */
+/** The usual units of a quantity, with their factors, by the unit in which it is stored. Messages list these. */
 export const UNITS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   ms: { ms: 1, s: 1000, min: 60_000, h: 3_600_000, d: 86_400_000 },
   ns: { ns: 1, us: 1000, ms: 1e6 },
@@ -16,26 +16,58 @@ export const UNITS: Readonly<Record<string, Readonly<Record<string, number>>>> =
   "kbit/s": { "bit/s": 1e-3, "kbit/s": 1, "Mbit/s": 1000, "Gbit/s": 1e6 },
 };
 
-/** Other names for some of these units. */
-const ALIASES: Readonly<Record<string, string>> = {
-  m: "min",
-  kbps: "kbit/s",
-  mbps: "Mbit/s",
-  gbps: "Gbit/s",
-};
+/** Every name of a unit of time, in lower case, with its milliseconds. */
+const TIME_NAMES: readonly (readonly [names: RegExp, ms: number])[] = [
+  [/^(?:ns|nanos|nanoseconds?)$/, 1e-6],
+  [/^(?:[uµμ]s|usecs?|micros|microseconds?)$/, 1e-3],
+  [/^(?:ms|msecs?|millis|milliseconds?)$/, 1],
+  [/^(?:s|secs?|seconds?)$/, 1000],
+  [/^(?:m|mins?|minutes?)$/, 60_000],
+  [/^(?:h|hours?)$/, 3_600_000],
+  [/^(?:d|days?)$/, 86_400_000],
+  [/^(?:w|weeks?)$/, 604_800_000],
+];
 
-const QUANTITY = /^\s*([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*([a-z%][a-z/]*)\s*$/i;
+/** The milliseconds of a unit of time, such as "us" or "Seconds". */
+export function unitMs(name: string): number | undefined {
+  return TIME_NAMES.find(([names]) => names.test(name.toLowerCase()))?.[1];
+}
 
-/** The number that text such as "1.5 s" or "10kB" means in `unit`; undefined for all other text. */
+/** As `unitMs`, but only up to a second: in the name of a column, "min" is more often a minimum. */
+export function shortUnitMs(name: string): number | undefined {
+  const ms = unitMs(name);
+  return ms !== undefined && ms <= 1000 ? ms : undefined;
+}
+
+/** Other names for rates. */
+const ALIASES = new Map(Object.entries({ kbps: "kbit/s", mbps: "mbit/s", gbps: "gbit/s" }));
+
+/** The number of `unit` in one `written`; NaN when they measure different things. */
+function factorOf(unit: string, written: string): number {
+  if (unit === "ms" || unit === "ns") return (unitMs(written) ?? NaN) / unitMs(unit)!;
+  const name = ALIASES.get(written.toLowerCase()) ?? written.toLowerCase();
+  return (
+    Object.entries(UNITS[unit] ?? {}).find(([each]) => each.toLowerCase() === name)?.[1] ?? NaN
+  );
+}
+
+const PART = /((?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?)\s*([a-zµμ%][a-z/]*)\s*/giy;
+
+/**
+ * The number that text such as "1.5 s" or "10kB" means in `unit`; undefined for all other text. A time may have several
+ * parts, as Go writes it: "1m30s".
+ */
 export function quantityIn(unit: string, text: string): number | undefined {
-  const [, digits = "", written = ""] = QUANTITY.exec(text) ?? [];
-  const name = ALIASES[written.toLowerCase()] ?? written;
-  const units = Object.entries(UNITS[unit] ?? {});
-  const found =
-    units.find(([each]) => each === name) ??
-    units.find(([each]) => each.toLowerCase() === name.toLowerCase());
+  const [, sign, rest = ""] = /^([-+]?)(.*)$/s.exec(text.trim())!;
+  const parts = [...rest.matchAll(PART)];
+  const isWhole = parts.length > 0 && parts.map(([part]) => part).join("") === rest;
+  if (!isWhole || (parts.length > 1 && unitMs(unit) === undefined)) return undefined;
+  const total = parts.reduce(
+    (all, [, size, name]) => all + Number(size) * factorOf(unit, name!),
+    0,
+  );
   // 0.07 s are 70 ms, and not 70.00000000000001.
-  return found === undefined ? undefined : Number((Number(digits) * found[1]).toPrecision(15));
+  return Number.isNaN(total) ? undefined : Number((sign === "-" ? -total : total).toPrecision(15));
 }
 
 const BYTE_UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"] as const;

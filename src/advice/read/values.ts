@@ -1,4 +1,5 @@
 /** Parses the value of an entry: placeholders, Go's durations, numbers and switches. */
+import { quantityIn } from "../../shared/units.js";
 import type { SystemKey } from "../../protocols/system.js";
 import { PLACEHOLDER } from "./templates.js";
 import type { Entry, Scope, Text } from "./text.js";
@@ -196,27 +197,13 @@ export class Variables {
   }
 }
 
-const GO_UNITS: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-};
-const GO_PART = /(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g;
+/** Go accepts fewer forms than hearsay does, and its servers refuse the others. */
+const GO_DURATION = /^\+?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[nuµμm]?s|m|h))+$/;
 
 /** Milliseconds of a duration of Go, such as "1m30s". Only "0" may lack a unit. */
 function goDuration(text: string): number | undefined {
   if (text === "0") return 0;
-  if (text === "" || text.length > 100 || text.replace(/^\+/, "").replace(GO_PART, "") !== "")
-    return undefined;
-  const parts = [...text.matchAll(GO_PART)].map(
-    ([, size, unit]) => Number(size) * GO_UNITS[unit!]!,
-  );
-  return Number(parts.reduce((sum, part) => sum + part, 0).toFixed(6));
+  return text.length <= 100 && GO_DURATION.test(text) ? quantityIn("ms", text) : undefined;
 }
 
 export type Form = NonNullable<SystemKey["form"]>;

@@ -1,4 +1,5 @@
 /** What the readers of stalls take and return. */
+import { shortUnitMs } from "../../shared/units.js";
 
 /** A line without the space around it, and its "FILE:LINE". */
 export interface Line {
@@ -24,26 +25,10 @@ export interface Counted {
 export const NODE_NAME =
   /^(?:(?:k8s|kubernetes|exported|service)[_.])?(?:instance|pod|node|host|server|member)[_. ]?(?:name|id|ip)?$/i;
 
-const UNITS: readonly (readonly [names: RegExp, ms: number])[] = [
-  [/^(?:ns|nanos|nanoseconds?)$/, 1e-6],
-  [/^(?:[uµμ]s|usecs?|micros|microseconds?)$/, 1e-3],
-  [/^(?:ms|msecs?|millis|milliseconds?)$/, 1],
-  [/^(?:s|secs?|seconds?)$/, 1000],
-  [/^(?:m|mins?|minutes?)$/, 60_000],
-  [/^(?:h|hours?)$/, 3_600_000],
-];
-
-/** The milliseconds of a unit. */
-export function unitMs(name: string): number | undefined {
-  return UNITS.find(([names]) => names.test(name.toLowerCase()))?.[1];
-}
-
 /** The unit at the end of a name: "pause_ms", "Pause (s)", "tookMs". */
 export function unitOfName(name: string): number | undefined {
   const words = name.replace(/(?<=[a-z])(?=[A-Z])/g, " ").match(/[a-zµμ]+/gi);
-  const ms = unitMs(words?.at(-1) ?? "");
-  // "min" at the end of a name is more often a minimum.
-  return ms !== undefined && ms <= 1000 ? ms : undefined;
+  return shortUnitMs(words?.at(-1) ?? "");
 }
 
 /** Without a sign. */

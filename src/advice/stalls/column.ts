@@ -1,14 +1,8 @@
 /** Stalls as a column of durations: alone, beside dates, or in a table whose first line names its columns. */
 import { InputError } from "../../shared/errors.js";
-import {
-  NODE_NAME,
-  NUMBER,
-  numberOf,
-  unitMs,
-  unitOfName,
-  type Counted,
-  type Line,
-} from "./bins.js";
+import { cellsOf, TWO_WAYS, type Separator } from "../../shared/text/cells.js";
+import { quantityIn, unitMs } from "../../shared/units.js";
+import { NODE_NAME, numberOf, unitOfName, type Counted, type Line } from "./bins.js";
 
 const LENGTH_NAME = /duration|pause|stall|took|latency|fsync|elapsed|length/i;
 const MOMENT_NAME = /stamp|epoch|unix|date|start|uptime|^ts|_at(?:_|$)/i;
@@ -23,9 +17,6 @@ const LABEL_NAME = /^\W*$|(?<![a-z])(?:id|no|nr|row|index|time|[kmg]i?b|bytes)(?
 const MOMENT = /^\d{1,4}[-/.]\d\d?[-/.]\d|^\d\d?:\d\d/;
 /** The label of a row that a spreadsheet has computed from the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|avg|mean|median)\W*$/i;
-/** 1,250 and 1.250 can be 1.25 or 1250. */
-const TWO_WAYS = /^[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
-const PART = new RegExp(`(${NUMBER.source}) ?([a-zµμ]+) ?`, "iy");
 
 /** The indexes of the columns; -1 for one that the table does not have. */
 interface Layout {
@@ -45,16 +36,15 @@ export function readColumn(given: readonly Line[]): Counted {
   const lines = given.filter(({ text }) => !/^(?:sep=.?|[,;"\s]*)$/.test(text));
   const [first, second] = lines;
   if (first === undefined) return { bins: [], nodes: 1 };
-  const mark = ["\t", ";", ","].find((each) => first.text.includes(each));
-  const cellsOf = splitterFor(mark);
-  let cells = cellsOf(first.text);
+  const mark = (["\t", ";", ","] as const).find((each) => first.text.includes(each));
+  let cells = split(first, mark);
   // A first line such as "> 5s" must be refused, and not be taken for a name.
   const isHead = cells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
   // The name of a single column may have several words.
-  if (isHead && mark === undefined && second && cellsOf(second.text).length === 1)
+  if (isHead && mark === undefined && second && split(second, mark).length === 1)
     cells = [first.text];
   const layout = isHead ? namedLayout(cells, first) : plainLayout(cells, first);
-  const rows = lines.slice(isHead ? 1 : 0).map((line) => ({ line, cells: cellsOf(line.text) }));
+  const rows = lines.slice(isHead ? 1 : 0).map((line) => ({ line, cells: split(line, mark) }));
   checkRows(rows, layout);
   const decimals = decimalMarks(
     rows.map((row) => row.cells[layout.length]!),
@@ -139,22 +129,15 @@ function decimalMarks(cells: readonly string[], separator: string | undefined): 
 }
 
 /** Without a tab, semicolon or comma, spaces divide the columns. A space before a unit does not. */
-function splitterFor(mark: string | undefined): (line: string) => string[] {
-  if (mark !== undefined) {
-    const cell = new RegExp(`(?<=^|${mark})(?: *"[^"]*" *|[^${mark}]*)(?=${mark}|$)`, "g");
-    return (line) => (line.match(cell) ?? []).map((each) => unquoted(each.trim()));
-  }
-  return (line) =>
-    unquoted(line)
-      .split(/ +/)
-      .reduce<string[]>((cells, word) => {
-        const isUnit = word === "in" || unitMs(word.replace(/^[([]|[)\]]$/g, "")) !== undefined;
-        cells.push(isUnit && cells.length > 0 ? `${cells.pop()} ${word}` : word);
-        return cells;
-      }, []);
+function split({ text }: Line, mark: Separator | undefined): string[] {
+  if (mark !== undefined) return cellsOf(text, mark, true);
+  const words = text.replace(/^"([^"]*)"$/, "$1").split(/ +/);
+  return words.reduce<string[]>((cells, word) => {
+    const isUnit = word === "in" || unitMs(word.replace(/^[([]|[)\]]$/g, "")) !== undefined;
+    cells.push(isUnit && cells.length > 0 ? `${cells.pop()} ${word}` : word);
+    return cells;
+  }, []);
 }
-
-const unquoted = (cell: string): string => cell.replace(/^"([^"]*)"$/, "$1");
 
 function namedLayout(names: readonly string[], { place }: Line): Layout {
   const where = (fits: (name: string) => boolean): number[] =>
@@ -212,21 +195,9 @@ function lengthOf(cell: string, { unit }: Layout, { place }: Line): number {
       `${place}: this number has no unit; write 350ms or 1.2s, or add a first line "ms" or "s"`,
     );
   }
-  const ms = plain === undefined ? durationOf(cell) : plain * unit!;
-  if (!Number.isFinite(ms))
+  const ms = plain === undefined ? (quantityIn("ms", cell) ?? NaN) : plain * unit!;
+  if (!(Number.isFinite(ms) && ms >= 0))
     throw new InputError(`${place}: this is not a duration, such as 350ms or 1.2s`);
   // 0.07 s are 70 ms, and not 70.00000000000001.
   return Number(ms.toPrecision(12));
-}
-
-/** "350 ms", or Go's "1m2.5s". NaN for other text. */
-function durationOf(text: string): number {
-  let ms = 0;
-  PART.lastIndex = 0;
-  do {
-    const [, digits, unit] = PART.exec(text) ?? [];
-    if (unit === undefined) return NaN;
-    ms += Number(digits) * (unitMs(unit) ?? NaN);
-  } while (PART.lastIndex < text.length);
-  return ms;
 }

@@ -1,15 +1,8 @@
 /** Stalls as a histogram in the text format of Prometheus: the answer of /metrics, or some of its lines. */
+import { unitMs } from "../../shared/units.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
-import {
-  NODE_NAME,
-  numberOf,
-  unitMs,
-  unitOfName,
-  type Bin,
-  type Counted,
-  type Line,
-} from "./bins.js";
+import { NODE_NAME, numberOf, unitOfName, type Bin, type Counted, type Line } from "./bins.js";
 
 /** Among the many histograms of etcd, this one has the writes that hold up a leader. */
 const KNOWN = "etcd_disk_wal_fsync_duration_seconds";

@@ -37,11 +37,7 @@ function pauseFlag(text: string): number {
 }
 
 function overFlag(text: string): number {
-  const ms =
-    quantityIn(
-      "ms",
-      text.replace(/^([\d.]+) ?w$/, (_, weeks: string) => `${7 * Number(weeks)}d`),
-    ) ?? 0;
+  const ms = quantityIn("ms", text) ?? 0;
   if (ms >= 1000 && ms <= 3650 * 86_400_000) return ms;
   throw new InputError(
     `--stalls-over must be a time from 1s to 3650d, e.g. 12h or 7d, got ${shown(text)}`,

@@ -4,6 +4,7 @@
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
+import { quantityIn, shortUnitMs } from "../../shared/units.js";
 import { RECORD_SCHEMAS } from "../head.js";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -71,22 +72,10 @@ export function fromSamples(id: string, samplesNs: readonly number[]): ForeignBe
   };
 }
 
-const NS_OF: Readonly<Record<string, number>> = {
-  ns: 1,
-  us: 1e3,
-  µs: 1e3,
-  ms: 1e6,
-  s: 1e9,
-  nanosecond: 1,
-  microsecond: 1e3,
-  millisecond: 1e6,
-  second: 1e9,
-};
-
 /** @throws InputError for a unit that is not a time */
 export function nsOf(place: string, unit: string): number {
-  if (Object.hasOwn(NS_OF, unit)) return NS_OF[unit]!;
-  throw new InputError(`${place}: the unit must be ${Object.keys(NS_OF).join(", ")}`);
+  if (shortUnitMs(unit) !== undefined) return quantityIn("ns", `1 ${unit}`)!;
+  throw new InputError(`${place}: the unit must be ns, us, ms or s`);
 }
 
 /** Validates a part of a file, and allows unknown fields. @throws InputError, one line */

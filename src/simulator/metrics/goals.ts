@@ -6,7 +6,7 @@
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
-import { UNITS } from "../../shared/units.js";
+import { quantityIn, UNITS } from "../../shared/units.js";
 import type { MeasuredRun } from "./common.js";
 import { measuresOf, whyAbsent } from "./measures.js";
 import { possibleInterval, summarize, type SampleSummary } from "./summary.js";
@@ -77,11 +77,11 @@ export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
     throw new InputError(`${field}: ${name} ${why} (hearsay list measures)${hint}`);
   }
   const comparison = sign.replace("≤", "<=").replace("≥", ">=") as Goal["comparison"];
-  const factor = factorOf(field, text, { unit, measured: measure.unit, limit });
-  return { text, measure: name, of, comparison, limit: limit * factor, unit: measure.unit };
+  const value = limitIn(field, text, { unit, measured: measure.unit, limit });
+  return { text, measure: name, of, comparison, limit: value, unit: measure.unit };
 }
 
-function factorOf(
+function limitIn(
   field: string,
   text: string,
   {
@@ -90,14 +90,13 @@ function factorOf(
     limit,
   }: { readonly unit: string; readonly measured: string; readonly limit: number },
 ): number {
-  const units = UNITS[measured] ?? {};
-  const names = Object.keys(units);
+  const names = Object.keys(UNITS[measured] ?? {});
   if (unit === "" && measured === "share" && Math.abs(limit) > 1) {
     throw new InputError(`${field}: a share is 0 to 1, or has a %, got ${shown(text)}`);
   }
-  if (unit === "" && (limit === 0 || !UNIT_NEEDED.includes(measured))) return 1;
-  const factor = units[unit];
-  if (factor !== undefined) return factor;
+  if (unit === "" && (limit === 0 || !UNIT_NEEDED.includes(measured))) return limit;
+  const value = quantityIn(measured, `${limit} ${unit}`);
+  if (value !== undefined) return value;
   const allowed = names.length === 0 ? "no unit" : `one of the units ${names.join(", ")}`;
   throw new InputError(`${field}: the limit must have ${allowed}, got ${shown(text)}`);
 }

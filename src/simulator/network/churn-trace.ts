@@ -6,8 +6,9 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { normalName } from "../../shared/text/decode.js";
 import { pathLabel, readTextFile } from "../../shared/text/file.js";
-import { cellsOf } from "./files/cells.js";
-import { MS_PER_UNIT, wordsOf } from "./files/columns.js";
+import { cellsOf } from "../../shared/text/cells.js";
+import { unitMs } from "../../shared/units.js";
+import { wordsOf } from "./files/columns.js";
 import { cellPlace, repeats, rowReader, sampleOf, type Row, type Sample } from "./files/table.js";
 import { checkOneReading, isMissing, nodeName, quantityOf, type Decimals } from "./files/values.js";
 
@@ -33,15 +34,6 @@ const WORDS = {
   up: ["up", "start", "begin", "join", "joined", "online"],
   down: ["down", "end", "stop", "leave", "left", "offline"],
 } as const;
-const UNITS: Readonly<Record<string, number>> = {
-  ...MS_PER_UNIT,
-  min: 60_000,
-  minutes: 60_000,
-  h: 3_600_000,
-  hours: 3_600_000,
-  d: 86_400_000,
-  days: 86_400_000,
-};
 const DATE = /^\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?)?$/;
 
 const OTHER_DATE = /^\d{1,4}([-./ ])(?:\d\d?|[a-z]{3,9})\1\d{1,4}\b|^[a-z]{3,9}\.? \d/i;
@@ -124,7 +116,7 @@ function columnOf(
   words: readonly string[],
   place: string,
 ): Column | undefined {
-  const isUnit = (word: string): boolean => Object.hasOwn(UNITS, word);
+  const isUnit = (word: string): boolean => unitMs(word) !== undefined;
   const stems = names.map((name) =>
     wordsOf(name)
       .filter((word, at) => at === 0 || !(isUnit(word) || /^(time|at|in|id|name)$/.test(word)))
@@ -197,7 +189,7 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
       `${place()} has no unit; add _s, _ms, _min or _h to its name in the header`,
     );
   }
-  const ms = Object.hasOwn(UNITS, unit) ? UNITS[unit]! : NaN;
+  const ms = unitMs(unit) ?? NaN;
   return ms >= 1000 ? number * (ms / 1000) : number / (1000 / ms);
 }
 

@@ -62,17 +62,8 @@ export function plainValue(
   value: number | string,
 ): number | string {
   const choice = spec?.choices?.find((each) => each === SWITCHES[value]);
-  return choice ?? inUnit(spec?.unit ?? "", value);
-}
-
-/** Converts "1.5 s", or a Go duration such as "1m30s", to a number in `unit`. Other values are unchanged. */
-function inUnit(unit: string, value: number | string): number | string {
-  if (typeof value !== "string") return value;
-  const parts = /^(?:[\d.]+(?:h|m|s|ms)){2,}$/.test(value)
-    ? value.split(/(?<=[a-z])(?=[\d.])/)
-    : [value];
-  const sum = parts.reduce((all, part) => all + (quantityIn(unit, part) ?? NaN), 0);
-  return Number.isNaN(sum) ? value : sum;
+  if (typeof value !== "string") return choice ?? value;
+  return choice ?? quantityIn(spec?.unit ?? "", value) ?? value;
 }
 
 /** When a large group crashes, more nodes are tracked than by default. */

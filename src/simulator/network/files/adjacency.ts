@@ -3,7 +3,7 @@
  * line with counts (METIS). They are distinguished from edge lists by features that edge lists never have.
  */
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, separatorOf } from "./cells.js";
+import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
 import { endsByWord, noLatency } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
 import { LineDecoder, LineSplitter, LONG_LINE_BYTES } from "./lines.js";

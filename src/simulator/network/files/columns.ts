@@ -4,6 +4,7 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
+import { shortUnitMs, unitMs } from "../../../shared/units.js";
 import { LATENCY_MS_MAX } from "../../settings/table.js";
 import { checkOneReading, quantityOf, type Decimals } from "./values.js";
 
@@ -57,25 +58,6 @@ function plainWord(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\d]/gu, "");
 }
 
-export const MS_PER_UNIT: Readonly<Record<string, number>> = {
-  ns: 1e-6,
-  nanoseconds: 1e-6,
-  us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
-  usec: 1e-3,
-  microseconds: 1e-3,
-  ms: 1,
-  msec: 1,
-  millis: 1,
-  milliseconds: 1,
-  s: 1000,
-  sec: 1000,
-  secs: 1000,
-  second: 1000,
-  seconds: 1000,
-};
-
 /** "delayMs", "Delay (ms)" -> ["delay", "ms"]. */
 export function wordsOf(name: string): string[] {
   return name
@@ -90,12 +72,12 @@ function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
   // "latencyms" is one word with a unit. The s of "delays" is not a unit.
   const glued = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(words.at(-1) ?? "")?.[1];
-  const unit = glued ?? words.findLast((word) => Object.hasOwn(MS_PER_UNIT, word));
+  const unit = glued ?? words.findLast((word) => shortUnitMs(word) !== undefined);
   const isDelay = words.some((word) => /^(latenc|delay|rtt|ping|lag$)|roundtrip/.test(word));
   const isShort = /^([nuµμ]s|ms)$/.test(words.at(-1) ?? "") && !/time|date|epoch/.test(name);
   if (!isDelay && !isShort) return undefined;
   const isRoundTrip = /rtt|ping|round.?trip/i.test(name);
-  const msPerUnit = MS_PER_UNIT[unit ?? "ms"]! / (isRoundTrip ? 2 : 1);
+  const msPerUnit = unitMs(unit ?? "ms")! / (isRoundTrip ? 2 : 1);
   return {
     name,
     msPerUnit,
@@ -132,7 +114,7 @@ export function latencyMs(
   const text = String(value).trim();
   checkOneReading(text, decimals, () => `${place()}: latency`);
   const { number = NaN, unit = "" } = quantityOf(text) ?? {};
-  const own = Object.hasOwn(MS_PER_UNIT, unit) ? MS_PER_UNIT[unit]! : NaN;
+  const own = shortUnitMs(unit) ?? NaN;
   const factor = unit === "" ? msPerUnit : own / (isRoundTrip ? 2 : 1);
   const latency = number * factor;
   if (latency >= 0 && latency <= LATENCY_MS_MAX) return latency;

@@ -5,8 +5,9 @@
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { normalName } from "../../../shared/text/decode.js";
-import { cellsOf, separatorOf } from "./cells.js";
-import { endsByWord, latencyMs, MS_PER_UNIT, type LatencyColumn } from "./columns.js";
+import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
+import { shortUnitMs } from "../../../shared/units.js";
+import { endsByWord, latencyMs, type LatencyColumn } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
 import { LONG_LINE_BYTES, type LineSplitter } from "./lines.js";
 import {
@@ -51,7 +52,7 @@ function numberIn(cell: string): number | undefined {
   const { number, unit = "" } = quantityOf(cell) ?? {};
   if (number === undefined)
     return /^(true|yes)$/i.test(cell) ? 1 : /^(false|no)$/i.test(cell) ? 0 : undefined;
-  return unit === "" || Object.hasOwn(MS_PER_UNIT, unit) ? number : undefined;
+  return unit === "" || shortUnitMs(unit) !== undefined ? number : undefined;
 }
 
 function isValue(cell: string): boolean {

@@ -4,7 +4,7 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, type Separator } from "./cells.js";
+import { cellsOf, type Separator } from "../../../shared/text/cells.js";
 import { endColumns, endsByWord, findLatency, noLatency, type LatencyColumn } from "./columns.js";
 import { repeats, ROWS_ABOVE_HEADER_MAX, sampleOf, type Row, type Sample } from "./table.js";
 

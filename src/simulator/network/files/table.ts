@@ -4,7 +4,7 @@
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
-import { cellsOf, separatorOf, type Separator } from "./cells.js";
+import { cellsOf, separatorOf, type Separator } from "../../../shared/text/cells.js";
 import { LineDecoder, LineSplitter } from "./lines.js";
 import { decimalsOf, type Decimals } from "./values.js";
 import { sum } from "../../../shared/statistics/sum.js";

@@ -1,6 +1,7 @@
 /** Reads the cells of a table: missing values, numbers with their units, and names of nodes. */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
+import { TWO_WAYS } from "../../../shared/text/cells.js";
 
 /**
  * The decimal mark of a table. "comma": a cell such as 0,5 shows it. "either": no cell shows it, and semicolons
@@ -21,8 +22,6 @@ export function isMissing(cell: string): boolean {
   return cell === "" || MISSING.test(cell) || /^(na|\.|[-+]?(inf|infinity|∞))$/i.test(cell);
 }
 
-/** A number such as 1,250, which can mean 1.25 or 1250. */
-const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
 const VALUE = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*(\p{L}*)$/iu;
 /** Groups of thousands that cannot be decimals: "1 250", "1'250", "1,250.5", "1.250.000". */
 const GROUPED =

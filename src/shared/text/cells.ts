@@ -19,6 +19,9 @@ const QUOTED: Readonly<Record<Separator, RegExp>> = {
   "": new RegExp(`\\s*(?:"((?:[^"]|"")*)"|([^\\s;|,]*))(?:${BLANKS.source}|$)`, "y"),
 };
 
+/** A number such as 1,250, which can mean 1.25 or 1250. */
+export const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
+
 /** A line as Python prints a pair or a list: (1, 2). */
 const BRACKETS = /^(?:\((.*)\)|\[(.*)\])[,;]?$/;
 
