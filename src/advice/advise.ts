@@ -13,7 +13,7 @@ import { diffOf } from "./diff.js";
 import { CRASHES_MAX, type Purpose } from "./effort.js";
 import { usualName } from "./file-names.js";
 import { growthOf } from "./growth.js";
-import { Lab } from "./lab.js";
+import { TrialPool } from "../simulator/run/side-by-side.js";
 import { profileOf } from "./profiles.js";
 import { defaultsOf, parametersOf, valuesOf } from "./read/configuration.js";
 import type { Configuration, Setting } from "./read/configuration.js";
@@ -50,15 +50,15 @@ const STEPS = ["crashes, pauses and loss", "larger clusters", "search for a chan
 
 /** Makes the studies of a question. Those of the same cluster and seed share their trials. */
 class Studies {
-  readonly #lab: Lab;
+  readonly #pool: TrialPool;
   readonly #question: Question;
   readonly #nodes: number;
   readonly #trials = new Map<string, Trials>();
   readonly #studies = new Map<string, Study>();
   #confirmations = 0;
 
-  constructor(lab: Lab, question: Question, nodes: number) {
-    this.#lab = lab;
+  constructor(pool: TrialPool, question: Question, nodes: number) {
+    this.#pool = pool;
     this.#question = question;
     this.#nodes = nodes;
   }
@@ -68,7 +68,7 @@ class Studies {
     const key = JSON.stringify([nodes, seed, values]);
     const trials =
       this.#trials.get(key) ??
-      new Trials(this.#lab, configuration, clusterOf(configuration, nodes, values), seed);
+      new Trials(this.#pool, configuration, clusterOf(configuration, nodes, values), seed);
     this.#trials.set(key, trials);
     const study =
       this.#studies.get(purpose + key) ?? new Study(trials, this.#question, values, purpose);
@@ -92,10 +92,12 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
     options.searches && (question.goals.length > 0 || question.pauseMs !== undefined);
   const count = stalls === undefined ? (searches ? 3 : 2) : 4;
   let step = 0;
-  const lab: Lab = new Lab(() => onProgress?.(`${STEPS[step]}: trial ${lab.done}`, step, count));
-  const studies = new Studies(lab, question, nodes);
+  let done = 0;
+  const pool = new TrialPool();
+  pool.onTrial = () => onProgress?.(`${STEPS[step]}: trial ${++done}`, step, count);
+  const studies = new Studies(pool, question, nodes);
   try {
-    lab.signal = signal;
+    pool.signal = signal;
     const base = studies.of(valuesOf(configuration), "answer");
     // A wrong goal is refused before the other trials start.
     await base.goals(0);
@@ -117,7 +119,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
       change: null,
     };
     step++;
-    lab.signal = AbortSignal.any([signal, AbortSignal.timeout(options.budgetMs)]);
+    pool.signal = AbortSignal.any([signal, AbortSignal.timeout(options.budgetMs)]);
     const search = new Search(question, base, {
       of: (values) => studies.of(values, "search"),
       fresh: (values) => studies.fresh(values),
@@ -136,7 +138,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
       );
       return { ...found, tradeOff };
     } catch (error) {
-      if (!lab.signal.aborted) throw error;
+      if (!pool.signal.aborted) throw error;
       const status = signal.aborted ? "partial" : "complete";
       if (!needsSearch || found !== findings) return { ...found, status };
       return {
@@ -150,7 +152,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
   } catch (error) {
     throw signal.aborted ? new Interrupted("stopped before the answers were complete") : error;
   } finally {
-    await lab.close();
+    await pool.close();
   }
 }
 

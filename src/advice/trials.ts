@@ -5,7 +5,7 @@ import { shellWord } from "../shared/shell.js";
 import { PRESETS } from "../simulator/scenario/presets.js";
 import { resolveScenario } from "../simulator/scenario/resolve.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
-import type { Lab } from "./lab.js";
+import type { TrialPool } from "../simulator/run/side-by-side.js";
 import { profileOf, type Cluster } from "./profiles.js";
 import { defaultsOf, parametersOf, type Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
@@ -48,12 +48,12 @@ export class Once {
 export class Trials {
   readonly cluster: Cluster;
   readonly seed: number;
-  readonly #lab: Lab;
+  readonly #pool: TrialPool;
   readonly #configuration: Configuration;
   readonly #once = new Once();
 
-  constructor(lab: Lab, configuration: Configuration, cluster: Cluster, seed: number) {
-    this.#lab = lab;
+  constructor(pool: TrialPool, configuration: Configuration, cluster: Cluster, seed: number) {
+    this.#pool = pool;
     this.#configuration = configuration;
     this.cluster = cluster;
     this.seed = seed;
@@ -84,7 +84,7 @@ export class Trials {
   /** Only the measures of a trial are kept, and its last time. @param trial counts from 0 */
   one(setup: Setup, trial: number): Promise<TrialRecord> {
     return this.#once.of(`${trial} ${JSON.stringify(setup)}`, async () => {
-      const record = await this.#lab.run(await this.scenario(setup), trial);
+      const record = await this.#pool.run(await this.scenario(setup), trial);
       return {
         ...record,
         series: { time: record.series.time.slice(-1), coverage: [], messages: [] },

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { Lab } from "../../src/advice/lab.js";
+import { TrialPool } from "../../src/simulator/run/side-by-side.js";
 import { valuesOf } from "../../src/advice/read/configuration.js";
 import { readConfiguration } from "../../src/advice/read/index.js";
 import type { ReadOptions } from "../../src/advice/read/rules.js";
@@ -15,9 +15,9 @@ import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-risk-"));
-const lab = new Lab();
+const pool = new TrialPool();
 afterAll(async () => {
-  await lab.close();
+  await pool.close();
   rmSync(folder, { recursive: true });
 });
 
@@ -29,7 +29,12 @@ const consul = (multiplier: number): string =>
 function studyOf(name: string, text: string, options: ReadOptions & { nodes: number }) {
   const configuration = readConfiguration([{ name, text }], options);
   const values = valuesOf(configuration);
-  const trials = new Trials(lab, configuration, clusterOf(configuration, options.nodes, values), 1);
+  const trials = new Trials(
+    pool,
+    configuration,
+    clusterOf(configuration, options.nodes, values),
+    1,
+  );
   const study = new Study(trials, { configuration, goals: [], seed: 1 }, values, "row");
   /** The trials with an alarm, of those with this pause. */
   const alarms = async (

@@ -5,16 +5,16 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { mean } from "../../src/shared/statistics/sum.js";
 import { causesOf } from "../../src/simulator/metrics/causes.js";
-import { Lab } from "../../src/advice/lab.js";
+import { TrialPool } from "../../src/simulator/run/side-by-side.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
 
-const lab = new Lab();
+const pool = new TrialPool();
 const out = mkdtempSync(join(tmpdir(), "hearsay-machines-"));
 afterAll(async () => {
-  await lab.close();
+  await pool.close();
   rmSync(out, { recursive: true });
 });
 
@@ -23,7 +23,7 @@ async function run(settings: Partial<ScenarioSettings>, count = 2) {
   const layer = { settings: { backend: "wasm", ...settings }, label: String } as const;
   const scenario = await resolveScenario([layer]).build();
   const trials = await Promise.all(
-    Array.from({ length: count }, (_, trial) => lab.run(scenario, trial)),
+    Array.from({ length: count }, (_, trial) => pool.run(scenario, trial)),
   );
   const all = (name: string): (number | null)[] =>
     trials.map(({ metrics }) => metrics[name] ?? null);

@@ -1,5 +1,6 @@
 /** Examines cases on the cores of this machine. Each lane has threads of its own, so an endless loop stops no other case. */
 import { compileWasm } from "../../shared/kernels/wasm.js";
+import { Slots } from "../run/slots.js";
 import { WorkerPool } from "../workers/pool.js";
 import { examine, type Examination, type Outcome, type Station } from "./examine.js";
 
@@ -22,47 +23,30 @@ export class Lanes implements Examiner {
   readonly width: number;
   readonly #threads: number;
   readonly #module = compileWasm();
-  readonly #lanes: readonly Lane[];
-  readonly #free: Lane[];
-  readonly #waiting: { readonly order: number; readonly start: (lane: Lane) => void }[] = [];
+  readonly #lanes: Slots<Lane>;
   #isClosed = false;
 
   /** @param threads of each lane; they share one trial */
   constructor(width: number, threads = 1) {
     this.width = width;
     this.#threads = threads;
-    this.#lanes = Array.from({ length: width }, () => ({}));
-    this.#free = [...this.#lanes];
+    this.#lanes = new Slots<Lane>(width, () => ({}));
   }
 
-  async examine(examination: Examination, order = -1): Promise<Outcome> {
-    const lane = await new Promise<Lane>((start) => {
-      this.#waiting.push({ order, start });
-      this.#waiting.sort((a, b) => a.order - b.order);
-      this.#startNext();
-    });
-    if (this.#isClosed) return new Promise(() => undefined);
-    try {
+  examine(examination: Examination, order = -1): Promise<Outcome> {
+    return this.#lanes.use(async (lane) => {
+      if (this.#isClosed) return new Promise<never>(() => undefined);
       lane.station ??= { pool: new WorkerPool(this.#threads), module: this.#module };
       const outcome = await examine(examination, lane.station);
       if (outcome.findings.some(({ kind }) => kind === "hangs" || kind === "error"))
         await end(lane);
       return outcome;
-    } finally {
-      this.#free.push(lane);
-      // The next case of this chain, or of shrinking, asks within this turn, and may have the lowest order.
-      setImmediate(() => this.#startNext());
-    }
+    }, order);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.#lanes.map(end));
-  }
-
-  #startNext(): void {
-    while (!this.#isClosed && this.#free.length > 0 && this.#waiting.length > 0)
-      this.#waiting.shift()!.start(this.#free.pop()!);
+    await Promise.all(this.#lanes.all.map(end));
   }
 }
 

@@ -7,7 +7,7 @@ import { TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { WorkerPool } from "../workers/pool.js";
-import { runInSlots } from "./slots.js";
+import { runInSlots, Slots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
 import { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -50,6 +50,48 @@ export function slotsFor(workers: number, nodesMax: number): number {
   return Math.max(1, Math.floor(availableParallelism() / workers));
 }
 
+/** Runs trials in the order in which they are asked for. A slot keeps the memory of its last scenario. */
+export class TrialPool {
+  /** Aborts the trials that are asked for from now on. */
+  signal: AbortSignal | undefined;
+  /** Called after each trial. */
+  onTrial: (() => void) | undefined;
+  readonly #workers: number;
+  readonly #slots: Slots<{ scenario?: Scenario; executor?: TrialExecutor }>;
+  readonly #pool: WorkerPool;
+  readonly #module = compileWasm();
+  #isClosed = false;
+
+  /** @param workers the threads that share one trial */
+  constructor(workers = 1, slots = slotsFor(workers, 1)) {
+    this.#workers = workers;
+    this.#slots = new Slots(slots, () => ({}));
+    this.#pool = new WorkerPool(slots * workers);
+  }
+
+  /** @param trial counts from 0, and is added to the scenario's seed */
+  run(scenario: Scenario, trial: number): Promise<TrialRecord> {
+    const { signal } = this;
+    return this.#slots.use(async (slot) => {
+      signal?.throwIfAborted();
+      if (this.#isClosed) throw new Error("the trials are closed");
+      if (slot.scenario !== scenario) {
+        const options = { workers: this.#workers, observe: false };
+        slot.executor = new TrialExecutor(scenario, this.#pool, this.#module, options);
+        slot.scenario = scenario;
+      }
+      const record = await runOneTrial(slot.executor!, scenario, trial, signal);
+      this.onTrial?.();
+      return record;
+    });
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.#pool.close();
+  }
+}
+
 /**
  * Returns when all slots have finished.
  * @throws TrialFailure when a worker dies or the backends disagree; the signal's reason when it aborts
@@ -59,23 +101,10 @@ export async function runSideBySide<W extends WantedTrial>(
   { nodesMax, next, keep, signal }: SideBySide<W>,
 ): Promise<void> {
   const slots = slotsFor(workers, nodesMax);
-  const pool = new WorkerPool(slots * workers);
-  const module = compileWasm();
-  const executors: { readonly scenario: Scenario; readonly executor: TrialExecutor }[] = [];
-  const run = async (wanted: W, slot: number): Promise<void> => {
-    signal?.throwIfAborted();
-    const { scenario, trial } = wanted;
-    if (executors[slot]?.scenario !== scenario) {
-      const executor = new TrialExecutor(scenario, pool, module, { workers, observe: false });
-      executors[slot] = { scenario, executor };
-    }
-    keep(wanted, await runOneTrial(executors[slot].executor, scenario, trial, signal));
-  };
-  try {
-    await runInSlots(slots, { next, run });
-  } finally {
-    await pool.close();
-  }
+  const pool = new TrialPool(workers, slots);
+  pool.signal = signal;
+  const run = async (job: W): Promise<void> => keep(job, await pool.run(job.scenario, job.trial));
+  await runInSlots(slots, { next, run }).finally(() => pool.close());
 }
 
 /** Runs the trial on both backends if both are requested. Their digests must be equal. */

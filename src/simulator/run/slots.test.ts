@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { runInSlots } from "./slots.js";
+import { runInSlots, Slots } from "./slots.js";
 
 /** Job N takes `turns[N]` turns of the event loop, and fails where it is in `failing`. */
 async function runJobs(slots: number, turns: readonly number[], failing: readonly number[] = []) {
@@ -30,4 +30,19 @@ it("finishes the jobs that run after a failure, and starts no other", async () =
 
 it.each([1, 2, 3])("reports the first job that fails, with %d slots", async (slots) => {
   expect((await runJobs(slots, [9, 1, 1], [0, 1, 2])).outcome).toBe("job 0");
+});
+
+it("starts waiting jobs by their order, and never more than there are slots", async () => {
+  const slots = new Slots(2, () => ({ isBusy: false }));
+  const started: string[] = [];
+  const job = (name: string, order: number): Promise<void> =>
+    slots.use(async (slot) => {
+      expect(slot.isBusy).toBe(false);
+      slot.isBusy = true;
+      started.push(name);
+      await new Promise(setImmediate);
+      slot.isBusy = false;
+    }, order);
+  await Promise.all([job("a", 9), job("b", 9), job("c", 5), job("d", 1), job("e", 5)]);
+  expect(started).toEqual(["a", "b", "d", "c", "e"]);
 });

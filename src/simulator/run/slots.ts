@@ -1,5 +1,40 @@
-/** The one loop that distributes trials over cores. A slot runs one job at a time, and takes the next when it is free. */
+/** Spreads jobs over cores. A slot runs one job at a time, and keeps what its next job can use again, such as memory. */
 
+/** Slots for jobs that are known in advance. They wait in order. */
+export class Slots<Slot> {
+  readonly all: readonly Slot[];
+  /** The slot that was freed last is taken first. */
+  readonly #free: Slot[];
+  readonly #waiting: { readonly order: number; readonly start: (slot: Slot) => void }[] = [];
+
+  constructor(count: number, make: () => Slot) {
+    this.all = Array.from({ length: count }, make);
+    this.#free = [...this.all];
+  }
+
+  /** @param order of the jobs that wait, the one with the lowest starts first, and of equal ones the earliest */
+  async use<T>(job: (slot: Slot) => Promise<T>, order = 0): Promise<T> {
+    const slot = await new Promise<Slot>((start) => {
+      const before = this.#waiting.findLastIndex((other) => other.order <= order);
+      this.#waiting.splice(before + 1, 0, { order, start });
+      this.#startNext();
+    });
+    try {
+      return await job(slot);
+    } finally {
+      this.#free.push(slot);
+      // A job that follows from this one asks within this turn, and may have the lowest order.
+      setImmediate(() => this.#startNext());
+    }
+  }
+
+  #startNext(): void {
+    while (this.#free.length > 0 && this.#waiting.length > 0)
+      this.#waiting.shift()!.start(this.#free.pop()!);
+  }
+}
+
+/** Jobs that are chosen when a slot is free, because they depend on earlier results. */
 export interface SlotWork<Job> {
   /** Returns the next job of a free slot; undefined ends that slot. @param last the slot's previous job */
   readonly next: (last: Job | undefined) => Job | undefined;
