@@ -2,12 +2,7 @@
 import type { RunRecord } from "../../records/run/record.js";
 import type { Shade } from "../../report/chart.js";
 import { answerOf } from "../../report/documents/run/answer/answer.js";
-import {
-  coverageCurve,
-  measureCurve,
-  trafficCurve,
-  type Curve,
-} from "../../report/documents/run/lines/curves.js";
+import { seriesCurve, trafficCurve, type Curve } from "../../report/documents/run/lines/curves.js";
 import { faultsOf } from "../../report/documents/run/lines/events.js";
 import { speedupAnswer } from "../../report/documents/run/answer/kernel-answer.js";
 import { pairsAnswer } from "../../report/documents/run/answer/pairs.js";
@@ -70,13 +65,12 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
   });
   const trials = ({ arms: variants }: RunRecord) => variants[0]!.trials.slice(0, CURVE_TRIALS_MAX);
   const aware = of("Nodes that know of the crash", true, (each) =>
-    measureCurve(trials(each), "awareShare"),
+    seriesCurve(trials(each), "awareShare"),
   );
   if (aware.own.points.some(([, share]) => share > 0) && answerNames(run!).includes("allKnow")) {
     return aware;
   }
-  if (!spreadsNothing(run!))
-    return of("Nodes informed", true, (each) => coverageCurve(trials(each)));
+  if (!spreadsNothing(run!)) return of("Nodes informed", true, (each) => seriesCurve(trials(each)));
   const perSecond = clock.kind === "event";
   const traffic = of(`Messages per node and ${perSecond ? "second" : "round"}`, false, (each) =>
     trafficCurve(trials(each), { nodes: each.scenario.nodes, perSecond }),
@@ -84,7 +78,7 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
   if (traffic.own.points.some(([, sent]) => sent > 0)) return traffic;
   const gauges = Object.keys(trials(record)[0]?.series.measures ?? {}).map((name) => {
     const title = Object.hasOwn(record.measures ?? {}, name) ? headOf(textOf(record, name)) : name;
-    return of(title, false, (each) => measureCurve(trials(each), name));
+    return of(title, false, (each) => seriesCurve(trials(each), name));
   });
   return gauges.find(({ own }) => new Set(own.points.map(([, y]) => y)).size > 1) ?? traffic;
 }

@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { runContent } from "./document.js";
 import { moreTrials } from "./answer/certainty.js";
 import { wholeText } from "../../table.js";
-import { coverageCurve } from "./lines/curves.js";
+import { seriesCurve } from "./lines/curves.js";
 import { knownRounds } from "./lines/known-rounds.js";
 import { answerOf } from "./answer/answer.js";
 import { factText } from "../../facts.js";
@@ -152,13 +152,13 @@ describe("curves", () => {
 
   it("have 240 points at most", () => {
     const own = times(240, (at) => at * at);
-    expect(coverageCurve([trialOf(own)]).points.map(([x]) => x)).toEqual(own);
-    const { points } = coverageCurve([trialOf(times(479, (at) => 10 + at))]);
+    expect(seriesCurve([trialOf(own)]).points.map(([x]) => x)).toEqual(own);
+    const { points } = seriesCurve([trialOf(times(479, (at) => 10 + at))]);
     expect(points).toEqual(times(240, (at) => [10 + 2 * at, (10 + 2 * at) ** 2]));
   });
 
   it("interpolate each trial between its own times", () => {
-    expect(coverageCurve([trialOf([1, 5], "coverage"), trialOf([0, 2, 6])])).toEqual({
+    expect(seriesCurve([trialOf([1, 5], "coverage"), trialOf([0, 2, 6])])).toEqual({
       points: [
         [0, 0],
         [1, 1.5],

@@ -8,7 +8,7 @@ import { timeChart, untilSettled } from "../charts/over-time.js";
 import { trialsChart } from "../charts/trials.js";
 import { growthChart } from "../charts/growth.js";
 import { reliabilityChart } from "../charts/reliability.js";
-import { measureCurve } from "../lines/curves.js";
+import { seriesCurve } from "../lines/curves.js";
 import { growthOf } from "../lines/growth.js";
 import { isWorthDrawing } from "../../../chart-worth.js";
 import { leadingCurve, withNotes, type CourseChart } from "../questions/over-time.js";
@@ -214,7 +214,7 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   if (isSpread) return coverageChart(own, clock);
   if (!own.some((run) => answerNames(run)[0] === "allKnow")) return undefined;
   const series = own.flatMap((run) => {
-    const { points, band } = measureCurve(run.trials, "awareShare");
+    const { points, band } = seriesCurve(run.trials, "awareShare");
     const isSeen = points.some(([, share]) => share > 0);
     return isSeen
       ? [{ label: run.label, style: run.index, points, ...(band ? { band } : {}) }]

@@ -3,7 +3,7 @@ import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { shareAxis } from "../../../chart-axes.js";
-import { coverageCurve } from "../lines/curves.js";
+import { seriesCurve } from "../lines/curves.js";
 import { reachWords } from "../questions/reach-words.js";
 import { hasStream, quoted, type Run } from "../runs.js";
 import { meanOf } from "../values.js";
@@ -15,7 +15,7 @@ export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTabl
   const series: LineSeries[] = own.map((run) => ({
     label: run.label,
     style: run.index,
-    ...coverageCurve(run.trials),
+    ...seriesCurve(run.trials),
   }));
   const isRound = clock === "round";
   const { covered } = reachWords(own);

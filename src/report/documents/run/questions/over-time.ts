@@ -6,13 +6,11 @@ import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { charts, section, text, type Section } from "../../../content.js";
 import { logBounds } from "../../../chart-axes.js";
 import { axisOf, headOf, labelOf } from "../../../measure-words.js";
-import { short } from "../lines/curves.js";
+import { curveLine, POINTS_MAX, type Curve } from "../lines/curves.js";
 import { timeChart } from "../charts/over-time.js";
 import { textOf, valueOf, type Measured } from "../values.js";
 import { isBorrowed, measureKey } from "./wording.js";
 
-/** A chart as wide as a page cannot show more. */
-const POINTS_MAX = 240;
 const LINES_MAX = 40;
 /** A gauge that falls or grows by more than this factor is exponential, and gets a log axis. */
 const EXPONENTIAL = 1000;
@@ -101,17 +99,9 @@ export function alikeCourses<T extends Measured>(
   return [...Map.groupBy(courses, keyOf).values()];
 }
 
-export function lineOf({
-  run,
-  curve,
-  isOfTrials,
-}: Course<Measured>): Pick<LineSeries, "points" | "band"> {
-  const { time, low, high } = curve;
-  const points = (isOfTrials ? curve.mean : curve.median).flatMap((value, at) =>
-    value === null ? [] : [[time[at]!, short(value)] as const],
-  );
-  if (isOfTrials || run.trials.length < 2) return { points };
-  return { points, band: time.map((x, at) => [x, short(low[at]!), short(high[at]!)]) };
+export function lineOf({ run, curve, isOfTrials }: Course<Measured>): Curve {
+  if (isOfTrials) return curveLine(curve, curve.mean, false);
+  return curveLine(curve, curve.median, run.trials.length > 1);
 }
 
 export function isExponential(courses: readonly Course<Measured>[]): boolean {
