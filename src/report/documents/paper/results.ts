@@ -6,7 +6,7 @@ import { InputError } from "../../../shared/errors.js";
 import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
 import { withDeclarations } from "../../../simulator/metrics/old-records.js";
 import { comparedNames } from "../run/answer/conditions.js";
-import { networkSettings, prepareRuns } from "../run/runs.js";
+import { prepareRuns, settingsOf } from "../run/runs.js";
 import { answerNames, shownNames, textOf, valueOf, type Measured } from "../run/values.js";
 import { bareValue, combinationsOf, valueWords } from "../sweep/combinations.js";
 
@@ -83,21 +83,9 @@ function sweepResults(sweep: SweepRecord): Result[] {
   });
 }
 
-/** The last two settings distinguish results that are otherwise equal. */
+/** The name and the record distinguish results that are otherwise equal. */
 function scenarioSettings(scenario: ScenarioRecord, id: string): (readonly [string, Value])[] {
-  const { name, protocol, nodes, parameters, clock, seed } = scenario;
-  const period = clock.tickMs * clock.periodTicks;
-  return [
-    ["protocol", protocol],
-    ["nodes", nodes],
-    ...Object.entries(parameters).map(([key, value]) => [`parameters.${key}`, value] as const),
-    ...networkSettings(scenario).map(([key, value]) => [`network.${key}`, value] as const),
-    ["clock.kind", clock.kind],
-    ...(clock.kind === "event" ? [["clock.periodMs", period] as const] : []),
-    ["scenario", name],
-    ["seed", seed],
-    ["record", id],
-  ];
+  return [...settingsOf(scenario), ["scenario", scenario.name], ["record", id]];
 }
 
 /** @throws InputError that lists the names */

@@ -65,8 +65,8 @@ describe("sweeps", () => {
     expect(found).toEqual([
       ["nodes", "push", [64, 128, 256, 512]],
       ["nodes", "push-pull", [64, 128, 256, 512]],
-      ["network lossRatio", "push", [0, 0.01, 0.05, 0.2]],
-      ["parameter patience", "cut", [6, 8, 10, 12]],
+      ["network.lossRatio", "push", [0, 0.01, 0.05, 0.2]],
+      ["parameters.patience", "cut", [6, 8, 10, 12]],
     ]);
   });
 

@@ -135,10 +135,13 @@ function titleOf({ title, name }: ScenarioRecord): string {
 function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
   const detailed = scenarios.map((scenario) => {
     const namesakes = scenarios.filter((other) => titleOf(other) === titleOf(scenario));
-    const differing = settings(scenario).filter(
-      ([key, value]) => !namesakes.every((other) => settingOf(other, key) === value),
-    );
-    const detail = differing.map(([key, value]) => settingText(key, value)).join(", ");
+    const differs = (field: string, value: SettingValue): boolean =>
+      !field.startsWith("clock.") &&
+      namesakes.some((other) => settingsOf(other).get(field) !== value);
+    const detail = [...settingsOf(scenario)]
+      .filter(([field, value]) => differs(field, value))
+      .map(([field, value]) => settingText(field, value))
+      .join(", ");
     return shortened(
       printable(detail === "" ? titleOf(scenario) : `${titleOf(scenario)}, ${detail}`),
     );
@@ -153,11 +156,14 @@ function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
 }
 
 /** In plain words: "9,600 nodes", "5 % loss", "fanout 3". */
-function settingText(key: string, value: string): string {
-  if (key === "nodes") return `${formatCount(Number(value))} nodes`;
-  if (key === "lossRatio") return `${formatValue(Number(value), "percent")} loss`;
-  return `${key} ${value}`;
+function settingText(field: string, value: SettingValue): string {
+  if (field === "nodes") return `${formatCount(Number(value))} nodes`;
+  if (field === "network.lossRatio") return `${formatValue(Number(value), "percent")} loss`;
+  return `${nameOfField(field)} ${value}`;
 }
+
+/** "fanout" for "parameters.fanout". */
+export const nameOfField = (field: string): string => field.slice(field.indexOf(".") + 1);
 
 /** Properties of the built network, which are not settings. */
 const OUTCOMES = ["edges", "largestComponent", "parts", "meanNeighbours", "read", GRAPH_PER_TRIAL];
@@ -169,15 +175,22 @@ export function networkSettings({
   return Object.entries(network).filter(([name]) => !OUTCOMES.includes(name));
 }
 
-function settings(scenario: ScenarioRecord): [string, string][] {
-  const { protocol, nodes, parameters, seed } = scenario;
-  const network = Object.fromEntries(networkSettings(scenario));
-  const all = { protocol, nodes, ...parameters, ...network, seed };
-  return Object.entries(all).map(([key, value]) => [key, String(value)]);
-}
+export type SettingValue = string | number | boolean;
 
-function settingOf(scenario: ScenarioRecord, key: string): string | undefined {
-  return settings(scenario).find(([name]) => name === key)?.[1];
+/** All that decides the outcome of a trial, by the fields of a scenario file. Reports compare runs by these. */
+export function settingsOf(scenario: ScenarioRecord): Map<string, SettingValue> {
+  const { protocol, nodes, parameters, clock, seed } = scenario;
+  return new Map<string, SettingValue>([
+    ["protocol", protocol],
+    ["nodes", nodes],
+    ...Object.entries(parameters).map(([key, value]) => [`parameters.${key}`, value] as const),
+    ...networkSettings(scenario).map(([key, value]) => [`network.${key}`, value] as const),
+    ["clock.kind", clock.kind],
+    ...(clock.kind === "event"
+      ? [["clock.periodMs", clock.tickMs * clock.periodTicks] as const]
+      : []),
+    ["seed", seed],
+  ]);
 }
 
 function shortened(text: string): string {

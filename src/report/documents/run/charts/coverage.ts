@@ -18,12 +18,12 @@ export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTabl
     ...seriesCurve(run.trials),
   }));
   const isRound = clock === "round";
-  const { covered } = reachWords(own);
+  const { covered, reached } = reachWords(own);
   return timeChart(own, clock, series, {
     id: `coverage-${clock}`,
-    title: `Nodes ${covered}, by ${isRound ? "round" : "simulated time"}`,
+    title: `${reached}, by ${isRound ? "round" : "simulated time"}`,
     summary: coverageSummary(own, clock),
-    y: shareAxis(`share of nodes ${covered}`),
+    y: shareAxis(covered),
   });
 }
 

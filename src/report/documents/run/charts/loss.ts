@@ -22,7 +22,7 @@ const wholeMean = (run: Run, name: string): number | null =>
 export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTable[] {
   const found = sweeps.filter(
     ({ setting, runs }) =>
-      setting === "network lossRatio" && runs[0]!.run.record.scenario.clock.kind === clock,
+      setting === "network.lossRatio" && runs[0]!.run.record.scenario.clock.kind === clock,
   );
   return CHARTS.flatMap(([id, name, title]) => {
     const series = found.flatMap(({ label, runs }, style) => {

@@ -22,6 +22,12 @@ import {
 export const POINTS_MIN = 4;
 /** More points get small marks without names. */
 const NAMED_MAX = 24;
+/** The room on each side of the runs without a value, as a share of the axis. It is about the width of their label. */
+const GUTTER = 0.08;
+/** On a log axis, runs without a fault stand at a third of the least rate, and the axis begins at a fifth of it. */
+const BELOW_SCALE = { at: 3, min: 5 };
+/** The smallest ring that can be told from a dot, as a share of the largest. */
+const RING_MIN = 0.2;
 
 export interface Plane {
   readonly id: string;
@@ -47,22 +53,21 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const runs = all.filter(
     (run) => isSameMeasure(run, all[0]!, along) && valueOf(run, along) && meanOf(run, up) !== null,
   );
-  if (runs.every((run) => meanOf(run, along) === null)) return undefined;
-  const [first, second] = [along, up].map((name) => textOf(runs[0]!.record, name)) as [
-    Measure,
-    Measure,
-  ];
+  const [sample] = runs;
+  if (sample === undefined || runs.every((run) => meanOf(run, along) === null)) return undefined;
+  const measure = (name: string): Measure => textOf(sample.record, name);
+  const [first, second] = [measure(along), measure(up)];
   const [x, y] = [alongAxis(runs, first), upAxis(runs, second)];
   const at = (run: Measured) =>
-    [meanOf(run, along) ?? x.gutter!.at, meanOf(run, up) || (y.gutter?.at ?? 0)] as const;
-  const fault = names.slice(2).find((name) => isFault(runs[0]!, name));
+    [meanOf(run, along) ?? x.gutter?.at ?? 0, meanOf(run, up) || (y.gutter?.at ?? 0)] as const;
+  const fault = names.slice(2).find((name) => isFault(sample, name));
   const rings = ringsOf(runs, fault);
   const isFine = runs.length > NAMED_MAX;
   const points = runs.map((run, index): ScatterPoint => ({
     x: at(run)[0],
     y: at(run)[1],
     ...(isFine ? {} : { name: run.label }),
-    ...(rings[index]! > 0 ? { ring: rings[index]! } : {}),
+    ...(rings[index] ? { ring: rings[index] } : {}),
     words: [run.label, ...names.map((name) => phraseOf(run, name))],
   }));
   const front = frontOf(runs, along, up);
@@ -70,9 +75,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const answers = runs
     .filter((run) => chosen.some(({ variant }) => variant === run.variant))
     .map(at);
-  const key = rings.some(Boolean)
-    ? `A ring is worse in the ${labelOf(textOf(runs[0]!.record, fault!))}.`
-    : "";
+  const key = fault && rings.some(Boolean) && `A ring is worse in the ${labelOf(measure(fault))}.`;
   const way = `Further ${first.better === "higher" ? "right" : "left"} and further down is better.`;
   const title = `${headOf(first)} against ${labelOf(second)}${condition && `, ${condition}`}`;
   const summary = [way, key, answers.length > 0 ? "The circle marks the answer." : ""]
@@ -84,10 +87,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
     model: { id, kind: "scatter", title, summary, x, y, series, lines, answers, isFine },
     table: tableOf(title, runs, [
       ["Run", ({ label }) => label],
-      ...names.map((name): Cell<Measured> => [
-        headOf(textOf(runs[0]!.record, name)),
-        (run) => cellText(run, name),
-      ]),
+      ...names.map((name): Cell<Measured> => [headOf(measure(name)), (run) => cellText(run, name)]),
       ["None is better in both", (run) => (front.includes(run) ? "yes" : ""), "text"],
     ]),
   };
@@ -102,7 +102,7 @@ function alongAxis(runs: readonly Measured[], measure: Measure): Axis {
   const { label, format } = axisOf(measure);
   const axis = fittingAxis(label, format, values);
   if (values.length === runs.length) return axis;
-  const step = axis.scale === "log" ? (axis.max / axis.min!) ** 0.08 : 1.08;
+  const step = axis.scale === "log" ? (axis.max / axis.min!) ** GUTTER : 1 + GUTTER;
   const at = (Math.max(...values) || 1) * step ** 2;
   return { ...axis, max: at * step, gutter: { at, label: "no value" } };
 }
@@ -115,7 +115,8 @@ function upAxis(runs: readonly Measured[], measure: Measure): Axis {
   if (measure.none === undefined || [0, values.length].includes(positive.length))
     return fittingAxis(label, format, values);
   const axis = logAxis(label, format, positive);
-  return { ...axis, min: axis.min / 5, gutter: { at: axis.min / 3, label: "none" } };
+  const gutter = { at: axis.min / BELOW_SCALE.at, label: "none" };
+  return { ...axis, min: axis.min / BELOW_SCALE.min, gutter };
 }
 
 /** For each run: 0 without this fault, and up to 1 for the run that has the most. */
@@ -126,7 +127,7 @@ function ringsOf(runs: readonly Measured[], fault: string | undefined): number[]
     return Math.log1p(Math.abs(best - (meanOf(run, fault) ?? best)));
   });
   const most = Math.max(...amounts);
-  return amounts.map((amount) => amount && 0.2 + 0.8 * (amount / most));
+  return amounts.map((amount) => amount && RING_MIN + (1 - RING_MIN) * (amount / most));
 }
 
 /** The Pareto front, the best in the first measure first. A run of which a trial lacks that measure is not on it. */

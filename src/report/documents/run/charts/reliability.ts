@@ -7,7 +7,7 @@ import { formatCount, trimmed } from "../../../../shared/units.js";
 import { logAxis, zeroAxis } from "../../../chart-axes.js";
 import type { ChartWithTable, ScatterModel } from "../../../chart.js";
 import { formatRange, formatValue, plural } from "../../../format.js";
-import type { Run } from "../runs.js";
+import { nameOfField, type Run } from "../runs.js";
 import type { Sweep } from "../lines/sweeps.js";
 import { tableOf, type Table } from "../../../table.js";
 import { meanOf } from "../values.js";
@@ -40,7 +40,7 @@ interface Measured {
 
 export function reliabilitiesOf(sweeps: readonly Sweep[]): Reliability[] {
   return sweeps
-    .filter(({ setting }) => setting.startsWith("parameter "))
+    .filter(({ setting }) => setting.startsWith("parameters."))
     .flatMap((sweep, style) => reliability(sweep, style) ?? []);
 }
 
@@ -74,7 +74,7 @@ function reliability(sweep: Sweep, style: number): Reliability | undefined {
   );
   const [low, high] = line?.ci95 ?? [null, null];
   const nine = line === null ? null : { cost: line.slope, low, high };
-  const parameter = sweep.setting.slice("parameter ".length);
+  const parameter = nameOfField(sweep.setting);
   return { label: sweep.label, style, parameter, points, nine };
 }
 

@@ -28,7 +28,7 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
     id: `remaining-${clock}`,
     title: `${left}, by ${isRound ? "round" : "simulated time"}`,
     summary: remainingSummary(own, clock),
-    y: { ...logAxis(`share of nodes ${uncovered}`, "percent", shares), max: 1 },
+    y: { ...logAxis(uncovered, "percent", shares), max: 1 },
   });
 }
 

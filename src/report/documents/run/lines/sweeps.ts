@@ -4,13 +4,13 @@
  */
 import type { ScenarioRecord } from "../../../../records/run/record.js";
 import { printable } from "../../../escape.js";
-import { networkSettings, type Run } from "../runs.js";
+import { settingsOf, type Run } from "../runs.js";
 
 /** Fewer values than this make no curve. */
 export const SWEEP_VALUES_MIN = 4;
 
 export interface Sweep {
-  /** What varies: "nodes", "network lossRatio", "parameter fanout". */
+  /** What varies: "nodes", "network.lossRatio", "parameters.fanout". */
   readonly setting: string;
   /** What its runs have in common, in words; unique among the sweeps of one setting. */
   readonly label: string;
@@ -23,33 +23,19 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
   const all = runs
     .filter(({ trials }) => trials.length > 0)
     .map((run) => ({ run, values: settingsOf(run.record.scenario) }));
+  for (const { values } of all) values.delete("seed");
   const names = [...new Set(all.flatMap(({ values }) => [...values.keys()]))];
   const sweeps = names.flatMap((setting) => {
-    const groups = new Map<string, { value: number; run: Run }[]>();
-    for (const { run, values } of all) {
+    const points = all.flatMap(({ run, values }) => {
       const value = values.get(setting);
-      if (typeof value !== "number") continue;
-      const rest = [...values].filter(([name]) => name !== setting);
-      const key = JSON.stringify(rest);
-      groups.set(key, [...(groups.get(key) ?? []), { value, run }]);
-    }
-    return [...groups.values()]
+      const others = JSON.stringify([...values].filter(([name]) => name !== setting));
+      return typeof value === "number" ? [{ value, run, others }] : [];
+    });
+    return [...Map.groupBy(points, ({ others }) => others).values()]
       .filter((group) => new Set(group.map(({ value }) => value)).size >= valuesMin)
       .map((group) => ({ setting, runs: group.sort((a, b) => a.value - b.value) }));
   });
   return labelled(sweeps);
-}
-
-/** Everything that decides the outcome of a trial, except the seed. */
-function settingsOf(scenario: ScenarioRecord): Map<string, number | string | boolean> {
-  const { protocol, parameters, nodes, clock } = scenario;
-  return new Map<string, number | string | boolean>([
-    ["protocol", protocol],
-    ["nodes", nodes],
-    ["clock", `${clock.kind} ${clock.tickMs} ${clock.periodTicks}`],
-    ...Object.entries(parameters).map(([name, value]) => [`parameter ${name}`, value] as const),
-    ...networkSettings(scenario).map(([name, value]) => [`network ${name}`, value] as const),
-  ]);
 }
 
 function labelled(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
@@ -71,20 +57,15 @@ function labelled(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
   });
 }
 
-/**
- * Matches a dangling word at the end of a title whose number was removed: "Push to", "Rumor
- * mongering by push until".
- */
-const LOOSE = /(?:,| (?:at|for|in|of|to|until|with))+$/;
+/** Words that lead up to the number in a title: "Push to", "Rumor mongering by push until". */
+const CONNECTIVES = ["at", "for", "in", "of", "to", "until", "with", ","];
 
-/**
- * The common start of the titles ("Rumor mongering by push"), or else of the names ("rm-push" for
- * rm-push-k1, rm-push-k2, …).
- */
+/** The common start of the titles ("Rumor mongering by push"), or else of the names ("rm-push" for rm-push-k1, …). */
 function commonName(scenarios: readonly ScenarioRecord[]): string {
-  const title = sharedStart(scenarios.map((each) => each.title.split(" "))).join(" ");
+  const words = sharedStart(scenarios.map(({ title }) => title.split(/(?= )|(?=, )/)));
+  const end = words.findLastIndex((word) => !CONNECTIVES.includes(word.trim())) + 1;
   const name = sharedStart(scenarios.map((each) => each.name.split("-"))).join("-");
-  return printable(title.replace(LOOSE, "") || name || scenarios[0]!.protocol);
+  return printable(words.slice(0, end).join("") || name || scenarios[0]!.protocol);
 }
 
 function sharedStart([first = [], ...others]: readonly (readonly string[])[]): readonly string[] {

@@ -4,10 +4,11 @@ import { labelOf } from "../../../measure-words.js";
 import { textOf, type Measured } from "../values.js";
 
 export interface ReachWords {
-  /** "informed", "that have an estimate within the tolerance": follows "nodes". */
+  /** The labels of the two shares: "share of nodes informed". */
   readonly covered: string;
   readonly uncovered: string;
-  /** The title for the nodes that are left. */
+  /** The titles of their charts. */
+  readonly reached: string;
   readonly left: string;
   /** The section, and the table of times. */
   readonly section: string;
@@ -19,8 +20,9 @@ export interface ReachWords {
 }
 
 const OF_RUMOR: ReachWords = {
-  covered: "informed",
-  uncovered: "not informed",
+  covered: "share of nodes informed",
+  uncovered: "share of nodes not informed",
+  reached: "Nodes informed",
   left: "Nodes still to inform",
   section: "Spread",
   otherTimes: "Times until other shares know",
@@ -34,20 +36,20 @@ const OF_RUMOR: ReachWords = {
 export function reachWords(runs: readonly Measured[]): ReachWords {
   const isOwn = ({ record }: Measured): boolean => Object.hasOwn(record.measures ?? {}, "coverage");
   if (!runs.some(isOwn)) return OF_RUMOR;
-  const [covered, uncovered] = [
-    ["coverage", "that are done"],
-    ["residue", "that are not done"],
-  ].map(([name = "", mixed]) => {
+  const sharedLabel = (name: string): string | undefined => {
     const [label, ...others] = new Set(runs.map(({ record }) => labelOf(textOf(record, name))));
-    return others.length === 0 ? label!.replace(/^share of nodes /, "") : mixed;
-  }) as [string, string];
+    return others.length === 0 ? label : undefined;
+  };
+  const covered = sharedLabel("coverage") ?? "share of nodes that are done";
+  const uncovered = sharedLabel("residue") ?? "share of nodes that are not done";
   return {
     covered,
     uncovered,
-    left: capitalised(`nodes ${uncovered}`),
+    reached: capitalised(covered),
+    left: capitalised(uncovered),
     section: "Progress",
     otherTimes: "Times until other shares of the nodes",
-    until: `there is a share of nodes ${covered}`,
+    until: `there is a ${covered}`,
     atEnd: "Share at the end",
     noneHas: (share) => `No run reached ${share} of its nodes.`,
     between: "99 % are reached",
