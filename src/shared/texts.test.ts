@@ -5,7 +5,7 @@ import * as units from "./units.js";
 
 it.each([
   ["ms", { "2 ms": 2, "2 s": 2000, "2 m": 120_000, "2 H": 7.2e6, "2 d": 1.728e8, "2": undefined }],
-  ["ns", { "2 ns": 2, "2 us": 2000, "2 ms": 2e6, "2 s": undefined }],
+  ["ns", { "2 ns": 2, "2 us": 2000, "2 ms": 2e6, "2 s": 2e9 }],
   ["rounds", { "2 rounds": 2, "2 round": 2, "2r": 2, "0.1234567890123456 r": 0.123456789012346 }],
   ["share", { "2%": 0.02 }],
   ["%", { "2%": 2, "1%1%": undefined }],

@@ -32,8 +32,7 @@ export function unitOfName(name: string): number | undefined {
 }
 
 /** Without a sign. */
-export const NUMBER = /(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?/i;
-const ONLY_NUMBER = new RegExp(`^${NUMBER.source}$`, "i");
+const ONLY_NUMBER = /^(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 
 /** undefined for other text, and for a number that is too large. */
 export function numberOf(text: string): number | undefined {

@@ -40,7 +40,7 @@ it("starts waiting jobs by their order, and never more than there are slots", as
       expect(slot.isBusy).toBe(false);
       slot.isBusy = true;
       started.push(name);
-      await new Promise(setImmediate);
+      await setImmediate();
       slot.isBusy = false;
     }, order);
   await Promise.all([job("a", 9), job("b", 9), job("c", 5), job("d", 1), job("e", 5)]);

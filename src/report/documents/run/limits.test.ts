@@ -157,22 +157,9 @@ describe("curves", () => {
     expect(points).toEqual(times(240, (at) => [10 + 2 * at, (10 + 2 * at) ** 2]));
   });
 
-  it("interpolate each trial between its own times", () => {
-    expect(seriesCurve([trialOf([1, 5], "coverage"), trialOf([0, 2, 6])])).toEqual({
-      points: [
-        [0, 0],
-        [1, 1.5],
-        [2, 5.5],
-        [5, 26.5],
-        [6, 30.5],
-      ],
-      band: [
-        [1, 1.1, 1.9],
-        [2, 4.3, 6.7],
-        [5, 25.3, 27.7],
-        [6, 26.1, 34.9],
-      ],
-    });
+  it("keep a trial's last value until its next one, and end with the first trial that was stopped", () => {
+    const trials = [trialOf([0, 5], "coverage"), trialOf([0, 2, 6]), trialOf([0, 3, 6, 9])];
+    expect(seriesCurve(trials).points).toEqual([[0, 0], [2, 0], [3, 4], [5, 9], [6, 36]]); // prettier-ignore
   });
 
   it("have a table with all rows up to 60, and with 24 rows beyond that", () => {
