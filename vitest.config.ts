@@ -1,17 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 
-/** Another seed for every commit, and the same one for the same commit: a failure can be repeated. */
-function commitSeed(): number {
-  const { status, stdout } = spawnSync("git", ["rev-parse", "HEAD"], { encoding: "utf8" });
-  return status === 0 ? parseInt(stdout.slice(0, 7), 16) : 1;
-}
-
-if (!process.env["HEARSAY_TEST_SEED"]) {
-  process.env["HEARSAY_TEST_SEED"] = String(commitSeed());
-  console.error(`Random tests use HEARSAY_TEST_SEED=${process.env["HEARSAY_TEST_SEED"]}`);
-}
+// A fixed seed: a change fails only for what it changes. .ci/full tries a new one each night.
+process.env["HEARSAY_TEST_SEED"] ||= "1";
 
 const SLOW = "**/*.slow.test.ts";
 /** All tests in these folders are slow. */

@@ -19,12 +19,13 @@ let [passed, failed, skipped] = [0, 0, 0];
 for (const file of files) {
   const report = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
   // A part that ran no test counts as one failure.
-  if (!report?.numTotalTests) failed++;
+  if (!report?.numPassedTests && !report?.numFailedTests) failed++;
   if (report === undefined) continue;
   report.testResults.forEach(printFailures);
   passed += report.numPassedTests;
   failed += report.numFailedTests;
-  skipped += report.numPendingTests + report.numTodoTests;
+  // Of a file whose tests were chosen by name, the others have run in another part.
+  if (!file.endsWith(".chosen.json")) skipped += report.numPendingTests + report.numTodoTests;
 }
 // So does a failure outside the tests: a file that does not load, or a check.
 if (status !== "0" && failed === 0) failed++;

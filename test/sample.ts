@@ -1,7 +1,7 @@
 /** The seed of all random tests, and the part of a large check that one run takes. */
 import { Random } from "./random.js";
 
-/** From the commit, see vitest.config.ts. HEARSAY_TEST_SEED=<seed> repeats a run. */
+/** Fixed, unless HEARSAY_TEST_SEED=<seed> sets another, as .ci/full does. */
 export const testSeed = Number(process.env["HEARSAY_TEST_SEED"] ?? 1) >>> 0;
 
 export const isFull = process.env["HEARSAY_FULL"] === "1";

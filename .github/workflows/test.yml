@@ -18,8 +18,12 @@ concurrency:
 
 jobs:
   linux:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3]
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v6
         with:
@@ -30,6 +34,8 @@ jobs:
           node-version: 24
           cache: npm
       - run: .ci/run
+        env:
+          HEARSAY_SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
 
   other:
     strategy:
