@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { partOf, withPart } from "../tools/docs/generated.ts";
 import { loadBuilt, root, type Library } from "./built.ts";
 import { kernelsBesideC, kernelsBesidePackages } from "./speed/kernels.ts";
 import { mainRound, type PlainGain } from "./speed/main-round.ts";
@@ -13,7 +14,7 @@ import { printPeers } from "./speed/peers.ts";
 import { against, largeTrials, ownLoops } from "./speed/push-pull.ts";
 import { roundClock } from "./speed/rounds.ts";
 import { eventClock, eventsInJavaScript } from "./speed/surroundings.ts";
-import { placeOf, plainText, withTable, type Sizes, type Table } from "./speed/table.ts";
+import { markdown, partName, plainText, type Sizes, type Table } from "./speed/table.ts";
 import { twoWorkers } from "./speed/workers.ts";
 
 const PAGE = join(root, "docs/speed.md");
@@ -107,14 +108,14 @@ export const PLAIN_GAIN = {
 
 /** Each table is written as soon as it is measured. */
 async function runTables(tables: readonly string[], sizes: Sizes): Promise<void> {
-  if (flags.write) for (const name of tables) placeOf(readFileSync(PAGE, "utf8"), name);
+  if (flags.write) for (const name of tables) partOf(readFileSync(PAGE, "utf8"), partName(name));
   for (const name of tables) {
     const start = performance.now();
     const table = await TABLES[name]!(sizes);
     console.log(plainText(table));
     console.error(`${name} took ${((performance.now() - start) / 1000).toFixed(0)} s`);
     if (!flags.write) continue;
-    writeFileSync(PAGE, withTable(readFileSync(PAGE, "utf8"), name, table));
+    writeFileSync(PAGE, withPart(readFileSync(PAGE, "utf8"), partName(name), markdown(table)));
     if (table.gain !== undefined) writePlainGain(table.gain);
   }
 }

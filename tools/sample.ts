@@ -17,7 +17,8 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { root } from "../bench/built.ts";
 import type { RunRecord } from "../src/records/run/record.js";
-import { longTable, shortTable, speedupOf, withSpeedups } from "./speedup-ranges.ts";
+import { withPart } from "./docs/generated.ts";
+import { longTable, shortTable, speedupOf } from "./speedup-ranges.ts";
 
 /** Fewer runs do not show how much the speed-ups vary. */
 const RUNS_MIN = 5;
@@ -100,7 +101,7 @@ if (!flags["only-print"]) {
   const pages = { "README.md": shortTable, "docs/speed.md": longTable };
   for (const [page, tableOf] of Object.entries(pages)) {
     const file = join(root, page);
-    writeFileSync(file, withSpeedups(readFileSync(file, "utf8"), tableOf(records)));
+    writeFileSync(file, withPart(readFileSync(file, "utf8"), "tools/sample.ts", tableOf(records)));
   }
   const sorted = demos.toSorted((a, b) => speedupOf(a.record) - speedupOf(b.record));
   writeSample(sorted[count >> 1]!.out);

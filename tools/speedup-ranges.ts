@@ -1,4 +1,4 @@
-/** The speed-ups of several runs of the demo as ranges, and their places in the docs. */
+/** The speed-ups of several runs of the demo as ranges. */
 import type { RunRecord, TrialRecord } from "../src/records/run/record.js";
 
 type Part = readonly [name: string, ms: (trial: TrialRecord) => number];
@@ -63,11 +63,4 @@ export function longTable(records: readonly RunRecord[]): string {
 | | WASM, ms | TypeScript, ms | speed-up |
 |---|--:|--:|--:|
 ${rows.join("\n")}`;
-}
-
-/** A page with another text between its two comments on speed-ups. */
-export function withSpeedups(page: string, text: string): string {
-  const marked = /(<!-- speed-ups\b.*-->\n)[^]*?(\n<!-- end of speed-ups -->)/;
-  if (!marked.test(page)) throw new Error("the page has no place for the speed-ups");
-  return page.replace(marked, (_, start: string, end: string) => `${start}${text}\n${end}`);
 }

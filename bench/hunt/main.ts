@@ -9,6 +9,7 @@ import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Failure, HuntResult } from "../../src/records/hunt/record.js";
 import { root, runHearsay, temporaryFolder } from "../built.ts";
+import { withPart } from "../../tools/docs/generated.ts";
 import { BUGS, LIBRARY_BUGS, type Bug } from "./bugs.ts";
 
 /** The aims hold for two cores. */
@@ -137,10 +138,6 @@ if (ofLibraries.length > 0) measureLibraries(ofLibraries);
 if (isChosen("sound")) measureSound();
 if (flags.write === true) {
   const file = join(root, "docs", "hunt-results.md");
-  const results = `<!-- results -->\n${setting}\n${page.join("\n")}\n\n<!-- end of results -->`;
-  const old = /<!-- results -->.*<!-- end of results -->/s;
-  writeFileSync(
-    file,
-    readFileSync(file, "utf8").replace(old, () => results),
-  );
+  const results = `${setting}\n${page.join("\n")}`;
+  writeFileSync(file, withPart(readFileSync(file, "utf8"), "npm run hunt -- --write", results));
 }

@@ -54,7 +54,7 @@ export function plainText({ caption, head, rows }: Table): string {
   return `\n${caption}\n${all.map((cells) => cells.map(pad).join("  ")).join("\n")}`;
 }
 
-function markdown({ caption, head, rows }: Table): string {
+export function markdown({ caption, head, rows }: Table): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const machine = `${availableParallelism()} cores (${processor()}), Node ${process.versions.node}`;
   const rule = `|---|${"--:|".repeat(head.length - 1)}`;
@@ -63,16 +63,5 @@ function markdown({ caption, head, rows }: Table): string {
   );
 }
 
-/** Where a page has the table of this name. @throws Error when it has no place for it */
-export function placeOf(page: string, name: string): [from: number, to: number] {
-  const start = `<!-- npm run bench -- --write ${name} -->\n`;
-  const from = page.indexOf(start);
-  const to = page.indexOf(`<!-- end of ${name} -->`, from);
-  if (from < 0 || to < 0) throw new Error(`the page has no place for the table ${name}`);
-  return [from + start.length, to];
-}
-
-export function withTable(page: string, name: string, table: Table): string {
-  const [from, to] = placeOf(page, name);
-  return `${page.slice(0, from)}${markdown(table)}\n\n${page.slice(to)}`;
-}
+/** The name of a table's part in docs/speed.md. */
+export const partName = (table: string): string => `npm run bench -- --write ${table}`;

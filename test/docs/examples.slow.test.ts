@@ -12,8 +12,7 @@ import { commandsOf, PAGES, words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
-
-const read = (page: string): string => readFileSync(join(packageRoot, page), "utf8");
+import { read } from "./generated.js";
 
 function codeBlocks(page: string, language: string): string[] {
   const block = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, "gms");
@@ -98,11 +97,6 @@ it.each(sample(["docs/advise.md"], 0))("prints the lines that %s shows", async (
 });
 
 describe("the guide", () => {
-  it("gives the answers that the program gives", () => {
-    const check = ["tools/questions.ts", "--check", "aggregation"];
-    expect(() => execFileSync(process.execPath, check, { cwd: packageRoot })).not.toThrow();
-  });
-
   it("lists every built-in suite that asks a question", async () => {
     const index = read("docs/guide/README.md");
     const questions = read("docs/guide/questions.md");

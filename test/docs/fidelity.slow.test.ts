@@ -1,9 +1,7 @@
 /**
  * The column "model" of docs/fidelity.md has the results of the program. One run checks one section, and
- * HEARSAY_FULL=1 checks all. HEARSAY_RENEW=1 writes the results into the page.
+ * HEARSAY_FULL=1 checks all.
  */
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, it } from "vitest";
 import { PROOFS } from "../../bench/fidelity/advice.js";
 import { meansOf, type Means } from "../../bench/fidelity/compare.js";
@@ -14,11 +12,11 @@ import { etcdFigures } from "../../bench/published/raft.js";
 import type { Outcome } from "../../bench/published/source.js";
 import { advise } from "../../src/advice/advise.js";
 import { readConfiguration } from "../../src/advice/read/index.js";
-import { packageRoot } from "../../src/shared/artifacts.js";
+import { partOf, withPart } from "../../tools/docs/generated.ts";
 import { isFull, sample } from "../sample.js";
+import { expectGenerated, read } from "./generated.js";
 
-const PAGE = join(packageRoot, "docs", "fidelity.md");
-const isRenewing = process.env["HEARSAY_RENEW"] === "1";
+const PAGE = "docs/fidelity.md";
 /** As in `npm run fidelity`. */
 const SEEDS = 200;
 const ADVICE_TRIALS = 100;
@@ -56,7 +54,7 @@ async function predictions(): Promise<number[]> {
       { configuration, goals: [goal], trials: ADVICE_TRIALS, seed: 1 },
       { searches: true, grows: false, budgetMs: 300_000, signal: new AbortController().signal },
     );
-    for (const { to } of change!.keys) expect(readFileSync(PAGE, "utf8")).toContain(`after: ${to}`);
+    for (const { to } of change!.keys) expect(read(PAGE)).toContain(`after: ${to}`);
     times.push(answers.times[0]!.ms.mean!, change!.answers.times[0]!.ms.mean!);
   }
   return times;
@@ -81,25 +79,21 @@ const SLOW: readonly Section[] = [
   ["Advice", predictions],
 ];
 
-/** Replaces the last cell of each row in the table below the heading. */
+/** Replaces the last cell of each row in the section's table. */
 function filled(page: string, heading: string, figures: readonly number[]): string {
-  const table = new RegExp(`^(#+ ${heading}\\n[^#]*?\\|--:\\|\\n)((?:\\|.*\\n)+)`, "m");
-  const rows = table.exec(page)![2]!.trimEnd().split("\n");
+  const name = `last column, ${heading}`;
+  const [head, rule, ...rows] = partOf(page, name).split("\n");
   expect(rows).toHaveLength(figures.length);
   const text = (value: number): string => (value < 100 ? value.toPrecision(3) : value.toFixed(0));
-  const renewed = rows.map((row, index) =>
-    row.replace(/[^|]*\|$/, ` ${text(figures[index]!)} |\n`),
-  );
-  return page.replace(table, (_, head: string) => head + renewed.join(""));
+  const renewed = rows.map((row, index) => row.replace(/[^|]*\|$/, ` ${text(figures[index]!)} |`));
+  return withPart(page, name, [head, rule, ...renewed].join("\n"));
 }
 
-it.each(isFull || isRenewing ? [...FAST, ...SLOW] : sample(FAST, 1))(
+it.each(isFull ? [...FAST, ...SLOW] : sample(FAST, 1))(
   "has the model's figures for %s",
   async (heading, figures) => {
     const results = await figures();
-    const page = filled(readFileSync(PAGE, "utf8"), heading, results);
-    if (isRenewing) writeFileSync(PAGE, page);
-    expect(readFileSync(PAGE, "utf8"), "HEARSAY_RENEW=1 writes the new results").toBe(page);
+    expectGenerated(PAGE, (page) => filled(page, heading, results));
   },
   900_000,
 );

@@ -1,23 +1,11 @@
-/**
- * The reference in docs/reference is written from the program itself:
- *   npx vitest run test/docs/reference.test.ts -u
- */
-import { join } from "node:path";
+/** The reference in docs/reference is written from the program itself, by `npm run docs`. */
 import { expect, it } from "vitest";
-import { packageRoot } from "../../src/shared/artifacts.js";
 import { ENTRIES, type Entry, type Topic } from "../../src/cli/list.js";
 import { createProgram } from "../../src/cli/program.js";
+import { expectGeneratedPage } from "./generated.js";
 
-const NOTE = "<!-- Written by test/docs/reference.test.ts from the program: do not edit. -->";
-
-function pageOf(
-  name: string,
-  title: string,
-  lead: string,
-  parts: readonly string[],
-): Promise<void> {
-  const text = `${NOTE}\n\n# ${title}\n\n${lead}\n\n${parts.join("\n\n")}\n`;
-  return expect(text).toMatchFileSnapshot(join(packageRoot, "docs", "reference", `${name}.md`));
+function expectPage(name: string, title: string, lead: string, parts: readonly string[]): void {
+  expectGeneratedPage(`docs/reference/${name}.md`, [`# ${title}`, lead, ...parts].join("\n\n"));
 }
 
 /** Escapes the program's text for Markdown. */
@@ -30,7 +18,7 @@ const section = ({ name, summary, details = [] }: Entry): string =>
     .filter((part) => part !== "")
     .join("\n\n");
 
-it("commands.md has the help of every command", async () => {
+it("commands.md has the help of every command", () => {
   const program = createProgram([], () => undefined);
   const commands = program.commands.flatMap((command) => [command, ...command.commands]);
   expect(commands.length).toBeGreaterThan(20);
@@ -41,7 +29,7 @@ it("commands.md has the help of every command", async () => {
     command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp();
     return `## ${name}\n\n\`\`\`text\n${help.trim()}\n\`\`\``;
   });
-  await pageOf("commands", "Commands", "`hearsay help COMMAND` prints the same.", parts);
+  expectPage("commands", "Commands", "`hearsay help COMMAND` prints the same.", parts);
 });
 
 /** For names that need no heading. */
@@ -58,7 +46,7 @@ it.each<[Topic, string]>([
 ])("%s.md lists all of them", async (topic, title) => {
   const entries = await ENTRIES[topic]();
   expect(entries.length).toBeGreaterThan(10);
-  await pageOf(
+  expectPage(
     topic,
     title,
     `\`hearsay list ${topic}\` prints the same.`,

@@ -2,29 +2,22 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { placeOf, ratio, withTable } from "../../bench/speed/table.ts";
+import { markdown, partName, ratio } from "../../bench/speed/table.ts";
+import { partOf } from "../../tools/docs/generated.ts";
 
 function node(...args: string[]) {
   return spawnSync(process.execPath, args, { encoding: "utf8" });
 }
 
-it("has a place on the page for each table, and replaces only that", () => {
+it("has a place on the page for each table", () => {
   const { status, stderr } = node("bench/speed.ts", "no-such-table");
   expect(status).toBe(2);
   const names = /there are (.*)/.exec(stderr)![1]!.split(", ");
   expect(names).toContain("main-round");
   const page = readFileSync("docs/speed.md", "utf8");
-  for (const name of names) {
-    const [from, to] = placeOf(page, name);
-    const written = withTable(page, name, {
-      caption: "A $& b.",
-      head: ["", "x"],
-      rows: [["y", "1"]],
-    });
-    const [, end] = placeOf(written, name);
-    expect(written.slice(from, end)).toMatch(/^A \$& b\.\n.*Node.*\n\n.*\n.*\n\| y \| 1 \|\n\n$/);
-    expect(written.slice(0, from) + written.slice(end)).toBe(page.slice(0, from) + page.slice(to));
-  }
+  for (const name of names) expect(partOf(page, partName(name))).toContain("Measured on");
+  const text = markdown({ caption: "A b.", head: ["", "x"], rows: [["y", "1"]] });
+  expect(text).toMatch(/^A b\.\n.*Node.*\n\n.*\n.*\n\| y \| 1 \|$/);
 });
 
 it("takes the median of the pairs, and gives no ratio for a side that is missing", () => {

@@ -1,7 +1,7 @@
 /**
  * Tables of the docs whose rows come from the program. A comment is above each of them:
  *
- *     <!-- table: run raft | leaderBytesPerEntry bytesPerEntry | ^raft-(plain|gossip) -->
+ *     <!-- generated: table run raft | leaderBytesPerEntry bytesPerEntry | ^raft-(plain|gossip) -->
  *
  * It has the command, the measure of each column, and optionally a pattern for the names of the scenarios.
  * "slow table" marks a command that takes more than about 3 s. The author writes the head of the table.
@@ -12,8 +12,12 @@ import { labelOf, resultsOf, separating } from "../../src/report/documents/paper
 import { someTrials, valueOf, valueText } from "../../src/report/documents/run/values.js";
 import type { Result } from "../../src/report/documents/paper/results.js";
 import { rangeTitle } from "../../src/simulator/scenario/ranges.js";
+import { partsOf, withPart } from "../../tools/docs/generated.ts";
 
 export interface DocTable {
+  /** Of its part of the page. */
+  readonly name: string;
+  readonly head: readonly string[];
   readonly isSlow: boolean;
   /** The command without the word "hearsay". */
   readonly command: string;
@@ -21,25 +25,29 @@ export interface DocTable {
   readonly scenarios: RegExp;
 }
 
-/** The comment, the two lines of the head, and the rows. */
-const TABLE = /^(<!-- (slow )?table: (.*) -->\n\|.*\n\|.*\n)(?:\|.*\n)*/gm;
-
-function parseComment(slow: string | undefined, text: string): DocTable {
-  const [command = "", measures = "", scenarios = ""] = text.split(" | ");
-  const isSlow = slow !== undefined;
-  return { isSlow, command, measures: measures.split(" "), scenarios: new RegExp(scenarios) };
-}
-
 export function findTables(page: string): DocTable[] {
-  return [...page.matchAll(TABLE)].map(([, , slow, text]) => parseComment(slow, text!));
+  return partsOf(page).flatMap(([name, text]) => {
+    const [, slow, rest] = /^(slow )?table (.*)/.exec(name) ?? [];
+    if (rest === undefined) return [];
+    const [command = "", measures = "", scenarios = ""] = rest.split(" | ");
+    const columns = { head: text.split("\n", 2), measures: measures.split(" ") };
+    return {
+      name,
+      isSlow: slow !== undefined,
+      command,
+      ...columns,
+      scenarios: new RegExp(scenarios),
+    };
+  });
 }
 
 /** The page with new rows in every table of this command. */
 export function fillTables(page: string, command: string, records: readonly Found[]): string {
-  return page.replace(TABLE, (all, head: string, slow: string | undefined, text: string) => {
-    const table = parseComment(slow, text);
-    return table.command === command ? head + formatRows(table, records) : all;
-  });
+  const fill = (text: string, table: DocTable): string =>
+    withPart(text, table.name, [...table.head, formatRows(table, records)].join("\n"));
+  return findTables(page)
+    .filter((table) => table.command === command)
+    .reduce(fill, page);
 }
 
 function formatRows({ command, measures, scenarios }: DocTable, records: readonly Found[]): string {
@@ -57,8 +65,8 @@ function formatRows({ command, measures, scenarios }: DocTable, records: readonl
       ? labelOf(separating(results, swept), row)
       : (row.record.scenario.title ?? row.label);
   return rows
-    .map((row) => `| ${[label(row), ...measures.map((name) => cell(row, name))].join(" | ")} |\n`)
-    .join("")
+    .map((row) => `| ${[label(row), ...measures.map((name) => cell(row, name))].join(" | ")} |`)
+    .join("\n")
     .replaceAll("\u00a0", " ");
 }
 

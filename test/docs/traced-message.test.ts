@@ -1,21 +1,16 @@
-/**
- * The memory map and the traced message of docs/engine.md have the values of a real trial. To renew them:
- *   HEARSAY_RENEW=1 npx vitest run test/docs/traced-message
- */
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+/** The memory map and the traced message of docs/engine.md have the values of a real trial. */
 import { expect, it } from "vitest";
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import * as MESSAGE from "../../assembly/runtime/layout/message.js";
 import { CHUNK_HEADER_BYTES, LIST_BYTES, LIST_FIRST } from "../../assembly/runtime/layout/wheel.js";
-import { packageRoot } from "../../src/shared/artifacts.js";
 import { watchedBackend } from "../../src/shared/kernels/ts.js";
 import { fieldBytes } from "../../src/shared/memory/layout.js";
 import { runInline } from "../../src/simulator/engine/inline.js";
 import { prepareTrial } from "../../src/simulator/engine/plan/prepare.js";
+import { withPart } from "../../tools/docs/generated.ts";
 import { scenarioOf } from "../trials.js";
+import { expectGenerated } from "./generated.js";
 
-const PAGE = join(packageRoot, "docs", "engine.md");
 const SEED = 7;
 
 const scenario = await scenarioOf({
@@ -27,14 +22,9 @@ const scenario = await scenarioOf({
 const settings = { ...scenario, workers: 1, observe: false };
 const { plan, memory } = prepareTrial(settings);
 
-/** Compares the block of code below `<!-- traced: NAME -->`. */
 function expectBlock(name: string, lines: readonly string[]): void {
-  const block = new RegExp(`(?<=<!-- traced: ${name} -->\n\`\`\`text\n)[^\`]*`);
-  const text = `${lines.join("\n")}\n`;
-  if (process.env["HEARSAY_RENEW"] === "1") {
-    writeFileSync(PAGE, readFileSync(PAGE, "utf8").replace(block, text));
-  }
-  expect(block.exec(readFileSync(PAGE, "utf8"))?.[0]).toBe(text);
+  const text = ["```text", ...lines, "```"].join("\n");
+  expectGenerated("docs/engine.md", (page) => withPart(page, `traced ${name}`, text));
 }
 
 it("the memory map has the addresses of the plan", () => {

@@ -11,10 +11,8 @@ import { readPublished, type PublishedCase } from "../../bench/published/source.
 import { findProtocol, protocols } from "../../src/protocols/registry.js";
 import { renderReport } from "../../src/report/documents/run/page.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
+import { expectGenerated, expectGeneratedPage } from "../docs/generated.js";
 import { makeRecord } from "../report/fixture.js";
-
-const NOTE =
-  "Written by test/models/trust.test.ts from src/protocols/NAME/trust.json: do not edit.";
 
 const trustSchema = z.strictObject({
   /** The source of the model's rules. */
@@ -114,7 +112,7 @@ ${causes.join("\n")}
 `;
 }
 
-it("docs/trust.md has a row for each model", async () => {
+it("docs/trust.md has a row for each model", () => {
   const rank = (level: string): number => Object.keys(LEVELS).indexOf(level);
   const rows = ids
     .map(trustOf)
@@ -123,9 +121,7 @@ it("docs/trust.md has a row for each model", async () => {
       const model = `[${id}](../src/protocols/${id}/README.md)`;
       return `| ${[model, trust, figures.join(", ") || "none", follows, leavesOut].join(" | ")} |`;
     });
-  const page = `<!-- ${NOTE} -->
-
-# How far each model can be trusted
+  const page = `# How far each model can be trusted
 
 The table begins with the models that were checked most. The page of a run shows its model's line under "Data and method".
 
@@ -142,22 +138,21 @@ A comparison covers only its own figures. The README of each model has the whole
 ${rows.join("\n")}
 
 ${fitsAndMisses()}`;
-  await expect(page).toMatchFileSnapshot(join(packageRoot, "docs", "trust.md"));
+  expectGeneratedPage("docs/trust.md", page);
 });
 
-it("the pages of runs have a line for each model", async () => {
+it("the pages of runs have a line for each model", () => {
   const entries = ids.map(trustOf).map(({ id, trust, follows, leavesOut }) => {
     const release = follows === undefined ? "" : ` It follows ${follows}.`;
     const line = `The model ${id} was ${trust}.${release} It leaves out ${leavesOut}.`;
     return `  ${JSON.stringify([id, line])},`;
   });
-  const text = `/** ${NOTE} */
+  const text = `/** `npm run docs` writes this file from src/protocols/NAME/trust.json: do not edit. */
 export const TRUST_LINES: ReadonlyMap<string, string> = new Map([
 ${entries.join("\n")}
 ]);
 `;
-  const file = join(packageRoot, "src", "report", "documents", "run", "trust-lines.ts");
-  await expect(text).toMatchFileSnapshot(file);
+  expectGenerated("src/report/documents/run/trust-lines.ts", () => text);
 });
 
 it("the page of a run shows its model's line once, and none for a user's protocol", () => {

@@ -36,7 +36,7 @@ const entry = [
   "bench/fidelity/hosts/etcd-client.ts",
   "bench/harness/vitest.config.ts",
   "bench/wasm/ports-table.ts",
-  "tools/{questions,sample,screenshots,states}.ts",
+  "tools/{sample,screenshots,states}.ts",
 ];
 
 /** The build writes every name of a model, also those that its steps do not use. */
