@@ -3,7 +3,7 @@
  * `console.log(x); // prints: 42` states its output. test/cli/examples.slow.test.ts runs the commands.
  */
 import { execFileSync } from "node:child_process";
-import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { globSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";

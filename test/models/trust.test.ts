@@ -147,7 +147,7 @@ it("the pages of runs have a line for each model", () => {
     const line = `The model ${id} was ${trust}.${release} It leaves out ${leavesOut}.`;
     return `  ${JSON.stringify([id, line])},`;
   });
-  const text = `/** `npm run docs` writes this file from src/protocols/NAME/trust.json: do not edit. */
+  const text = `/** Written by npm run docs from src/protocols/NAME/trust.json: do not edit. */
 export const TRUST_LINES: ReadonlyMap<string, string> = new Map([
 ${entries.join("\n")}
 ]);

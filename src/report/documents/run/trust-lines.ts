@@ -1,4 +1,4 @@
-/** Written by test/models/trust.test.ts from src/protocols/NAME/trust.json: do not edit. */
+/** Written by npm run docs from src/protocols/NAME/trust.json: do not edit. */
 export const TRUST_LINES: ReadonlyMap<string, string> = new Map([
   ["alertmanager-ha","The model alertmanager-ha was only read beside the source code. It follows Alertmanager 0.34.0. It leaves out resolved and repeated alerts, groups of several alerts, and peers that move up after a crash."],
   ["anti-entropy","The model anti-entropy was only built from a description. It follows Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance, 1.3. It leaves out deletions, the time to compute, and the time of a method's further round trips."],
