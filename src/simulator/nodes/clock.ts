@@ -60,6 +60,7 @@ export const performance = {
   },
   mark: entry("mark"),
   measure: entry("measure"),
+  markResourceTiming: nothing,
   clearMarks: nothing,
   clearMeasures: nothing,
   getEntries: () => [],

@@ -46,7 +46,7 @@ export function refused(name: string, instead: string): () => never {
 
 /** What to use instead. */
 export const INSTEAD = {
-  network: "use node:net or node:dgram",
+  network: "use HTTP/1.1, WebSocket, node:net or node:dgram",
   files: "keep state in files of node:fs",
   data: "name a data file in a string, relative to __dirname or import.meta, or write it in start()",
   threads: "do the work in the node itself",

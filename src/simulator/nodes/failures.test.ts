@@ -73,21 +73,20 @@ describe("what is not simulated", () => {
       if (id > 0) return;
       for (const name of need("module").builtinModules) need(name);
       const unused = need("dgram").createSocket("udp6");
-      class Own extends need("http").Server {}
+      class Own extends need("worker_threads").Worker {}
       const calls = [() => new Own(), () => need("fs").watch("a"), () => need("child_process").spawn("a"),
-        () => need("tls").connect(1), () => need("zlib").createGzip(), () => need("cluster").fork(), () => fetch("a"),
+        () => need("http2").connect("a"), () => need("tls").connect({ socket: {} }), () => need("cluster").fork(),
         () => need("dgram").createSocket("udp4").addMembership("224.0.0.1"), () => need("net").connect("/a"),
         () => need("crypto").publicEncrypt(), () => need("a.node"), () => unused.send("a", 1), () => need("optional")];
       for (const call of calls) try { call(); } catch (error) { console.log(error.code); }
     }`);
     expect(refusals).toEqual([
-      "Server of node:http is not simulated; use node:net or node:dgram",
+      "Worker of node:worker_threads is not simulated; do the work in the node itself",
       "watch of node:fs is not simulated; a node is the only writer of its files",
       "spawn of node:child_process is not simulated; do the work in the node itself",
-      "connect of node:tls is not simulated; use node:net or node:dgram",
-      "createGzip of node:zlib is not simulated; use its functions for whole buffers, such as gzipSync",
+      "connect of node:http2 is not simulated; use HTTP/1.1, WebSocket, node:net or node:dgram",
+      "TLS over an open socket is not simulated; use tls.connect with a port, and tls.createServer",
       "fork of node:cluster is not simulated; do the work in the node itself",
-      "fetch is not simulated; use node:net or node:dgram",
       "multicast is not simulated; send to each node, with the addresses of addressOf()",
       "a Unix socket is not simulated; use a port",
       "publicEncrypt of node:crypto is not simulated; use createECDH, generateKeyPair, sign or a symmetric cipher",

@@ -4,19 +4,25 @@
  */
 import { EventEmitter } from "node:events";
 import process from "node:process";
+import { getDefaultHighWaterMark, setDefaultHighWaterMark } from "node:stream";
+import { inspect } from "node:util";
 import { TrialFailure } from "../../shared/errors.js";
+import { replaceBuffers } from "./buffers.js";
 import { performance, SimulatedDate, uptimeMs, wallMs } from "./clock.js";
 import { webcrypto } from "./crypto/web.js";
 import { checkFunction, INSTEAD, refused } from "./errors.js";
 import { loadMemfs } from "./files/volume.js";
+import { checkInternals, replaceZlibWork } from "./internals.js";
 import { Kept } from "./kept.js";
 import { replaceLocale } from "./locale.js";
-import { guarded, perNode, runningOrNone, type Callback } from "./loop.js";
-import { keepModules, ownProcess } from "./modules.js";
+import { guarded, perNode, running, runningOrNone, type Callback } from "./loop.js";
+import { keepModules, need, ownProcess } from "./modules.js";
 import { emitWarning, ownConsole } from "./process.js";
 import { checkQueues, outsideMicrotask } from "./queues.js";
 import { randomUnit } from "./random.js";
+import { ownCopy } from "./stand-ins.js";
 import { timeoutSignal, timers } from "./timers.js";
+import { ofUndici, WEB_NAMES } from "./web/fetch.js";
 
 const realm = globalThis as unknown as Record<PropertyKey, unknown>;
 
@@ -30,6 +36,11 @@ const PATCHED =
 const FAILURES = ["uncaughtException", "unhandledRejection"] as const;
 /** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
+
+/** Each copy of undici finds its pool of connections here. That of the real global cannot be replaced. */
+const DISPATCHERS: readonly PropertyKey[] = [1, 2].map((version) =>
+  Symbol.for(`undici.globalDispatcher.${version}`),
+);
 
 /** The garbage collector runs in real time. So a weak reference holds its target, and nothing is finalised. */
 class StrongRef {
@@ -68,11 +79,6 @@ class LoneChannel extends EventTarget {
 const refusedAll = (names: string, instead: string): object =>
   Object.fromEntries(names.split(" ").map((name) => [name, refused(name, instead)]));
 
-const COMPRESSION = refusedAll(
-  "CompressionStream DecompressionStream",
-  "use the functions of node:zlib",
-);
-
 /** A file without a date takes that of the wall clock. */
 function datedFile(): typeof File {
   return class extends File {
@@ -82,15 +88,37 @@ function datedFile(): typeof File {
   };
 }
 
+/** A global whose value depends on the running node, which may also replace it. */
+function defineForEachNode(name: string, get: () => unknown): void {
+  Object.defineProperty(realm, name, {
+    get: () => runningOrNone() && get(),
+    set: (value: unknown) => void Object.defineProperty(ownGlobal(), name, plain(value)),
+    configurable: true,
+  });
+}
+
+const plain = (value: unknown): PropertyDescriptor => ({
+  value,
+  writable: true,
+  enumerable: true,
+  configurable: true,
+});
+
 function replaceGlobals(kept: Kept): void {
   const { queueMicrotask, console } = globalThis;
   kept.replace(realm, {
-    ...timers,
-    ...refusedAll("fetch Request Response FormData WebSocket EventSource", INSTEAD.network),
     ...refusedAll("MessageChannel Worker", INSTEAD.threads),
-    ...COMPRESSION,
     ...refusedAll("PerformanceObserver PerformanceMark", "use performance.now()"),
     Date: SimulatedDate,
+    localStorage: undefined,
+    sessionStorage: undefined,
+    File: datedFile(),
+    WeakRef: StrongRef,
+    FinalizationRegistry: IdleRegistry,
+    BroadcastChannel: LoneChannel,
+  });
+  const standIns = {
+    ...timers,
     performance,
     crypto: webcrypto,
     navigator: {
@@ -99,17 +127,16 @@ function replaceGlobals(kept: Kept): void {
       language: "en-US",
       platform: "linux",
     },
-    localStorage: undefined,
-    sessionStorage: undefined,
-    File: datedFile(),
-    WeakRef: StrongRef,
-    FinalizationRegistry: IdleRegistry,
-    BroadcastChannel: LoneChannel,
     queueMicrotask: (callback: Callback) => {
       checkFunction(callback);
       queueMicrotask(() => guarded(callback));
     },
-  });
+  };
+  kept.keep(standIns, 2);
+  for (const [name, value] of Object.entries(standIns))
+    defineForEachNode(name, () => ownCopy(name, value));
+  for (const name of WEB_NAMES.filter((each) => each in realm))
+    defineForEachNode(name, () => ofUndici(name, need, ownGlobal()));
   Object.defineProperties(realm, {
     process: { get: () => (runningOrNone() ? ownProcess() : process), configurable: true },
     console: { get: () => (runningOrNone() ? ownConsole() : console), configurable: true },
@@ -118,7 +145,6 @@ function replaceGlobals(kept: Kept): void {
 
 /** Clocks and chance that built-in objects have. */
 function replaceMembers(kept: Kept): void {
-  const allocate = Buffer.allocUnsafe.bind(Buffer);
   const { defineProperty } = Object;
   // A polyfill that cannot be removed would stay for the next trial.
   kept.replace(Object, {
@@ -136,11 +162,7 @@ function replaceMembers(kept: Kept): void {
       return uptimeMs();
     },
   });
-  // Memory that is not cleared holds bytes of earlier trials.
-  kept.replace(Buffer, {
-    allocUnsafe: (size: number) => Uint8Array.prototype.fill.call(allocate(size), 0),
-    allocUnsafeSlow: (size: number) => Buffer.alloc(size),
-  });
+  replaceBuffers(kept);
   kept.replace(Atomics, {
     wait: refused("Atomics.wait", "use a timer"),
     waitAsync: refused("Atomics.waitAsync", "use a timer"),
@@ -152,11 +174,32 @@ function replaceMembers(kept: Kept): void {
     instantiateStreaming: undefined,
   });
   kept.replace(URL, { createObjectURL: refused("URL.createObjectURL", "pass the blob itself") });
-  kept.replace(Blob.prototype, { stream: refused("Blob.stream", "use arrayBuffer()") });
-  kept.replace(process.getBuiltinModule("node:stream/web"), COMPRESSION);
+  kept.replace(Blob.prototype, { stream: streamOfBlob });
+  replaceZlibWork(kept, (answer) => running().onInput(answer));
   kept.replace(process.getBuiltinModule("node:buffer"), { File: datedFile() });
   replaceCalendars(kept);
   replaceLocale(kept);
+}
+
+/** Node's own waits for the real event loop. */
+function streamOfBlob(this: Blob): ReadableStream {
+  const pull = async (controller: ReadableByteStreamController): Promise<void> => {
+    if (this.size > 0) controller.enqueue(new Uint8Array(await this.arrayBuffer()));
+    controller.close();
+  };
+  return new ReadableStream({ type: "bytes", pull });
+}
+
+/** Settings of Node's modules that are no properties. */
+function keepSettings(kept: Kept): void {
+  const { defaultMaxListeners, captureRejections } = EventEmitter;
+  const [bytes, objects] = [getDefaultHighWaterMark(false), getDefaultHighWaterMark(true)];
+  kept.keep(inspect.defaultOptions);
+  kept.atRestore(() => {
+    Object.assign(EventEmitter, { defaultMaxListeners, captureRejections });
+    setDefaultHighWaterMark(false, bytes);
+    setDefaultHighWaterMark(true, objects);
+  });
 }
 
 /** Intl and Temporal read the real clock themselves. */
@@ -244,10 +287,10 @@ const realWork = (): string[] =>
  */
 export async function inSimulation<T>(run: () => T): Promise<T> {
   await loadMemfs();
+  checkInternals(new Kept());
   return outsideMicrotask(() => {
     const before = realWork();
     const kept = new Kept();
-    const { defaultMaxListeners } = EventEmitter;
     const giveBack = takeProcess(before);
     try {
       checkQueues();
@@ -256,6 +299,7 @@ export async function inSimulation<T>(run: () => T): Promise<T> {
       );
       for (const name of PATCHED) kept.keep(realm[name]);
       kept.keep(Object.getPrototypeOf(Uint8Array));
+      keepSettings(kept);
       keepModules(kept);
       replaceMembers(kept);
       replaceGlobals(kept);
@@ -268,7 +312,6 @@ export async function inSimulation<T>(run: () => T): Promise<T> {
       kept.restore();
       keepModules(undefined);
       forwarded.clear();
-      EventEmitter.defaultMaxListeners = defaultMaxListeners;
       giveBack();
     }
   });
@@ -298,10 +341,7 @@ function forward(name: PropertyKey): void {
       if (own !== undefined && Object.hasOwn(own, name)) return own[name];
       return before?.get === undefined ? before?.value : before.get.call(realm);
     },
-    set: (value: unknown) => {
-      const descriptor = { value, writable: true, enumerable: true, configurable: true };
-      Object.defineProperty(ownGlobals().values, name, descriptor);
-    },
+    set: (value: unknown) => void Object.defineProperty(ownGlobals().values, name, plain(value)),
   });
 }
 
@@ -309,7 +349,7 @@ const ownGlobals = perNode(() => {
   const values = Object.create(realm) as typeof realm;
   const global = new Proxy(values, {
     defineProperty: (target, name, descriptor) => {
-      forward(name);
+      if (!DISPATCHERS.includes(name)) forward(name);
       return Reflect.defineProperty(target, name, descriptor);
     },
     has: (target, name) => Object.hasOwn(target, name) || (forwarded.get(name) ?? name in realm),
@@ -317,6 +357,8 @@ const ownGlobals = perNode(() => {
   });
   const itself = { value: global, writable: true, configurable: true };
   Object.defineProperties(values, { globalThis: itself, global: itself });
+  for (const name of DISPATCHERS)
+    Object.defineProperty(values, name, { ...itself, value: undefined });
   return { values, global };
 });
 

@@ -13,6 +13,7 @@ const isObject = (value: unknown): value is object =>
 
 export class Kept {
   readonly #objects = new Map<object, Descriptors>();
+  readonly #undos: (() => void)[] = [];
 
   /** Notes the properties of an object as they are now. @param depth also those of its members, this many levels down */
   keep(object: unknown, depth = 0): void {
@@ -25,6 +26,11 @@ export class Kept {
       if (key === "prototype") this.keep(descriptor.value);
       else if (depth > 0) this.keep(descriptor.value, depth - 1);
     }
+  }
+
+  /** For state that is no property. */
+  atRestore(undo: () => void): void {
+    this.#undos.push(undo);
   }
 
   has(object: object): boolean {
@@ -54,6 +60,7 @@ export class Kept {
       }
     }
     this.#objects.clear();
+    for (const undo of this.#undos.splice(0)) undo();
     return isWhole;
   }
 }

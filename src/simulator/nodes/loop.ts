@@ -2,6 +2,7 @@
  * The event loop of one life of a node. A turn runs one event, and all that follows from it, in no simulated time. Its
  * phases have the order of Node's: timers or input, immediates, close callbacks.
  */
+import { AsyncResource } from "node:async_hooks";
 import type { EventEmitter } from "node:events";
 import { drain } from "./queues.js";
 import { Schedule } from "./schedule.js";
@@ -57,6 +58,11 @@ export function withCallback(compute: (...values: never[]) => unknown): Callback
   };
 }
 
+/** The callback, with the stores that each AsyncLocalStorage of the running node has now. */
+export function inContext<T extends (...values: never[]) => unknown>(callback: T): T {
+  return runningLoop?.keepsContext === true ? AsyncResource.bind(callback as never) : callback;
+}
+
 /** Declares state that each life of a node has for itself. @returns the state of the running node */
 export function perNode<T>(make: (loop: Loop) => T): () => T {
   const slot = slotCount++;
@@ -79,6 +85,8 @@ export class Loop {
   failure: { readonly error: unknown } | undefined;
   /** The node's `process`, once it has one. */
   events: EventEmitter | undefined;
+  /** true once the node has an AsyncLocalStorage. */
+  keepsContext = false;
   readonly #input: Callback[] = [];
   readonly #immediates: Callback[] = [];
   readonly #closing: Callback[] = [];
@@ -140,15 +148,15 @@ export class Loop {
 
   /** For what the operating system answers at once: runs before the next immediates. */
   onInput(callback: Callback): void {
-    this.#input.push(callback);
+    this.#input.push(inContext(callback));
   }
 
   onImmediate(callback: Callback): void {
-    this.#immediates.push(callback);
+    this.#immediates.push(inContext(callback));
   }
 
   onClosing(callback: Callback): void {
-    this.#closing.push(callback);
+    this.#closing.push(inContext(callback));
   }
 
   /** Runs when the turn has nothing else to do, also after a failure. It must not call the node's code. */

@@ -2,6 +2,7 @@
  * What `require` gives a node for the modules that are not in its bundle. A module of Node is simulated, or pure, or
  * refused. Libraries import more than they call, so a refused module loads, and only its functions throw.
  */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { builtinModules, isBuiltin } from "node:module";
 import process from "node:process";
 import { notFound, resolveHost } from "./addresses.js";
@@ -11,10 +12,13 @@ import { dgram } from "./dgram.js";
 import { coded, INSTEAD, refusal, refused } from "./errors.js";
 import { fs, fsPromises } from "./files/module.js";
 import type { Kept } from "./kept.js";
-import { perNode, withCallback, type Callback } from "./loop.js";
+import { perNode, running, withCallback, type Callback } from "./loop.js";
 import { net } from "./net/module.js";
 import { newProcess, os, ownConsole } from "./process.js";
-import { keepAsyncContext, timerPromises, timers } from "./timers.js";
+import { asOwn, ownCopy, withOwnCopies } from "./stand-ins.js";
+import { timerPromises, timers } from "./timers.js";
+import { httpModule, replaceHttp } from "./web/http.js";
+import { tls } from "./web/tls.js";
 
 type Members = Record<string, unknown>;
 
@@ -26,11 +30,10 @@ const NEVER_LOADED =
   /^(_|cluster|domain|inspector|quic|repl|sea|sqlite|sys|test|trace_events|wasi)/;
 
 const ADVICE: readonly (readonly [RegExp, string])[] = [
-  [/^(https?|http2|tls|quic)$/, INSTEAD.network],
+  [/^(http2|tls|quic)$/, INSTEAD.network],
   [/^sqlite/, INSTEAD.files],
   [/^(child_process|cluster|worker_threads)$/, INSTEAD.threads],
   [/^dns/, INSTEAD.names],
-  [/^zlib$/, "use its functions for whole buffers, such as gzipSync"],
   [/^async_hooks$/, "use AsyncLocalStorage"],
   [/^perf_hooks$/, "use performance.now()"],
   [/^crypto$/, "use createECDH, generateKeyPair, sign or a symmetric cipher"],
@@ -58,21 +61,37 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
   "dns/promises": () => ({ lookup: promisedLookup }),
   fs: () => ({ ...fs(), promises: need("fs/promises") }),
   "fs/promises": fsPromises,
-  // Clients make an agent as they load. It does nothing without a request.
-  http: () => ({ Agent: function () {} }),
-  https: () => ({ Agent: function () {} }),
+  http: () => httpModule("http", () => need("http")),
+  https: () => httpModule("https", () => need("https")),
+  tls: () => tls,
   tty: () => ({ isatty: () => false }),
   cluster: () => ({ isPrimary: true, isMaster: true, isWorker: false, on: nothing }),
-  worker_threads: () => ({ isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
-  module: () => ({ createRequire: () => need, isBuiltin, builtinModules }),
+  worker_threads: () => ({
+    isMainThread: true,
+    threadId: 0,
+    parentPort: null,
+    workerData: null,
+    markAsUncloneable: nothing,
+  }),
+  module: () => ({ createRequire: () => ownCopy("require", need), isBuiltin, builtinModules }),
   v8: () => pick("v8", /^(de)?serialize$/),
-  zlib,
-  async_hooks: () => {
-    keepAsyncContext();
-    return pick("async_hooks", /^Async|^executionAsyncResource$/);
-  },
+  zlib: () => pick("zlib", /^(?![A-Z_\d]+$)/),
+  async_hooks: () => ({
+    ...pick("async_hooks", /^AsyncResource$|^executionAsync(Resource|Id)$/),
+    AsyncLocalStorage: Storage,
+  }),
   diagnostics_channel: ownChannels,
 };
+
+/** Carrying a context costs time, so a node begins to do it with its first storage. */
+class Storage<T> extends AsyncLocalStorage<T> {
+  constructor(...values: ConstructorParameters<typeof AsyncLocalStorage<T>>) {
+    super(...values);
+    running().keepsContext = true;
+    // Before Node 24, a storage that stays enabled slows down each later promise of the thread.
+    kept?.atRestore(() => this.disable());
+  }
+}
 
 function found(host: string, options: unknown): { address: string; family: number }[] | object {
   const address = resolveHost(host);
@@ -93,18 +112,7 @@ function lookup(host: string, ...values: unknown[]): void {
   });
 }
 
-Object.defineProperty(lookup, Symbol.for("nodejs.util.promisify.custom"), {
-  value: promisedLookup,
-});
-
-/** Streams of zlib work in the thread pool, so only the functions for whole buffers exist. */
-function zlib(): Members {
-  const members = pick("zlib", /Sync$|^crc32$/);
-  for (const [name, compute] of Object.entries(pick("zlib", /Sync$/))) {
-    members[name.replace(/Sync$/, "")] = withCallback(compute as Callback);
-  }
-  return members;
-}
+Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: promisedLookup });
 
 /** Channels are found by name in the whole thread. So each node gets other names. */
 function ownChannels(): Members {
@@ -163,6 +171,7 @@ function load(name: string): unknown {
   if (name === "console") return ownConsole();
   if (name === "path") return load("path/posix");
   if (name === "crypto" && kept?.has(crypto) === false) kept.replace(...privateKeys());
+  if (kept !== undefined && (name === "http" || name === "https")) replaceHttp(kept, name);
   if (PURE.test(name)) {
     kept?.keep(real(name), 1);
     return real(name);
@@ -171,10 +180,8 @@ function load(name: string): unknown {
     refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
   const simulated = SIMULATED[name]?.();
   kept?.keep(simulated, 1);
-  return Object.setPrototypeOf(
-    { ...refusals, ...simulated },
-    Object.getPrototypeOf(refusals) as object,
-  );
+  const members = { ...refusals, ...(simulated && withOwnCopies(simulated)) };
+  return asOwn(Object.setPrototypeOf(members, Object.getPrototypeOf(refusals) as object));
 }
 
 const loaded = perNode(() => new Map<string, unknown>());

@@ -5,9 +5,7 @@
 import process from "node:process";
 import { setImmediate } from "node:timers";
 import { InputError } from "../../shared/errors.js";
-
-/** Deprecated as DEP0134, so `checkQueues` tests it. It does nothing inside a microtask. */
-const { _tickCallback: tickCallback } = process as { _tickCallback?: () => void };
+import { tickCallback } from "./internals.js";
 
 /** Runs all ticks and promise jobs, and reports the rejections that nobody handled. */
 export const drain: () => void = tickCallback ?? (() => undefined);

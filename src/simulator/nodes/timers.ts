@@ -1,8 +1,7 @@
 /** node:timers and node:timers/promises in simulated time. A node never exits by itself, so `unref` only sets a flag. */
-import { AsyncResource } from "node:async_hooks";
 import { promisify } from "node:util";
 import { abortError, checkFunction } from "./errors.js";
-import { guarded, perNode, running, type Callback, type Loop } from "./loop.js";
+import { guarded, inContext, perNode, running, type Callback, type Loop } from "./loop.js";
 import type { Scheduled } from "./schedule.js";
 
 /** Node takes 1 ms for a longer delay. */
@@ -12,18 +11,7 @@ const state = perNode(() => ({
   /** Timers that were turned into a number, which can clear them too. */
   numbered: new Map<number, Timeout>(),
   lastNumber: 0,
-  keepsContext: false,
 }));
-
-/** From now on the timers of the running node keep the context of an AsyncLocalStorage. This costs time. */
-export function keepAsyncContext(): void {
-  state().keepsContext = true;
-}
-
-function inContext(callback: Callback): Callback {
-  checkFunction(callback);
-  return state().keepsContext ? AsyncResource.bind(callback) : callback;
-}
 
 /** What timeouts and immediates have in common. */
 class Referenced {
@@ -58,6 +46,7 @@ export class Timeout extends Referenced implements Scheduled {
   constructor(callback: Callback, delay: unknown, values: unknown[], repeats: boolean) {
     super();
     const ms = Number(delay);
+    checkFunction(callback);
     this.#callback = inContext(callback);
     this.#delayMs = ms >= 1 && ms <= DELAY_MS_MAX ? Math.trunc(ms) : 1;
     this.#values = values;
@@ -100,8 +89,8 @@ class Immediate extends Referenced {
 
   constructor(callback: Callback, values: unknown[]) {
     super();
-    const bound = inContext(callback);
-    running().onImmediate(() => this.#isCleared || bound.apply(this, values));
+    checkFunction(callback);
+    running().onImmediate(() => this.#isCleared || callback.apply(this, values));
   }
 
   [Symbol.dispose](): void {

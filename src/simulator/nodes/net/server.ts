@@ -5,12 +5,13 @@ import { ANY, checkPort, nodeOf, notFound, resolveHost } from "../addresses.js";
 import { takeCallback } from "../dgram.js";
 import { coded, systemError } from "../errors.js";
 import { running, type Callback } from "../loop.js";
+import { inheritable } from "../stand-ins.js";
 import { freeStreamPort, listeners, type Connection } from "./connection.js";
 import { adopt, optionsOf, Socket, type SocketOptions } from "./socket.js";
 
 const REASONS = { EADDRINUSE: "address already in use", EADDRNOTAVAIL: "address not available" };
 
-export class Server extends EventEmitter {
+export class Server extends inheritable(EventEmitter) {
   maxConnections: number | undefined;
   readonly #options: SocketOptions & { readonly pauseOnConnect?: boolean };
   #local: { readonly address: string; readonly port: number } | undefined;
@@ -63,8 +64,12 @@ export class Server extends EventEmitter {
     process.nextTick(() => this.listening && this.emit("listening"));
   }
 
+  protected newSocket(options: SocketOptions): Socket {
+    return new Socket(options);
+  }
+
   #accept(connection: Connection): void {
-    const socket = new Socket(this.#options);
+    const socket = this.newSocket(this.#options);
     adopt(socket, connection, () => {
       this.#connections--;
       this.#closeWhenDrained();

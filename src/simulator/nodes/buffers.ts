@@ -1,0 +1,46 @@
+/**
+ * Small buffers share a pool, as in Node, so code that forgets `byteOffset` fails as it would there. But Node's pool holds
+ * the bytes of other nodes and of earlier trials, at places that depend on the real heap. So each node has a cleared one.
+ */
+import { types } from "node:util";
+import type { Kept } from "./kept.js";
+import { perNode, runningOrNone } from "./loop.js";
+
+const POOL_BYTES = 8192;
+const ALIGNMENT = 8;
+
+const ownPool = perNode(() => ({ memory: new ArrayBuffer(POOL_BYTES), used: 0 }));
+
+export function replaceBuffers(kept: Kept): void {
+  const from = Buffer.from.bind(Buffer) as (...values: unknown[]) => Buffer;
+  const concat = Buffer.concat.bind(Buffer);
+  function allocUnsafe(size: number): Buffer {
+    const isSmall = typeof size === "number" && size > 0 && size < POOL_BYTES / 2;
+    if (!isSmall || runningOrNone() === undefined) return Buffer.alloc(size);
+    const pool = ownPool();
+    if (pool.used + size > POOL_BYTES) [pool.memory, pool.used] = [new ArrayBuffer(POOL_BYTES), 0];
+    const bytes = from(pool.memory, pool.used, size);
+    pool.used += ALIGNMENT * Math.ceil(size / ALIGNMENT);
+    return bytes;
+  }
+  const moved = (bytes: Buffer): Buffer => {
+    if (bytes.length === 0 || bytes.length >= Buffer.poolSize >>> 1) return bytes;
+    const own = allocUnsafe(bytes.length);
+    own.set(bytes);
+    return own;
+  };
+  // None is an arrow or a method, because cbor-x and msgpackr call them with `new`.
+  kept.replace(Buffer, {
+    allocUnsafe,
+    allocUnsafeSlow: function (size: number) {
+      return Buffer.alloc(size);
+    },
+    from: function (value: unknown, second: unknown, third: unknown) {
+      const bytes = from(value, second, third);
+      return typeof value !== "string" && types.isAnyArrayBuffer(value) ? bytes : moved(bytes);
+    },
+    concat: function (list: readonly Uint8Array[], length?: number) {
+      return moved(concat(list, length));
+    },
+  });
+}

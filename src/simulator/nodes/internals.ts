@@ -1,0 +1,224 @@
+/**
+ * All private members of Node that nodes depend on. `checkInternals` tries each of them once in a thread, so that a Node
+ * in which one has changed is refused, and does not reach a real clock or thread unnoticed.
+ */
+import type { EventEmitter } from "node:events";
+import type * as Http from "node:http";
+import process from "node:process";
+import { Duplex, type Readable } from "node:stream";
+import { InputError } from "../../shared/errors.js";
+import type { Kept } from "./kept.js";
+
+type Method<This> = (this: This, ...values: unknown[]) => unknown;
+
+interface Parser {
+  socket: Served | null;
+  onIncoming: (request: Http.IncomingMessage, ...values: unknown[]) => unknown;
+  initialize: Method<Parser>;
+  close(): void;
+  constructor: { kOnMessageBegin: number };
+  [hook: number]: unknown;
+}
+
+interface Served extends Duplex {
+  parser?: Parser | null;
+  _httpMessage?: Http.ServerResponse | null;
+}
+
+interface Response extends Http.ServerResponse {
+  _header: string;
+  _storeHeader: Method<Response>;
+}
+
+interface ZlibHandle {
+  init: Method<ZlibHandle>;
+  write: Method<ZlibHandle>;
+  writeSync: Method<ZlibHandle>;
+  onerror: Method<ZlibHandle>;
+}
+
+const own = process as { _tickCallback?: () => void; binding?: (name: string) => object };
+/** An import would load it for every command, and with it Node's own copy of undici. */
+const http = () =>
+  process.getBuiltinModule("node:http") as typeof Http & { _connectionListener: Method<object> };
+
+/** Runs all ticks and promise jobs. It is deprecated as DEP0134, and does nothing inside a microtask. See `checkQueues`. */
+export const tickCallback = own._tickCallback;
+
+/** Lets a destroyed stream be used again. */
+export function undestroy(stream: Readable): void {
+  (stream as unknown as { _undestroy(): void })._undestroy();
+}
+
+let undici: string | undefined;
+
+/** The text of Node's fetch and WebSocket, a CommonJS module. */
+export function undiciSource(): string {
+  return (undici ??= Reflect.get(own.binding!("natives"), "internal/deps/undici/undici") as string);
+}
+
+/** How far a client of a server is. Node's parser would measure this in real time. */
+export interface Progress {
+  /** A request has begun, or the connection. */
+  begin(): void;
+  /** Its headers are complete. */
+  request: Http.IncomingMessage | undefined;
+}
+
+const progressOf = new WeakMap<object, Progress>();
+let parsers: Parser | undefined;
+
+/** Parsers are used again, so this function stays on them. */
+function onMessageBegin(this: Parser): void {
+  if (this.socket) progressOf.get(this.socket)?.begin();
+}
+
+/** Lets Node's parser read requests from a socket, and emit them on `server`, which has the fields of `serverFields`. */
+export function serveHttp(server: EventEmitter, socket: Served, progress: Progress): void {
+  http()._connectionListener.call(server, socket);
+  const parser = socket.parser!;
+  const { onIncoming } = parser;
+  progressOf.set(socket, progress);
+  parser[parser.constructor.kOnMessageBegin] = onMessageBegin;
+  parser.onIncoming = (request, ...values) => onIncoming((progress.request = request), ...values);
+}
+
+/** false after an upgrade, which takes the socket from its server. */
+export const isServed = (socket: Served): boolean => Boolean(socket.parser);
+export const isAnswering = (socket: Served): boolean =>
+  socket._httpMessage?.writableEnded === false;
+
+/** What a real http.Server has beyond a net.Server. @throws as Node does for wrong options */
+export function serverFields(options: Http.ServerOptions): object {
+  const model = new (http().Server)(options);
+  const plain = new (process.getBuiltinModule("node:net").Server)();
+  const keys = Reflect.ownKeys(model).filter((key) => !Object.hasOwn(plain, key));
+  return Object.fromEntries(keys.map((key) => [key, Reflect.get(model, key) as unknown]));
+}
+
+/** Node keeps the text of the header Date for a real second, with a real timer. */
+function dated(storeHeader: Method<Response>, date: () => string): Method<Response> {
+  return function (...values) {
+    const { sendDate } = this;
+    this.sendDate = false;
+    storeHeader.apply(this, values);
+    this.sendDate = sendDate;
+    if (!sendDate || /\r\ndate:/i.test(this._header)) return;
+    this._header = this._header.replace(/\r\n(?=Connection: |\r\n$)/, `\r\nDate: ${date()}\r\n`);
+  };
+}
+
+/** For one trial. A parser that was not freed would hold its socket, and so its whole node, for good. */
+export function replaceHttpInternals(kept: Kept, date: () => string): void {
+  const responses = http().ServerResponse.prototype as Response;
+  const { initialize } = parsers!;
+  const used = new Set<Parser>();
+  kept.replace(responses, { _storeHeader: dated(responses._storeHeader, date) });
+  kept.replace(parsers!, {
+    initialize(this: Parser, ...values: unknown[]) {
+      used.add(this);
+      return initialize.apply(this, values);
+    },
+  });
+  kept.atRestore(() => used.forEach((parser) => parser.socket && parser.close()));
+}
+
+let zlibHandles: ZlibHandle[] | undefined;
+
+/** The prototypes of the native parts of zlib's streams. */
+function handles(): ZlibHandle[] {
+  const zlib = process.getBuiltinModule("node:zlib");
+  const { createGzip, createBrotliCompress, createBrotliDecompress } = zlib;
+  return (zlibHandles ??= [createGzip, createBrotliCompress, createBrotliDecompress]
+    .concat(zlib.createZstdCompress ?? [], zlib.createZstdDecompress ?? [])
+    .map((create) => Object.getPrototypeOf(Reflect.get(create(), "_handle")) as ZlibHandle));
+}
+
+/** The step that zlib's streams do in the thread pool is done at once. @param later calls their answer */
+export function replaceZlibWork(kept: Kept, later: (answer: () => void) => void): void {
+  const answers = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
+  for (const handle of handles()) {
+    const { init, writeSync } = handle;
+    kept.replace(handle, {
+      init(this: ZlibHandle, ...values: unknown[]) {
+        answers.set(this, values.find((each) => typeof each === "function") as Method<ZlibHandle>);
+        return init.apply(this, values);
+      },
+      write(this: ZlibHandle, ...values: unknown[]) {
+        const { onerror } = this;
+        let answer = (): unknown => answers.get(this)!.call(this);
+        this.onerror = (...error) => (answer = () => onerror.apply(this, error));
+        writeSync.apply(this, values);
+        this.onerror = onerror;
+        later(answer);
+      },
+    });
+  }
+}
+
+/** Serves one request from a stream in memory. */
+function servesHttp(): boolean {
+  const seen: string[] = [];
+  const write = (bytes: Buffer, _: unknown, done: () => void) => (seen.push(String(bytes)), done());
+  const socket: Served = new Duplex({ read() {}, write });
+  const progress: Progress = { begin: () => void seen.push("begun"), request: undefined };
+  const server = new (process.getBuiltinModule("node:events"))();
+  Object.assign(server, serverFields({})).on("request", (_, response: Response) => {
+    response._storeHeader = dated(response._storeHeader, () => "today");
+    seen.push(String(isAnswering(socket)));
+    response.end();
+  });
+  serveHttp(server, socket, progress);
+  const parser = socket.parser!;
+  parsers = Object.getPrototypeOf(parser) as Parser;
+  socket.emit("data", Buffer.from("GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
+  const isKnown =
+    isServed(socket) && parser.socket === socket && progress.request?.complete === true;
+  socket.destroy();
+  undestroy(socket);
+  return (
+    isKnown &&
+    [parsers.initialize, Reflect.get(parsers, "close")].every(
+      (each) => typeof each === "function",
+    ) &&
+    seen.join().startsWith("begun,true,HTTP/1.1 200 OK\r\nDate: today\r\n")
+  );
+}
+
+/** Each kind of stream answers a write without the thread pool. */
+function compressesAtOnce(kept: Kept): boolean {
+  const zlib = process.getBuiltinModule("node:zlib");
+  const answers: (() => void)[] = [];
+  replaceZlibWork(kept, (answer) => answers.push(answer));
+  const streams = [zlib.createGunzip(), zlib.createBrotliDecompress(), zlib.createInflate()];
+  streams[0]!.write(zlib.gzipSync("a"));
+  streams[1]!.write(zlib.brotliCompressSync("b"));
+  streams[2]!.on("error", () => undefined).write("no deflate");
+  for (const answer of answers) answer();
+  return streams.map((each) => String(each.errored ? "error" : each.read())).join() === "a,b,error";
+}
+
+export const CHECKS: Readonly<Record<string, (kept: Kept) => boolean>> = {
+  "the parser of node:http": servesHttp,
+  "the handles of node:zlib": compressesAtOnce,
+  "its copy of undici": () => /\bexports\.fetch = /.test(undiciSource()),
+};
+let isChecked = false;
+
+/** Call it before a trial. @param kept is restored afterwards @throws InputError */
+export function checkInternals(kept: Kept, checks = isChecked ? {} : CHECKS): void {
+  for (const [part, works] of Object.entries(checks)) {
+    let cause: unknown;
+    try {
+      if (works(kept)) continue;
+    } catch (error) {
+      cause = error;
+    } finally {
+      kept.restore();
+    }
+    const problem = `Node ${process.versions.node} cannot run TypeScript nodes`;
+    const advice = "use Node 22, 24 or 26";
+    throw Object.assign(new InputError(`${problem}: it has changed ${part}; ${advice}`), { cause });
+  }
+  isChecked ||= checks === CHECKS;
+}

@@ -1,0 +1,81 @@
+/**
+ * Each node gets its own copy of a function or object that stands in for one of Node. Libraries store their state on them,
+ * as gun does on `setTimeout`. Classes can also be called without `new`, as those of Node can.
+ */
+import { perNode, type Callback } from "./loop.js";
+
+type Class = new (...values: never[]) => object;
+
+const BASES = Symbol("inheritable");
+/** The object that `Server.call(this)` initialises. */
+let given: object | undefined;
+
+/** A base class whose subclasses, private fields included, also work with `util.inherits`. */
+export function inheritable<Base extends Class>(base: Base): Base {
+  function Inheritable(this: object, ...values: unknown[]): object {
+    const self = given ?? this;
+    given = undefined;
+    Reflect.apply(base, self, values);
+    return self;
+  }
+  Object.assign(Inheritable, { prototype: base.prototype as object, [BASES]: true });
+  return Object.setPrototypeOf(Inheritable, base) as Base;
+}
+
+function copyOfClass(original: Class): object {
+  const { [original.name]: copy } = {
+    [original.name]: function (this: unknown, ...values: unknown[]): unknown {
+      const target: unknown = new.target;
+      given = target === undefined && this instanceof original ? this : undefined;
+      try {
+        return Reflect.construct(
+          original,
+          values,
+          (target === copy ? original : (target ?? original)) as Class,
+        );
+      } finally {
+        given = undefined;
+      }
+    },
+  };
+  copy!.prototype = original.prototype as object;
+  return Object.setPrototypeOf(copy, original) as object;
+}
+
+/** It is no arrow, because code calls functions such as `Buffer.allocUnsafeSlow` with `new`. */
+function copyOfFunction(original: Callback): object {
+  function copy(this: unknown, ...values: unknown[]): unknown {
+    return original.apply(this, values);
+  }
+  return Object.assign(copy, original);
+}
+
+const copies = perNode(() => new Map<unknown, unknown>());
+
+/** The running node's copy of a stand-in. Node's own classes and constants, whose names are capitalised, stay as they are. */
+export function ownCopy(name: string, value: unknown): unknown {
+  const known = copies().get(value);
+  if (known !== undefined) return known;
+  let copy: object | undefined;
+  if (typeof value === "function" && BASES in value) copy = copyOfClass(value as unknown as Class);
+  else if (/^[A-Z]|^constants$/.test(name)) return value;
+  else if (typeof value === "function") copy = copyOfFunction(value as Callback);
+  else if (value instanceof Object && value.constructor === Object) copy = withOwnCopies(value);
+  if (copy === undefined) return value;
+  copies().set(value, copy).set(copy, copy);
+  return copy;
+}
+
+/** A new object with the running node's copy of each member. */
+export function withOwnCopies(members: object): object {
+  const descriptors = Object.getOwnPropertyDescriptors(members);
+  for (const [name, each] of Object.entries(descriptors))
+    if ("value" in each) each.value = ownCopy(name, each.value);
+  return Object.defineProperties({}, descriptors);
+}
+
+/** Marks an object that the running node already has for itself. */
+export function asOwn<T>(value: T): T {
+  copies().set(value, value);
+  return value;
+}

@@ -1,0 +1,37 @@
+/**
+ * fetch, WebSocket and their classes. Node's copy of undici is plain JavaScript over node:net, so a node that uses one of
+ * them evaluates that text with its own `require`. Pools, timers and the masks of frames are then the node's own.
+ */
+import { Script } from "node:vm";
+import { undiciSource } from "../internals.js";
+import { perNode, type Callback } from "../loop.js";
+
+export const WEB_NAMES =
+  "fetch Request Response Headers FormData WebSocket EventSource CloseEvent ErrorEvent MessageEvent".split(
+    " ",
+  );
+
+let evaluate: Callback | undefined;
+/** The parser of responses. Each node has an instance, and all share its code. */
+let llhttp: WebAssembly.Module | undefined;
+
+function compileOnce(bytes: BufferSource): WebAssembly.Module {
+  return (llhttp ??= new WebAssembly.Module(bytes));
+}
+
+const exported = perNode((): { exports?: Record<string, unknown> } => ({}));
+
+/** A member of the running node's undici. */
+export function ofUndici(name: string, require: unknown, global: object): unknown {
+  const module = exported();
+  if (module.exports !== undefined) return module.exports[name];
+  const source = `(function (module, require, globalThis, process, WebAssembly) {${undiciSource()}\n})`;
+  evaluate ??= new Script(source, { filename: "node:undici" }).runInThisContext() as Callback;
+  const wasm: unknown = Object.create(WebAssembly, {
+    Module: { value: compileOnce },
+    compile: { value: (bytes: BufferSource) => Promise.resolve(compileOnce(bytes)) },
+  });
+  module.exports = {};
+  evaluate(module, require, global, Reflect.get(global, "process"), wasm);
+  return module.exports[name];
+}

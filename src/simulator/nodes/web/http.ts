@@ -1,0 +1,161 @@
+/**
+ * node:http and node:https. Parser, messages, client and agents are Node's own, because they need only a duplex stream.
+ * The server, which would listen and measure its timeouts on the real machine, is made of a simulated one.
+ */
+import type * as Http from "node:http";
+import process from "node:process";
+import { uptimeMs, wallMs } from "../clock.js";
+import { takeCallback } from "../dgram.js";
+import { coded } from "../errors.js";
+import {
+  isAnswering,
+  isServed,
+  replaceHttpInternals,
+  serveHttp,
+  serverFields,
+  type Progress,
+} from "../internals.js";
+import type { Kept } from "../kept.js";
+import type { Callback } from "../loop.js";
+import { net } from "../net/module.js";
+import type { Socket } from "../net/socket.js";
+import { Timeout } from "../timers.js";
+import { tls } from "./tls.js";
+
+/** Node's default. It closes further parsers from the real event loop. */
+const IDLE_PARSERS = 1000;
+const SHARED =
+  "Agent IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue maxHeaderSize";
+
+class Client implements Progress {
+  sinceMs = uptimeMs();
+  request: Http.IncomingMessage | undefined;
+
+  begin(): void {
+    [this.sinceMs, this.request] = [uptimeMs(), undefined];
+  }
+}
+
+function serverOn(Base: typeof net.Server, event: string) {
+  return class Server extends Base {
+    declare timeout: number;
+    declare headersTimeout: number;
+    declare requestTimeout: number;
+    declare connectionsCheckingInterval: number;
+    readonly #clients = new Map<Socket, Client>();
+    #checks: Timeout | undefined;
+
+    constructor(...values: unknown[]) {
+      const listener = takeCallback(values);
+      const options = (values[0] ?? {}) as Http.ServerOptions;
+      super({ noDelay: true, ...options, allowHalfOpen: event === "connection" });
+      Object.assign(this, serverFields(options));
+      if (listener !== undefined) this.on("request", listener);
+      this.on(event, (socket: Socket) => {
+        const client = new Client();
+        this.#clients.set(socket, client);
+        serveHttp(this, socket, client);
+        socket.once("close", () => this.#clients.delete(socket));
+      });
+      this.on("tlsClientError", (error, socket) => this.emit("clientError", error, socket));
+      this.on("listening", () => {
+        this.#checks?.close();
+        this.#checks = new Timeout(
+          () => this.#expire(),
+          this.connectionsCheckingInterval,
+          [],
+          true,
+        );
+      });
+    }
+
+    #expire(): void {
+      for (const [socket, { sinceMs, request }] of this.#clients) {
+        if (!isServed(socket) || request?.complete === true) continue;
+        const isOver = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
+        if (isOver(this.requestTimeout) || (request === undefined && isOver(this.headersTimeout)))
+          socket.emit("error", coded("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
+      }
+    }
+
+    override close(listener?: Callback): this {
+      this.closeIdleConnections();
+      this.#checks?.close();
+      return super.close(listener);
+    }
+
+    closeAllConnections(): void {
+      for (const socket of this.#clients.keys()) if (isServed(socket)) socket.destroy();
+    }
+
+    closeIdleConnections(): void {
+      for (const [socket, { request }] of this.#clients)
+        if (isServed(socket) && request?.complete === true && !isAnswering(socket))
+          socket.destroy();
+    }
+
+    setTimeout(ms: number, listener?: Callback): this {
+      this.timeout = ms;
+      return listener === undefined ? this : this.on("timeout", listener);
+    }
+  };
+}
+
+const SERVERS = {
+  http: serverOn(net.Server, "connection"),
+  https: serverOn(tls.Server, "secureConnection"),
+};
+type Name = keyof typeof SERVERS;
+
+const realOf = (name: Name) => process.getBuiltinModule(`node:${name}`) as typeof Http;
+
+/** For one trial. Node's agents ask the real node:net and node:tls for each connection, so none can reach the machine. */
+export function replaceHttp(kept: Kept, name: Name): void {
+  const real = realOf(name);
+  if (kept.has(real)) return;
+  kept.keep(real, 1);
+  if (name === "https") {
+    kept.replace(process.getBuiltinModule("node:tls"), { connect: tls.connect });
+    return replaceHttp(kept, "http");
+  }
+  const { connect } = net;
+  kept.replace(process.getBuiltinModule("node:net"), { connect, createConnection: connect });
+  // Early versions of Node 22 have the real function here.
+  if (Reflect.get(real.Agent.prototype, "createConnection").name === "connect")
+    kept.replace(real.Agent.prototype, { createConnection: connect });
+  replaceHttpInternals(kept, () => new Date(wallMs()).toUTCString());
+  real.setMaxIdleHTTPParsers(Number.MAX_SAFE_INTEGER);
+  kept.atRestore(() => real.setMaxIdleHTTPParsers(IDLE_PARSERS));
+}
+
+/** The members for one node. @param own its finished module, whose `globalAgent` it may replace */
+export function httpModule(name: Name, own: () => unknown): object {
+  const real = realOf(name);
+  const withOwnAgent = <T>(request: () => T): T => {
+    const shared = real.globalAgent;
+    real.globalAgent = (own() as typeof Http).globalAgent;
+    try {
+      return request();
+    } finally {
+      real.globalAgent = shared;
+    }
+  };
+  const request = (...values: unknown[]) =>
+    withOwnAgent(() => real.request(...(values as [string])));
+  const shared = SHARED.split(" ").filter((key) => key in real);
+  return {
+    ...Object.fromEntries(shared.map((key) => [key, Reflect.get(real, key) as unknown])),
+    Server: SERVERS[name],
+    createServer: (...values: unknown[]) => new SERVERS[name](...values),
+    globalAgent: new real.Agent({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),
+    request,
+    get: (...values: unknown[]) => request(...values).end(),
+    ...(name === "http" && {
+      setMaxIdleHTTPParsers: () => undefined,
+      ClientRequest: new Proxy(real.ClientRequest, {
+        apply: (...values) => withOwnAgent((): unknown => Reflect.apply(...values)),
+        construct: (...values) => withOwnAgent(() => Reflect.construct(...values) as object),
+      }),
+    }),
+  };
+}
