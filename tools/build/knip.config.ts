@@ -37,6 +37,7 @@ const entry = [
   "bench/harness/vitest.config.ts",
   "bench/wasm/ports-table.ts",
   "tools/{sample,screenshots,states}.ts",
+  "test/nodes/probes/{probes.node,real}.mjs",
 ];
 
 /** The build writes every name of a model, also those that its steps do not use. */

@@ -1,6 +1,6 @@
 /** The addresses and names of nodes. They come from 198.18.0.0/15, which RFC 2544 reserves for benchmarks. */
 import { isIP } from "node:net";
-import { coded } from "./errors.js";
+import { coded, refusal } from "./errors.js";
 import { running } from "./loop.js";
 
 const FIRST = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
@@ -50,9 +50,46 @@ export function isLocal(address: string): boolean {
 /** The address of a host, or undefined for a name that no node has. */
 export function resolveHost(host: string): string | undefined {
   if (nodes.has(host) || isIP(host) !== 0) return host;
-  if (host === "localhost") return LOOPBACK;
-  const node = Number(/^node-(\d+)$/.exec(host)?.[1]);
+  if (/^localhost$/i.test(host)) return LOOPBACK;
+  const node = Number(/^node-(\d+)$/i.exec(host)?.[1]);
   return node < running().world.nodes ? addressOf(node) : undefined;
+}
+
+/** The option `lookup` of a socket. */
+export type Lookup = (
+  host: string,
+  options: unknown,
+  done: (error: Error | null, found?: unknown) => void,
+) => void;
+
+/** Calls `done` at once, unless the socket has a `lookup` of its own. @param done gets the address, or an error */
+export function lookUp(
+  host: string,
+  lookup: Lookup | undefined,
+  options: unknown,
+  done: (found: string | Error) => void,
+): void {
+  if (!lookup || isIP(host) !== 0) return done(resolveHost(host) ?? notFound(host));
+  lookup(host, options, (error, found) => {
+    const first = Array.isArray(found)
+      ? (found[0] as { address: string } | undefined)?.address
+      : found;
+    done(error ?? (typeof first === "string" ? first : notFound(host)));
+  });
+}
+
+export function blocked(address: string): Error {
+  return coded("ERR_IP_BLOCKED", `IP(${address}) is blocked by net.BlockList`);
+}
+
+/** Linux lets two sockets have one port, if they ask for it or have different addresses. */
+export function sharedPort(port: number): Error {
+  return refusal(`a second socket on port ${port}`, "give each socket a port of its own");
+}
+
+/** true when Linux would not refuse the second of two sockets on one port. */
+export function areApart(one: string, other: string): boolean {
+  return one !== other && ![one, other].some((address) => address === ANY || address === "::");
 }
 
 export function notFound(hostname: string): Error {

@@ -1,6 +1,7 @@
 /** The clocks of a node. They stand still within a turn. Only the wall clock can be skewed. */
+import { refused } from "./errors.js";
 import { parseDate } from "./locale.js";
-import { running } from "./loop.js";
+import { perNode, running } from "./loop.js";
 
 /** The wall clock at the start of each trial: 2027-01-15 08:00 UTC. */
 const EPOCH_MS = 1.8e12;
@@ -44,27 +45,65 @@ export const SimulatedDate: DateConstructor = new Proxy(Date, {
     Reflect.construct(real, [timeOf(values)], target === SimulatedDate ? real : target) as object,
 });
 
-const entry = (entryType: string) => (name: string) => ({
-  name,
-  entryType,
-  startTime: uptimeMs(),
-  duration: 0,
-});
-const nothing = (): void => undefined;
+interface Entry {
+  readonly name: string;
+  readonly entryType: "mark" | "measure";
+  readonly startTime: number;
+  readonly duration: number;
+  readonly detail: unknown;
+}
+/** A time, or the name of a mark. */
+type Moment = number | string | undefined;
+interface Span {
+  readonly start?: Moment;
+  readonly end?: Moment;
+  readonly duration?: number;
+  readonly detail?: unknown;
+}
 
-/** Marks and measures are accepted, but not kept. */
+const timeline = perNode(() => ({ entries: [] as Entry[] }));
+const record = (entry: Entry): Entry => (timeline().entries.push(entry), entry);
+const matching = (name?: string, type?: string) => (entry: Entry) =>
+  (name ?? entry.name) === entry.name && (type ?? entry.entryType) === entry.entryType;
+const entries = (name?: string, type?: string): Entry[] =>
+  timeline()
+    .entries.filter(matching(name, type))
+    .sort((a, b) => a.startTime - b.startTime);
+const clearing = (type: string) => (name?: string) => {
+  timeline().entries = timeline().entries.filter((entry) => !matching(name, type)(entry));
+};
+
+function timeAt(moment: Moment): number | undefined {
+  if (typeof moment !== "string") return moment;
+  const mark = timeline().entries.findLast(matching(moment, "mark"));
+  if (mark !== undefined) return mark.startTime;
+  throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
+}
+
+function measure(name: string, given?: string | Span, endMark?: string): Entry {
+  const span: Span = typeof given === "string" ? { start: given } : (given ?? {});
+  const [start, { duration, detail = null }] = [timeAt(span.start), span];
+  const isSized = start !== undefined && duration !== undefined;
+  const end = timeAt(endMark ?? span.end) ?? (isSized ? start + duration : uptimeMs());
+  const startTime = start ?? (duration === undefined ? 0 : end - duration);
+  return record({ name, entryType: "measure", startTime, duration: end - startTime, detail });
+}
+
 export const performance = {
   now: uptimeMs,
   get timeOrigin(): number {
     return EPOCH_MS + running().startMs - BOOT_MS;
   },
-  mark: entry("mark"),
-  measure: entry("measure"),
-  markResourceTiming: nothing,
-  clearMarks: nothing,
-  clearMeasures: nothing,
-  getEntries: () => [],
-  getEntriesByName: () => [],
-  getEntriesByType: () => [],
+  mark: (name: string, { startTime = uptimeMs(), detail = null }: Partial<Entry> = {}) =>
+    record({ name, entryType: "mark", startTime, duration: 0, detail }),
+  measure,
+  clearMarks: clearing("mark"),
+  clearMeasures: clearing("measure"),
+  getEntries: () => entries(),
+  getEntriesByName: entries,
+  getEntriesByType: (type: string) => entries(undefined, type),
+  /** undici calls it for each fetch. */
+  markResourceTiming: () => undefined,
+  timerify: refused("performance.timerify", "use performance.now()"),
   eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),
 };

@@ -1,9 +1,12 @@
 /** node:dgram on the engine's datagrams. A datagram to the node itself does not enter the network. */
 import { EventEmitter } from "node:events";
+import type { BlockList } from "node:net";
 import process from "node:process";
 import {
   addressOf,
   ANY,
+  areApart,
+  blocked,
   checkPort,
   freePort,
   isLocal,
@@ -12,9 +15,11 @@ import {
   nodeOf,
   notFound,
   resolveHost,
+  sharedPort,
 } from "./addresses.js";
-import { coded, refusal, systemError } from "./errors.js";
-import { perNode, running, type Callback } from "./loop.js";
+import { coded, INSTEAD, refusal, systemError } from "./errors.js";
+import { inContext, perNode, running, type Callback } from "./loop.js";
+import { inheritable } from "./stand-ins.js";
 import { PACKET, type Packet } from "./world.js";
 
 /** UDP over IPv4. */
@@ -31,9 +36,14 @@ interface Place {
 interface Options {
   readonly type?: string;
   readonly signal?: AbortSignal;
+  readonly reuseAddr?: boolean;
+  readonly reusePort?: boolean;
+  readonly lookup?: unknown;
+  readonly receiveBlockList?: BlockList;
+  readonly sendBlockList?: BlockList;
 }
 
-const bound = perNode(() => new Map<number, (packet: Packet) => void>());
+const bound = perNode(() => new Map<number, { address: string; hear: (packet: Packet) => void }>());
 
 export function takeCallback(values: unknown[]): Callback | undefined {
   while (values.length > 0 && values.at(-1) === undefined) values.pop();
@@ -56,8 +66,9 @@ function partOf(whole: Buffer, offset: number, length: number): Buffer {
 
 const isMulticast = (address: string): boolean => /^(22[4-9]|23\d)\.|^ff/i.test(address);
 
-class Socket extends EventEmitter {
+class Socket extends inheritable(EventEmitter) {
   readonly type: "udp4" | "udp6";
+  readonly #options: Options;
   #state: "unbound" | "binding" | "bound" | "closed" = "unbound";
   #local: Place | undefined;
   #remote: Place | undefined;
@@ -67,7 +78,10 @@ class Socket extends EventEmitter {
 
   constructor(given: string | Options, listener?: Callback) {
     super();
-    const { type, signal } = typeof given === "object" ? given : ({ type: given } as Options);
+    this.#options = typeof given === "object" ? given : { type: given };
+    const { type, signal, lookup } = this.#options;
+    if (lookup !== undefined)
+      throw refusal("the option `lookup` of a datagram socket", INSTEAD.names);
     if (type !== "udp4" && type !== "udp6") {
       const message = "Bad socket type specified. Valid types are: udp4, udp6";
       throw coded("ERR_SOCKET_BAD_TYPE", message, TypeError);
@@ -114,10 +128,13 @@ class Socket extends EventEmitter {
     const port = asked || freePort(bound());
     if (nodeOf(address) !== running().id)
       return systemError("bind", "EADDRNOTAVAIL", { address, port: asked });
+    const [other, { reuseAddr, reusePort }] = [bound().get(asked), this.#options];
+    if (other !== undefined && (reuseAddr || reusePort || areApart(address, other.address)))
+      return sharedPort(asked);
     if (port === undefined || bound().has(port))
       return systemError("bind", "EADDRINUSE", { address, port: asked });
     this.#local = { address, port };
-    bound().set(port, (packet) => this.#hear(packet));
+    bound().set(port, { address, hear: inContext((packet: Packet) => this.#hear(packet)) });
     return undefined;
   }
 
@@ -126,6 +143,7 @@ class Socket extends EventEmitter {
     if (!isReachable(this.#local!.address, peer)) return;
     if (remote !== undefined && (remote.port !== port || nodeOf(remote.address) !== peer)) return;
     const address = end === OVER_LOOPBACK ? LOOPBACK : addressOf(peer);
+    if (this.#options.receiveBlockList?.check(address) === true) return;
     this.emit("message", body, { address, family: "IPv4", port, size: body.length });
   }
 
@@ -167,6 +185,7 @@ class Socket extends EventEmitter {
   }
 
   #post(body: Buffer, peer: number | undefined, address: string, port: number): Error | undefined {
+    if (this.#options.sendBlockList?.check(address) === true) return blocked(address);
     if (body.length > BYTES_MAX) return systemError("send", "EMSGSIZE", { address, port });
     const loop = running();
     if (peer === undefined) {
@@ -264,6 +283,18 @@ const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Al
 function same(this: Socket): Socket {
   return this;
 }
+/** The operating system has the socket only once it is bound. */
+const setter = (name: string) =>
+  function (this: Socket, value: unknown): void {
+    try {
+      this.address();
+    } catch (error) {
+      if (!name.endsWith("Size")) throw error;
+      throw coded("ERR_SOCKET_BUFFER_SIZE", `Could not get or set buffer size: ${String(error)}`);
+    }
+    if (name.endsWith("TTL") && !(Number(value) >= 0 && Number(value) < 256))
+      throw systemError(`set${name}`, "EINVAL");
+  };
 const multicast = (): never => {
   throw refusal("multicast", EACH_NODE);
 };
@@ -273,7 +304,7 @@ Object.assign(Socket.prototype, {
   ...Object.fromEntries(
     ["Broadcast", "TTL", "MulticastTTL", "MulticastLoopback", "MulticastInterface"]
       .concat("RecvBufferSize", "SendBufferSize")
-      .map((name) => [`set${name}`, () => undefined]),
+      .map((name) => [`set${name}`, setter(name)]),
   ),
   getRecvBufferSize: () => BUFFER_BYTES,
   getSendBufferSize: () => BUFFER_BYTES,
@@ -287,7 +318,7 @@ Object.assign(Socket.prototype, {
 
 /** A datagram for the running node. It is lost when no socket has its port. */
 export function receiveDatagram(packet: Packet): void {
-  bound().get(packet.toPort)?.(packet);
+  bound().get(packet.toPort)?.hear(packet);
 }
 
 export const dgram = {

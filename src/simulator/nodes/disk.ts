@@ -59,6 +59,9 @@ export class Disk implements NodeDisk {
   }
 }
 
+/** Packages look here to learn which machine they are on, and do without. */
+const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
+
 type Disks = readonly (Disk | undefined)[];
 
 /** Counts of all nodes of a trial. One that is 0 is left out. */
@@ -75,9 +78,11 @@ export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: num
 export function missingFiles(disks: Disks): string[] {
   const all = disks.flatMap((disk) => disk ?? []);
   const created = new Set(all.flatMap((disk) => [...disk.created]));
-  const isState = (path: string): boolean =>
-    path !== "/" && (created.has(path) || isState(posix.dirname(path)));
-  const lacked = new Set(all.flatMap((disk) => [...disk.missing].filter((path) => !isState(path))));
+  const isExpected = (path: string): boolean =>
+    path !== "/" && (SYSTEM.includes(path) || created.has(path) || isExpected(posix.dirname(path)));
+  const lacked = new Set(
+    all.flatMap((disk) => [...disk.missing].filter((path) => !isExpected(path))),
+  );
   const [first] = lacked;
   const others = lacked.size > 1 ? ` and ${lacked.size - 1} more` : "";
   return first === undefined

@@ -25,6 +25,15 @@ export function abortError({ reason }: AbortSignal): Error {
   return Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
 }
 
+/** @throws as Node does for a number of the wrong type, or one that is not whole and within the range */
+export function checkInteger(value: unknown, name: string, least: number, most: number): void {
+  if (typeof value !== "number")
+    throw coded("ERR_INVALID_ARG_TYPE", `The "${name}" argument must be of type number`, TypeError);
+  if (Number.isInteger(value) && value >= least && value <= most) return;
+  const range = `It must be an integer from ${least} to ${most}. Received ${value}`;
+  throw coded("ERR_OUT_OF_RANGE", `The value of "${name}" is out of range. ${range}`, RangeError);
+}
+
 export function checkFunction(value: unknown, name = "callback"): void {
   if (typeof value === "function") return;
   throw coded("ERR_INVALID_ARG_TYPE", `The "${name}" argument must be of type function`, TypeError);

@@ -17,7 +17,7 @@ import { Kept } from "./kept.js";
 import { replaceLocale } from "./locale.js";
 import { guarded, perNode, running, runningOrNone, type Callback } from "./loop.js";
 import { keepModules, need, ownProcess } from "./modules.js";
-import { emitWarning, ownConsole } from "./process.js";
+import { emitWarning, ownConsole, SHARED_BY_NODES } from "./process.js";
 import { checkQueues, outsideMicrotask } from "./queues.js";
 import { randomUnit } from "./random.js";
 import { ownCopy } from "./stand-ins.js";
@@ -33,7 +33,7 @@ const PATCHED =
     /\s+/,
   );
 /** Events of the real process that the trial takes for itself. */
-const FAILURES = ["uncaughtException", "unhandledRejection"] as const;
+const FAILURES = ["uncaughtException", "unhandledRejection", "rejectionHandled"] as const;
 /** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
 
@@ -132,7 +132,7 @@ function replaceGlobals(kept: Kept): void {
       queueMicrotask(() => guarded(callback));
     },
   };
-  kept.keep(standIns, 2);
+  kept.keep([standIns, ...SHARED_BY_NODES], 3);
   for (const [name, value] of Object.entries(standIns))
     defineForEachNode(name, () => ownCopy(name, value));
   for (const name of WEB_NAMES.filter((each) => each in realm))
@@ -266,6 +266,9 @@ function takeProcess(allowed: string[]): () => void {
     allowed.push("Immediate");
     runningOrNone()?.uncaught(error);
   });
+  process.on("rejectionHandled", (promise) =>
+    runningOrNone()?.events?.emit("rejectionHandled", promise),
+  );
   process.cwd = () => (runningOrNone() ? "/" : own.cwd.value!.call(process));
   // A throw out of a tick would corrupt Node's stack of async ids. Streams and EventTarget call this property too.
   process.nextTick = (callback: Callback, ...values: unknown[]) => {

@@ -52,6 +52,9 @@ export function withCallback(compute: (...values: never[]) => unknown): Callback
       const result = compute(...(values as never[]));
       running().onInput(() => done(null, result));
     } catch (error) {
+      // Node checks the arguments before it hands the work to the thread pool.
+      if (/^ERR_(INVALID_ARG|OUT_OF_RANGE)/.test(String((error as { code?: unknown }).code)))
+        throw error;
       running().onInput(() => done(error));
     }
     return undefined;
@@ -175,6 +178,7 @@ export class Loop {
     const origin = promise === undefined ? "uncaughtException" : "unhandledRejection";
     try {
       if (promise !== undefined && this.events?.emit(origin, error, promise) === true) return;
+      this.events?.emit("uncaughtExceptionMonitor", error, origin);
       if (this.events?.emit("uncaughtException", error, origin) !== true) this.fail(error);
     } catch (second) {
       this.fail(second);

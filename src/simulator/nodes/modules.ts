@@ -166,6 +166,18 @@ export function keepModules(ofTrial: Kept | undefined): void {
   kept = ofTrial;
 }
 
+/** readline measures in real time whether a line feed belongs to the carriage return before it. Here it always does. */
+function timelessLines(): readonly [object, object] {
+  const { prototype } = process.getBuiltinModule("node:readline").Interface;
+  const members = {
+    get crlfDelay() {
+      return Infinity;
+    },
+    set crlfDelay(_) {},
+  };
+  return [Object.getPrototypeOf(prototype) as object, members];
+}
+
 function load(name: string): unknown {
   if (name === "process") return ownProcess();
   if (name === "console") return ownConsole();
@@ -174,6 +186,7 @@ function load(name: string): unknown {
   if (kept !== undefined && (name === "http" || name === "https")) replaceHttp(kept, name);
   if (PURE.test(name)) {
     kept?.keep(real(name), 1);
+    if (name.startsWith("readline")) kept?.replace(...timelessLines());
     return real(name);
   }
   const refusals =

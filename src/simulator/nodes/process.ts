@@ -7,6 +7,7 @@ import { addressOf, hostnameOf, LOOPBACK } from "./addresses.js";
 import { hrtime, uptimeMs } from "./clock.js";
 import { INSTEAD, refused } from "./errors.js";
 import { perNode, running, type Callback } from "./loop.js";
+import { withOwnCopies } from "./stand-ins.js";
 import { ownStdio, print } from "./stdio.js";
 
 const MS_PER_S = 1000;
@@ -19,7 +20,9 @@ export function emitWarning(warning: string | Error, kind?: string | { type?: st
   const given = typeof kind === "object" ? kind.type : kind;
   const name = typeof warning === "string" ? (given ?? "Warning") : warning.name;
   if (name === "DeprecationWarning" || name === "ExperimentalWarning") return;
-  print(`${name}: ${typeof warning === "string" ? warning : warning.message}\n`);
+  const error = typeof warning === "string" ? Object.assign(new Error(warning), { name }) : warning;
+  print(`${name}: ${error.message}\n`);
+  real.nextTick(() => running().events?.emit("warning", error));
 }
 
 function exit(code = 0): never {
@@ -65,7 +68,8 @@ const SHARED = {
   argv0: "node",
   exitCode: undefined,
   config: { target_defaults: {}, variables: {} },
-  report: { getReport: refused("process.report", INSTEAD.none) },
+  // Packages with add-ons look here for the C library.
+  report: { getReport: () => ({ header: {}, sharedObjects: [] }) },
   ...Object.fromEntries(
     "resourceUsage getActiveResourcesInfo loadEnvFile setuid setgid setUncaughtExceptionCaptureCallback"
       .split(" ")
@@ -106,7 +110,8 @@ export function newProcess(getBuiltinModule: (name: string) => unknown): object 
   const argv = [SHARED.execPath, "/node.js"];
   const own = { env: new Proxy({}, ENV), argv, execArgv: [], getBuiltinModule };
   Object.defineProperties(events, STREAMS);
-  return Object.assign(events, SHARED, own);
+  const objects = { hrtime, versions: real.versions, release: real.release, config: SHARED.config };
+  return Object.assign(events, SHARED, withOwnCopies(objects), own);
 }
 
 /** A Console takes 10 kB, and most nodes print nothing. */
@@ -137,6 +142,9 @@ const CONSOLE = {
   timeStamp: () => undefined,
   Console,
 };
+
+/** Each node has a copy of these, but all share their functions. */
+export const SHARED_BY_NODES = [SHARED, CONSOLE];
 
 /** The `console` of the running node. */
 export const ownConsole = perNode(() => ({ ...CONSOLE }));

@@ -1,7 +1,8 @@
 /** node:timers and node:timers/promises in simulated time. A node never exits by itself, so `unref` only sets a flag. */
 import { promisify } from "node:util";
-import { abortError, checkFunction } from "./errors.js";
+import { abortError, checkFunction, checkInteger } from "./errors.js";
 import { guarded, inContext, perNode, running, type Callback, type Loop } from "./loop.js";
+import { emitWarning } from "./process.js";
 import type { Scheduled } from "./schedule.js";
 
 /** Node takes 1 ms for a longer delay. */
@@ -42,6 +43,7 @@ export class Timeout extends Referenced implements Scheduled {
   readonly #repeats: boolean;
   #callback: Callback | undefined;
   #number: number | undefined;
+  #isRunning = false;
 
   constructor(callback: Callback, delay: unknown, values: unknown[], repeats: boolean) {
     super();
@@ -49,6 +51,11 @@ export class Timeout extends Referenced implements Scheduled {
     checkFunction(callback);
     this.#callback = inContext(callback);
     this.#delayMs = ms >= 1 && ms <= DELAY_MS_MAX ? Math.trunc(ms) : 1;
+    if (ms > DELAY_MS_MAX)
+      emitWarning(
+        `${ms} does not fit into a 32-bit signed integer. Timeout duration was set to 1.`,
+        "TimeoutOverflowWarning",
+      );
     this.#values = values;
     this.#repeats = repeats;
     this.refresh();
@@ -61,9 +68,24 @@ export class Timeout extends Referenced implements Scheduled {
   }
 
   run(): void {
+    this.#isRunning = true;
     guarded(this.#callback!, this.#values, this);
+    this.#isRunning = false;
     if (this.#repeats) this.refresh();
     else if (this.#number !== undefined && this.index < 0) state().numbered.delete(this.#number);
+  }
+
+  /** Packages read these fields of Node's timers. */
+  get _destroyed(): boolean {
+    return this.index < 0 && !(this.#isRunning && this.#callback !== undefined);
+  }
+
+  get _idleTimeout(): number {
+    return this.#callback === undefined ? -1 : this.#delayMs;
+  }
+
+  get _onTimeout(): Callback | null {
+    return this.#callback ?? null;
   }
 
   close(): this {
@@ -79,7 +101,7 @@ export class Timeout extends Referenced implements Scheduled {
 
   [Symbol.toPrimitive](): number {
     this.#number ??= ++state().lastNumber;
-    if (this.index >= 0) state().numbered.set(this.#number, this);
+    if (!this._destroyed) state().numbered.set(this.#number, this);
     return this.#number;
   }
 }
@@ -129,7 +151,14 @@ function awaited<T>(
 }
 
 const wait = <T>(delay?: number, value?: T, options?: Options): Promise<T | undefined> =>
-  awaited((done) => new Timeout(done, delay, [], false), value, options);
+  awaited(
+    (done) => {
+      if (typeof (delay ?? 0) !== "number") checkInteger(delay, "delay", 0, 0);
+      return new Timeout(done, delay, [], false);
+    },
+    value,
+    options,
+  );
 const waitImmediate = <T>(value?: T, options?: Options): Promise<T | undefined> =>
   awaited((done) => new Immediate(done, []), value, options);
 
@@ -183,6 +212,7 @@ export const timers = {
 
 /** AbortSignal.timeout */
 export function timeoutSignal(delay: number): AbortSignal {
+  checkInteger(delay, "delay", 0, 2 ** 32 - 1);
   const controller = new AbortController();
   const abort = (): void =>
     controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));

@@ -78,6 +78,7 @@ describe("the event loop", () => {
       setTimeout(note("unref"), 1500).unref();
     };
     expect(await first(start)).toEqual([
+      expect.stringMatching(/^TimeoutOverflowWarning: 2147483648 does not fit/),
       "too long 1",
       "early 11",
       "late 19",
@@ -85,7 +86,13 @@ describe("the event loop", () => {
       "unref 1500",
     ]);
     const coarse = await first(start, { clock: { tickMs: 10 } });
-    expect(coarse).toEqual(["too long 10", "early 20", "late 20", "refreshed 150", "unref 1500"]);
+    expect(coarse.slice(1)).toEqual([
+      "too long 10",
+      "early 20",
+      "late 20",
+      "refreshed 150",
+      "unref 1500",
+    ]);
   });
 
   it("lets time pass for a node that polls with immediates", async () => {

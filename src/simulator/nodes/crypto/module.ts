@@ -32,7 +32,12 @@ function randomFillSync<T extends ArrayBufferView | ArrayBuffer>(
 
 function randomInt(first: number, second?: number): number {
   const [least, end] = second === undefined ? [0, first] : [first, second];
-  if (Number.isSafeInteger(least) && Number.isSafeInteger(end) && end > least)
+  if (
+    Number.isSafeInteger(least) &&
+    Number.isSafeInteger(end) &&
+    end > least &&
+    end - least < 2 ** 48
+  )
     return least + Math.floor(randomUnit() * (end - least));
   throw coded("ERR_OUT_OF_RANGE", 'The value of "max" is out of range', RangeError);
 }

@@ -3,7 +3,8 @@
  * Keys are real CryptoKeys, because `importKey` alone does not wait.
  */
 import * as real from "node:crypto";
-import { refusal, refused } from "../errors.js";
+import { types } from "node:util";
+import { coded, refusal, refused } from "../errors.js";
 import { running } from "../loop.js";
 import { fillRandom, randomBuffer } from "../random.js";
 import { numberOf, randomPrivateKey } from "./keys.js";
@@ -40,13 +41,17 @@ function algorithmOf(given: Named): Algorithm {
 }
 
 /** "SHA-256" -> "sha256" */
-const hashOf = (given: Named | undefined): string =>
-  algorithmOf(given!).name.replace("SHA-", "SHA").toLowerCase();
+function hashOf(given: Named | undefined): string {
+  const { name } = algorithmOf(given!);
+  if (/^SHA3?-(1|256|384|512)$/.test(name)) return name.replace("SHA-", "SHA").toLowerCase();
+  throw new DOMException("Unrecognized algorithm name", "NotSupportedError");
+}
 
 export function viewOf(data: BufferSource | ArrayBufferView): Buffer {
-  return ArrayBuffer.isView(data)
-    ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
-    : Buffer.from(data);
+  if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
+  if (types.isAnyArrayBuffer(data)) return Buffer.from(data);
+  const kinds = "an instance of ArrayBuffer, Buffer, TypedArray, or DataView";
+  throw coded("ERR_INVALID_ARG_TYPE", `The data must be ${kinds}`, TypeError);
 }
 
 const ownBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
@@ -243,6 +248,11 @@ const subtle = {
 };
 
 function getRandomValues<T extends ArrayBufferView>(view: T): T {
+  if (view instanceof Float32Array || view instanceof Float64Array || view instanceof DataView)
+    throw new DOMException(
+      "The data argument must be an integer-type TypedArray",
+      "TypeMismatchError",
+    );
   if (view.byteLength > RANDOM_BYTES_MAX)
     throw new DOMException("The requested length exceeds 65,536 bytes", "QuotaExceededError");
   fillRandom(viewOf(view));

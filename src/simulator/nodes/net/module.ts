@@ -24,6 +24,7 @@ export const net = {
   SocketAddress,
   // A node has one address, so there is no family to select.
   getDefaultAutoSelectFamily: () => false,
+  getDefaultAutoSelectFamilyAttemptTimeout: () => 250,
   setDefaultAutoSelectFamily: () => undefined,
   setDefaultAutoSelectFamilyAttemptTimeout: () => undefined,
 };

@@ -1,10 +1,20 @@
 /** net.Server, on a machine that has only IPv4. */
 import { EventEmitter } from "node:events";
 import process from "node:process";
-import { ANY, checkPort, nodeOf, notFound, resolveHost } from "../addresses.js";
+import {
+  addressOf,
+  ANY,
+  areApart,
+  checkPort,
+  LOOPBACK,
+  nodeOf,
+  notFound,
+  resolveHost,
+  sharedPort,
+} from "../addresses.js";
 import { takeCallback } from "../dgram.js";
 import { coded, systemError } from "../errors.js";
-import { running, type Callback } from "../loop.js";
+import { inContext, running, type Callback } from "../loop.js";
 import { inheritable } from "../stand-ins.js";
 import { freeStreamPort, listeners, type Connection } from "./connection.js";
 import { adopt, optionsOf, Socket, type SocketOptions } from "./socket.js";
@@ -37,22 +47,25 @@ export class Server extends inheritable(EventEmitter) {
         "Listen method has been called more than once without closing.",
       );
     const listener = takeCallback(values);
-    const { port, host, signal } = optionsOf(values);
+    const { port, host, signal, reusePort = false } = optionsOf(values);
     const checked = checkPort(port ?? 0, 0);
     if (listener !== undefined) this.once("listening", listener);
     if (signal?.aborted === true) process.nextTick(() => this.close());
     else signal?.addEventListener("abort", () => this.close(), { once: true });
     const call = ++this.#calls;
-    if (host) process.nextTick(() => call === this.#calls && this.#bind(host, checked));
-    else this.#bind(ANY, checked);
+    if (host) process.nextTick(() => call === this.#calls && this.#bind(host, checked, reusePort));
+    else this.#bind(ANY, checked, reusePort);
     return this;
   }
 
-  #bind(host: string, asked: number): void {
+  #bind(host: string, asked: number, mayShare: boolean): void {
     const address = resolveHost(host);
     if (address === undefined) return void this.emit("error", notFound(host));
     const port = asked || freeStreamPort();
     const isOwn = nodeOf(address) === running().id;
+    const other = listeners().get(asked);
+    if (isOwn && other !== undefined && (mayShare || areApart(address, other.address)))
+      return process.nextTick(() => this.emit("error", sharedPort(asked)));
     if (!isOwn || port === undefined || listeners().has(port)) {
       const code = isOwn ? "EADDRINUSE" : "EADDRNOTAVAIL";
       const error = systemError("listen", code, { address, port: asked });
@@ -60,7 +73,8 @@ export class Server extends inheritable(EventEmitter) {
       return process.nextTick(() => this.emit("error", error));
     }
     this.#local = { address, port };
-    listeners().set(port, { address, accept: (connection) => this.#accept(connection) });
+    const accept = inContext((connection: Connection) => this.#accept(connection));
+    listeners().set(port, { address, accept });
     process.nextTick(() => this.listening && this.emit("listening"));
   }
 
@@ -69,6 +83,8 @@ export class Server extends inheritable(EventEmitter) {
   }
 
   #accept(connection: Connection): void {
+    const from = connection.peer === running().id ? LOOPBACK : addressOf(connection.peer);
+    if (this.#options.blockList?.check(from) === true) return connection.close();
     const socket = this.newSocket(this.#options);
     adopt(socket, connection, () => {
       this.#connections--;

@@ -1,19 +1,22 @@
 /** net.Socket. Its events have the order of Node's, which sockets.test.ts compares on real loopback sockets. */
-import { isIP } from "node:net";
+import { isIP, type BlockList } from "node:net";
 import process from "node:process";
 import { Duplex } from "node:stream";
 import {
   addressOf,
+  blocked,
   checkPort,
   isLocal,
   LOOPBACK,
   nodeOf,
-  notFound,
-  resolveHost,
+  lookUp,
+  type Lookup,
 } from "../addresses.js";
 import { takeCallback } from "../dgram.js";
 import { coded, INSTEAD, refusal, systemError } from "../errors.js";
-import { running, type Callback } from "../loop.js";
+import { undestroy } from "../internals.js";
+import { inContext, running, type Callback } from "../loop.js";
+import { inheritable } from "../stand-ins.js";
 import { Timeout } from "../timers.js";
 import { Connection, freeStreamPort, type Break } from "./connection.js";
 
@@ -30,13 +33,18 @@ export interface SocketOptions {
   /** An option of the server that accepts the socket. */
   readonly pauseOnConnect?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly blockList?: BlockList | undefined;
 }
 
 export interface ConnectOptions extends SocketOptions {
   readonly port?: unknown;
   readonly host?: string | undefined;
   readonly path?: string;
+  readonly localAddress?: string;
   readonly localPort?: number;
+  readonly family?: number | string;
+  readonly lookup?: Lookup;
+  readonly reusePort?: boolean;
   readonly timeout?: number;
 }
 
@@ -50,6 +58,9 @@ export function optionsOf([first, second]: readonly unknown[]): ConnectOptions {
     : { port: first, host: typeof second === "string" ? second : undefined };
   if (options.path || (typeof first === "string" && Number.isNaN(Number(first))))
     throw refusal("a Unix socket", "use a port");
+  if (options.family === 6 || options.family === "IPv6") throw refusal("IPv6", "use the family 4");
+  if (options.port === undefined && ("fd" in options || "_handle" in options))
+    throw refusal("a socket from a descriptor or handle", "use a port");
   return options;
 }
 
@@ -61,7 +72,7 @@ function writeError({ error, hasPeerEnded }: Connection): Error {
 /** Gives an accepted connection to a new socket. @param closed is called when the socket is destroyed */
 export let adopt: (socket: Socket, connection: Connection, closed: () => void) => void;
 
-export class Socket extends Duplex {
+export class Socket extends inheritable(Duplex) {
   connecting = false;
   bytesRead = 0;
   timeout: number | undefined;
@@ -74,6 +85,7 @@ export class Socket extends Duplex {
   /** The write that waits for room in the send buffer. */
   #blocked: { readonly done: Done; readonly bytes: number } | undefined;
   #hasNoDelay: boolean;
+  readonly #blockList: BlockList | undefined;
   readonly #startsPaused: boolean;
   #resets = false;
   #idle: Timeout | undefined;
@@ -95,6 +107,7 @@ export class Socket extends Duplex {
     if ("fd" in options || "onread" in options)
       throw refusal("a socket with `fd` or `onread`", "connect it to a port, and listen for data");
     this.#hasNoDelay = options.noDelay === true;
+    this.#blockList = options.blockList;
     this.#startsPaused = options.pauseOnConnect === true;
     if (options.keepAlive === true) this.setKeepAlive(true, options.keepAliveInitialDelay);
   }
@@ -113,31 +126,39 @@ export class Socket extends Duplex {
     if (listener !== undefined) this.once("connect", listener);
     this.connecting = true;
     this.#idle?.refresh();
-    process.nextTick(
-      () => this.connecting && this.#dial(options.host || "localhost", port, options.localPort),
-    );
+    process.nextTick(() => this.connecting && this.#lookUp(port, options));
     return this;
   }
 
   /** A closed socket may connect again. */
   #reuse(): void {
-    (this as unknown as { _undestroy(): void })._undestroy();
+    undestroy(this);
     this.#connection = this.#remote = undefined;
     this.#knowsRemote = this.#resets = false;
     this.bytesRead = this.#sentBytes = 0;
   }
 
-  #dial(host: string, port: number, askedPort: number | undefined): void {
-    const address = resolveHost(host);
-    if (isIP(host) === 0)
-      this.emit("lookup", address ? null : notFound(host), address, address && 4, host);
-    if (address === undefined) return void this.destroy(notFound(host));
-    const [peer, localPort] = [nodeOf(address), askedPort || freeStreamPort()];
+  #lookUp(port: number, options: ConnectOptions): void {
+    const host = options.host || "localhost";
+    lookUp(host, options.lookup, { all: true }, (found) => {
+      const isFound = typeof found === "string";
+      if (isIP(host) === 0)
+        this.emit("lookup", ...(isFound ? [null, found, 4] : [found, undefined, undefined]), host);
+      if (!this.connecting) return;
+      if (!isFound) this.destroy(found);
+      else if (this.#blockList?.check(found) === true) this.destroy(blocked(found));
+      else this.#dial(found, port, options);
+    });
+  }
+
+  #dial(address: string, port: number, { localAddress, localPort: asked }: ConnectOptions): void {
+    const [peer, localPort] = [nodeOf(address), asked || freeStreamPort()];
     const fail = (code: "EISCONN" | "ENETUNREACH" | "EADDRNOTAVAIL"): void =>
       void this.destroy(systemError("connect", code, { address, port }));
     if (this.#connection !== undefined) return fail("EISCONN");
-    if (localPort === undefined) return fail("EADDRNOTAVAIL");
-    const { world } = running();
+    const { world, id } = running();
+    if (localPort === undefined || (localAddress && nodeOf(localAddress) !== id))
+      return fail("EADDRNOTAVAIL");
     if (peer === undefined) {
       world.noteRefusal(`${address} is no node, so it cannot be reached; ${INSTEAD.names}`);
       return fail("ENETUNREACH");
@@ -151,21 +172,21 @@ export class Socket extends Duplex {
     connection.keepAlive(this.#keepAliveMs);
     connection.hasNoDelay = this.#hasNoDelay;
     connection.owner = {
-      opened: () => {
+      opened: inContext(() => {
         this.connecting = false;
         this.#idle?.refresh();
         this.emit("connect");
         this.emit("ready");
-      },
-      read: (bytes) => {
+      }),
+      read: inContext((bytes: Buffer | null) => {
         this.#idle?.refresh();
         this.bytesRead += bytes?.length ?? 0;
         if (!this.push(bytes)) connection.setReading(false);
         if (bytes === null) this.read(0);
-      },
+      }),
       progressed: () => this.#idle?.refresh(),
       written: () => this.#unblock(connection.isGone ? writeError(connection) : undefined),
-      broke: (code) => this.#broke(code),
+      broke: inContext((code: Break) => this.#broke(code)),
     };
   }
 
@@ -213,7 +234,7 @@ export class Socket extends Duplex {
     const bytes = Buffer.concat(chunks);
     this.#sentBytes += bytes.length;
     if (connection.write(bytes)) done();
-    else this.#blocked = { done, bytes: bytes.length };
+    else this.#blocked = { done: inContext(done), bytes: bytes.length };
   }
 
   override _final(done: Done): void {
