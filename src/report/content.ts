@@ -34,6 +34,8 @@ export interface PageContent {
   readonly state: Exclude<PageAbout["state"], "met">;
   readonly status: string;
   readonly origins: readonly Origin[];
+  /** Markup right below the headline, in place of tiles and chart. */
+  readonly opening?: string | undefined;
   /** The chart that supports the answer. */
   readonly chart?: ChartWithTable | undefined;
   /** Markup of a moving picture, which shares the first screen with the chart. */

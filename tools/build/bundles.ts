@@ -68,7 +68,7 @@ const WORKER_SCRIPTS = ["worker", "worker-ts", "worker-watched"];
 
 /** Each style sheet, and the files of src/browser that it is joined from. */
 const STYLES = {
-  "style.css": ["style.css", "tiles.css", "stage.css"],
+  "style.css": ["style.css", "tiles.css", "stage.css", "failure.css"],
   "microscope.css": ["microscope/style.css"],
   "playground.css": ["playground/style.css"],
 };

@@ -6,7 +6,7 @@ import {
   type Trace,
   type Knowing,
 } from "../../report/documents/microscope/trace.js";
-import { timeText, valueText } from "../../report/documents/microscope/words.js";
+import { contentText, timeText, valueText } from "../../report/documents/microscope/words.js";
 
 /** Symbols for a node's view of another node. A table of many nodes has no room for words. */
 const SIGNS: Readonly<Record<string, string>> = {
@@ -81,13 +81,23 @@ export function mountMessages(table: HTMLElement, { lines, heading }: Trace): vo
   details.addEventListener("toggle", () => {
     if (table.childElementCount > 0) return;
     const head = document.createElement("thead");
-    const titles = ["Sent", "Under way", "From", "To", "Kind"];
+    const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
+    const titles = [
+      "Sent",
+      "Under way",
+      "From",
+      "To",
+      "Kind",
+      ...(hasPackets ? ["Port", "Bytes", "Content"] : []),
+    ];
     head.append(rowOf(titles.map((title) => cellOf("th", title))));
     const body = document.createElement("tbody");
     for (const { seen } of lines) {
       const { at, arrives, lost, from, to, kind } = seen;
       const under = lost === undefined ? timeText(arrives! - at, heading.unit) : `lost ${lost}`;
       const texts = [timeText(at, heading.unit), under, String(from), String(to), kind];
+      if (hasPackets)
+        texts.push(String(seen.port ?? ""), String(seen.bytes ?? ""), contentText(seen));
       body.append(rowOf(texts.map((text) => cellOf("td", text))));
     }
     table.replaceChildren(head, body);

@@ -21,6 +21,8 @@ const IN_SIGHT_MAX = 2000;
 const IN_SIGHT_FIRST = { tall: 40, wide: 80 } as const;
 /** A first view has this many messages, and a usual message is this many pixels long where that is possible. */
 const IN_SIGHT_MIN = 16;
+/** A failure opens with this many of the messages that led to it. */
+const IN_SIGHT_LAST = 24;
 const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Share of the view that lies before the present step. */
@@ -94,7 +96,15 @@ export class Timeline {
 
   /** The first view: close enough that arrows show their delay, and wide enough to have messages. */
   open(time: number): void {
-    const { lines } = this.#trace;
+    const { lines, steps, heading } = this.#trace;
+    const lead = lines.at(-IN_SIGHT_LAST)?.seen.at;
+    const hasFailed = steps.some(
+      (step) => step.at === time && ("broken" in step || "cause" in step),
+    );
+    if (hasFailed && lead !== undefined && lead < time) {
+      this.zoom(heading.until / (heading.until - lead) / this.#zoom, time);
+      return;
+    }
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
     const delay = delays[delays.length >> 1] ?? 0;
     const slanted = delay > 0 ? SLANT_PIXELS / (delay * this.#scale) : 1;

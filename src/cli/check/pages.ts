@@ -4,7 +4,8 @@ import { basename, join } from "node:path";
 import type { Failure, HuntResult } from "../../records/hunt/record.js";
 import { RECORDED_NODES_MAX, type Recording } from "../../records/microscope/record.js";
 import { commandText } from "../../report/command-text.js";
-import { huntContent, type Closeup } from "../../report/documents/hunt/document.js";
+import { huntContent } from "../../report/documents/hunt/document.js";
+import type { Closeup } from "../../report/documents/hunt/failure.js";
 import { doneLines } from "../../report/documents/hunt/words.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { renderMicroscope } from "../../report/documents/microscope/page.js";
@@ -49,7 +50,7 @@ export async function huntPages(
     else
       closeups.push({
         page: store(recording, "failure"),
-        log: recording.events.filter((event) => "log" in event),
+        recording,
       });
   }
   if (recorded !== undefined && closeups.length === 0 && microscope === true)

@@ -15,6 +15,8 @@ export const RECORDED_MESSAGES_MAX = 50_000;
 const NAME_CHARS_MAX = 200;
 /** Of a value that a node knows, and of a line of its log. */
 export const VALUE_CHARS_MAX = 400;
+/** A recording keeps this many of the first bytes of a message. */
+export const CONTENT_BYTES_MAX = { text: 400, hex: 64 } as const;
 
 const name = z.string().max(NAME_CHARS_MAX);
 const node = z
@@ -63,6 +65,16 @@ const messageSchema = z.strictObject({
   lost: z.enum(["on its way", "at its receiver"]).optional(),
   /** The received message that caused this one. */
   after: message.optional(),
+  /** Of a packet: the port of its receiver, and the size of its payload. */
+  port: z.int().min(0).optional(),
+  bytes: z.int().min(0).optional(),
+  /** Its first bytes: binary ones, then those that are JSON or other text. */
+  hex: z
+    .string()
+    .max(2 * CONTENT_BYTES_MAX.hex)
+    .optional(),
+  json: z.json().optional(),
+  text: z.string().max(CONTENT_BYTES_MAX.text).optional(),
 });
 
 /** A change of a node's knowledge. At the start it lists all that the node knows. */

@@ -26,7 +26,7 @@ export function renderPage(content: PageContent, generatedAt: string): string {
   );
   const body = `${renderTop(content, generatedAt)}
 <main>
-${renderFirst(content)}
+${content.opening ?? ""}${renderFirst(content)}
 ${links.length === 0 ? "" : `<nav aria-label="Sections"><ul>${links.join("")}</ul></nav>`}
 ${sections.map((each) => renderSection(each, content.chart?.model.id)).join("\n")}
 ${renderOrigin(content)}

@@ -12,9 +12,11 @@ import {
 } from "../../records/microscope/record.js";
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
+import { withNodeNames } from "../../shared/node-names.js";
 import { withPrograms, type Crash, type ProgramHost } from "../programs/host.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
+import { contentOf } from "./content.js";
 import { Recorder, RecordingFull, type Clock } from "./recorder.js";
 import { Views } from "./views.js";
 import type { TrialSettings } from "../scenario/scenario.js";
@@ -115,9 +117,10 @@ export async function recordOn<T>(
     memory,
   );
   const host = onlyMessages ? undefined : backend.host;
-  const views = host?.scripts && new Views(host.scripts, knowledge);
+  const views = host?.scripts && new Views(host.scripts, knowledge, nodes);
   const recorder = new Recorder(memory, bundle, views ?? knowledge, clock, endAt !== undefined);
-  host?.watchLog((at, node, line) => recorder.printed(at, node, line));
+  host?.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
+  host?.watchPackets((packet) => recorder.posted(contentOf(packet)));
   const look = (c: number, tick: number): void => {
     recorder.look(c, tick);
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();

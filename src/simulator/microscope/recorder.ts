@@ -23,6 +23,7 @@ import {
 } from "../../records/microscope/record.js";
 import type { WatchedBundle } from "../../shared/kernels/ts.js";
 import type { Witness } from "../../shared/kernels/witness.js";
+import { UNNAMED, type Content } from "./content.js";
 import { lastPart, renumbered } from "./last-part.js";
 import type { News } from "./views.js";
 
@@ -40,6 +41,9 @@ export class RecordingFull extends Error {}
 const EVENTS_MAX = 4 * RECORDED_MESSAGES_MAX;
 /** A recording that keeps its end has up to twice as many events. */
 const LAST_EVENTS = 20_000;
+
+/** Each kind has a button on the page. Names that contain an id would give thousands. */
+const NAMES_MAX = 40;
 
 /** A message whose kind is not known yet: only its sender knows it. */
 const UNKNOWN_KIND = "";
@@ -66,6 +70,9 @@ export class Recorder implements Witness {
   readonly #clock: Clock;
   readonly #due = new Map<number, Waiting[]>();
   readonly #fates: SeenFateName[] = [];
+  readonly #names = new Set<string>();
+  /** Of the packet that the engine is about to report. */
+  #content: Content | undefined;
   #cut = "";
   #count = 0;
   /** The node that is acting, and the message that it handles. A timer has no message. */
@@ -151,6 +158,11 @@ export class Recorder implements Witness {
     for (let node = 0; node < nodes; node++) this.#ask(this.lastTick, node);
   }
 
+  posted(content: Content): void {
+    if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);
+    this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
+  }
+
   printed(at: number, node: number, line: string): void {
     const log = line.length > VALUE_CHARS_MAX ? `${line.slice(0, VALUE_CHARS_MAX - 1)}…` : line;
     this.events.push({ at, node, log });
@@ -191,7 +203,9 @@ export class Recorder implements Witness {
       from,
       to,
       ...(after === undefined ? {} : { after }),
+      ...this.#content,
     };
+    this.#content = undefined;
     this.events.push(seen);
     return seen;
   }

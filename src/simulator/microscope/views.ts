@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { types } from "node:util";
 import { VALUE_CHARS_MAX, type Known } from "../../records/microscope/record.js";
+import { withNodeNames } from "../../shared/node-names.js";
 import { viewText, type ScriptHost } from "../programs/scripts.js";
 
 /** More columns do not fit on a page. */
@@ -21,12 +22,14 @@ export interface News {
 export class Views implements News {
   readonly #scripts: ScriptHost;
   readonly #others: News;
+  readonly #nodes: number;
   readonly #changed = new Set<number>();
   readonly #last = new Map<number, ReadonlyMap<string, Known[string]>>();
   readonly #fields = new Set<string>();
 
   /** @param others what the engine knows of the nodes, such as their reports of members */
-  constructor(scripts: ScriptHost, others: News) {
+  constructor(scripts: ScriptHost, others: News, nodes: number) {
+    this.#nodes = nodes;
     this.#scripts = scripts;
     this.#others = others;
     scripts.watchViews((_, node) => this.#changed.add(node));
@@ -49,7 +52,9 @@ export class Views implements News {
     const before = this.#last.get(node);
     // A node that is down keeps its last view.
     if (view === undefined || (view === null && before === undefined)) return others;
-    const now = new Map(this.#fieldsOf(view).map(([name, value]) => [name, valueOf(value)]));
+    const now = new Map(
+      this.#fieldsOf(view).map(([name, value]) => [name, valueOf(value, this.#nodes)]),
+    );
     this.#last.set(node, now);
     const news = [
       ...[...now].filter(([name, value]) => before?.get(name) !== value),
@@ -72,9 +77,10 @@ export class Views implements News {
 }
 
 /** A long text ends with a hash, so that texts that differ in the part left out still differ. */
-function valueOf(value: unknown): Known[string] {
+function valueOf(value: unknown, nodes: number): Known[string] {
   if (typeof value === "boolean" || Number.isSafeInteger(value)) return value as boolean | number;
-  const text = typeof value === "string" && value !== "" ? value : viewText(value);
+  const whole = typeof value === "string" && value !== "" ? value : viewText(value);
+  const text = withNodeNames(whole, nodes);
   if (text.length <= VALUE_CHARS_MAX) return text;
   const end = `… (hash ${createHash("sha256").update(text).digest("hex").slice(0, 6)})`;
   return text.slice(0, VALUE_CHARS_MAX - end.length) + end;

@@ -41,6 +41,8 @@ export class Calls {
   readonly log: string[] = [];
   /** Gets every line, also those that `log` has no room for. */
   onLog: ((atMs: number, node: number, text: string) => void) | undefined;
+  /** Called just before the engine gets a packet. */
+  onPost: ((place: number, length: number) => void) | undefined;
   readonly skews: Skews;
   usesDatagrams = false;
   reportedMember = false;
@@ -143,6 +145,7 @@ export class Calls {
   post(to: number, place: number, length: number, how: number, stream: number): void {
     const { kernels, context, self, tick } = this.#stage;
     const { payloads } = this.#parts;
+    this.onPost?.(place, length);
     if (how === DATAGRAM) {
       this.usesDatagrams = true;
       kernels.sendPacket(context, self, to, place, length);

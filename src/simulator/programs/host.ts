@@ -51,6 +51,14 @@ export interface Crash extends Death {
   readonly ms: number;
 }
 
+/** A packet that leaves a node. Only those of TypeScript nodes have a port. */
+export interface SentPacket {
+  readonly body: Uint8Array;
+  readonly port?: number;
+  /** The part that it has in a connection, such as "open". */
+  readonly signal?: string | undefined;
+}
+
 /** The output of the nodes in a trial beside its counts. */
 export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork {
   readonly crashes: readonly Crash[];
@@ -222,6 +230,15 @@ export class ProgramHost {
 
   watchLog(listener: Calls["onLog"]): void {
     this.#calls.onLog = listener;
+  }
+
+  watchPackets(listener: (packet: SentPacket) => void): void {
+    this.#calls.onPost = (place, length) =>
+      listener(
+        this.scripts?.sentPacket(place, length) ?? {
+          body: this.#payloads.kept.bytes.subarray(place, place + length),
+        },
+      );
   }
 
   /** The first node that stopped by a fault of its own. */

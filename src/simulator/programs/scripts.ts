@@ -141,6 +141,16 @@ export class ScriptHost implements Runner {
     this.#listener = listener;
   }
 
+  /** What a packet that is under way says. */
+  sentPacket(
+    place: number,
+    length: number,
+  ): { body: Buffer; port: number; signal: string | undefined } {
+    const { kind, toPort, body } = this.#packetAt(place, length, 0);
+    const [signal] = Object.entries(PACKET).find(([, number]) => number === kind)!;
+    return { body, port: toPort, signal: kind === PACKET.datagram ? undefined : signal };
+  }
+
   /** A call to a node has returned. */
   afterTurn(node: number): void {
     this.#listener?.(this.#parts.stage.now / US_PER_MS, node);

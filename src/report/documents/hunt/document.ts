@@ -1,43 +1,25 @@
-/** The page of a hunt: its verdict, each failure with a link to its microscope, and what was tried. */
+/** The page of a hunt. It opens with its first failure, or else with its verdict. What was tried comes last. */
 import type { Failure, HuntResult } from "../../../records/hunt/record.js";
-import type { SeenLog } from "../../../records/microscope/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import type { FaultKind } from "../../../shared/fault-kinds.js";
 import { formatCount } from "../../../shared/units.js";
 import { sum } from "../../../shared/statistics/sum.js";
-import { commandText } from "../../command-text.js";
-import { table, text, type Block, type PageContent, type Section } from "../../content.js";
-import { escape } from "../../escape.js";
+import { table, text, type PageContent, type Section } from "../../content.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
 import type { Origin } from "../../heading.js";
 import { tableOf } from "../../table.js";
-import { logLine } from "../microscope/words.js";
+import { SEQUENCE_MARKERS } from "../microscope/sequence.js";
+import { failureMarkup, type Closeup } from "./failure.js";
 import {
-  brokeLines,
-  doneLines,
   doubtLines,
   failureTitle,
   faultWords,
-  foundLines,
   headline,
   keptLines,
   spanText,
-  timeText,
   triedLines,
 } from "./words.js";
-
-/** The microscope of a failure, or why it has none. */
-export type Closeup =
-  | {
-      /** The name of its page, in the same folder. */
-      readonly page: string;
-      readonly log: readonly SeenLog[];
-    }
-  | { readonly missing: string };
-
-/** The microscope has all lines. */
-const LOG_LINES = 12;
 
 /** @param closeups one for each failure */
 export function huntContent(
@@ -46,17 +28,26 @@ export function huntContent(
   origin: Origin,
 ): PageContent {
   const { subject, failures } = result;
+  const [first, ...others] = failures;
   return {
     kind: "hunt",
     question: `Does ${subject} keep its laws under faults?`,
-    answer: `${headline(result)}.`,
-    facts: factsOf(result),
-    notes: [...doubtLines(result), ...keptLines(result)],
+    ...(first === undefined
+      ? {
+          answer: `${headline(result)}.`,
+          facts: factsOf(result),
+          notes: [...doubtLines(result), ...keptLines(result)],
+        }
+      : {
+          answer: `${capitalised(failureTitle(first))}.`,
+          opening: `${SEQUENCE_MARKERS}<div id="failure-1">${failureMarkup(first, closeups[0]!)}</div>\n`,
+          notes: [],
+        }),
     goals: [],
     ...stateOf(result),
     origins: [origin],
     sections: [
-      ...failures.map((failure, index) => failureSection(failure, index + 1, closeups[index]!)),
+      ...others.map((failure, index) => failureSection(failure, index + 1, closeups[index + 1]!)),
       triedSection(result),
     ],
     data: { records: [] },
@@ -67,8 +58,11 @@ export function huntContent(
 function stateOf(result: HuntResult): Pick<PageContent, "state" | "status"> {
   const { verdict, failures, ended } = result;
   if (verdict === "failed") {
-    const titles = failures.map((failure) => `${capitalised(failureTitle(failure))}.`);
-    return { state: "wrong", status: titles.join(" ") };
+    const status =
+      failures.length === 1
+        ? "This is the only failure."
+        : `This is the first of ${failures.length} failures.`;
+    return { state: "wrong", status };
   }
   if (ended === "interrupt") return { state: "partial", status: "The hunt was interrupted." };
   if (verdict === "undecided") return { state: "undecided", status: "The hunt is undecided." };
@@ -89,46 +83,13 @@ function factsOf({ failures, tried, kept }: HuntResult): Fact[] {
   ];
 }
 
-function failureSection(failure: Failure, number: number, closeup: Closeup): Section {
-  const { views = [], at, message } = failure;
-  const { unit } = failure.case;
-  const broke = brokeLines(failure);
-  const when = at === undefined ? "" : ` at ${timeText(at, unit)}`;
-  const viewLines = views.some(Boolean)
-    ? views.map((view, node) => `node ${node}  ${view ?? "down"}`)
-    : [];
-  const log = "log" in closeup ? closeup.log.slice(-LOG_LINES) : [];
+function failureSection(failure: Failure, index: number, closeup: Closeup): Section {
   return {
-    id: `failure-${number}`,
-    name: `Failure ${number}`,
-    title: `${number}. ${capitalised(failureTitle(failure))}`,
-    blocks: [
-      ...[...doneLines(failure), broke[0] ?? message].map((line) => text(line)),
-      ...listing("Stack", broke.slice(1)),
-      "page" in closeup
-        ? link(closeup.page, `Open the microscope${when}`)
-        : text(`There is no microscope: ${closeup.missing}.`, "note"),
-      ...listing(`The views${when}`, viewLines),
-      ...listing(
-        "The last lines of the log",
-        log.map((line) => logLine(line, unit)),
-      ),
-      text("This command repeats it:", "note"),
-      text(commandText(failure.repeat), "command"),
-      ...foundLines(failure).map((line) => text(line, "note")),
-    ],
+    id: `failure-${index + 1}`,
+    name: `Failure ${index + 1}`,
+    title: `${index + 1}. ${capitalised(failureTitle(failure))}`,
+    blocks: [{ kind: "html", html: failureMarkup(failure, closeup) }],
   };
-}
-
-function link(page: string, words: string): Block {
-  const target = escape(encodeURIComponent(page));
-  return { kind: "html", html: `<p><a href="${target}"><b>${escape(words)}</b></a></p>` };
-}
-
-function listing(title: string, lines: readonly string[]): Block[] {
-  if (lines.length === 0) return [];
-  const same = lines.map((line) => ({ kind: "same", text: line }) as const);
-  return [text(`${title}:`, "note"), { kind: "diff", lines: same }];
 }
 
 function triedSection(result: HuntResult): Section {
@@ -147,6 +108,10 @@ function triedSection(result: HuntResult): Section {
   ];
   const faults = Object.entries(tried.faults) as [FaultKind, number][];
   const blocks = [
+    ...(failures.length === 0
+      ? []
+      : [`${headline(result)}.`, ...doubtLines(result), ...keptLines(result)]
+    ).map((line) => text(line)),
     text(triedLines(result)[0]!),
     ...table(
       tableOf("Laws", rows, [

@@ -12,6 +12,7 @@ import {
   headline,
   keptLines,
   triedLines,
+  viewTexts,
 } from "./words.js";
 
 const INDENT = "   ";
@@ -33,9 +34,12 @@ export function huntText(result: HuntResult): string {
 function failureLines(failure: Failure, index: number): string[] {
   const indented = (lines: readonly string[]): string[] =>
     lines.flatMap((line) => wrap(line, INDENT));
+  const [broke = [], ...details] = brokeLines(failure);
   return [
     ...wrap(failureTitle(failure), `${index + 1}. `),
-    ...indented([...doneLines(failure), ...brokeLines(failure)]),
+    ...indented(doneLines(failure).concat(broke)),
+    // A diff has meaning in its blanks.
+    ...details.map((line) => `${INDENT}${printable(line)}`.trimEnd()),
     ...viewLines(failure),
     ...indented(foundLines(failure)),
     // One line, so that it can be copied.
@@ -43,10 +47,9 @@ function failureLines(failure: Failure, index: number): string[] {
   ];
 }
 
-function viewLines({ views = [] }: Failure): string[] {
-  if (views.every((view) => view === null || view === "")) return [];
-  const lines = views.slice(0, VIEWS.count).flatMap((view, node) => {
-    const text = view ?? "down";
+function viewLines(failure: Failure): string[] {
+  const views = viewTexts(failure);
+  const lines = views.slice(0, VIEWS.count).flatMap((text, node) => {
     const short = text.length > VIEWS.chars ? `${text.slice(0, VIEWS.chars)}…` : text;
     return wrap(short, `${INDENT}  node ${node}: `);
   });

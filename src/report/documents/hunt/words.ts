@@ -8,6 +8,7 @@ import type {
   TimeUnit,
 } from "../../../records/hunt/record.js";
 import { faultName, FAULTS, type FaultKind } from "../../../shared/fault-kinds.js";
+import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount, formatDuration, trimmed } from "../../../shared/units.js";
 import { plural } from "../../format.js";
 
@@ -108,6 +109,12 @@ export function brokeLines(failure: Failure): string[] {
   return kind === "hangs" ? [`${when} or soon after: ${message}.`] : [];
 }
 
+/** The view of each node when the failure showed; none if no node has one. */
+export function viewTexts({ views = [] }: Failure): string[] {
+  if (views.every((view) => view === null || view === "")) return [];
+  return views.map((view) => withNodeNames(view ?? "down", views.length));
+}
+
 /** How it was found, and what to doubt. */
 export function foundLines({ found, count, isSmallest, repeats, case: own }: Failure): string[] {
   if (found.isKept) return [];
@@ -131,10 +138,12 @@ export function foundLines({ found, count, isSmallest, repeats, case: own }: Fai
 export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResult): string[] {
   const { nodes, simulated, unit, refused } = tried;
   const sizes = nodes.min === nodes.max ? `${nodes.min}` : `${nodes.min} to ${nodes.max}`;
-  const counts = Object.entries(tried.faults).map(
-    ([kind, count]) =>
-      `${formatCount(count)}\u00a0${faultWords(kind as FaultKind)[count === 1 ? 0 : 1]}`,
-  );
+  const counts = Object.entries(tried.faults)
+    .filter(([, count]) => count > 0)
+    .map(
+      ([kind, count]) =>
+        `${formatCount(count)}\u00a0${faultWords(kind as FaultKind)[count === 1 ? 0 : 1]}`,
+    );
   const list = (title: string, names: readonly string[]): string[] =>
     names.length === 0 ? [] : [`${title}: ${names.join(", ")}.`];
   const quoted = (names: readonly string[]): string[] => names.map((name) => JSON.stringify(name));

@@ -62,6 +62,10 @@ export const START = { wide: 40, tall: 32 } as const;
 export const END = 16;
 /** With this many visible messages or more, arrowheads and crosses would cover the lines. */
 const DETAILED = 600;
+/** With more visible messages, the few labels that fit would seem to be chosen. */
+const LABELLED = 150;
+/** The size of a label in pixels: its height, and the width of a letter. */
+const LABEL = { height: 12, letter: 6.2 } as const;
 const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 type Point = readonly [x: number, y: number];
@@ -95,6 +99,7 @@ export class Drawing {
     this.#nodes();
     this.#messages(lines);
     this.#changes();
+    this.#labels(lines);
     this.#fates();
     this.#current(shown);
     this.#names();
@@ -284,6 +289,35 @@ export class Drawing {
     pen.font = `600 ${look.size}px ${this.#colours.font}`;
     pen.textAlign = look.align ?? "center";
     pen.fillText(text, x, y);
+  }
+
+  /** Writes its name on the arrow of each packet, where no other name stands. The latest come first. */
+  #labels(lines: readonly Line[]): void {
+    if (lines.length > LABELLED) return;
+    const taken: (readonly [x: number, y: number, width: number])[] = [];
+    for (const { seen, end, target } of lines.toReversed()) {
+      if (seen.bytes === undefined) continue;
+      const text = seen.kind === "message" ? `${seen.bytes} B` : seen.kind;
+      const width = LABEL.letter * text.length;
+      const lanes = Math.max(1, Math.ceil(Math.abs(target - seen.from)));
+      // Between the lines of two nodes, nearest to the receiver first.
+      const places = Array.from({ length: lanes }, (_, lane) => 1 - (lane + 0.5) / lanes).map(
+        (share) =>
+          this.#at(seen.at + share * (end - seen.at), seen.from + share * (target - seen.from)),
+      );
+      const place = places.find(([x, y]) =>
+        taken.every(
+          ([a, b, other]) =>
+            Math.abs(x - a) > (width + other) / 2 || Math.abs(y - b) > LABEL.height,
+        ),
+      );
+      if (place === undefined) continue;
+      const [x, y] = place;
+      taken.push([x, y, width]);
+      this.#begin(this.#colours.paper, 1, 0.85);
+      this.#pen.fillRect(x - width / 2, y - LABEL.height / 2, width, LABEL.height);
+      this.#text(text, [x, y + 4], { colour: this.#colours.ink, size: 11 });
+    }
   }
 
   /** Draws crashes and broken laws. */

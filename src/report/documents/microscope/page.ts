@@ -17,6 +17,8 @@ import { storyOf, timeText } from "./words.js";
 const STILL_MESSAGES = 400;
 const STILL = { width: 1152, height: 460 } as const;
 
+const COMPACT_NODES = 7;
+
 const SIGNS = `<p class="key-line"><span>· up</span><span>? suspected</span><span>✕ down</span><span>– left</span></p>`;
 const LOG = `
 <div class="live-only log"><h2 id="log-title">What the nodes have printed</h2><pre id="log" tabindex="0" role="group" aria-labelledby="log-title"></pre></div>`;
@@ -26,25 +28,28 @@ export function renderMicroscope(recording: Recording, generatedAt: string): str
   const { question, answer, facts, notes } = storyOf(trace);
   const { heading, steps } = trace;
   const isBroken = steps.some((step) => "broken" in step || "cause" in step);
+  // The views and the log of a small cluster share the first screen with the timeline.
+  const isCompact =
+    heading.nodes <= COMPACT_NODES && trace.lines.some(({ seen }) => seen.bytes !== undefined);
   const body = `<header>
 <p class="brand">hearsay <span>microscope · <time datetime="${escape(generatedAt)}">${escape(generatedAt.slice(0, 16).replace("T", " "))}</time></span></p>
 <p class="ask">${escape(question)}</p>
 <h1 class="answer">${isBroken ? `<span class="broken" aria-hidden="true">${MARKS.wrong}</span> ` : ""}${escape(answer)}</h1>
-${factTiles(facts)}${notes.map((note) => `<p class="but">${escape(note)}</p>`).join("")}
+${isCompact && isBroken ? "" : factTiles(facts)}${notes.map((note) => `<p class="but">${escape(note)}</p>`).join("")}
 </header>
 <main>
 ${toolsOf()}
-<div id="timeline" class="live-only" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through all that happened."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(trace.lines.length)} messages"></canvas></div></div>
+<div id="timeline" class="live-only${isCompact ? " compact" : ""}" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through all that happened."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(trace.lines.length)} messages"></canvas></div></div>
 <div class="scripts-only still">${stillOf(trace)}</div>
-<div class="beside">
+<div class="beside${trace.log.length === 0 ? "" : " logged"}">
 <div>
 <p id="now" class="live-only" aria-live="polite"></p>
 ${kindsOf(trace)}
 ${keyOf(trace)}
 <p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> more or less time</p>
 </div>
-<div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div>${trace.names.some(isNode) ? SIGNS : ""}</div>
-</div>${trace.log.length === 0 ? "" : LOG}
+<div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div>${trace.names.some(isNode) ? SIGNS : ""}${trace.log.length === 0 ? "" : LOG}</div>
+</div>
 <section id="files">
 <details><summary>All messages as a table</summary><div class="all-messages" tabindex="0" role="group" aria-label="All messages"><table id="messages"></table></div></details>
 <p class="downloads"><button type="button" id="save-png">Save picture as PNG</button> <button type="button" id="save-svg">Save picture as SVG</button> <button type="button" id="save-lines">Save messages (JSON lines)</button></p>
@@ -79,9 +84,11 @@ function kindsOf({ kinds, lines, heading }: Trace): string {
 /** The key lists only colours that the picture uses. */
 function keyOf({ lines, changes, marks, spans }: Trace): string {
   const tones = new Set(lines.map(({ news }) => news));
+  // A packet may matter without a change of the view.
+  const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
   const texts = [
-    ["plain", "no news", tones.has(undefined)],
-    ["good", "brought news", tones.has("good")],
+    ["plain", hasPackets ? "no change of the view" : "no news", tones.has(undefined)],
+    ["good", hasPackets ? "changed the view" : "brought news", tones.has("good")],
     ["doubt", "brought a suspicion", tones.has("doubt")],
     ["bad", "brought news of a failure", tones.has("bad")],
   ] as const;

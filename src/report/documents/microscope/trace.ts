@@ -56,8 +56,8 @@ export interface Line {
   readonly kind: number;
   readonly end: number;
   /**
-   * The position of the line's end, in nodes. It is between two nodes when the message is lost on
-   * its way.
+   * The position of the line's end, in nodes. A message that is lost on its way ends just before its
+   * receiver, and so on the line of no node.
    */
   readonly target: number;
   /** The tone of the news that the message brought; undefined if it brought nothing new. */
@@ -157,7 +157,7 @@ function linesOf(
       seen,
       kind: kinds.indexOf(seen.kind),
       end: arrives ?? at + usual / 2,
-      target: arrives === undefined ? (from + to) / 2 : to,
+      target: arrives === undefined ? to + 0.5 * Math.sign(from - to) : to,
       ...(tone === undefined ? {} : { news: tone }),
     };
   });

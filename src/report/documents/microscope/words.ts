@@ -1,5 +1,6 @@
 /** What happened, in sentences: a step, and the whole recording. */
-import type { Known, SeenEvent, SeenLog } from "../../../records/microscope/record.js";
+import type { Known, SeenEvent, SeenLog, SeenMessage } from "../../../records/microscope/record.js";
+import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
@@ -26,11 +27,17 @@ function rounded(value: number): string {
 export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   if ("message" in step) {
     const { from, to, kind, arrives, lost, at } = step;
-    const sent = `Node ${from} sends ${kind} to node ${to}.`;
+    const content = withNodeNames(contentText(step), heading.nodes);
+    const sent = `Node ${from} sends ${kind} to node ${to}${packetText(step)}${content === "" ? "." : `: ${content} ·`}`;
     if (lost === "on its way") return `${sent} It is lost on its way.`;
     if (lost !== undefined)
       return `${sent} It is lost at the receiver: node ${to} is down or full.`;
-    const news = lines[step.message - 1]?.news === undefined ? "" : " and brings news";
+    const news =
+      lines[step.message - 1]?.news === undefined
+        ? ""
+        : step.bytes === undefined
+          ? " and brings news"
+          : " and changes the view";
     return `${sent} It arrives after ${timeText(arrives! - at, heading.unit)}${news}.`;
   }
   if ("knows" in step) {
@@ -54,6 +61,32 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   return `${breakerText(step.node)}: ${step.broken}.`;
 }
 
+/** " (port 7000, 24 bytes)". */
+function packetText({ port, bytes }: SeenMessage): string {
+  if (bytes === undefined) return "";
+  return ` (${port === undefined ? "" : `port ${port}, `}${plural(bytes, "byte")})`;
+}
+
+/** The first bytes of a message on one line. It ends with … if the message has more. */
+export function contentText({ hex = "", json, text, bytes = 0 }: SeenMessage): string {
+  const binary = hex.replace(/..(?!$)/g, "$& ");
+  const words = json === undefined ? (text ?? "") : JSON.stringify(json);
+  const kept = hex.length / 2 + new TextEncoder().encode(words).length;
+  const line = words.replace(/[\t\r\n]/g, (space) => JSON.stringify(space).slice(1, -1));
+  return [binary, line].filter(Boolean).join(" ") + (json === undefined && kept < bytes ? "…" : "");
+}
+
+/** What a message says beside its name: "term 4" for {"type":"vote","term":4}. */
+export function briefContent(message: SeenMessage): string {
+  const { json, kind } = message;
+  if (typeof json !== "object" || json === null || Array.isArray(json)) {
+    const text = contentText(message);
+    return text.startsWith(kind) ? text.slice(kind.length).trim() : text;
+  }
+  const others = Object.entries(json).filter(([, value]) => value !== kind);
+  return others.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(", ");
+}
+
 function breakerText(node: number | undefined): string {
   return node === undefined ? "The cluster breaks a law" : `Node ${node} breaks a law`;
 }
@@ -69,7 +102,7 @@ export function eventLine(trace: Trace, step: SeenEvent): string {
 }
 
 /** "node 5 is suspected", "role leader, term 3". */
-function knownText(knows: Known): string {
+export function knownText(knows: Known): string {
   const parts = Object.entries(knows).map(([name, value]) =>
     isNode(name) ? `node ${name} is ${String(value)}` : `${name} ${valueText(value)}`,
   );

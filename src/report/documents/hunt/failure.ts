@@ -1,0 +1,53 @@
+/** One failure on the page of a hunt: what was done, the last moments as a diagram, the log, the views, and its command. */
+import type { Failure } from "../../../records/hunt/record.js";
+import type { Recording } from "../../../records/microscope/record.js";
+import { commandText } from "../../command-text.js";
+import { escape } from "../../escape.js";
+import { commandMarkup } from "../../heading.js";
+import { sequenceMarkup } from "../microscope/sequence.js";
+import { traceOf } from "../microscope/trace.js";
+import { logLine } from "../microscope/words.js";
+import { brokeLines, doneLines, foundLines, timeText, viewTexts } from "./words.js";
+
+/** The microscope of a failure, or why it has none. */
+export type Closeup =
+  | {
+      /** The name of its page, in the same folder. */
+      readonly page: string;
+      readonly recording: Recording;
+    }
+  | { readonly missing: string };
+
+/** The microscope has all lines. */
+const LOG_LINES = 40;
+
+export function failureMarkup(failure: Failure, closeup: Closeup): string {
+  const { at, message } = failure;
+  const { unit } = failure.case;
+  const [broke = message, ...details] = brokeLines(failure);
+  const when = at === undefined ? "" : ` at ${timeText(at, unit)}`;
+  const story = [...doneLines(failure), broke].map((line) => `<li>${escape(line)}</li>`);
+  const trace = "recording" in closeup ? traceOf(closeup.recording) : undefined;
+  const log = (trace?.log ?? []).slice(-LOG_LINES).map(({ line }) => logLine(line, unit));
+  const views = viewTexts(failure).map((view, node) => `node ${node}  ${view}`);
+  const moments =
+    "page" in closeup
+      ? `<p class="note">The last moments. <a href="${escape(encodeURIComponent(closeup.page))}">Open the microscope${when}</a></p>\n${sequenceMarkup(trace!)}`
+      : `<p class="note">There is no microscope: ${escape(closeup.missing)}.</p>`;
+  return `<div class="failure">
+<div class="story"><ul>${story.join("")}</ul>${listing("", details)}</div>
+<div class="moments">${moments}</div>
+<div class="evidence">${listing("The last lines of the log", log, "tail")}${listing(`The views${when}`, views)}
+<p class="note">This command repeats it:</p>
+${commandMarkup(commandText(failure.repeat))}
+${foundLines(failure)
+  .map((line) => `<p class="note">${escape(line)}</p>`)
+  .join("\n")}</div>
+</div>`;
+}
+
+function listing(title: string, lines: readonly string[], look = ""): string {
+  if (lines.length === 0) return "";
+  const head = title === "" ? "" : `<p class="note">${escape(title)}:</p>`;
+  return `${head}<pre class="listing ${look}" tabindex="0"><code>${lines.map(escape).join("\n")}</code></pre>`;
+}

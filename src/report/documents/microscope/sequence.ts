@@ -1,0 +1,175 @@
+/**
+ * The last moments of a trace as a sequence diagram in SVG. Time runs down, and each event has a row whatever the time
+ * between them, so the order of messages that nearly meet can be read. It needs no script, and fits any width.
+ */
+import type { SeenEvent, SeenMessage } from "../../../records/microscope/record.js";
+import { withNodeNames } from "../../../shared/node-names.js";
+import { escape } from "../../escape.js";
+import type { Trace } from "./trace.js";
+import { briefContent, knownText, stepText, timeText } from "./words.js";
+
+/** Pixels of a row with words, and of one in which a message only arrives. */
+const ROW = { labelled: 19, bare: 7 } as const;
+/** The microscope has the earlier events. */
+const HEIGHT_MAX = 1500;
+/** The first and the last line of a node, in per cent of the width. The times stand before them. */
+const LINES = { first: 21, last: 96 } as const;
+const LABEL_CHARS_MAX = 44;
+
+interface Placed {
+  readonly step: SeenEvent;
+  readonly y: number;
+  /** false for the further messages of a broadcast. */
+  readonly isLabelled: boolean;
+}
+
+interface Layout {
+  readonly placed: readonly Placed[];
+  /** Where each message arrives, by its number. */
+  readonly arrivals: ReadonlyMap<number, number>;
+  readonly end: number;
+}
+
+export function sequenceMarkup(trace: Trace): string {
+  const { nodes, unit } = trace.heading;
+  const { placed, arrivals, end } = layoutOf(eventsOf(trace));
+  const top = placed.find(({ y }) => y > end - HEIGHT_MAX)?.y ?? 0;
+  const down = (y: number): number => y - top + ROW.labelled / 2;
+  const across = (node: number): string =>
+    `${(LINES.first + ((LINES.last - LINES.first) * node) / Math.max(1, nodes - 1)).toFixed(2)}%`;
+  const line = (look: string, from: number, y1: number, to: number, y2: number): string =>
+    `<line class="${look}" x1="${across(from)}" y1="${down(y1)}" x2="${across(to)}" y2="${down(y2)}"/>`;
+  const arrows: string[] = [];
+  const words: string[] = [];
+  let lastTime = "";
+  for (const { step, y, isLabelled } of placed) {
+    if ("message" in step && (arrivals.get(step.message) ?? y) >= top)
+      arrows.push(arrowOf(step, y, arrivals.get(step.message)));
+    if (y < top || !isLabelled) continue;
+    const time = timeText(step.at, unit);
+    if (time !== lastTime) words.push(`<text class="time" x="0" y="${down(y) + 4}">${time}</text>`);
+    lastTime = time;
+    words.push(labelOf(step, y));
+  }
+
+  function arrowOf(step: SeenMessage, y: number, arrival: number | undefined): string {
+    const { from, to, lost } = step;
+    const isShort = arrival === undefined;
+    const [target, last] = isShort
+      ? [to + 0.35 * Math.sign(from - to), y + ROW.labelled / 2]
+      : [to, arrival];
+    const look = lost !== undefined ? "lost" : isShort ? "late" : "arrow";
+    return `<g><title>${escape(stepText(trace, step))}</title>${line(look, from, y, target, last)}</g>`;
+  }
+
+  function labelOf(step: SeenEvent, y: number): string {
+    const node = "message" in step ? step.from : "node" in step ? step.node : undefined;
+    const isLeft = (node ?? 0) > (nodes - 1) / 2;
+    const [look, name, rest = ""] = wordsOf(step);
+    const whole = rest === "" ? name : `${name} ${withNodeNames(rest, nodes)}`;
+    const cut = whole.length > LABEL_CHARS_MAX ? `${whole.slice(0, LABEL_CHARS_MAX - 1)}…` : whole;
+    const place = `x="${across(node ?? 0)}" y="${down(y) + 4}" dx="${isLeft ? -8 : 8}"${isLeft ? ' text-anchor="end"' : ""}`;
+    const dot =
+      node === undefined
+        ? line("bad", -0.1, y - 9, nodes - 0.9, y - 9)
+        : `<circle class="${look}" cx="${across(node)}" cy="${down(y)}" r="${"message" in step ? 2 : 4}"/>`;
+    return `<g><title>${escape(stepText(trace, step))}</title>${dot}<text class="${look}" ${place}>${escape(cut.slice(0, name.length))}<tspan>${escape(cut.slice(name.length))}</tspan></text></g>`;
+  }
+
+  const all = Array.from({ length: nodes }, (_, node) => node);
+  const every = Math.ceil(nodes / 12);
+  const names = all
+    .filter((node) => node % every === 0)
+    .map((node) => `<text x="${across(node)}" y="14" text-anchor="middle">${node}</text>`);
+  const lanes = all.map((node) => line("lane", node, top - ROW.labelled, node, end));
+  const faults = faultSpans(placed, nodes, end)
+    .filter(({ until }) => until > top)
+    .map(({ look, node, from, until }) =>
+      line(look, node, Math.max(from, top - ROW.labelled), node, until),
+    );
+  return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
+<svg class="names" width="100%" height="20" aria-hidden="true"><text class="time" x="0" y="14">node</text>${names.join("")}</svg>
+<svg width="100%" height="${down(end)}">${[...lanes, ...faults, ...arrows, ...words].join("")}</svg>
+</div></div>`;
+}
+
+/** The ends of the arrows, once for all diagrams of a page. */
+export const SEQUENCE_MARKERS = `<svg class="markers" width="0" height="0" aria-hidden="true"><defs>
+<marker id="arrives" markerWidth="8" markerHeight="8" refX="8" refY="4" orient="auto" markerUnits="userSpaceOnUse"><path d="M0 1L8 4L0 7z"/></marker>
+<marker id="is-lost" markerWidth="10" markerHeight="10" refX="5" refY="5" markerUnits="userSpaceOnUse"><path d="M1.5 1.5l7 7m0-7l-7 7"/></marker>
+</defs></svg>`;
+
+/** A law is asked at the end of a step. The messages between the last change and that end have no part in its breach. */
+function eventsOf({ steps }: Trace): SeenEvent[] {
+  const all = steps.filter((step) => !("log" in step));
+  const death = all.findIndex((step) => "cause" in step);
+  if (death >= 0) return all.slice(0, death + 1);
+  const last = all.at(-1);
+  const change = all.findLastIndex((step) => !("message" in step || "broken" in step));
+  if (last === undefined || !("broken" in last) || change < 0) return all;
+  const isRecent = last.node === undefined && all.length - change < HEIGHT_MAX / ROW.labelled / 2;
+  return isRecent ? [...all.slice(0, change + 1), last] : all;
+}
+
+function layoutOf(steps: readonly SeenEvent[]): Layout {
+  const placed: Placed[] = [];
+  const arrivals = new Map<number, number>();
+  let underWay: SeenMessage[] = [];
+  let y = 0;
+  for (const step of steps) {
+    const cause = "after" in step ? step.after : undefined;
+    // Of the messages of this very time, only the cause of the step is known to have arrived before it.
+    const isThere = ({ arrives, message }: SeenMessage): boolean =>
+      arrives! < step.at || (arrives === step.at && (cause ?? message) === message);
+    const arrived = underWay.filter(isThere).sort((a, b) => a.arrives! - b.arrives!);
+    if (arrived.length > 0) underWay = underWay.filter((each) => !isThere(each));
+    for (const { message } of arrived)
+      if (message !== cause) arrivals.set(message, (y += ROW.bare));
+    const isLabelled = arrived.length > 0 || !isSameSend(placed.at(-1)?.step, step);
+    if (isLabelled) y += ROW.labelled;
+    if (cause !== undefined && !arrivals.has(cause)) arrivals.set(cause, y);
+    placed.push({ step, y, isLabelled });
+    if ("message" in step && step.arrives !== undefined) underWay.push(step);
+  }
+  return { placed, arrivals, end: y + ROW.labelled / 2 };
+}
+
+function isSameSend(last: SeenEvent | undefined, step: SeenEvent): boolean {
+  if (last === undefined || !("message" in last) || !("message" in step)) return false;
+  const says = ({ at, from, kind, json, text, hex }: SeenMessage): string =>
+    JSON.stringify([at, from, kind, json, text, hex]);
+  return says(last) === says(step);
+}
+
+/** @returns the class of an event, its name, and further words */
+function wordsOf(step: SeenEvent): [look: string, name: string, rest?: string] {
+  if ("message" in step) return ["sent", step.kind, briefContent(step)];
+  if ("knows" in step) return ["change", knownText(step.knows)];
+  if ("apart" in step)
+    return [
+      "bad",
+      step.apart.length === 0 ? "the partition heals" : `cut off: ${step.apart.join(", ")}`,
+    ];
+  if ("is" in step) return ["bad", step.cause === undefined ? step.is : "dies"];
+  return ["bad", "the law is broken"];
+}
+
+/** The rows in which a node is down, paused or cut off. */
+function faultSpans(placed: readonly Placed[], nodes: number, end: number) {
+  const spans: { look: string; node: number; from: number; until: number }[] = [];
+  const open = new Map<string, (typeof spans)[number]>();
+  const set = (look: string, node: number, isOn: boolean, y: number): void => {
+    const key = `${look} ${node}`;
+    const span = open.get(key);
+    if (isOn && span === undefined) open.set(key, { look, node, from: y, until: end });
+    if (isOn || span === undefined) return;
+    spans.push({ ...span, until: y });
+    open.delete(key);
+  };
+  for (const { step, y } of placed) {
+    if ("is" in step) set("off", step.node, step.is !== "up", y);
+    if ("apart" in step)
+      for (let node = 0; node < nodes; node++) set("cut", node, step.apart.includes(node), y);
+  }
+  return [...spans, ...open.values()];
+}

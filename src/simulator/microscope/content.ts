@@ -1,0 +1,100 @@
+/** What a packet of a program or a TypeScript node says: a short name for its arrow, its port, its size and its first bytes. */
+import { CONTENT_BYTES_MAX, type SeenMessage } from "../../records/microscope/record.js";
+import type { SentPacket } from "../programs/host.js";
+
+export type Content = Pick<SeenMessage, "kind" | "port" | "bytes" | "json" | "text" | "hex">;
+
+/** The name of a packet whose bytes give no better one. */
+export const UNNAMED = "message";
+const NAME_CHARS_MAX = 32;
+/** The name is looked for in this many bytes. */
+const SEARCHED_BYTES = 2 ** 16;
+/** Text may follow a binary head of this size, such as the length of a frame, if it is at least as long. */
+const HEAD_BYTES_MAX = 8;
+/** Fields of JSON that name a message, the most usual first. */
+const NAME_FIELDS = ["type", "kind", "method", "op", "cmd", "command", "action", "event", "t"];
+const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]+)"`);
+
+export function contentOf({ body, port, signal }: SentPacket): Content {
+  const facts = { ...(port !== undefined && { port }), bytes: body.length };
+  if (body.length === 0)
+    return { kind: signal === undefined ? UNNAMED : `TCP ${signal}`, ...facts };
+  const start = textStart(body);
+  if (start === undefined)
+    return { kind: UNNAMED, ...facts, hex: hexOf(body.subarray(0, CONTENT_BYTES_MAX.hex)) };
+  const rest = body.subarray(start);
+  const kind = nameOf(decoded(rest, SEARCHED_BYTES, false)!);
+  const text = decoded(rest, CONTENT_BYTES_MAX.text, false)!;
+  const json = rest.length <= CONTENT_BYTES_MAX.text ? parsed(text) : undefined;
+  // Parsing would round a large number, and hide a key that is there twice.
+  const isJson = json !== undefined && JSON.stringify(json) === text.trim();
+  return {
+    kind: kind.length > NAME_CHARS_MAX ? `${kind.slice(0, NAME_CHARS_MAX - 1)}…` : kind,
+    ...facts,
+    ...(start > 0 && { hex: hexOf(body.subarray(0, start)) }),
+    ...(isJson ? { json } : { text }),
+  };
+}
+
+const hexOf = (bytes: Uint8Array): string =>
+  Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+
+/** @returns undefined for bytes that are not text */
+function textStart(body: Uint8Array): number | undefined {
+  const textFrom = (start: number): string | undefined => {
+    const text = decoded(body.subarray(start), CONTENT_BYTES_MAX.text, true);
+    return text === undefined || /[^\P{Cc}\t\r\n]/u.test(text) ? undefined : text;
+  };
+  const last = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
+  const starts = Array.from({ length: last + 1 }, (_, start) => start);
+  const first = starts.find((start) => textFrom(start) !== undefined);
+  if (first === undefined || first === 0) return first;
+  // The last byte of a length may look like a letter.
+  const isJson = (start: number): boolean => parsed(textFrom(start) ?? "") !== undefined;
+  return [first, first + 1].find(isJson) ?? first;
+}
+
+/** A character that the limit cuts is left out. @returns undefined for bytes that are not UTF-8, if `fatal` */
+function decoded(bytes: Uint8Array, most: number, fatal: boolean): string | undefined {
+  try {
+    const decoder = new TextDecoder("utf-8", { fatal, ignoreBOM: true });
+    return decoder.decode(bytes.slice(0, most), { stream: bytes.length > most });
+  } catch {
+    return undefined;
+  }
+}
+
+/** @returns undefined for all but an object or a list */
+function parsed(text: string): Content["json"] {
+  if (!/^\s*[[{]/.test(text)) return undefined;
+  try {
+    return JSON.parse(text) as Content["json"];
+  } catch {
+    return undefined;
+  }
+}
+
+/** "vote" for {"type":"vote"}, "POST /append" and "HTTP 200" for HTTP, else a first word such as "PING". */
+function nameOf(text: string): string {
+  const [line = ""] = text.split(/\r?\n/, 1);
+  const [, request] = /^([A-Z]+ [^\s?]+)\S* HTTP\/\d/.exec(line) ?? [];
+  const [, status] = /^HTTP\/[\d.]+ (\d{3})/.exec(line) ?? [];
+  if (request !== undefined || status !== undefined) return request ?? `HTTP ${status}`;
+  const json = parsed(text) ?? parsed(line);
+  if (json !== undefined) return nameIn(json) ?? UNNAMED;
+  return NAME_FIELD.exec(text)?.[1] ?? /^[a-z][\w-]+(?=[\s:,;|]|$)/i.exec(line)?.[0] ?? UNNAMED;
+}
+
+/** Maelstrom and others put the message in a `body`. */
+function nameIn(json: unknown): string | undefined {
+  if (typeof json !== "object" || json === null) return undefined;
+  if (Array.isArray(json))
+    return typeof json[0] === "string" && /^[a-z][\w-]+$/i.test(json[0]) ? json[0] : undefined;
+  const fields = json as Readonly<Record<string, unknown>>;
+  for (const field of NAME_FIELDS) {
+    const value = fields[field];
+    if (typeof value === "string" && value !== "") return value;
+    if (typeof value === "number") return `${field} ${value}`;
+  }
+  return nameIn(fields["body"]);
+}
