@@ -32,7 +32,7 @@ export interface CheckOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A hunt has failed, or is undecided. The message is what `hearsay check --hunt` prints. */
+/** A hunt has failed, or is undecided. The message is what `hearsay hunt` prints. */
 export class HuntFailure extends TrialFailure {
   override readonly name = "HuntFailure";
   /** What `--json` prints. */
@@ -58,7 +58,7 @@ const OPTIONS = [
 ];
 
 /**
- * Hunts as `hearsay check SUBJECT --hunt` does, with the kept failures first. It writes no page.
+ * Hunts as `hearsay hunt SUBJECT` does, with the kept failures first. It writes no page.
  * @param subject a node, a program, the folder of a protocol, or a built-in model. A path starts at the working directory
  * @throws HuntFailure for a failure, and for a hunt that shows too little
  * @throws InputError for a subject or an option that cannot be used

@@ -42,7 +42,12 @@ export default defineNode({
     "all nodes know all counts": (views) =>
       views.every(({ id, starts }) => views.every((other) => other.starts[id] === starts[id])),
   },
+  // A run plots each of these over time.
+  gauges: {
+    "counts known per node": (views) =>
+      views.flatMap(({ starts }) => [...starts].filter(Boolean)).length / views.length,
+  },
   within: 30,
-  // A node that loses its disk counts from 1 again. Remove this line, and `hearsay check --hunt` finds that.
+  // A node that loses its disk counts from 1 again. Remove this line, and `hearsay hunt` finds that.
   excludedFaults: ["wipe"],
 });

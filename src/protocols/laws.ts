@@ -5,8 +5,8 @@ export type LawKind = "always" | "eventually" | "sometimes";
 export interface Law {
   readonly kind: LawKind;
   readonly name: string;
-  /** Whether it holds at the end of a step; undefined when it is not looked at in this step. */
-  readonly test: (state: LawState) => boolean | undefined;
+  /** Whether it holds at the end of a step; undefined when it is not looked at in this step. A failed assertion means false. */
+  readonly test: (state: LawState) => boolean | Error | undefined;
 }
 
 export interface LawState {
@@ -14,7 +14,14 @@ export interface LawState {
   /** undefined in a step in which laws of this kind do not look at a large model. */
   readonly cluster: (kind: LawKind) => Cluster | undefined;
   /** Of TypeScript nodes. */
-  readonly nodes: { haveStarted(): boolean; happens(sometimes: string): boolean } | undefined;
+  readonly nodes:
+    | {
+        haveStarted(): boolean;
+        happens(sometimes: string): boolean;
+        /** The lines of the assertion by which this law is false now, if there is one. */
+        assertionOf(eventually: string): readonly string[] | undefined;
+      }
+    | undefined;
 }
 
 /** The state of all nodes at the end of a step. */

@@ -49,6 +49,8 @@ export interface DeclaredNode {
   /** Each condition has the words of the user, and the name of its measure. */
   readonly eventually: readonly { readonly name: string; readonly meaning: string }[];
   readonly sometimes: readonly string[];
+  /** Named as the conditions are. */
+  readonly gauges: DeclaredNode["eventually"];
   readonly excludedFaults: readonly string[];
   readonly withinMs: number;
   readonly nodes: number;

@@ -34,7 +34,7 @@ export interface PageContent {
   readonly state: Exclude<PageAbout["state"], "met">;
   readonly status: string;
   readonly origins: readonly Origin[];
-  /** Markup right below the headline, in place of tiles and chart. */
+  /** Markup right below the headline, in place of the chart. The command then comes last. */
   readonly opening?: string | undefined;
   /** The chart that supports the answer. */
   readonly chart?: ChartWithTable | undefined;

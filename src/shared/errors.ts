@@ -29,6 +29,8 @@ export interface Breach {
   readonly node?: number;
   /** The view of each node as text; null for a node that is down. */
   readonly views?: readonly (string | null)[];
+  /** Of a law that uses `assert` or `expect`: the message, the diff and the place of the assertion that failed. */
+  readonly assertion?: readonly string[];
   /** Set when `law` is the cause of a node's death: the places in the user's files, the innermost first. */
   readonly stack?: readonly string[];
 }

@@ -139,7 +139,7 @@ export const LAYERS: readonly Layer[] = [
     folder: "src/simulator/hunt/",
     may: [
       ...simulator("run", "workers", "programs", "engine", "scenario", "compile"),
-      ...simulator("watch", "nodes", "network", "settings"),
+      ...simulator("microscope", "watch", "nodes", "network", "settings"),
       ...PROTOCOLS,
       RECORDS,
       SHARED,

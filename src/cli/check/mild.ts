@@ -26,18 +26,21 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
     return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
   } catch (error) {
     if (!(error instanceof FailedCase)) throw error;
-    const again = ["check", name, "--seed", String(error.seed), "--cases", "1"];
+    const checks = ["check", name, "--seed", String(error.seed), "--cases", "1"];
+    const again = error.replay ?? checks;
     const exit = inLines(TrialFailure, [
       `${protocol.id} ${error.isError ? "fails" : "breaks a law"}: ${error.law}`,
       `with: ${error.given}`,
       `repeat: ${commandText(again)}`,
-      ...(flags.microscope === true ? [] : ["--microscope shows every message of it"]),
+      ...(flags.microscope === true || again !== checks
+        ? []
+        : ["--microscope shows every message of it"]),
     ]);
     const failure = { message: error.law, settings: error.settings, repeat: again };
     const json = (): string => jsonText({ subject: name, seed, verdict: "failed", failure });
     if (flags.microscope !== true) return { json, exit };
     const { caseResult } = await import("../run/microscope.js");
-    const command = commandText([...again, "--microscope"]);
+    const command = commandText([...checks, "--microscope"]);
     return { ...(await caseResult(error.settings, flags.out, command, context)), json, exit };
   }
 }

@@ -3,7 +3,7 @@ import { keepFailures, readKept } from "../../records/hunt/kept.js";
 import type { HuntResult } from "../../records/hunt/record.js";
 import { RECORDED_NODES_MAX } from "../../records/microscope/record.js";
 import { traceOf } from "../../report/documents/microscope/trace.js";
-import { eventLine } from "../../report/documents/microscope/words.js";
+import { traceLines } from "../../report/documents/microscope/terminal.js";
 import { printable } from "../../report/escape.js";
 import { InputError } from "../../shared/errors.js";
 import { withNodeNames } from "../../shared/node-names.js";
@@ -97,9 +97,8 @@ function linesOf(
     return [];
   }
   if (flags.trace === true && recording !== undefined) {
-    const trace = traceOf(recording);
     if (recording.heading.from !== undefined) note("The trace has only the last events.");
-    return trace.steps.map((step) => eventLine(trace, step));
+    return traceLines(traceOf(recording));
   }
   if (log.length === 0) note("The nodes printed nothing. --trace shows their messages and views.");
   return log.map((line) => withNodeNames(line, nodes));

@@ -9,7 +9,7 @@ const HELP = `
 KIND is one of these. Except for node and ci, NAME is a new folder.
   protocol  A working protocol, with a test. --from chooses the template:
             rumor (the default), detector, counter or election.
-  node      NAME.node.ts: TypeScript that runs as the nodes, with its packages.
+  node      NAME.node.ts: TypeScript that runs as the nodes, and a vitest test.
             --from chooses an example with a library: swim, gossipsub or yjs.
   program   A program that runs as the nodes, with its host calls and its build
             command. --from chooses a language (c, rust, go or typescript) or a

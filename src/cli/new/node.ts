@@ -1,6 +1,6 @@
-/** Writes the file of `hearsay new node`: a copy of an example in docs/nodes. */
+/** Writes the files of `hearsay new node`: a copy of an example in docs/nodes, and a test that hunts for its bugs. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, isAbsolute, join } from "node:path";
+import { basename, dirname, isAbsolute, join } from "node:path";
 import { packageRoot, testedVersion } from "../../shared/artifacts.js";
 import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -28,19 +28,47 @@ export function writeNode(name: string, from = "starter"): string {
   const text = readFileSync(join(FOLDER, `${start}.node.ts`), "utf8");
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text, { flag: "wx" });
+  const test = `${file.replace(/\.[cm]?ts$/, "")}.test.ts`;
+  const hasTest = existsSync(test);
+  if (!hasTest) writeFileSync(test, testText(basename(file)), { flag: "wx" });
   const path = shellWord(isAbsolute(file) || file.startsWith(".") ? file : `./${file}`);
   const packages = [
-    ...(hasEsbuild() ? [] : [`esbuild@${testedVersion("esbuild")}`]),
+    ...(isInstalled("esbuild") ? [] : [`esbuild@${testedVersion("esbuild")}`]),
+    ...(isInstalled("vitest") ? [] : ["vitest"]),
     ...packagesOf(text),
   ];
   // Install scripts build native add-ons, which a node cannot call.
-  const install = `Install: npm install --save-dev --ignore-scripts ${packages.join(" ")}\n`;
-  return `wrote ${file}\n\n${packages.length === 0 ? "" : install}Run it: hearsay run ${path} ${STARTS[start]}\n`;
+  const install = `Install: npm install --save-dev --ignore-scripts ${packages.join(" ")}`;
+  return [
+    `wrote ${file}`,
+    hasTest ? `left ${test} as it is` : `wrote ${test}`,
+    "",
+    ...(packages.length === 0 ? [] : [install]),
+    `Run it: hearsay run ${path} ${STARTS[start]}`,
+    `Hunt for bugs: hearsay hunt ${path}`,
+    `Test it after each edit: npx vitest ${shellWord(test)}`,
+    "",
+  ].join("\n");
 }
 
-function hasEsbuild(): boolean {
+function testText(file: string): string {
+  const path = JSON.stringify(`./${file}`);
+  return `import { check } from "hearsay";
+import { test } from "vitest";
+
+// This import is never called. It tells vitest to run the test again after an edit of the node, or of what it imports.
+const _sources = () => import(${path});
+
+// The failures that "hearsay hunt --keep" has stored run first, then the random cases.
+test("keeps its laws under faults", { timeout: 300_000 }, async ({ signal }) => {
+  await check(new URL(${path}, import.meta.url), { cases: 20, signal });
+});
+`;
+}
+
+function isInstalled(name: string): boolean {
   try {
-    import.meta.resolve("esbuild");
+    import.meta.resolve(name);
     return true;
   } catch {
     return false;

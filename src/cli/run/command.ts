@@ -49,13 +49,17 @@ export const runCommand = defineCommand({
         "run another program on some nodes: old.wasm:30%; repeatable",
         appendFlag,
       )
-      .option("--log", "print what programs and nodes log")
+      .option("--log", "print what programs and nodes log, also in a trial that fails")
       .option("--profile", "name the functions in which TypeScript nodes spend their time")
       .option("--count", "count the blocks of code that TypeScript nodes run"),
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, scenario: string, flags: RunFlags) =>
-    flags.microscope === true
-      ? (await import("./microscope.js")).runMicroscope(scenario, flags, context)
-      : (await import("./suite.js")).runSuite(scenario, flags, context),
+  run: async (context, scenario: string, flags: RunFlags) => {
+    const { withRepeatLine } = await import("./failed-trial.js");
+    const run =
+      flags.microscope === true
+        ? (await import("./microscope.js")).runMicroscope
+        : (await import("./suite.js")).runSuite;
+    return withRepeatLine(run(scenario, flags, context), flags.log === true, context);
+  },
 });

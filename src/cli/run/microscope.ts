@@ -1,6 +1,6 @@
 /** `hearsay run --microscope`: runs one trial of each scenario, and writes every message, as a page and as JSON lines. */
 import { join } from "node:path";
-import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
+import { BrokenLaw, inLines, InputError, TrialFailure } from "../../shared/errors.js";
 import type { Recording } from "../../records/microscope/record.js";
 import { isRecordFile, ownName } from "../../records/own-name.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
@@ -15,6 +15,7 @@ import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { factLines } from "../../report/formats/terminal.js";
 import { storyOf } from "../../report/documents/microscope/words.js";
+import { trialArguments } from "../../simulator/hunt/repeat.js";
 import { runUntried } from "../../simulator/run/endless.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { TrialExecutor } from "../../simulator/run/trials.js";
@@ -59,7 +60,9 @@ export async function runMicroscope(
     const recording = await recordOnce(scenario, commandText(context.args));
     stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
     const last = recording.events.at(-1);
-    if (last !== undefined && "broken" in last) broken.push(`${scenario.name}: ${last.broken}`);
+    if (last === undefined || !("broken" in last)) continue;
+    const again = commandText(trialArguments(scenario, scenario.seed, last.at)!);
+    broken.push(`a law is broken in ${scenario.name}: ${last.broken}`, `repeat: ${again}`);
   }
   const stories = (): string[] =>
     stored.map(({ recording }) => {
@@ -71,8 +74,7 @@ export async function runMicroscope(
     pages: stored.map(({ page }) => page),
     json: () => stored.flatMap(({ recording }) => [...recordingLines(recording)]),
     summary: () => stories().join("\n\n"),
-    exit:
-      broken.length === 0 ? EXIT.fine : new TrialFailure(`a law is broken in ${broken.join("; ")}`),
+    exit: broken.length === 0 ? EXIT.fine : inLines(TrialFailure, broken),
   };
 }
 

@@ -1,5 +1,9 @@
 /** Reports on program nodes in a trial: which node died and why, and their logs. */
+import { commandText } from "../../report/command-text.js";
+import { withNodeNames } from "../../shared/node-names.js";
+import { trialArguments } from "../../simulator/hunt/repeat.js";
 import type { ProgramOutput } from "../../simulator/programs/host.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 /** A library may have caught the error, and gone on in another way than it would on a real machine. */
 export function refusalLines({ refusals = [] }: ProgramOutput): string[] {
@@ -8,19 +12,44 @@ export function refusalLines({ refusals = [] }: ProgramOutput): string[] {
 
 /** Further deaths in one trial usually have the same causes. */
 const DEATHS_MAX = 3;
+const REPEAT = "  repeat: ";
 
-export function programOutputLines(
-  seed: number,
-  { crashes, log }: ProgramOutput,
+/**
+ * Prints the trials of a scenario in the order of their seeds, so nothing follows a trial that fails. The first death
+ * gets the command that repeats it.
+ */
+export function programPrinter(
+  scenario: Scenario,
   isLogged: boolean,
-): string[] {
+  print: (line: string) => void,
+): (seed: number, output: ProgramOutput) => void {
+  const waiting = new Map<number, readonly string[]>();
+  let next = scenario.seed;
+  let hasRepeated = false;
+  const repeatLines = (seed: number, { crashes: [first] }: ProgramOutput): string[] => {
+    const args = first && trialArguments(scenario, seed, first.ms);
+    return args === undefined ? [] : [`${REPEAT}${commandText(args)}`];
+  };
+  return (seed, output) => {
+    const log = isLogged ? logLines(seed, output.log, scenario.nodes) : [];
+    waiting.set(seed, [...log, ...deathLines(seed, output), ...repeatLines(seed, output)]);
+    for (; waiting.has(next); waiting.delete(next++)) {
+      for (const line of waiting.get(next)!) {
+        if (!(hasRepeated && line.startsWith(REPEAT))) print(line);
+        hasRepeated ||= line.startsWith(REPEAT);
+      }
+    }
+  };
+}
+
+export function logLines(seed: number, log: readonly string[], nodes: number): string[] {
+  return log.map((line) => `seed ${seed}: ${withNodeNames(line, nodes)}`);
+}
+
+function deathLines(seed: number, { crashes }: ProgramOutput): string[] {
   const deaths = crashes.slice(0, DEATHS_MAX).map(({ node, ms, cause }) => {
     return `seed ${seed}: node ${node} died after ${(ms / 1000).toFixed(3)} s: ${cause}`;
   });
   const more = crashes.length - deaths.length;
-  return [
-    ...(isLogged ? log.map((line) => `seed ${seed}: ${line}`) : []),
-    ...deaths,
-    ...(more > 0 ? [`seed ${seed}: ${more} more nodes died`] : []),
-  ];
+  return [...deaths, ...(more > 0 ? [`seed ${seed}: ${more} more nodes died`] : [])];
 }

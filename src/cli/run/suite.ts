@@ -33,7 +33,7 @@ import { forecast } from "./forecast.js";
 import { checkLinkable, linkOutput } from "./link.js";
 import { flagLayer, type RunFlags } from "./options.js";
 import type { ProgramOutput } from "../../simulator/programs/host.js";
-import { programOutputLines, refusalLines } from "./program-notes.js";
+import { programPrinter, refusalLines } from "./program-notes.js";
 import { buildRunNetwork } from "../../simulator/network/build.js";
 import type { OnRound } from "../../library/views/overlay.js";
 import type { Progress } from "../terminal/progress.js";
@@ -208,14 +208,15 @@ async function runAll(
     progress.begin(scenario, index, scenarios.length);
     scenarioNotes(scenario).forEach(noteOnce);
     const onProgress = (at: TrialProgress): void => progress.update(at);
-    const onFailure = (cause: string): void => {
+    const onFailure = (cause: string, error: Error): void => {
       const text = `${scenario.name}: ${cause}; the record contains the trials before it`;
-      failures.push(new TrialFailure(text));
+      failures.push(new TrialFailure(text, { cause: error }));
     };
     const before = failures.length;
+    const print = programPrinter(scenario, isLogged, (line) => progress.note(line));
     const onSaid = (seed: number, output: ProgramOutput): void => {
       refusalLines(output).forEach(noteOnce);
-      for (const line of programOutputLines(seed, output, isLogged)) progress.note(line);
+      print(seed, output);
     };
     try {
       keep(await runScenario(scenario, { onProgress, onFailure, onSaid, signal, command }));

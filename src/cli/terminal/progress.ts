@@ -106,7 +106,7 @@ function lineWidth({ columns = 0 }: ProgressStream): number {
 }
 
 function plainLine({ place, backend, state, rate, left }: GaugeParts): string {
-  const parts = [`${backend} trial ${place}`, ...state, rate, left];
+  const parts = [`${backend} trial ${place}`.trim(), ...state, rate, left];
   return `  ${parts.filter((part) => part !== "").join(", ")}`;
 }
 
@@ -114,7 +114,12 @@ function headline(scenario: Scenario, index: number, count: number): string {
   const { name, nodes, trials, backends } = scenario;
   const place = count > 1 ? `${index + 1}/${count} ` : "";
   const size = `${formatCount(nodes)} nodes, ${trials} ${trials === 1 ? "trial" : "trials"}`;
-  return `${place}${name}: ${size} on ${backends.join(" and ")}`;
+  return `${place}${name}: ${size}${namesBackend(scenario) ? ` on ${backends.join(" and ")}` : ""}`;
+}
+
+/** TypeScript nodes run the same code on either backend, which only carries their messages. */
+function namesBackend({ protocol, backends }: Scenario): boolean {
+  return protocol.program?.declared === undefined || backends.length > 1;
 }
 
 interface GaugeParts {
@@ -183,7 +188,7 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
       return {
         place:
           begun.size > timed ? "traced" : `${Math.ceil(begun.size / backends.length)}/${trials}`,
-        backend,
+        backend: namesBackend(scenario) ? backend : "",
         state: isEndless
           ? [round > stop.maxRounds ? rounds : `${rounds} of ${stop.maxRounds}`]
           : [rounds, ...(informed < SHARE_SHOWN_MIN ? [] : [`${(informed * 100).toFixed(1)} %`])],

@@ -45,6 +45,9 @@ export const tuneCommand = defineCommand({
       .option("--strict", "exit 3 when a cheaper setting is undecided"),
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, scenario: string, flags: TuneFlags) =>
-    (await import("./tune.js")).runTune(scenario, flags, context),
+  run: async (context, scenario: string, flags: TuneFlags) => {
+    const { withRepeatLine } = await import("../run/failed-trial.js");
+    const { runTune } = await import("./tune.js");
+    return withRepeatLine(runTune(scenario, flags, context), false, context);
+  },
 });

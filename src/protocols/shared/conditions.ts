@@ -145,6 +145,7 @@ function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
       lasting,
       {
         ...time("lasting", `from which ${meaning} to the end`),
+        label: `moment from which “${meaning}” stays true`,
         says: `${meaning} from # to the end of the trial`,
         never: `“${meaning}” is not reached`,
       },

@@ -1,4 +1,5 @@
 /** The laws of a model, a user's protocol or a TypeScript node, as one list. A WebAssembly program names its laws while it runs. */
+import { answerOf } from "../../shared/assertions.js";
 import { shown } from "../../shared/check.js";
 import { conditionNames } from "../../shared/condition-names.js";
 import { TrialFailure } from "../../shared/errors.js";
@@ -58,9 +59,9 @@ function clusterLaws(kind: LawKind, laws: ClusterLaws = {}): Law[] {
       const cluster = state.cluster(kind);
       if (cluster === undefined) return undefined;
       try {
-        const answer: unknown = law(cluster);
-        if (typeof answer === "boolean") return answer;
-        throw new Error(`it must return true or false, got ${shown(answer)}`);
+        const answer = answerOf(law, cluster);
+        if (typeof answer === "boolean" || answer instanceof Error) return answer;
+        throw new Error(`it must return true or false, got ${shown(answer.other)}`);
       } catch (error) {
         throw new TrialFailure(`${kind} ${JSON.stringify(name)}: ${(error as Error).message}`);
       }

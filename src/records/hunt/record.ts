@@ -61,6 +61,8 @@ export interface Finding {
   readonly waitedUntil?: number;
   /** The view of each node at `at`, as text; null for a node that is down. */
   readonly views?: readonly (string | null)[];
+  /** Of a law that uses `assert` or `expect`: the message, the diff and the place of the assertion that failed. */
+  readonly assertion?: readonly string[];
   /** throws: the places in the user's files, the innermost first. */
   readonly stack?: readonly string[];
 }
@@ -81,6 +83,8 @@ export interface Failure extends Finding {
     /** Real time since the start of the hunt. */
     readonly elapsedMs: number;
   };
+  /** The kinds of faults in `case` that the subject does not claim to survive. Only a flag brings them into a hunt. */
+  readonly excluded?: readonly FaultKind[];
   /** Cases with this failure. */
   readonly count: number;
   /** false: the time or the tries were over before no smaller case was left. */

@@ -26,10 +26,10 @@ export function renderPage(content: PageContent, generatedAt: string): string {
   );
   const body = `${renderTop(content, generatedAt)}
 <main>
-${content.opening ?? ""}${renderFirst(content)}
+${content.opening ?? renderFirst(content)}
 ${links.length === 0 ? "" : `<nav aria-label="Sections"><ul>${links.join("")}</ul></nav>`}
 ${sections.map((each) => renderSection(each, content.chart?.model.id)).join("\n")}
-${renderOrigin(content)}
+${content.opening === undefined ? "" : renderFirst(content)}${renderOrigin(content)}
 </main>
 ${scripts.join("\n")}`;
   const values = content.facts?.map(({ value }) =>

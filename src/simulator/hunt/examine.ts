@@ -160,7 +160,12 @@ class CaseTrials {
     // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
     const other = compares === true ? await this.#run(scenario, "ts", { watches }) : undefined;
     const trial = await this.#run(scenario, "wasm", { watches });
-    const { changes = [], eventually = [], sometimes = [], end = 0 } = trial.laws ?? {};
+    const {
+      changes = [],
+      eventually = [],
+      sometimes = [],
+      end = trial.rounds * roundLength(scenario.clock),
+    } = trial.laws ?? {};
     this.seen = {
       ...this.seen,
       changes,
@@ -239,7 +244,16 @@ class CaseTrials {
       const outcome = until === null ? `is still false at` : "comes true only at";
       const message = `eventually ${JSON.stringify(law)} ${outcome} ${waitedUntil} ${unitOf(given)}, and was due at ${at}`;
       const kind = until === null ? "stuck" : "slow";
-      return { kind, law, message, at, waitedUntil, views: trial.laws!.views };
+      const assertion = trial.laws!.assertions?.get(law);
+      return {
+        kind,
+        law,
+        message,
+        at,
+        waitedUntil,
+        views: trial.laws!.views,
+        ...(assertion && { assertion }),
+      };
     });
   }
 
@@ -296,7 +310,7 @@ function stopAt(scenario: Scenario, end: number): PlainSettings["stop"] {
 }
 
 /** The last start or end of a fault, also of those that the user's settings have. */
-function lastFault(scenario: Scenario): number {
+export function lastFault(scenario: Scenario): number {
   const { outages = [], partitions = [] } = scenario.network.environment ?? {};
   const times = [...outages, ...partitions].map(lastSpan).map(({ from, until }) => until ?? from);
   return Math.max(0, ...times.map((time) => onAxis(time, scenario.clock)));

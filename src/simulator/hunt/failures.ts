@@ -201,8 +201,13 @@ export class Failures {
   #described({ case: one, finding }: Broken, { stop }: Outcome) {
     const { subject, protocol } = this.#setup;
     const settings = { ...settingsOf(one), protocol, stop };
+    const { excludedFaults } = this.#setup.space.laws;
+    const excluded = [...new Set(one.faults.map(({ kind }) => kind))].filter((kind) =>
+      excludedFaults.includes(kind),
+    );
     return {
       ...finding,
+      ...(excluded.length > 0 && { excluded }),
       case: one,
       settings,
       repeat: repeatArguments(subject, one, needsComparison(finding, protocol)),

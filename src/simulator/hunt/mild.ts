@@ -7,12 +7,14 @@ import type { Case } from "../../records/hunt/record.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { seededStream } from "../../shared/seeded.js";
+import { watchDeliveries } from "../microscope/deliveries.js";
 import { runUntried } from "../run/endless.js";
 import { fasterBuiltIn } from "../run/metamorphic/fast-path.js";
 import { FailedRun, type RunAll } from "../run/metamorphic/subject.js";
 import { brokenSurrounding } from "../run/metamorphic/surroundings.js";
 import { metamorphicWarnings, type MetamorphicWarning } from "../run/metamorphic/warnings.js";
-import { TrialExecutor } from "../run/trials.js";
+import { subjectOf } from "../run/own-protocol.js";
+import { failedTrialOf, ofTrial, TrialExecutor } from "../run/trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import type { FinishedTrial } from "../workers/jobs.js";
@@ -20,6 +22,7 @@ import { WorkerPool } from "../workers/pool.js";
 import { settingsOf } from "./faults.js";
 import { Lanes } from "./lanes.js";
 import { fewerSettings, randomSettings } from "./mild-cases.js";
+import { needsComparison, replayArguments, trialArguments } from "./repeat.js";
 import { search } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
 
@@ -60,12 +63,23 @@ export async function checkProtocol(
     };
     const runFirst = async (scenario: Scenario): Promise<FinishedTrial> =>
       (await runAll({ ...scenario, trials: 1, observe: false }))[0]!;
-    const broken = await brokenSurrounding(protocol, seed, runFirst);
+    const broken = await brokenSurrounding(protocol, seed, runFirst, (scenario, neededMs) =>
+      watchDeliveries(scenario, neededMs).catch((error: unknown) => {
+        throw ofTrial(error, scenario, scenario.seed);
+      }),
+    );
     if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
     const faster = await fasterBuiltIn(protocol, runFirst);
     const warnings = await metamorphicWarnings(protocol, seed, runAll);
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
+    const trial = failedTrialOf(error);
+    if (trial !== undefined) {
+      const { scenario, at } = trial;
+      const settings = { ...scenario.settings, seed: trial.seed } as Settings;
+      const replay = trialArguments(scenario, trial.seed, at);
+      throw new FailedCase((error as Error).message, seed, settings, at === undefined, replay);
+    }
     if (!(error instanceof FailedRun)) throw error;
     throw new FailedCase(error.message, seed, error.settings, !(error.cause instanceof BrokenLaw));
   } finally {
@@ -106,7 +120,7 @@ async function checkCases(protocol: Protocol, seed: number, cases: number): Prom
           isOver: () => false,
         },
       );
-      throw failedCase(simplest, seed + each.index);
+      throw failedCase(protocol, simplest, seed + each.index);
     }
     return faulty;
   } finally {
@@ -114,9 +128,16 @@ async function checkCases(protocol: Protocol, seed: number, cases: number): Prom
   }
 }
 
-function failedCase({ case: one, finding: { kind, message } }: Broken, seed: number): FailedCase {
+function failedCase(protocol: Protocol, { case: one, finding }: Broken, seed: number): FailedCase {
+  const { kind, message } = finding;
   const isError = kind === "error" || kind === "hangs";
-  return new FailedCase(message, seed, settingsOf(one) as Settings, isError);
+  const settings = settingsOf(one);
+  const replay = replayArguments(
+    subjectOf(protocol),
+    settings,
+    needsComparison(finding, protocol.id),
+  );
+  return new FailedCase(message, seed, settings as Settings, isError, replay);
 }
 
 /** A broken law, and the settings that repeat it. */
@@ -128,8 +149,10 @@ export class FailedCase extends TrialFailure {
   readonly given: string;
   /** true: it is no law, but an error that ended the trial, such as an index outside its list. */
   readonly isError: boolean;
+  /** The arguments of `hearsay` that replay it. A law that compares several trials has none. */
+  readonly replay: readonly string[] | undefined;
 
-  constructor(law: string, seed: number, settings: Settings, isError = false) {
+  constructor(law: string, seed: number, settings: Settings, isError = false, replay?: string[]) {
     const { parameters, nodes, network, environment } = settings;
     const named = Object.entries({ nodes, parameters, network, environment });
     const own = named.filter(
@@ -139,6 +162,7 @@ export class FailedCase extends TrialFailure {
     super(`${law} with ${given}`);
     [this.given, this.isError] = [given, isError];
     this.law = law;
+    this.replay = replay;
     this.seed = seed;
     this.settings = settings;
   }

@@ -1,10 +1,16 @@
 /** The command that repeats a case: `hearsay replay SUBJECT`, with the flags of `run`. */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Finding } from "../../records/hunt/record.js";
+import { isOneRandomGraph } from "../../shared/random-graphs.js";
+import { roundLength } from "../network/duration.js";
+import { subjectOf } from "../run/own-protocol.js";
+import { lawsOf } from "../scenario/laws.js";
+import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { FAULT_NAMES } from "../settings/faults.js";
 import { readersOf, type Settings } from "../settings/setting.js";
 import { CLOCK, NETWORK, type NetworkValues } from "../settings/table.js";
+import { lastFault } from "./examine.js";
 import { settingsOf } from "./faults.js";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -42,6 +48,39 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
     ...(left.length === 0 ? [] : ["--with", JSON.stringify(Object.fromEntries(left))]),
     ...(stop?.maxRounds === undefined ? [] : ["--rounds", String(stop.maxRounds)]),
     ...(compares ? ["--compare"] : []),
+  ];
+}
+
+/**
+ * The arguments for one trial of a run.
+ * @param at the time of its failure, if that is known
+ * @returns undefined where a replay would have another random graph than the trial had
+ */
+export function trialArguments(
+  scenario: Scenario,
+  seed: number,
+  at?: number,
+): string[] | undefined {
+  const { settings, protocol, nodes, network, clock } = scenario;
+  const isOtherGraph =
+    seed !== scenario.seed && isOneRandomGraph({ nodes, network: network.description });
+  if (settings === undefined || isOtherGraph) return undefined;
+  const { within, from } = lawsOf(scenario);
+  const isInTime = at !== undefined && at <= Math.max(from, lastFault(scenario)) + within;
+  const maxRounds =
+    at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
+  // The settings have the values of their preset.
+  const own = {
+    ...settings,
+    nodes,
+    seed,
+    preset: undefined,
+    stop: isInTime ? undefined : { maxRounds },
+  };
+  const compares = at === undefined && needsComparison({ kind: "error" }, protocol.id);
+  return [
+    ...replayArguments(subjectOf(protocol), own, compares),
+    ...(protocol.program?.mixed ?? []).flatMap(({ file, when }) => ["--mix", file + when]),
   ];
 }
 

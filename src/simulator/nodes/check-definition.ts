@@ -23,6 +23,7 @@ const CHECKS: Readonly<Record<keyof NodeDefinition, Check>> = {
   always: checkLaws,
   eventually: checkLaws,
   sometimes: checkLaws,
+  gauges: checkLaws,
   excludedFaults: checkFaultKinds,
   within: (key, value) => (typeof value === "string" ? checkTime(key, value) : SECONDS(key, value)),
   nodes: inRange({ min: 2, max: NODES_MAX, integer: true }),

@@ -41,8 +41,8 @@ export interface NodeContext {
   readonly onRumor: (listener: () => unknown) => void;
 }
 
-/** Conditions by their names. Each gets the views of the nodes that run, and the numbers of these nodes. */
-type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean>>;
+/** Conditions by their names. Each gets the views of the nodes that run, and the numbers of these nodes. It returns true or false, or asserts. */
+type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean | void>>;
 
 /** A value for all nodes, or a function that gives one for each. */
 type ForEachNode<Value> = Value | ((context: NodeContext) => Value);
@@ -63,6 +63,8 @@ export interface NodeDefinition<View = unknown> {
   readonly eventually?: NodeLaws<View>;
   /** Conditions that must be true at some time in some case of a hunt. They show that the hunt reached what matters. */
   readonly sometimes?: NodeLaws<View>;
+  /** Numbers that a run plots over time, by their names. Each gets what a condition gets. */
+  readonly gauges?: Readonly<Record<string, (views: View[], ids: number[]) => number>>;
   /** Kinds of faults that the node does not claim to survive, such as "wipe". A hunt leaves them out. */
   readonly excludedFaults?: readonly string[];
   /** How long a trial goes on after the last fault, or after the rumor began. A number counts seconds. Default: "60 s". */

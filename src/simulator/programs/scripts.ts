@@ -164,8 +164,8 @@ export class ScriptHost implements Runner {
   }
 
   /** Runs code of the definition, such as a law. It sees the simulated time, and has no effect on the trial. */
-  look<T>(read: () => T): T {
-    return this.#look(this.#loadedAlone(), read, undefined);
+  look<T>(read: () => T, what?: string): T {
+    return this.#look(this.#loadedAlone(), read, undefined, what);
   }
 
   /** What a node stores survives its restarts, unless this disk is cleared. */
@@ -331,14 +331,14 @@ export class ScriptHost implements Runner {
   }
 
   /** @throws TrialFailure when `read` throws */
-  #look<T>({ loop, bundle }: Life, read: () => T, node: number | undefined): T {
+  #look<T>({ loop, bundle }: Life, read: () => T, node: number | undefined, law = "a law"): T {
     const { stage, calls } = this.#parts;
     calls.open(loop.id, loop.id);
     stage.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
     try {
       return loop.look(this.#idle, read);
     } catch (error) {
-      const what = node === undefined ? "a law" : `the view of node ${node}`;
+      const what = node === undefined ? law : `the view of node ${node}`;
       const when = `after ${stage.now / US_PER_MS} ms (seed ${stage.seed})`;
       throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
     } finally {

@@ -74,9 +74,12 @@ function inTime(load: () => void): void {
 
 function declaredOf(definition: NodeDefinition): DeclaredNode {
   const { always = {}, eventually = {}, within = WITHIN_SECONDS, nodes = NODES } = definition;
+  const conditions = Object.keys(eventually);
+  const named = withNames([...conditions, ...Object.keys(definition.gauges ?? {})]);
   return {
     always: Object.keys(always),
-    eventually: withNames(Object.keys(eventually)),
+    eventually: named.slice(0, conditions.length),
+    gauges: named.slice(conditions.length),
     sometimes: Object.keys(definition.sometimes ?? {}),
     excludedFaults: [...(definition.excludedFaults ?? [])],
     withinMs: typeof within === "string" ? checkTime("within", within) : 1000 * within,

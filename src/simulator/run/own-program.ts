@@ -186,7 +186,10 @@ function checkSettings({ file, settings }: Program): void {
 
 /** Laws are checked in runs, where the user has chosen the size and the faults. */
 function withoutLaws({ declared, ...program }: Program): Program {
-  return { ...program, ...(declared && { declared: { ...declared, always: [], eventually: [] } }) };
+  return {
+    ...program,
+    ...(declared && { declared: { ...declared, always: [], eventually: [], gauges: [] } }),
+  };
 }
 
 async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTrial> {
@@ -203,7 +206,5 @@ async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTri
   const finished = await executor.runTrial("wasm", 1, () => undefined);
   const crashes = finished.output?.crashes ?? [];
   if (crashes.length < nodes) return finished;
-  throw new InputError(
-    `${program.file}: all ${nodes} nodes of a first trial die: ${crashes[0]!.cause}`,
-  );
+  throw new InputError(`${program.file}: all nodes of a first trial die: ${crashes[0]!.cause}`);
 }

@@ -9,7 +9,7 @@ import { compileWasm } from "../../shared/kernels/wasm.js";
 import { completeNetwork } from "../network/complete.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { checkAnswer } from "../metrics/answer.js";
-import { addProtocol, protocols } from "../../protocols/registry.js";
+import { addProtocol, findProtocol, protocols } from "../../protocols/registry.js";
 import { WorkerPool } from "../workers/pool.js";
 import { FALSE_BIT_ROUNDS } from "./metamorphic/fast-path.js";
 import { runUntried } from "./endless.js";
@@ -33,6 +33,14 @@ export async function loadProtocol(folder: string): Promise<Protocol> {
 
 /** The folders of loaded protocols, by those of their compiled files. */
 const folders = new Map<string | undefined, string>();
+
+/** The name by which a command opens a protocol again. */
+export function subjectOf({ id, program }: Protocol): string {
+  const folder = folders.get(findProtocol(id)?.built);
+  return (
+    program?.file ?? (folder === undefined ? id : /[/\\]/.test(folder) ? folder : `./${folder}`)
+  );
+}
 
 /** Makes a protocol of `loadSteps` ready for WebAssembly and for the microscope. */
 export async function addModule(protocol: Protocol): Promise<void> {

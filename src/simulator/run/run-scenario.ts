@@ -221,7 +221,7 @@ export class Session {
   /** Keeps the finished trials, and reports why others are missing. */
   endEarly(error: Error): void {
     this.#status = "partial";
-    if (error instanceof TrialFailure) this.#hooks.onFailure?.(error.message);
+    if (error instanceof TrialFailure) this.#hooks.onFailure?.(error.message, error);
   }
 
   record(executor: Pick<TrialExecutor, "plan">): RunRecord {

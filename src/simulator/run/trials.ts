@@ -10,7 +10,7 @@ import {
   withCapacity,
   type Prepared,
 } from "../engine/plan/prepare.js";
-import { Hangs, TrialFailure } from "../../shared/errors.js";
+import { BrokenLaw, Hangs, TrialFailure } from "../../shared/errors.js";
 import { CallWatch } from "../programs/deadline.js";
 import { checkNodes } from "../programs/defaults.js";
 import { isBundle } from "../programs/interface.js";
@@ -30,6 +30,31 @@ interface ExecutorOptions {
   readonly watches?: Watched | undefined;
   /** An executor that is done. Its memory is used again, because a new one costs more than a small trial. */
   readonly after?: TrialExecutor | undefined;
+}
+
+interface FailedTrial extends NonNullable<TrialFailure["trial"]> {
+  readonly scenario: Scenario;
+  /** When a law broke. */
+  readonly at: number | undefined;
+}
+
+const failedScenarios = new WeakMap<TrialFailure, Scenario>();
+
+/** Notes which trial has failed. @returns the same error */
+export function ofTrial(error: unknown, scenario: Scenario, seed: number): unknown {
+  if (!(error instanceof TrialFailure)) return error;
+  error.trial ??= { seed, log: [] };
+  failedScenarios.set(error, scenario);
+  return error;
+}
+
+/** The trial that ended with this error, or with its cause. */
+export function failedTrialOf(error: unknown): FailedTrial | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const scenario = error instanceof TrialFailure && failedScenarios.get(error);
+  if (!scenario) return failedTrialOf(error.cause);
+  const at = error instanceof BrokenLaw ? error.broken.at : undefined;
+  return { ...(error as TrialFailure).trial!, scenario, at };
 }
 
 export class TrialExecutor {
@@ -135,8 +160,7 @@ export class TrialExecutor {
     } catch (error) {
       const full = watched?.fullHeap(error);
       const failure = full === undefined ? error : new TrialFailure(`${full} (seed ${seed})`);
-      if (failure instanceof TrialFailure) failure.trial ??= { seed, log: [] };
-      throw failure;
+      throw ofTrial(failure, this.#scenario, seed);
     } finally {
       clearInterval(timer);
       show();

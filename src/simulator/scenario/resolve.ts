@@ -300,6 +300,7 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
     workers: isProgram ? 1 : (settings.workers ?? RUN.workers.default),
     stop: stopRuleOf(planned, settings.stop),
     hasShippedTimes: choice.hasShippedTimes,
+    settings,
     observe: settings.observe ?? nodes <= OBSERVED_NODES_MAX,
     ...(goals.length === 0 ? {} : { goals }),
     ...(answer === undefined ? {} : { answer }),

@@ -1,6 +1,7 @@
 /** A scenario with merged and checked settings, as the engine and a run use it. */
 import type { Goal } from "../metrics/goals.js";
 import type { Network } from "../network/network.js";
+import type { PlainSettings } from "./schema.js";
 import type { Protocol } from "../../protocols/protocol.js";
 
 /** Models pack times into words together with other data, which leaves 29 bits. */
@@ -33,6 +34,8 @@ export interface Scenario {
   readonly observe: boolean;
   /** true: latencies and tick come from a preset or a built-in scenario, and suit their model. */
   readonly hasShippedTimes?: boolean;
+  /** What it was resolved from, for a command that repeats a trial. A scenario that code has put together has none. */
+  readonly settings?: PlainSettings;
   /** Goals, which are judged after the trials. */
   readonly goals?: readonly Goal[];
 }

@@ -8,6 +8,7 @@ import { guarded } from "../../protocols/shared/conditions.js";
 import { declaredLaws } from "../../protocols/shared/declared-laws.js";
 import { LIVE_ARE_UP } from "../../protocols/shared/laws.js";
 import { shown } from "../../shared/check.js";
+import { assertionLines } from "../../shared/assertions.js";
 import { BrokenLaw } from "../../shared/errors.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
 import { readersOf, valuesOf } from "../engine/memory/node-state.js";
@@ -30,6 +31,8 @@ export interface LawLog {
   /** When each happened for the first time. */
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
   readonly changes: readonly Change[];
+  /** Of the laws of `eventually` of TypeScript nodes: the assertion of each that fails at the end. */
+  readonly assertions?: ReadonlyMap<string, readonly string[] | undefined>;
   /** The view of each node at the end, as text; null for a node that is down. */
   readonly views: readonly (string | null)[];
   readonly end: number;
@@ -101,11 +104,12 @@ export class LawWatch {
     const state = this.#stateOf(values);
     for (const { kind, name, test } of [...this.#laws, ...(this.#host?.reportedLaws ?? [])]) {
       if (kind === "sometimes" && typeof this.#firsts.get(name) === "number") continue;
-      const holds = test(state);
-      if (holds === undefined) continue;
+      const answer = test(state);
+      if (answer === undefined) continue;
+      const holds = answer === true;
       if (kind === "sometimes") this.#firsts.set(name, holds ? this.#now : null);
       else if (kind === "eventually") this.#noteHolding(name, holds);
-      else if (!holds) throw this.#broken(name);
+      else if (!holds) throw this.#broken(name, answer);
     }
     if (this.#changes === undefined || !this.#viewPace.isDue()) return;
     if (!this.#knowledge.hasChanged()) return;
@@ -126,10 +130,14 @@ export class LawWatch {
   log(): LawLog {
     // A law about beliefs says nothing of a program that has none.
     const empty = this.#host?.lacksBeliefs === true ? LIVE_ARE_UP : {};
+    const nodes = this.#host?.askedNodes;
     return {
       eventually: [...this.#spans].flatMap(([law, spans]) => (law in empty ? [] : { law, spans })),
       sometimes: [...this.#firsts].map(([law, at]) => ({ law, at })),
       changes: this.#changes?.all ?? [],
+      ...(nodes && {
+        assertions: new Map([...this.#spans.keys()].map((law) => [law, nodes.assertionOf(law)])),
+      }),
       views: this.views(),
       end: this.#now,
     };
@@ -183,12 +191,17 @@ export class LawWatch {
     };
   }
 
-  #broken(law: string): BrokenLaw {
+  #broken(law: string, answer: boolean | Error): BrokenLaw {
     const at = this.#now;
     const views = this.views(Math.min(this.#plan.nodes, VIEWS_MAX));
     const time = this.#plan.clock.kind === "round" ? `round ${at}` : `${at / 1000} s`;
     const ids = [...views.keys()].filter((node) => views[node] !== null);
-    return brokenAlways({ law, at, views }, `after ${time} (seed ${this.#run!.task.seed})`, ids);
+    const evidence = answer instanceof Error && { assertion: assertionLines(answer) };
+    return brokenAlways(
+      { law, at, views, ...evidence },
+      `after ${time} (seed ${this.#run!.task.seed})`,
+      ids,
+    );
   }
 
   #isUp(node: number): boolean {

@@ -53,7 +53,7 @@ fi
 worst=0
 for subject in ${hunted.map(word).join(" ")}; do
   code=0
-  npx --no-install hearsay check "$subject" --hunt $limits --out=hearsay-hunt || code=$?
+  npx --no-install hearsay hunt "$subject" $limits --out=hearsay-hunt || code=$?
   if [ "$code" -gt "$worst" ]; then worst=$code; fi
 done
 exit "$worst"`;

@@ -58,11 +58,7 @@ export function huntContent(
 function stateOf(result: HuntResult): Pick<PageContent, "state" | "status"> {
   const { verdict, failures, ended } = result;
   if (verdict === "failed") {
-    const status =
-      failures.length === 1
-        ? "This is the only failure."
-        : `This is the first of ${failures.length} failures.`;
-    return { state: "wrong", status };
+    return { state: "wrong", status: `Failure 1 of ${failures.length}` };
   }
   if (ended === "interrupt") return { state: "partial", status: "The hunt was interrupted." };
   if (verdict === "undecided") return { state: "undecided", status: "The hunt is undecided." };

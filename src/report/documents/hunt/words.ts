@@ -90,8 +90,15 @@ function faultText(
   return texts[kind];
 }
 
-/** What broke, and when. */
+/** What broke and when, in a sentence. The lines of its assertion or its stack follow. */
 export function brokeLines(failure: Failure): string[] {
+  const assertion = (failure.assertion ?? []).map(
+    (line) => `  ${withNodeNames(line, failure.case.nodes)}`,
+  );
+  return [...breachLines(failure), ...assertion];
+}
+
+function breachLines(failure: Failure): string[] {
   const { kind, message, at, node, waitedUntil = 0, stack = [] } = failure;
   const { unit } = failure.case;
   const when = at === undefined ? "" : `At ${timeText(at, unit)}`;
@@ -116,7 +123,14 @@ export function viewTexts({ views = [] }: Failure): string[] {
 }
 
 /** How it was found, and what to doubt. */
-export function foundLines({ found, count, isSmallest, repeats, case: own }: Failure): string[] {
+export function foundLines({
+  found,
+  count,
+  isSmallest,
+  repeats,
+  case: own,
+  excluded = [],
+}: Failure): string[] {
   if (found.isKept) return [];
   const { nodes, faults } = found.case;
   const others = count === 1 ? "" : ` ${plural(count - 1, "other case")} had it too.`;
@@ -128,7 +142,10 @@ export function foundLines({ found, count, isSmallest, repeats, case: own }: Fai
     ...(repeats
       ? []
       : ["A second run did not show it: the nodes depend on something that is not simulated."]),
-    ...(own.faults.some(({ kind }) => kind === "wipe")
+    ...(excluded.length === 0
+      ? []
+      : [`The subject does not claim to survive ${excluded.join(", ")}: --faults asked for it.`]),
+    ...(own.faults.some(({ kind }) => kind === "wipe") && !excluded.includes("wipe")
       ? ['If the nodes need not survive a lost disk, declare excludedFaults:\u00a0["wipe"].']
       : []),
   ];

@@ -65,7 +65,7 @@ const DETAILED = 600;
 /** With more visible messages, the few labels that fit would seem to be chosen. */
 const LABELLED = 150;
 /** The size of a label in pixels: its height, and the width of a letter. */
-const LABEL = { height: 12, letter: 6.2 } as const;
+const LABEL = { height: 12, letter: 7 } as const;
 const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 type Point = readonly [x: number, y: number];

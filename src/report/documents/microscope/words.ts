@@ -4,7 +4,7 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
-import { rangesOf, isNode, Knowing, type Trace } from "./trace.js";
+import { rangesOf, isNode, Knowing, type Line, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
 
@@ -26,19 +26,10 @@ function rounded(value: number): string {
 
 export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   if ("message" in step) {
-    const { from, to, kind, arrives, lost, at } = step;
     const content = withNodeNames(contentText(step), heading.nodes);
-    const sent = `Node ${from} sends ${kind} to node ${to}${packetText(step)}${content === "" ? "." : `: ${content} ·`}`;
-    if (lost === "on its way") return `${sent} It is lost on its way.`;
-    if (lost !== undefined)
-      return `${sent} It is lost at the receiver: node ${to} is down or full.`;
-    const news =
-      lines[step.message - 1]?.news === undefined
-        ? ""
-        : step.bytes === undefined
-          ? " and brings news"
-          : " and changes the view";
-    return `${sent} It arrives after ${timeText(arrives! - at, heading.unit)}${news}.`;
+    const sent = `Node ${step.from} sends ${step.kind} to node ${step.to}${packetText(step)}.`;
+    const fate = fateText(lines[step.message - 1]!, heading.unit);
+    return `${sent} ${fate}${content === "" ? "" : ` Content: ${content}`}`;
   }
   if ("knows" in step) {
     if (step.after === undefined && step.at === heading.from)
@@ -59,6 +50,14 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   }
   if ("log" in step) return `Node ${step.node} prints: ${step.log}`;
   return `${breakerText(step.node)}: ${step.broken}.`;
+}
+
+function fateText({ seen, news }: Line, unit: Unit): string {
+  const { at, to, arrives, lost, bytes } = seen;
+  if (lost === "on its way") return "It is lost on its way.";
+  if (lost !== undefined) return `It is lost at the receiver: node ${to} is down or full.`;
+  const effect = bytes === undefined ? " and brings news" : " and changes the view";
+  return `It arrives after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
 }
 
 /** " (port 7000, 24 bytes)". */
@@ -94,11 +93,6 @@ function breakerText(node: number | undefined): string {
 /** "4,115 ms  node 2  elected". */
 export function logLine({ at, node, log }: SeenLog, unit: Unit): string {
   return `${timeText(at, unit)}  node ${node}  ${log}`;
-}
-
-/** One event on one line, for a terminal. A message has a line when it is sent. */
-export function eventLine(trace: Trace, step: SeenEvent): string {
-  return `${timeText(step.at, trace.heading.unit).replace("\u202f", " ")}  ${stepText(trace, step)}`;
 }
 
 /** "node 5 is suspected", "role leader, term 3". */

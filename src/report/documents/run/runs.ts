@@ -110,6 +110,11 @@ export function isProgram(run: Run): boolean {
   return valueOf(run, "diedNodes") !== undefined;
 }
 
+/** true for TypeScript nodes. They run the same code on either backend, so their reports name none. */
+export function isOfNodes({ record: { measures = {} } }: Run): boolean {
+  return ["cpuMsPerNode", "workPerNode"].some((name) => name in measures);
+}
+
 /**
  * true for a model that spreads no rumor. All its nodes are "covered" at once, so coverage means
  * nothing.

@@ -40,7 +40,7 @@ import { byLength, ofGroup } from "./lines/lengths.js";
 import type { Pictures } from "./picture/picture-data.js";
 import { courseSection, type CourseChart } from "./questions/over-time.js";
 import { reachWords } from "./questions/reach-words.js";
-import { detects, spreadsNothing, type Run } from "./runs.js";
+import { detects, isProgram, spreadsNothing, type Run } from "./runs.js";
 import { networkSection } from "./picture/network-section.js";
 import { pictureSection } from "./picture/picture-section.js";
 import { goneSection, trySection } from "./try-section.js";
@@ -125,7 +125,9 @@ export function sectionsOf(
   ];
   const isOfSpeed = lead !== undefined || asksForSpeed(all);
   const shown = resultNames(runs);
-  const gone = protocolsGone(all, own);
+  // No page can run a program or a TypeScript node.
+  const models = all.filter((run) => !isProgram(run));
+  const gone = protocolsGone(models, own);
   return [
     ...(lead === undefined ? [] : speedSection(all, lead)),
     ...results,
@@ -140,7 +142,7 @@ export function sectionsOf(
     ...viewsSection(views),
     ...(lead === undefined && isOfSpeed ? speedSection(all, undefined) : []),
     ...dataSection(all, isOfSpeed),
-    ...(rumors.length > 0 || own.length > 0 ? trySection(all, own, gone) : goneSection(gone)),
+    ...(rumors.length > 0 || own.length > 0 ? trySection(models, own, gone) : goneSection(gone)),
   ];
 }
 

@@ -3,7 +3,7 @@ import { formatDuration, trimmed } from "../../../shared/units.js";
 import { argumentsOf, flagsOf } from "../../command-text.js";
 import { isSure } from "../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../speedups.js";
-import { speedupOf, type Run } from "./runs.js";
+import { isOfNodes, speedupOf, type Run } from "./runs.js";
 import { OF_MACHINE } from "./values.js";
 
 /** Whether a scenario's `answer` names a measure of the machine, or the command names a backend. */
@@ -22,7 +22,7 @@ export function trialTime(runs: readonly Run[]): string {
   if (times.length === 0) return "";
   const ends = new Set([Math.min(...times), Math.max(...times)].map(formatDuration));
   const backends = new Set(variants.map(({ backend }) => BACKEND_LOOKS[backend].label));
-  return `${backends.size === 1 ? [...backends].join() : "hearsay"} simulates a trial in ${[...ends].join(" to ")}`;
+  return `${backends.size === 1 && !runs.some(isOfNodes) ? [...backends].join() : "hearsay"} simulates a trial in ${[...ends].join(" to ")}`;
 }
 
 /** How much faster WASM is, where the intervals decide that; "" where one backend ran. */

@@ -5,10 +5,13 @@
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { LawKind, LawState } from "../../../protocols/laws.js";
 import type { Measures } from "../../../protocols/protocol.js";
-import type { DeclaredNode } from "../../../protocols/program.js";
+import type { DeclaredNode, NodeBundle } from "../../../protocols/program.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
-import { BrokenLaw, TrialFailure } from "../../../shared/errors.js";
+import { answerOf, assertionLines } from "../../../shared/assertions.js";
+import { BrokenLaw, TrialFailure, type Breach } from "../../../shared/errors.js";
+import { withNodeNames } from "../../../shared/node-names.js";
 import { kindOf } from "../../nodes/check-definition.js";
+import { describeThrown } from "../../nodes/stack.js";
 import type { ScriptHost } from "../scripts.js";
 import type { Stage } from "../stage.js";
 import { UNINFORMED } from "./measures.js";
@@ -48,18 +51,21 @@ export class Laws {
   /** Fills the cells of the shard that runs. */
   measure(): void {
     const stage = this.#stage;
-    const { always, eventually, reportsMembers } = this.#declared;
+    const { always, eventually, gauges, reportsMembers } = this.#declared;
     // A detector counts its own observers.
     if (!reportsMembers) this.#countCovered();
     // When the last shard has reached the end of a step, all nodes have.
-    if (stage.at(CONTEXT.END) < stage.plan.nodes || always.length + eventually.length === 0) return;
+    const asked = always.length + eventually.length + gauges.length;
+    if (stage.at(CONTEXT.END) < stage.plan.nodes || asked === 0) return;
     const all = this.#scripts.views();
     const cluster = clusterOf(all);
+    for (const { name, meaning } of gauges) this.#add(name, this.#gauge(meaning, cluster));
     if (cluster.ids.length === 0) return;
     for (const law of always) {
-      if (holds(stage, this.#scripts, "always", law, cluster)) continue;
+      const answer = ask(stage, this.#scripts, "always", law, cluster);
+      if (answer === true) continue;
       throw brokenAlways(
-        { law, at: endMs(stage), views: this.#scripts.viewTexts() },
+        { law, at: endMs(stage), views: this.#scripts.viewTexts(), ...evidenceOf(stage, answer) },
         when(stage),
         cluster.ids,
       );
@@ -69,7 +75,19 @@ export class Laws {
     // A node that is still starting has not done its part.
     if (all.some((view, node) => view === undefined && this.#isAlive(node))) return;
     for (const { name, meaning } of eventually)
-      this.#add(name, Number(holds(stage, this.#scripts, "eventually", meaning, cluster)));
+      this.#add(name, Number(ask(stage, this.#scripts, "eventually", meaning, cluster) === true));
+  }
+
+  /** @returns NaN while no node is up */
+  #gauge(meaning: string, { ids, views }: Cluster): number {
+    if (ids.length === 0) return NaN;
+    const gauge = this.#scripts.definition().gauges![meaning]!;
+    const what = `the gauge ${JSON.stringify(meaning)}`;
+    const value: unknown = this.#scripts.look(() => gauge([...views], [...ids]), what);
+    if (typeof value === "number") return value;
+    throw new TrialFailure(
+      `${what} must return a number, got ${kindOf(value)} ${when(this.#stage)}`,
+    );
   }
 
   #countCovered(): void {
@@ -93,20 +111,34 @@ export function askedNodes(stage: Stage, scripts: ScriptHost): LawState["nodes"]
     haveStarted: () => !scripts.isAnyStarting(),
     happens(law) {
       const cluster = clusterOf(scripts.views());
-      return cluster.ids.length > 0 && holds(stage, scripts, "sometimes", law, cluster);
+      return cluster.ids.length > 0 && ask(stage, scripts, "sometimes", law, cluster) === true;
+    },
+    assertionOf(law) {
+      const cluster = clusterOf(scripts.views());
+      const isOwn = stage.program.declared!.eventually.some(({ meaning }) => meaning === law);
+      if (!isOwn || cluster.ids.length === 0 || scripts.isAnyStarting()) return undefined;
+      return evidenceOf(stage, ask(stage, scripts, "eventually", law, cluster)).assertion;
     },
   };
 }
 
 /** @param when such as "after 5 s (seed 1)" @param ids the nodes that the law saw */
 export function brokenAlways(
-  breach: { law: string; at: number; views: (string | null)[] },
+  breach: Breach & Required<Pick<Breach, "views">>,
   when: string,
   ids: readonly number[],
 ): BrokenLaw {
-  const text = ids.map((node) => `; node ${node}: ${breach.views[node]}`).join("");
+  const { law, views, assertion = [] } = breach;
+  const text = withNodeNames(
+    ids.map((node) => `; node ${node}: ${views[node]}`).join(""),
+    views.length,
+  );
   const hint = text.length > VIEWS_CHARS_MAX ? `${text.slice(0, VIEWS_CHARS_MAX)}…` : text;
-  return new BrokenLaw(`always ${JSON.stringify(breach.law)} is broken ${when}${hint}`, breach);
+  const said =
+    assertion.length === 0
+      ? ""
+      : `: ${assertion.join(" ").replace(/\s+/g, " ").slice(0, VIEWS_CHARS_MAX)}`;
+  return new BrokenLaw(`always ${JSON.stringify(law)} is broken ${when}${said}${hint}`, breach);
 }
 
 function clusterOf(all: readonly unknown[]): Cluster {
@@ -114,20 +146,32 @@ function clusterOf(all: readonly unknown[]): Cluster {
   return { ids, views: ids.map((node) => all[node]) };
 }
 
-/** @throws TrialFailure for any answer but true or false: a promise, for one, would always count as true */
-function holds(
+/**
+ * @returns true, false, or the error of an assertion
+ * @throws TrialFailure for any other answer: a promise, for one, would always count as true
+ */
+function ask(
   stage: Stage,
   scripts: ScriptHost,
   kind: LawKind,
   meaning: string,
   { ids, views }: Cluster,
-): boolean {
-  const law = scripts.definition()[kind]?.[meaning];
-  const answer: unknown = scripts.look(() => law?.([...views], [...ids]));
-  if (typeof answer === "boolean") return answer;
+): boolean | Error {
+  const law = scripts.definition()[kind]![meaning]!;
+  const what = `${kind} ${JSON.stringify(meaning)}`;
+  const answer = scripts.look(() => answerOf(law, [...views], [...ids]), what);
+  if (typeof answer === "boolean" || answer instanceof Error) return answer;
   throw new TrialFailure(
-    `${kind} ${JSON.stringify(meaning)} must return true or false, got ${kindOf(answer)} ${when(stage)}`,
+    `${what} must return true or false, or call assert or expect; got ${kindOf(answer.other)} ${when(stage)}`,
   );
+}
+
+function evidenceOf({ program }: Stage, answer: boolean | Error): Pick<Breach, "assertion"> {
+  if (typeof answer === "boolean") return {};
+  const { stack } = describeThrown(program.module as NodeBundle, answer);
+  const place = stack.find((each) => !each.includes("node_modules"));
+  const at = place === undefined ? [] : [`at ${/\(([^(]*)\)$/.exec(place)?.[1] ?? place}`];
+  return { assertion: [...assertionLines(answer), ...at] };
 }
 
 /** The end of the step, as in the measures. */

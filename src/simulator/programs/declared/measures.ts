@@ -5,6 +5,7 @@ import type { DeclaredNode, Program } from "../../../protocols/program.js";
 import { DETECTOR_ANSWERS, RUMOR_ANSWERS } from "../../../protocols/shared/answers.js";
 import { withConditions } from "../../../protocols/shared/conditions.js";
 import { conditionNames } from "../../../shared/condition-names.js";
+import { ofWholeCluster, withGauges } from "./gauges.js";
 import { detectorMeasures } from "../../../protocols/shared/detector.js";
 import { sums } from "../../../protocols/shared/measure.js";
 import { COVERAGE_MEASURES } from "../../../protocols/shared/offered.js";
@@ -32,12 +33,13 @@ export function declaredProtocol(
   Protocol,
   "measures" | "answer" | "length" | "usualNodes" | "leadMs" | "endless" | "breakAfterMs"
 > {
-  const { always, eventually, withinMs, nodes } = declared;
+  const { always, eventually, gauges, withinMs, nodes } = declared;
   const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
   // Without laws, the engine's own counts measure a rumor.
-  const isPlainRumor = spreads && always.length + eventually.length === 0;
+  const isPlainRumor = spreads && always.length + eventually.length + gauges.length === 0;
+  const own = withGauges(baseOf(spreads, declared), gauges);
   return {
-    ...(!isPlainRumor && { measures: withConditions(baseOf(spreads, declared), conditions) }),
+    ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(own, conditions)) }),
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
     answer: answersOf(spreads, declared),
     length: () => Math.ceil((rumorAtMs + withinMs) / periodMs),

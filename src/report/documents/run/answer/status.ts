@@ -1,7 +1,7 @@
 /** The report's text about the state of its runs. */
 import type { RunRecord } from "../../../../records/run/record.js";
 import { plural } from "../../../format.js";
-import type { Run } from "../runs.js";
+import { isOfNodes, type Run } from "../runs.js";
 import { firstInWords } from "./certainty.js";
 
 /** "4 runs, all complete; both backends gave equal digests." */
@@ -27,7 +27,7 @@ export function statusText(runs: readonly Run[]): string {
       ? `; WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
       : compared.length > 0
         ? `; both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`
-        : runs.every(({ record }) => !hasBothBackends(record))
+        : runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
           ? "; one backend ran, so there was nothing to compare"
           : "";
   return `${parts.join(", ")}${state}.`;

@@ -1,0 +1,35 @@
+/** A trace as text, one event on a line. Each line names its node first, so that grep finds what one node did. */
+import type { SeenEvent, SeenMessage } from "../../../records/microscope/record.js";
+import { withNodeNames } from "../../../shared/node-names.js";
+import type { Trace } from "./trace.js";
+import { contentText, knownText, stepText, timeText } from "./words.js";
+
+export function traceLines(trace: Trace): string[] {
+  const { unit, nodes, until } = trace.heading;
+  const says = (message: SeenMessage): string => {
+    const content = withNodeNames(contentText(message), nodes);
+    return content === "" ? message.kind : content;
+  };
+  const textOf = (step: SeenEvent): string => {
+    if ("log" in step) return `node ${step.node} prints: ${step.log}`;
+    if ("knows" in step) return `node ${step.node} changes: ${knownText(step.knows)}`;
+    if (!("message" in step)) return stepText(trace, step).replace(/^Node/, "node");
+    return `node ${step.from} sends to ${step.to}${step.lost === undefined ? "" : " (lost)"}: ${says(step)}`;
+  };
+  const arrivals = trace.lines.flatMap(({ seen }) => {
+    const { at, arrives = Infinity, lost, from, to } = seen;
+    if (lost !== undefined || arrives > until) return [];
+    // An arrival comes before all that happens at its time, except its own sending.
+    return {
+      at: arrives,
+      order: arrives > at ? 0 : 2,
+      text: `node ${to} gets from ${from}: ${says(seen)}`,
+    };
+  });
+  return [
+    ...arrivals,
+    ...trace.steps.map((step) => ({ at: step.at, order: 1, text: textOf(step) })),
+  ]
+    .sort((one, other) => one.at - other.at || one.order - other.order)
+    .map(({ at, text }) => `${timeText(at, unit).replace("\u202f", " ")}  ${text}`);
+}
