@@ -44,8 +44,9 @@ export default defineNode({
   },
   // A run plots each of these over time.
   gauges: {
-    "counts known per node": (views) =>
-      views.flatMap(({ starts }) => [...starts].filter(Boolean)).length / views.length,
+    "counts that are out of date": (views) =>
+      views.flatMap(({ id, starts }) => views.filter((other) => other.starts[id] !== starts[id]))
+        .length,
   },
   within: 30,
   // A node that loses its disk counts from 1 again. Remove this line, and `hearsay hunt` finds that.

@@ -201,7 +201,7 @@ describe("a hunt", () => {
   const name = "hearsay-packages-my-lib-hunt";
   const files = { ...WORKSPACE, [`${PACKAGE}/a.wasm`]: "", [`${PACKAGE}/it's $b.node.ts`]: "" };
   const flags = { hunt: ["a.wasm", "./it's $b.node.ts"] };
-  const last = ["check", "./it's $b.node.ts", "--hunt"];
+  const last = ["hunt", "./it's $b.node.ts"];
 
   it("on GitHub goes on after a failure, with one seed for a pull request", async () => {
     const { text, workflow } = generate("github", files, flags, PACKAGE);
@@ -209,7 +209,7 @@ describe("a hunt", () => {
     expect(text).toContain("warning: The hunt needs esbuild");
     const { world, args, calls } = await worldOf(files, { stubCode: 4 });
     expect(await results(world, workflow(name))).toEqual({ [name]: "failure" });
-    expect(args().slice(0, 5)).toEqual([...last, "--seed=1", "--cases=300"]);
+    expect(args().slice(0, 4)).toEqual([...last, "--seed=1", "--cases=300"]);
     expect(calls()).toContain(`pnpm run build in /${PACKAGE}/`);
   });
 

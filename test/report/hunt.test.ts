@@ -21,13 +21,23 @@ it("links each failure to its moment, on a phone in the dark", async (context) =
   const chromium = findChromium();
   if (chromium === undefined) return context.skip("needs Chromium");
   copyWritten(cwd);
-  const { code, stderr } = hearsay(["check", "./lead.node.ts", "--hunt", "--fail-fast"], { cwd });
+  const { code, stderr } = hearsay(["hunt", "./lead.node.ts", "--fail-fast"], { cwd });
   expect(code, stderr).toBe(4);
   const file = join(cwd, "reports", "lead-hunt.html");
   expect(await htmlFaults(readFileSync(file, "utf8"))).toEqual([]);
   const phone = { viewport: { width: 390, height: 800 }, colorScheme: "dark" } as const;
   const { page, complaints } = await openFile(await launch(chromium), file, phone);
   expect([await axeViolations(page), await sidewaysPixels(page)]).toEqual([[], 0]);
+  expect(await page.textContent("h1")).toBe('The law "at most one leader" is broken.');
+  for (const part of [".story", ".sequence", ".tail"]) {
+    const { y } = (await page.locator(`#failure-1 ${part}`).boundingBox())!;
+    expect(y, part).toBeLessThan(phone.viewport.height - 60);
+  }
+  expect(await page.textContent("#failure-1 .sequence")).toMatch(
+    /role leader[^]*the law is broken$/m,
+  );
+  // What a node prints stays text.
+  expect(await page.textContent("#failure-2 .tail")).toContain("start <b>2</b>");
   expect(await page.textContent("#failure-2")).toMatch(/node 1 crashes[^]*--crash 1@1s\.\.2s/);
   for (const [index, moment] of MOMENTS.entries()) {
     await page.click(`#failure-${index + 1} a`);

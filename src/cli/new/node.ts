@@ -56,8 +56,8 @@ function testText(file: string): string {
   return `import { check } from "hearsay";
 import { test } from "vitest";
 
-// This import is never called. It tells vitest to run the test again after an edit of the node, or of what it imports.
-const _sources = () => import(${path});
+// Never called: it tells "vitest related" and "vitest --changed" which files this test depends on.
+export const sources = () => import(${path});
 
 // The failures that "hearsay hunt --keep" has stored run first, then the random cases.
 test("keeps its laws under faults", { timeout: 300_000 }, async ({ signal }) => {

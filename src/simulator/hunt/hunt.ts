@@ -11,6 +11,7 @@ import type { HuntOptions } from "./options.js";
 import { search } from "./search.js";
 import { spaceOf, type Space } from "./space.js";
 import { Tally } from "./tally.js";
+import { watchSources } from "./vitest-watch.js";
 
 const BUDGET_MS = 60_000;
 /** A failure that is found late may still be shrunk for this long after the budget. */
@@ -26,7 +27,9 @@ const FAILURES_MAX = 10;
 
 /** @param subject a built-in model, the folder of a protocol, a program or a node @throws InputError */
 export async function hunt(subject: string, options: HuntOptions): Promise<HuntResult> {
-  return huntIn(subject, await openProtocol(subject), options);
+  const protocol = await openProtocol(subject);
+  await watchSources(protocol);
+  return huntIn(subject, protocol, options);
 }
 
 /** The same for a subject that is open. @param remote runs the random cases; the caller closes it */

@@ -1,0 +1,30 @@
+/**
+ * Tells Vitest the source files of a node, so that watch mode runs a test again after an edit of any of them. An import
+ * would do that only by running the node's modules outside the simulation. Vitest has no public function for it.
+ */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Protocol } from "../../protocols/protocol.js";
+
+interface VitestWorker {
+  readonly filepath: string;
+  readonly config: { readonly watch?: boolean };
+  readonly rpc: { ensureModuleGraphEntry(file: string, importer: string): Promise<void> };
+}
+
+/** It does nothing outside a test of Vitest, and for another subject than a TypeScript node. */
+export async function watchSources({ program }: Protocol): Promise<void> {
+  const worker = (globalThis as { __vitest_worker__?: VitestWorker }).__vitest_worker__;
+  const map = program !== undefined && "map" in program.module ? program.module.map : undefined;
+  if (worker?.config.watch !== true || map === undefined) return;
+  const files = (JSON.parse(map) as { sources: string[] }).sources
+    .map((file) => resolve(file).replaceAll("\\", "/"))
+    .filter((file) => !file.includes("/node_modules/") && existsSync(file));
+  try {
+    for (const file of files) await worker.rpc.ensureModuleGraphEntry(file, worker.filepath);
+  } catch {
+    process.emitWarning(
+      `this Vitest does not watch the files of ${program!.file}: import that file at the top of the test`,
+    );
+  }
+}
