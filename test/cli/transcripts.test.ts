@@ -77,9 +77,9 @@ const runInvented: typeof runScenario = ({ name, nodes }, options = {}) => {
   if (name === "stopped") pressCtrlC();
   const crashes = [0, 1, 2, 3].map((node) => ({ node, ms: 1234.56, cause: "a trap" }));
   if (name === "talks")
-    options.onSaid?.(7, { crashes, log: ["hello"] } as unknown as ProgramOutput);
+    options.onSaid?.(1, { crashes, log: ["hello"] } as unknown as ProgramOutput);
   if (name === "talks")
-    options.onSaid?.(8, { crashes: crashes.slice(1), log: [] } as unknown as ProgramOutput);
+    options.onSaid?.(2, { crashes: crashes.slice(1), log: [] } as unknown as ProgramOutput);
   const [goal] = goalRecords()[0]!.goals!;
   const record: RunRecord = {
     ...RECORD,

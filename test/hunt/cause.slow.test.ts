@@ -143,7 +143,7 @@ describe("a failure outside a hunt", () => {
   it("of run has its own log, and a line that repeats it", async () => {
     const { run } = project(nodeWith(ONCE));
     const { code, stderr } = await run(
-      `run ./a.node.ts ${CASE} --seed 8 --preset lan --log --no-report`,
+      `run ./a.node.ts ${CASE} --seed 8 --preset lan-dc --log --no-report`,
     );
     expect(code).toBe(4);
     expect(stderr).toContain("seed 8: 3.000 s node 1: node-1:7 starts, time 2\nhearsay: always");
@@ -174,7 +174,14 @@ it("a run plots the gauges of a node, and its conditions are no share of the nod
   const { metrics, series } = (JSON.parse(stdout) as RunRecord).arms[0]!.trials[0]!;
   expect(metrics["startsOfAll"]).toBe(3);
   expect(JSON.stringify(series)).toMatch(/"startsOfAll":\[[^\]]*2,1,[^\]]*1,3,/);
-  const page = readFileSync(join(cwd, "reports", "a.html"), "utf8");
+  const page = readFileSync(
+    join(
+      cwd,
+      "reports",
+      readdirSync(join(cwd, "reports")).find((name) => /^a.*html$/.test(name))!,
+    ),
+    "utf8",
+  );
   expect(page).toContain("Starts of all, by simulated time");
   expect(page).toContain("Trials in which two");
   expect(page).not.toMatch(/odes where|--backend both|one backend/);
@@ -241,9 +248,7 @@ it("a breakpoint binds in the node's own file, once for each call, and time stan
     instrumentation: "beforeScriptWithSourceMapExecution",
   });
   await ask("Runtime.runIfWaitingForDebugger");
-  await expect
-    .poll(printed, { timeout: 90_000 })
-    .toContain("Waiting for the debugger to disconnect");
+  await expect.poll(printed).toContain("Waiting for the debugger to disconnect");
   socket.close();
   await expect.poll(() => child.exitCode).toBe(4);
   expect(printed()).toContain('the law "one start" is broken');

@@ -208,7 +208,7 @@ async function runAll(
     progress.begin(scenario, index, scenarios.length);
     scenarioNotes(scenario).forEach(noteOnce);
     const onProgress = (at: TrialProgress): void => progress.update(at);
-    const onFailure = (cause: string, error: Error): void => {
+    const onFailure = (cause: string, error?: Error): void => {
       const text = `${scenario.name}: ${cause}; the record contains the trials before it`;
       failures.push(new TrialFailure(text, { cause: error }));
     };

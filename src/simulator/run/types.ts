@@ -17,7 +17,7 @@ export interface RunHooks {
   /** Called at most ten times a second and once at the end of each trial. */
   readonly onProgress?: (progress: TrialProgress) => void;
   /** Called once with the cause, in one line, when a trial fails. The record is then partial. Without it the run throws. */
-  readonly onFailure?: (cause: string, error: Error) => void;
+  readonly onFailure?: (cause: string, error?: Error) => void;
   /** Called after each trial whose nodes are programs. */
   readonly onSaid?: (seed: number, output: ProgramOutput) => void;
   /** Aborting ends the run within a second; the record then has status "partial". */

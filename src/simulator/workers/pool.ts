@@ -4,6 +4,7 @@
  */
 import { Piscina } from "piscina";
 import { artifact } from "../../shared/artifacts.js";
+import { isDebugged } from "../../shared/debugged.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/control.js";
 import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
@@ -50,6 +51,8 @@ function takeThreads(count: number): Threads {
     minThreads: count,
     maxThreads: count,
     idleTimeout: Infinity,
+    // With --inspect-brk each thread would wait for a debugger of its own.
+    ...(isDebugged() && { execArgv: [] }),
   });
   return { piscina, bytes: 0 };
 }
