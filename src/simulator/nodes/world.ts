@@ -24,7 +24,7 @@ export interface Packet {
   readonly toPort: number;
   /** Names the sender's end of a connection. `end ^ 1` names the other end. */
   readonly end: number;
-  /** Counts the packets that one end has sent with data, and its last one. */
+  /** Counts the packets that one end has sent with data, and its last one. In `open`: the earlier attempts. */
   readonly number: number;
   readonly body: Buffer;
 }

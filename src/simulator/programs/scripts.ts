@@ -417,7 +417,7 @@ export class ScriptHost implements Runner {
     words[at + HEAD.to] = peer;
     bytes.set(body, place + HEAD_BYTES);
     // A new socket does not wait for the resends of an old one.
-    if (kind === PACKET.open || kind === PACKET.accept)
+    if ((kind === PACKET.open && number === 0) || kind === PACKET.accept)
       stage.kernels.reconnect(stage.context, stage.self, peer);
     try {
       calls.post(peer, place, body.length, kind === PACKET.datagram ? DATAGRAM : STREAM, end);

@@ -16,8 +16,7 @@ export class ByteQueue {
     const parts = this.#parts;
     const length = Math.min(most, this.length);
     this.length -= length;
-    if (parts[0]?.length === length && parts[0].byteOffset === 0) return parts.shift()!;
-    // As in Node, the bytes of a read have a buffer of their own.
+    if (parts[0]?.length === length) return parts.shift()!;
     const bytes = Buffer.alloc(length);
     let used = 0;
     for (let at = 0; at < length;) {

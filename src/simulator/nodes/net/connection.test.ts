@@ -155,6 +155,19 @@ describe("a reset", () => {
   });
 });
 
+it("repeats its opening packet when the answer is lost with a peer that crashes", async () => {
+  const { log } = await runNodes(
+    ({ id, addressOf }, need) => {
+      const net = need("node:net");
+      if (id === 1) return void net.createServer().listen(1);
+      setTimeout(() => net.connect(1, addressOf(1), () => console.log("open")), 2000);
+      return undefined;
+    },
+    { seconds: 8, cut: ["1:out@2005ms..2500ms"], crash: ["1@2100ms..2200ms"] },
+  );
+  expect(log).toEqual(["3.020 s node 0: open"]);
+});
+
 it("knows when the bytes arrive that TCP held, also after the end of the trial", async () => {
   const partition = ["0@2250ms..10s"];
   const { log, heldUntilMs } = await runNodes(digits, { seconds: 20, partition });

@@ -20,8 +20,8 @@ const READS_MAX = 32;
 const SPARE_BYTES = 2 ** 16;
 /** The sender asks for this many updates in each window, so the rest of the window keeps the link busy meanwhile. */
 const UPDATES_PER_WINDOW = 4;
-/** Linux gives up after six repeated attempts, net.ipv4.tcp_syn_retries. */
-const OPEN_MS = 127_000;
+/** Linux repeats its opening packet six times (net.ipv4.tcp_syn_retries), and doubles the wait each time: 127 s in all. */
+const OPEN = { firstMs: 1000, repeats: 6, ms: 127_000 } as const;
 /** Node asks for ten probes, one each second. */
 const PROBING_MS = 10_000;
 const NOTHING = Buffer.alloc(0);
@@ -118,8 +118,11 @@ export class Connection {
     tables().connections.set(end, this);
     if (this.#isDialled) tables().dialling.add(localPort);
     this.#state = this.#isDialled ? "opening" : "accepting";
-    this.#waitFor(OPEN_MS);
-    this.#send(this.#isDialled ? PACKET.open : PACKET.accept);
+    if (this.#isDialled) this.#dial(0);
+    else {
+      this.#waitFor(OPEN.ms);
+      this.#send(PACKET.accept);
+    }
   }
 
   get isGone(): boolean {
@@ -197,13 +200,16 @@ export class Connection {
   take(packet: Packet): void {
     const { kind } = packet;
     if (kind === PACKET.reset) return this.#takeReset();
+    const isRepeated =
+      kind === PACKET.open || (kind === PACKET.accept && this.#state !== "opening");
+    if (isRepeated) return;
     this.#patience?.close();
     this.#patience = undefined;
     this.#keepAlive?.refresh();
     if (kind === PACKET.probe) this.#send(PACKET.alive);
     else if (kind === PACKET.accept) this.#open();
     else if (kind === PACKET.window) this.#takeUpdate();
-    else if (kind !== PACKET.alive && kind !== PACKET.open) this.#takeInOrder(packet);
+    else if (kind !== PACKET.alive) this.#takeInOrder(packet);
     this.#pollLater();
   }
 
@@ -225,6 +231,14 @@ export class Connection {
 
   get #isDialled(): boolean {
     return (this.#end & 1) === 0;
+  }
+
+  /** The engine resends a lost packet itself. But the answer of a peer is lost for good when that peer crashes. */
+  #dial(attempt: number): void {
+    const ms = OPEN.firstMs * 2 ** attempt;
+    this.#send(PACKET.open, attempt);
+    if (attempt === OPEN.repeats) this.#waitFor(ms);
+    else this.#patience = new Timeout(() => this.#dial(attempt + 1), ms, [], false);
   }
 
   #open(): void {
@@ -297,10 +311,12 @@ export class Connection {
 
   /** Node runs its queues after each callback. */
   #poll(): void {
-    for (let reads = 0, isFull = true; isFull && reads < READS_MAX && this.#isReadable(); reads++) {
-      isFull = this.#read() === READ_BYTES_MAX;
+    for (let reads = 0; reads < READS_MAX && this.#isReadable(); reads++) {
+      if (this.#read() < READ_BYTES_MAX) break;
       drain();
     }
+    if (this.#blockedBytes === 0) return;
+    drain();
     if (!this.#isWritable() || running().failure !== undefined) return;
     this.#blockedBytes = 0;
     this.owner!.written();
@@ -315,7 +331,9 @@ export class Connection {
       this.#readBytes += length;
       for (; this.#readBytes >= (this.#updatesAt[0] ?? Infinity); this.#updatesAt.shift())
         if (!this.isGone) this.#send(PACKET.window);
-      owner.read(this.#unread.take(length));
+      const bytes = this.#unread.take(length);
+      // As in Node, the bytes of a read have a buffer of their own.
+      owner.read(bytes.byteOffset === 0 ? bytes : Buffer.alloc(length, bytes));
       return length;
     }
     const hasEnded = this.#peerEnd === "arrived";
