@@ -11,6 +11,7 @@ import { runNodes } from "./trial.js";
 
 const UNITS = {
   packetUs: "µs a packet",
+  nodeMs: "ms a node",
   cpuS: "s",
   heapMb: "MB of heap a node",
   peakMb: "MB at the peak",
@@ -20,14 +21,29 @@ type Figures = Record<keyof typeof UNITS, number>;
 interface Case {
   readonly nodes: number;
   readonly seconds: number;
-  readonly needsLibp2p: boolean;
+  /** A node in docs/nodes, which needs the packages of that folder. */
+  readonly file?: string;
+  readonly set?: Readonly<Record<string, number>>;
   readonly aims: Partial<Figures>;
 }
 
 const CASES: Readonly<Record<string, Case>> = {
-  empty: { nodes: 1000, seconds: 100, needsLibp2p: false, aims: { packetUs: 10, peakMb: 200 } },
-  "libp2p-100": { nodes: 100, seconds: 35, needsLibp2p: true, aims: { cpuS: 25, heapMb: 2 } },
-  "libp2p-1000": { nodes: 1000, seconds: 35, needsLibp2p: true, aims: { cpuS: 100, peakMb: 3000 } },
+  empty: { nodes: 1000, seconds: 100, aims: { packetUs: 10, peakMb: 200 } },
+  ws: { nodes: 1000, seconds: 11, file: "frames.node.ts", aims: { nodeMs: 3 } },
+  websocket: {
+    nodes: 1000,
+    seconds: 11,
+    file: "frames.node.ts",
+    set: { builtIn: 1 },
+    aims: { nodeMs: 3 },
+  },
+  "libp2p-100": { nodes: 100, seconds: 35, file: "load.node.ts", aims: { cpuS: 25, heapMb: 2 } },
+  "libp2p-1000": {
+    nodes: 1000,
+    seconds: 35,
+    file: "load.node.ts",
+    aims: { cpuS: 100, peakMb: 3000 },
+  },
 };
 const EXAMPLES = join(packageRoot, "docs", "nodes");
 const MEASURE = "--measure";
@@ -51,14 +67,16 @@ function heldBytes(): number {
 async function measure({
   nodes,
   seconds,
-  needsLibp2p,
+  file,
+  set = {},
 }: Case): Promise<Figures & { digest: string }> {
-  const start = needsLibp2p ? await bundleNode(join(EXAMPLES, "load.node.ts")) : EMPTY;
+  const start = file === undefined ? EMPTY : await bundleNode(join(EXAMPLES, file));
   const [bytes, cpu] = [heldBytes(), process.cpuUsage()];
   let figures: Figures | undefined;
   const { result } = await runNodes(start, {
     nodes,
     seconds,
+    set,
     network: { latencyMs: 50 },
     watch: (scripts, ms) => {
       if (ms !== 1000 * seconds - 1) return;
@@ -68,6 +86,7 @@ async function measure({
       const peakMb = (1024 * process.resourceUsage().maxRSS) / 1e6;
       figures = {
         cpuS: (user + system) / 1e6,
+        nodeMs: (user + system) / 1e3 / nodes,
         packetUs: 0,
         heapMb: (heldBytes() - bytes) / nodes / 1e6,
         peakMb,
@@ -79,8 +98,8 @@ async function measure({
 }
 
 function print(name: string): void {
-  const { aims, needsLibp2p } = CASES[name]!;
-  if (needsLibp2p && !existsSync(join(EXAMPLES, "node_modules"))) {
+  const { aims, file } = CASES[name]!;
+  if (file !== undefined && !existsSync(join(EXAMPLES, "node_modules"))) {
     console.log(`${name}: skipped; first run npm ci --ignore-scripts --prefix docs/nodes`);
     return;
   }

@@ -25,6 +25,8 @@ function bundleOf(start: Start | string): NodeBundle {
 export interface Trial {
   readonly seconds?: number;
   readonly seed?: number;
+  /** The values of `setting`. */
+  readonly set?: Readonly<Record<string, number>>;
   /** Is called after each tick. */
   readonly watch?: (scripts: ScriptHost, ms: number) => void;
   /** Other settings of a scenario. */
@@ -34,10 +36,10 @@ export interface Trial {
 /** Two nodes for five seconds; a message takes 10 ms. Node 0 starts at once, the others within a second. */
 export async function runNodes(
   start: Start | string | NodeBundle,
-  { seconds = 5, seed = 1, watch, ...given }: Trial = {},
+  { seconds = 5, seed = 1, set = {}, watch, ...given }: Trial = {},
 ) {
   const module = typeof start === "object" ? start : bundleOf(start);
-  const program = { file: "a.node.ts", key: module.key, module, spreads: false, settings: {} };
+  const program = { file: "a.node.ts", key: module.key, module, spreads: false, settings: set };
   const protocol = programProtocol(program, "a-node");
   addProtocol(protocol);
   const network = { latency: "constant" as const, latencyMs: 10, ...(given["network"] as object) };

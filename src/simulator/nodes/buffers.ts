@@ -7,9 +7,11 @@ import type { Kept } from "./kept.js";
 import { perNode, runningOrNone } from "./loop.js";
 
 const POOL_BYTES = 8192;
+/** Most nodes need little, and a trial may have 100,000 of them. */
+const FIRST_POOL_BYTES = 256;
 const ALIGNMENT = 8;
 
-const ownPool = perNode(() => ({ memory: new ArrayBuffer(POOL_BYTES), used: 0 }));
+const ownPool = perNode(() => ({ memory: new ArrayBuffer(FIRST_POOL_BYTES), used: 0 }));
 
 export function replaceBuffers(kept: Kept): void {
   const from = Buffer.from.bind(Buffer) as (...values: unknown[]) => Buffer;
@@ -18,7 +20,8 @@ export function replaceBuffers(kept: Kept): void {
     const isSmall = typeof size === "number" && size > 0 && size < POOL_BYTES / 2;
     if (!isSmall || runningOrNone() === undefined) return Buffer.alloc(size);
     const pool = ownPool();
-    if (pool.used + size > POOL_BYTES) [pool.memory, pool.used] = [new ArrayBuffer(POOL_BYTES), 0];
+    if (pool.used + size > pool.memory.byteLength)
+      [pool.memory, pool.used] = [new ArrayBuffer(POOL_BYTES), 0];
     const bytes = from(pool.memory, pool.used, size);
     pool.used += ALIGNMENT * Math.ceil(size / ALIGNMENT);
     return bytes;

@@ -15,7 +15,7 @@ import type { Kept } from "./kept.js";
 import { perNode, running, withCallback, type Callback } from "./loop.js";
 import { net } from "./net/module.js";
 import { newProcess, os, ownConsole } from "./process.js";
-import { asOwn, ownCopy, withOwnCopies } from "./stand-ins.js";
+import { ownCopy, withOwnCopies } from "./stand-ins.js";
 import { timerPromises, timers } from "./timers.js";
 import { httpModule, replaceHttp } from "./web/http.js";
 import { tls } from "./web/tls.js";
@@ -191,10 +191,10 @@ function load(name: string): unknown {
   }
   const refusals =
     refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
-  const simulated = SIMULATED[name]?.();
-  kept?.keep(simulated, 1);
-  const members = { ...refusals, ...(simulated && withOwnCopies(simulated)) };
-  return asOwn(Object.setPrototypeOf(members, Object.getPrototypeOf(refusals) as object));
+  const simulated = SIMULATED[name]?.() ?? {};
+  // Nodes share the prototypes of classes. The first load in a trial notes them.
+  if (kept?.has(refusals) === false) kept.keep([refusals, simulated], 2);
+  return withOwnCopies(simulated, refusals);
 }
 
 const loaded = perNode(() => new Map<string, unknown>());

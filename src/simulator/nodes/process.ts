@@ -7,7 +7,7 @@ import { addressOf, hostnameOf, LOOPBACK } from "./addresses.js";
 import { hrtime, uptimeMs } from "./clock.js";
 import { INSTEAD, refused } from "./errors.js";
 import { perNode, running, type Callback } from "./loop.js";
-import { withOwnCopies } from "./stand-ins.js";
+import { ownCopy } from "./stand-ins.js";
 import { ownStdio, print } from "./stdio.js";
 
 const MS_PER_S = 1000;
@@ -41,6 +41,14 @@ const MEMORY = {
 };
 const user = (): number => USER;
 
+const OBJECTS = {
+  versions: real.versions,
+  release: real.release,
+  features: real.features,
+  config: { target_defaults: {}, variables: {} },
+  hrtime,
+};
+
 const SHARED = {
   title: "node",
   platform: "linux",
@@ -49,13 +57,9 @@ const SHARED = {
   ppid: 0,
   execPath: "/usr/bin/node",
   version: real.version,
-  versions: real.versions,
-  release: real.release,
-  features: real.features,
   cwd: () => "/",
   umask: () => 0o22,
   nextTick: (callback: Callback, ...values: unknown[]) => real.nextTick(callback, ...values),
-  hrtime,
   uptime: () => uptimeMs() / MS_PER_S,
   memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
   constrainedMemory: () => 0,
@@ -67,7 +71,6 @@ const SHARED = {
   getgroups: () => [USER],
   argv0: "node",
   exitCode: undefined,
-  config: { target_defaults: {}, variables: {} },
   // Packages with add-ons look here for the C library.
   report: { getReport: () => ({ header: {}, sharedObjects: [] }) },
   ...Object.fromEntries(
@@ -86,13 +89,18 @@ const SHARED = {
   [Symbol.toStringTag]: "process",
 };
 
-/** Streams are made when they are first used. The getters are own properties, so that `import { stdout }` finds them. */
-const STREAMS = Object.fromEntries(
-  (["stdin", "stdout", "stderr"] as const).map((name) => [
-    name,
-    { get: () => ownStdio()[name], enumerable: true, configurable: true },
-  ]),
-);
+const onDemand = (name: string, get: () => unknown): [string, PropertyDescriptor] => {
+  function set(this: object, value: unknown): void {
+    Object.defineProperty(this, name, { value, writable: true });
+  }
+  return [name, { get, set, enumerable: true, configurable: true }];
+};
+
+/** These are made when they are first used. The getters are own properties, so that `import { stdout }` finds them. */
+const ON_DEMAND = Object.fromEntries([
+  ...(["stdin", "stdout", "stderr"] as const).map((name) => onDemand(name, () => ownStdio()[name])),
+  ...Object.entries(OBJECTS).map(([name, value]) => onDemand(name, () => ownCopy(name, value))),
+]);
 
 /** The variables that the node's modules asked for, and that were not set. */
 export const unsetVariables = perNode(() => new Set<PropertyKey>());
@@ -109,9 +117,7 @@ export function newProcess(getBuiltinModule: (name: string) => unknown): object 
   running().events = events;
   const argv = [SHARED.execPath, "/node.js"];
   const own = { env: new Proxy({}, ENV), argv, execArgv: [], getBuiltinModule };
-  Object.defineProperties(events, STREAMS);
-  const objects = { hrtime, versions: real.versions, release: real.release, config: SHARED.config };
-  return Object.assign(events, SHARED, withOwnCopies(objects), own);
+  return Object.defineProperties(Object.assign(events, SHARED, own), ON_DEMAND);
 }
 
 /** A Console takes 10 kB, and most nodes print nothing. */

@@ -4,6 +4,7 @@
  */
 import { perNode, type Callback } from "./loop.js";
 
+type Members = Record<string, unknown>;
 type Class = new (...values: never[]) => object;
 
 const BASES = Symbol("inheritable");
@@ -54,28 +55,33 @@ const copies = perNode(() => new Map<unknown, unknown>());
 
 /** The running node's copy of a stand-in. Node's own classes and constants, whose names are capitalised, stay as they are. */
 export function ownCopy(name: string, value: unknown): unknown {
+  if (!(value instanceof Object)) return value;
   const known = copies().get(value);
   if (known !== undefined) return known;
   let copy: object | undefined;
   if (typeof value === "function" && BASES in value) copy = copyOfClass(value as unknown as Class);
   else if (/^[A-Z]|^constants$/.test(name)) return value;
   else if (typeof value === "function") copy = copyOfFunction(value as Callback);
-  else if (value instanceof Object && value.constructor === Object) copy = withOwnCopies(value);
+  else if (value.constructor === Object) copy = withOwnCopies(value);
   if (copy === undefined) return value;
   copies().set(value, copy).set(copy, copy);
   return copy;
 }
 
-/** A new object with the running node's copy of each member. */
-export function withOwnCopies(members: object): object {
-  const descriptors = Object.getOwnPropertyDescriptors(members);
-  for (const [name, each] of Object.entries(descriptors))
-    if ("value" in each) each.value = ownCopy(name, each.value);
-  return Object.defineProperties({}, descriptors);
-}
-
-/** Marks an object that the running node already has for itself. */
-export function asOwn<T>(value: T): T {
-  copies().set(value, value);
-  return value;
+/**
+ * An object of the running node, with the members of both arguments. Nodes use few members of a module, so each is copied
+ * when it is first read.
+ */
+export function withOwnCopies(shared: object, others: object = {}): object {
+  const members = Object.create(Object.getPrototypeOf(others) as object) as Members;
+  const copy = new Proxy(Object.assign(members, others, shared), {
+    get: (_, name: string) => {
+      const value = members[name];
+      return value === (shared as Members)[name] && typeof name === "string"
+        ? ownCopy(name, value)
+        : value;
+    },
+  });
+  copies().set(copy, copy);
+  return copy;
 }

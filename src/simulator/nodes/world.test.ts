@@ -203,6 +203,30 @@ describe("a trial", () => {
       expect(printed(node)).toEqual(["1 false undefined undefined", `node-${node} Symbol(news)`]);
   });
 
+  it("lets nothing pass through the stand-ins, to another node or to the next trial", async () => {
+    const start = `(_, need) => {
+      const [stream, util] = [need("stream"), need("util")];
+      const holders = [setTimeout, queueMicrotask, performance, performance.now, crypto.subtle, navigator, fetch, WebSocket,
+        process.hrtime, process.versions, process.stdout, need("timers").setInterval, need("net").Server, need("net").connect,
+        need("http").globalAgent, need("fs").readFile, need("fs").promises, need("dns").lookup, need("zlib").gzip];
+      const pool = Buffer.from("abc");
+      console.log(holders.filter((each) => "own" in each).length, pool.byteOffset, Buffer.from(pool.buffer).filter(Boolean).length,
+        stream.getDefaultHighWaterMark(true), util.inspect.defaultOptions.depth, setTimeout === need("timers").setTimeout);
+      for (const each of holders) each.own = 1;
+      setTimeout(() => {
+        console.log(holders.every((each) => each.own === 1) && setTimeout.own === need("fs/promises").own);
+        stream.setDefaultHighWaterMark(true, 99);
+        util.inspect.defaultOptions.depth = 7;
+      }, 1000);
+    }`;
+    const [one, again] = [
+      await runNodes(start, { seconds: 3 }),
+      await runNodes(start, { seconds: 3 }),
+    ];
+    expect(one.printed(0)).toEqual([expect.stringMatching(/^0 \d+ \d+ 16 2 true$/), "true"]);
+    expect([one.printed(1), again.printed(0)]).toEqual([one.printed(0), one.printed(0)]);
+  });
+
   it("keeps the disk through a crash, but no timer, unless the disk is cleared", async () => {
     const start: Start = ({ disk }) => {
       const state = disk.get<{ starts: Uint8Array }>("state") ?? { starts: new Uint8Array(1) };

@@ -52,7 +52,7 @@ async function useHttp(need: Need, log: (line: string) => void): Promise<void> {
   log(String(await once(zlib.createInflate().end("wrong"), "error")));
   server.closeAllConnections();
   await once(server.close(), "close");
-  log(String(await once(http.get(url), "error")).replace(/\d+$/, ""));
+  log(String(await once(http.get(url, { agent: false }), "error")).replace(/\d+$/, ""));
 }
 
 it("has the answers, errors and timeouts of real Node, and starts no real work", async () => {
