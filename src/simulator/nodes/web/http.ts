@@ -36,7 +36,7 @@ class Client implements Progress {
   }
 }
 
-function serverOn(Base: typeof net.Server, event: string) {
+function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
   return class Server extends Base {
     declare timeout: number;
     declare headersTimeout: number;
@@ -105,7 +105,7 @@ const SERVERS = {
   http: serverOn(net.Server, "connection"),
   https: serverOn(tls.Server, "secureConnection"),
 };
-type Name = keyof typeof SERVERS;
+type Name = "http" | "https";
 
 const realOf = (name: Name) => process.getBuiltinModule(`node:${name}`) as typeof Http;
 
