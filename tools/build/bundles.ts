@@ -93,7 +93,10 @@ export const BUNDLES: Part = {
     // A user's protocol is compiled again when the compiler of steps has changed.
     writeFileSync(
       "dist/compiler.key",
-      keyOf(["src/simulator/compile", "assembly"].flatMap(listSources)),
+      keyOf([
+        ...["src/simulator/compile", "assembly"].flatMap(listSources),
+        "src/shared/kernels/step-checks.ts",
+      ]),
     );
   },
 };

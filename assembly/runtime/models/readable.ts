@@ -1,12 +1,22 @@
 /** What lowered steps call for sizes, `Math`, `seeded` and some members of a node. See src/simulator/compile/lower. */
-import { div32, getU32, toF64, toU32 } from "../../memory";
+import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
 import { permute, permuteInverse } from "../../kernels/permutation";
 import { threefry, threefrySecond } from "../../kernels/random";
-import { EVENT_CLOCK, GRAPH, NODES, OFFSETS_AT, PERIOD, ROUND, SEED, SIZES, TARGETS_AT, TICK } from "../layout/context";
+import { EVENT_CLOCK, GRAPH, NODES, OFFSETS_AT, PERIOD, RANDOM_CALLS, ROUND, SEED, SHARD, SIZES, TARGETS_AT, TICK } from "../layout/context";
 import { nextMessage, openInbox } from "../messages/mailbox";
 import { exponential, naturalLog } from "../numbers/math";
 import { chosenPeer } from "../peers/peers";
 import { since } from "../rumor/infection";
+
+/** The random stream of `node.random()`. Its low bits number the shard. */
+const CALLS: u32 = 0x88000000;
+
+/** A new random number between 0 and 1, both excluded. A shard's steps run in one order, with any number of workers. */
+export function nextRandom(c: u32): f64 {
+  const call = getU32(c, RANDOM_CALLS);
+  setU32(c, RANDOM_CALLS, call + 1);
+  return (toF64(threefry(getU32(c, SEED), CALLS | getU32(c, SHARD), getU32(c, TICK), call)) + 0.5) / 4294967296.0;
+}
 
 /** An entry of the table of sizes that the host computes from a model. */
 export function modelSize(c: u32, index: u32): u32 {

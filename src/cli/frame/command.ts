@@ -4,7 +4,9 @@
  */
 import type { Command } from "commander";
 import { checkChoice } from "../../shared/check.js";
+import { withWarnings } from "../../shared/step-findings.js";
 import { withWaits } from "../../shared/waits.js";
+import { createProgress } from "../terminal/progress.js";
 import { createContext, type Context } from "./context.js";
 import type { Host } from "./host.js";
 import { deliver, type OutputFlags, type Result } from "./result.js";
@@ -77,7 +79,19 @@ export function addCommand(
   command.action(async (...given: unknown[]) => {
     const flags = command.opts<OutputFlags>();
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
-    const result = await withWaits(context.note, () => run(context, ...(given as never[])));
+    // These lines may come while progress is shown. A warning is printed even with --quiet.
+    const [notes, warnings] = [
+      context.progress(),
+      createProgress(context.stderr, false, context.clock),
+    ];
+    const result = await withWaits(
+      (line) => notes.note(line),
+      () =>
+        withWarnings(
+          (text) => warnings.note(`warning: ${text}`),
+          () => run(context, ...(given as never[])),
+        ),
+    );
     invocation.setExitCode(await deliver(result, flags, context));
   });
 }

@@ -3,16 +3,12 @@
  * steps uses only TypeScript, unless the user has chosen a backend or asks about speed.
  */
 import { findProtocol } from "../../protocols/registry.js";
-import { sum } from "../../shared/statistics/sum.js";
 import { hasModule } from "../../simulator/compile/folder.js";
+import { isSmallRun } from "../../simulator/run/check-steps.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import { resolveVariants, type ResolvedVariant } from "../../simulator/scenario/resolve.js";
 
-/** Nodes times trials, of all scenarios. TypeScript takes about as long for these as the compiler takes. */
-const SMALL_WORK_MAX = 50_000;
-/** A trial that may be longer counts as several. */
-const USUAL_ROUNDS_MAX = 1000;
 /** The only measures that differ between the backends. */
 const TIMED = /\b(elapsedMs|nsPerNodeRound)\b/;
 
@@ -35,7 +31,7 @@ export function asSmallRun(suite: LoadedSuite, flags: SettingsLayer): LoadedSuit
   );
   if (protocols.every(hasModule) || protocols.some(({ program }) => program)) return undefined;
   const variants = suite.scenarios.flatMap((layer) => resolveVariants([layer, flags]).variants);
-  if (variants.some(caresForBackend) || sum(variants, workOf) > SMALL_WORK_MAX) return undefined;
+  if (variants.some(caresForBackend) || !isSmallRun(variants.map(sizeOf))) return undefined;
   const scenarios = suite.scenarios.map((layer) => ({
     ...layer,
     settings: { ...layer.settings, backend: "ts" as const },
@@ -47,6 +43,6 @@ function caresForBackend({ settings: { backend, goals = [], answer = [] } }: Res
   return backend !== undefined || [...goals, ...answer].some((text) => TIMED.test(text));
 }
 
-function workOf({ scenario: { nodes, trials }, settings }: ResolvedVariant): number {
-  return nodes * trials * Math.max(1, (settings.stop?.maxRounds ?? 0) / USUAL_ROUNDS_MAX);
+function sizeOf({ scenario: { nodes, trials }, settings }: ResolvedVariant) {
+  return { nodes, trials, maxRounds: settings.stop?.maxRounds ?? 0 };
 }

@@ -11,8 +11,9 @@ import type { RunRecord } from "../../records/run/record.js";
 import { recordText } from "../../records/record-text.js";
 import { ownModules } from "../records/own-modules.js";
 import { addModuleFor, loadProtocol, loadSteps } from "../../simulator/run/own-protocol.js";
+import { runChecked } from "../../simulator/run/check-steps.js";
 import { checkRecordSize } from "../../simulator/run/record-size.js";
-import { slotsOf, runScenario } from "../../simulator/run/run-scenario.js";
+import { slotsOf } from "../../simulator/run/run-scenario.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
@@ -219,7 +220,7 @@ async function runAll(
       print(seed, output);
     };
     try {
-      keep(await runScenario(scenario, { onProgress, onFailure, onSaid, signal, command }));
+      keep(await runChecked(scenario, { onProgress, onFailure, onSaid, signal, command }));
     } catch (error) {
       failures.push(error as Error);
     } finally {

@@ -15,6 +15,7 @@ import { sweepId, sweepRecord } from "../../simulator/run/sweeps/sweep-record.js
 import type { SweepTask } from "../../simulator/run/sweeps/sweep.js";
 import { runSearch, type TuneOptions } from "../../simulator/run/sweeps/tune.js";
 import { openSuite } from "../../simulator/run/suite.js";
+import { checkSwept } from "../../simulator/run/check-steps.js";
 import { RUN } from "../../simulator/settings/table.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable } from "../terminal/files.js";
@@ -67,6 +68,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
       titleOf: ({ values }) => combinationText(sweep, values),
     }),
   );
+  if (!interrupted) await checkSwept(tasks, runs);
   const command = commandText(context.args);
   const finished = sweepRecord({
     title: titleOf(suite, layer),

@@ -25,6 +25,8 @@ export interface Backend {
   readonly kernels: Kernels;
   /** @param symbol the protocol's prefix; throws when the module does not export its steps. */
   steps(symbol: string): Steps;
+  /** Only checked steps have it; see step-checks.ts. */
+  readonly takeWarnings?: (() => Record<string, string>) | undefined;
 }
 
 /** Looks up the functions of a protocol among a module's exports. */

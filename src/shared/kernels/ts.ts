@@ -8,6 +8,7 @@ import type { listen } from "./witness.js";
 
 export interface Bundle extends Kernels {
   bindMemory(buffer: ArrayBufferLike): void;
+  readonly takeWarnings?: Backend["takeWarnings"];
 }
 
 /** The bundle that reports every message to a witness, and the parts of it that the witness uses. */
@@ -42,9 +43,12 @@ async function loadBundle(name: string, built: string | undefined): Promise<Bund
 
 function bound(bundle: Bundle, memory: WebAssembly.Memory): Backend {
   bundle.bindMemory(memory.buffer);
+  // A trial that failed has left its own.
+  bundle.takeWarnings?.();
   return {
     name: "ts",
     kernels: bundle,
+    takeWarnings: bundle.takeWarnings,
     steps: (symbol) => findSteps(bundle as unknown as Record<string, unknown>, symbol),
   };
 }

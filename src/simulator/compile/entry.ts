@@ -31,9 +31,15 @@ const PASSED = {
 /**
  * @param text of steps.ts
  * @param place how the module names steps.ts
+ * @param isChecked true: the checks of the steps are told whose handler runs
  * @returns "" when steps.ts lacks the functions that the engine calls
  */
-export function entryText(protocol: Protocol, text: string, place: string): string {
+export function entryText(
+  protocol: Protocol,
+  text: string,
+  place: string,
+  isChecked = false,
+): string {
   const laws = protocol.notesLaws === true ? [] : Object.keys(protocol.never ?? {});
   const has = (name: string): boolean =>
     Object.hasOwn(HOOKS, name) ? hasHook(text, name, laws) : hasExport(text, name);
@@ -49,6 +55,10 @@ export function entryText(protocol: Protocol, text: string, place: string): stri
   const check = laws.length === 0 ? "" : `${symbol}Check(c, node);`;
   const call: Call = (name, ...more) =>
     has(name) ? `${symbol}Steps.${name}(${["c", ...more].join(", ")})` : "";
+  const asNode = (handler: string): string =>
+    isChecked
+      ? `{ acting(node); ${symbol}Steps.${handler}; acting(0xffffffff); }`
+      : `${symbol}Steps.${handler};`;
   const start = text.includes(`function ${START_NODE}(`) ? `${symbol}Steps.${START_NODE}` : "";
   // Own loops and hooks may have work in any tick, and may change any node. So all nodes are checked after each tick.
   const runsEachTick = ["receive", "act", ...Object.keys(HOOKS)].some(has);
@@ -57,9 +67,9 @@ export function entryText(protocol: Protocol, text: string, place: string): stri
     `import * as ${symbol}Steps from "${place}";\n`,
     passed.length === 0 ? "" : `export { ${passed.join(", ")} } from "${place}";\n`,
     lawsText(symbol, laws),
-    hasTurns && !has("handleTurns") ? turnLoop(symbol, check) : "",
+    hasTurns && !has("handleTurns") ? turnLoop(symbol, check, asNode) : "",
     hasTurns && has("handleTurns") ? turnBatches(symbol, start, call) : "",
-    has("receive") ? "" : receiveLoop(symbol, { check, start, hasTurns, isRumor }, call),
+    has("receive") ? "" : receiveLoop(symbol, { check, start, hasTurns, isRumor, asNode }, call),
     has("act") ? "" : (hasTurns ? actLoop : actWithoutTurns)(symbol, isRumor, call),
     runsEachTick || has("nextWork") ? "" : turnsText(symbol),
     isScanned ? `export function ${symbol}Never(c: u32): void {\n  ${EACH_NODE} ${check}\n}\n` : "",
@@ -79,6 +89,8 @@ interface Receiving {
   readonly start: string;
   readonly hasTurns: boolean;
   readonly isRumor: boolean;
+  /** The statement that calls a handler of `node`. */
+  readonly asNode: (handler: string) => string;
 }
 
 /** A batch is the address of its first entry. It ends at TAKEN_END. */
@@ -108,7 +120,7 @@ function receiveLoop(symbol: string, steps: Receiving, call: Call): string {
 `;
 }
 
-function singleMessages(symbol: string, { check, hasTurns }: Receiving): string {
+function singleMessages(symbol: string, { check, hasTurns, asNode }: Receiving): string {
   const turn = `if (messageKind(m) == TIMER) {
         if (timerFires(c, m, node) == 1) ${symbol}Turns(c, m, m + 4);
       } else `;
@@ -116,7 +128,7 @@ function singleMessages(symbol: string, { check, hasTurns }: Receiving): string 
       const node = messageTo(m);
       if (marks != 0 && getBit(marks, node) == 0 && !isReceived(c, m)) continue;
       sawTaken(c, m);
-      ${hasTurns ? turn : ""}${symbol}Steps.onMessage(c, node, m);
+      ${hasTurns ? turn : ""}${asNode("onMessage(c, node, m)")}
       ${check}
     }`;
 }
@@ -166,11 +178,11 @@ function actWithoutTurns(symbol: string, isRumor: boolean, call: Call): string {
  * Runs the turns of a list of nodes. It is the only caller of onTurn, so the optimiser copies onTurn into the loop. The
  * first word of a random timer is such a list.
  */
-function turnLoop(symbol: string, check: string): string {
+function turnLoop(symbol: string, check: string, asNode: Receiving["asNode"]): string {
   return `function ${symbol}Turns(c: u32, list: u32, end: u32): void {
   for (let at = list; at != end; at += 4) {
     const node = loadU32(at);
-    ${symbol}Steps.onTurn(c, node);
+    ${asNode("onTurn(c, node)")}
     ${check}
   }
 }

@@ -46,13 +46,15 @@ export function loweredFiles(folder: string, words: Vocabulary | undefined): Low
   return { lowered, hasPortable };
 }
 
-/** The protocol with steps that throw where an index lies outside its list. Only the TypeScript backend has them. */
-export function withIndexChecks(protocol: Protocol): Protocol {
+/** The protocol with steps that have the checks of lower/checks.ts. Only the TypeScript backend has them. */
+export function withIndexChecks(protocol: Protocol, folder = CHECKED): Protocol {
   const { built, model } = protocol;
   return built === undefined || model === undefined
     ? protocol
-    : { ...protocol, built: join(built, CHECKED) };
+    : { ...protocol, built: join(built, folder) };
 }
 
 /** Folder of these steps among the compiled files. */
 export const CHECKED = "checked";
+/** The same steps for a user's own runs. A read outside a list, or of a null, is only a warning there. */
+export const TOLERANT = "tolerant";

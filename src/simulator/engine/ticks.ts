@@ -321,6 +321,7 @@ function runShard(stage: Stage, { from, until, closing }: Stretch, shard: number
     words[c + CONTEXT.TICK] = tick;
     words[c + CONTEXT.DRAWN_BLOCK] = 0xffffffff;
     words[c + CONTEXT.POSTED] = 0;
+    words[c + CONTEXT.RANDOM_CALLS] = 0;
     if (changing !== undefined && tick >= changing.due) changing.pass(tick + 1, context);
     if (posts.isStaged) openBatches(words, c, posts);
     const forgetting = surroundings.write(tick);
@@ -403,6 +404,7 @@ function startShards(stage: Stage): void {
   surroundings.write(0);
   eachShard(stage, (shard) => {
     run.words[(context >>> 2) + CONTEXT.POSTED] = START_POSTS;
+    run.words[(context >>> 2) + CONTEXT.RANDOM_CALLS] = START_POSTS;
     steps.start?.(context);
     sendPosted(stage);
     kernels.endDepartures(context);

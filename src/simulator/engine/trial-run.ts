@@ -49,6 +49,8 @@ export interface TrialResult {
   readonly elapsedMs: number;
   /** Parts of elapsedMs, for a model that times its kernels. */
   readonly kernelMs?: KernelTimes;
+  /** What checked steps have found suspicious. */
+  readonly warnings?: Readonly<Record<string, string>>;
   /** Messages that full queues of links dropped, if any. */
   readonly queueDrops?: number;
   /** Connections that full tables closed while they had messages under way, if any. */

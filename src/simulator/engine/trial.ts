@@ -31,7 +31,8 @@ export function executeTrial(...trial: Trial): TrialResult {
 /** The same, for a result that goes to another thread. */
 export function runPacked(...[task, protocol, backend, memory]: Trial): PackedResult {
   const run = new TrialRun(task, backend, memory);
-  return run.team.lead(loopOf(run, protocol));
+  const result = run.team.lead(loopOf(run, protocol));
+  return backend.takeWarnings ? { ...result, warnings: backend.takeWarnings() } : result;
 }
 
 /** What each other thread of a trial does. */

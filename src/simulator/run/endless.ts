@@ -1,6 +1,7 @@
 /** Runs a first trial of new steps, which may contain an endless loop. */
 import { isDebugged } from "../../shared/debugged.js";
 import { Hangs } from "../../shared/errors.js";
+import { announceWarnings } from "../../shared/step-findings.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { workClock } from "./cpu-time.js";
 import type { TrialExecutor } from "./trials.js";
@@ -35,5 +36,7 @@ export async function runUntried(
       endless.reject(new Hangs("threads wait for each other without end"));
     }
   };
-  return await Promise.race([executor.runTrial(backend, seed, watch), endless.promise]);
+  const result = await Promise.race([executor.runTrial(backend, seed, watch), endless.promise]);
+  announceWarnings(result.warnings);
+  return result;
 }

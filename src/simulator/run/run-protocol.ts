@@ -4,8 +4,8 @@ import { TrialFailure } from "../../shared/errors.js";
 import { resolveParameters } from "../scenario/parameters.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
+import { runChecked } from "./check-steps.js";
 import { addModuleFor, loadSteps } from "./own-protocol.js";
-import { runScenario as runSession } from "./run-scenario.js";
 import { openProtocol } from "./suite.js";
 import type { RunHooks } from "./types.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -32,7 +32,7 @@ async function runResolved(scenario: Scenario, hooks: RunHooks): Promise<RunReco
   await addModuleFor(scenario);
   const causes: string[] = [];
   const { onFailure = (cause: string) => void causes.push(cause) } = hooks;
-  const record = await runSession(scenario, { ...hooks, onFailure });
+  const record = await runChecked(scenario, { ...hooks, onFailure });
   if (causes.length > 0) throw new TrialFailure(`${scenario.name}: ${causes[0]}`);
   return record;
 }

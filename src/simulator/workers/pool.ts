@@ -8,6 +8,7 @@ import { isDebugged } from "../../shared/debugged.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/control.js";
 import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
+import { StepFault } from "../../shared/step-findings.js";
 import type {
   SharedSetup,
   FinishedTrial,
@@ -179,6 +180,7 @@ function aborted(signal: AbortSignal | undefined, ended: AbortSignal): Promise<n
 function failureOf({ name, message, broken }: SentFailure): Error {
   if (name === "TrialAborted") return new TrialAborted();
   if (name === "InputError") return new InputError(message);
+  if (name === "StepFault") return new StepFault(message);
   if (broken !== undefined) return new BrokenLaw(message, broken);
   return new (name === "MailboxesFull" ? MailboxesFull : TrialFailure)(message);
 }

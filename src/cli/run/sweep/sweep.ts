@@ -8,6 +8,7 @@ import { openSweepJournal } from "../../../records/sweep/journal.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
+import { checkSwept } from "../../../simulator/run/check-steps.js";
 import { slotsFor, type RunTrials } from "../../../simulator/run/side-by-side.js";
 import { sweepId, sweepRecord } from "../../../simulator/run/sweeps/sweep-record.js";
 import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweeps/sweep.js";
@@ -62,6 +63,7 @@ export async function runSweep(
       }),
     "stopping; the same command continues from here",
   );
+  if (stopped !== EXIT.interrupted) await checkSwept(tasks, runs);
   const command = commandText(context.args);
   const { title } = suite;
   const record = sweepRecord({ title, command, environment, ranges, tasks, runs });

@@ -87,7 +87,7 @@ const n = 1; n++; ⇒ declare it with let ⇒ let n = 1; n++;
 var n = 1; ⇒ write let in place of var ⇒ let n = 1;
 node.view[0] = node.view[1]; ⇒ use copy(from) ⇒ node.view[0].copy(node.view[1]);
 const all = node.neighbours; ⇒ use it where you need it ⇒ for (const peer of node.neighbours) node.peer = peer;
-node.x = Math.random(); ⇒ node.draw(0) ⇒ node.x = node.draw(0);
+node.x = Math.random(); ⇒ node.random() ⇒ node.x = node.random();
 node.x = Math.log1p(1); ⇒ Math has floor, ⇒ node.x = Math.log(2);
 node.x = Math.flor(1); ⇒ did you mean floor? ⇒ node.x = Math.floor(1);
 node.x = node.pick(0, node.reals); ⇒ write node.reals[node.drawBelow(0, node.reals.length)] ⇒ node.x = node.reals[node.drawBelow(0, node.reals.length)];

@@ -1,4 +1,6 @@
 /** Operators on numbers. They give the values of JavaScript, except that the bits of numbers without a sign have none. */
+import { withoutNull } from "../vocabulary/shapes.js";
+import { checkedNumber } from "./checks.js";
 import { anyActs, checkNullTest, checkType, commonType, convert, fits, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
@@ -6,8 +8,6 @@ import type { Ast } from "./syntax.js";
 import { ANY, SMALL, bitsOf, constantOf, floatOf, fromFloat, isWithin } from "./whole.js";
 import { limitsOf, literal, rangeOf, whole, wordOf } from "./whole.js";
 import type { Range } from "./values.js";
-
-const COMPARISONS = ["==", "!=", "===", "!==", "<", "<=", ">", ">="];
 
 /** The type in which numbers are computed together. */
 export function numberType(values: readonly Value[]): string {
@@ -19,8 +19,11 @@ export const isUnsigned = ({ type, exact }: Value): boolean =>
   type !== "f64" && type !== "i32" && exact === undefined;
 
 /** `a sign b`. */
-export function compute(frame: Frame, node: Ast, sign: string, a: Value, b: Value): Value {
-  if (COMPARISONS.includes(sign)) return compare(frame, node, sign.slice(0, 2), a, b);
+export function compute(frame: Frame, node: Ast, sign: string, left: Value, right: Value): Value {
+  if (/^[=!]==?$/.test(sign)) return compare(frame, node, sign.slice(0, 2), left, right);
+  const a = checkedNumber(frame, node.left ?? node.operand, left);
+  const b = checkedNumber(frame, node.right ?? node, right);
+  if (/^[<>]=?$/.test(sign)) return compare(frame, node, sign, a, b);
   if (!/^([-+*/%&|^]|\*\*|<<|>>>?)$/.test(sign)) frame.file.refuse(node);
   checkType(frame, node.left ?? node, a.type, "f64");
   checkType(frame, node.right ?? node, b.type, "f64");
@@ -54,7 +57,13 @@ function compare(frame: Frame, node: Ast, sign: string, a: Value, b: Value): Val
   const isOutside = (each: Value): boolean =>
     each.exact !== undefined || !isWithin(rangeOf(each), limitsOf(type));
   const wanted = isNumber && !frame.file.wraps && [a, b].some(isOutside) ? "f64" : type;
-  const [x, y] = [convert(frame, node.left, a, wanted), convert(frame, node.right, b, wanted)];
+  // A null may be compared with a number that has a sign: it equals none.
+  const plain = (each: Value): Value =>
+    wanted === "f64" || wanted === "i32" ? { ...each, type: withoutNull(each.type) } : each;
+  const [x, y] = [
+    convert(frame, node.left, plain(a), wanted),
+    convert(frame, node.right, plain(b), wanted),
+  ];
   return { code: `(${x} ${sign} ${y})`, type: "bool", acts: anyActs(a, b) };
 }
 
@@ -128,7 +137,7 @@ function bitwise(frame: Frame, sign: string, a: Value, b: Value): Value {
 export function unary(frame: Frame, node: Ast): Value {
   const { sign } = node;
   if (!"-+~".includes(sign)) frame.file.refuse(node);
-  const value = valueOf(frame, node.operand);
+  const value = checkedNumber(frame, node.operand, valueOf(frame, node.operand));
   if (sign === "+") return numberOf(frame, node.operand, value);
   checkType(frame, node.operand, value.type, "f64");
   const acts = anyActs(value);
@@ -149,6 +158,6 @@ export function numberOf(frame: Frame, node: Ast, value: Value): Value {
   if (value.type === "bool")
     return { code: `((!!${value.code} ? 1 : 0) as u32)`, type: "u32", range: [0, 1], acts };
   checkType(frame, node, value.type, "f64");
-  const { local: _local, ...rest } = value;
+  const { local: _local, ...rest } = checkedNumber(frame, node, value);
   return { ...rest, type: numberType([value]), range: rangeOf(value) };
 }

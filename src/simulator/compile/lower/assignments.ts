@@ -1,6 +1,6 @@
 /** Assignments, `++` and `--`: as statements, and as values. */
 import { compute } from "./arithmetic.js";
-import { checkedValue, convert, everyOne, indexCode, shapeOf, valueOf, valuesOf } from "./frame.js";
+import { checkedOwner, convert, everyOne, indexCode, shapeOf, valueOf, valuesOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { fill, memberOf } from "./members.js";
@@ -88,7 +88,8 @@ function swap(frame: Frame, node: Ast): string {
 function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): Place {
   const { file } = frame;
   const target = given.kind === "Assertion" && given.toType === null ? given.expression : given;
-  if (target.kind.endsWith("Access")) return memberPlace(frame, target, before, waits);
+  if (target.kind.endsWith("Access"))
+    return memberPlace({ ...frame, changed: target }, target, before, waits);
   const old = valueOf(frame, target);
   const { local } = old;
   const name = target.kind === "Identifier" ? target.text : file.source(target);
@@ -108,7 +109,7 @@ function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): Pl
 
 function memberPlace(frame: Frame, target: Ast, before: string[], waits: boolean): Place {
   const { file } = frame;
-  const owner = checkedValue(frame, target.expression, valueOf(frame, target.expression));
+  const owner = checkedOwner(frame, target, valueOf(frame, target.expression));
   const member = memberOf(frame, target, owner);
   const { type, get, set } = member;
   if (set === undefined) {

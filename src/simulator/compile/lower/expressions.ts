@@ -1,16 +1,25 @@
 /** Lowers expressions. Functions declare their types, so the type of each expression follows in one pass. */
 import { meantName } from "../../../shared/check.js";
-import { PLAIN, portableType, withoutNull, type Member } from "../vocabulary/shapes.js";
+import {
+  PLAIN,
+  contextWord,
+  portableType,
+  withoutNull,
+  type Member,
+} from "../vocabulary/shapes.js";
 import { FOR_NAMES, ONLY_CONSTANTS, advised } from "./advice.js";
 import { compute, numberOf, unary } from "./arithmetic.js";
 import { assignment, effect } from "./assignments.js";
+import { warned } from "./checks.js";
 import { choose, condition, guarded, logical, refuseChain } from "./conditions.js";
 import {
   anyActs,
-  checkedValue,
+  checkedOwner,
   convert,
   everyOne,
+  fits,
   indexCode,
+  nullOf,
   shapeOf,
   shownType,
 } from "./frame.js";
@@ -33,7 +42,11 @@ export function expression(frame: Frame, node: Ast): Value {
     case "PropertyAccess":
       return named(frame, node);
     case "Call":
-      return named(frame, node.expression, node);
+      return named(
+        isChanging(node) ? { ...frame, changed: node.expression } : frame,
+        node.expression,
+        node,
+      );
     case "ElementAccess":
       return element(frame, node);
     case "True":
@@ -75,12 +88,16 @@ export function expression(frame: Frame, node: Ast): Value {
   }
 }
 
+/** The methods that change their list, set, record or node. */
+const CHANGING =
+  /^(add|delete|clear|copy|addAll|deleteAll|keepOnly|keepLarger|fill|sort|reverse|push|unshift|insert|pop|shift|remove|removeAt|inform|forget)$/;
+const isChanging = ({ expression: callee }: Ast): boolean =>
+  callee.kind === "PropertyAccess" && CHANGING.test(callee.property.text);
+
 /** The value before a dot or a bracket. */
 function ownerOf(frame: Frame, node: Ast): Value {
   const owner = expression(frame, node.expression);
-  return node.isNullable
-    ? guarded(frame, node, owner)
-    : checkedValue(frame, node.expression, owner);
+  return checkedOwner(frame, node, node.isNullable ? guarded(frame, node, owner) : owner);
 }
 
 function element(frame: Frame, node: Ast): Value {
@@ -108,7 +125,18 @@ function cast(frame: Frame, node: Ast): Value {
     !shapeOf(frame, value.type)?.isScope;
   if (portableType(type) !== "u32" || !isWhole)
     return { code: convert(frame, node.expression, value, type), type, acts };
-  return { code: value.type === "i32" ? wordOf(value) : value.code, type, acts };
+  // A message that is null may be written to.
+  if (value.type.endsWith("?") && !type.endsWith("?") && !fits(frame, type, "Message")) {
+    const code = warned(frame, node, "number", value.code, nullOf(frame, value.type));
+    return { code, type, acts, wasNullable: true };
+  }
+  const code = value.type === "i32" ? wordOf(value) : value.code;
+  const isNewNode = type === "Node" && value.type !== "Node" && frame.result !== undefined;
+  return {
+    code: isNewNode ? warned(frame, node, "node", code, contextWord("NODES")) : code,
+    type,
+    acts,
+  };
 }
 
 /** A name or a member; with `call` its call. */

@@ -1,6 +1,7 @@
 /** What is known at a place in the steps: the variables, and which types go together. */
 import { NONE, withoutNull, type Shape, type Vocabulary } from "../vocabulary/shapes.js";
 import { forTypes } from "./advice.js";
+import { checkedNumber, placeCode, warned } from "./checks.js";
 import { StepError, type StepFile } from "./source.js";
 import type { Ast } from "./syntax.js";
 import type { Guess, Guesses, Local, Value } from "./values.js";
@@ -12,7 +13,7 @@ export interface Frame {
   readonly scopes: Map<string, Local>[];
   /** Functions that the lowered file needs at its end, by name. */
   readonly functions: Map<string, string>;
-  /** true: an index outside its list throws. Only TypeScript can run such code. */
+  /** true: the code gets the checks of checks.ts. */
   readonly checksIndexes: boolean;
   /** Result of the function that is being lowered; undefined outside functions. */
   result: string | undefined;
@@ -22,6 +23,8 @@ export interface Frame {
   readonly held?: string[] | undefined;
   /** The line that the lowered text has reached. Code that goes to the end of the file has none. */
   readonly cursor?: { line: number } | undefined;
+  /** The target of the assignment, or the method such as `list.push`, that is being lowered. */
+  readonly changed?: Ast;
   /** Within `a?.b`: the conditions under which it has a value. */
   readonly guards?: string[];
   /** true: a constant stands for its value, and not for its name. */
@@ -115,56 +118,42 @@ export function fits(frame: Frame, given: string, wanted: string): boolean {
   return from !== "f64" && from !== "bool" && fits(frame, shape?.base ?? "u32", to);
 }
 
-/** Functions of checked steps. They are TypeScript, not portable. */
-export const CHECKS = {
-  checked$: `function checked$(index: u32, length: u32, place: string): u32 {
-  if (index < length) return index;
-  throw new RangeError(place + " must be below " + length + ", got " + (index == 0xffffffff ? "null" : index));
-}`,
-  present$: `function present$(value: u32, none: u32, place: string): u32 {
-  if (value != none) return value;
-  throw new RangeError(place + " is null");
-}`,
-  // Only a warning, because a hash may wrap on purpose.
-  negative$: `const warned$ = new Set();
-function negative$(value: f64, place: string): f64 {
-  if (value < 0 && !warned$.has(place) && warned$.add(place)) {
-    const advice = "declare an i32, or use Math.max(0, x); x >>> 0 wraps without this warning";
-    process.getBuiltinModule("fs").writeSync(2, "warning: " + place + " is " + value + ", which a u32 cannot hold; " + advice + "\\n");
-  }
-  return value;
-}`,
-};
-
-function placeCode({ file }: Frame, node: Ast, what = ""): string {
-  // A template must find no $ and no % in it.
-  const text = JSON.stringify(`${file.place(node)}: ${what}${file.source(node)}`);
-  return text.replaceAll("$", "\\x24").replaceAll("%", "\\x25").replaceAll("\u00a7", "\\xa7");
-}
-
-/** In checked steps: throws unless the value is below `bound`. */
-export function checkedIndex(
-  frame: Frame,
-  node: Ast,
-  code: string,
-  bound: string,
-  what = "",
-): string {
-  return frame.checksIndexes
-    ? `checked$(${code}, ${bound}, ${placeCode(frame, node, what)})`
-    : code;
-}
-
 export function nullOf(frame: Frame, type: string): string {
   return shapeOf(frame, type)?.isAddress === true ? "(0 as u32)" : NONE;
 }
 
-/** In checked steps: throws for a null. A message that is null may be written to. */
-export function checkedValue(frame: Frame, node: Ast, value: Value): Value {
-  if (!frame.checksIndexes || !value.type.endsWith("?") || fits(frame, value.type, "Message"))
-    return value;
-  const code = `present$(${value.code}, ${nullOf(frame, value.type)}, ${placeCode(frame, node)})`;
+/**
+ * In checked steps: throws for a null. A message that is null may be written to.
+ * @param isWrite true: a member of it is changed, so a `!` does not excuse it
+ */
+export function checkedValue(frame: Frame, node: Ast, value: Value, isWrite = false): Value {
+  const mayBeNull = value.type.endsWith("?") || (isWrite && value.wasNullable === true);
+  if (!frame.checksIndexes || !mayBeNull || fits(frame, value.type, "Message")) return value;
+  const code = `check$present(${value.code}, ${nullOf(frame, value.type)}, ${placeCode(frame, node)}, ${isWrite})`;
   return { code, type: withoutNull(value.type), acts: anyActs(value) };
+}
+
+/** true: the node is what `frame.changed` changes, or leads to it, as `a.b` does in `a.b[i].c = 1`. */
+export function isChanged({ changed }: Frame, node: Ast): boolean {
+  let part = changed;
+  while (part !== undefined && part !== node) part = part.expression;
+  return part !== undefined;
+}
+
+/** In checked steps: checks the value before the dot or the bracket of `access`. */
+export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
+  if (!frame.checksIndexes) return given;
+  const { local, type } = given;
+  const node = access.expression;
+  let owner = access.isNullable
+    ? given
+    : checkedValue(frame, node, given, isChanged(frame, access));
+  const through = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
+  if (local?.isReference === true && local.isOuter !== true)
+    owner = through(warned(frame, node, "unmoved", owner.code, `${given.code}$$since`));
+  if (isChanged(frame, access) && fits(frame, type, "Node"))
+    owner = through(warned(frame, frame.changed!, "changed", owner.code));
+  return owner;
 }
 
 /** @throws StepError unless the value fits the type */
@@ -194,10 +183,10 @@ function unsigned(frame: Frame, node: Ast, value: Value): string {
   // Checked steps must have the same variables as the others.
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
-  const warned = `negative$(${exact}, ${placeCode(frame, node)})`;
-  if (acts !== true) return `(${warned}, ${code})`;
-  if (value.isClamped === true) return `$floor_f64(${warned})`;
-  return isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]) ? `word$(${warned})` : code;
+  const checked = warned(frame, node, "unsigned", exact);
+  if (acts !== true) return `(${checked}, ${code})`;
+  if (value.isClamped === true) return `$floor_f64(${checked})`;
+  return isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]) ? `word$(${checked})` : code;
 }
 
 /** The code of a value that is stored as a type. */
@@ -213,9 +202,10 @@ export function convert(frame: Frame, node: Ast, value: Value, wanted: string): 
   if (type === "null") return nullOf(frame, wanted);
   if (shapeOf(frame, wanted) && !wanted.endsWith("?"))
     return checkedValue(frame, node, { code, type }).code;
-  if (wanted === "f64") return floatOf(frame, value);
-  if (wanted === "i32") return bitsOf(value, wanted);
-  return withoutNull(wanted) === "u32" ? unsigned(frame, node, value) : code;
+  const plain = wanted.endsWith("?") ? value : checkedNumber(frame, node, value);
+  if (wanted === "f64") return floatOf(frame, plain);
+  if (wanted === "i32") return bitsOf(plain, wanted);
+  return withoutNull(wanted) === "u32" ? unsigned(frame, node, plain) : code;
 }
 
 /** The code of an index. One below 0 lies outside of every list. */

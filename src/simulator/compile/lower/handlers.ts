@@ -56,7 +56,10 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
     );
   const value = read(frame, `${called}(c$${passed.join("")})`, returned);
   return {
-    code: result === "void" ? value.code : convert(frame, found.node, value, result),
+    code:
+      result === "void"
+        ? value.code
+        : convert({ ...frame, file: found.file }, found.node.name, value, result),
     type: result,
     node: found.node,
   };

@@ -1,11 +1,11 @@
 /** The calls on lists that no template can express: those with a callback or with a literal, and the random choice. */
 import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
-import { checkedIndex, codeAs, convert, everyOne, shapeOf, shownType, valueOf } from "./frame.js";
+import { codeAs, everyOne, shapeOf, shownType, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { callback } from "./functions.js";
-import { fill } from "./members.js";
+import { fill, getterOf } from "./members.js";
 import { after, hold, sequence } from "./order.js";
 import type { Ast } from "./syntax.js";
 
@@ -62,7 +62,7 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
 }
 
 /** `node.pick(number, list)`: the entry at `node.drawBelow(number, list.length)`, or null. */
-export function pick(frame: Frame, call: Ast, { get, bound }: Member, self: Value): Value {
+export function pick(frame: Frame, call: Ast, member: Member, self: Value): Value {
   const { file } = frame;
   const [first, second] = call.args;
   const wrong = (): never =>
@@ -72,12 +72,7 @@ export function pick(frame: Frame, call: Ast, { get, bound }: Member, self: Valu
     );
   if (call.args.length !== 2) wrong();
   const before: string[] = [];
-  const number = checkedIndex(
-    frame,
-    first!,
-    convert(frame, first!, valueOf(frame, first!), "u32"),
-    bound!,
-  );
+  const number = codeAs(frame, first!, "u32");
   const [node, which, list] = [self, { code: number, type: "u32" }, valueOf(frame, second!)].map(
     (each) => hold(frame, call, each, before),
   );
@@ -95,7 +90,10 @@ export function pick(frame: Frame, call: Ast, { get, bound }: Member, self: Valu
   const index = hold(
     frame,
     call,
-    { code: fill(frame, call, get, node!, [which!.code, count]), type: "u32" },
+    {
+      code: fill(frame, call, getterOf(frame, call, member), node!, [which!.code, count]),
+      type: "u32",
+    },
     drawn,
   );
   const chosen = after(drawn, {

@@ -5,8 +5,9 @@
 import { InputError, inLines } from "../../../shared/errors.js";
 import { hasHook } from "../hooks.js";
 import { ONLY_CONSTANTS } from "./advice.js";
+import { CHECKS } from "./checks.js";
 import { expression } from "./expressions.js";
-import { CHECKS, attempt, type Frame } from "./frame.js";
+import { attempt, type Frame } from "./frame.js";
 import type { Guesses } from "./values.js";
 import { functionText } from "./functions.js";
 import { beginning, checkHandlers, checkHooks, deliverText, startNodeText } from "./handlers.js";
@@ -21,7 +22,7 @@ interface LowerOptions {
   readonly steps: string;
   /** true: it is a protocol's steps.ts, so it gets the functions for the engine that it lacks. */
   readonly isMain?: boolean;
-  /** true: an index outside its list throws a RangeError with the place. Only TypeScript can run the result. */
+  /** true: adds the checks of checks.ts. Only TypeScript can run the result. */
   readonly checksIndexes?: boolean;
   /** true: the errors of the files that it imports are reported too. */
   readonly withImports?: boolean;
@@ -44,7 +45,11 @@ export function lowering(sources: Sources): Lower {
     words: file.words!,
     scopes: [],
     functions: new Map(
-      Object.entries({ ...file.words!.functions, ...NUMBER_FUNCTIONS, ...CHECKS }),
+      Object.entries({
+        ...file.words!.functions,
+        ...NUMBER_FUNCTIONS,
+        ...(checksIndexes && { ...file.words!.checkedFunctions, ...CHECKS }),
+      }),
     ),
     checksIndexes,
     result: undefined,

@@ -1,6 +1,7 @@
 /** `Math` and `Number`, so that both backends compute the same. */
 import { meantName } from "../../../shared/check.js";
 import { isUnsigned, numberOf, numberType, power, signed } from "./arithmetic.js";
+import { checkedNumber, warned } from "./checks.js";
 import { anyActs, checkType, valuesOf, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { after, hold } from "./order.js";
@@ -20,9 +21,9 @@ const ofFloat =
   });
 
 function rounding(name: string): Rule {
-  return (frame, [value], node) => {
+  return (frame, [value], call) => {
     const [x, acts] = [floatOf(frame, value!), anyActs(value!)];
-    if (isUnsigned(value!)) return numberOf(frame, node, value!);
+    if (isUnsigned(value!)) return numberOf(frame, call, value!);
     const exact = `Math.${name}(${x})`;
     const [a, b] = value!.quotient ?? [];
     if (a && b && [a, b].every(isUnsigned) && (name === "floor" || name === "trunc")) {
@@ -30,7 +31,9 @@ function rounding(name: string): Rule {
       const code =
         frame.result === undefined && isFinite
           ? `((${a.code} / ${b.code}) >>> 0)`
-          : `${isFinite ? "$div32" : "quotient$"}(${a.code}, ${b.code})`;
+          : isFinite
+            ? `$div32(${a.code}, ${b.code})`
+            : `quotient$(${a.code}, ${warned(frame, call, "divisor", b.code)})`;
       const most = isFinite ? Math.floor(rangeOf(a)[1] / rangeOf(b)[0]) : Infinity;
       return whole(frame, { code, type: "u32", exact, range: [0, most], acts });
     }
@@ -161,7 +164,7 @@ export function math(frame: Frame, node: Ast, name: string, call: Ast | undefine
   if (name === "Math.random")
     file.fail(
       node,
-      "Math.random would give other results in each run; node.draw(0) is a random number from 0 to 1",
+      "Math.random would give other results in each run; node.random() is a random number from 0 to 1",
     );
   if (!Object.hasOwn(FUNCTIONS, name)) {
     const [owner, member] = name.split(".") as [string, string];
@@ -178,7 +181,7 @@ export function math(frame: Frame, node: Ast, name: string, call: Ast | undefine
   const { args } = call ?? file.fail(node, `${name} must be called`);
   if (count === 0 ? args.length === 0 : args.length !== count)
     file.fail(node, `${name} takes ${["numbers", "one number", "two numbers"][count]}`);
-  const values = valuesOf(frame, args);
+  const values = valuesOf(frame, args).map((each, i) => checkedNumber(frame, args[i]!, each));
   for (const [i, { type }] of values.entries()) checkType(frame, args[i]!, type, "f64");
-  return rule(frame, values, node);
+  return rule(frame, values, call!);
 }

@@ -2,6 +2,7 @@
 import type { Model } from "../../../protocols/model.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
 import { isGathered, sampleName } from "../../../protocols/shared/gathered.js";
+import { warned } from "./checks.js";
 import { convert, type Frame } from "./frame.js";
 import { beginning, engineCall, startedAt } from "./handlers.js";
 
@@ -110,7 +111,12 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
       value.type === "bool" ? `(${value.code} ? 1.0 : 0.0)` : convert(frame, node, value, "f64");
     const of = typeof given === "string" ? undefined : given.of;
     if (isGathered(of)) return setSample(frame, name, code);
-    return `$${of === "min" ? "lower" : of === "max" ? "raise" : "add"}Cell(c$, ${cells.indexOf(name)}, ${code});`;
+    if (of !== "min" && of !== "max") return add(cells.indexOf(name), code);
+    const found = frame.file.find(name);
+    const checked = found
+      ? warned({ ...frame, file: found.file }, found.node.name, "extreme", code)
+      : code;
+    return `$${of === "min" ? "lower" : "raise"}Cell(c$, ${cells.indexOf(name)}, ${checked});`;
   });
   return cells.includes("upNodes") ? [add(cells.indexOf("upNodes")), ...parts] : parts;
 }

@@ -2,15 +2,8 @@
 import { meantName } from "../../../shared/check.js";
 import { INDEX, PLACE, type Argument, type Member } from "../vocabulary/shapes.js";
 import { FOR_MEMBERS, advised } from "./advice.js";
-import {
-  checkedIndex,
-  convert,
-  everyOne,
-  indexCode,
-  shapeOf,
-  shownType,
-  valueOf,
-} from "./frame.js";
+import { checkedIndex, placeCode } from "./checks.js";
+import { convert, everyOne, indexCode, isChanged, shapeOf, shownType, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { after, inOrder } from "./order.js";
@@ -52,7 +45,12 @@ export function fill(
   return template.replace(/%([@\d])/g, (_, what: string) => {
     if (what === "0") return self.code;
     if (what === "1" && bound !== undefined) {
-      return checkedIndex(frame, node, given[0]!, own(bound), "the index of ");
+      const isWrite = isChanged(frame, node.kind === "Call" ? node.expression : node);
+      return checkedIndex(frame, node, given[0]!, {
+        bound: own(bound),
+        isWrite,
+        what: "the index of ",
+      });
     }
     if (what !== "@") return given[Number(what) - 1]!;
     if (self.local?.isFixed !== true) return own(row!.address);
@@ -61,21 +59,22 @@ export function fill(
   });
 }
 
+/** The template that reads a member. */
+export function getterOf(frame: Frame, node: Ast, { get, checkedSelf }: Member): string {
+  if (!frame.checksIndexes || checkedSelf === undefined) return get;
+  return get.replace("%0", () => checkedSelf.replace("%p", () => placeCode(frame, node)));
+}
+
 /** The value of a member. The owner and the arguments are evaluated once, and in their order. */
 export function apply(frame: Frame, node: Ast, member: Member, operands: readonly Value[]): Value {
   const before: string[] = [];
+  const template = getterOf(frame, node, member);
   // Only checked steps use the bound, but all steps must have the same variables.
-  const [self, ...given] = inOrder(
-    frame,
-    node,
-    member.get + (member.bound ?? ""),
-    operands,
-    before,
-  );
+  const [self, ...given] = inOrder(frame, node, template + (member.bound ?? ""), operands, before);
   const code = fill(
     frame,
     node,
-    member.get,
+    template,
     self!,
     given.map((each) => each.code),
     member,

@@ -7,7 +7,8 @@ import {
   type Member,
   type Sending,
 } from "../vocabulary/shapes.js";
-import { checkedIndex, codeAs, everyOne, type Frame } from "./frame.js";
+import { checkedIndex, placeCode } from "./checks.js";
+import { codeAs, everyOne, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { argumentsOf } from "./members.js";
 import type { Ast } from "./syntax.js";
@@ -69,6 +70,19 @@ function postCode(
   return after === "0" ? `$post(${first})` : `$postAfter(${first}, after)`;
 }
 
+/** In checked steps: the statement that checks the receivers of a send, and the place that it reports. */
+function checkOf(frame: Frame, call: Ast, { route, letter }: Sending) {
+  if (!frame.checksIndexes) return undefined;
+  if (route === "gossip") {
+    const code = `check$chose($drawTick(c$), from, ${letter.kind}, place$); `;
+    return { code, place: placeCode(frame, call.expression) };
+  }
+  // A model with links declares which of its messages go to any node.
+  if (route !== "send" || "link" in frame.words.shapes["Message"]!.members) return undefined;
+  const place = placeCode(frame, call.args[0]!, "the receiver ");
+  return { code: "checkNeighbour$(c$, from, to, place$); ", place };
+}
+
 /** `node.send.kind(to, { members }, { options })` and its like. */
 export function send(
   frame: Frame,
@@ -79,7 +93,13 @@ export function send(
   const { letter, route, members, refusals, writes } = sends!;
   const first = argumentsOf(frame, call, takes, call.args.slice(0, takes.length));
   const targets = first.map(({ code, type: target }) =>
-    target === "Node" ? checkedIndex(frame, call.args[0]!, code, contextWord("NODES")) : code,
+    target === "Node"
+      ? checkedIndex(frame, call.args[0]!, code, {
+          bound: contextWord("NODES"),
+          isWrite: true,
+          what: "the receiver ",
+        })
+      : code,
   );
   const rest = call.args.slice(takes.length);
   const given = members.length === 0 ? [] : entriesOf(frame, call, rest.shift(), members);
@@ -107,8 +127,13 @@ export function send(
   const started = frame.words.shapes["Node"]!.members["startedAt"]?.get.replace("%0", "from");
   const isStamped = letter.type.slots.some((slot) => slot.name === STARTED_AT);
   const stamp = isStamped ? `const ${STARTED_AT}_ = ${started}; ` : "";
-  const head = `function ${name}(c$: u32, from: u32${typed}): u32`;
-  frame.functions.set(name, `${head} { ${stamp}const m = ${post}; ${written.rest} return m; }`);
+  const check = checkOf(frame, call, sends!);
+  const head = `function ${name}(c$: u32, from: u32${typed}${check ? ", place$: string" : ""}): u32`;
+  frame.functions.set(
+    name,
+    `${head} { ${check?.code ?? ""}${stamp}const m = ${post}; ${written.rest} return m; }`,
+  );
   const codes = [self.code, ...targets, ...[...given, ...options].map(({ code }) => code)];
+  if (check) codes.push(check.place);
   return { code: `${name}(c$, ${codes.join(", ")})`, type, acts: true };
 }

@@ -95,7 +95,6 @@ const FORMS: Readonly<Record<string, string>> = {
   ReturnStatement: "Return value=argument",
   SequenceExpression: "Sequence values=expressions",
   SwitchCase: "SwitchCase label=test statements=consequent",
-  SwitchStatement: "Switch condition=discriminant cases",
   TSAsExpression: "Assertion expression toType=typeAnnotation",
   TSEnumDeclaration: "EnumDeclaration name=id values=members",
   TSNonNullExpression: "Assertion expression toType=typeAnnotation",
@@ -170,6 +169,10 @@ const SPECIAL: Readonly<Record<string, Special>> = {
     );
     return made(at, "ObjectLiteral", { names: names!, values: values! });
   },
+  SwitchStatement: (tree, part, at) =>
+    withSharedVariables(
+      made(at, "Switch", { condition: part("discriminant"), cases: child(tree["cases"]) as Ast[] }),
+    ),
   TSEnumMember: (_, part) => part("id"),
   TSTypeAnnotation: (_, part) => part("typeAnnotation"),
   TSParenthesizedType: (_, part) => part("typeAnnotation"),
@@ -204,6 +207,46 @@ const SPECIAL: Readonly<Record<string, Special>> = {
     });
   },
 };
+
+/** Each case is lowered as a block. So a variable that another case uses too is declared before the switch. */
+function withSharedVariables(node: Ast): Ast {
+  const shared: Ast[] = [];
+  const cases = node.cases.map((own) => {
+    const isShared = ({ name }: Ast): boolean =>
+      node.cases.some((other) => other !== own && uses(other, name.text));
+    const statements = own.statements.flatMap((each) => {
+      if (each.kind !== "Variable" || !each.declarations.some(isShared)) return each;
+      shared.push(...each.declarations.map((one) => ({ ...one, initializer: null })));
+      return each.declarations.flatMap(({ name, initializer: right }) =>
+        right ? statementOf(made(name, "Assignment", { sign: "=", left: name, right })) : [],
+      );
+    });
+    return { ...own, statements };
+  });
+  return shared.length === 0
+    ? node
+    : withFirst(
+        shared.map((each) => ({ ...each, range: node.range })),
+        { ...node, cases },
+      );
+}
+
+/** true: the node uses a variable that it does not declare itself. */
+function uses(node: Ast, name: string): boolean {
+  const isNamed = (each: Ast): boolean => each.kind === "Identifier" && each.text === name;
+  const isUse = (each: Ast): boolean =>
+    Object.entries(each).some(
+      ([key, part]) =>
+        !NO_USES.includes(key) &&
+        ([part].flat() as (Ast | null)[]).some((one) => one && isNamed(one)),
+    );
+  return (
+    contains(node, isUse) &&
+    !contains(node, (each) => each.name !== undefined && isNamed(each.name))
+  );
+}
+/** A name in these places is no variable. */
+const NO_USES = ["property", "names"];
 
 function plainEntries(tree: Tree): Tree[] | undefined {
   const entries = tree["properties"] as Tree[];

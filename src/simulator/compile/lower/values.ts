@@ -20,6 +20,8 @@ export interface Value {
   readonly isClamped?: boolean;
   /** true: it is an entry of a bounded list, where TypeScript would give undefined beyond the end. */
   readonly isEntry?: boolean;
+  /** true: only a `!` or an `as` says that it is not null. */
+  readonly wasNullable?: boolean;
   /** Of `a / b`: both. */
   readonly quotient?: readonly [Value, Value];
 }
@@ -60,6 +62,8 @@ export interface Local {
   readonly guess?: Guess;
   readonly range?: Range;
   readonly isEntry?: boolean;
+  /** In checked steps: it refers to a record, and `NAME$$since` tells since when. */
+  readonly isReference?: boolean;
   /** true: it belongs to the function around a callback. */
   readonly isOuter?: boolean;
   /** Addresses of its rows that were used, by name. They are computed where the variable gets its value. */

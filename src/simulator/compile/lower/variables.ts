@@ -3,7 +3,7 @@
  * again until nothing new is learnt about its variables.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
-import { commonType, convert, demand, learn, outcome, shapeOf, valueOf } from "./frame.js";
+import { commonType, convert, demand, fits, learn, outcome, shapeOf, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Guess, Local, Value } from "./values.js";
 import { hold, sequence, zeroOf } from "./order.js";
@@ -137,9 +137,19 @@ export function read(
 export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
   const scope = frame.scopes.at(-1) ?? new Map<string, Local>();
   const code = outcome(frame, () => declaration(frame, node, scope, isFixed));
-  if (!(code instanceof StepError)) return code;
+  if (!(code instanceof StepError)) return code + referenceCheck(frame, node.name.text, scope);
   if (!scope.has(node.name.text)) scope.set(node.name.text, failedLocal(code));
   throw code;
+}
+
+/** In checked steps: a constant that refers to a record notes when it was made. @returns the declaration for that */
+function referenceCheck(frame: Frame, name: string, scope: Map<string, Local>): string {
+  const local = scope.get(name)!;
+  const isRecord =
+    shapeOf(frame, local.type)?.isAddress === true && !fits(frame, local.type, "Message");
+  if (!frame.checksIndexes || !local.isFixed || !isRecord || frame.result === undefined) return "";
+  scope.set(name, { ...local, isReference: true });
+  return `, ${name}$$since: f64 = check$movesSoFar()`;
 }
 
 function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed: boolean): string {

@@ -3,8 +3,8 @@ import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
 
 const [FIRST, END] = [contextWord("FIRST"), contextWord("END")];
-/** How many numbers of random choices a protocol has. */
-const RANDOM_CHOICES = "256";
+/** A draw has the same result each time in a tick, which checked steps report. */
+const DRAWN = { checkedSelf: "check$drawn($drawTick(c$), %0, %1, %p)" };
 const value = (type: string, get: string): Member => ({ type, get });
 
 function nodeMembers(): Shape["members"] {
@@ -17,13 +17,17 @@ function nodeMembers(): Shape["members"] {
     informedFor: value("u32", "$informedFor(c$, %0)"),
     hops: value("u32", "$hops(c$, %0)"),
     inform: method("bool", "($receiveRumor(c$, %0, %1) == 1)", "hopsOfSender u32 0"),
-    draw: { ...method("f64", "$draw(c$, %1, %0)", "number u32"), bound: RANDOM_CHOICES },
+    random: method("f64", "$nextRandom(c$)"),
+    draw: { ...method("f64", "$draw(c$, %1, %0)", "number u32"), ...DRAWN },
     drawBelow: {
       ...method("u32", "$drawWhole(c$, %1, %0, %2)", "number u32", "bound u32"),
-      bound: RANDOM_CHOICES,
+      ...DRAWN,
     },
-    pick: { ...method("u32", "$drawWhole(c$, %1, %0, %2)"), bound: RANDOM_CHOICES, picks: true },
-    choosePeers: method("Peers", "$choosePeers(c$, %0)"),
+    pick: { ...method("u32", "$drawWhole(c$, %1, %0, %2)"), ...DRAWN, picks: true },
+    choosePeers: {
+      ...method("Peers", "$choosePeers(c$, %0)"),
+      checkedSelf: "check$chose($drawTick(c$), %0, 0, %p)",
+    },
     neighbours: value("node.neighbours", "%0"),
     links: value("node.links", "%0"),
     dialled: value("node.dialled", "%0"),

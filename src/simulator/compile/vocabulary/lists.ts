@@ -19,7 +19,10 @@ export interface ListCode {
   readonly capacity: string | undefined;
 }
 
-function toolsOf({ functions }: Vocabulary, { text, entry, entryBytes, start, length }: ListCode) {
+function toolsOf(
+  { functions, checkedFunctions }: Vocabulary,
+  { text, entry, entryBytes, start, length }: ListCode,
+) {
   const placed = (template: string, index: string): string =>
     template.replaceAll("%0", "list").replaceAll("%1", index);
   const prefix = text.replace(/\W/g, (sign) => `_${sign.charCodeAt(0)}`);
@@ -35,6 +38,13 @@ function toolsOf({ functions }: Vocabulary, { text, entry, entryBytes, start, le
     /** The null of an entry; undefined where an entry cannot be null. */
     none: entry.set === undefined ? "0" : portableType(entry.type) === "u32" ? NONE : undefined,
     call: (name: string): string => `${name}$${prefix}$`,
+    /** Lets a defined method of a list of records tell checked steps which entries it moves: from one index to another. */
+    moves: (name: string, ...ranges: (readonly [string, string])[]): void => {
+      if (entry.set !== undefined) return;
+      const called = `${name}$${prefix}$`;
+      const notes = ranges.map(([from, end]) => `check$moved(${address(from)}, ${address(end)});`);
+      checkedFunctions[called] = functions[called]!.replace("{", () => `{ ${notes.join(" ")}`);
+    },
     /** A method that is a function of its own. @param takes each as "name type" */
     define: (name: string, type: string, body: string, ...takes: string[]): Member => {
       const called = `${name}$${prefix}$`;
@@ -104,11 +114,15 @@ function searching(
 }
 
 /** Sorts by insertion: that is stable, needs no memory, and is fast for short lists. */
-function ordering({ address, define, get, put, call }: Tools, list: ListCode): Shape["members"] {
+function ordering(
+  { address, define, get, put, call, moves }: Tools,
+  list: ListCode,
+): Shape["members"] {
   const { entry, entryBytes, length } = list;
   const bytes = `for (let k: u32 = 0; k < ${entryBytes}; k++) { const x = $getU8(${address("a")}, k); $setU8(${address("a")}, k, $getU8(${address("b")}, k)); $setU8(${address("b")}, k, x); }`;
   const numbers = `const x = ${get("a")}; ${put("a", get("b"))} ${put("b", "x")}`;
   define("swap", "void", entry.set === undefined ? bytes : numbers, "a u32", "b u32");
+  moves("swap", ["a", "a + 1"], ["b", "b + 1"]);
   const sorted = (isBefore: string): string =>
     `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isBefore}; j--) ${call("swap")}(c$, list, j, j - 1);`;
   const [later, earlier] = [get("j"), get("(j - 1)")];
@@ -147,7 +161,10 @@ function adding({ address, define, put, call }: Tools, list: ListCode): Shape["m
   };
 }
 
-function removing({ address, define, get, none, call }: Tools, list: ListCode): Shape["members"] {
+function removing(
+  { address, define, get, none, call, moves }: Tools,
+  list: ListCode,
+): Shape["members"] {
   const { entry, entryBytes, length } = list;
   const bytesFrom = (index: string): string => `$mul32(${length} - ${index}, ${entryBytes})`;
   define(
@@ -157,6 +174,9 @@ function removing({ address, define, get, none, call }: Tools, list: ListCode): 
     "n u32",
   );
   const closed = `if (${PLACE} >= ${length}) return false; $copy(${address(PLACE)}, ${address(`${PLACE} + 1`)}, ${bytesFrom(`${PLACE} - 1`)}); ${call("shorten")}(c$, list, ${length} - 1); return true;`;
+  const removeAt = define("removeAt", "bool", closed, `${PLACE} u32`);
+  moves("shorten", [`$min_u32(n, ${length})`, length]);
+  moves("removeAt", [`$min_u32(${PLACE}, ${length})`, length]);
   const taking = (name: string, index: string): Member => {
     const removal = `${call("removeAt")}(c$, list, ${index});`;
     if (none === undefined || entry.set === undefined)
@@ -171,7 +191,7 @@ function removing({ address, define, get, none, call }: Tools, list: ListCode): 
       get: length.replace("list", "%0"),
       set: `${call("shorten")}(c$, %0, %v)`,
     },
-    removeAt: define("removeAt", "bool", closed, `${PLACE} u32`),
+    removeAt,
     pop: taking("pop", `(${length} - 1)`),
     shift: taking("shift", "0"),
     ...(entry.set !== undefined && {

@@ -23,6 +23,8 @@ export interface Member {
   readonly row?: { readonly name: string; readonly address: string };
   /** `%1` must be below this number. */
   readonly bound?: string;
+  /** Replaces `%0` in checked steps. `%p` is the place in the source. */
+  readonly checkedSelf?: string;
   /** Makes it a method that sends a message or sets a timer. */
   readonly sends?: Sending;
   /** Makes it a method with a callback. `body` is that of a function of `list`, and calls it as `%f(…)`. */
@@ -93,6 +95,8 @@ export interface Vocabulary {
   })[];
   /** Portable functions that members call, by their names, which end in `$`. */
   readonly functions: Record<string, string>;
+  /** Those that are different in checked steps. */
+  readonly checkedFunctions: Record<string, string>;
   /** What the numbers in calls of these functions stand for. */
   readonly numbered: Readonly<Record<"field" | "setting" | "cell" | "modelSize", string[]>>;
 }

@@ -61,6 +61,7 @@ function draftOf(declaration: Declaration): Draft {
     aliases: {},
     letters: [],
     functions: {},
+    checkedFunctions: {},
     numbered: {
       field: [...Field],
       setting: [...Parameter],

@@ -1,0 +1,156 @@
+/**
+ * What checked steps call; see src/simulator/compile/lower/checks.ts. Only bundles of the TypeScript backend contain it.
+ * `place` is the file, line and source of the code that is checked.
+ */
+
+const NULL = 0xffffffff;
+/** Draws of one tick that are compared. Later nodes of a larger tick run the same code. */
+const DRAWS_MAX = 2 ** 16;
+/** Moves of records that are remembered: more than a step makes, unless it sorts a long list. */
+const MOVES_MAX = 256;
+/** The numbers of `node.draw`. Choices of peers are numbered after them. */
+const DRAW_NUMBERS = 256;
+
+let toleratesReads = false;
+let warnings: Record<string, string> = {};
+const draws = new Set<number>();
+let drawTick = -1;
+let actor = NULL;
+const moves = new Uint32Array(2 * MOVES_MAX);
+let moveCount = 0;
+
+/** Starts anew. @returns the first warning of each kind and place since the last call, by a key for both */
+export function takeWarnings(): Record<string, string> {
+  const taken = warnings;
+  [warnings, drawTick, actor] = [{}, -1, NULL];
+  return taken;
+}
+
+function warn(kind: string, place: string, text: string): void {
+  warnings[`${kind} ${place}`] ??= `${place} ${text}`;
+}
+
+/** From now on, steps that only read or pass on a value that does not exist get a warning. They may never use it. */
+export function tolerateReads(): void {
+  toleratesReads = true;
+}
+
+function fail(place: string, text: string, isWrite: boolean): void {
+  // The main thread knows the error by its name.
+  if (isWrite || !toleratesReads)
+    throw Object.assign(new Error(`${place} ${text}`), { name: "StepFault" });
+  warn("read", place, `${text}; the result is wrong if the steps use that value`);
+}
+
+export function index(value: number, length: number, place: string, isWrite: boolean): number {
+  if (!(value < length))
+    fail(place, `must be below ${length}, got ${value === NULL ? "null" : value}`, isWrite);
+  return value;
+}
+
+export function present(value: number, none: number, place: string, isWrite: boolean): number {
+  if (value === none) fail(place, "is null", isWrite);
+  return value;
+}
+
+/** @param none the null of its type: 0 for a record */
+export function number(value: number, none: number, place: string): number {
+  if (value === none) {
+    const counted = none === NULL ? ", which counts as 4,294,967,295 in steps" : "";
+    warn("null", place, `is null${counted}; test for null first, or use ??`);
+  }
+  return value;
+}
+
+/** Only a warning, because a hash may wrap on purpose. */
+export function unsigned(value: number, place: string): number {
+  if (value < 0) {
+    const advice = "declare an i32, or use Math.max(0, x); x >>> 0 wraps without this warning";
+    warn("negative", place, `is ${value}, which a u32 cannot hold; ${advice}`);
+  }
+  return value;
+}
+
+export function node(value: number, nodes: number, place: string): number {
+  if (value >= nodes) warn("node", place, `is ${value}, but there are only ${nodes} nodes`);
+  return value;
+}
+
+export function divisor(value: number, place: string): number {
+  if (value === 0) warn("zero", place, "divides by 0; as a whole number, the result is 0");
+  return value;
+}
+
+export function extreme(value: number, place: string): number {
+  if (Number.isNaN(value))
+    warn("NaN", place, "gives NaN, so a gauge of min or max leaves that node out");
+  return value;
+}
+
+export function stranger(from: number, to: number, place: string): void {
+  const text = `is no neighbour of the sender (node ${from} sends to ${to}), but the message arrives`;
+  warn("stranger", place, `${text}; node.gossip and node.neighbours keep to the network`);
+}
+
+function isRepeated(tick: number, of: number, which: number): boolean {
+  if (tick !== drawTick) draws.clear();
+  drawTick = tick;
+  const key = of * 2 * DRAW_NUMBERS + which;
+  if (draws.has(key)) return true;
+  if (draws.size < DRAWS_MAX) draws.add(key);
+  return false;
+}
+
+export function drawn(tick: number, of: number, which: number, place: string): number {
+  if (which >= DRAW_NUMBERS)
+    warn("draw", place, `has the number ${which}; use 0 to 255, or node.random()`);
+  else if (isRepeated(tick, of, which)) {
+    const text = `repeats draw ${which} of its node in the same tick or round, so it gets the same random number`;
+    warn("repeat", place, `${text}; node.random() gives a new one at each call`);
+  }
+  return of;
+}
+
+/** @param kind of the message, or 0 for `choosePeers`. Different kinds may go to the same peers on purpose */
+export function chose(tick: number, of: number, kind: number, place: string): number {
+  if (isRepeated(tick, of, DRAW_NUMBERS + kind)) {
+    const text = "chooses peers again in the same tick or round, so it gets the same ones";
+    warn("repeat", place, `${text}; for independent ones, choose with node.random()`);
+  }
+  return of;
+}
+
+/** The node whose handler runs from now on; null outside of handlers. */
+export function acting(of: number): void {
+  actor = of;
+}
+
+export function changed(of: number, place: string): number {
+  if (actor !== NULL && of !== actor)
+    warn("foreign", place, "changes the state of another node, which only a message could do");
+  return of;
+}
+
+/** The records between two addresses have moved, or were removed. */
+export function moved(from: number, end: number): void {
+  const at = 2 * (moveCount++ % MOVES_MAX);
+  [moves[at], moves[at + 1]] = [from, end];
+}
+
+export function movesSoFar(): number {
+  return moveCount;
+}
+
+/** @param since `movesSoFar()` when the reference was taken */
+export function unmoved(address: number, since: number, place: string): number {
+  for (let move = Math.max(since, moveCount - MOVES_MAX); move < moveCount; move++) {
+    const at = 2 * (move % MOVES_MAX);
+    if (address < moves[at]! || address >= moves[at + 1]!) continue;
+    warn(
+      "moved",
+      place,
+      "refers to a place in a list whose record has since moved; read its members before the list changes",
+    );
+  }
+  return address;
+}

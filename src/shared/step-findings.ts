@@ -1,0 +1,42 @@
+/** What the checks of a user's steps find, on its way to the user. The checks are in kernels/step-checks.ts. */
+import { channel } from "node:diagnostics_channel";
+import { TrialFailure } from "./errors.js";
+
+/** A check has ended a trial. The message names the line. */
+export class StepFault extends TrialFailure {}
+
+/** Texts by their keys. Warnings with the same key differ only in the values that they show. */
+export type Warnings = Readonly<Record<string, string>>;
+
+const WARNINGS = channel("hearsay:warning");
+
+function oncePerKey(print: (text: string) => void): (warnings: unknown) => void {
+  const printed = new Set<string>();
+  return (warnings) => {
+    for (const [key, text] of Object.entries(warnings as Warnings)) {
+      if (!printed.has(key)) print(text);
+      printed.add(key);
+    }
+  };
+}
+
+const emit = oncePerKey((text) => process.emitWarning(text, "HearsayWarning"));
+
+/** A command prints them. In a library call they become warnings of the process. */
+export function announceWarnings(warnings: Warnings = {}): void {
+  if (WARNINGS.hasSubscribers) WARNINGS.publish(warnings);
+  else emit(warnings);
+}
+
+export async function withWarnings<T>(
+  print: (text: string) => void,
+  work: () => T,
+): Promise<Awaited<T>> {
+  const listener = oncePerKey(print);
+  WARNINGS.subscribe(listener);
+  try {
+    return await work();
+  } finally {
+    WARNINGS.unsubscribe(listener);
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Adds the checks of checked steps, which only TypeScript can run. They call src/shared/kernels/step-checks.ts, and change
+ * no result. In other steps each function here returns the code as it is.
+ */
+import { NONE, contextWord } from "../vocabulary/shapes.js";
+import type { StepFile } from "./source.js";
+import type { Ast } from "./syntax.js";
+import type { Value } from "./values.js";
+
+/** The part of a frame that checks depend on. */
+interface Frame {
+  readonly file: StepFile;
+  readonly checksIndexes: boolean;
+}
+
+/** The name from which checked steps import their checks. */
+export const CHECKS_MODULE = "hearsay/checks";
+
+const IMPORTED = [
+  ..."index present number unsigned node divisor extreme stranger".split(" "),
+  ..."drawn chose changed moved movesSoFar unmoved".split(" "),
+] as const;
+
+/** By the names under which lowered code calls them. */
+export const CHECKS: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    IMPORTED.map((name) => [
+      `check$${name}`,
+      `import { ${name} as check$${name} } from "${CHECKS_MODULE}";`,
+    ]),
+  ),
+  lists$: `function lists$(c$: u32, node: u32, peer: u32): bool {
+  const end = $endNeighbourPlace(c$, node);
+  for (let at = $firstNeighbourPlace(c$, node); at < end; at++) if ($neighbourInPlace(c$, node, at) == peer) return true;
+  return false;
+}`,
+  // An edge in either direction counts. The shorter list comes first, so that a hub does not search its own for each message.
+  checkNeighbour$: `function checkNeighbour$(c$: u32, from: u32, to: u32, place: string): void {
+  if (${contextWord("GRAPH")} == 0 || from == to) return;
+  const degree = (node: u32) => $endNeighbourPlace(c$, node) - $firstNeighbourPlace(c$, node);
+  const few = degree(from) < degree(to) ? from : to, many = from + to - few;
+  if (!lists$(c$, few, many) && !lists$(c$, many, few)) check$stranger(from, to, place);
+}`,
+};
+
+/** Longer source, such as that of a whole function, is cut. */
+const SOURCE_MAX = 60;
+
+/** A string literal with the file, line and source of a node. */
+export function placeCode({ file }: Frame, node: Ast, what = ""): string {
+  const source = file.source(node).replace(/\s+/g, " ");
+  const shown = source.length > SOURCE_MAX ? `${source.slice(0, SOURCE_MAX)}…` : source;
+  // A template must find no $ and no % in it.
+  const text = JSON.stringify(`${file.place(node)}: ${what}${shown}`);
+  return text.replaceAll("$", "\\x24").replaceAll("%", "\\x25").replaceAll("\u00a7", "\\xa7");
+}
+
+/** Passes a value through a check that may warn. @param more its arguments between the value and the place */
+export function warned(
+  frame: Frame,
+  node: Ast,
+  check: string,
+  code: string,
+  ...more: string[]
+): string {
+  if (!frame.checksIndexes) return code;
+  return `check$${check}(${[code, ...more, placeCode(frame, node)].join(", ")})`;
+}
+
+/** Throws unless the value is below `bound`. */
+export function checkedIndex(
+  frame: Frame,
+  node: Ast,
+  code: string,
+  { bound, isWrite, what }: { bound: string; isWrite: boolean; what?: string },
+): string {
+  if (!frame.checksIndexes) return code;
+  return `check$index(${code}, ${bound}, ${placeCode(frame, node, what)}, ${isWrite})`;
+}
+
+/** Warns of a null that is used as a number. */
+export function checkedNumber(frame: Frame, node: Ast, value: Value): Value {
+  if (!frame.checksIndexes || !value.type.endsWith("?")) return value;
+  return { ...value, code: warned(frame, node, "number", value.code, NONE) };
+}

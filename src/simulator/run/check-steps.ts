@@ -1,0 +1,150 @@
+/**
+ * Runs a user's steps with checks in the user's own scenarios. Checked trials are extra ones, so they change no measured
+ * time. How many run follows from the size of the scenarios, never from a clock.
+ */
+import type { RunRecord } from "../../records/run/record.js";
+import type { SweptRun } from "../../records/sweep/record.js";
+import { InputError, TrialFailure } from "../../shared/errors.js";
+import { compileWasm } from "../../shared/kernels/wasm.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { StepFault, announceWarnings } from "../../shared/step-findings.js";
+import { formatCount } from "../../shared/units.js";
+import { announceWait } from "../../shared/waits.js";
+import { TOLERANT, withIndexChecks } from "../compile/readable.js";
+import { withLength } from "../scenario/length.js";
+import type { Scenario } from "../scenario/scenario.js";
+import { WorkerPool } from "../workers/pool.js";
+import { runScenario } from "./run-scenario.js";
+import { TrialExecutor } from "./trials.js";
+import type { RunHooks } from "./types.js";
+
+/** Nodes times trials, of all scenarios. TypeScript takes about as long for these as the compiler of WebAssembly takes. */
+const SMALL_WORK_MAX = 50_000;
+/** A trial that may be longer counts as several. */
+const USUAL_ROUNDS_MAX = 1000;
+/** The share of a large run's time that its check may take. */
+const CHECK_SHARE = 0.1;
+/** The time of a round, relative to WebAssembly. Measured with the templates of `hearsay new protocol`. */
+const COST = { wasm: 1, ts: 2, checked: 6 };
+/** Nodes times rounds that a check may always take: about as long as the start of its thread. */
+const FREE_WORK = 1_000_000;
+
+export function isSmallRun(
+  parts: readonly { nodes: number; trials: number; maxRounds: number }[],
+): boolean {
+  const workOf = ({ nodes, trials, maxRounds }: (typeof parts)[number]): number =>
+    nodes * trials * Math.max(1, maxRounds / USUAL_ROUNDS_MAX);
+  return sum(parts, workOf) <= SMALL_WORK_MAX;
+}
+
+/** A scenario, and the trials of it that count. */
+interface Ran {
+  readonly scenario: Scenario;
+  readonly trials: number;
+  /** The mean length of its trials; undefined when none has finished. */
+  readonly rounds?: number | null | undefined;
+}
+
+const sizeOf = ({ scenario: { nodes, stop }, trials }: Ran) => ({
+  nodes,
+  trials,
+  maxRounds: stop.maxRounds,
+});
+
+/** `runScenario` with the check. @throws InputError with the line of an error in the steps */
+export async function runChecked(scenario: Scenario, hooks: RunHooks): Promise<RunRecord> {
+  const planned = { scenario, trials: scenario.trials };
+  // A small run is checked first: after a write outside a list it could fail in any way.
+  if (isSmallRun([sizeOf(planned)])) {
+    await checkSteps([planned], hooks.signal);
+    return runScenario(scenario, hooks);
+  }
+  const causes: string[] = [];
+  const record = await runScenario(scenario, {
+    ...hooks,
+    onFailure: (cause) => causes.push(cause),
+  });
+  await checkSteps([{ ...planned, rounds: record.arms[0]?.summary["rounds"]?.mean }], hooks.signal);
+  for (const cause of causes) hooks.onFailure?.(cause);
+  return record;
+}
+
+/** Checks the finished combinations of a sweep or a search. @throws InputError like `runChecked` */
+export function checkSwept(
+  tasks: readonly { readonly key: string; readonly scenario: Scenario }[],
+  runs: ReadonlyMap<string, SweptRun>,
+): Promise<void> {
+  const ran = tasks.flatMap(({ key, scenario }) => {
+    const run = runs.get(key);
+    return run ? { scenario, trials: run.trials, rounds: run.summary["rounds"]?.mean } : [];
+  });
+  return checkSteps(ran);
+}
+
+async function checkSteps(all: readonly Ran[], signal?: AbortSignal): Promise<void> {
+  const own = all.filter(({ scenario: { protocol } }) => withIndexChecks(protocol) !== protocol);
+  const chosen = isSmallRun(own.map(sizeOf)) ? own : affordable(own);
+  if (chosen.length === 0 || signal?.aborted === true) return;
+  const pool = new WorkerPool(1);
+  try {
+    for (const each of chosen) await runTrials(each, pool, signal);
+  } catch (error) {
+    if ((error as Error).name !== "TrialAborted") throw error;
+  } finally {
+    await pool.close();
+  }
+}
+
+/** One trial of each scenario, with as many rounds as fit into its share. Says so when that is not a whole one. */
+function affordable(all: readonly Ran[]): Ran[] {
+  const parts = all.map(({ scenario, trials, rounds }) => {
+    const { backends, workers, nodes, stop, protocol } = scenario;
+    const runTime = (trials * (rounds ?? 0) * sum(backends, (name) => COST[name])) / workers;
+    const share = Math.max(FREE_WORK / all.length / nodes, (CHECK_SHARE * runTime) / COST.checked);
+    // The timed trials of bitRounds run no steps, and are far faster than any that do.
+    const most = Math.floor(
+      protocol.bitRounds === undefined ? share : FREE_WORK / all.length / nodes,
+    );
+    const length = most < stop.maxRounds ? withLength(stop, most) : stop;
+    const short = { ...length, minRounds: Math.min(stop.minRounds ?? 0, length.maxRounds) };
+    return {
+      scenario: { ...scenario, stop: short },
+      trials: 1,
+      most,
+      rounds: Math.ceil(rounds ?? 0),
+    };
+  });
+  const [least] = parts.filter(({ most, rounds }) => most < rounds).sort((a, b) => a.most - b.most);
+  if (least !== undefined) {
+    const part = `${formatCount(least.most)} of ${formatCount(least.rounds)} rounds`;
+    announceWait(
+      `the steps are checked in only ${part} of one trial; a run of up to ${formatCount(SMALL_WORK_MAX)} nodes times trials is checked in full`,
+    );
+  }
+  return parts.filter(({ most }) => most > 0);
+}
+
+async function runTrials(
+  { scenario, trials }: Ran,
+  pool: WorkerPool,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const checked = { ...scenario, protocol: withIndexChecks(scenario.protocol, TOLERANT) };
+  // With bitRounds only a traced trial runs the steps.
+  const options = { workers: 1, observe: scenario.protocol.bitRounds !== undefined };
+  const executor = new TrialExecutor(checked, pool, compileWasm(), options);
+  for (let trial = 0; trial < trials; trial++) {
+    const seed = (scenario.seed + trial) >>> 0;
+    try {
+      announceWarnings((await executor.runTrial("ts", seed, () => undefined, signal)).warnings);
+    } catch (error) {
+      if (error instanceof StepFault)
+        throw new InputError(
+          `${error.message} (${formatCount(scenario.nodes)} nodes, seed ${seed})`,
+        );
+      // The run itself reports other failures, such as a broken law.
+      if (error instanceof TrialFailure) return;
+      throw error;
+    }
+  }
+}
