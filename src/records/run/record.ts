@@ -196,6 +196,9 @@ const stopSchema = z.strictObject({
   maxRounds: z.number(),
   /** By then every planned event has happened, and the model's own timers have expired. */
   neededRounds: z.number(),
+  /** The share at which a trial ends, unless it is 1; the least length, in a run without planned faults. */
+  coverage: z.number().optional(),
+  minRounds: z.number().optional(),
 });
 
 export const scenarioSchema = z.strictObject({
@@ -224,6 +227,8 @@ export const scenarioSchema = z.strictObject({
     tickMs: z.number(),
     /** Ticks between two gossip actions of one node. */
     periodTicks: z.number(),
+    /** Absent for periodic timers. */
+    timer: z.enum(["poisson", "fresh"]).optional(),
   }),
   seed: z.int(),
   trials: z.int().min(1),

@@ -1,11 +1,12 @@
 /** The library's functions that run one protocol with settings. */
-import type { RunRecord } from "../../records/run/record.js";
+import type { RunRecord, ScenarioRecord } from "../../records/run/record.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { resolveParameters } from "../scenario/parameters.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import { runChecked } from "./check-steps.js";
 import { addModuleFor, loadSteps } from "./own-protocol.js";
+import { isRecorded, scenarioFrom } from "./recorded-scenario.js";
 import { openProtocol } from "./suite.js";
 import type { RunHooks } from "./types.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -13,18 +14,30 @@ import type { Scenario } from "../scenario/scenario.js";
 /** A scenario from settings, in the form of a scenario file. Other settings have the defaults of `hearsay run`. */
 export type ShortScenario = Partial<ScenarioSettings> & { readonly protocol: string };
 
-/** @param scenario settings, of which `protocol` is enough, or a complete scenario */
-export function runScenario(
-  scenario: Scenario | ShortScenario,
+/** @param scenario settings, of which `protocol` is enough; the scenario of a record; or a complete scenario */
+export async function runScenario(
+  scenario: Scenario | ShortScenario | ScenarioRecord,
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
-  if (!isShort(scenario)) {
+  if (isComplete(scenario)) {
     // A complete scenario may omit parameters too.
     const defaults = resolveParameters(scenario.protocol, {}, (field) => field);
-    return runResolved({ ...scenario, parameters: { ...defaults, ...scenario.parameters } }, hooks);
+    return runResolved(
+      { ...scenario, parameters: { ...defaults, ...defined(scenario.parameters) } },
+      hooks,
+    );
   }
-  const { protocol, ...settings } = scenario;
-  return runProtocol(protocol, settings, hooks);
+  const build = (settings: object): Promise<Scenario> => scenarioOf(scenario.protocol, settings);
+  if (!isRecorded(scenario)) return runResolved(await build(scenario), hooks);
+  const { networkFields } = await import("../scenario/schema.js");
+  return runResolved(await scenarioFrom(scenario, networkFields, build), hooks);
+}
+
+/** To a program, an entry that is undefined is one that is left out. */
+function defined<T extends object>(entries: T | undefined): T {
+  return Object.fromEntries(
+    Object.entries(entries ?? {}).filter(([, value]) => value !== undefined),
+  ) as T;
 }
 
 /** A record without the trials that failed would look like a result. A caller that listens for failures gets it. */
@@ -37,8 +50,8 @@ async function runResolved(scenario: Scenario, hooks: RunHooks): Promise<RunReco
   return record;
 }
 
-function isShort(scenario: Scenario | ShortScenario): scenario is ShortScenario {
-  return typeof scenario.protocol === "string";
+function isComplete(scenario: Scenario | ShortScenario | ScenarioRecord): scenario is Scenario {
+  return typeof scenario.protocol !== "string";
 }
 
 /**
@@ -53,12 +66,20 @@ export async function runProtocol(
   settings: Omit<Partial<ScenarioSettings>, "protocol"> = {},
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
+  return runResolved(await scenarioOf(name, settings), hooks);
+}
+
+async function scenarioOf(name: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
   const { id } = await openProtocol(name, loadSteps);
+  const { parameters } = given;
+  const isMapping =
+    typeof parameters === "object" && parameters !== null && !Array.isArray(parameters);
+  const settings = defined(isMapping ? { ...given, parameters: defined(parameters) } : given);
   const { parseSettings, pathText } = await import("../scenario/schema.js");
   const { scenarios } = parseSettings({ ...settings, name: "run", protocol: id }, pathText);
   // A scenario file needs a name that is fit for a file. Here it is optional, and any text.
   const { name: _, ...checked } = scenarios[0]!;
   const named = settings.name === undefined ? checked : { ...checked, name: settings.name };
   const layer = { settings: named, label: (field: string) => field };
-  return runResolved(await resolveScenario([layer]).build(), hooks);
+  return resolveScenario([layer]).build();
 }

@@ -109,6 +109,7 @@ export function scenarioRecord(scenario: Scenario): ScenarioRecord {
   // The hash of the files that ran.
   const steps = built === undefined ? program?.key : basename(built);
   const events = eventsOf(scenario);
+  const [{ timer }, { coverage, minRounds }] = [scenario.clock, scenario.stop];
   return {
     name: scenario.name,
     protocol: scenario.protocol.id,
@@ -125,11 +126,16 @@ export function scenarioRecord(scenario: Scenario): ScenarioRecord {
       kind: scenario.clock.kind,
       tickMs: scenario.clock.tickMs,
       periodTicks: scenario.clock.periodTicks,
+      ...(timer === "periodic" ? {} : { timer }),
     },
     seed: scenario.seed,
     trials: scenario.trials,
     ...(scenario.protocol.endless === true ? { endless: true } : {}),
-    stop: stopRecord(scenario.stop),
+    stop: {
+      ...stopRecord(scenario.stop),
+      ...(coverage < 1 && { coverage }),
+      ...(minRounds !== undefined && events.length === 0 && { minRounds }),
+    },
     ...(events.length === 0 ? {} : { events }),
   };
 }

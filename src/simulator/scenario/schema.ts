@@ -75,6 +75,8 @@ export const scenarioSettingsSchema = z.strictObject({
   goals: z.array(z.string()).optional(),
 });
 
+export const networkFields = Object.keys(NETWORK);
+
 export const suiteSettingsSchema = z.strictObject({
   name: name.optional(),
   title: z.string().optional(),

@@ -1,0 +1,51 @@
+/** Makes a scenario from the `scenario` of a record. A record only describes its scenario, so not each can be run again. */
+import type { ScenarioRecord } from "../../records/run/record.js";
+import { InputError } from "../../shared/errors.js";
+import type { Scenario } from "../scenario/scenario.js";
+import { scenarioRecord } from "./run-scenario.js";
+
+export function isRecorded(scenario: object): scenario is ScenarioRecord {
+  return (scenario as Partial<ScenarioRecord>).clock?.periodTicks !== undefined;
+}
+
+/**
+ * @param networkFields the names of the settings of a network. A record also has figures, such as its edges
+ * @param build makes a scenario from settings in the form of a scenario file
+ * @throws InputError when the record has something that these settings cannot express
+ */
+export async function scenarioFrom(
+  recorded: ScenarioRecord,
+  networkFields: readonly string[],
+  build: (settings: object) => Promise<Scenario>,
+): Promise<Scenario> {
+  const { steps: _, omitted: _o, workload: _w, endless: _e, events: _v, ...given } = recorded;
+  const { periodTicks, tickMs, ...clock } = given.clock;
+  const { neededRounds: _n, maxRounds, ...stop } = given.stop ?? {};
+  const network = Object.entries(given.network);
+  const settings = {
+    ...given,
+    network: Object.fromEntries(network.filter(([name]) => networkFields.includes(name))),
+    clock: clock.kind === "round" ? clock : { ...clock, tickMs, periodMs: tickMs * periodTicks },
+    stop,
+  };
+  // A default limit lets a trial go on while its answer changes. A limit that is set does not.
+  const usual = await build(settings).catch(() => undefined);
+  const scenario =
+    usual !== undefined && usual.stop.maxRounds === (maxRounds ?? usual.stop.maxRounds)
+      ? usual
+      : await build({ ...settings, stop: { ...stop, maxRounds } });
+  const rebuilt = scenarioRecord(scenario);
+  const lost = [
+    ...network.flatMap(([name]) =>
+      name in rebuilt.network || networkFields.includes(name) ? [] : `network.${name}`,
+    ),
+    // A period other than the model's own scales its parameters, and a record has the scaled ones.
+    ...Object.entries(given.parameters).flatMap(([name, value]) =>
+      typeof value === "number" && rebuilt.parameters[name] !== value ? `parameters.${name}` : [],
+    ),
+  ];
+  if (lost.length === 0) return scenario;
+  throw new InputError(
+    `the scenario of this record cannot be run again: it describes ${lost.join(", ")}, but not the settings behind that; pass the settings of its run`,
+  );
+}
