@@ -28,7 +28,6 @@ export interface InlineOptions {
   readonly digestEachRound?: boolean;
   /** true: continue after all nodes are informed, until nothing is sent. */
   readonly untilQuiet?: boolean;
-  readonly module?: WebAssembly.Module;
   /** The capacity for messages; see TrialSettings. */
   readonly capacity?: number;
 }
@@ -75,8 +74,8 @@ export async function inlineExecutor(
   const settings = settingsOf(options);
   let prepared = prepareTrial(settings);
   const { memory } = prepared;
-  const module = options.module ?? compileWasm();
-  const backend = backendName === "wasm" ? wasmBackend(module, memory) : await tsBackend(memory);
+  const backend =
+    backendName === "wasm" ? wasmBackend(compileWasm(), memory) : await tsBackend(memory);
   const { digestEachRound = false, untilQuiet = false } = options;
   const runTrial = (seed: number, from?: number): TrialResult => {
     prepared = prepareGraph(prepared, seed);
@@ -130,7 +129,7 @@ export function eventExecutor(
   return inlineExecutor(backend, { ...options, network, clock });
 }
 
-export interface RoundsSetting extends Pick<InlineOptions, "protocol" | "nodes" | "module"> {
+export interface RoundsSetting extends Pick<InlineOptions, "protocol" | "nodes"> {
   readonly parameters?: Readonly<Record<string, number>>;
   readonly environment?: EnvironmentSpec;
   readonly lossRatio?: number;

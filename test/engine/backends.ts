@@ -1,4 +1,4 @@
-/** Runs one trial on both backends, alone and with several workers, and compares every round. */
+/** Runs one trial on both backends, alone and with several workers, and compares every round. Alone, TypeScript checks each access to memory. */
 import { afterAll, expect } from "vitest";
 import { inlineExecutor, settingsOf } from "../../bench/inline-trial.js";
 import { compileWasm } from "../../src/shared/kernels/wasm.js";
@@ -6,12 +6,13 @@ import { pickOrigin } from "../../src/simulator/engine/environment/origin.js";
 import { prepareTrial, withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
 import { WorkerPool } from "../../src/simulator/workers/pool.js";
+import { checkedBackend, type RunChecked } from "./checked-backend.js";
 import { caseLabel, type RandomCase } from "./random-case.js";
 
 const pool = new WorkerPool(4);
 afterAll(() => pool.close());
 const release = compileWasm();
-const debug = compileWasm("debug");
+let checked: Promise<RunChecked> | undefined;
 
 /** The parts of a result that must be equal. Wall times are left out. */
 export function facts(result: TrialResult): unknown {
@@ -40,10 +41,10 @@ export async function runWithWorkers(
 async function compare(testCase: RandomCase): Promise<void> {
   const label = caseLabel(testCase);
   const { seed } = testCase;
-  const reference = facts(
-    (await inlineExecutor("wasm", { ...testCase, module: debug })).runTrial(seed),
-  );
-  expect(facts((await inlineExecutor("ts", testCase)).runTrial(seed)), `ts: ${label}`).toEqual(
+  const runChecked = await (checked ??= checkedBackend());
+  // The checked trial comes first, because it names the place of a wrong access.
+  const reference = facts(runChecked(testCase, seed));
+  expect(facts((await inlineExecutor("wasm", testCase)).runTrial(seed)), `wasm: ${label}`).toEqual(
     reference,
   );
   expect(facts(await runWithWorkers(testCase, "wasm")), `wasm workers: ${label}`).toEqual(

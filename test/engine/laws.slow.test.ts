@@ -7,19 +7,17 @@ import { inlineExecutor } from "../../bench/inline-trial.js";
 import { isHolding } from "../../src/simulator/hunt/counts.js";
 import { withCapacity } from "../../src/simulator/engine/plan/prepare.js";
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
-import { compileWasm } from "../../src/shared/kernels/wasm.js";
 import type { Network } from "../../src/simulator/network/network.js";
 import { caseLabel, randomCase, type RandomCase } from "./random-case.js";
 import { sample, testSeed } from "../sample.js";
 import { span } from "../random.js";
 
 const CASES = 60;
-const module = compileWasm();
 
 function runTrial(testCase: RandomCase): Promise<TrialResult> {
   return withCapacity(async (capacity) => {
     // Observed: every message is run, one by one.
-    const executor = await inlineExecutor("wasm", { ...testCase, module, observe: true, capacity });
+    const executor = await inlineExecutor("wasm", { ...testCase, observe: true, capacity });
     return executor.runTrial(testCase.seed);
   });
 }
@@ -68,7 +66,6 @@ describe("mass", () => {
         protocol,
         nodes,
         parameters,
-        module,
         network: quiet,
         maxRounds: 25,
       });

@@ -1,10 +1,10 @@
 /**
- * A thread that compiles one target of asconfig.json, and posts the files. Compiling and optimising share a thread, because
+ * A thread that compiles the module, and posts the files. Compiling and optimising share a thread, because
  * Binaryen is WebAssembly itself and needs seconds to reach full speed.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { parentPort, workerData } from "node:worker_threads";
+import { parentPort } from "node:worker_threads";
 import binaryen from "assemblyscript/binaryen";
 import { unshared } from "../../src/shared/unshared.ts";
 import { optimise, withInlineDecorators } from "../../src/simulator/compile/optimise.ts";
@@ -19,42 +19,34 @@ interface Asc {
   ): Promise<{ error: Error | null; stderr: { toString(): string } }>;
 }
 
-const TARGETS = {
-  async release(): Promise<Files> {
-    // `optimise` runs Binaryen at the level of asconfig.json, so asc itself must not.
-    const compiled = (await compile("release", "--debug", "--optimizeLevel", "0"))["hearsay.wasm"]!;
-    const { small, fast } = optimise(binaryen, compiled);
-    return {
-      "hearsay.wasm": withoutCustomSections(fast),
-      // The same code with the names of functions. `hearsay wasm` reports sizes by them.
-      "hearsay.named.wasm": fast,
-      // Every page contains this module, so it is the smaller one.
-      "hearsay.browser.wasm": unshared(withoutCustomSections(small)),
-    };
-  },
-  /** With assertions, for tests. */
-  debug: (): Promise<Files> => compile("debug"),
-};
+async function modules(): Promise<Files> {
+  const { small, fast } = optimise(binaryen, await compile());
+  return {
+    "hearsay.wasm": withoutCustomSections(fast),
+    // The same code with the names of functions. `hearsay wasm` reports sizes by them.
+    "hearsay.named.wasm": fast,
+    // Every page contains this module, so it is the smaller one.
+    "hearsay.browser.wasm": unshared(withoutCustomSections(small)),
+  };
+}
 
-export type Target = keyof typeof TARGETS;
-
-/** @returns the module and its source map, by their names in dist/ */
-async function compile(target: Target, ...flags: string[]): Promise<Files> {
+async function compile(): Promise<Uint8Array> {
   const asc = (await import(ASC)) as Asc;
   const files: Record<string, Uint8Array> = {};
   const writeFile = (path: string, content: string | Uint8Array): void => {
-    if (/\.wasm(\.map)?$/.test(path)) files[basename(path)] = Buffer.from(content);
+    files[basename(path)] = Buffer.from(content);
   };
   const readFile = (name: string, folder: string): string | null => {
     const path = resolve(folder, name);
     return existsSync(path) ? withInlineDecorators(readFileSync(path, "utf8")) : null;
   };
-  const args = ["--config", "asconfig.json", "--target", target, ...flags];
+  // `optimise` runs Binaryen at the level of asconfig.json, so asc itself must not.
+  const args = "--config asconfig.json --target release --debug --optimizeLevel 0".split(" ");
   const { error, stderr } = await asc.main(args, { readFile, writeFile });
   const messages = stderr.toString().trim();
   if (error !== null) throw new Error(`asc: ${error.message}\n${messages}`);
   if (messages !== "") console.error(messages);
-  return files;
+  return files["hearsay.wasm"]!;
 }
 
 /** Custom sections have the id 0. They contain no code. */
@@ -73,4 +65,4 @@ function withoutCustomSections(bytes: Uint8Array): Uint8Array {
   return Buffer.concat(kept);
 }
 
-parentPort!.postMessage(await TARGETS[workerData as Target]());
+parentPort!.postMessage(await modules());

@@ -1,17 +1,15 @@
 /** Builds dist/. A part is built only when the content of its sources has changed. */
-import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { BUNDLES, PAGES } from "./bundles.ts";
 import { restore } from "./cache.ts";
 import { DECLARATIONS } from "./declarations.ts";
 import { generate } from "./generate.ts";
-import { DEBUG, RELEASE } from "./modules.ts";
+import { RELEASE } from "./modules.ts";
 import { BuildError, forgetAll, isCurrent, markBuilt, markStale, type Part } from "./part.ts";
 
 const PARTS: Readonly<Record<string, Part>> = {
   wasm: RELEASE,
-  debug: DEBUG,
   bundles: BUNDLES,
   pages: PAGES,
   types: DECLARATIONS,
@@ -22,7 +20,7 @@ const USAGE = `Usage: node tools/build/build.mjs [PART...] [FLAG...]
 Parts: ${Object.keys(PARTS).join(", ")}. Default: wasm, bundles and pages.
 
   --all            every part, as the tests need them
-  --package        what a package contains: all but debug
+  --package        what a package contains
   --for-measuring  wasm and bundles
   --quick          bundles and pages; modules only when the cache has them
   --force          do not trust dist/; the cache of modules is still used`;
@@ -61,14 +59,12 @@ async function update(name: string, part: Part): Promise<void> {
 }
 
 /** A module that was not asked for is taken from the cache, because this costs nothing. */
-function updateFromCache(name: string, part: Part, isQuick: boolean): void {
+function updateFromCache(name: string, part: Part): void {
   const key = part.key();
   if (isCurrent(name, key, part.outputs)) return;
   markStale(name);
   if (restore(key)) markBuilt(name, key);
-  else if (part === RELEASE) console.error("build: dist/hearsay.wasm is older than its sources");
-  // Tests must not pass with a module that was built from other sources.
-  else if (!isQuick) for (const file of part.outputs) rmSync(join("dist", file), { force: true });
+  else console.error("build: dist/hearsay.wasm is older than its sources");
 }
 
 async function main(): Promise<void> {
@@ -80,7 +76,7 @@ async function main(): Promise<void> {
   await generate();
   const updates = Object.entries(PARTS).map(async ([name, part]) => {
     if (chosen.includes(name)) await update(name, part);
-    else if (part.isCached) updateFromCache(name, part, flags.quick === true);
+    else if (part.isCached) updateFromCache(name, part);
   });
   // The other parts finish when one fails: the next build then has less to do.
   for (const result of await Promise.allSettled(updates)) {

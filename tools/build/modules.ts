@@ -4,7 +4,6 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { Worker } from "node:worker_threads";
 import { store, type Files } from "./cache.ts";
-import type { Target } from "./compile.ts";
 import { BuildError, keyOf, packageFolder, type Part } from "./part.ts";
 
 /** The settings that affect a module's bytes, besides its sources and the compiler. */
@@ -15,28 +14,24 @@ const SETTINGS = [
   "src/simulator/compile/optimise.ts",
 ];
 
-export const RELEASE = modulePart("release", [
-  "hearsay.wasm",
-  "hearsay.named.wasm",
-  "hearsay.browser.wasm",
-]);
-export const DEBUG = modulePart("debug", ["hearsay.debug.wasm", "hearsay.debug.wasm.map"]);
+// The manifest of AssemblyScript also has the exact version of Binaryen.
+const COMPILER = readFileSync(join(packageFolder("assemblyscript"), "package.json"), "utf8");
+const key = () => keyOf([...importedFiles("assembly/index.ts"), ...SETTINGS], COMPILER);
 
-function modulePart(target: Target, outputs: readonly string[]): Part {
-  // The manifest of AssemblyScript also has the exact version of Binaryen.
-  const compiler = readFileSync(join(packageFolder("assemblyscript"), "package.json"), "utf8");
-  const key = () => keyOf([...importedFiles("assembly/index.ts"), ...SETTINGS], target, compiler);
-  async function build(keyBefore: string): Promise<void> {
-    const files = await compileInThread(target);
+export const RELEASE: Part = {
+  outputs: ["hearsay.wasm", "hearsay.named.wasm", "hearsay.browser.wasm"],
+  isCached: true,
+  key,
+  async build(keyBefore) {
+    const files = await compileInThread();
     for (const [name, bytes] of Object.entries(files)) writeFileSync(join("dist", name), bytes);
     // After an edit during the compilation it is unknown which version was read.
     if (key() === keyBefore) store(keyBefore, files);
-  }
-  return { outputs, isCached: true, key, build };
-}
+  },
+};
 
-async function compileInThread(target: Target): Promise<Files> {
-  const worker = new Worker(join(import.meta.dirname, "compile.ts"), { workerData: target });
+async function compileInThread(): Promise<Files> {
+  const worker = new Worker(join(import.meta.dirname, "compile.ts"));
   try {
     return (await once(worker, "message"))[0] as Files;
   } catch (error) {

@@ -15,7 +15,6 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 
-const MODULES = ["hearsay.wasm", "hearsay.debug.wasm"] as const;
 const ASC = "node_modules/assemblyscript/bin/asc.js";
 const TSC = "node_modules/typescript-7/bin/tsc";
 /** Between the names of suites and tests, where vitest compares them with a pattern. */
@@ -146,17 +145,22 @@ export class Sandbox {
   }
 
   /**
-   * @param withWasm false: the modules of the checkout serve
+   * @param withWasm false: the module of the checkout serves
    * @throws when the sources do not build
    */
   async build(withWasm = false): Promise<void> {
-    const dist = (name: string): string => join(this.#root, "dist", name);
-    for (const name of MODULES) cpSync(join("dist", name), dist(name));
-    if (withWasm) {
-      // Without optimising it takes a third of the time. It serves as both builds, which tests compare.
-      await this.#node(ASC, "--config", "asconfig.json", "--target", "debug", "--noAssert");
-      cpSync(dist("hearsay.debug.wasm"), dist("hearsay.wasm"));
-    }
+    cpSync("dist/hearsay.wasm", join(this.#root, "dist/hearsay.wasm"));
+    // Without optimising it takes a third of the time.
+    if (withWasm)
+      await this.#node(
+        ASC,
+        "--config",
+        "asconfig.json",
+        "--target",
+        "release",
+        "--optimizeLevel",
+        "0",
+      );
     await this.#node("tools/build/build.mjs", "--quick");
   }
 

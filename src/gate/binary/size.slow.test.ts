@@ -55,7 +55,7 @@ const SMALL = Uint8Array.from([
 const NAMES = section(0, [...text("name"), 1, 8, 1, 2, ...text("inner")]);
 
 describe("the size of a module", () => {
-  it.each(["hearsay.wasm", "hearsay.debug.wasm", "hearsay.browser.wasm", "hearsay.named.wasm"])(
+  it.each(["hearsay.wasm", "hearsay.browser.wasm", "hearsay.named.wasm"])(
     "%s: the size is the sum of its sections, and the code is the sum of its functions",
     (name) => {
       const bytes = built(name);
@@ -87,7 +87,7 @@ describe("the size of a module", () => {
     expect(size.functions.filter(({ name }) => name === null)).toEqual([]);
     expect(size.functions.map(({ name }) => name)).toContain("assembly/kernels/bloom/splitInsert");
     // With a different module, only identical functions get names.
-    const other = moduleSize("hearsay.wasm", module, built("hearsay.debug.wasm"));
+    const other = moduleSize("hearsay.wasm", module, built("hearsay.browser.wasm"));
     expect(other.functions.some(({ name }) => name === null)).toBe(true);
   });
 

@@ -6,14 +6,11 @@ import type { Backend } from "./backend.js";
 import { instanceBackend, moduleImports, withSteps } from "./instance.js";
 
 /** V8 keeps optimized code as long as its module lives, so a second run of a program begins with it. */
-const compiled = new Map<string, WebAssembly.Module>();
+let compiled: WebAssembly.Module | undefined;
 
-/** Compiles the built module, once; `debug` is the asserting build that tests use. */
-export function compileWasm(build: "release" | "debug" = "release"): WebAssembly.Module {
-  const file = build === "debug" ? "hearsay.debug.wasm" : "hearsay.wasm";
-  const module = compiled.get(file) ?? new WebAssembly.Module(readFileSync(artifact(file)));
-  compiled.set(file, module);
-  return module;
+/** Compiles the built module, once. */
+export function compileWasm(): WebAssembly.Module {
+  return (compiled ??= new WebAssembly.Module(readFileSync(artifact("hearsay.wasm"))));
 }
 
 /** Steps of users' protocols by their folders: one thread runs many trials of a protocol. */
