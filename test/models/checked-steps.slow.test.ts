@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, it, vi } from "vitest";
 import { withWarnings } from "../../src/shared/step-findings.js";
 import { withWaits } from "../../src/shared/waits.js";
-import { runProtocol } from "../../src/simulator/run/run-protocol.js";
+import { runProtocol, runScenario } from "../../src/simulator/run/run-protocol.js";
 import { hearsayHere } from "../cli/in-process.js";
 
 const cwd = mkdtempSync(join(tmpdir(), "hearsay-checked-"));
@@ -163,6 +163,8 @@ it("node.random() gives independent numbers, the same on both backends and with 
   const shared = await runProtocol(coins, { ...settings, workers: 3, backend: "wasm" });
   expect([arms.length, agreement.digestsEqual]).toEqual([2, true]);
   expect(shared.arms[0]!.trials[0]!.digest).toBe(arms[0]!.trials[0]!.digest);
+  const again = await runScenario(shared.scenario);
+  expect(again.arms[0]!.trials[0]!.digest).toBe(arms[0]!.trials[0]!.digest);
   // 50,000 turns. The bounds are four standard errors.
   const { heads, pairs } = arms[0]!.trials[0]!.metrics;
   expect(Math.abs(heads! - 15_000)).toBeLessThan(410);

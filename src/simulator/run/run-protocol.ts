@@ -1,4 +1,5 @@
 /** The library's functions that run one protocol with settings. */
+import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord, ScenarioRecord } from "../../records/run/record.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { resolveParameters } from "../scenario/parameters.js";
@@ -27,8 +28,11 @@ export async function runScenario(
       hooks,
     );
   }
-  const build = (settings: object): Promise<Scenario> => scenarioOf(scenario.protocol, settings);
-  if (!isRecorded(scenario)) return runResolved(await build(scenario), hooks);
+  if (!isRecorded(scenario)) return runProtocol(scenario.protocol, scenario, hooks);
+  // A record names a user's protocol by its id, which is known once its folder was loaded.
+  const { id } =
+    findProtocol(scenario.protocol) ?? (await openProtocol(scenario.protocol, loadSteps));
+  const build = (settings: object): Promise<Scenario> => scenarioOf(id, settings);
   const { networkFields } = await import("../scenario/schema.js");
   return runResolved(await scenarioFrom(scenario, networkFields, build), hooks);
 }
@@ -66,11 +70,11 @@ export async function runProtocol(
   settings: Omit<Partial<ScenarioSettings>, "protocol"> = {},
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
-  return runResolved(await scenarioOf(name, settings), hooks);
+  const { id } = await openProtocol(name, loadSteps);
+  return runResolved(await scenarioOf(id, settings), hooks);
 }
 
-async function scenarioOf(name: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
-  const { id } = await openProtocol(name, loadSteps);
+async function scenarioOf(id: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
   const { parameters } = given;
   const isMapping =
     typeof parameters === "object" && parameters !== null && !Array.isArray(parameters);
