@@ -91,7 +91,7 @@ export async function check(
     signal,
   };
   const name = nameOf(subject);
-  const result = await withKeptFirst(name, keep, (first) => hunt(name, { ...given, first }));
+  const result = await withKeptFirst(name, keep, (kept) => hunt(name, { ...given, ...kept }));
   if (result.verdict !== "failed") signal?.throwIfAborted();
   if (result.verdict === "passed") return result;
   // A test runner would print the whole result below the message, if it were enumerable.

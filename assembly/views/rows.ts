@@ -5,7 +5,7 @@
 import { getBit, getU16, getU32, mul32, setU16, setU32 } from "../memory";
 import { readRows } from "../kernels/read-ahead";
 import {
-  AGES_OFFSET, ALIVE_AT, CUT_END, CUT_FIRST, ENTRIES, MESSAGES, NO_PEER, ROWS_AT, ROW_BYTES, SCRATCH_AT,
+  AGES_OFFSET, ALIVE_AT, CUT_END, CUT_FIRST, ENTRIES, MESSAGES, NO_PEER, OTHERS_END, OTHERS_FIRST, ROWS_AT, ROW_BYTES, SCRATCH_AT,
   VIEW,
 } from "./context";
 import { listInOrder } from "./order";
@@ -42,7 +42,10 @@ export function answers(c: u32, node: u32, peer: u32): bool {
   const first = getU32(c, CUT_FIRST);
   const end = getU32(c, CUT_END);
   if (first == end) return true;
-  return (node >= first && node < end) == (peer >= first && peer < end);
+  const isInside = node >= first && node < end;
+  if (isInside == (peer >= first && peer < end)) return true;
+  const outside = isInside ? peer : node;
+  return getU32(c, OTHERS_END) != 0 && (outside < getU32(c, OTHERS_FIRST) || outside >= getU32(c, OTHERS_END));
 }
 
 /** Counts messages that nodes send for their views, and the entries in them. */

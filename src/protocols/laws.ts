@@ -1,6 +1,6 @@
 /** The properties that a subject promises. Each run checks those of `always`, and only a hunt the others. */
 
-export type LawKind = "always" | "eventually" | "sometimes";
+export type LawKind = "always" | "eventually" | "eventuallyAlways" | "sometimes";
 
 export interface Law {
   readonly kind: LawKind;

@@ -46,8 +46,12 @@ export interface Program {
 /** The definition of a TypeScript node without its functions, and with all defaults. */
 export interface DeclaredNode {
   readonly always: readonly string[];
-  /** Each condition has the words of the user, and the name of its measure. */
-  readonly eventually: readonly { readonly name: string; readonly meaning: string }[];
+  /** Each condition has the words of the user, and the name of its measure. Those of `eventuallyAlways` must stay true. */
+  readonly eventually: readonly {
+    readonly name: string;
+    readonly meaning: string;
+    readonly stays?: true;
+  }[];
   readonly sometimes: readonly string[];
   /** Named as the conditions are. */
   readonly gauges: DeclaredNode["eventually"];

@@ -9,6 +9,9 @@ const DEPTH_MAX = 64;
 /** Half of what V8 can hold as a string; a record of hearsay has less (src/simulator/run/record-size.ts). */
 export const JSON_CHARS_MAX = 2 ** 28;
 
+/** The characters that the message of V8 shows before an unexpected one. */
+const V8_CONTEXT_CHARS = 10;
+
 /** @param place names file and line in messages @throws InputError, one line */
 export function parseJson(place: string, text: string): unknown {
   if (text.length > JSON_CHARS_MAX) {
@@ -17,8 +20,8 @@ export function parseJson(place: string, text: string): unknown {
   let value: unknown;
   try {
     value = JSON.parse(text);
-  } catch {
-    throw new InputError(`${place} is not valid JSON`);
+  } catch (error) {
+    throw new InputError(`${place} is not valid JSON${errorLine(text, error as Error)}`);
   }
   const { depth, names } = shapeOf(text);
   if (depth > DEPTH_MAX) {
@@ -26,6 +29,21 @@ export function parseJson(place: string, text: string): unknown {
   }
   if (namesIn(value) !== names) throw new InputError(`${place} contains a field twice`);
   return value;
+}
+
+/** Names the line of an error in a text of several. V8 gives either a position, or only the characters around it. */
+function errorLine(text: string, { message }: Error): string {
+  const [, position] = /at position (\d+)/.exec(message) ?? [];
+  const [, isCut, around] = /', (\.\.\.)?"(.*)"(?:\.\.\.)? is not valid JSON$/s.exec(message) ?? [];
+  const at =
+    position !== undefined
+      ? Number(position)
+      : isCut === undefined
+        ? -1
+        : text.indexOf(around!) + V8_CONTEXT_CHARS;
+  return at < 0 || !text.trim().includes("\n")
+    ? ""
+    : ` in line ${text.slice(0, at).split("\n").length}`;
 }
 
 /** A string, or a number that JSON does not have: NaN and Infinity of Python and C++, -nan(ind) of MSVC. */

@@ -7,7 +7,7 @@ import { InputError } from "./errors.js";
 
 /** What an outage does to its nodes. For a new effect, the compiler names the tables that need an entry. */
 interface EffectRules {
-  /** Follows the nodes in the description of a run. Files may have it in the place of the name. */
+  /** Follows the nodes in the description of a run. */
   readonly word: string;
   /** For the help. */
   readonly sentence: string;
@@ -21,6 +21,8 @@ interface EffectRules {
   readonly actsOnDeparture?: true;
   /** It acts on all links, so its outage names no nodes. */
   readonly isOfLinks?: true;
+  /** It happens at one moment, and has no end. */
+  readonly isInstant?: true;
   /** Settings with which `hearsay check` tests that the effect changes the result of a protocol. */
   readonly example?: { readonly until?: number; readonly delay?: string };
 }
@@ -36,6 +38,10 @@ interface FaultRow {
   readonly amount?: "delay" | "offset" | "ratio";
   /** What a subject must be, or have. Each of these implies the next. */
   readonly needs?: "a TypeScript node" | "a program or a TypeScript node" | "an event clock";
+  /** Whether it names a second group of nodes, in WHO/OTHERS@SPAN. */
+  readonly others?: "needed" | "possible";
+  /** A subject that excludes that fault excludes this one too. */
+  readonly excludedWith?: "crash" | "partition";
   /** Its `kind` in the results and the kept cases of hunts, where that is not its name. null: no hunt uses it. */
   readonly kind?: string | null;
 }
@@ -114,6 +120,17 @@ const TABLE = {
     },
     adds: "partition",
   },
+  partial: {
+    words: ["partial partition", "partial partitions"],
+    flag: {
+      value: "who/who@span",
+      help: "0/1@10s..40s, 0..2/5..6@10s, dc:0/dc:1@10s: only the links between two groups are cut",
+      form: `WHO/OTHERS@FROM..UNTIL, such as 0/1@10s..40s, ${WHO}`,
+    },
+    adds: "partition",
+    others: "needed",
+    excludedWith: "partition",
+  },
   restart: {
     words: ["rolling restart", "rolling restarts"],
     flag: {
@@ -171,6 +188,64 @@ const TABLE = {
     amount: "ratio",
     kind: "duplicates",
   },
+  kill: {
+    words: ["killed process", "killed processes"],
+    flag: {
+      value: "who@span",
+      help: "7@10s..22s: the process of a TypeScript node dies, and its machine lives",
+      form: `WHO@FROM..UNTIL, ${WHO}`,
+    },
+    effect: {
+      word: "killed",
+      sentence: "their processes die, and their peers get a reset; only for TypeScript nodes",
+      stopsNodes: true,
+      endsProcess: true,
+    },
+    needs: "a TypeScript node",
+    excludedWith: "crash",
+  },
+  reset: {
+    words: ["reset", "resets"],
+    flag: {
+      value: "who@time",
+      help: "7@10s: the connections of a TypeScript node break; 7/8@10s: only those to node 8",
+      form: `WHO@TIME or WHO/OTHERS@TIME, ${WHO}`,
+    },
+    effect: {
+      word: "reset",
+      sentence: "their open connections break; only for TypeScript nodes",
+      isInstant: true,
+    },
+    needs: "a TypeScript node",
+    others: "possible",
+  },
+  split: {
+    words: ["span of split reads", "spans of split reads"],
+    flag: {
+      value: "who@span",
+      help: "7@10s..22s: the reads of a TypeScript node from its streams end at any byte",
+      form: `WHO@FROM..UNTIL, ${WHO}`,
+    },
+    effect: {
+      word: "with split reads",
+      sentence: "their reads from streams end at any byte; only for TypeScript nodes",
+    },
+    needs: "a TypeScript node",
+  },
+  slowdisk: {
+    words: ["slow disk", "slow disks"],
+    flag: {
+      value: "who:ms@span",
+      help: "7:200ms@10s..22s: each file operation of a TypeScript node takes longer",
+      form: "WHO:DELAY@FROM..UNTIL, such as 7:200ms@10s..22s",
+    },
+    effect: {
+      word: "with disks slowed",
+      sentence: "their asynchronous file operations take longer; only for TypeScript nodes",
+    },
+    amount: "delay",
+    needs: "a TypeScript node",
+  },
 } as const satisfies Readonly<Record<string, FaultRow>>;
 
 type Table = typeof TABLE;
@@ -183,7 +258,9 @@ export type FaultWith<Entry extends keyof FaultRow> = {
 export type FaultKind =
   | Exclude<FaultName, FaultWith<"kind">>
   | NonNullable<Table[FaultWith<"kind">]["kind"]>;
-export type EffectWord = Table[FaultWith<"effect">]["effect"]["word"];
+/** The words that scenario files of earlier releases have as an `effect`. */
+export const EFFECT_ALIASES = ["down", "paused", "skewed", "duplicating"] as const;
+export type EffectAlias = (typeof EFFECT_ALIASES)[number];
 
 export const FAULTS: {
   readonly [Name in FaultName]: FaultRow &
@@ -194,15 +271,20 @@ const NAMES = Object.keys(FAULTS) as FaultName[];
 export const faultsWith = <Entry extends keyof FaultRow>(entry: Entry): FaultWith<Entry>[] =>
   NAMES.filter((name) => entry in FAULTS[name]) as FaultWith<Entry>[];
 
-// prettier-ignore
-export const FAULT_KINDS: readonly FaultKind[] = ["crash", "wipe", "stop", "partition", "cut", "pause", "slow", "loss", "duplicates", "skew"];
+export const faultKind = (name: FaultName): FaultKind => (FAULTS[name].kind ?? name) as FaultKind;
+
+/** A hunt draws from this list. The kinds of 1.1.0 keep their order, so that a hunt with only those tries the same cases. */
+export const FAULT_KINDS = [
+  ...new Set([
+    ..."crash wipe stop partition cut pause slow loss duplicates skew".split(" "),
+    ...NAMES.filter((name) => FAULTS[name].kind !== null).map(faultKind),
+  ]),
+] as readonly FaultKind[];
 
 /** The one name of a fault, for any of its spellings. Other text stays as it is. */
-export const faultName = (spelling: FaultName | FaultKind | EffectWord): FaultName =>
+export const faultName = (spelling: FaultName | FaultKind | EffectAlias): FaultName =>
   NAMES.find((name) => FAULTS[name].kind === spelling || FAULTS[name].effect?.word === spelling) ??
   (spelling as FaultName);
-
-export const faultKind = (name: FaultName): FaultKind => (FAULTS[name].kind ?? name) as FaultKind;
 
 /** @throws InputError unless the value is a list of faults that a hunt can use, in any spelling */
 export function checkFaultKinds(field: string, value: unknown): FaultKind[] {

@@ -46,6 +46,12 @@ const FAULTS = [
     partitions: [{ from: 3.5, until: 9, first: 70, count: 500, direction: "out" }],
     outages: [{ from: 4, share: 0.1 }],
   },
+  { partitions: [{ from: 1, until: 8, first: 500, count: 300, otherFirst: 37, otherCount: 400 }] },
+  {
+    partitions: [
+      { from: 2.5, first: 3, count: 400, otherFirst: 450, otherCount: 333, direction: "in" },
+    ],
+  },
   { churn: CHURN },
   { churn: { ...CHURN, session: 9, state: "lost" } },
   {

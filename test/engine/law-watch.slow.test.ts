@@ -63,6 +63,7 @@ describe("TypeScript nodes", async () => {
     expect(lawsOf(scenario)).toEqual({
       always: ["no third life"],
       eventually: ["all are ready"],
+      staying: [],
       sometimes: ["a second life"],
       within: 5000,
       from: 0,
@@ -187,7 +188,7 @@ it("takes the laws of a user's protocol from its conditions and its declaration"
   expect(lawsOf(scenario)).toMatchObject({
     eventually: ["all are old", "all are equally old"],
     within: 7,
-    excludedFaults: ["wipe", "pause", "slow", "skew"],
+    excludedFaults: ["wipe", "pause", "slow", "skew", "kill", "reset", "split", "slowdisk"],
   });
   expect(laws).toMatchObject({
     eventually: [

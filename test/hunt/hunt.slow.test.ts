@@ -165,7 +165,7 @@ describe("a hunt without a failure", () => {
     );
     const { code, verdict, tried, laws } = await hunt("--cases 60 --faults all");
     expect([code, verdict, tried.cases, tried.refused]).toEqual([0, "passed", 60, 0]);
-    expect(Object.values(tried.faults).filter((count) => count > 0)).toHaveLength(10);
+    expect(Object.values(tried.faults).filter((count) => count > 0)).toHaveLength(15);
     expect(tried.simulated).toBeGreaterThan(60 * 2000);
     expect(laws.sometimes[0]!.cases).toBeGreaterThan(0);
   });

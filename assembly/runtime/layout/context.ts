@@ -6,7 +6,7 @@
  * free ones. Words that each message reads have an index below 256, because only these cost no addition for their address.
  */
 // @values
-export const CONTEXT_WORDS: u32 = 448;
+export const CONTEXT_WORDS: u32 = 496;
 /** Most fields, parameters and computed sizes of a protocol. */
 export const FIELDS_MAX: u32 = 32;
 export const PARAMETERS_MAX: u32 = 64;
@@ -281,7 +281,7 @@ export const BLOCK_END: u32 = 193;
 export const BLOCK_PASSES: u32 = 194;
 /** Partitions that last beside that of BLOCK_FIRST, and their words (cut in network.ts). */
 export const FURTHER_CUTS: u32 = 223;
-export const FURTHER_CUT_WORDS: u32 = 288; // length FURTHER_CUTS_MAX * CUT_WORDS
+export const FURTHER_CUT_WORDS: u32 = 448; // length FURTHER_CUTS_MAX * CUT_WORDS
 
 /** All partitions of the trial that cut connections, and their table (planned cut in network.ts). */
 export const ALL_CUTS: u32 = 252;

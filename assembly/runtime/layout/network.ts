@@ -1,7 +1,7 @@
 /** The tables of partitions, rates, connections and places. */
 // @values
-export const CUT_WORDS: u32 = 4;
-export const PLANNED_CUT_WORDS: u32 = 6;
+export const CUT_WORDS: u32 = 6;
+export const PLANNED_CUT_WORDS: u32 = 8;
 export const STALL_WORDS: u32 = 8;
 export const RECOVERY_WORDS: u32 = 4;
 export const TRAFFIC_WORDS: u32 = 16;
@@ -16,10 +16,13 @@ export const FIRST_ID: u32 = 0;
 export const END_ID: u32 = 1;
 export const ROLE_BIT: u32 = 2;
 export const CUT_PASSES: u32 = 3;
+/** Of a partial partition: the only ids from which it cuts its nodes off. Else both are 0. */
+export const OTHERS_FIRST_ID: u32 = 4;
+export const OTHERS_END_ID: u32 = 5;
 // @offsets cut u32[CUT_WORDS..PLANNED_CUT_WORDS]
 /** In the table of all partitions: it lasts for the ticks [CUT_FROM, CUT_UNTIL). */
-export const CUT_FROM: u32 = 4;
-export const CUT_UNTIL: u32 = 5;
+export const CUT_FROM: u32 = 6;
+export const CUT_UNTIL: u32 = 7;
 
 // @bits passes
 /** The messages that a partition does not drop. */

@@ -5,7 +5,7 @@
 import { addF64, getU32, popcount, toF64 } from "../../memory";
 import { lossMask } from "../../kernels/rumor-words";
 import { BLOCK_END, BLOCK_FIRST, BLOCK_PASSES, CONTROL_BYTES, COPY_BYTES, FURTHER_CUTS, NODES } from "../layout/context";
-import { CUT_PASSES, END_ID, FIRST_ID, PASSES_IN, PASSES_OUT } from "../layout/network";
+import { CUT_PASSES, END_ID, FIRST_ID, OTHERS_END_ID, OTHERS_FIRST_ID, PASSES_IN, PASSES_OUT } from "../layout/network";
 import { CARRIED, CROSS_DC, CROSS_RACK } from "../layout/round-counts";
 import { furtherCut } from "./partitions";
 import { dcEnd, dcFirst, rackEnd, rackFirst } from "./zones";
@@ -20,9 +20,15 @@ export function blockedCalls(c: u32, node: u32, calls: u32, isAnswer: bool): u32
   let blocked = blockedBy(getU32(c, BLOCK_FIRST), getU32(c, BLOCK_END), getU32(c, BLOCK_PASSES), node, calls, isAnswer);
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
     const cut = furtherCut(c, index);
-    blocked |= blockedBy(getU32(cut, FIRST_ID), getU32(cut, END_ID), getU32(cut, CUT_PASSES), node, calls, isAnswer);
+    const crossing = blockedBy(getU32(cut, FIRST_ID), getU32(cut, END_ID), getU32(cut, CUT_PASSES), node, calls, isAnswer);
+    blocked |= crossing & reachingOthers(getU32(cut, OTHERS_FIRST_ID), getU32(cut, OTHERS_END_ID), node, calls);
   }
   return blocked;
+}
+/** The calls with an end in the second group of a partial partition; all calls for another partition. */
+function reachingOthers(first: u32, end: u32, node: u32, calls: u32): u32 {
+  if (end == 0) return 0xffffffff;
+  return (callersBelow(node, end) & ~callersBelow(node, first)) | peersWithin(calls, first, end);
 }
 function blockedBy(first: u32, end: u32, passes: u32, node: u32, calls: u32, isAnswer: bool): u32 {
   const callers = callersBelow(node, end) & ~callersBelow(node, first);

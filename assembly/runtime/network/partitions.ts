@@ -5,7 +5,8 @@ import {
   OUTAGE_HITS_AT, TICK,
 } from "../layout/context";
 import {
-  CUT_FROM, CUT_PASSES, CUT_UNTIL, END_ID, FIRST_ID, PASSES_CONNECTIONS, PASSES_IN, PASSES_OUT, PLANNED_CUT_WORDS, ROLE_BIT,
+  CUT_FROM, CUT_PASSES, CUT_UNTIL, CUT_WORDS, END_ID, FIRST_ID, OTHERS_END_ID, OTHERS_FIRST_ID, PASSES_CONNECTIONS, PASSES_IN,
+  PASSES_OUT, PLANNED_CUT_WORDS, ROLE_BIT,
 } from "../layout/network";
 import { NO_TICK } from "../layout/values";
 
@@ -32,13 +33,21 @@ export function isCut(c: u32, from: u32, to: u32): bool {
 function crossesFurtherCut(c: u32, from: u32, to: u32, outward: u32, inward: u32): bool {
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
     const cut = furtherCut(c, index);
-    const isInside = isInsideCut(c, cut, from);
-    if (isInside != isInsideCut(c, cut, to) && (getU32(cut, CUT_PASSES) & (isInside ? outward : inward)) == 0) return true;
+    if (liesBetween(c, cut, from, to) && (getU32(cut, CUT_PASSES) & (isInsideCut(c, cut, from) ? outward : inward)) == 0) return true;
   }
   return false;
 }
 export function furtherCut(c: u32, index: u32): u32 {
-  return c + (FURTHER_CUT_WORDS << 2) + (index << 4);
+  return c + (FURTHER_CUT_WORDS << 2) + mul32(index, CUT_WORDS << 2);
+}
+function liesBetween(c: u32, cut: u32, one: u32, other: u32): bool {
+  const isInside = isInsideCut(c, cut, one);
+  if (isInside == isInsideCut(c, cut, other)) return false;
+  const outside = isInside ? other : one;
+  return !isPartial(cut) || (outside >= getU32(cut, OTHERS_FIRST_ID) && outside < getU32(cut, OTHERS_END_ID));
+}
+function isPartial(cut: u32): bool {
+  return getU32(cut, OTHERS_END_ID) != 0;
 }
 function isInsideCut(c: u32, cut: u32, node: u32): bool {
   if (getU32(cut, ROLE_BIT) != 0) return (getU32(getU32(c, OUTAGE_HITS_AT), node) & getU32(cut, ROLE_BIT)) != 0;
@@ -50,22 +59,34 @@ export function isCutOff(c: u32, node: u32): bool {
   if (node >= getU32(c, CUT_FIRST) && node < getU32(c, CUT_END)) return true;
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
     const cut = furtherCut(c, index);
-    if ((getU32(cut, CUT_PASSES) & PASSES_CONNECTIONS) == 0 && isInsideCut(c, cut, node)) return true;
+    if ((getU32(cut, CUT_PASSES) & PASSES_CONNECTIONS) == 0 && !isPartial(cut) && isInsideCut(c, cut, node)) return true;
   }
   return false;
 }
 
-/** Number of ranges of ids that are cut off now, for rangeFirst and rangeEnd. Some may be empty or equal. */
+/** true while a partition of ids lasts for which isCut is true somewhere. */
+export function hasCutIds(c: u32): bool {
+  if (getU32(c, CUT_FIRST) != getU32(c, CUT_END)) return true;
+  for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) if (isPartial(furtherCut(c, index))) return true;
+  return false;
+}
+
+/**
+ * Number of ranges of ids that are cut off now, for rangeFirst and rangeEnd. Some may be empty or equal. Each further
+ * partition has two: its own ids, and the second group of a partial one.
+ */
 export function cutRanges(c: u32): u32 {
-  return 1 + getU32(c, FURTHER_CUTS);
+  return 1 + (getU32(c, FURTHER_CUTS) << 1);
 }
 export function rangeFirst(c: u32, range: u32): u32 {
-  return range == 0 ? getU32(c, CUT_FIRST) : getU32(furtherCut(c, range - 1), FIRST_ID);
+  if (range == 0) return getU32(c, CUT_FIRST);
+  return getU32(furtherCut(c, (range - 1) >>> 1), (range & 1) == 1 ? FIRST_ID : OTHERS_FIRST_ID);
 }
 export function rangeEnd(c: u32, range: u32): u32 {
   if (range == 0) return getU32(c, CUT_END);
-  const cut = furtherCut(c, range - 1);
-  return getU32(cut, (getU32(cut, CUT_PASSES) & PASSES_CONNECTIONS) == 0 ? END_ID : FIRST_ID);
+  const cut = furtherCut(c, (range - 1) >>> 1);
+  if ((getU32(cut, CUT_PASSES) & PASSES_CONNECTIONS) != 0) return rangeFirst(c, range);
+  return getU32(cut, (range & 1) == 1 ? END_ID : OTHERS_END_ID);
 }
 
 // A connection resends at later ticks, so it reads the table of all partitions that cut connections.
@@ -125,5 +146,5 @@ function lastsAt(cut: u32, tick: u32): bool {
 /** The nodes of a role are not known before their partition begins. */
 function separates(c: u32, cut: u32, one: u32, other: u32): bool {
   if (getU32(cut, ROLE_BIT) != 0 && getU32(cut, CUT_FROM) > getU32(c, TICK)) return false;
-  return isInsideCut(c, cut, one) != isInsideCut(c, cut, other);
+  return liesBetween(c, cut, one, other);
 }

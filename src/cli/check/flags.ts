@@ -18,7 +18,7 @@ import { addScenarioFlags, type ScenarioFlags } from "../run/options.js";
 
 export const MILD_CASES = 40;
 const SEED_MAX = 2 ** 31;
-const CASES = { min: 1, max: 100_000, integer: true };
+const CASES = { max: 100_000, integer: true };
 
 export interface CheckFlags extends Omit<ScenarioFlags, "observe">, OutputFlags {
   readonly cases?: string;
@@ -83,7 +83,7 @@ function addCaseFlags(command: Command, listed: Readonly<Record<string, string |
 export function addHuntFlags(command: Command): Command {
   command
     .option("--budget <time>", "how long to search; by default up to 1m", timeFlag("--budget"))
-    .option("--cases <count>", "how many random cases to try")
+    .option("--cases <count>", "how many random cases to try; 0: only the kept ones")
     .option("--fail-fast", "end with the first failure")
     .option("--seed <number>", "seed of the search; random by default")
     .option(
@@ -164,8 +164,9 @@ export function modeOf(flags: CheckFlags): "mild" | "hunt" | "replay" {
   return "mild";
 }
 
-export const casesOf = ({ cases }: CheckFlags): number | undefined =>
-  cases === undefined ? undefined : checkNumber("--cases", cases, CASES);
+/** @param min 0 for a hunt, which then runs only its kept cases */
+export const casesOf = ({ cases }: CheckFlags, min = 1): number | undefined =>
+  cases === undefined ? undefined : checkNumber("--cases", cases, { ...CASES, min });
 
 /** One case has the default of `run`, so that the same flags give the same trial. */
 export function seedOf({ seed, replay }: CheckFlags, { now }: Context): number {

@@ -4,6 +4,8 @@ import type { HuntResult } from "../../records/hunt/record.js";
 import { readKept } from "../../records/hunt/kept.js";
 import { huntText } from "../../report/documents/hunt/terminal.js";
 import { failureTitle } from "../../report/documents/hunt/words.js";
+import { commandText } from "../../report/command-text.js";
+import { printable } from "../../report/escape.js";
 import { plural } from "../../report/format.js";
 import { wrapped } from "../../report/formats/text-table.js";
 import { formatCount } from "../../shared/units.js";
@@ -27,7 +29,7 @@ const SHOW_MS = 200;
 export async function runHunt(name: string, flags: CheckFlags, context: Context): Promise<Result> {
   const options: HuntOptions = {
     seed: seedOf(flags, context),
-    cases: casesOf(flags),
+    cases: casesOf(flags, 0),
     budgetMs: flags.budget,
     faults: flags.faults,
     nodes: flags.nodes === undefined ? undefined : [flags.nodes].flat(),
@@ -40,12 +42,13 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
   checkWritable(name, flags);
   const result = await context.watch(async (watched) => {
     const { signal } = watched;
-    return withKeptFirst(name, flags.keep === true, (first) => {
-      const all = { ...options, first, signal, onEvent: progressOf(watched, context) };
+    const search: Parameters<typeof withKeptFirst>[2] = (kept) => {
+      const all = { ...options, ...kept, signal };
       return flags.queue === undefined
         ? huntIn(name, protocol, all)
         : huntOnRunners(flags.queue, name, protocol, all, context);
-    });
+    };
+    return withKeptFirst(name, flags.keep === true, search, progressOf(watched, context));
   });
   return { ...(await huntPages(result, protocol.id, flags, context)), ...verdictOf(result) };
 }
@@ -99,7 +102,11 @@ function progressOf({ progress }: Watched, { clock }: Context): HuntOptions["onE
       const title =
         kind === "stuck" ? `${JSON.stringify(law)} is late` : failureTitle(event.finding);
       progress.note(wrapped(`shrinking case ${formatCount(event.number)}: ${title}`));
-    } else if (event.kind === "case" && clock() - shownAt > SHOW_MS) {
+    } else if (event.kind === "shrunk") {
+      // A hunt that is killed prints no result.
+      progress.note(wrapped(`shrunk: ${failureTitle(event.failure)}`));
+      progress.note(`  ${printable(commandText(event.failure.repeat))}`);
+    } else if (clock() - shownAt > SHOW_MS) {
       shownAt = clock();
       progress.status(`${plural(event.cases, "case")}, ${plural(failures, "failure")}`);
     }

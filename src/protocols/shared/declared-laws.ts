@@ -2,13 +2,13 @@
 import { answerOf } from "../../shared/assertions.js";
 import { shown } from "../../shared/check.js";
 import { conditionNames } from "../../shared/condition-names.js";
-import { TrialFailure } from "../../shared/errors.js";
+import { InputError, TrialFailure } from "../../shared/errors.js";
 import { lawsWith, type Cluster, type ClusterLaws, type Law, type LawKind } from "../laws.js";
 import type { DeclaredNode } from "../program.js";
 import type { Protocol } from "../protocol.js";
 
 export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters"]): Law[] {
-  const { program, model, never = {}, always, eventually, sometimes } = protocol;
+  const { program, model, never = {}, always, eventually, eventuallyAlways, sometimes } = protocol;
   if (program?.declared !== undefined) return nodeLaws(program.declared);
   const until = Object.entries(model?.until ?? {}).flatMap(([name, given]) => {
     const { meaning, promised = true } = typeof given === "string" ? { meaning: given } : given;
@@ -19,8 +19,20 @@ export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters
     ...clusterLaws("always", always),
     ...until,
     ...clusterLaws("eventually", lawsWith(eventually, parameters)),
+    ...clusterLaws("eventuallyAlways", eventuallyAlways),
     ...clusterLaws("sometimes", sometimes),
   ];
+}
+
+/** A law is known by its name. @throws InputError */
+export function checkLivenessNames(
+  field: string,
+  eventually: object = {},
+  eventuallyAlways: object = {},
+): void {
+  const twice = Object.keys(eventuallyAlways).find((name) => Object.hasOwn(eventually, name));
+  if (twice !== undefined)
+    throw new InputError(`${field} has ${shown(twice)}, so remove that from eventually`);
 }
 
 function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
@@ -45,9 +57,13 @@ function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
 const checkedInTrial = (name: string): Law => ({ kind: "always", name, test: () => undefined });
 
 /** A condition that each run measures. */
-function measured({ name, meaning }: DeclaredNode["eventually"][number]): Law {
+function measured({ name, meaning, stays }: DeclaredNode["eventually"][number]): Law {
   const { holds } = conditionNames(name);
-  return { kind: "eventually", name: meaning, test: ({ values }) => values[holds] === 1 };
+  return {
+    kind: stays ? "eventuallyAlways" : "eventually",
+    name: meaning,
+    test: ({ values }) => values[holds] === 1,
+  };
 }
 
 /** A test throws TrialFailure when the law throws, or gives another answer than true or false. */

@@ -49,6 +49,11 @@ it("adds each case once, and keeps a note", () => {
 it.each([
   ["[1]", "is not a file of kept failures"],
   ["", "is not valid JSON"],
+  ['{\n  "schema": "hearsay.failures/1",\n  "failures": [],\n}', "is not valid JSON in line 4"],
+  [
+    '{\n  "schema": "hearsay.failures/1",\n  "failures": [\n    {},\n  ]\n}',
+    "is not valid JSON in line 5",
+  ],
   ['{"schema":"hearsay.failures/2"}', "needs a newer hearsay"],
   ['{"schema":"hearsay.failures/1","failures":[{"law":"a"}]}', "failures.0.nodes: "],
   ["{\n<<<<<<< HEAD\n", "has a merge conflict"],

@@ -20,6 +20,7 @@ const faultSchema = z.strictObject({
   until: z.number().min(0).exactOptional(),
   amount: z.number().exactOptional(),
   direction: z.enum(["in", "out"]).exactOptional(),
+  others: z.strictObject({ first: z.int().min(0), count: z.int().min(1) }).exactOptional(),
 });
 
 const keptSchema = z.strictObject({
@@ -102,19 +103,22 @@ export function caseOf({ nodes, seed, unit, faults, settings }: Case): Case {
 
 /**
  * Appends the failures whose cases the file lacks. It reads the file again, because a hunt may take hours.
- * @returns how many it added; with 0 it writes nothing
+ * @param outdated a case that they replace
+ * @returns how many it added; without a change it writes nothing
  */
 export function keepFailures(
   file: string,
   failures: readonly Pick<Failure, "law" | "case">[],
+  outdated?: Case,
 ): number {
-  const all = failuresIn(file);
+  const plainOf = (one: Case): Case => JSON.parse(JSON.stringify(caseOf(one))) as Case;
+  const isSame = (kept: Case, one: Case): boolean => isDeepStrictEqual(caseOf(kept), plainOf(one));
+  const stored = failuresIn(file);
+  const all = stored.filter((kept) => outdated === undefined || !isSame(kept, outdated));
   const before = all.length;
-  for (const { law, case: found } of failures) {
-    const plain = JSON.parse(JSON.stringify(caseOf(found))) as Case;
-    if (!all.some((kept) => isDeepStrictEqual(caseOf(kept), plain))) all.push({ law, ...plain });
-  }
-  if (all.length > before) replaceWhole(file, keptText(all));
+  for (const { law, case: found } of failures)
+    if (!all.some((kept) => isSame(kept, found))) all.push({ law, ...plainOf(found) });
+  if (all.length > before || before < stored.length) replaceWhole(file, keptText(all));
   return all.length - before;
 }
 

@@ -13,12 +13,14 @@ export interface Fault {
   readonly first: number;
   readonly count: number;
   readonly from: number;
-  /** A `stop` has none. */
+  /** A `stop` and a `reset` have none. */
   readonly until?: number;
-  /** slow: the delay in ms. skew: the ms by which the clock is ahead, or behind if negative. loss, duplicates: percent. */
+  /** slow, slowdisk: the delay in ms. skew: the ms by which the clock is ahead, or behind if negative. loss, duplicates: percent. */
   readonly amount?: number;
   /** Of a cut: the packets of these nodes that are lost. */
   readonly direction?: "in" | "out";
+  /** Of a partial partition, or of a reset: it hits only the links to these nodes. */
+  readonly others?: { readonly first: number; readonly count: number };
 }
 
 /** With the subject, it decides a trial. */
@@ -34,13 +36,14 @@ export interface Case {
 
 /**
  * always: a law was false. slow: a law of `eventually` came true too late. stuck: it did not, in ten times its time.
- * throws: a node died by itself. hangs: a call did not return. differs: two runs of a case differ.
+ * unstable: a law of `eventuallyAlways` did not stay true. throws: a node died by itself. hangs: a call did not return. differs: two runs of a case differ.
  * counts: messages are not accounted for. error: anything else that ended the trial.
  */
 export type FindingKind =
   | "always"
   | "slow"
   | "stuck"
+  | "unstable"
   | "throws"
   | "hangs"
   | "differs"
@@ -59,6 +62,8 @@ export interface Finding {
   readonly node?: number;
   /** slow: when the law came true. stuck: until when it did not. */
   readonly waitedUntil?: number;
+  /** unstable: the time from which the law had to stay true. */
+  readonly due?: number;
   /** The view of each node at `at`, as text; null for a node that is down. */
   readonly views?: readonly (string | null)[];
   /** Of a law that uses `assert` or `expect`: the message, the diff and the place of the assertion that failed. */
@@ -105,7 +110,13 @@ export interface HuntResult {
   /** What became of each case of `options.first`. */
   readonly kept: readonly KeptOutcome[];
   /** The file of kept failures, also if there is none yet, and the number that this hunt added. A replay has it only with --keep. */
-  readonly keptIn?: { readonly file: string; readonly added: number; readonly isReplay?: true };
+  readonly keptIn?: {
+    readonly file: string;
+    readonly added: number;
+    readonly isReplay?: true;
+    /** Why failures could not be added. */
+    readonly error?: string;
+  };
   readonly laws: {
     readonly always: readonly string[];
     readonly eventually: readonly string[];
@@ -126,6 +137,16 @@ export type KeptOutcome =
 export type Doubt =
   | { readonly kind: "no law" | "no case" | "no fault" | "no effect" | "no message" }
   | { readonly kind: "never happened"; readonly law: string }
+  | {
+      /** In this case, a law of `eventually` is lost again and again. Without its faults, it is not. */
+      readonly kind: "lost again";
+      readonly law: string;
+      readonly case: Case;
+      /** When the faults were over, and the last loss that was seen. */
+      readonly settled: number;
+      readonly last: number;
+      readonly repeat: readonly string[];
+    }
   | {
       readonly kind: "kept case";
       readonly number: number;
@@ -150,4 +171,8 @@ export interface Tried {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /** The kinds among them that did nothing to the nodes in any case. */
   readonly idle: readonly { readonly kind: FaultKind; readonly reason: string }[];
+  /** What happened to TypeScript nodes in no case, whichever faults the hunt used. */
+  readonly untested?: readonly { readonly what: Untested; readonly reason: string }[];
 }
+
+export type Untested = "connection" | "broken connection" | "file";

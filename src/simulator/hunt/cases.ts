@@ -7,7 +7,7 @@ import type { Case, Fault } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { seededStream, type SeededStream } from "../../shared/seeded.js";
 import type { Change } from "../watch/changes.js";
-import { hitsAllLinks, inOrder } from "./faults.js";
+import { endOf, hasEnd, hitsAllLinks, inOrder, rowOf } from "./faults.js";
 import { isAllowed, type Space } from "./space.js";
 
 export const CHAIN_LENGTH = 6;
@@ -39,12 +39,28 @@ const SKEW_MS = { min: 50, max: 600_000 } as const;
 const NEAR = 1 / 300;
 /** The faults of a poor network: nodes still work together, but their messages cross and repeat. */
 const POOR_PERCENTS = { loss: [20, 35, 50], duplicates: [30, 60, 90] } as const;
-const POOR_KINDS: readonly FaultKind[] = ["slow", "loss", "duplicates"];
+const POOR_KINDS: readonly FaultKind[] = ["slow", "loss", "duplicates", "split", "slowdisk"];
 /** The faults that take a node out. One that is listed twice is twice as likely. */
-const OUTAGES = ["crash", "crash", "partition", "partition", "wipe", "cut", "pause"] as const;
+const OUTAGES = [
+  "crash",
+  "crash",
+  "partition",
+  "partition",
+  "wipe",
+  "cut",
+  "pause",
+  "partial",
+  "kill",
+  "reset",
+] as const;
 const ALL_LINKS = { first: 0, count: 1 } as const;
 /** The streams of chains come after those of cases. */
 const CHAIN_STREAMS = 2 ** 30;
+
+const restarts = (kind: FaultKind): boolean =>
+  kind === "crash" || kind === "wipe" || kind === "kill";
+/** These act within a node, so they reach all links only if they hit all nodes. */
+const isOfEachNode = (kind: FaultKind): boolean => kind === "split" || kind === "slowdisk";
 
 /** The case before, and the changes of views in its trial. */
 export interface Earlier {
@@ -82,7 +98,7 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
 function repeatedFault({ kinds }: Space, stream: SeededStream) {
   const outages = OUTAGES.filter((kind) => kinds.includes(kind));
   const kind = stream.pick(outages.length > 0 ? outages : kinds);
-  return { kind, isShort: stream.below(6) < (kind === "crash" || kind === "wipe" ? 4 : 1) };
+  return { kind, isShort: stream.below(6) < (restarts(kind) ? 4 : 1) };
 }
 
 /** The changes of each part of the views, in a random order in which rare parts tend to come first. */
@@ -201,7 +217,7 @@ class Schedule {
     // What the last fault does to its own nodes is no reaction to it.
     const isOwn = ({ at, node }: Change): boolean =>
       last?.kind === kind &&
-      at <= (last.until ?? Infinity) &&
+      at <= endOf(last) &&
       (isShort || (last.first <= node && node < last.first + last.count));
     const change = byRarity(changes, ofChain)
       .flat()
@@ -229,7 +245,8 @@ class Schedule {
         ? this.#stream.pick(POOR_PERCENTS[kind])
         : this.#between(within / 600, within / 40);
     // Each link has an end among these nodes.
-    this.#put(kind, { first: 0, count: Math.max(1, this.case.nodes - 1) }, 1, length, { amount });
+    const count = Math.max(1, this.case.nodes - (isOfEachNode(kind) ? 0 : 1));
+    this.#put(kind, { first: 0, count }, 1, length, kind === "split" ? {} : { amount });
   }
 
   #addAfter({ from, until = from, first }: Fault): Fault | undefined {
@@ -265,8 +282,9 @@ class Schedule {
       kind,
       ...(hitsAllLinks({ kind }) ? ALL_LINKS : who),
       from,
-      ...(kind !== "stop" && { until: from + length }),
+      ...(hasEnd({ kind }) && { until: from + length }),
       ...details,
+      ...this.#others(kind, who),
     };
     const next = { ...this.case, faults: inOrder([...this.case.faults, fault]) };
     if (!isAllowed(this.#space, next)) return undefined;
@@ -280,16 +298,45 @@ class Schedule {
     node = this.#stream.below(this.case.nodes),
   ): Pick<Fault, "first" | "count"> {
     const { nodes } = this.case;
-    const most = kind === "crash" || kind === "wipe" ? nodes : nodes - 1;
+    // A partial partition needs a second group, and a node that reaches both.
+    const most =
+      restarts(kind) || isOfEachNode(kind)
+        ? nodes
+        : Math.max(1, nodes - (kind === "partial" ? 2 : 1));
     const count = this.#stream.below(5) < 3 ? 1 : 1 + this.#stream.below(most);
     return { first: Math.max(0, Math.min(node - this.#stream.below(count), nodes - count)), count };
+  }
+
+  /** The second group of a fault between two groups: nodes in a row, before or after the first group. */
+  #others(
+    kind: FaultKind,
+    { first, count }: Pick<Fault, "first" | "count">,
+  ): Pick<Fault, "others"> {
+    const { others } = rowOf({ kind });
+    const outside = this.case.nodes - count;
+    if (
+      others === undefined ||
+      outside < 2 ||
+      (others === "possible" && this.#stream.below(2) === 0)
+    )
+      return {};
+    const place = this.#stream.below(outside);
+    const [start, end] = place < first ? [place, first] : [place + count, this.case.nodes];
+    const most = Math.min(end - start, outside - 1);
+    return {
+      others: {
+        first: start,
+        count: this.#stream.below(2) === 0 ? 1 : 1 + this.#stream.below(most),
+      },
+    };
   }
 
   #details(kind: FaultKind): Pick<Fault, "amount" | "direction"> {
     if (kind === "cut") return { direction: this.#stream.pick(["in", "out"] as const) };
     if (kind === "loss" || kind === "duplicates")
       return { amount: this.#stream.pick(PERCENTS[kind]) };
-    if (kind === "slow") return { amount: this.#between(DELAY_MS.min, DELAY_MS.max) };
+    if (rowOf({ kind }).amount === "delay")
+      return { amount: this.#between(DELAY_MS.min, DELAY_MS.max) };
     if (kind !== "skew") return {};
     return { amount: this.#stream.pick([1, -1]) * this.#between(SKEW_MS.min, SKEW_MS.max) };
   }

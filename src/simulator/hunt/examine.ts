@@ -7,7 +7,7 @@ import { lastSpan } from "../network/batches.js";
 import { onAxis, roundLength } from "../network/duration.js";
 import { callSeconds } from "../programs/deadline.js";
 import { runUntried } from "../run/endless.js";
-import { idleSpans } from "../run/idle-settings.js";
+import { idleSpans, untestedIn } from "../run/idle-settings.js";
 import { FALSE_BIT_ROUNDS } from "../run/metamorphic/fast-path.js";
 import { TrialExecutor } from "../run/trials.js";
 import { lawsOf } from "../scenario/laws.js";
@@ -20,7 +20,7 @@ import type { FinishedTrial } from "../workers/jobs.js";
 import type { WorkerPool } from "../workers/pool.js";
 import { brokenCounts } from "./counts.js";
 import { settingsOf } from "./faults.js";
-import { gapAt } from "./lateness.js";
+import { gapAt, lossesOf, relapseOf, RELAPSES } from "./lateness.js";
 
 /** How closely a case is looked at. */
 export interface Depth {
@@ -31,6 +31,8 @@ export interface Depth {
   readonly laws: "given" | "all" | "waiting";
   /** The trial ends at this time at the latest, and no law can be late. */
   readonly until?: number;
+  /** The trial lasts exactly this long, and no law can be late. */
+  readonly length?: number;
   /** true: the trial ends early if all laws hold soon after the last fault. */
   readonly isBrief?: boolean;
   /** true: the case also runs on the other backend, and must end in the same state. */
@@ -60,6 +62,12 @@ export interface Outcome {
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
   readonly simulated: number;
   readonly messages: number;
+  /** The end of the last fault, or the later time at which the bytes that TCP held until then have arrived. */
+  readonly settled?: number;
+  /** The last few times at which each law of `eventually` was lost. */
+  readonly losses?: readonly { readonly law: string; readonly times: readonly number[] }[];
+  /** What TypeScript nodes did not get to in this case. */
+  readonly untested?: ReturnType<typeof untestedIn>;
   /** The kinds of faults that did nothing to the nodes. */
   readonly idle?: ReturnType<typeof idleSpans>;
 }
@@ -122,36 +130,65 @@ class CaseTrials {
   };
   /** The time up to which the last trial is known to have run. */
   reached = 0;
+  /** The end of the last fault. */
+  #calm = 0;
+  readonly #firstFault: number;
   readonly #settings: PlainSettings;
   readonly #depth: Depth;
   readonly #station: Station;
 
   constructor({ protocol, case: one, depth }: Examination, station: Station) {
     this.#settings = { ...settingsOf(one), protocol };
+    this.#firstFault = one.faults[0]?.from ?? 0;
     this.#depth = depth;
     this.#station = station;
   }
 
   async findings(): Promise<Finding[]> {
     const given = await scenarioOf(this.#settings);
-    const { laws, until, isBrief, isHurried } = this.#depth;
+    const { laws, until, length, isBrief, isHurried } = this.#depth;
     if (laws === "given") return (await this.#first(given))[1];
-    const { within, from } = lawsOf(given);
-    const calm = Math.max(from, lastFault(given));
-    if (until !== undefined)
-      return (await this.#first(await this.#lasting(given, Math.min(until, calm + within))))[1];
-    if (isHurried === true) return this.#judged(given, calm, BRIEF * within);
+    const { within, from, staying } = lawsOf(given);
+    const calm = (this.#calm = Math.max(from, lastFault(given)));
+    const end = length ?? (until === undefined ? undefined : Math.min(until, calm + within));
+    if (end !== undefined) return (await this.#first(await this.#lasting(given, end)))[1];
+    if (isHurried === true) return this.#judged(given, BRIEF * within, []);
     if (isBrief === true) {
       const [brief, found] = await this.#first(await this.#lasting(given, calm + BRIEF * within));
-      const holds = brief.laws!.eventually.every(({ spans }) => spans.at(-1)?.[1] === null);
+      // A law that must stay true, and that the faults have disturbed, may be lost again later.
+      const holds = brief.laws!.eventually.every(({ law, spans }) => {
+        const [since = Infinity, lost] = spans.at(-1) ?? [];
+        return (
+          lost === null && !(staying.includes(law) && spans.length > 1 && since > this.#firstFault)
+        );
+      });
       if (found.length > 0 || holds) return found;
     }
-    return this.#judged(given, calm, within);
+    return this.#judged(given, within, staying);
   }
 
-  async #judged(given: Scenario, calm: number, within: number): Promise<Finding[]> {
-    const [trial, findings] = await this.#first(await this.#lasting(given, calm + within));
-    return findings.length > 0 ? findings : this.#late(given, trial, calm, within);
+  /** @param staying the laws that must stay true. They are watched for `within` once more. */
+  async #judged(given: Scenario, within: number, staying: readonly string[]): Promise<Finding[]> {
+    const watched = staying.length === 0 ? within : 2 * within;
+    let [trial, findings] = await this.#first(await this.#lasting(given, this.#calm + watched));
+    const settled = this.seen.settled!;
+    // Held bytes may use up half of that second span.
+    if (findings.length === 0 && staying.length > 0 && settled > this.#calm + within / 2)
+      [trial, findings] = await this.#first(await this.#lasting(given, settled + watched));
+    if (findings.length > 0) return findings;
+    const { seen } = this;
+    const late = await this.#late(given, trial, settled, within);
+    if (late.length > 0) return late;
+    this.seen = seen;
+    const due = settled + within;
+    return trial.laws!.eventually.flatMap(({ law, spans }): Finding[] => {
+      const at = staying.includes(law) ? relapseOf(spans, due) : undefined;
+      if (at === undefined) return [];
+      const message = `eventuallyAlways ${JSON.stringify(law)} is lost again at ${at} ${unitOf(given)}, and had to stay true from ${due}`;
+      return [
+        { kind: "unstable", law, message, at, due, views: trial.laws!.viewsAtLoss.get(law)! },
+      ];
+    });
   }
 
   async #first(scenario: Scenario): Promise<[FinishedTrial, Finding[]]> {
@@ -173,6 +210,12 @@ class CaseTrials {
       sometimes,
       simulated: end,
       messages: sum(trial.series.sent) + sum(trial.series.requests),
+      settled: Math.max(this.#calm, trial.output?.heldUntilMs ?? 0),
+      losses: eventually.map(({ law, spans }) => ({
+        law,
+        times: lossesOf(spans).slice(-RELAPSES),
+      })),
+      untested: untestedIn(scenario, trial),
       idle: idleSpans(scenario, trial),
     };
     const difference = other && (await this.#difference(scenario, trial, other));
@@ -203,7 +246,7 @@ class CaseTrials {
     return fast.digest === digest ? undefined : FALSE_BIT_ROUNDS;
   }
 
-  /** The laws of `eventually` that are false at the end of the trial, and stay so for their whole time. */
+  /** The laws of `eventually` that are false when they are due, and stay so for their whole time. */
   async #late(
     given: Scenario,
     first: FinishedTrial,
@@ -231,8 +274,9 @@ class CaseTrials {
     // A law that held after the last fault, and was lost again, has its time from then.
     const latest = Math.max(...open.map(({ at }) => at));
     const watches = "laws";
+    // The views of a finding are those at the end of its trial.
     const trial =
-      latest <= end
+      latest <= end && end < latest + roundLength(given.clock)
         ? first
         : await this.#run(await this.#lasting(given, latest), "wasm", { watches });
     const late = open.filter(({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at);

@@ -125,8 +125,10 @@ export class Failures {
     if (!mayBeBetter || restarts === RESTARTS_MAX || known.found.isKept) return;
     this.#restarts.set(key, restarts + 1);
     const other = await this.#shrunk(broken, outcome);
-    if (other.repeats && other.isSmallest && isBetter(other.case))
-      this.#all.set(key, { ...other, found: known.found, count: known.count });
+    if (!other.repeats || !other.isSmallest || !isBetter(other.case)) return;
+    const failure = { ...other, found: known.found, count: known.count };
+    this.#all.set(key, failure);
+    this.#setup.onEvent?.({ kind: "shrunk", failure, replaces: known.case });
   }
 
   /** Shrinks with cheap trials first. If their result is another failure at full depth, it shrinks with dear ones. */
@@ -136,7 +138,7 @@ export class Failures {
     const compares = finding.kind === "differs" || finding.kind === "error";
     const isHurried = finding.kind === "hangs";
     const cheap: Depth =
-      isLate(finding) || finding.at === undefined
+      isLate(finding) || finding.kind === "unstable" || finding.at === undefined
         ? { laws: "all", compares, isBrief: isLate(finding) }
         : { laws: "all", until: finding.at + BRIEF * this.#setup.space.within, isHurried };
     const { signal } = this.#setup;

@@ -12,15 +12,25 @@ export const rowOf = ({ kind }: Pick<Fault, "kind">) => FAULTS[faultName(kind)];
 export const hitsAllLinks = (fault: Pick<Fault, "kind">): boolean =>
   rowOf(fault).effect?.isOfLinks === true;
 
+/** false for a fault without `until`. */
+export const hasEnd = (fault: Pick<Fault, "kind">): boolean =>
+  fault.kind !== "stop" && rowOf(fault).effect?.isInstant !== true;
+
+export const endOf = ({ kind, from, until }: Fault): number =>
+  until ?? (kind === "stop" ? Infinity : from);
+
 export const inOrder = (faults: readonly Fault[]): Fault[] =>
   faults.toSorted((a, b) => a.from - b.from);
 
 const msText = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
 
+const idsText = ({ first, count }: Pick<Fault, "first" | "count">): string =>
+  count === 1 ? String(first) : `${first}..${first + count - 1}`;
+
 function textOf(fault: Fault, unit: TimeUnit): string {
-  const { first, count, from, until, amount = 0, direction } = fault;
+  const { from, until, amount = 0, direction, others } = fault;
   const times = (until === undefined ? [from] : [from, until]).map(unit === "ms" ? msText : String);
-  const who = count === 1 ? String(first) : `${first}..${first + count - 1}`;
+  const who = others === undefined ? idsText(fault) : `${idsText(fault)}/${idsText(others)}`;
   const head = {
     none: direction === undefined ? who : `${who}:${direction}`,
     delay: `${who}:${msText(amount)}`,
@@ -61,22 +71,26 @@ export function caseOf(
 
 function faultOf(flag: FaultFlag, text: string, nodes: number, unit: TimeUnit): Fault | undefined {
   // Roles, hosts and zones begin with a letter.
-  const spec = /^\d/.test(text) ? parseFault(flag, text, { nodes }) : undefined;
+  const spec = /(^|\/)\D/.test(text) ? undefined : parseFault(flag, text, { nodes });
   if (spec === undefined || (spec.share ?? spec.transport) !== undefined) return undefined;
-  const { first = 0, count = 1, from, until, ratio, direction } = spec;
+  const { first = 0, count = 1, from, until, ratio, direction, otherFirst, otherCount = 1 } = spec;
   const timeOf = (time: DurationText): number =>
     typeof time === "string" ? (quantityIn("ms", time) ?? NaN) : unit === "rounds" ? time : NaN;
   const size = spec.delay ?? spec.offset;
   const isStop = flag === "crash" && until === undefined;
+  const kind = isStop ? "stop" : direction === undefined ? faultKind(flag) : "cut";
+  // A hunt makes no partial partition in one direction.
+  if (kind === "cut" && otherFirst !== undefined) return undefined;
   const fault: Fault = {
-    kind: isStop ? "stop" : direction === undefined ? faultKind(flag) : "cut",
+    kind,
     first: Number(first),
     count,
     from: timeOf(from),
-    ...(!isStop && { until: timeOf(until ?? NaN) }),
+    ...(hasEnd({ kind }) && { until: timeOf(until ?? NaN) }),
     ...(ratio !== undefined && { amount: Number((100 * ratio).toPrecision(12)) }),
     ...(size !== undefined && { amount: timeOf(size) }),
     ...(direction !== undefined && { direction: direction as "in" | "out" }),
+    ...(otherFirst !== undefined && { others: { first: Number(otherFirst), count: otherCount } }),
   };
   const isKnown = FAULT_KINDS.includes(fault.kind) && !Object.values(fault).some(Number.isNaN);
   return isKnown ? fault : undefined;

@@ -6,7 +6,7 @@ import { checkFaultKinds, FAULT_KINDS } from "../../shared/fault-kinds.js";
 import { randomCase, styleOf } from "./cases.js";
 import type { Outcome } from "./examine.js";
 import { caseOf, settingsOf } from "./faults.js";
-import { gapAt } from "./lateness.js";
+import { gapAt, relapseOf } from "./lateness.js";
 import { search } from "./search.js";
 import { keyOf, shrink } from "./shrink.js";
 import { SCHEDULE_STAGES } from "./simpler.js";
@@ -21,18 +21,37 @@ const space: Space = {
   opening: 20_000,
   cutsMax: 2,
   settings: {},
-  laws: { always: [], eventually: [], sometimes: [], within: 60_000, from: 0, excludedFaults: [] },
+  laws: {
+    always: [],
+    eventually: [],
+    staying: [],
+    sometimes: [],
+    within: 60_000,
+    from: 0,
+    excludedFaults: [],
+  },
 };
-const cases = Array.from({ length: 150 }, (_, index) => randomCase(space, 7, index));
+const cases = Array.from({ length: 220 }, (_, index) => randomCase(space, 7, index));
 const indicesOf = (style: ReturnType<typeof styleOf>): number[] =>
   Array.from({ length: 450 }, (_, index) => index + 1).filter((index) => styleOf(index) === style);
 const withFaults = (nodes: number, faults: Fault[]): Case => ({ ...cases[0]!, nodes, faults });
 
+it("finds the last loss of a law that must stay true, if it was false after it was due", () => {
+  const spans = [
+    [1, 5],
+    [8, 20],
+    [23, null],
+  ] as const;
+  expect([10, 22, 23].map((due) => relapseOf(spans, due))).toEqual([20, 20, undefined]);
+  expect(relapseOf([[1, 5]], 10)).toBe(5);
+  expect([relapseOf([], 10), relapseOf([[12, null]], 10)]).toEqual([undefined, undefined]);
+});
+
 describe("random cases", () => {
-  it("have all kinds of faults together, but at most four each", () => {
+  it("have all kinds of faults together, but at most six each", () => {
     const kinds = cases.map(({ faults }) => new Set(faults.map(({ kind }) => kind)));
     expect(new Set(kinds.flatMap((each) => [...each]))).toEqual(new Set(FAULT_KINDS));
-    expect(Math.max(...kinds.map(({ size }) => size))).toBe(4);
+    expect(Math.max(...kinds.map(({ size }) => size))).toBe(6);
     expect(cases[0]!.faults).toEqual([]);
   });
 

@@ -8,7 +8,9 @@ import type { Depth } from "./examine.js";
 import { Failures, FULL } from "./failures.js";
 import { Lanes, type Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
-import { search } from "./search.js";
+import { Relapses } from "./relapses.js";
+import { repeatArguments } from "./repeat.js";
+import { search, unlessAborted, type Examined } from "./search.js";
 import { spaceOf, type Space } from "./space.js";
 import { Tally } from "./tally.js";
 import { watchSources } from "./vitest-watch.js";
@@ -69,6 +71,7 @@ class Hunt {
   readonly #lanes: Examiner;
   readonly #tally: Tally;
   readonly #failures: Failures;
+  readonly #relapses: Relapses;
   readonly #start = realMs();
   readonly #elapsedMs = (): number => Math.round(realMs() - this.#start);
   readonly #searchEnd = new AbortController();
@@ -97,6 +100,15 @@ class Hunt {
       onEvent,
       elapsedMs: this.#elapsedMs,
     });
+    this.#relapses = new Relapses({
+      within: space.within,
+      run: (one, length) =>
+        unlessAborted(
+          lanes.examine({ protocol, case: one, depth: { laws: "all", length } }),
+          signal,
+        ),
+      repeatOf: (one) => repeatArguments(subject, one, false),
+    });
   }
 
   async run(examiner: Examiner): Promise<HuntResult> {
@@ -105,7 +117,8 @@ class Hunt {
     const hasFailed = failFast === true && this.#failures.all.length > 0;
     const reason = hasFailed ? "failure" : await this.#inBudget(() => this.#search(examiner));
     const failures = this.#failures.all;
-    const doubts = failures.length > 0 ? [] : this.#tally.doubts(cases !== 0);
+    const doubts =
+      failures.length > 0 ? [] : [...this.#tally.doubts(cases !== 0), ...this.#relapses.doubts];
     return {
       subject: this.#subject,
       seed,
@@ -134,11 +147,37 @@ class Hunt {
     })) {
       const { refused, findings } = each.outcome;
       this.#tally.add(each.case, each.outcome, true);
-      if (refused !== undefined) kept.push({ outcome: "refused", reason: refused });
-      else if (findings.length === 0) kept.push({ outcome: "passes" });
-      else kept.push({ outcome: "fails", failure: this.#failures.addKept(each) });
+      if (refused !== undefined) {
+        kept.push({ outcome: "refused", reason: refused });
+        continue;
+      }
+      const failing = findings.length > 0 ? each : await this.#withOtherSeeds(each);
+      if (failing === undefined) await this.#relapses.add(each.case, each.outcome);
+      kept.push(
+        failing === undefined
+          ? { outcome: "passes" }
+          : { outcome: "fails", failure: this.#failures.addKept(failing) },
+      );
     }
     return kept;
+  }
+
+  /** A harmless edit moves the random latencies, and may hide a bug from one seed. @returns the first case that fails */
+  async #withOtherSeeds({ index, case: kept }: Examined): Promise<Examined | undefined> {
+    const { otherSeeds = 0, signal } = this.#options;
+    for await (const each of search({
+      cases: otherSeeds,
+      chainLength: 1,
+      ahead: this.#lanes.width,
+      caseAt: (later) => ({ ...kept, seed: (kept.seed + 1 + later) % 2 ** 32 }),
+      examine: (one) =>
+        this.#lanes.examine({ protocol: this.#protocol, case: one, depth: { laws: "waiting" } }),
+      signal,
+    })) {
+      this.#tally.add(each.case, each.outcome, true);
+      if (each.outcome.findings.length > 0) return { ...each, index };
+    }
+    return undefined;
   }
 
   async #inBudget<T>(work: () => Promise<T>): Promise<T> {
@@ -171,6 +210,7 @@ class Hunt {
     })) {
       this.#tally.add(each.case, each.outcome, false);
       onEvent?.({ kind: "case", cases: ++done });
+      if (failures.all.length === 0) await this.#relapses.add(each.case, each.outcome);
       for (const finding of each.outcome.findings) {
         const known = failures.all.length;
         await failures.add(each, finding);

@@ -1,11 +1,14 @@
-/** Runs the kept failures of a subject before a hunt, and keeps the new ones after it. */
+/** Runs the kept failures of a subject before a hunt, and keeps each new one as soon as it is shrunk. */
 import { caseOf, keepFailures, readKept } from "../../records/hunt/kept.js";
-import type { Case, Doubt, HuntResult } from "../../records/hunt/record.js";
+import type { Case, Doubt, Failure, HuntResult } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
 import { parseSettings, pathText } from "../scenario/schema.js";
+import type { HuntOptions } from "./options.js";
 
 /** A case has its own size and seed, and the hunt sets its subject and length. */
 const NOT_KEPT = ["protocol", "nodes", "seed", "stop", "scenarios"];
+/** A bug that shows with half of all seeds then slips through once in 32 times. */
+const OTHER_SEEDS = 4;
 
 /**
  * A kept case that the subject refuses is a doubt, so the hunt does not pass.
@@ -15,27 +18,75 @@ const NOT_KEPT = ["protocol", "nodes", "seed", "stop", "scenarios"];
 export async function withKeptFirst(
   subject: string,
   keeps: boolean,
-  hunt: (first: readonly Case[]) => Promise<HuntResult>,
+  hunt: (options: Pick<HuntOptions, "first" | "otherSeeds" | "onEvent">) => Promise<HuntResult>,
+  onEvent?: HuntOptions["onEvent"],
 ): Promise<HuntResult> {
   const { file, failures } = readKept(subject);
   failures.forEach(({ settings }, index) =>
     checkSettings(settings, `${file}: failures[${index}].settings`),
   );
-  const result = await hunt(failures.map(caseOf));
+  const keeper = new Keeper(file);
+  const result = await hunt({
+    first: failures.map(caseOf),
+    otherSeeds: OTHER_SEEDS,
+    onEvent(event) {
+      onEvent?.(event);
+      if (keeps && event.kind === "shrunk") keeper.add(event.failure, event.replaces);
+    },
+  });
+  // A disk that was full may have room by now.
+  keeper.write();
   const refused = result.kept.flatMap((kept, index): Doubt[] => {
     if (kept.outcome !== "refused") return [];
     return [
       { kind: "kept case", number: index + 1, law: failures[index]!.law, reason: kept.reason },
     ];
   });
-  const repeating = result.failures.filter(({ repeats, found }) => repeats && !found.isKept);
-  const added = keeps ? keepFailures(file, repeating) : 0;
   return {
     ...result,
     verdict: result.verdict === "passed" && refused.length > 0 ? "undecided" : result.verdict,
     doubts: [...refused, ...result.doubts],
-    keptIn: { file, added },
+    keptIn: keeper.state,
   };
+}
+
+/** A file that cannot be written does not end the hunt, because its failures must still be shown. */
+class Keeper {
+  readonly #file: string;
+  readonly #added = new Set<Case>();
+  /** The failures that are not in the file yet, each with the case that it replaces there. */
+  readonly #waiting = new Map<Failure, Case | undefined>();
+  #error: string | undefined;
+
+  constructor(file: string) {
+    this.#file = file;
+  }
+
+  get state(): NonNullable<HuntResult["keptIn"]> {
+    const error = this.#error;
+    return { file: this.#file, added: this.#added.size, ...(error !== undefined && { error }) };
+  }
+
+  add(failure: Failure, replaces: Case | undefined): void {
+    if (failure.repeats) this.#waiting.set(failure, replaces);
+    this.write();
+  }
+
+  write(): void {
+    try {
+      for (const [failure, replaces] of this.#waiting) {
+        // Only a case of this hunt may go.
+        const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
+        if (keepFailures(this.#file, [failure], outdated) > 0) this.#added.add(failure.case);
+        if (outdated !== undefined) this.#added.delete(outdated);
+        this.#waiting.delete(failure);
+      }
+      this.#error = undefined;
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      this.#error = error.message;
+    }
+  }
 }
 
 /** @throws InputError for settings that a scenario file could not have, or that are not those of a case */

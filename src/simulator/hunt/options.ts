@@ -20,6 +20,8 @@ export interface HuntOptions {
   readonly label?: ((field: string) => string) | undefined;
   /** Cases that run before the random ones, as they are. One that fails is not shrunk. */
   readonly first?: readonly Case[] | undefined;
+  /** A case of `first` that passes also runs with this many other seeds. Default: 0. */
+  readonly otherSeeds?: number | undefined;
   /** true: the hunt ends with its first failure. */
   readonly failFast?: boolean | undefined;
   /** Trials at a time. Default: all cores. It changes no case. */
@@ -35,4 +37,9 @@ export interface HuntOptions {
 type HuntEvent =
   | { readonly kind: "case"; readonly cases: number }
   | { readonly kind: "found"; readonly finding: Finding; readonly number: number }
-  | { readonly kind: "shrunk"; readonly failure: Failure };
+  | {
+      readonly kind: "shrunk";
+      readonly failure: Failure;
+      /** The larger case that an earlier event had for this failure. */
+      readonly replaces?: Case;
+    };

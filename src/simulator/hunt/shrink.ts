@@ -54,7 +54,7 @@ export async function shrink(
 
 /** Findings with one key are the same failure. The text of an error may contain ids and times, but its place does not. */
 export function keyOf({ kind, law, stack }: Finding): string {
-  if (kind === "always" || kind === "slow" || kind === "stuck") return `${kind} ${law}`;
+  if (["always", "slow", "stuck", "unstable"].includes(kind)) return `${kind} ${law}`;
   const [place] = stack ?? [];
   return `${kind} ${place ?? law.replace(/\w*\d\w*/g, "")}`;
 }

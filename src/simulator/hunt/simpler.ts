@@ -11,7 +11,11 @@ export type Stage = (current: Case, finding: Finding) => Iterable<Case>;
 const SEEDS = 3;
 /** Times are rounded to these, the roundest first. */
 const GRAINS = { ms: [1000, 100, 10], rounds: [1] } as const;
-const MILDER: Readonly<Partial<Record<FaultKind, FaultKind>>> = { wipe: "crash", cut: "partition" };
+const MILDER: Readonly<Partial<Record<FaultKind, FaultKind>>> = {
+  wipe: "crash",
+  cut: "partition",
+  partial: "partition",
+};
 
 export const SCHEDULE_STAGES: readonly Stage[] = [
   fewerFaults,
@@ -37,7 +41,7 @@ function costsOf({ nodes, faults, unit, settings }: Case): number[] {
     faults.length,
     JSON.stringify(settings).length,
     nodes,
-    sum(faults, ({ count }) => count),
+    sum(faults, ({ count, others }) => count + (others?.count ?? 0)),
     faults.filter(({ kind }) => kind in MILDER).length,
     sum(
       faults,
@@ -99,11 +103,14 @@ function* fewerNodes(current: Case): Generator<Case> {
     const firsts = gone === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [left, 0];
     for (const first of firsts) {
       const renamed = (node: number): number => node - Math.min(gone, Math.max(0, node - first));
+      const group = (ids: Pick<Fault, "first" | "count">) => {
+        const [start, end] = [renamed(ids.first), renamed(ids.first + ids.count)];
+        // A fault whose nodes are gone moves to a neighbour.
+        return { first: Math.min(start, left - 1), count: Math.max(1, end - start) };
+      };
       const faults = current.faults.map((fault) => {
         if (hitsAllLinks(fault)) return fault;
-        const [start, end] = [renamed(fault.first), renamed(fault.first + fault.count)];
-        // A fault whose nodes are gone moves to a neighbour.
-        return { ...fault, first: Math.min(start, left - 1), count: Math.max(1, end - start) };
+        return { ...fault, ...group(fault), ...(fault.others && { others: group(fault.others) }) };
       });
       yield { ...current, nodes: left, faults };
     }
@@ -112,13 +119,12 @@ function* fewerNodes(current: Case): Generator<Case> {
 
 function narrowerFaults(current: Case): Generator<Case> {
   return eachChanged(current, function* (fault) {
-    const { kind, first, count, direction: _, ...others } = fault;
-    const milder = MILDER[kind];
-    if (milder !== undefined) yield { kind: milder, first, count, ...others };
-    for (const fewer of new Set([1, count >> 1, count - 1])) {
-      yield { ...fault, count: fewer };
-      yield { ...fault, count: fewer, first: first + count - fewer };
-    }
+    const { kind, first, count, direction: _, others, ...rest } = fault;
+    if (kind in MILDER || others !== undefined)
+      yield { kind: MILDER[kind] ?? kind, first, count, ...rest };
+    for (const part of partsOf(fault)) yield { ...fault, ...part };
+    for (const part of others === undefined ? [] : partsOf(others))
+      yield { ...fault, others: part };
     // The other side of a partition is the same partition.
     if (kind === "partition" && first === 0)
       yield { ...fault, first: count, count: current.nodes - count };
@@ -126,6 +132,13 @@ function narrowerFaults(current: Case): Generator<Case> {
       yield { ...fault, first: 0, count: first };
   });
 }
+
+/** Fewer nodes of a group, from either of its ends. */
+const partsOf = ({ first, count }: Pick<Fault, "first" | "count">) =>
+  [...new Set([1, count >> 1, count - 1])].flatMap((fewer) => [
+    { first, count: fewer },
+    { first: first + count - fewer, count: fewer },
+  ]);
 
 const moved = (fault: Fault, by: number): Fault => ({
   ...fault,

@@ -14,7 +14,7 @@ import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import { unitOf } from "./examine.js";
-import { hitsAllLinks } from "./faults.js";
+import { endOf, hitsAllLinks, rowOf } from "./faults.js";
 import type { HuntOptions } from "./options.js";
 
 export interface Space {
@@ -143,6 +143,7 @@ export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults
       from >= 1 &&
       until > from &&
       amount !== 0 &&
+      hasFittingOthers(fault, nodes) &&
       (!hitsAllLinks(fault) || amount < 100);
     if (!isValid) return false;
     if (!isCut(fault)) return !faults.slice(0, index).some((other) => collide(fault, other));
@@ -152,8 +153,17 @@ export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults
   });
 }
 
-const isCut = ({ kind }: Fault): boolean => kind === "partition" || kind === "cut";
-const stopsNodes = ({ kind }: Fault): boolean => ["crash", "wipe", "stop", "pause"].includes(kind);
+const isCut = (fault: Fault): boolean => rowOf(fault).adds === "partition";
+const stopsNodes = (fault: Fault): boolean =>
+  rowOf(fault).adds === "crash" || rowOf(fault).effect?.stopsNodes === true;
+
+/** The two groups have no node in common, and a third node belongs to neither. */
+function hasFittingOthers(fault: Fault, nodes: number): boolean {
+  if (fault.others === undefined) return rowOf(fault).others !== "needed";
+  const { first, count } = fault.others;
+  const isApart = first + count <= fault.first || fault.first + fault.count <= first;
+  return isApart && count >= 1 && first + count <= nodes && count + fault.count < nodes;
+}
 
 /** Two such faults would be one longer fault, and their words would mislead. */
 function collide(one: Fault, other: Fault): boolean {
@@ -161,7 +171,7 @@ function collide(one: Fault, other: Fault): boolean {
     (one.kind === other.kind || (stopsNodes(one) && stopsNodes(other))) &&
     one.first < other.first + other.count &&
     other.first < one.first + one.count &&
-    one.from <= (other.until ?? Infinity) &&
-    other.from <= (one.until ?? Infinity)
+    one.from <= endOf(other) &&
+    other.from <= endOf(one)
   );
 }

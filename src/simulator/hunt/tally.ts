@@ -1,11 +1,27 @@
 /** Counts what a hunt has tried, and says why that may show too little. */
-import type { Case, Doubt, HuntResult, Tried } from "../../records/hunt/record.js";
+import type { Case, Doubt, HuntResult, Tried, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import type { Outcome } from "./examine.js";
 import type { Space } from "./space.js";
 
 /** A few refused cases are normal: a model has limits. With more, the hunt was not the one that was asked for. */
 const REFUSED_SHARE_MAX = 0.25;
+
+/** Each is also the reason why some kinds of faults had no effect. */
+const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly FaultKind[] }>> = {
+  connection: {
+    reason: "no connection broke, because the nodes opened none",
+    kinds: ["reset", "split"],
+  },
+  "broken connection": {
+    reason: "no connection broke, so the code that reconnects was not tested",
+    kinds: ["reset"],
+  },
+  file: {
+    reason: "no file was written, so recovery from files was not tested",
+    kinds: ["slowdisk"],
+  },
+};
 
 export class Tally {
   readonly #space: Space;
@@ -16,6 +32,8 @@ export class Tally {
   readonly #sometimes: Map<string, number>;
   readonly #sizes = new Set<number>();
   readonly #refusals: string[] = [];
+  /** What no case so far got to. */
+  #untested: Outcome["untested"];
   #cases = 0;
   #simulated = 0;
   #messages = 0;
@@ -36,6 +54,9 @@ export class Tally {
     this.#sizes.add(nodes);
     this.#simulated += outcome.simulated;
     this.#messages += outcome.messages;
+    const { untested } = outcome;
+    if (untested !== undefined)
+      this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
     for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
       this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
       const note = outcome.idle?.find((each) => each.kind === kind)?.note ?? null;
@@ -48,6 +69,13 @@ export class Tally {
 
   get tried(): Tried {
     const sizes = this.#sizes.size === 0 ? [0] : [...this.#sizes];
+    const all = this.#untested ?? [];
+    // No connection broke where none was opened.
+    const untested = all.filter(
+      (what) => what !== "broken connection" || !all.includes("connection"),
+    );
+    const causeOf = (kind: FaultKind) =>
+      untested.find((what) => UNTESTED[what].kinds.includes(kind));
     return {
       cases: this.#cases,
       refused: this.#refusals.length,
@@ -56,9 +84,15 @@ export class Tally {
       simulated: this.#simulated,
       unit: this.#space.unit,
       faults: Object.fromEntries(this.#faults),
-      idle: [...this.#idle].flatMap(([kind, reason]) =>
-        reason === null ? [] : [{ kind, reason }],
-      ),
+      idle: [...this.#idle].flatMap(([kind, reason]) => {
+        const cause = causeOf(kind);
+        return reason === null
+          ? []
+          : [{ kind, reason: cause === undefined ? reason : UNTESTED[cause].reason }];
+      }),
+      ...(this.#untested && {
+        untested: untested.map((what) => ({ what, reason: UNTESTED[what].reason })),
+      }),
     };
   }
 

@@ -16,7 +16,7 @@ import {
 } from "../settings/faults.js";
 import type { Span } from "./batches.js";
 import { amount, durationText, isLater, parseDuration, type DurationText } from "./duration.js";
-import type { Duration, Outage, Partition, Zones } from "./network.js";
+import type { Duration, Ids, Outage, Partition, Zones } from "./network.js";
 import { batchesOf } from "./rolling.js";
 import { dcRange } from "./zones.js";
 
@@ -46,9 +46,12 @@ export interface Surroundings {
 export function partitionOf(spec: PartitionSpec, field: string, place: Surroundings): Partition {
   const reader = new SettingsReader(PARTITION, spec, field);
   const direction = reader.choice("direction");
+  const span = spanOf(spec, field, place);
+  const side = cutOff(spec, field, place);
   return {
-    ...spanOf(spec, field, place),
-    ...cutOff(spec, field, place),
+    ...span,
+    ...side,
+    ...othersOf(spec, side, field, place),
     ...(direction === "both" ? {} : { direction }),
     ...(reader.choice("transport") === "all" ? {} : { isOfDatagrams: true }),
   };
@@ -71,6 +74,27 @@ function cutOff(
   const { first, end } = idsInARow(spec, field, place);
   if (end - first < place.nodes) return { first, end };
   throw new InputError(`${field}.count must leave a node on the other side, got ${end - first}`);
+}
+
+/** The second group of a fault between two groups. @param own the ids of the first group, where they are known */
+function othersOf(
+  { otherFirst, otherCount }: Pick<PartitionSpec, "otherFirst" | "otherCount">,
+  own: Partial<Ids>,
+  field: string,
+  place: Surroundings,
+): { others?: Ids } {
+  if (otherFirst === undefined) {
+    if (otherCount === undefined) return {};
+    throw new InputError(`${field}.otherCount has no effect without otherFirst: leave it out`);
+  }
+  const first = firstId({ first: otherFirst }, field, place, "otherFirst");
+  const range = { min: 1, max: place.nodes - first, integer: true };
+  const end = first + checkNumber(`${field}.otherCount`, otherCount ?? 1, range);
+  const shared = Math.max(first, own.first ?? 0);
+  if (shared >= Math.min(end, own.end ?? 0)) return { others: { first, end } };
+  throw new InputError(
+    `${field}.otherFirst must begin a second group, but node ${shared} is in both`,
+  );
 }
 
 function checkOneOf(
@@ -139,11 +163,17 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
     );
   }
   reader.refuseUnused();
-  const span = spanOf(spec, field, place);
+  const given = spanOf(spec, field, place);
+  const { isInstant } = EFFECTS[effect];
+  if (isInstant && given.until !== null)
+    throw new InputError(
+      `${field}.until has no effect, because a ${effect} happens at one moment: leave it out`,
+    );
+  const span = isInstant ? { ...given, until: given.from } : given;
   const every = everyOf(spec, span, field, place);
   const notice = noticeOf(spec, effect, field, place);
   const nodes = isOfLinks(effect) ? noNodes(spec, effect, field) : failing(spec, field, place);
-  const batches = batchesOf(spec, { ...span, every, nodes }, field, place);
+  const batches = batchesOf(spec, { ...given, every, nodes }, field, place);
   const tracked = spec.tracked ?? OUTAGE.tracked.default;
   return {
     ...span,
@@ -155,6 +185,7 @@ export function outageOf(spec: OutageSpec, field: string, place: Surroundings): 
     nodes,
     tracked,
     ...batches,
+    ...othersOf(spec, nodes.kind === "range" ? nodes : {}, field, place),
     ...amountOf(effect)?.read(spec, field),
   };
 }
@@ -211,8 +242,8 @@ function noNodes(spec: OutageSpec, effect: Effect, field: string): Outage["nodes
 /** The same as the longest latency. */
 const DELAY_MS_MAX = 60_000;
 
-function delayOf({ delay }: OutageSpec, field: string): Duration {
-  if (delay === undefined) throw new InputError(`${field}.delay must be set for effect slow`);
+function delayOf({ delay, effect }: OutageSpec, field: string): Duration {
+  if (delay === undefined) throw new InputError(`${field}.delay must be set for effect ${effect}`);
   const time = parseDuration(`${field}.delay`, delay, "event");
   if ("ms" in time && time.ms > 0 && time.ms <= DELAY_MS_MAX) return time;
   throw new InputError(
@@ -318,17 +349,20 @@ function firstId(
   { first }: Pick<OutageSpec, "first">,
   field: string,
   { nodes, names }: Surroundings,
+  name = "first",
 ): number {
   if (typeof first === "string") {
-    const node = names?.findIndex((name) => String(name) === normalName(first)) ?? -1;
+    const node = names?.findIndex((each) => String(each) === normalName(first)) ?? -1;
     if (node >= 0) return node;
     const where = names === undefined ? "of a network from a file" : "that the file has";
-    throw new InputError(`${field}.first must be a number or a node ${where}, got ${shown(first)}`);
+    throw new InputError(
+      `${field}.${name} must be a number or a node ${where}, got ${shown(first)}`,
+    );
   }
   if (first !== undefined && first > 0 && first < 1) {
     return Math.min(nodes - 1, Math.round(first * nodes));
   }
-  return checkNumber(`${field}.first`, first, { min: 0, max: nodes - 1, integer: true });
+  return checkNumber(`${field}.${name}`, first, { min: 0, max: nodes - 1, integer: true });
 }
 
 function idsInARow(
@@ -348,6 +382,7 @@ function idsInARow(
 }
 
 function spanText({ from, until }: Span): string {
+  if (until !== null && !isLater(until, from)) return `at ${durationText(from)}`;
   return `from ${durationText(from)}${until === null ? "" : ` until ${durationText(until)}`}`;
 }
 
@@ -362,18 +397,28 @@ function roleText({ role, count, share }: Outage["nodes"] & { kind: "role" }): s
 }
 
 /** What a partition does to its nodes, as words that follow their names. */
-export function cutText({ direction, isOfDatagrams }: Partition): string {
+export function cutText({ direction, isOfDatagrams, others }: Partition): string {
   if (direction === undefined)
-    return isOfDatagrams === true ? "unable to use datagrams" : "cut off";
-  const verb = direction === "out" ? "send" : "receive";
-  return `unable to ${verb}${isOfDatagrams === true ? " datagrams" : ""}`;
+    return isOfDatagrams === true
+      ? `unable to use datagrams${othersText("with", others)}`
+      : `cut off${othersText("from", others)}`;
+  const [verb, way] = direction === "out" ? ["send", "to"] : ["receive", "from"];
+  return `unable to ${verb}${isOfDatagrams === true ? " datagrams" : ""}${othersText(way, others)}`;
+}
+
+function othersText(preposition: string, others: Ids | undefined): string {
+  if (others === undefined) return "";
+  const { first, end } = others;
+  return ` ${preposition} ${end - first === 1 ? `node ${first}` : `nodes ${first} to ${end - 1}`}`;
 }
 
 /** What an outage does to its nodes, as words that follow their names. */
 export function effectText(outage: Outage): string {
   const strength = amountOf(outage.effect)?.text(outage);
   const { word } = EFFECTS[outage.effect];
-  return strength === undefined ? word : `${word} ${strength}`;
+  return strength === undefined
+    ? word + othersText("towards", outage.others)
+    : `${word} ${strength}`;
 }
 
 export function outageText(outage: Outage, { names }: Surroundings): string {

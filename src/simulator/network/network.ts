@@ -67,6 +67,12 @@ export type Latency =
 /** A span of time: rounds (periods of an event clock), or milliseconds on an event clock. */
 export type Duration = { readonly rounds: number } | { readonly ms: number };
 
+/** The ids from `first` to `end - 1`. */
+export interface Ids {
+  readonly first: number;
+  readonly end: number;
+}
+
 /** From `from` until `until` (null: for ever), messages between [first, end) and the other ids are lost. */
 export interface Partition {
   readonly from: Duration;
@@ -75,6 +81,8 @@ export interface Partition {
   readonly end: number;
   /** Replaces the range of ids, which is then empty: the nodes that have a role when the partition begins. */
   readonly holders?: Outage["nodes"] & { readonly kind: "role" };
+  /** A partial partition: only the links to these ids are cut. */
+  readonly others?: Ids;
   /** Cuts only the messages that leave these ids, or only those that go to them. Default: both. */
   readonly direction?: "out" | "in";
   /** true: messages over connections pass. */
@@ -90,12 +98,14 @@ export interface Outage {
   readonly until: Duration | null;
   readonly every: Duration | null;
   readonly effect: Effect;
-  /** The delay that a slow node adds to each message from it or to it. */
+  /** The delay that a slow node adds to each message from it or to it, or a slow disk to each operation. */
   readonly delay?: Duration;
   /** Of loss or duplicates on all links: the probability. The range of its nodes is empty. */
   readonly ratio?: number;
   /** How far skewed clocks are ahead. */
   readonly offsetMs?: number;
+  /** Of a reset: only the connections to these ids break. */
+  readonly others?: Ids;
   /** The nodes lose their disks too. */
   readonly diskLost?: true;
   /** A rolling restart: this many groups of the ids fail in turn. `from` and `until` are those of the first group. */

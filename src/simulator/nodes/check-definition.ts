@@ -1,4 +1,5 @@
 /** Checks the default export of a node's file. A key that is unknown or has the wrong type is refused. */
+import { checkLivenessNames } from "../../protocols/shared/declared-laws.js";
 import { checkChoice, checkNumber, checkTime, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkFaultKinds } from "../../shared/fault-kinds.js";
@@ -22,6 +23,7 @@ const CHECKS: Readonly<Record<keyof NodeDefinition, Check>> = {
   env: (key, value) => void (typeof value === "function" || checkedEnv(key, value)),
   always: checkLaws,
   eventually: checkLaws,
+  eventuallyAlways: checkLaws,
   sometimes: checkLaws,
   gauges: checkLaws,
   excludedFaults: checkFaultKinds,
@@ -50,7 +52,9 @@ export function checkDefinition(exported: unknown): NodeDefinition {
   }
   if (exported["rumorAt"] !== undefined && exported["reportsMembers"] === true)
     throw new InputError("a run measures a rumor or members: remove rumorAt or reportsMembers");
-  return exported as unknown as NodeDefinition;
+  const definition = exported as unknown as NodeDefinition;
+  checkLivenessNames("eventuallyAlways", definition.eventually, definition.eventuallyAlways);
+  return definition;
 }
 
 function checkedText(key: string, value: unknown): string {

@@ -61,6 +61,8 @@ export interface NodeDefinition<View = unknown> {
   readonly always?: NodeLaws<View>;
   /** Conditions that should hold in the end. Each is measured as the time until it holds. */
   readonly eventually?: NodeLaws<View>;
+  /** The same, and a hunt demands that they stay true from then on. */
+  readonly eventuallyAlways?: NodeLaws<View>;
   /** Conditions that must be true at some time in some case of a hunt. They show that the hunt reached what matters. */
   readonly sometimes?: NodeLaws<View>;
   /** Numbers that a run plots over time, by their names. Each gets what a condition gets. */

@@ -27,6 +27,7 @@ import { CALL, CALL_NAMES } from "./deadline.js";
 import { askedNodes, Laws } from "./declared/laws.js";
 import type { WatchedWork } from "./declared/work.js";
 import { Calls } from "./calls.js";
+import { NodeFaults, type FaultsOutput } from "./faults.js";
 import { DATAGRAM, isBundle, STREAM } from "./interface.js";
 import { restartsMs } from "./mix.js";
 import { Payloads } from "./payloads.js";
@@ -60,7 +61,7 @@ export interface SentPacket {
 }
 
 /** The output of the nodes in a trial beside its counts. */
-export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork {
+export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, FaultsOutput {
   readonly crashes: readonly Crash[];
   /** The settings that nodes asked for with `setting`, with their defaults. */
   readonly settings: Readonly<Record<string, number>>;
@@ -95,6 +96,7 @@ export class ProgramHost {
   readonly #payloads: Payloads;
   readonly #beliefs: Beliefs | undefined;
   readonly #laws: Laws | undefined;
+  readonly #faults: NodeFaults | undefined;
   readonly #states: Uint8Array;
   readonly #lives: Uint32Array;
   readonly #crashes: Crash[] = [];
@@ -135,6 +137,7 @@ export class ProgramHost {
     const parts = { stage, calls: this.#calls, payloads: this.#payloads, lives: this.#lives };
     this.scripts = hasScripts ? new ScriptHost(parts) : undefined;
     this.#runner = this.scripts ?? new ModuleRunner(parts, tape);
+    this.#faults = this.scripts && new NodeFaults(stage, this.scripts);
     const { measures } = protocol;
     this.#laws =
       stage.program.declared && measures
@@ -198,6 +201,7 @@ export class ProgramHost {
       for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++)
         this.#follow(node);
     }
+    this.#faults?.reset();
     if (tick < plan.clock.periodTicks) {
       let node = kernels.firstActor(context) >>> 0;
       for (; node !== NONE; node = kernels.nextActor(context, node) >>> 0) {
@@ -261,6 +265,7 @@ export class ProgramHost {
       log,
       usesStreams,
       ...happened,
+      ...this.#faults?.output,
       ...this.#runner.output(),
     };
   }
@@ -292,6 +297,8 @@ export class ProgramHost {
   #restart(node: number): void {
     if (this.#states[node] !== STATE.running) return;
     const { kernels, context } = this.#stage;
+    // An upgrade ends only the process.
+    this.scripts?.kill(node);
     this.#end(node, STATE.down);
     kernels.forgetNode(context, node);
     this.#start(node);
@@ -316,6 +323,8 @@ export class ProgramHost {
     const isUp = kernels.isUp(context, node) === 1;
     const state = this.#states[node];
     if (state === STATE.dead) return;
+    if (!isUp && this.#faults?.isKilled(node) === true) this.scripts!.kill(node);
+    else this.scripts?.endKill(node);
     if (!isUp) this.#end(node, STATE.down);
     else if (state === STATE.down) this.#start(node);
     if (!isUp) this.#wipe(node);

@@ -65,6 +65,8 @@ class ScriptDeath extends Error {
 
 export class ScriptHost implements Runner {
   readonly streams: Streams;
+  /** What a slow disk adds to an operation of a node now. */
+  diskDelayMs: (node: number) => number = () => 0;
   readonly #parts: RunnerParts;
   readonly #world: World;
   /** The world of a node while the host reads its view. */
@@ -228,6 +230,11 @@ export class ScriptHost implements Runner {
     return count;
   }
 
+  /** The node's machine no longer answers for a killed process: it has crashed too, or the node restarts. */
+  endKill(node: number): void {
+    this.#killed.delete(node);
+  }
+
   /** The fault `kill`: call it before `end`. Until the next start, the node's machine answers with resets. */
   kill(node: number): void {
     this.#parts.calls.open(node, node);
@@ -363,7 +370,7 @@ export class ScriptHost implements Runner {
       newConnection: () => 2 * this.#connections++,
       streams: this.streams,
       diskOf: (node) => this.diskOf(node),
-      diskDelayMs: () => 0,
+      diskDelayMs: (node) => this.diskDelayMs(node),
       setting: (name, otherwise) => {
         if (typeof name === "string" && Number.isFinite(otherwise))
           return calls.setting(name, otherwise);

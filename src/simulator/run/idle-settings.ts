@@ -1,5 +1,6 @@
 /** Finds settings of the network and of faults that had no effect on a trial, or only on a part of it. */
 import { connectedKinds } from "../../protocols/protocol.js";
+import type { Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { highestRatio } from "../engine/environment/lossy.js";
@@ -62,8 +63,26 @@ export function idleSpans(
   const isConnected = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
-  if (outages.some(({ effect }) => effect === "skew") && output && output.sawSkew !== true)
-    add("skew", "the skew has no effect: no node read its wall clock while that was wrong");
+  const ofHosts = [
+    [
+      "skew",
+      output?.sawSkew,
+      "the skew has no effect: no node read its wall clock while that was wrong",
+    ],
+    ["reset", output?.resetConnection, "the reset has no effect: its nodes had no open connection"],
+    [
+      "split",
+      output?.splitReads,
+      "split has no effect: its nodes read too little from streams while it lasted",
+    ],
+    [
+      "slowdisk",
+      output?.waitedForDisk,
+      "the slow disk has no effect: no node began an asynchronous file operation while its disk was slow",
+    ],
+  ] as const;
+  for (const [kind, hasActed, note] of ofHosts)
+    if (output && !hasActed && outages.some(({ effect }) => effect === kind)) add(kind, note);
   if (highestRatio(network, "duplicate") > 0) {
     if (protocol.program === undefined && isConnected && !duplicatesAll) {
       add(
@@ -85,6 +104,20 @@ export function idleSpans(
     );
   }
   return idle;
+}
+
+/** What TypeScript nodes did not get to in a trial; undefined for other subjects. */
+export function untestedIn(
+  { protocol }: TrialSettings,
+  { output }: FinishedTrial,
+): Untested[] | undefined {
+  if (protocol.program?.declared === undefined || output === undefined) return undefined;
+  const { brokenConnections, filesWritten } = output;
+  return [
+    ...(brokenConnections === undefined ? ["connection" as const] : []),
+    ...(brokenConnections ? [] : ["broken connection" as const]),
+    ...(filesWritten ? [] : ["file" as const]),
+  ];
 }
 
 function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string[] {

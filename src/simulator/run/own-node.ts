@@ -74,11 +74,14 @@ function inTime(load: () => void): void {
 
 function declaredOf(definition: NodeDefinition): DeclaredNode {
   const { always = {}, eventually = {}, within = WITHIN_SECONDS, nodes = NODES } = definition;
-  const conditions = Object.keys(eventually);
+  const staying = Object.keys(definition.eventuallyAlways ?? {});
+  const conditions = [...Object.keys(eventually), ...staying];
   const named = withNames([...conditions, ...Object.keys(definition.gauges ?? {})]);
   return {
     always: Object.keys(always),
-    eventually: named.slice(0, conditions.length),
+    eventually: named
+      .slice(0, conditions.length)
+      .map((each) => (staying.includes(each.meaning) ? { ...each, stays: true } : each)),
     gauges: named.slice(conditions.length),
     sometimes: Object.keys(definition.sometimes ?? {}),
     excludedFaults: [...(definition.excludedFaults ?? [])],

@@ -4,6 +4,7 @@ import type { Span } from "../network/batches.js";
 import { inTicks, type Ticks } from "../network/duration.js";
 import type { Surroundings } from "../network/faults.js";
 import type { Duration, Environment, Outage } from "../network/network.js";
+import { EFFECTS } from "../settings/faults.js";
 import type { WithFaults } from "./short-faults.js";
 
 const SHORTER_TICK = "clock.tickMs sets a shorter tick";
@@ -49,6 +50,7 @@ function emptySpan(name: string, stateLost: boolean, { tickMs }: Ticks): string 
 function roundedOutage(name: string, parts: readonly Outage[], ticks: Ticks): string[] {
   const outage = parts[0]!;
   const { from, until, batches, stateLost } = outage;
+  if (EFFECTS[outage.effect].isInstant) return [];
   if (batches === undefined) {
     const empty = parts.filter((part) => roundedTicks(part, ticks) === 0).length;
     const what = empty === parts.length ? name : `a batch of ${name}`;

@@ -17,6 +17,8 @@ import type { Scenario } from "./scenario.js";
 export interface DeclaredLaws {
   readonly always: readonly string[];
   readonly eventually: readonly string[];
+  /** Those of `eventually` that must stay true. */
+  readonly staying: readonly string[];
   readonly sometimes: readonly string[];
   /** The time after the last fault in which each `eventually` must come true. */
   readonly within: number;
@@ -36,19 +38,24 @@ export function lawsOf(
   const isConnected = program === undefined && connectedKinds(protocol, parameters) === true;
   const unit = roundLength(clock);
   const { within, from } = lawRounds(scenario);
+  const excluded = checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults);
   // The laws about beliefs apply only to a program that reports some.
   const laws = isModule ? [] : declaredLaws(protocol, parameters);
   const named = (wanted: LawKind): string[] =>
     laws.flatMap(({ kind, name }) => (kind === wanted ? name : []));
   return {
     always: named("always"),
-    eventually: named("eventually"),
+    eventually: [...named("eventually"), ...named("eventuallyAlways")],
+    staying: named("eventuallyAlways"),
     sometimes: named("sometimes"),
     within: declared?.withinMs ?? Math.ceil(Number((within * unit).toFixed(6))),
     from: program?.rumorAtMs ?? Math.ceil(from * unit),
     excludedFaults: [
       ...new Set([
-        ...checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults),
+        ...excluded,
+        ...FAULT_KINDS.filter((kind) =>
+          excluded.some((each) => each === FAULTS[faultName(kind)].excludedWith),
+        ),
         ...FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined),
         // A connection delivers once, and on a round clock it resends within the round.
         ...(isConnected ? ["duplicates"] : []),

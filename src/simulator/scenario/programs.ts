@@ -1,5 +1,6 @@
 /** The meaning of settings when nodes are programs. */
 import { InputError } from "../../shared/errors.js";
+import { FAULTS } from "../../shared/fault-kinds.js";
 import type { EnvironmentSpec } from "../network/environment.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { PlainSettings } from "./schema.js";
@@ -23,7 +24,7 @@ export function programNotes(
   ];
 }
 
-/** @throws InputError for a fault of a disk or a clock that the nodes do not have */
+/** @throws InputError for a fault of a disk, a socket or a clock that the nodes do not have */
 export function checkFaultsFit({ id, program }: Protocol, { outages = [] }: EnvironmentSpec): void {
   for (const [index, outage] of outages.entries()) {
     const field = `environment.outages[${index}]`;
@@ -34,7 +35,14 @@ export function checkFaultsFit({ id, program }: Protocol, { outages = [] }: Envi
         `${field}.state wiped needs TypeScript nodes, but ${id} ${reason}: --crash restarts a node`,
       );
     }
-    if (effectOf(outage) === "skew" && program === undefined) {
+    const effect = effectOf(outage);
+    if (FAULTS[effect]?.needs === "a TypeScript node" && program?.declared === undefined) {
+      const instead = effect === "kill" ? ": --crash ends a node" : "";
+      throw new InputError(
+        `${field}.effect ${effect} needs TypeScript nodes, but ${id} has no sockets and files of its own${instead}`,
+      );
+    }
+    if (effect === "skew" && program === undefined) {
       throw new InputError(
         `${field}.effect skew needs programs or TypeScript nodes, but ${id} is a model, whose nodes have no wall clock`,
       );

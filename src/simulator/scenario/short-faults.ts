@@ -75,10 +75,17 @@ export function parseFault(
   text: string,
   place: Place,
 ): (OutageSpec & PartitionSpec) | undefined {
-  const [, head, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
-  if (head === undefined || from === undefined) return undefined;
-  const span = { from: timeOf(from), ...(until === undefined ? {} : { until: timeOf(until) }) };
-  const { adds, amount } = FAULTS[name];
+  const [, whole, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
+  if (whole === undefined || from === undefined) return undefined;
+  const { adds, amount, others } = FAULTS[name];
+  const [, head = whole, second] = (others && /^(.+)\/(.+)$/.exec(whole)) ?? [];
+  const group = second === undefined ? undefined : othersOf(second, place);
+  if (group === undefined && (second !== undefined || others === "needed")) return undefined;
+  const span = {
+    from: timeOf(from),
+    ...(until === undefined ? {} : { until: timeOf(until) }),
+    ...group,
+  };
   if (adds === "partition") {
     const cut = cutOf(head, place);
     return name === "cut" && cut?.direction === undefined ? undefined : withSpan(cut, span);
@@ -98,6 +105,20 @@ export function parseFault(
   if (isOfLinks(effect)) return withSpan(ratioOf(head), { ...span, effect });
   const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(head) ?? [];
   return withSpan(whoOf(who, place), { ...outage, [amount]: time });
+}
+
+/** The second group has consecutive ids. A share means the last ids, because that of a partition means the first. */
+function othersOf(
+  text: string,
+  place: Place,
+): Pick<PartitionSpec, "otherFirst" | "otherCount"> | undefined {
+  const { nodes, zones = { dcs: 1, racks: 1 } } = place;
+  const { first, count = 1, share = 0, dc = Infinity } = whoOf(text, place) ?? {};
+  if (first !== undefined) return { otherFirst: first, otherCount: count };
+  const last =
+    share > 0 && share < 1 ? [nodes - Math.max(1, Math.round(share * nodes)), nodes] : [];
+  const [start, end] = dc < zones.dcs ? dcRange(nodes, zones, dc) : last;
+  return start === undefined ? undefined : { otherFirst: start, otherCount: end! - start };
 }
 
 function ratioOf(text: string): { ratio: number } | undefined {

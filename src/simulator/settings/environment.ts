@@ -1,5 +1,6 @@
 /** Settings of events at nodes and links during a trial. */
-import { byEffect, EFFECT_SETTINGS, EFFECT_WORDS, EFFECTS } from "./faults.js";
+import { EFFECT_ALIASES } from "../../shared/fault-kinds.js";
+import { byEffect, EFFECT_SETTINGS, EFFECTS } from "./faults.js";
 import { count, index, NODES_MAX, share } from "./numbers.js";
 import type { Settings } from "./setting.js";
 
@@ -113,6 +114,8 @@ const first = {
   sentence: "the first id that fails; below 1 a share of all ids; text is a name in your file",
 } as const;
 
+const otherCount = { ...count, default: 1, sentence: "ids in a row, from otherFirst on" } as const;
+
 /** Node i has entry i mod length of a list of these. */
 export const NODE_RATES = {
   uplinkKbps: ENVIRONMENT.uplinkKbps,
@@ -135,6 +138,11 @@ export const PARTITION = {
     default: 1,
     sentence: "ids in a row that are cut off, or nodes with the role",
   },
+  otherFirst: {
+    ...first,
+    sentence: "a partial partition: the first id of the only nodes from which these are cut off",
+  },
+  otherCount,
   direction: {
     kind: "choice",
     default: "both",
@@ -151,6 +159,8 @@ export const PARTITION = {
     },
   },
 } as const satisfies Settings;
+
+const ofReset = { of: { effect: ["reset"] } } as const;
 
 export const OUTAGE = {
   from,
@@ -184,9 +194,15 @@ export const OUTAGE = {
     default: "crash",
     sentence: "what happens to the nodes",
     choices: byEffect((effect) => EFFECTS[effect].sentence),
-    aliases: EFFECT_WORDS,
+    aliases: EFFECT_ALIASES,
   },
   ...EFFECT_SETTINGS,
+  otherFirst: {
+    ...first,
+    ...ofReset,
+    sentence: "the first id of the only peers whose connections break",
+  },
+  otherCount: { ...otherCount, ...ofReset },
   notice: { kind: "span", sentence: "for so long before, the nodes know that they will leave" },
   tracked: {
     kind: "switch",

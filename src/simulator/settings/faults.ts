@@ -3,7 +3,7 @@ import {
   faultName,
   FAULTS,
   faultsWith,
-  type EffectWord,
+  type EffectAlias,
   type FaultWith,
 } from "../../shared/fault-kinds.js";
 import type { Settings } from "./setting.js";
@@ -13,8 +13,9 @@ export const EFFECT_SETTINGS = {
   delay: {
     kind: "span",
     needed: true,
-    of: { effect: ["slow"] },
-    sentence: "time that is added to each message from or to a slow node",
+    of: { effect: ["slow", "slowdisk"] },
+    sentence:
+      "time that is added to each message from or to a slow node, or to each operation of a slow disk",
   },
   ratio: {
     kind: "number",
@@ -39,13 +40,12 @@ export const EFFECT_NAMES = faultsWith("effect");
 export const byEffect = <T>(valueOf: (effect: Effect) => T): Record<Effect, T> =>
   tableOf(EFFECT_NAMES, valueOf);
 export const EFFECTS = byEffect((name) => FAULTS[name].effect);
-export const EFFECT_WORDS = EFFECT_NAMES.map((name) => EFFECTS[name].word as EffectWord);
 
 /** The effect of an outage as a user wrote it. A wrong name stays, and is refused with the other settings. */
 export const effectOf = ({
   effect = "crash",
 }: {
-  effect?: Effect | EffectWord | undefined;
+  effect?: Effect | EffectAlias | undefined;
 }): Effect => faultName(effect) as Effect;
 
 export const isOfLinks = (effect: Effect): boolean => EFFECTS[effect].isOfLinks === true;

@@ -28,6 +28,8 @@ export type Watched = "laws" | "views";
 export interface LawLog {
   /** The spans in which each law held. A span without an end lasts to the end of the trial. */
   readonly eventually: readonly { readonly law: string; readonly spans: readonly Span[] }[];
+  /** For each law that must stay true: the views when it was lost last. */
+  readonly viewsAtLoss: ReadonlyMap<string, LawLog["views"]>;
   /** When each happened for the first time. */
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
   readonly changes: readonly Change[];
@@ -55,6 +57,7 @@ export class LawWatch {
   readonly #knowledge: Knowledge;
   readonly #member: Cluster["member"];
   readonly #spans = new Map<string, Span[]>();
+  readonly #viewsAtLoss = new Map<string, LawLog["views"]>();
   readonly #firsts = new Map<string, number | null>();
   readonly #changes: Changes | undefined;
   readonly #lawPace: Pace;
@@ -108,7 +111,7 @@ export class LawWatch {
       if (answer === undefined) continue;
       const holds = answer === true;
       if (kind === "sometimes") this.#firsts.set(name, holds ? this.#now : null);
-      else if (kind === "eventually") this.#noteHolding(name, holds);
+      else if (kind !== "always") this.#noteHolding(name, holds, kind === "eventuallyAlways");
       else if (!holds) throw this.#broken(name, answer);
     }
     if (this.#changes === undefined || !this.#viewPace.isDue()) return;
@@ -134,6 +137,7 @@ export class LawWatch {
     return {
       eventually: [...this.#spans].flatMap(([law, spans]) => (law in empty ? [] : { law, spans })),
       sometimes: [...this.#firsts].map(([law, at]) => ({ law, at })),
+      viewsAtLoss: this.#viewsAtLoss,
       changes: this.#changes?.all ?? [],
       ...(nodes && {
         assertions: new Map([...this.#spans.keys()].map((law) => [law, nodes.assertionOf(law)])),
@@ -214,13 +218,16 @@ export class LawWatch {
     return run.backend.kernels.isPaused(contextOf(run, 0), node) === 1;
   }
 
-  #noteHolding(law: string, holds: boolean): void {
+  #noteHolding(law: string, holds: boolean, stays: boolean): void {
     const spans = this.#spans.get(law) ?? [];
     this.#spans.set(law, spans);
     const last = spans.at(-1);
     if (last?.[1] !== null) {
       if (holds) spans.push([this.#now, null]);
-    } else if (!holds) last[1] = this.#now;
+    } else if (!holds) {
+      last[1] = this.#now;
+      if (stays) this.#viewsAtLoss.set(law, this.views());
+    }
   }
 }
 

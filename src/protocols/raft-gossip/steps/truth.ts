@@ -2,7 +2,7 @@
  * The true state of the cluster: the decided log, the leader, and the time without one. It serves measures and laws.
  * Each new leader and each decision is compared with the earlier ones.
  */
-import { CUT_END, CUT_FIRST, MORTAL, getU32, isCut, noteBroken } from "../../../../assembly/internal";
+import { MORTAL, getU32, hasCutIds, isCut, noteBroken } from "../../../../assembly/internal";
 import { noteDecided } from "../../shared/steps/decisions";
 import { Role, Voter, c, count, now, voters, world } from "../model";
 import { agreeAt, requestsIn, termAt } from "./log";
@@ -46,7 +46,7 @@ export function noteCommit(voter: Voter): void {
 // --- The time without a leader
 
 function hasFaults(): bool {
-  return getU32(c, MORTAL) == 1 || getU32(c, CUT_FIRST) != getU32(c, CUT_END);
+  return getU32(c, MORTAL) == 1 || hasCutIds(c);
 }
 /** Whether a majority of the voters is awake and connected to this one. */
 function reachesMajority(voter: Voter): bool {

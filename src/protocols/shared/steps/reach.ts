@@ -3,7 +3,7 @@
  * nodes that it does not track. Churn is not read, since only the shard of a node knows it.
  */
 import {
-  CUT_END, CUT_FIRST, NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, isCut, isDownNow, mul32,
+  NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, hasCutIds, isCut, isDownNow, mul32,
   mulHigh, rangeEnd, rangeFirst, setU32, subjectOf, threefry, toF64,
 } from "../../../../assembly/internal";
 
@@ -21,7 +21,7 @@ export function isGone(c: u32, node: u32, other: u32): bool {
 
 /** true when there is no outage and no partition: all nodes reach each other. */
 export function isWhole(c: u32): bool {
-  return getU32(c, OUTAGES_NOW) == 0 && getU32(c, CUT_FIRST) == getU32(c, CUT_END);
+  return getU32(c, OUTAGES_NOW) == 0 && !hasCutIds(c);
 }
 
 /**
@@ -31,7 +31,7 @@ export function isWhole(c: u32): bool {
 export function goneNodes(c: u32, memo: u32, node: u32): f64 {
   const nodes = toF64(getU32(c, NODES));
   const down = toF64(hitNodes(c, memo, getU32(c, OUTAGES_NOW)));
-  if (getU32(c, CUT_FIRST) == getU32(c, CUT_END)) return down;
+  if (!hasCutIds(c)) return down;
   const cut = toF64(nodesBeyondCuts(c, node));
   return cut + down - (cut * down) / nodes;
 }

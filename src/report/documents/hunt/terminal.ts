@@ -25,6 +25,9 @@ const wrap = (text: string, mark = ""): string[] =>
 export function huntText(result: HuntResult): string {
   const parts = [
     [...wrap(headline(result)), ...doubtLines(result).flatMap((line) => wrap(line, "- "))],
+    ...result.doubts.flatMap((doubt) =>
+      doubt.kind === "lost again" ? [[`repeat: ${printable(commandText(doubt.repeat))}`]] : [],
+    ),
     ...result.failures.map(failureLines),
     [...triedLines(result), ...keptLines(result)].flatMap((line) => wrap(line)),
   ];

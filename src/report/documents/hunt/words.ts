@@ -50,6 +50,7 @@ export function failureTitle({ kind, law }: Finding): string {
   if (kind === "always") return `the law ${name} is broken`;
   if (kind === "slow") return `slow: ${name} comes true too late`;
   if (kind === "stuck") return `stuck: ${name} does not come true`;
+  if (kind === "unstable") return `unstable: ${name} does not stay true`;
   return kind === "throws" ? `a node dies: ${law}` : law;
 }
 
@@ -61,13 +62,17 @@ export function doneLines({ case: { nodes, faults, unit } }: Pick<Failure, "case
   ];
 }
 
+const groupText = ({ first, count }: Pick<Fault, "first" | "count">): string =>
+  count === 1
+    ? `node ${first}`
+    : `nodes ${first} ${count === 2 ? "and" : "to"} ${first + count - 1}`;
+
 function faultText(
-  { kind, first, count, until, amount = 0, direction }: Fault,
+  { kind, first, count, until, amount = 0, direction, others }: Fault,
   unit: TimeUnit,
 ): string {
-  const last = first + count - 1;
-  const who =
-    count === 1 ? `node ${first}` : `nodes ${first} ${count === 2 ? "and" : "to"} ${last}`;
+  const who = groupText({ first, count });
+  const peers = others && groupText(others);
   const by = (one: string, many: string): string => (count === 1 ? one : many);
   const end = until === undefined ? "" : timeText(until, unit);
   const restarts = `${who} ${by("crashes. It restarts", "crash. They restart")} at ${end}`;
@@ -86,6 +91,11 @@ function faultText(
     loss: `the network loses ${amount}\u00a0% of the packets, until ${end}`,
     duplicates: `${amount}\u00a0% of the datagrams arrive twice, until ${end}`,
     skew: `the clock of ${who} jumps ${size} ${amount > 0 ? "ahead" : "back"}. It is right again at ${end}`,
+    partial: `${who} ${by("is", "are")} cut off from ${peers} until ${end}. The other nodes reach both sides`,
+    kill: `the ${by("process", "processes")} of ${who} ${by("is killed. It restarts", "are killed. They restart")} at ${end}`,
+    reset: `the connections of ${who}${peers === undefined ? "" : ` to ${peers}`} are reset`,
+    split: `${who} ${by("reads its", "read their")} streams in pieces of any size, until ${end}`,
+    slowdisk: `each file operation of ${who} takes ${size} longer, until ${end}`,
   };
   return texts[kind];
 }
@@ -111,6 +121,10 @@ function breachLines(failure: Failure): string[] {
     const later = waitedUntil > at! ? `It is still false at ${waited}.` : "No longer trial ran.";
     return [`${when}, the law is due, but false. ${later}`];
   }
+  if (kind === "unstable")
+    return [
+      `${when}, the law is lost again. It had to stay true from ${timeText(failure.due!, unit)} on.`,
+    ];
   if (kind === "throws")
     return [`${when}, node ${node} dies.`, ...stack.map((place) => `at ${place}`)];
   return kind === "hangs" ? [`${when} or soon after: ${message}.`] : [];
@@ -170,7 +184,7 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
     `Tried: ${sizes} nodes, ${spanText(simulated, unit)} of simulated time, in ${formatDuration(elapsedMs)}.${end}`,
     ...(refused === 0 ? [] : [`The subject refused ${plural(refused, "further case")}.`]),
     ...list("Faults", counts),
-    ...(verdict === "failed" ? [] : tried.idle.map(({ reason }) => `Note: ${reason}.`)),
+    ...(verdict === "failed" ? [] : noteLines(tried)),
     ...list("Always", quoted(laws.always)),
     ...list("Eventually", quoted(laws.eventually)),
     ...list(
@@ -180,10 +194,15 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
   ];
 }
 
+/** What a pass has not tested. One cause may leave several kinds of faults without effect. */
+function noteLines({ idle, untested = [] }: HuntResult["tried"]): string[] {
+  return [...new Set([...idle, ...untested].map(({ reason }) => `Note: ${reason}.`))];
+}
+
 /** What became of the kept cases, and of the new failures. */
 export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   if (keptIn === undefined) return [];
-  const { file, added, isReplay } = keptIn;
+  const { file, added, isReplay, error } = keptIn;
   if (isReplay && added > 0) return [`Added the case to ${file}. Commit this file.`];
   if (isReplay)
     return [
@@ -198,7 +217,8 @@ export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   return [
     ...(kept.length === 0 ? [] : [[`The kept cases are in ${file}.`, ...failing].join(" ")]),
     ...(added > 0 ? [`Added ${plural(added, "case")} to ${file}. Commit this file.`] : []),
-    ...(added === 0 && hasNew
+    ...(error === undefined ? [] : [`Not all failures were kept: ${error}.`]),
+    ...(added === 0 && hasNew && error === undefined
       ? [`--keep adds new failures to ${file}, which each hunt runs first.`]
       : []),
   ];
@@ -210,6 +230,13 @@ export const doubtLines = ({ doubts }: HuntResult): string[] => doubts.map(doubt
 function doubtText(doubt: Doubt): string {
   if (doubt.kind === "never happened")
     return `${JSON.stringify(doubt.law)} should happen sometimes, but did in no case.`;
+  if (doubt.kind === "lost again") {
+    const at = (time: number): string => timeText(time, doubt.case.unit);
+    return (
+      `${JSON.stringify(doubt.law)} is lost again and again, still at ${at(doubt.last)}, although the faults were over at ${at(doubt.settled)}. ` +
+      "Without them it stays true. If it must, move it to eventuallyAlways, and a hunt shrinks the case."
+    );
+  }
   if (doubt.kind === "kept case")
     return `Kept case ${doubt.number}, for ${JSON.stringify(doubt.law)}, no longer applies. Edit or remove it: ${doubt.reason}`;
   if (doubt.kind === "refused")

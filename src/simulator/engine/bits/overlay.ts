@@ -3,7 +3,7 @@
  * overlay and stores the new neighbours of each node.
  */
 import * as VIEWS from "../../../../assembly/views/context.js";
-import { cutAt } from "../environment/environment.js";
+import { partitionsAt } from "../environment/environment.js";
 import type { OverlayPlan } from "./overlay-plan.js";
 import type { TrialRun } from "../trial-run.js";
 
@@ -57,11 +57,14 @@ export class Overlay {
   runRound(tick: number): void {
     const { task, backend, words } = this.#run;
     const { nodes, environment } = task.plan;
-    const [cutFirst, cutEnd] = cutAt(environment, tick);
+    // Views that change allow one partition at a time.
+    const cut = partitionsAt(environment, tick).find(({ isOfDatagrams }) => !isOfDatagrams);
     this.#set([
       [VIEWS.ROUND, this.#plan.rounds + this.#rounds++],
-      [VIEWS.CUT_FIRST, cutFirst],
-      [VIEWS.CUT_END, cutEnd],
+      [VIEWS.CUT_FIRST, cut?.first ?? 0],
+      [VIEWS.CUT_END, cut?.end ?? 0],
+      [VIEWS.OTHERS_FIRST, cut?.others?.first ?? 0],
+      [VIEWS.OTHERS_END, cut?.others?.end ?? 0],
       [VIEWS.MESSAGES, 0],
       [VIEWS.ENTRIES, 0],
     ]);

@@ -1,5 +1,6 @@
 /** How the engine applies each effect of an outage. The effects are in src/shared/fault-kinds.ts. */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
+import { amount } from "../../network/duration.js";
 import type { Duration, Outage } from "../../network/network.js";
 import { EFFECTS, type Effect } from "../../settings/faults.js";
 
@@ -18,6 +19,14 @@ interface Applied {
 const OF_LINKS: Applied = {
   activeWord: null,
   amount: ({ ratio }) => Math.round(ratio! * 2 ** 32),
+  delaysByAmount: false,
+  paths: { bits: false, batches: true },
+};
+
+/** The host of programs has the rule, and reads the amount from the plan. See src/simulator/programs/faults.ts. */
+const OF_HOST: Applied = {
+  activeWord: null,
+  amount: null,
   delaysByAmount: false,
   paths: { bits: false, batches: true },
 };
@@ -41,15 +50,14 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
     delaysByAmount: true,
     paths: { bits: false, batches: true },
   },
-  // See src/simulator/programs/skews.ts. It reads the amount from the plan, with its sign.
-  skew: {
-    activeWord: null,
-    amount: ({ offsetMs }) => offsetMs!,
-    delaysByAmount: false,
-    paths: { bits: false, batches: true },
-  },
+  skew: { ...OF_HOST, amount: ({ offsetMs }) => offsetMs! },
   lossy: OF_LINKS,
   duplicate: OF_LINKS,
+  // The plan has it as a crash with `isKill`.
+  kill: OF_HOST,
+  reset: OF_HOST,
+  split: OF_HOST,
+  slowdisk: { ...OF_HOST, amount: ({ delay }) => amount(delay!) },
 };
 
 /** `cut`: the outage only marks the nodes of a partition. */

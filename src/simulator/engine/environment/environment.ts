@@ -105,7 +105,7 @@ function planFaults(
   { protocol, clock }: TrialSettings,
 ): Pick<EnvironmentPlan, "outages" | "partitions"> {
   const planned = (outage: Outage): PlannedOutage => {
-    const { stateLost, diskLost, nodes, effect, tracked = false } = outage;
+    const { stateLost, diskLost, nodes, others, effect, tracked = false } = outage;
     const every = outage.every === null ? 0 : ticksOf(outage.every, clock);
     const notice = outage.notice === null ? 0 : ticksOf(outage.notice, clock);
     const amount = APPLIED[effect].amount?.(outage, (time) => ticksOf(time, clock));
@@ -117,6 +117,8 @@ function planFaults(
       effect,
       tracked,
       ...(diskLost && { diskLost }),
+      ...(others && { others }),
+      ...(effect === "kill" && ({ effect: "crash", isKill: true } as const)),
     };
     return { ...spanOf(outage, clock), ...rest, ...(amount !== undefined && { amount }) };
   };
@@ -405,7 +407,7 @@ export function partitionsAt(
 /** The first range of ids that cannot exchange messages with the others at a tick; empty when there is none. */
 export function cutAt(plan: EnvironmentPlan, tick: number): readonly [number, number] {
   const cut = partitionsAt(plan, tick).find(
-    ({ isOfDatagrams, holders }) => (isOfDatagrams ?? holders) === undefined,
+    ({ isOfDatagrams, holders, others }) => (isOfDatagrams ?? holders ?? others) === undefined,
   );
   return cut === undefined ? [0, 0] : [cut.first, cut.end];
 }

@@ -14,8 +14,10 @@ export interface PlannedPartition extends Span, Omit<Partition, "from" | "until"
 }
 
 export interface PlannedOutage
-  extends Span, Pick<Outage, "stateLost" | "diskLost" | "nodes" | "tracked"> {
+  extends Span, Pick<Outage, "stateLost" | "diskLost" | "nodes" | "tracked" | "others"> {
   readonly effect: PlannedEffect;
+  /** A crash of the process alone. */
+  readonly isKill?: true;
   /** Ticks from one beginning to the next; 0 = only once. */
   readonly every: number;
   /** Ticks before it begins in which its nodes know that they will leave. */

@@ -1,6 +1,5 @@
 /** Writes the outages, pauses and partitions that are active at a tick into a worker's context. */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
-import { CUT_WORDS } from "../../../../assembly/runtime/layout/network.js";
 import { EFFECT_NAMES, isOfLinks } from "../../settings/faults.js";
 import { APPLIED } from "./effects.js";
 import {
@@ -17,7 +16,7 @@ import {
 import { writeRatios } from "./lossy.js";
 import type { TrialPlan } from "../plan/plan.js";
 import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
-import { passesOf } from "./tcp.js";
+import { cutWords, passesOf } from "./tcp.js";
 import type { TrialRun } from "../trial-run.js";
 
 export class Surroundings {
@@ -73,18 +72,12 @@ export class Surroundings {
   /** The first range of ids has words of its own, which batches read. See assembly/runtime/network/partitions.ts. */
   #writeCuts(cuts: readonly PlannedPartition[]): void {
     const words = this.#words;
-    const range = cuts.find(({ outage }) => outage === undefined);
+    const range = cuts.find(({ outage, others }) => (outage ?? others) === undefined);
     words[CONTEXT.BLOCK_FIRST] = range?.first ?? 0;
     words[CONTEXT.BLOCK_END] = range?.end ?? 0;
     words[CONTEXT.BLOCK_PASSES] = range === undefined ? 0 : passesOf(range);
     const further = cuts.filter((cut) => cut !== range);
     words[CONTEXT.FURTHER_CUTS] = further.length;
-    further.forEach((cut, index) => {
-      const bit = cut.outage === undefined ? 0 : 1 << cut.outage;
-      words.set(
-        [cut.first, cut.end, bit, passesOf(cut)],
-        CONTEXT.FURTHER_CUT_WORDS + CUT_WORDS * index,
-      );
-    });
+    words.set(further.flatMap(cutWords), CONTEXT.FURTHER_CUT_WORDS);
   }
 }

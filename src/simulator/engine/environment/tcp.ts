@@ -18,7 +18,7 @@ import type { Partition } from "../../network/network.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { has } from "./effects.js";
 import { highestRatio, unackedBelow } from "./lossy.js";
-import type { PlannedPartition } from "./planned-faults.js";
+import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
 
 /** Shortest timeout of Linux (TCP_RTO_MIN, include/net/tcp.h): round trips here are below it. */
 const FIRST_MS = 200;
@@ -68,6 +68,7 @@ export interface BreakPlan {
 interface CutPlan {
   readonly breaks?: BreakPlan;
   readonly partitions: readonly PlannedPartition[];
+  readonly outages: readonly PlannedOutage[];
 }
 
 /** @returns undefined when no connection can hold a message or report a break */
@@ -169,10 +170,20 @@ export function cutTable({ breaks, partitions }: CutPlan): number[] {
   return (breaks?.hasCuts === true ? partitions : [])
     .filter(cutsConnections)
     .toSorted((one, other) => one.from - other.from)
-    .flatMap((cut) => {
-      const bit = cut.outage === undefined ? 0 : 2 ** cut.outage;
-      return [cut.first, cut.end, bit, passesOf(cut), cut.from, Math.max(cut.from, cut.until)];
-    });
+    .flatMap((cut) => [...cutWords(cut), cut.from, Math.max(cut.from, cut.until)]);
+}
+
+/** The CUT_WORDS of a partition. */
+export function cutWords(cut: PlannedPartition): number[] {
+  const { first, end, outage, others } = cut;
+  return [
+    first,
+    end,
+    outage === undefined ? 0 : 2 ** outage,
+    passesOf(cut),
+    others?.first ?? 0,
+    others?.end ?? 0,
+  ];
 }
 
 export function breakFields(plan: CutPlan, nodes: number): FieldSpec[] {
@@ -196,6 +207,10 @@ export function breakContext(
   return [
     [CONTEXT.BREAK_TICKS, ticks],
     [CONTEXT.BREAK_KIND, kind],
+    [
+      CONTEXT.KILLING_OUTAGES,
+      plan.outages.reduce((mask, { isKill }, index) => (isKill ? mask | (1 << index) : mask), 0),
+    ],
     [CONTEXT.CHECKS_HELD, Number(checksHeld)],
     [CONTEXT.UNACKED_BELOW, unackedBelow(lossBelow)],
     [CONTEXT.ALL_CUTS, cutTable(plan).length / PLANNED_CUT_WORDS],

@@ -96,7 +96,11 @@ function writeTracked(run: TrialRun): void {
   const at = fields.outageHits?.at;
   const byNode =
     at === undefined ? new Uint32Array(nodes) : run.words.subarray(at / 4, at / 4 + nodes);
-  const hits = { ...environment, byNode };
+  // A partial partition hits both of its groups.
+  const partitions = environment.partitions.flatMap((cut) =>
+    cut.others ? [cut, cut.others] : cut,
+  );
+  const hits = { ...environment, partitions, byNode };
   const ids = trackedNodes(hits, environment.tracked);
   run.words.set(ids, run.at("tracked") / 4);
   run.doubles.set(trackedWeights(hits, ids), run.at("trackedWeights") / 8);

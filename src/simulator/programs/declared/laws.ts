@@ -74,8 +74,10 @@ export class Laws {
     this.#add(ASKED, 1);
     // A node that is still starting has not done its part.
     if (all.some((view, node) => view === undefined && this.#isAlive(node))) return;
-    for (const { name, meaning } of eventually)
-      this.#add(name, Number(ask(stage, this.#scripts, "eventually", meaning, cluster) === true));
+    for (const { name, meaning, stays } of eventually) {
+      const kind = stays ? "eventuallyAlways" : "eventually";
+      this.#add(name, Number(ask(stage, this.#scripts, kind, meaning, cluster) === true));
+    }
   }
 
   /** @returns NaN while no node is up */

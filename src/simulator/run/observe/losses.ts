@@ -28,7 +28,9 @@ export function packLosses(
 ): Losses {
   // Messages of a round are stamped with the round plus two, those of a tick with the tick plus one.
   const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
-  const ranges = partitions.flatMap((cut) =>
+  // A partial partition cuts no node off.
+  const whole = partitions.filter(({ others }) => others === undefined);
+  const ranges = whole.flatMap((cut) =>
     cut.outage === undefined
       ? [cut]
       : rangesOf(hits!, cut.outage).map((ids) => ({ ...cut, ...ids })),

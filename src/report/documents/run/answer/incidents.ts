@@ -79,7 +79,7 @@ export function faultNames({ record }: Run): string[] {
   const events = (scenario.events ?? [])
     .filter((event) => event.name !== "" && !late.includes(event))
     .map(({ name, from, until }) =>
-      until === null ? name : `${name} for ${timeText(scenario, until - from)}`,
+      until === null || until === from ? name : `${name} for ${timeText(scenario, until - from)}`,
     );
   return [...new Set(events), ...("churn" in scenario.network ? ["churn"] : [])];
 }

@@ -1,0 +1,59 @@
+/**
+ * Finds laws of `eventually` that are lost again and again long after the last fault, and never without faults. Such a law
+ * need not stay true, so that is no failure. But it is the mark of a reconnect loop or of a flapping member, so it is no pass.
+ */
+import type { Case, Doubt } from "../../records/hunt/record.js";
+import { BRIEF, type Outcome } from "./examine.js";
+import { RELAPSES } from "./lateness.js";
+
+/** The long trials last this many times the time of the laws, after the last fault. */
+const PATIENCE = 10;
+/** Long trials are dear. A law gets a few at once, and then one for this many cases. */
+const TRIES = { first: 3, cases: 25 } as const;
+
+export interface RelapsesSetup {
+  readonly within: number;
+  /** Runs a case up to a time. undefined: the hunt is over. */
+  readonly run: (one: Case, length: number) => Promise<Outcome | undefined>;
+  readonly repeatOf: (one: Case) => readonly string[];
+}
+
+export class Relapses {
+  readonly doubts: Doubt[] = [];
+  readonly #setup: RelapsesSetup;
+  /** Laws that have a doubt, or that are lost without faults too. */
+  readonly #decided = new Set<string>();
+  readonly #tries = new Map<string, number>();
+  #cases = 0;
+
+  constructor(setup: RelapsesSetup) {
+    this.#setup = setup;
+  }
+
+  async add(one: Case, { findings, losses = [], settled = 0 }: Outcome): Promise<void> {
+    const triesMax = TRIES.first + ++this.#cases / TRIES.cases;
+    if (findings.length > 0 || one.faults.length === 0) return;
+    for (const { law, times } of losses) {
+      const tries = this.#tries.get(law) ?? 0;
+      const isSuspect = times.some((at) => at > settled + BRIEF * this.#setup.within);
+      if (!isSuspect || this.#decided.has(law) || tries + 1 > triesMax) continue;
+      this.#tries.set(law, tries + 1);
+      await this.#test(one, law, settled);
+    }
+  }
+
+  async #test(one: Case, law: string, settled: number): Promise<void> {
+    const { within, run, repeatOf } = this.#setup;
+    const length = settled + PATIENCE * within;
+    const lossesIn = async (each: Case): Promise<readonly number[] | undefined> =>
+      (await run(each, length))?.losses?.find((lost) => lost.law === law)?.times;
+    const times = (await lossesIn(one))?.filter((at) => at > settled + within) ?? [];
+    const last = times.at(-1) ?? 0;
+    if (times.length < RELAPSES || last < (settled + length) / 2) return;
+    const calm = await lossesIn({ ...one, faults: [] });
+    if (calm === undefined) return;
+    this.#decided.add(law);
+    if (calm.some((at) => at > within)) return;
+    this.doubts.push({ kind: "lost again", law, case: one, settled, last, repeat: repeatOf(one) });
+  }
+}

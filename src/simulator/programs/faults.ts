@@ -1,0 +1,74 @@
+/** The faults that act within TypeScript nodes, on their sockets and files. The engine only plans them. */
+import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
+import { nextBeginning, ticksLeft } from "../engine/environment/environment.js";
+import type { PlannedOutage } from "../engine/environment/planned-faults.js";
+import type { ScriptHost } from "./scripts.js";
+import type { Stage } from "./stage.js";
+
+/** Each is set if it happened. */
+export interface FaultsOutput {
+  readonly resetConnection?: true;
+  readonly waitedForDisk?: true;
+}
+
+/** An outage, and its bit in the field `outageHits`. */
+type Marked = PlannedOutage & { readonly bit: number };
+
+export class NodeFaults {
+  readonly output: { -readonly [Key in keyof FaultsOutput]: true } = {};
+  readonly #stage: Stage;
+  readonly #scripts: ScriptHost;
+  readonly #outages: ReadonlyMap<PlannedOutage["effect"], readonly Marked[]>;
+
+  constructor(stage: Stage, scripts: ScriptHost) {
+    this.#stage = stage;
+    this.#scripts = scripts;
+    const marked = stage.plan.environment.outages.map((each, index) => ({
+      ...each,
+      bit: 1 << index,
+    }));
+    this.#outages = Map.groupBy(marked, ({ effect }) => effect);
+    scripts.streams.splitsReads = (node) => this.#lasting("split", node).length > 0;
+    scripts.diskDelayMs = (node) => this.#diskDelayMs(node);
+  }
+
+  /** true while only the process of a node is down, and its machine lives. */
+  isKilled(node: number): boolean {
+    const crashes = this.#lasting("crash", node);
+    return crashes.length > 0 && crashes.every(({ isKill }) => isKill);
+  }
+
+  /** Breaks the connections that a reset hits in this tick, at the nodes of the shard that runs. */
+  reset(): void {
+    const stage = this.#stage;
+    for (const outage of this.#outages.get("reset") ?? []) {
+      if (nextBeginning(outage, stage.tick - 1) !== stage.tick) continue;
+      const { first, end } = outage.others ?? { first: 0, end: stage.plan.nodes };
+      const reaches = (node: number, peer: number): boolean =>
+        this.#hits(outage, node) && peer !== node && first <= peer && peer < end;
+      for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++) {
+        const isPeer = (peer: number): boolean => reaches(node, peer) || reaches(peer, node);
+        if (this.#scripts.reset(node, isPeer) > 0) this.output.resetConnection = true;
+      }
+    }
+  }
+
+  /** Slow disks that overlap add up. */
+  #diskDelayMs(node: number): number {
+    const ms = this.#lasting("slowdisk", node).reduce((sum, { amount }) => sum + amount!, 0);
+    if (ms > 0) this.output.waitedForDisk = true;
+    return ms;
+  }
+
+  #lasting(effect: PlannedOutage["effect"], node: number): Marked[] {
+    const outages = this.#outages.get(effect) ?? [];
+    return outages.filter(
+      (each) => this.#hits(each, node) && ticksLeft(each, this.#stage.tick) > 0,
+    );
+  }
+
+  #hits({ bit }: Marked, node: number): boolean {
+    const stage = this.#stage;
+    return (stage.words[stage.fieldAt("outageHits")! + node]! & bit) !== 0;
+  }
+}
