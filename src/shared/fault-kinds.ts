@@ -6,7 +6,7 @@ import { checkChoice, shown } from "./check.js";
 import { InputError } from "./errors.js";
 
 /** What an outage does to its nodes. For a new effect, the compiler names the tables that need an entry. */
-interface EffectRules {
+export interface EffectRules {
   /** Follows the nodes in the description of a run. */
   readonly word: string;
   /** For the help. */
@@ -27,7 +27,7 @@ interface EffectRules {
   readonly example?: { readonly until?: number; readonly delay?: string };
 }
 
-interface FaultRow {
+export interface FaultRow {
   readonly words: readonly [one: string, many: string];
   /** The text of its flag, in the help and in the message about a wrong one. Without it, the flag of `adds` sets it. */
   readonly flag?: { readonly value: string; readonly help: string; readonly form: string };

@@ -56,11 +56,15 @@ function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
 /** The steps, or the host of the nodes, end each trial that breaks it. */
 const checkedInTrial = (name: string): Law => ({ kind: "always", name, test: () => undefined });
 
+export const livenessKind = ({ stays }: DeclaredNode["eventually"][number]): LawKind =>
+  stays ? "eventuallyAlways" : "eventually";
+
 /** A condition that each run measures. */
-function measured({ name, meaning, stays }: DeclaredNode["eventually"][number]): Law {
+function measured(condition: DeclaredNode["eventually"][number]): Law {
+  const { name, meaning } = condition;
   const { holds } = conditionNames(name);
   return {
-    kind: stays ? "eventuallyAlways" : "eventually",
+    kind: livenessKind(condition),
     name: meaning,
     test: ({ values }) => values[holds] === 1,
   };

@@ -172,8 +172,8 @@ class CaseTrials {
     const watched = staying.length === 0 ? within : 2 * within;
     let [trial, findings] = await this.#first(await this.#lasting(given, this.#calm + watched));
     const settled = this.seen.settled!;
-    // Held bytes may use up half of that second span.
-    if (findings.length === 0 && staying.length > 0 && settled > this.#calm + within / 2)
+    // Held bytes may use up half of `within`. After a longer backoff, the trial has seen too little.
+    if (findings.length === 0 && settled > this.#calm + within / 2)
       [trial, findings] = await this.#first(await this.#lasting(given, settled + watched));
     if (findings.length > 0) return findings;
     const { seen } = this;
@@ -185,9 +185,7 @@ class CaseTrials {
       const at = staying.includes(law) ? relapseOf(spans, due) : undefined;
       if (at === undefined) return [];
       const message = `eventuallyAlways ${JSON.stringify(law)} is lost again at ${at} ${unitOf(given)}, and had to stay true from ${due}`;
-      return [
-        { kind: "unstable", law, message, at, due, views: trial.laws!.viewsAtLoss.get(law)! },
-      ];
+      return [{ kind: "unstable", law, message, at, due, ...trial.laws!.lastLosses.get(law) }];
     });
   }
 

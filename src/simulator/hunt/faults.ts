@@ -1,13 +1,19 @@
 /** The faults of a case as settings of `run`, and back. */
 import type { Case, Fault, TimeUnit } from "../../records/hunt/record.js";
-import { FAULT_KINDS, faultKind, faultName, FAULTS } from "../../shared/fault-kinds.js";
+import {
+  FAULT_KINDS,
+  faultKind,
+  faultName,
+  FAULTS,
+  type FaultRow,
+} from "../../shared/fault-kinds.js";
 import { quantityIn } from "../../shared/units.js";
 import type { DurationText } from "../network/duration.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { parseFault } from "../scenario/short-faults.js";
 import { FAULT_NAMES, type FaultFlag } from "../settings/faults.js";
 
-export const rowOf = ({ kind }: Pick<Fault, "kind">) => FAULTS[faultName(kind)];
+export const rowOf = ({ kind }: Pick<Fault, "kind">): FaultRow => FAULTS[faultName(kind)];
 
 export const hitsAllLinks = (fault: Pick<Fault, "kind">): boolean =>
   rowOf(fault).effect?.isOfLinks === true;

@@ -19,7 +19,7 @@ export interface Gap {
  */
 export function gapAt(spans: Spans, time: number, calm: number): Gap | undefined {
   const last = spans.findLast(([from]) => from <= time);
-  const lost = last === undefined ? calm : last[1];
+  const lost = last === undefined ? 0 : last[1];
   if (lost === null || lost > time) return undefined;
   return { from: Math.max(calm, lost), until: spans.find(([from]) => from > time)?.[0] ?? null };
 }

@@ -4,6 +4,7 @@ import {
   FAULTS,
   faultsWith,
   type EffectAlias,
+  type EffectRules,
   type FaultWith,
 } from "../../shared/fault-kinds.js";
 import type { Settings } from "./setting.js";
@@ -39,7 +40,7 @@ export type Effect = FaultWith<"effect">;
 export const EFFECT_NAMES = faultsWith("effect");
 export const byEffect = <T>(valueOf: (effect: Effect) => T): Record<Effect, T> =>
   tableOf(EFFECT_NAMES, valueOf);
-export const EFFECTS = byEffect((name) => FAULTS[name].effect);
+export const EFFECTS = byEffect((name): EffectRules => FAULTS[name].effect);
 
 /** The effect of an outage as a user wrote it. A wrong name stays, and is refused with the other settings. */
 export const effectOf = ({

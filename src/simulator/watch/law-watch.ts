@@ -9,7 +9,7 @@ import { declaredLaws } from "../../protocols/shared/declared-laws.js";
 import { LIVE_ARE_UP } from "../../protocols/shared/laws.js";
 import { shown } from "../../shared/check.js";
 import { assertionLines } from "../../shared/assertions.js";
-import { BrokenLaw } from "../../shared/errors.js";
+import { BrokenLaw, type Breach } from "../../shared/errors.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
 import { readersOf, valuesOf } from "../engine/memory/node-state.js";
 import { contextOf } from "../engine/memory/tick-memory.js";
@@ -28,8 +28,8 @@ export type Watched = "laws" | "views";
 export interface LawLog {
   /** The spans in which each law held. A span without an end lasts to the end of the trial. */
   readonly eventually: readonly { readonly law: string; readonly spans: readonly Span[] }[];
-  /** For each law that must stay true: the views when it was lost last. */
-  readonly viewsAtLoss: ReadonlyMap<string, LawLog["views"]>;
+  /** For each law that must stay true: what showed when it was lost last. */
+  readonly lastLosses: ReadonlyMap<string, Loss>;
   /** When each happened for the first time. */
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
   readonly changes: readonly Change[];
@@ -40,6 +40,7 @@ export interface LawLog {
   readonly end: number;
 }
 
+type Loss = Pick<Breach, "views" | "assertion">;
 type Span = [from: number, until: number | null];
 type Values = Cluster["values"];
 
@@ -57,7 +58,7 @@ export class LawWatch {
   readonly #knowledge: Knowledge;
   readonly #member: Cluster["member"];
   readonly #spans = new Map<string, Span[]>();
-  readonly #viewsAtLoss = new Map<string, LawLog["views"]>();
+  readonly #lastLosses = new Map<string, Loss>();
   readonly #firsts = new Map<string, number | null>();
   readonly #changes: Changes | undefined;
   readonly #lawPace: Pace;
@@ -137,7 +138,7 @@ export class LawWatch {
     return {
       eventually: [...this.#spans].flatMap(([law, spans]) => (law in empty ? [] : { law, spans })),
       sometimes: [...this.#firsts].map(([law, at]) => ({ law, at })),
-      viewsAtLoss: this.#viewsAtLoss,
+      lastLosses: this.#lastLosses,
       changes: this.#changes?.all ?? [],
       ...(nodes && {
         assertions: new Map([...this.#spans.keys()].map((law) => [law, nodes.assertionOf(law)])),
@@ -226,7 +227,9 @@ export class LawWatch {
       if (holds) spans.push([this.#now, null]);
     } else if (!holds) {
       last[1] = this.#now;
-      if (stays) this.#viewsAtLoss.set(law, this.views());
+      if (!stays) return;
+      const assertion = this.#host?.askedNodes?.assertionOf(law);
+      this.#lastLosses.set(law, { views: this.views(), ...(assertion && { assertion }) });
     }
   }
 }

@@ -6,6 +6,7 @@ import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { LawKind, LawState } from "../../../protocols/laws.js";
 import type { Measures } from "../../../protocols/protocol.js";
 import type { DeclaredNode, NodeBundle } from "../../../protocols/program.js";
+import { livenessKind } from "../../../protocols/shared/declared-laws.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
 import { answerOf, assertionLines } from "../../../shared/assertions.js";
 import { BrokenLaw, TrialFailure, type Breach } from "../../../shared/errors.js";
@@ -74,9 +75,9 @@ export class Laws {
     this.#add(ASKED, 1);
     // A node that is still starting has not done its part.
     if (all.some((view, node) => view === undefined && this.#isAlive(node))) return;
-    for (const { name, meaning, stays } of eventually) {
-      const kind = stays ? "eventuallyAlways" : "eventually";
-      this.#add(name, Number(ask(stage, this.#scripts, kind, meaning, cluster) === true));
+    for (const law of eventually) {
+      const answer = ask(stage, this.#scripts, livenessKind(law), law.meaning, cluster);
+      this.#add(law.name, Number(answer === true));
     }
   }
 
@@ -117,9 +118,10 @@ export function askedNodes(stage: Stage, scripts: ScriptHost): LawState["nodes"]
     },
     assertionOf(law) {
       const cluster = clusterOf(scripts.views());
-      const isOwn = stage.program.declared!.eventually.some(({ meaning }) => meaning === law);
-      if (!isOwn || cluster.ids.length === 0 || scripts.isAnyStarting()) return undefined;
-      return evidenceOf(stage, ask(stage, scripts, "eventually", law, cluster)).assertion;
+      const own = stage.program.declared!.eventually.find(({ meaning }) => meaning === law);
+      if (own === undefined || cluster.ids.length === 0 || scripts.isAnyStarting())
+        return undefined;
+      return evidenceOf(stage, ask(stage, scripts, livenessKind(own), law, cluster)).assertion;
     },
   };
 }
