@@ -148,7 +148,7 @@ describe("refusals", () => {
     [
       { latencyMs: 4 },
       "network.latencyMs has no effect with latency round: leave it out, or set " +
-        "network.latency to constant, lognormal, zones or pareto",
+        "network.latency to constant, lognormal, zones, pareto or exponential",
     ],
     [{ latency: "constant" }, "network.latencyMs must be set for network.latency constant"],
     [

@@ -23,6 +23,7 @@ import { distanceLatency } from "./geography.js";
 import {
   PARETO_MS_MIN,
   constantLatency,
+  exponentialLatency,
   logNormalLatency,
   paretoLatency,
   uniformLatency,
@@ -324,6 +325,10 @@ function latencyOf(
     case "pareto": {
       const latencyMs = reader.number("latencyMs", { min: PARETO_MS_MIN });
       return { part: paretoLatency(latencyMs), description: { latencyMs } };
+    }
+    case "exponential": {
+      const latencyMs = reader.number("latencyMs");
+      return { part: exponentialLatency(latencyMs), description: { latencyMs } };
     }
     case "zones":
       return zonesLatencyOf(reader);

@@ -85,3 +85,12 @@ const TAIL_TOP = [
 const TAIL_BOTTOM = [
   7.784695709041462e-3, 3.224671290700398e-1, 2.445134137142996, 3.754408661907416, 1,
 ];
+
+/** Each entry is the median of its part of the distribution. */
+export function exponentialLatency(meanMs: number): Quantiles {
+  const quantilesMs = Float64Array.from(
+    { length: QUANTILES_LENGTH },
+    (_, entry) => -meanMs * Math.log1p(-(entry + 0.5) / QUANTILES_LENGTH),
+  );
+  return { kind: "quantiles", quantilesMs };
+}

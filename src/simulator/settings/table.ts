@@ -172,6 +172,7 @@ export const NETWORK = {
       lognormal: "around a median: --latency lognormal:50:0.5",
       zones: "short within a data centre, long between: zones:0.5:40",
       pareto: "most near the shortest, a heavy tail: pareto:MEAN",
+      exponential: "many short and some long ones: exponential:MEAN",
       edge: "the latency column of your file: --latency edge",
       cities: "nodes on the world's cities, delay from distance",
     },
@@ -181,8 +182,9 @@ export const NETWORK = {
     ...delay,
     flag: "--latency MS",
     needed: true,
-    of: { latency: ["constant", "lognormal", "zones", "pareto"] },
-    sentence: "one-way delay; the median where it varies (pareto: the mean); within a data centre",
+    of: { latency: ["constant", "lognormal", "zones", "pareto", "exponential"] },
+    sentence:
+      "one-way delay; the median where it varies (pareto, exponential: the mean); within a data centre",
   },
   latencyMsAcross: {
     ...delay,
