@@ -42,6 +42,7 @@ const view = await definition.start({
   disk,
   setting: (name, otherwise) => settings[name] ?? otherwise,
   report: { informed: refuse, up: refuse, down: refuse },
+  serve: () => undefined,
   onRumor: refuse,
   stdin: { write: refuse, end: refuse },
   onStdout: refuse,

@@ -9,6 +9,7 @@ import type { NodeContext } from "../../src/simulator/nodes/definition.js";
 import { ProgramHost } from "../../src/simulator/programs/host.js";
 import { programProtocol } from "../../src/simulator/programs/protocol.js";
 import type { ScriptHost } from "../../src/simulator/programs/scripts.js";
+import { declaredOf } from "../../src/simulator/run/own-node.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 
 export type Need = typeof process.getBuiltinModule;
@@ -27,6 +28,8 @@ export interface Trial {
   readonly seed?: number;
   /** The values of `setting`. */
   readonly set?: Readonly<Record<string, number>>;
+  /** The workload that the bundle's definition names. */
+  readonly workload?: string;
   /** Is called after each tick. */
   readonly watch?: (scripts: ScriptHost, ms: number) => void;
   /** Other settings of a scenario. */
@@ -36,11 +39,12 @@ export interface Trial {
 /** Two nodes for five seconds; a message takes 10 ms. Node 0 starts at once, the others within a second. */
 export async function runNodes(
   start: Start | string | NodeBundle,
-  { seconds = 5, seed = 1, set = {}, watch, ...given }: Trial = {},
+  { seconds = 5, seed = 1, set = {}, watch, workload, ...given }: Trial = {},
 ) {
   const module = typeof start === "object" ? start : bundleOf(start);
   const program = { file: "a.node.ts", key: module.key, module, spreads: false, settings: set };
-  const protocol = programProtocol(program, "a-node");
+  const declared = workload === undefined ? undefined : declaredOf({ start() {}, workload });
+  const protocol = programProtocol({ ...program, ...(declared && { declared }) }, "a-node");
   addProtocol(protocol);
   const network = { latency: "constant" as const, latencyMs: 10, ...(given["network"] as object) };
   const chosen = { protocol: protocol.id, nodes: 2, trials: 1, stop: { maxRounds: seconds } };

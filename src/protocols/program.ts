@@ -37,6 +37,10 @@ export interface Program {
   readonly instanceBytes?: number;
   /** Other programs that some of the nodes run. */
   readonly mixed?: readonly MixedProgram[];
+  /** The flags that chose its workload, for a command that repeats a case. */
+  readonly flags?: readonly string[];
+  /** true for a Maelstrom program whose stderr nobody has asked for. Such programs log every message, which takes a third of a trial. */
+  readonly isQuiet?: boolean;
   /** Only for a TypeScript node. */
   readonly declared?: DeclaredNode;
   /** What a trial of TypeScript nodes measures of their code: where its time goes, or how often its blocks run. */
@@ -59,6 +63,19 @@ export interface DeclaredNode {
   readonly withinMs: number;
   readonly nodes: number;
   readonly reportsMembers: boolean;
+  readonly workload?: DeclaredWorkload;
+}
+
+/** The workload of a node, without its functions. */
+export interface DeclaredWorkload {
+  readonly name: string;
+  /** They are judged once, at the end of a trial. */
+  readonly laws: readonly string[];
+  /** The types of its requests. */
+  readonly requests: readonly string[];
+  /** The meaning of each time that it measures. */
+  readonly times: Readonly<Record<string, string>>;
+  readonly hasTopology: boolean;
 }
 
 /**

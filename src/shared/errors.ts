@@ -33,6 +33,8 @@ export interface Breach {
   readonly assertion?: readonly string[];
   /** Set when `law` is the cause of a node's death: the places in the user's files, the innermost first. */
   readonly stack?: readonly string[];
+  /** For a law of a workload: a sentence that says what is wrong, then the operations that show it. */
+  readonly proof?: readonly string[];
 }
 
 /** A law that must hold at all times was broken: a protocol's `never`, a node's `always`, or one that a program reports. */
@@ -43,6 +45,7 @@ export class BrokenLaw extends TrialFailure {
   constructor(message: string, broken: Breach) {
     super(message);
     this.broken = broken;
+    if (broken.proof) Object.assign(this, { lines: [message, ...broken.proof.slice(1)] });
   }
 }
 

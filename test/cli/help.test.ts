@@ -35,9 +35,9 @@ async function takes(line: string): Promise<void> {
   // The reader's own folder or file does not exist here; a protocol with the same parameters takes its place.
   const isOwn = /^\.\/my-|^(sweep|beside)\.yaml$/.test(scenario as string);
   // Only a reader's program knows its settings.
-  const isProgram = /\.(wasm|node\.ts)$/.test(scenario as string);
+  const isProgram = /\.(wasm|node\.ts|mjs)$/.test(scenario as string);
   const stand = isProgram ? "swim-basic" : isOwn ? "gossip-p" : (scenario as string);
-  const { set: _, ...others } = flags as RunFlags;
+  const { set: _, rate: __, ...others } = flags as RunFlags;
   const given = isProgram ? (others as RunFlags) : (flags as RunFlags);
   for (const each of stand.split(",")) {
     const { scenarios } = await findSuite(each);

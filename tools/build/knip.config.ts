@@ -36,7 +36,9 @@ const entry = [
   "bench/fidelity/hosts/etcd-client.ts",
   "bench/harness/vitest.config.ts",
   "bench/wasm/ports-table.ts",
+  "bench/workloads/{libraries,speed}.ts",
   "tools/{sample,screenshots,states}.ts",
+  "test/workloads/programs/*.{mjs,ts}",
   "test/nodes/probes/{probes.node,real}.mjs",
 ];
 
@@ -54,6 +56,7 @@ export default {
       project: [
         "{assembly,bench,src,test,tools}/**/*.{ts,mjs}",
         "!tools/build/{steps,vitest}.d.ts",
+        "!bench/workloads/libraries/**",
       ],
       ignore: generated,
       // Programs of the system.

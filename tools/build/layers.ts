@@ -79,7 +79,7 @@ export const LAYERS: readonly Layer[] = [
     ],
   },
   { folder: "src/protocol.ts", may: ["src/protocols/", "src/shared/errors.ts"] },
-  { folder: "src/node.ts", may: simulator("nodes") },
+  { folder: "src/node.ts", may: simulator("nodes", "workloads") },
   {
     folder: "src/cli/",
     may: [
@@ -149,7 +149,7 @@ export const LAYERS: readonly Layer[] = [
     folder: "src/simulator/run/",
     may: [
       ...simulator("workers", "programs", "engine", "scenario", "compile", "metrics", "network"),
-      ...simulator("microscope", "watch", "nodes"),
+      ...simulator("microscope", "watch", "nodes", "workloads"),
       EFFECTS,
       ...PROTOCOLS,
       RECORDS,
@@ -175,9 +175,10 @@ export const LAYERS: readonly Layer[] = [
   },
   {
     folder: "src/simulator/programs/",
-    may: [...simulator("engine", "nodes"), ...CONTRACT, SHARED, ...CONTEXTS],
+    may: [...simulator("engine", "nodes", "workloads"), ...CONTRACT, SHARED, ...CONTEXTS],
   },
-  { folder: "src/simulator/nodes/", may: [...CONTRACT, SHARED] },
+  { folder: "src/simulator/nodes/", may: [...simulator("workloads"), ...CONTRACT, SHARED] },
+  { folder: "src/simulator/workloads/", may: [SHARED] },
   {
     folder: "src/simulator/engine/",
     may: [

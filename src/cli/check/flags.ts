@@ -15,6 +15,7 @@ import type { Context } from "../frame/context.js";
 import { appendFlag, numberFlag, QUEUE_FLAG, timeFlag } from "../frame/flags.js";
 import type { OutputFlags } from "../frame/result.js";
 import { addScenarioFlags, type ScenarioFlags } from "../run/options.js";
+import { addWorkloadFlags } from "../run/workload-flags.js";
 
 export const MILD_CASES = 40;
 const SEED_MAX = 2 ** 31;
@@ -74,7 +75,7 @@ function addCaseFlags(command: Command, listed: Readonly<Record<string, string |
     if (typeof words === "string") option.description = words;
     command.addOption(option.hideHelp(words === undefined));
   }
-  return command
+  return addWorkloadFlags(command)
     .option("--with <json>", "fields of a scenario file that have no flag")
     .option("--keep", "store failures, so that each hunt runs them first")
     .option("--microscope", "also write the events of a failure as JSON lines");
@@ -158,7 +159,17 @@ export function modeOf(flags: CheckFlags): "mild" | "hunt" | "replay" {
   refuse(OF_REPLAY, "is a flag of hearsay replay");
   if (flags.hunt === true) return "hunt";
   refuse(
-    [...OF_SEARCH, "keep", "with", ...flagsOfRun().map((each) => each.attributeName())],
+    [
+      ...OF_SEARCH,
+      "keep",
+      "with",
+      "workload",
+      "arg",
+      "rate",
+      "timeLimit",
+      "topology",
+      ...flagsOfRun().map((each) => each.attributeName()),
+    ],
     "needs --hunt",
   );
   return "mild";

@@ -16,6 +16,7 @@ import { openProtocol } from "../../simulator/run/suite.js";
 import type { Context, Watched } from "../frame/context.js";
 import { jsonText, type Result } from "../frame/result.js";
 import { flagOf } from "../run/options.js";
+import { workloadChoice } from "../run/workload-flags.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable, checkRecordWritable } from "../terminal/files.js";
 import { casesOf, seedOf, type CheckFlags } from "./flags.js";
@@ -38,7 +39,7 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
     failFast: flags.failFast,
     workers: flags.workers,
   };
-  const protocol = await openProtocol(name);
+  const protocol = await openProtocol(name, undefined, workloadChoice(flags));
   checkWritable(name, flags);
   const result = await context.watch(async (watched) => {
     const { signal } = watched;

@@ -10,12 +10,13 @@ import { withNodeNames } from "../../shared/node-names.js";
 import { unitOf } from "../../simulator/hunt/examine.js";
 import { caseOf } from "../../simulator/hunt/faults.js";
 import { replay, type Replay } from "../../simulator/hunt/replay.js";
-import { isProgramFile, loadProgram } from "../../simulator/run/own-program.js";
+import { isProgramFile } from "../../simulator/run/own-program.js";
 import { openProtocol } from "../../simulator/run/suite.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
 import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { flagOf } from "../run/options.js";
+import { workloadChoice } from "../run/workload-flags.js";
 import { seedOf, type CheckFlags } from "./flags.js";
 import { checkWritable, verdictOf } from "./hunt.js";
 import { huntPages } from "./pages.js";
@@ -32,7 +33,7 @@ export async function runReplay(
   const settings = givenSettings(flags);
   const stop = rounds === undefined ? {} : { stop: { minRounds: rounds, maxRounds: rounds } };
   const given = { ...settings, ...stop, nodes, seed: seedOf(flags, context) };
-  const protocol = mix.length === 0 ? await openProtocol(name) : await loadProgram(name, mix);
+  const protocol = await openProtocol(name, undefined, workloadChoice(flags), mix);
   checkWritable(name, flags);
   const one = caseOf(given, unitOf(await scenarioOf({ ...given, protocol: protocol.id }, flagOf)));
   const replayed = await context.watch(({ signal }) =>

@@ -1,6 +1,7 @@
 /** `hearsay gate`: flags and help. The work is in gate.ts. */
 import type { GateFlags } from "./gate.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import { addWorkloadFlags } from "../run/workload-flags.js";
 import { VERDICT_HELP, judgeFlags, buildFlag, countFlag, ownBenchesFlag } from "./flags.js";
 
 const COUNT_HELP = `
@@ -15,6 +16,7 @@ Examples:
   hearsay gate --base main --count
   hearsay gate --base main --budget 5m --profile
   hearsay gate --base main --suite "bench/*.bench.js" --build "npm run build"
+  hearsay gate --base main --suite gossip.js --workload broadcast --nodes 25
 `;
 
 export const gateCommand = defineCommand({
@@ -29,7 +31,10 @@ export const gateCommand = defineCommand({
     countFlag(command)
       .option("--no-count", "time every row, even if its counted work is equal")
       .option("--profile", "show time by function; write .cpuprofile files");
-    return ownBenchesFlag(buildFlag(judgeFlags(command)));
+    return addWorkloadFlags(ownBenchesFlag(buildFlag(judgeFlags(command)))).option(
+      "--nodes <count>",
+      "workload: the size of the cluster",
+    );
   },
   common: RECORD_FLAGS,
   help: `${COUNT_HELP}${VERDICT_HELP}${EXAMPLES}`,

@@ -8,10 +8,13 @@ import { areSameBuilds } from "../../gate/commits/same-builds.js";
 import { CLUSTER_PREFIX, clusterRows, splitSuites } from "../../gate/exact/clusters.js";
 import { OWN_FILES, sizeRows } from "../../gate/exact/sizes.js";
 import { isExactName, type Sides } from "./sides.js";
+import { workloadArguments, type WorkloadFlags } from "../run/workload-flags.js";
 import type { Context } from "../frame/context.js";
 
 /** The flags that select rows. */
-export interface ExactFlags {
+export interface ExactFlags extends WorkloadFlags {
+  /** With a workload: the size of the cluster. */
+  readonly nodes?: string;
   /** Part of a name. */
   readonly only: string;
   /** The user's bench files. If they are set, the measured code is not hearsay. */
@@ -38,10 +41,11 @@ export interface ExactFlags {
 export async function exactRows(
   purpose: TimingHeader["purpose"],
   { base, head }: Sides,
-  { only, suite, size, sizeLimit, count, floor, seed }: ExactFlags,
+  flags: ExactFlags,
   host: Pick<Context, "catchInterrupt" | "sampler" | "note">,
   clusterMs: number | null = null,
 ): Promise<readonly TimingRow[]> {
+  const { only, suite, size, sizeLimit, count, floor, seed, workload, nodes } = flags;
   if (base.variant !== null) {
     if (size === undefined) return [];
     throw new InputError("--size compares built files of two folders or commits, not two variants");
@@ -73,10 +77,11 @@ export async function exactRows(
     const behaviours = isSame ? [] : await behaviourRows(base.root, head.root, only, whose);
     const roots = { base: base.root, head: head.root };
     const clusters: TimingRow[] = [];
-    for (const file of splitSuites(roots, suite ?? []).clusters) {
+    for (const file of splitSuites(roots, suite ?? [], workload).clusters) {
       if (!`${CLUSTER_PREFIX}${file}`.includes(only) || interrupt.signal.aborted) continue;
       host.note(`  running the cluster ${shown(file)} of both sides`);
-      const plan = { file, seed, floor: floor / 100, signal };
+      const own = [...workloadArguments(flags), ...(nodes === undefined ? [] : ["--nodes", nodes])];
+      const plan = { file, flags: own, seed, floor: floor / 100, signal };
       clusters.push(...(await clusterRows(roots, plan)));
     }
     if (interrupt.signal.aborted) throw new Interrupted("stopped before anything was measured");

@@ -24,6 +24,8 @@ const CODE = /\.([cm]?[jt]sx?|wasm)$/;
 
 export async function runGate(flags: GateFlags, context: Context): Promise<Result> {
   checkExports(flags);
+  if (flags.workload !== undefined && flags.suite === undefined)
+    throw new InputError("--workload needs --suite with your program or node");
   const accept = loadAccept(flags.accept);
   const commits = await commitsOf(flags, context);
   if (commits === null) return {};

@@ -42,6 +42,7 @@ interface Declared {
 
 /** The flags that select rows. */
 export interface TargetFlags {
+  readonly workload?: string;
   /** Part of a name. */
   readonly only: string;
   /** Selects one row by its full name. */
@@ -104,6 +105,7 @@ export async function listTargets(
   const { clusters, benches } = splitSuites(
     { base: base.root, head: head.root },
     flags.suite ?? [],
+    flags.workload,
   );
   const declared: readonly Declared[] =
     flags.suite === undefined

@@ -11,6 +11,7 @@ KIND is one of these. Except for node and ci, NAME is a new folder.
             rumor (the default), detector, counter or election.
   node      NAME.node.ts: TypeScript that runs as the nodes, and a vitest test.
             --from chooses an example with a library: swim, gossipsub or yjs.
+            --from broadcast writes a Maelstrom program for that workload.
   program   A program that runs as the nodes, with its host calls and its build
             command. --from chooses a language (c, rust, go or typescript) or a
             library (foca, memberlist or pittacus).

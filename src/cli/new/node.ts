@@ -6,6 +6,7 @@ import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isNodeFile } from "../../shared/node-files.js";
 import { shellWord } from "../../shared/shell.js";
+import { writeMaelstromProgram } from "./maelstrom-program.js";
 
 const FOLDER = join(packageRoot, "docs", "nodes");
 
@@ -19,9 +20,11 @@ const STARTS = {
 
 /** @returns what to type next. @throws InputError for a file that exists */
 export function writeNode(name: string, from = "starter"): string {
-  const start = checkChoice("--from", from, Object.keys(STARTS) as (keyof typeof STARTS)[]);
+  const starts = Object.keys(STARTS) as (keyof typeof STARTS)[];
+  const start = checkChoice("--from", from, [...starts, "broadcast"]);
   if (/(^|[/\\])\.*$/.test(name))
     throw new InputError(`NAME must be a name such as members, got ${shown(name)}`);
+  if (start === "broadcast") return writeMaelstromProgram(name);
   const file = isNodeFile(name) ? name : `${name.replace(/(\.node)?(\.ts)?$/, "")}.node.ts`;
   if (!file.endsWith("ts")) throw new InputError(`NAME must end in .node.ts, got ${shown(name)}`);
   if (existsSync(file)) throw new InputError(`NAME must be new, got ${file}, which exists`);

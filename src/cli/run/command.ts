@@ -1,6 +1,7 @@
 /** `hearsay run`: flags and help. The work is in suite.ts, sweep/ and microscope.ts. */
 import { QUEUE_FLAG, appendFlag } from "../frame/flags.js";
 import { addScenarioFlags, type RunFlags } from "./options.js";
+import { addWorkloadFlags } from "./workload-flags.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
 const HELP = `
@@ -10,6 +11,7 @@ SCENARIO is one of these:
   - the folder of your own protocol (hearsay new protocol NAME)
   - your own TypeScript, with its packages (NAME.node.ts; docs/nodes.md)
   - your own program, which runs as the nodes (node.wasm; docs/your-code.md)
+  - with --workload, a Maelstrom program in JavaScript or Go (docs/workloads.md)
   - a scenario file (.yaml, .json, .ts, .js)
 
 --latency takes a time (50ms), uniform:MIN:MAX, lognormal:MS:SIGMA, edge,
@@ -33,10 +35,12 @@ export const runCommand = defineCommand({
   summary: "run a scenario, write its record and a report",
   description: "Run a scenario on one or both backends; write its record and an HTML report.",
   flags: (command) =>
-    addScenarioFlags(
-      command.argument(
-        "<scenario>",
-        "built-in scenario, protocol, its folder, program, or scenario file",
+    addWorkloadFlags(
+      addScenarioFlags(
+        command.argument(
+          "<scenario>",
+          "built-in scenario, protocol, its folder, program, or scenario file",
+        ),
       ),
     )
       .option(QUEUE_FLAG, "run on the runners of this queue: postgres://USER@HOST/DB")

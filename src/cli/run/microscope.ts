@@ -30,6 +30,7 @@ import { refuseWatch } from "./watch.js";
 import { sweepOf } from "./sweep/tasks.js";
 import { withLength } from "../../simulator/scenario/length.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
+import { workloadChoice } from "./workload-flags.js";
 import type { Context } from "../frame/context.js";
 import { wrapped } from "../../report/formats/text-table.js";
 import type { Result, Page } from "../frame/result.js";
@@ -45,7 +46,7 @@ export async function runMicroscope(
 ): Promise<Result> {
   checkAlone(flags);
   refuseWatch(flags, "--microscope");
-  const suite = await openSuite(name, flags.mix);
+  const suite = await openSuite(name, flags.mix, undefined, workloadChoice(flags));
   const flagged = flagLayer(flags);
   if (sweepOf(suite, flagged) !== undefined) {
     throw new InputError("--microscope shows one trial: give each setting one value");

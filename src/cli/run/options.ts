@@ -23,9 +23,10 @@ import { byFault, FAULT_NAMES, type ShortFaults } from "../../simulator/settings
 import { CLOCK, NETWORK, RUN, STOP } from "../../simulator/settings/table.js";
 import type { RecordFlags } from "../frame/command.js";
 import { parseNumber, withoutGroups, appendFlag } from "../frame/flags.js";
+import { loadAssignments, type WorkloadFlags } from "./workload-flags.js";
 
 /** The parsed flags; a flag that was not typed is absent. */
-export interface ScenarioFlags extends ShortFaults {
+export interface ScenarioFlags extends ShortFaults, WorkloadFlags {
   readonly set?: Readonly<Record<string, OrList<number | string>>>;
   readonly preset?: OrList<string>;
   readonly goal?: string[];
@@ -100,7 +101,8 @@ export function addScenarioFlags(command: Command): Command {
 
 /** The flags as the layer above a scenario file. */
 export function flagLayer(flags: ScenarioFlags): SettingsLayer {
-  const { set, preset, observe, goal } = flags;
+  const { preset, observe, goal } = flags;
+  const set = loadAssignments(flags).reduce((all, text) => assignment(text, all), flags.set);
   const typed = flags as unknown as Readonly<Record<string, unknown>>;
   const valuesOf = (table: Settings): Record<string, unknown> => {
     const values: Record<string, unknown> = {};

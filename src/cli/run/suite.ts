@@ -5,7 +5,7 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { planTrial } from "../../simulator/engine/plan/plan.js";
-import { InputError, TrialFailure } from "../../shared/errors.js";
+import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import { freeBytes } from "../../shared/free-memory.js";
 import type { RunRecord } from "../../records/run/record.js";
 import { recordText } from "../../records/record-text.js";
@@ -43,6 +43,7 @@ import { runSweep } from "./sweep/sweep.js";
 import { scenarioNotes, settingNotes } from "./scenario-notes.js";
 import { suiteNote } from "./suite-note.js";
 import { refuseWatch, watched } from "./watch.js";
+import { workloadChoice } from "./workload-flags.js";
 import { titleOf } from "./title.js";
 import { sweepOf } from "./sweep/tasks.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
@@ -82,10 +83,11 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
     writeWhole(file, recordText(record));
     written.push(file);
   };
+  const invalid: { name: string; message: string }[] = [];
   // Finished scenarios are printed whatever else fails. The first failure is reported at the end.
   const exit = await context.watch(async ({ progress, signal }) => {
     const options = { signal, command: commandText(context.args), isLogged: flags.log === true };
-    const [failure] = await runAll(scenarios, options, progress, keep);
+    const [failure] = await runAll(scenarios, options, progress, keep, invalid);
     return failure ?? outcome(records, signal.aborted, flags.strict === true);
   });
   const isSuite = suite.scenarios.length > 1;
@@ -101,6 +103,7 @@ export async function runSuite(name: string, flags: RunFlags, context: Context):
       runContent(records, {
         title,
         notes: several ? [several] : [],
+        invalid,
         own: flags.report ? ownModules(records) : [],
       }),
     ));
@@ -122,7 +125,12 @@ async function openedSuite(
   context: Context,
 ): Promise<LoadedSuite> {
   // Runners get all compiled files.
-  const suite = await openSuite(name, flags.mix, flags.queue ? loadProtocol : loadSteps);
+  const suite = await openSuite(
+    name,
+    flags.mix,
+    flags.queue ? loadProtocol : loadSteps,
+    workloadChoice(flags),
+  );
   const small = isForScript(flags, context.args) ? undefined : asSmallRun(suite, flagged);
   if (small !== undefined) context.note(SMALL_RUN_NOTE);
   return small ?? suite;
@@ -197,6 +205,7 @@ async function runAll(
   { signal, command, isLogged }: { signal: AbortSignal; command: string; isLogged: boolean },
   progress: Progress,
   keep: (record: RunRecord) => void,
+  invalid: { name: string; message: string }[],
 ): Promise<Error[]> {
   const printedNotes = new Set<string>();
   const noteOnce = (line: string): void => {
@@ -223,6 +232,8 @@ async function runAll(
       keep(await runChecked(scenario, { onProgress, onFailure, onSaid, signal, command }));
     } catch (error) {
       failures.push(error as Error);
+      if (error instanceof BrokenLaw)
+        invalid.push({ name: scenario.title, message: error.message });
     } finally {
       progress.end();
     }
@@ -244,8 +255,11 @@ function outcome(
     return new TrialFailure(`the backends disagree: digests differ in ${names}`);
   }
   if (interrupted) return EXIT.interrupted;
-  return goalExit(
+  const exit = goalExit(
     records.flatMap(({ goals = [] }) => goals),
     isStrict,
   );
+  const trials = records.flatMap(({ arms }) => arms.flatMap((variant) => variant.trials));
+  const isUndecided = trials.some(({ verdict }) => verdict?.undecided !== undefined);
+  return exit === EXIT.fine && isUndecided ? EXIT.undecided : exit;
 }

@@ -1,6 +1,7 @@
 /** `hearsay tune`: flags and help. The work is in tune.ts. */
 import { QUEUE_FLAG, timeFlag } from "../frame/flags.js";
 import { Option } from "commander";
+import { addWorkloadFlags } from "../run/workload-flags.js";
 import { addScenarioFlags, type TuneFlags } from "../run/options.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 
@@ -29,7 +30,7 @@ export const tuneCommand = defineCommand({
   description: "Find the settings that meet all goals and are best in one measure.",
   flags: (command) =>
     addScenarioFlags(
-      command
+      addWorkloadFlags(command)
         .argument("<scenario>", "built-in scenario, protocol or scenario file")
         .requiredOption(
           "--least <measure>",

@@ -19,6 +19,7 @@ import { checkSwept } from "../../simulator/run/check-steps.js";
 import { RUN } from "../../simulator/settings/table.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable } from "../terminal/files.js";
+import { workloadChoice } from "../run/workload-flags.js";
 import { flagLayer, type TuneFlags } from "../run/options.js";
 import { titleOf } from "../run/title.js";
 import { repeatCommand } from "../run/sweep/repeat.js";
@@ -41,7 +42,7 @@ const TRIALS_MAX = 200;
 const TRIALS_MIN = 30;
 
 export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {
-  const suite = await openSuite(name);
+  const suite = await openSuite(name, [], undefined, workloadChoice(flags));
   const layer = flagLayer(flags);
   const ranged = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
   if (ranged === undefined) {

@@ -35,7 +35,12 @@ const COSTS = [
   "writesPerNode",
   "workPerNode",
 ];
+const OF_WORKLOAD = ["messagesPerOperation", "bytesPerOperation"];
+/** The exit code of a run whose workload has no verdict. It still prints its record. */
+const UNDECIDED = 3;
 const UNITS: Readonly<Record<string, string>> = {
+  messagesPerOperation: "messages",
+  bytesPerOperation: "bytes",
   messagesPerNode: "messages",
   bytesPerNode: "bytes",
   payloadBytesPerNode: "bytes",
@@ -53,13 +58,15 @@ export function holdsNode(path: string): boolean {
   );
 }
 
-/** Divides the values of --suite into the nodes that they name, and the patterns of benches. */
+/** Divides the values of --suite into the nodes that they name, and the patterns of benches. With a workload, any file or folder is a cluster. */
 export function splitSuites(
   { base, head }: Roots,
   suites: readonly string[],
+  workload?: string,
 ): { readonly clusters: readonly string[]; readonly benches: readonly string[] } {
+  const holds = workload === undefined ? holdsNode : existsSync;
   const isCluster = (file: string): boolean =>
-    !isAbsolute(file) && [base, head].some((root) => holdsNode(join(root, file)));
+    !isAbsolute(file) && [base, head].some((root) => holds(join(root, file)));
   const named = suites.filter(isCluster).map((file) => posix.normalize(file.replaceAll("\\", "/")));
   return { clusters: [...new Set(named)], benches: suites.filter((file) => !isCluster(file)) };
 }
@@ -67,6 +74,8 @@ export function splitSuites(
 export interface ClusterPlan {
   /** Below each root. */
   readonly file: string;
+  /** Flags of `run` for both sides, such as those of a workload. */
+  readonly flags?: readonly string[];
   readonly seed: number;
   /** 0.02 is 2 %. */
   readonly floor: number;
@@ -105,16 +114,20 @@ async function compared(
 ): Promise<TimingRow[]> {
   const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
   const crash = "falseAlarmsPerNodeHour" in measures ? CRASH.ofMembers : CRASH.ofOthers;
+  // Few programs under a workload survive a crash, and many survive no loss. Faults are for the hunt.
+  const world = OF_WORKLOAD[0]! in measures ? NETWORK.slice(0, 2) : [...NETWORK, "--crash", crash];
   const runs: Record<keyof Roots, RunRecord[]> = { base: [], head: [] };
   let rows: TimingRow[] = [];
   for (const [look, seeds] of LOOKS.entries()) {
     const done = LOOKS[look - 1] ?? 0;
     const trials = ["--seed", String((plan.seed + done) >>> 0), "--trials", String(seeds - done)];
-    const flags = [...NETWORK, "--crash", crash, "--count", ...trials];
+    const flags = [...world, "--count", ...trials];
     const head = await run("head", flags);
     const died = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
     if (died > 0)
       throw new Error(`nodes die of their own errors with ${died} seeds: ${again(plan, flags)}`);
+    const undecided = head.arms[0]!.trials.find(({ verdict }) => verdict?.undecided)?.verdict;
+    if (undecided) throw new Error(`${undecided.undecided}: ${again(plan, flags)}`);
     if (!hasBase) return [rowWithout(plan, "missing-base", "only the head has it")];
     // The base runs at the size and length of the head, whatever its own file asks for.
     const { nodes, stop } = head.scenario;
@@ -135,23 +148,35 @@ async function compared(
 }
 
 /** The command that repeats a run, without the counting. */
-function again({ file }: ClusterPlan, flags: readonly string[]): string {
-  return ["hearsay run", `./${file}`, ...flags.filter((flag) => flag !== "--count")].join(" ");
+function again({ file, flags: own = [] }: ClusterPlan, flags: readonly string[]): string {
+  return ["hearsay run", `./${file}`, ...own, ...flags.filter((flag) => flag !== "--count")].join(
+    " ",
+  );
 }
 
 async function runFile(
   root: string,
-  { file, signal }: ClusterPlan,
+  { file, signal, flags: own = [] }: ClusterPlan,
   flags: readonly string[],
 ): Promise<RunRecord> {
-  const args = ["run", `./${file}`, ...flags, "--json", "--quiet", "--no-report", "--no-observe"];
+  const args = [
+    "run",
+    `./${file}`,
+    ...own,
+    ...flags,
+    "--json",
+    "--quiet",
+    "--no-report",
+    "--no-observe",
+  ];
   const options = { cwd: root, env: isolatedEnv(), maxBuffer: OUTPUT_BYTES_MAX, signal };
   try {
     const main = artifact("cli/main.js");
     const { stdout } = await promisify(execFile)(process.execPath, [main, ...args], options);
     return JSON.parse(stdout) as RunRecord;
   } catch (error) {
-    const { stderr = "", message } = error as Error & { stderr?: string };
+    const { stderr = "", stdout, message, code } = error as Error & Record<string, string>;
+    if (Number(code) === UNDECIDED) return JSON.parse(stdout!) as RunRecord;
     const lines = (stderr.trim() || message).split("\n");
     const line = lines.findLast((each) => each.startsWith("hearsay: ")) ?? lines.at(-1)!;
     throw new Error(line.replace(/^hearsay: /, ""), { cause: error });
@@ -166,7 +191,9 @@ function valuesOf(records: readonly RunRecord[], name: string): (number | null |
 function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): string[] {
   const isTime = (name: string): boolean =>
     name.startsWith("timeTo") || measures[name]?.unit === "time";
-  return [...COSTS, ...answer.filter(isTime)];
+  if (!(OF_WORKLOAD[0]! in measures)) return [...COSTS, ...answer.filter(isTime)];
+  const times = answer.filter((name) => isTime(name) || measures[name]?.unit === "ms");
+  return [...OF_WORKLOAD, "workPerNode", ...times];
 }
 
 function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterPlan): TimingRow[] {

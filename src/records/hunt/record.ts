@@ -70,6 +70,8 @@ export interface Finding {
   readonly assertion?: readonly string[];
   /** throws: the places in the user's files, the innermost first. */
   readonly stack?: readonly string[];
+  /** For a law of a workload: a sentence that says what is wrong, then the operations that show it. */
+  readonly proof?: readonly string[];
 }
 
 export interface Failure extends Finding {
@@ -136,6 +138,7 @@ export type KeptOutcome =
 
 export type Doubt =
   | { readonly kind: "no law" | "no case" | "no fault" | "no effect" | "no message" }
+  | { readonly kind: "unjudged"; readonly cases: number; readonly reason: string }
   | { readonly kind: "never happened"; readonly law: string }
   | {
       /** In this case, a law of `eventually` is lost again and again. Without its faults, it is not. */

@@ -68,6 +68,8 @@ export const trialSchema = z.strictObject({
   untrackedRoles: z.array(z.string()).optional(),
   /** Measures that the model cannot tell for this trial, and why. Their values are only rough. */
   unsure: z.strictObject({ measures: z.array(z.string()), why: z.string() }).optional(),
+  /** With a workload: no law of it is broken. `undecided` says why the trial is still no pass. */
+  verdict: z.strictObject({ workload: z.string(), undecided: z.string().optional() }).optional(),
   nsPerNodeRound: z.number(),
   /** For TypeScript nodes: the processor time of the trial's thread, divided by the nodes. */
   cpuMsPerNode: z.number().optional(),

@@ -21,8 +21,15 @@ const SPACE = { host: "host", native: "native", own: "hearsay" } as const;
 const INNER = { isInner: true };
 const KEY_LENGTH = 32;
 
-/** @throws InputError with the file, line and cause of the first error */
-export async function bundleNode(file: string): Promise<NodeBundle> {
+/**
+ * @param entryOf writes the code that passes the definition to `__loaded`. It gets a function that gives a file's specifier
+ * @throws InputError with the file, line and cause of the first error
+ */
+export async function bundleNode(
+  file: string,
+  entryOf = (specifierOf: (file: string) => string): string =>
+    `import * as all from ${specifierOf(file)}; __loaded(all.default);`,
+): Promise<NodeBundle> {
   const path = existingFile(file);
   const folder = dirname(path);
   const { build } = await esbuild().catch(() => {
@@ -30,7 +37,9 @@ export async function bundleNode(file: string): Promise<NodeBundle> {
       `a TypeScript node needs esbuild: npm install --save-dev esbuild@${testedVersion("esbuild")}`,
     );
   });
-  const entry = `import * as all from ${JSON.stringify(`./${basename(path)}`)}; __loaded(all.default);`;
+  const entry = entryOf((each) =>
+    JSON.stringify(`./${relative(folder, existingFile(each)).replaceAll("\\", "/")}`),
+  );
   const found = new Map<string, string>();
   const { outputFiles } = await build({
     stdin: { contents: entry, resolveDir: folder },
@@ -89,7 +98,8 @@ function setup(bundler: Esbuild.PluginBuild, file: string, files: Map<string, st
   bundler.onResolve(
     { filter: /^(\.|\/|\w:)/ },
     async ({ path, kind, importer, resolveDir, pluginData }) => {
-      if (kind !== "dynamic-import" || importer !== file || pluginData === INNER) return undefined;
+      const isOfNode = importer === file || importer === "<stdin>";
+      if (kind !== "dynamic-import" || !isOfNode || pluginData === INNER) return undefined;
       entries.add((await bundler.resolve(path, { kind, resolveDir, pluginData: INNER })).path);
       return undefined;
     },

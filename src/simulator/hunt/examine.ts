@@ -5,6 +5,7 @@ import { sum } from "../../shared/statistics/sum.js";
 import { withIndexChecks } from "../compile/readable.js";
 import { lastSpan } from "../network/batches.js";
 import { onAxis, roundLength } from "../network/duration.js";
+import type { ClientsOutput } from "../programs/clients/clients.js";
 import { callSeconds } from "../programs/deadline.js";
 import { runUntried } from "../run/endless.js";
 import { idleSpans, untestedIn } from "../run/idle-settings.js";
@@ -70,6 +71,8 @@ export interface Outcome {
   readonly untested?: ReturnType<typeof untestedIn>;
   /** The kinds of faults that did nothing to the nodes. */
   readonly idle?: ReturnType<typeof idleSpans>;
+  /** Only with a workload. */
+  readonly clients?: Pick<ClientsOutput, "undecided">;
 }
 
 /** A law that is late gets this many times its time, to tell slow from stuck. A model may refuse the longest trial. */
@@ -215,6 +218,7 @@ class CaseTrials {
       })),
       untested: untestedIn(scenario, trial),
       idle: idleSpans(scenario, trial),
+      ...(trial.output?.clients && { clients: { undecided: trial.output.clients.undecided } }),
     };
     const difference = other && (await this.#difference(scenario, trial, other));
     if (difference !== undefined) return [trial, [plainFinding("differs", difference)]];
@@ -348,6 +352,9 @@ class CaseTrials {
 
 function stopAt(scenario: Scenario, end: number): PlainSettings["stop"] {
   const rounds = Math.max(1, Math.ceil(end / roundLength(scenario.clock)));
+  const { workload, eventually = [] } = scenario.protocol.program?.declared ?? {};
+  // A workload ends its trial with its verdict.
+  if (workload !== undefined) return eventually.length > 0 ? { minRounds: rounds } : {};
   return { minRounds: rounds, maxRounds: rounds };
 }
 

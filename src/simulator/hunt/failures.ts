@@ -1,13 +1,14 @@
 /** The distinct failures of a hunt. It tells slow from stuck, shrinks each new failure, and tests that it repeats. */
+import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
 import { BRIEF, type Depth, type Outcome } from "./examine.js";
 import { settingsOf } from "./faults.js";
 import type { Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
-import { needsComparison, repeatArguments } from "./repeat.js";
+import { needsComparison, replayArguments } from "./repeat.js";
 import { unlessAborted, type Examined } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
-import { SCHEDULE_STAGES } from "./simpler.js";
+import { stagesFor } from "./simpler.js";
 import { isAllowed, type Space } from "./space.js";
 
 const TRIES_MAX = 500;
@@ -184,7 +185,7 @@ export class Failures {
     const isTooFew =
       least > 2 && space.allowsSize(2) && (await failsCalm(2)) && !(await failsCalm(least));
     return shrink(first, {
-      stages: SCHEDULE_STAGES,
+      stages: stagesFor(findProtocol(this.#setup.protocol)!),
       isAllowed: (one) => isAllowed(space, one) && !(isTooFew && one.nodes < least),
       test,
       width: examiner.width,
@@ -212,7 +213,11 @@ export class Failures {
       ...(excluded.length > 0 && { excluded }),
       case: one,
       settings,
-      repeat: repeatArguments(subject, one, needsComparison(finding, protocol)),
+      repeat: replayArguments(
+        subject,
+        { ...settingsOf(one), protocol },
+        needsComparison(finding, protocol),
+      ),
     };
   }
 }

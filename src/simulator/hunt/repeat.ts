@@ -1,6 +1,6 @@
 /** The command that repeats a case: `hearsay replay SUBJECT`, with the flags of `run`. */
 import { findProtocol } from "../../protocols/registry.js";
-import type { Case, Finding } from "../../records/hunt/record.js";
+import type { Finding } from "../../records/hunt/record.js";
 import { isOneRandomGraph } from "../../shared/random-graphs.js";
 import { roundLength } from "../network/duration.js";
 import { subjectOf } from "../run/own-protocol.js";
@@ -11,7 +11,6 @@ import { FAULT_NAMES } from "../settings/faults.js";
 import { readersOf, type Settings } from "../settings/setting.js";
 import { CLOCK, NETWORK, type NetworkValues } from "../settings/table.js";
 import { lastFault } from "./examine.js";
-import { settingsOf } from "./faults.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -20,13 +19,8 @@ export function needsComparison({ kind }: Pick<Finding, "kind">, protocol: strin
   return kind === "differs" || (kind === "error" && findProtocol(protocol)?.program === undefined);
 }
 
-/** The arguments of `hearsay` for a case. */
-export function repeatArguments(subject: string, one: Case, compares = false): string[] {
-  return replayArguments(subject, settingsOf(one), compares);
-}
-
 /**
- * The same for the settings of any trial. Those that have no flag follow `--with`, and those that change no trial are
+ * The arguments of `hearsay` for the settings of a trial. Those that have no flag follow `--with`, and those that change no trial are
  * left out. With a `stop`, the replay lasts its `maxRounds`.
  */
 export function replayArguments(subject: string, all: PlainSettings, compares = false): string[] {
@@ -39,6 +33,7 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
   return [
     "replay",
     subject.startsWith("-") ? `./${subject}` : subject,
+    ...(findProtocol(String(all.protocol))?.program?.flags ?? []),
     ...Object.entries({ "--nodes": nodes, "--seed": seed }).flat().map(String),
     ...faultFlags(all),
     ...(preset === undefined ? [] : ["--preset", preset]),
@@ -66,12 +61,17 @@ export function trialArguments(
     seed !== scenario.seed && isOneRandomGraph({ nodes, network: network.description });
   if (settings === undefined || isOtherGraph) return undefined;
   const { within, from } = lawsOf(scenario);
-  const isInTime = at !== undefined && at <= Math.max(from, lastFault(scenario)) + within;
+  // A workload ends its trial by itself.
+  const due = protocol.program?.declared?.workload
+    ? Infinity
+    : Math.max(from, lastFault(scenario)) + within;
+  const isInTime = at !== undefined && at <= due;
   const maxRounds =
     at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
   // The settings have the values of their preset.
   const own = {
     ...settings,
+    protocol: protocol.id,
     nodes,
     seed,
     preset: undefined,

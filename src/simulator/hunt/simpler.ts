@@ -1,4 +1,5 @@
 /** The smaller cases that shrinking tries, in stages. The steps that help a reader most come first. */
+import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, Fault, Finding } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -27,6 +28,30 @@ export const SCHEDULE_STAGES: readonly Stage[] = [
   rounderFaults,
 ];
 
+/** With a workload, its load shrinks too. */
+export function stagesFor({ program, parameters }: Protocol): readonly Stage[] {
+  if (program?.declared?.workload === undefined) return SCHEDULE_STAGES;
+  const usual = { rate: parameters["rate"]!.default, timeLimit: parameters["timeLimit"]!.default };
+  return [...SCHEDULE_STAGES, withSeeds((current) => lessLoad(current, usual))];
+}
+
+type Load = Readonly<Record<"rate" | "timeLimit", number>>;
+const loadOf = ({ parameters }: Case["settings"]): Partial<Load> => parameters ?? {};
+
+/** A shorter load keeps its first operations. Another rate changes them all. */
+function* lessLoad(current: Case, usual: Load): Generator<Case> {
+  const load = { ...usual, ...loadOf(current.settings) };
+  for (const name of ["timeLimit", "rate"] as const) {
+    for (const value of [1, 2, 5, 10, Math.ceil(load[name] / 2)].filter(
+      (each) => each < load[name],
+    ))
+      yield {
+        ...current,
+        settings: { ...current.settings, parameters: { ...load, [name]: value } },
+      };
+  }
+}
+
 /** true when a reader prefers the first case. No chain of ever simpler cases is endless. */
 export function isSimpler(one: Case, other: Case): boolean {
   const [costs, others] = [costsOf(one), costsOf(other)];
@@ -37,8 +62,10 @@ export function isSimpler(one: Case, other: Case): boolean {
 function costsOf({ nodes, faults, unit, settings }: Case): number[] {
   const roughness = (time: number): number => GRAINS[unit].filter((g) => time % g !== 0).length;
   const digits = (amount: number): number => String(Math.abs(amount)).replace(/0+$/, "").length;
+  const { rate = Infinity, timeLimit = Infinity } = loadOf(settings);
   return [
     faults.length,
+    rate * timeLimit || 0,
     JSON.stringify(settings).length,
     nodes,
     sum(faults, ({ count, others }) => count + (others?.count ?? 0)),

@@ -34,6 +34,8 @@ export class Tally {
   readonly #refusals: string[] = [];
   /** What no case so far got to. */
   #untested: Outcome["untested"];
+  /** Of each case with a workload: why it has no verdict. */
+  readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
   #cases = 0;
   #simulated = 0;
   #messages = 0;
@@ -57,6 +59,8 @@ export class Tally {
     const { untested } = outcome;
     if (untested !== undefined)
       this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
+    if (outcome.clients && outcome.findings.length === 0)
+      this.#unjudged.push(outcome.clients.undecided);
     for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
       this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
       const note = outcome.idle?.find((each) => each.kind === kind)?.note ?? null;
@@ -114,11 +118,16 @@ export class Tally {
       doubts.push({ kind: "refused", cases, reason });
     if (this.#sizes.size === 0 || (isSearch && this.#cases === 0))
       return [{ kind: "no case" }, ...doubts];
+    // Faults may let all requests of a type fail in some cases, but not in all.
+    const isAllIdle = !this.#unjudged.includes(undefined);
+    const open = this.#unjudged.filter((each) => each !== undefined && (isAllIdle || !each.isIdle));
+    if (open.length > 0)
+      doubts.push({ kind: "unjudged", cases: open.length, reason: open[0]!.reason });
     if (!isSearch) return doubts;
     if (always.length + eventually.length + sometimes.length === 0) doubts.push({ kind: "no law" });
     if (this.#idle.size === 0) doubts.push({ kind: "no fault" });
     else if (![...this.#idle.values()].includes(null)) doubts.push({ kind: "no effect" });
-    if (this.#messages === 0) doubts.push({ kind: "no message" });
+    if (this.#messages + this.#unjudged.length === 0) doubts.push({ kind: "no message" });
     for (const { law, cases: count } of sometimes)
       if (count === 0) doubts.push({ kind: "never happened", law });
     return doubts;

@@ -109,7 +109,9 @@ export function answerOfRun(run: AnsweredRun): string[] {
     )
     // A trial that is set to stop early leaves nodes out on purpose.
     .filter((name) => isWhole || name !== "residue");
-  const died = run.protocol.program === undefined ? [] : ["diedNodes"];
+  // Under a workload, a node that dies fails the run.
+  const { program } = run.protocol;
+  const died = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
   return [...declared, ...died].filter((name) => whyAbsent(name, run) === undefined);
 }
 

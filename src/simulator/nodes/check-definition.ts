@@ -3,6 +3,7 @@ import { checkLivenessNames } from "../../protocols/shared/declared-laws.js";
 import { checkChoice, checkNumber, checkTime, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkFaultKinds } from "../../shared/fault-kinds.js";
+import { workloadOf } from "../workloads/all.js";
 import type { NodeDefinition } from "./definition.js";
 
 /** A day. Longer trials need --max-rounds. */
@@ -31,6 +32,7 @@ const CHECKS: Readonly<Record<keyof NodeDefinition, Check>> = {
   nodes: inRange({ min: 2, max: NODES_MAX, integer: true }),
   rumorAt: SECONDS,
   reportsMembers: ofType("boolean", "true or false"),
+  workload: (_, value) => void workloadOf(value),
 };
 
 /** The file exports a scenario. It could have this ending before nodes had it. */
@@ -52,6 +54,8 @@ export function checkDefinition(exported: unknown): NodeDefinition {
   }
   if (exported["rumorAt"] !== undefined && exported["reportsMembers"] === true)
     throw new InputError("a run measures a rumor or members: remove rumorAt or reportsMembers");
+  if (exported["workload"] !== undefined && (exported["rumorAt"] ?? exported["reportsMembers"]))
+    throw new InputError("a workload has its own measures: remove rumorAt or reportsMembers");
   const definition = exported as unknown as NodeDefinition;
   checkLivenessNames("eventuallyAlways", definition.eventually, definition.eventuallyAlways);
   return definition;

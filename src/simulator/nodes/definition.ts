@@ -1,4 +1,5 @@
 /** What the file of a TypeScript node exports, and what its `start` gets. docs/nodes.md describes both. */
+import type { Workload } from "../workloads/workload.js";
 
 /** A store that survives a crash of its node. Values are copied as by `structuredClone`. */
 export interface NodeDisk {
@@ -39,7 +40,16 @@ export interface NodeContext {
   readonly report: NodeReports;
   /** The listener is called if the rumor begins at this node. */
   readonly onRumor: (listener: () => unknown) => void;
+  /**
+   * From now on the node takes the requests of a workload (docs/workloads.md). Give it a handler for each type of
+   * request, or a function that imports a Maelstrom program. Without a workload it does nothing.
+   */
+  readonly serve: (server: NodeHandlers | (() => Promise<unknown>)) => void;
 }
+
+/** A handler gets the body of a request, and returns the fields of the reply, or a promise of them. */
+// oxlint-disable-next-line typescript/no-explicit-any -- The fields depend on the workload.
+type NodeHandlers = Readonly<Record<string, (request: any) => unknown>>;
 
 /** Conditions by their names. Each gets the views of the nodes that run, and the numbers of these nodes. It returns true or false, or asserts. */
 type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean | void>>;
@@ -77,4 +87,6 @@ export interface NodeDefinition<View = unknown> {
   readonly rumorAt?: number;
   /** true: the nodes call `report.down` and `report.up`, and a run has the measures of a failure detector. */
   readonly reportsMembers?: boolean;
+  /** The load that clients put on the nodes, such as "broadcast". `--workload` replaces it. */
+  readonly workload?: string | Workload;
 }

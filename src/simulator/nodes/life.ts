@@ -171,6 +171,7 @@ export class Life {
         up: (node) => loop.world.reportMember(node, true),
         down: (node) => loop.world.reportMember(node, false),
       },
+      serve: (server) => loop.world.serve?.(server),
       onRumor: (listener) => {
         this.#rumorListeners.push(listener);
         if (this.#hasRumor) loop.onImmediate(listener);

@@ -62,6 +62,8 @@ export interface World {
   setting(name: string, otherwise: number): number;
   reportInformed(): void;
   reportMember(node: number, isUp: boolean): void;
+  /** The node takes the requests of a workload, if the trial has one. */
+  serve?(server: unknown): void;
   /** Adds text to the log. It may contain several lines, or a part of one. */
   print(text: string): void;
   /** A node used something that is not simulated. */

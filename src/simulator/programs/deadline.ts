@@ -14,6 +14,7 @@ export const CALL = {
   view: 6,
   law: 7,
   wake: 8,
+  request: 9,
 } as const;
 export const CALL_NAMES: readonly string[] = ["", ...Object.keys(CALL)];
 
@@ -26,6 +27,7 @@ const SCRIPT_CALLS: Readonly<Record<string, string>> = {
   returned: "the handler of a broken connection",
   view: "its view",
   wake: "a timer or the handler of a packet",
+  request: "the handler of a request",
 };
 
 /** u32 words of the field `calls`: the node, the call, how many there were, 1 while it runs. */

@@ -21,6 +21,7 @@ const EPOCH_S = 1_700_000_000;
 const NAN_HEAD = 0x7ff80000;
 const TYPES: Readonly<Record<string, number>> = { object: 1, string: 2, symbol: 3, function: 4 };
 const WORD = 2 ** 32;
+const DECODER = new TextDecoder();
 
 interface GoExports {
   readonly mem: WebAssembly.Memory;
@@ -51,6 +52,18 @@ interface Host {
   note(text: string): void;
   /** The monotonic clock in microseconds. Default: `now` of the imports, which is the wall clock. */
   readonly steadyNow?: () => number;
+  /** For a program that runs as a process. */
+  readonly system?: System;
+}
+
+/** The arguments of a process, and the globals through which Go makes its system calls. */
+interface System {
+  readonly args: readonly string[];
+  readonly fs: Record<string, unknown>;
+  readonly process: object;
+  readonly path: object;
+  /** The error that ends the process. */
+  exit(cause: string, isPanic: boolean): Error;
 }
 
 /** An instance of the module, as the host of nodes sees all others. */
@@ -97,6 +110,7 @@ class GoRuntime {
   readonly #go: Record<string, unknown>;
   /** Files: there are none but what a program prints. */
   readonly #files: Record<string, unknown>;
+  readonly #system: System | undefined;
   #printed = "";
   /** The first line of a panic, and the function in it. */
   #panic = "";
@@ -116,7 +130,8 @@ class GoRuntime {
     this.#node = node;
     this.#go = { _pendingEvent: null, _makeFuncWrapper: (id: unknown) => this.#callback(id) };
     const flags = ["O_WRONLY", "O_RDWR", "O_CREAT", "O_TRUNC", "O_APPEND", "O_EXCL", "O_DIRECTORY"];
-    this.#files = {
+    this.#system = host.system;
+    this.#files = this.#system?.fs ?? {
       constants: Object.fromEntries(flags.map((name) => [name, -1])),
       write: (_file: unknown, bytes: Uint8Array, ...rest: unknown[]) => {
         this.#print(bytes);
@@ -131,8 +146,8 @@ class GoRuntime {
       Date: new Maker(() => ({ getTimezoneOffset: () => 0 })),
       crypto: { getRandomValues: (to: Uint8Array) => this.#fill(to) },
       fs: this.#files,
-      process: { pid: 1, ppid: 1 },
-      path: { resolve: (name: string) => name },
+      process: this.#system?.process ?? { pid: 1, ppid: 1 },
+      path: this.#system?.path ?? { resolve: (name: string) => name },
     };
     this.#values = [NaN, 0, null, true, false, global, this.#go];
     this.#ids = new Map(this.#values.map((value, id) => [value, id]));
@@ -151,10 +166,16 @@ class GoRuntime {
     return {
       memory: go.mem,
       _initialize: () => {
-        // One argument, the name of the program; no environment.
-        new Uint8Array(go.mem.buffer).set([0x67, 0x6f], ARGUMENTS_AT);
-        this.#view.setUint32(ARGUMENTS_AT + 8, ARGUMENTS_AT, true);
-        go.run(1, ARGUMENTS_AT + 8);
+        // The texts of the arguments, each with a zero at its end, then their addresses. There is no environment.
+        let at = ARGUMENTS_AT;
+        const places = ["go", ...(this.#system?.args ?? [])].map((text) => {
+          const [place, bytes] = [at, new TextEncoder().encode(text)];
+          new Uint8Array(go.mem.buffer).set(bytes, place);
+          at += (bytes.length + 8) & ~7;
+          return place;
+        });
+        for (const [index, place] of places.entries()) this.#setInt(at + 8 * index, place);
+        go.run(places.length, at);
       },
       buffer: (length) => call("buffer", length) as number,
       start: (self, nodes) => void call("start", self, nodes),
@@ -171,7 +192,8 @@ class GoRuntime {
   readonly calls: Readonly<Record<string, (sp: number) => void>> = {
     "runtime.wasmExit": (sp) => {
       const code = this.#view.getInt32(sp + 8, true);
-      const fault = new NodeFault(this.#panic || `main() exited with code ${code}`);
+      const cause = this.#panic || `main() exited with code ${code}`;
+      const fault = this.#system?.exit(cause, this.#panic !== "") ?? new NodeFault(cause);
       // The place is that of the panic, not that of the exit.
       fault.stack = "";
       throw fault;
@@ -343,7 +365,7 @@ class GoRuntime {
   }
 
   #text(at: number): string {
-    return new TextDecoder().decode(this.#slice(at));
+    return DECODER.decode(this.#slice(at));
   }
 
   #load(at: number): unknown {

@@ -23,6 +23,8 @@ import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import type { Law, LawState } from "../../protocols/laws.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Beliefs } from "./beliefs.js";
+import { Clients, type ClientsOutput } from "./clients/clients.js";
+import type { Load } from "./clients/protocol.js";
 import { CALL, CALL_NAMES } from "./deadline.js";
 import { askedNodes, Laws } from "./declared/laws.js";
 import type { WatchedWork } from "./declared/work.js";
@@ -73,6 +75,8 @@ export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, 
   readonly usesDatagrams?: boolean;
   readonly sawSkew?: boolean;
   readonly lostDisk?: boolean;
+  /** Only with a workload. */
+  readonly clients?: ClientsOutput;
 }
 
 export class ProgramHost {
@@ -97,6 +101,7 @@ export class ProgramHost {
   readonly #beliefs: Beliefs | undefined;
   readonly #laws: Laws | undefined;
   readonly #faults: NodeFaults | undefined;
+  readonly #clients: Clients | undefined;
   readonly #states: Uint8Array;
   readonly #lives: Uint32Array;
   readonly #crashes: Crash[] = [];
@@ -143,6 +148,20 @@ export class ProgramHost {
       stage.program.declared && measures
         ? new Laws(stage, this.scripts!, measures, (node) => this.#states[node]! < STATE.down)
         : undefined;
+    this.#clients =
+      stage.program.declared?.workload &&
+      new Clients(
+        {
+          stage,
+          scripts: this.scripts!,
+          lives: this.#lives,
+          crashes: this.#crashes,
+          heldUntil: () => this.#calls.heldUntil,
+          isQuiet: () => stage.program.isQuiet === true && this.#calls.onLog === undefined,
+          turn: (node) => this.#call(node, CALL.request, node, 0, 0, 0),
+        },
+        Object.fromEntries(values) as Load,
+      );
     this.#packetHashAt = stage.fieldAt("packetHash")!;
     this.#isObserved = stage.fieldAt("load") !== undefined;
   }
@@ -208,12 +227,14 @@ export class ProgramHost {
         if (this.#states[node] === STATE.waiting) this.#start(node);
       }
     } else if (stage.program.spreads && !this.#hasRumorBegun) this.#informOrigin();
+    this.#clients?.act();
   }
 
   #measure(context: number): void {
     this.#stage.context = context;
     this.#beliefs?.measure(this.#stage.at(CONTEXT.FIRST), this.#stage.at(CONTEXT.END));
     this.#laws?.measure();
+    this.#clients?.measure();
   }
 
   /** The laws that WebAssembly programs have named so far. */
@@ -267,6 +288,7 @@ export class ProgramHost {
       ...happened,
       ...this.#faults?.output,
       ...this.#runner.output(),
+      ...(this.#clients && { clients: this.#clients.output() }),
     };
   }
 
@@ -445,6 +467,7 @@ export class ProgramHost {
       else if (kind === CALL.inform) runner.inform(node);
       else if (kind === CALL.returned) runner.returned!(node, value, length);
       else if (kind === CALL.wake) this.scripts!.wake(node);
+      else if (kind === CALL.request) this.scripts!.turn(node, this.#clients!.event);
       else runner.start(node);
     } catch (error) {
       this.#bury(node, kind, error);

@@ -14,6 +14,7 @@ import { believes, hasBit } from "../../protocols/shared/knows.js";
 import { LIVE_ARE_UP } from "../../protocols/shared/laws.js";
 import { rumorFields } from "../../protocols/shared/rumor.js";
 import { WORDS } from "./beliefs.js";
+import { loadParameters } from "./clients/protocol.js";
 import { defaultsAt } from "./defaults.js";
 import { CALL_WORDS } from "./deadline.js";
 import { declaredProtocol } from "./declared/measures.js";
@@ -46,7 +47,11 @@ export function programProtocol(program: Program, id: string): Protocol {
     mayEnd: !spreads || isRolling(program),
     summary: `the program ${program.file}`,
     source: program.file,
-    parameters: { ...(watchesMembers && { subjects }), ...Object.fromEntries(settings) },
+    parameters: {
+      ...(watchesMembers && { subjects }),
+      ...(declared?.workload && loadParameters(declared.workload)),
+      ...Object.fromEntries(settings),
+    },
     defaultsAt: (nodes) => defaultsAt(program, nodes),
     clocks: ["event"],
     roundTicks: 1,
@@ -54,7 +59,7 @@ export function programProtocol(program: Program, id: string): Protocol {
     fields: (asked) => [
       ...(spreads ? rumorFields({ ...asked, observe: true }) : []),
       ...(watchesMembers ? beliefFields(asked) : []),
-      ...programFields(),
+      ...programFields(program),
     ],
     messages: { [PACKET]: "message" },
     ...(watchesMembers && { knows: believesDown }),
@@ -93,8 +98,9 @@ function beliefFields(asked: ProtocolSettings): readonly FieldSpec[] {
   return [believerField(asked), { ...downs, digest: true }];
 }
 
-function programFields(): readonly FieldSpec[] {
-  const own = { type: "u32", shared: "by shard" } as const;
+function programFields({ declared }: Program): readonly FieldSpec[] {
+  // Clients reach the nodes of all shards, so no shard may run ahead.
+  const own = { type: "u32", shared: declared?.workload ? true : "by shard" } as const;
   return [
     { ...own, name: "calls", count: CALL_WORDS, meaning: "the call that runs" },
     { ...own, name: "packetHash", count: 1, meaning: "hash of all packets so far", digest: true },

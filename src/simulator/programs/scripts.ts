@@ -67,6 +67,8 @@ export class ScriptHost implements Runner {
   readonly streams: Streams;
   /** What a slow disk adds to an operation of a node now. */
   diskDelayMs: (node: number) => number = () => 0;
+  /** Gets what a node passes to `context.serve`. */
+  onServe: ((server: unknown) => void) | undefined;
   readonly #parts: RunnerParts;
   readonly #world: World;
   /** The world of a node while the host reads its view. */
@@ -278,6 +280,13 @@ export class ScriptHost implements Runner {
     this.#close(life);
   }
 
+  /** Runs `event` as a turn of the node. */
+  turn(node: number, event: () => void): void {
+    const life = this.#lives[node]!;
+    life.loop.turn(event);
+    this.#close(life);
+  }
+
   /** @param isKilled only the process ends, so what it wrote to files stays, also without fsync */
   end(node: number, isKilled = this.#killed.has(node)): void {
     if (!isKilled) this.#disks[node]?.volume?.losePower(this.#world.nowMs());
@@ -382,6 +391,7 @@ export class ScriptHost implements Runner {
           throw new TypeError(`a report needs the number of a node, got ${node}`);
         this.#report(isUp ? REPORT.up : REPORT.down, node);
       },
+      serve: (server) => this.onServe?.(server),
       print: (text) => this.#print(text),
       noteRefusal: (message) => {
         if (this.#refusals.has(message) || this.#refusals.size === REFUSALS_MAX) return;

@@ -17,6 +17,12 @@ import type { NodeDefinition } from "../nodes/definition.js";
 import { callSeconds, returnsInTime } from "../programs/deadline.js";
 import { UNINFORMED } from "../programs/declared/measures.js";
 import { detectorMeasures } from "../../protocols/shared/detector.js";
+import {
+  bundleWithWorkload,
+  declaredWorkload,
+  flagsOf,
+  type WorkloadChoice,
+} from "./own-workload.js";
 
 const WITHIN_SECONDS = 60;
 /** Enough to show the behaviour of a cluster, and few enough for a library of megabytes. */
@@ -28,10 +34,10 @@ export function isNodeOrPacked(file: string): boolean {
 }
 
 /** The node as a program whose settings are not known yet. @throws InputError that names the file */
-export async function openNode(file: string): Promise<Program> {
-  const bundle = isNodeFile(file)
-    ? await bundleNode(file)
-    : (JSON.parse(readTextFile(file)) as NodeBundle);
+export async function openNode(file: string, choice?: WorkloadChoice): Promise<Program> {
+  const bundle = file.endsWith(PACKED_NODE_ENDING)
+    ? (JSON.parse(readTextFile(file)) as NodeBundle)
+    : await (choice === undefined ? bundleNode(file) : bundleWithWorkload(file, choice));
   const module = isDebugged() ? withBreakpoints(bundle) : bundle;
   const definition = await describeBundle(module, inTime).catch((error: unknown) => {
     if (!(error instanceof InputError)) throw error;
@@ -46,6 +52,7 @@ export async function openNode(file: string): Promise<Program> {
     settings: {},
     spreads: rumorAt !== undefined,
     ...(rumorAt !== undefined && { rumorAtMs: 1000 * rumorAt }),
+    ...(choice && { flags: flagsOf(choice), isQuiet: choice.logs !== true && !isNodeFile(file) }),
     declared: declaredOf(definition),
   };
 }
@@ -72,7 +79,7 @@ function inTime(load: () => void): void {
     throw new InputError(`its modules did not load within ${callSeconds()} s`);
 }
 
-function declaredOf(definition: NodeDefinition): DeclaredNode {
+export function declaredOf(definition: NodeDefinition): DeclaredNode {
   const { always = {}, eventually = {}, within = WITHIN_SECONDS, nodes = NODES } = definition;
   const staying = Object.keys(definition.eventuallyAlways ?? {});
   const conditions = [...Object.keys(eventually), ...staying];
@@ -88,6 +95,7 @@ function declaredOf(definition: NodeDefinition): DeclaredNode {
     withinMs: typeof within === "string" ? checkTime("within", within) : 1000 * within,
     nodes,
     reportsMembers: definition.reportsMembers === true,
+    ...(definition.workload !== undefined && { workload: declaredWorkload(definition.workload) }),
   };
 }
 

@@ -1,7 +1,7 @@
 /** Loads a user's program: a WebAssembly module whose instances are nodes, or a TypeScript node. A small trial shows which settings it reads. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { basename, extname } from "node:path";
+import { basename, extname, resolve } from "node:path";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import { compileWasm } from "../../shared/kernels/wasm.js";
 import { pathLabel, readFailure } from "../../shared/text/file.js";
@@ -15,6 +15,8 @@ import { checkShares, parseMix } from "../scenario/mix.js";
 import { WorkerPool } from "../workers/pool.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { isNodeOrPacked, openNode } from "./own-node.js";
+import type { WorkloadChoice } from "./own-workload.js";
+import { loadParameters } from "../programs/clients/protocol.js";
 import { smallScenario } from "./own-protocol.js";
 import { TrialExecutor } from "./trials.js";
 
@@ -40,12 +42,13 @@ export async function loadProgram(
   file: string,
   mix: readonly string[] = [],
   field = "--mix",
+  workload?: WorkloadChoice,
 ): Promise<Protocol> {
-  const own = await openProgram(file);
+  const own = await openProgram(file, workload);
   const others: Other[] = [];
   for (const text of mix) {
     const [other, part] = parseMix(field, text);
-    others.push({ text, program: await openProgram(other), part });
+    others.push({ text, program: await openProgram(other, workload), part });
   }
   checkShares(
     field,
@@ -113,8 +116,10 @@ function mixedWith({ state: _, ...own }: Program, others: readonly Other[]): Pro
   };
 }
 
-async function openProgram(file: string): Promise<Program> {
-  if (isNodeOrPacked(file)) return triedOut(await openNode(file));
+async function openProgram(file: string, workload?: WorkloadChoice): Promise<Program> {
+  if (isNodeOrPacked(file)) return triedOut(await openNode(file, workload));
+  // A Maelstrom program has no settings to find.
+  if (workload !== undefined) return openNode(file, workload);
   const bytes = readModule(file);
   const module = compileProgram(file, bytes);
   checkInterface(file, module);
@@ -142,7 +147,7 @@ function compileProgram(file: string, bytes: Buffer<ArrayBuffer>): WebAssembly.M
 
 /** "target/foca_node.wasm" -> "foca-node". If another module or mix has that name, a part of the key is appended. */
 function freeId({ file, key, mixed, declared }: Program): string {
-  const name = basename(file, extname(file))
+  const name = basename(resolve(file), extname(file))
     .replace(/\.node(\.\w+)?$/i, isNodeOrPacked(file) ? "" : "$&")
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")
@@ -178,18 +183,21 @@ async function triedOut(program: Program): Promise<Program> {
   }
 }
 
-function checkSettings({ file, settings }: Program): void {
-  const count = Object.keys(settings).length;
-  if (count > SETTINGS_MAX)
-    throw new InputError(`${file} may ask for at most ${SETTINGS_MAX} settings, got ${count}`);
+function checkSettings({ file, settings, declared }: Program): void {
+  const ofLoad = Object.keys(declared?.workload ? loadParameters(declared.workload) : {});
+  const [count, most] = [Object.keys(settings).length, SETTINGS_MAX - ofLoad.length];
+  if (count > most)
+    throw new InputError(`${file} may ask for at most ${most} settings, got ${count}`);
+  const taken = ofLoad.find((name) => Object.hasOwn(settings, name));
+  if (taken !== undefined)
+    throw new InputError(`${file}: ${taken} is a parameter of the workload; rename the setting`);
 }
 
 /** Laws are checked in runs, where the user has chosen the size and the faults. */
 function withoutLaws({ declared, ...program }: Program): Program {
-  return {
-    ...program,
-    ...(declared && { declared: { ...declared, always: [], eventually: [], gauges: [] } }),
-  };
+  if (declared === undefined) return program;
+  const { workload: _, ...others } = declared;
+  return { ...program, declared: { ...others, always: [], eventually: [], gauges: [] } };
 }
 
 async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTrial> {

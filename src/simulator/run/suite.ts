@@ -12,6 +12,7 @@ import { isPath, isScript, SCRIPT_IS_NO_NODE, type LoadedSuite } from "../scenar
 import type { SettingsLayer } from "../scenario/layer.js";
 import { unlessScenario } from "./own-node.js";
 import { isProgramFile, loadProgram } from "./own-program.js";
+import type { WorkloadChoice } from "./own-workload.js";
 import { loadProtocol } from "./own-protocol.js";
 
 /** The user's protocols of one suite by their ids, each with the path that named it. */
@@ -22,13 +23,17 @@ type Opened = Map<string, { readonly path: string; readonly protocol: Protocol }
  * @param name a built-in scenario, a protocol, the folder of a protocol, a program, or a scenario file
  * @param mix other programs that some nodes of a program run; see loadProgram
  * @param load loads the folder of a protocol
+ * @param workload with it, `name` may also be a Maelstrom program
  */
 export async function openSuite(
   name: string,
   mix: readonly string[] = [],
   load = loadProtocol,
+  workload?: WorkloadChoice,
 ): Promise<LoadedSuite> {
-  if (name.includes(",") && !existsSync(name)) return openSeveral(name, mix, load);
+  if (name.includes(",") && !existsSync(name)) return openSeveral(name, mix, load, workload);
+  if (workload !== undefined && !/\.(ya?ml|json)$/i.test(name))
+    return suiteOf(await openProtocol(name, load, workload, mix));
   if (isProgramFile(name)) {
     const program = await loadProgram(name, mix).catch((error) => unlessScenario(name, error));
     if (program !== undefined) return suiteOf(program);
@@ -44,7 +49,7 @@ export async function openSuite(
   for (const layer of suite.scenarios) {
     scenarios.push({
       ...layer,
-      ...(await withOwnProtocol(layer, isMixable(layer) ? mix : [], opened, load)),
+      ...(await withOwnProtocol(layer, isMixable(layer) ? mix : [], opened, load, workload)),
     });
   }
   return { ...suite, scenarios };
@@ -61,6 +66,7 @@ async function openSeveral(
   list: string,
   mix: readonly string[],
   load: typeof loadProtocol,
+  workload: WorkloadChoice | undefined,
 ): Promise<LoadedSuite> {
   const names = [...new Set(list.split(",").map((name) => name.trim()))].filter(
     (name) => name !== "",
@@ -68,7 +74,7 @@ async function openSeveral(
   if (names.length === 0) return findSuite(list);
   const scenarios: SettingsLayer[] = [];
   for (const name of names) {
-    const suite = await openSuite(name, mix, load);
+    const suite = await openSuite(name, mix, load, workload);
     if (suite.scenarios.length > 1) {
       throw new InputError(
         `${name} has ${suite.scenarios.length} scenarios, so it cannot be one of a list: run it alone`,
@@ -107,19 +113,19 @@ async function withOwnProtocol(
   typed: readonly string[],
   opened: Opened,
   load: typeof loadProtocol,
+  typedWorkload: WorkloadChoice | undefined,
 ): Promise<SettingsLayer> {
-  const { protocol, mix = [], ...others } = settings;
+  const { protocol, mix = [], workload: named, ...others } = settings;
+  const workload = typedWorkload ?? (named === undefined ? undefined : { name: named });
   if (protocol === undefined) return { settings, label };
-  if (mix.length > 0 && programsOf(settings).length === 0)
+  if (mix.length > 0 && programsOf(settings).length === 0 && workload === undefined)
     throw new InputError(
       `${label("mix")} needs a program (node.wasm) as protocol, got ${String(protocol)}`,
     );
   const field = mix.length > 0 ? label("mix") : "--mix";
   const idOf = async (name: string): Promise<string> => {
-    if (!isProgramFile(name) && !isPath(name)) return name;
-    const own = isProgramFile(name)
-      ? await loadProgram(name, [...mix, ...typed], field)
-      : await openProtocol(name, load);
+    if (!isProgramFile(name) && !isPath(name) && workload === undefined) return name;
+    const own = await openProtocol(name, load, workload, [...mix, ...typed], field);
     const other = opened.get(own.id);
     // Runs find their protocol by its id, so the later one would replace the earlier one.
     if (other !== undefined && contentOf(other.protocol) !== contentOf(own)) {
@@ -149,8 +155,17 @@ function isOwnFolder(name: string): boolean {
 }
 
 /** @param name a protocol of the package, the folder of one, or a module whose instances are nodes */
-export async function openProtocol(name: string, load = loadProtocol): Promise<Protocol> {
-  if (isProgramFile(name)) return loadProgram(name);
+export async function openProtocol(
+  name: string,
+  load = loadProtocol,
+  workload?: WorkloadChoice,
+  mix: readonly string[] = [],
+  field?: string,
+): Promise<Protocol> {
+  const isModel = existsSync(name) ? existsSync(join(name, "protocol.ts")) : isShipped(name);
+  if (workload !== undefined && isModel)
+    throw new InputError(`a workload needs your own program or node, but ${name} is a model`);
+  if (isProgramFile(name) || workload !== undefined) return loadProgram(name, mix, field, workload);
   if (isOwnFolder(name)) return load(name);
   if (isScript(name)) throw new InputError(`${pathLabel(name)}: ${SCRIPT_IS_NO_NODE}`);
   if (isPath(name) || (existsSync(name) && !isShipped(name))) throw noProtocol(name);

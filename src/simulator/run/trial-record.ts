@@ -11,6 +11,7 @@ import { measuresOf, namedMetrics } from "../metrics/measures.js";
 import { withNulls } from "../metrics/missing.js";
 import { byteRate, trafficMetrics } from "../metrics/traffic.js";
 import { zoneMetrics } from "../metrics/zones.js";
+import { CURVE_MS } from "../workloads/verdict.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { stepsPerPoint } from "./record-size.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -44,6 +45,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     ...conditionMetrics(scenario, { time: [0].concat(counts.time), measures: series.measures }),
     ...kindTotals(protocol.kinds, series.measures, startSteps),
     ...viewTotals(series.measures),
+    ...clientMetrics(result, traffic),
   };
   if (result.output !== undefined) metrics["diedNodes"] = result.output.crashes.length;
   if (result.output?.blocks !== undefined) metrics["workPerNode"] = result.output.blocks / nodes;
@@ -53,12 +55,13 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
   }
   const machine = workFields(scenario, result);
   const nsPerNodeRound = (elapsedMs * NS_PER_MS) / (nodes * Math.max(ranRounds, 1));
+  const time = [0].concat(counts.time);
   const measures = {
     ...series.measures,
+    ...clientSeries(result, time),
     ...(series.live.length > 0 ? { live: [nodes].concat(series.live) } : {}),
     ...(hasZones ? { crossDcBytes: [0].concat(series.crossDcBytes) } : {}),
   };
-  const time = [0].concat(counts.time);
   const whole = {
     rounds,
     elapsedMs,
@@ -72,7 +75,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     { ...metrics, ...namedMetrics(measuresOf(scenario), whole, scenario) },
     scenario,
   );
-  const unsure = protocol.measures?.unsure?.(named, scenario);
+  const unsure = result.output?.clients?.unsure ?? protocol.measures?.unsure?.(named, scenario);
   return {
     seed: result.seed,
     digest: result.digest,
@@ -82,6 +85,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     ...(result.kernelMs === undefined ? {} : { kernelMs: result.kernelMs }),
     ...incidentFields(scenario, result),
     ...(unsure && { unsure }),
+    ...verdictField(result),
     nsPerNodeRound,
     ...machine,
     metrics: named,
@@ -107,6 +111,30 @@ function countsOf({ clock, nodes }: Scenario, result: FinishedTrial): TrialCount
     }),
     ...(series.live.length > 0 ? { live: series.live } : {}),
   };
+}
+
+/** The measures of a workload. Its traffic is that of the whole trial, as in Maelstrom. */
+function clientMetrics({ output }: FinishedTrial, { messages, bytes }: Metrics): Metrics {
+  if (output?.clients === undefined) return {};
+  const { metrics: own, undecided } = output.clients;
+  const metrics: Metrics = { ...own, withoutVerdict: Number(undecided !== undefined) };
+  const { operations } = metrics;
+  if (!operations) return metrics;
+  const [messagesPerOperation, bytesPerOperation] = [messages! / operations, bytes! / operations];
+  return { ...metrics, messagesPerOperation, bytesPerOperation };
+}
+
+function clientSeries({ output }: FinishedTrial, time: readonly number[]) {
+  const series = Object.entries(output?.clients?.curves ?? {}).map(
+    ([name, curve]) => [name, time.map((ms) => curve[Math.floor(ms / CURVE_MS)] ?? NaN)] as const,
+  );
+  return Object.fromEntries(series);
+}
+
+function verdictField({ output }: FinishedTrial): Pick<TrialRecord, "verdict"> {
+  if (output?.clients === undefined) return {};
+  const { workload, undecided } = output.clients;
+  return { verdict: { workload, ...(undecided && { undecided: undecided.reason }) } };
 }
 
 /** What TypeScript nodes cost on this machine. A seed does not repeat it, so it is not among the metrics. */

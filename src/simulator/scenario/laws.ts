@@ -44,7 +44,7 @@ export function lawsOf(
   const named = (wanted: LawKind): string[] =>
     laws.flatMap(({ kind, name }) => (kind === wanted ? name : []));
   return {
-    always: named("always"),
+    always: [...named("always"), ...(declared?.workload?.laws ?? [])],
     eventually: [...named("eventually"), ...named("eventuallyAlways")],
     staying: named("eventuallyAlways"),
     sometimes: named("sometimes"),

@@ -190,7 +190,7 @@ function withFileFrom(folder: string, settings: ScenarioSettings): ScenarioSetti
   const { network, environment } = settings;
   const beside = (file: string): string => relative(process.cwd(), resolve(folder, file));
   const churn = environment?.churn;
-  const { protocol, mix } = settings;
+  const { protocol, mix, workload } = settings;
   const place = (name: string): string => {
     if (!isPath(name) && !isScript(name) && !/\.wasm$/i.test(name)) return name;
     // On Windows a path on another drive stays absolute.
@@ -201,6 +201,7 @@ function withFileFrom(folder: string, settings: ScenarioSettings): ScenarioSetti
   return {
     ...settings,
     ...(protocol === undefined ? {} : { protocol: placed(protocol) }),
+    ...(workload === undefined ? {} : { workload: place(workload) }),
     ...(mix === undefined ? {} : { mix: mix.map(beside) }),
     ...(network?.file === undefined ? {} : { network: { ...network, file: beside(network.file) } }),
     ...(churn?.file === undefined

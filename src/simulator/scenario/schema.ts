@@ -60,6 +60,8 @@ export const scenarioSettingsSchema = z.strictObject({
   protocol: orList(z.string()),
   /** Other programs that some nodes run: "old.wasm:30%", "new.wasm@60s..10min". */
   mix: z.array(z.string()).optional(),
+  /** The load of clients: a name such as "broadcast", or the file of a workload. */
+  workload: z.string().optional(),
   parameters: z.record(z.string(), orList(parameter)).optional(),
   ...fieldsOf(RUN),
   /** A preset (presets.ts). Other fields of the scenario replace its values. */

@@ -70,7 +70,9 @@ export async function runSweep(
   const result = sweepResult(record, `${stem}.json`, context);
   if (record.status === "complete" && result.written !== undefined) journal.remove();
   const goals = record.runs.flatMap(({ goals = [] }) => goals);
-  return { ...result, exit: result.exit ?? stopped ?? goalExit(goals, flags.strict === true) };
+  const isUnjudged = record.runs.some(({ summary }) => summary["withoutVerdict"]?.max === 1);
+  const exit = goalExit(goals, flags.strict === true) || (isUnjudged ? EXIT.undecided : EXIT.fine);
+  return { ...result, exit: result.exit ?? stopped ?? exit };
 }
 
 interface Running extends Watched {

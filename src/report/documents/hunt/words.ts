@@ -113,6 +113,8 @@ function breachLines(failure: Failure): string[] {
   const { unit } = failure.case;
   const when = at === undefined ? "" : `At ${timeText(at, unit)}`;
   const waited = timeText(waitedUntil, unit);
+  const [cause, ...operations] = failure.proof ?? [];
+  if (cause !== undefined) return [`${when}, the check fails: ${cause}.`, ...operations];
   if (kind === "always")
     return [`${when}, ${node === undefined ? "the law is false" : `node ${node} breaks the law`}.`];
   if (kind === "slow")
@@ -239,6 +241,8 @@ function doubtText(doubt: Doubt): string {
   }
   if (doubt.kind === "kept case")
     return `Kept case ${doubt.number}, for ${JSON.stringify(doubt.law)}, no longer applies. Edit or remove it: ${doubt.reason}`;
+  if (doubt.kind === "unjudged")
+    return `The workload has no verdict in ${plural(doubt.cases, "case")}: ${doubt.reason}.`;
   if (doubt.kind === "refused")
     return `${plural(doubt.cases, "case")} could not run: ${doubt.reason}`;
   return {

@@ -26,6 +26,7 @@ import { backendTable, costTable, detailTable, spreadTable } from "./tables/tabl
 import { answerChart } from "./answer/answer-chart.js";
 import { clusterNotes } from "./answer/cluster-notes.js";
 import { answerOf } from "./answer/answer.js";
+import { verdictOf, workloadChart, type Invalid } from "./answer/workload.js";
 import { profileTables } from "./tables/profile.js";
 import { meansCaption, rankingTable } from "./tables/ranking.js";
 import type { OwnModule } from "../../playground/parts.js";
@@ -46,6 +47,8 @@ export interface RunContentOptions {
   readonly own?: readonly OwnModule[];
   /** Notes of the command, which come before those of the records. */
   readonly notes?: readonly string[];
+  /** The subjects of the same command that broke a law. */
+  readonly invalid?: readonly Invalid[];
 }
 
 /**
@@ -54,7 +57,7 @@ export interface RunContentOptions {
  */
 export function runContent(
   records: readonly RunRecord[],
-  { title, views = [], own = [], notes: given = [] }: RunContentOptions = {},
+  { title, views = [], own = [], notes: given = [], invalid = [] }: RunContentOptions = {},
 ): ReportContent {
   const stored = new Map(records.map((record) => [{ ...withDeclarations(record) }, record]));
   const runs = prepareRuns([...stored.keys()]);
@@ -69,7 +72,8 @@ export function runContent(
     runs.some(({ record }) => goalsOf(record).some(({ state }) => state === "missed"));
   const lead = kernelRun(runs);
   const curves = courseCharts(runs);
-  const chart = answerChart(runs, best, curves);
+  const chart = workloadChart(runs, curves) ?? answerChart(runs, best, curves);
+  const verdict = verdictOf(runs, invalid);
   const sections = sectionsOf(
     runs,
     pictures,
@@ -82,16 +86,19 @@ export function runContent(
   return {
     kind: "run",
     question: goalQuestion(title, best) ?? title ?? titleOf(runs),
-    answer: sentence,
+    answer: `${verdict.sentence} ${sentence}`.trim(),
     facts,
     notes: [
       ...given,
+      ...verdict.notes,
       ...clusterNotes(runs),
       ...notes,
       ...(speed === "" ? [] : [asSentence(`${speed}.`)]),
     ],
     goals: judgedGoals(runs, judged),
-    state: isWrong ? "wrong" : isPartial ? "partial" : isMissed ? "missed" : "fine",
+    state: isWrong
+      ? "wrong"
+      : (verdict.state ?? (isPartial ? "partial" : isMissed ? "missed" : "fine")),
     status: statusText(runs),
     origins: [...records, ...views],
     chart,

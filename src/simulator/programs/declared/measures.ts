@@ -9,6 +9,12 @@ import { ofWholeCluster, withGauges } from "./gauges.js";
 import { detectorMeasures } from "../../../protocols/shared/detector.js";
 import { sums } from "../../../protocols/shared/measure.js";
 import { COVERAGE_MEASURES } from "../../../protocols/shared/offered.js";
+import {
+  refusesLoad,
+  workloadAnswer,
+  workloadMeasures,
+  workloadSeconds,
+} from "../clients/protocol.js";
 
 /** The cell that counts the nodes that are up and lack the rumor. */
 export const UNINFORMED = "uninformed";
@@ -29,10 +35,7 @@ export function declaredProtocol(
   { spreads, rumorAtMs = 0 }: Program,
   declared: DeclaredNode,
   periodMs: number,
-): Pick<
-  Protocol,
-  "measures" | "answer" | "length" | "usualNodes" | "leadMs" | "endless" | "breakAfterMs"
-> {
+): Partial<Protocol> {
   const { always, eventually, gauges, withinMs, nodes } = declared;
   const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
   // Without laws, the engine's own counts measure a rumor.
@@ -45,22 +48,33 @@ export function declaredProtocol(
     length: () => Math.ceil((rumorAtMs + withinMs) / periodMs),
     usualNodes: nodes,
     breakAfterMs: BREAK_MS,
+    ...(declared.workload && {
+      length: (load) => Math.ceil(Math.max(withinMs, 1000 * workloadSeconds(load)) / periodMs),
+      workload: ["rate", "timeLimit"],
+      refuses: refusesLoad,
+    }),
   };
 }
 
-function baseOf(spreads: boolean, { reportsMembers }: DeclaredNode): Measures {
+function baseOf(spreads: boolean, { reportsMembers, workload }: DeclaredNode): Measures {
+  if (workload !== undefined) return workloadMeasures(workload);
   if (spreads) return RUMOR_MEASURES;
   // A node that reports no members must not look like a detector without false alarms.
   return reportsMembers ? detectorMeasures() : { ...COVERAGE_MEASURES, spreadsNothing: true };
 }
 
 /** A condition that held once and was lost again has not come true, so the first time is no answer. */
-function answersOf(spreads: boolean, { eventually, reportsMembers }: DeclaredNode): Answers {
+function answersOf(
+  spreads: boolean,
+  { eventually, reportsMembers, workload }: DeclaredNode,
+): Answers {
   const names = eventually.map(({ name }) => conditionNames(name));
   const own = [
     ...names.map(({ afterFault }) => afterFault),
     ...names.map(({ lasting }) => lasting),
   ];
+  if (workload !== undefined)
+    return { calm: [...workloadAnswer(workload), ...own], spreads: false };
   if (!spreads && !reportsMembers) return { calm: [...own, "bytesPerNodeSecond"], spreads: false };
   const usual: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
   // The first measure decides which models a run can be compared with.

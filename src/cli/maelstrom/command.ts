@@ -1,0 +1,76 @@
+/** `hearsay maelstrom test`: Maelstrom's own flags. translate.ts turns them into those of `run`. */
+import { Command, Option } from "commander";
+import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
+import { appendFlag } from "../frame/flags.js";
+import { runCommand } from "../run/command.js";
+import type { RunFlags } from "../run/options.js";
+import type { MaelstromFlags } from "./translate.js";
+
+const HELP = `
+The flags and their defaults are Maelstrom's. The command prints the hearsay run
+that they stand for, and runs it. --bin is a program in JavaScript or
+TypeScript, or the folder of one in Go (docs/workloads.md).
+
+Examples:
+  hearsay maelstrom test -w echo --bin ./echo.js --node-count 1 --time-limit 10
+  hearsay maelstrom test -w broadcast --bin ./cmd/broadcast --nemesis partition
+`;
+
+/** Only the workloads that hearsay lacks read these. */
+const UNUSED = ["consistency-models", "key-count", "max-txn-length", "max-writes-per-key"];
+
+function addFlags(command: Command): Command {
+  command
+    .argument("[args...]", "arguments of the program")
+    .requiredOption("--bin <file>", "the program")
+    .option("-w, --workload <name>", "the workload", "lin-kv")
+    .option("--node-count <count>", "number of nodes; default 5")
+    .option("--concurrency <count>", "clients; 3n is three for each node")
+    .option("--time-limit <seconds>", "how long the load lasts", "60")
+    .option("--rate <count>", "operations a second", "5")
+    .option("--latency <ms>", "mean latency", "0")
+    .option("--latency-dist <kind>", "constant, uniform or exponential", "constant")
+    .option("--topology <name>", "grid, line, total, tree2, tree3 or tree4")
+    .option("--nemesis <faults>", "partition")
+    .option("--nemesis-interval <seconds>", "mean time between its changes", "10")
+    .option("--availability <share>", "operations that must succeed: 0 to 1, or total")
+    .option("--test-count <count>", "trials", "1")
+    .option("--log-stderr", "print what the nodes log")
+    .option("--seed <number>", "not of Maelstrom: another run", "1");
+  const hidden = [
+    new Option("-n, --node <name>").argParser(appendFlag),
+    ...["--nodes <names>", "--log-net-send", "--log-net-recv"].map((flag) => new Option(flag)),
+    ...UNUSED.map((name) => new Option(`--${name} <value>`)),
+  ];
+  for (const option of hidden) command.addOption(option.hideHelp());
+  return command;
+}
+
+const test = defineCommand({
+  name: "test",
+  summary: "simulate one test",
+  description: "Simulate a test of Maelstrom, given by its own command line.",
+  flags: addFlags,
+  common: RECORD_FLAGS,
+  help: HELP,
+  run: async (context, programArgs: string[], flags: MaelstromFlags) => {
+    const { translate } = await import("./translate.js");
+    const { commandText } = await import("../../report/command-text.js");
+    const { args, notes } = translate(flags, programArgs);
+    for (const line of [commandText(args), ...notes]) context.note(line);
+    const run = runCommand.flags!(new Command().exitOverride()).parse(args.slice(1), {
+      from: "user",
+    });
+    const { out, report, json, quiet } = flags;
+    const all = { ...run.opts(), out, report, json, quiet } as RunFlags;
+    return (await import("../run/suite.js")).runSuite(run.args[0]!, all, { ...context, args });
+  },
+});
+
+export const maelstromCommand = defineCommand({
+  name: "maelstrom",
+  summary: "run a command line of Maelstrom in the simulator",
+  description: "Run the tests of Maelstrom and Gossip Glomers in the simulator.",
+  commands: [test],
+  help: HELP,
+});

@@ -1,0 +1,116 @@
+/** Turns the flags of `maelstrom test` into the arguments of `hearsay run`. */
+import { basename } from "node:path";
+import { checkChoice, checkNumber } from "../../shared/check.js";
+import { seededStream } from "../../shared/seeded.js";
+import { RUN } from "../../simulator/settings/table.js";
+import type { RecordFlags } from "../frame/command.js";
+
+export interface MaelstromFlags extends RecordFlags {
+  readonly bin: string;
+  readonly workload: string;
+  readonly nodeCount?: string;
+  readonly node?: readonly string[];
+  readonly nodes?: string;
+  readonly concurrency?: string;
+  readonly timeLimit: string;
+  readonly rate: string;
+  readonly latency: string;
+  readonly latencyDist: string;
+  readonly topology?: string;
+  readonly nemesis?: string;
+  readonly nemesisInterval: string;
+  readonly availability?: string;
+  readonly testCount: string;
+  readonly logStderr?: true;
+  readonly logNetSend?: true;
+  readonly logNetRecv?: true;
+  readonly seed: string;
+}
+
+const NODES = 5;
+/** The default of the parameter `warmup`. */
+const LOAD_FROM_MS = 2000;
+const COUNT = { min: 1, max: 1e6, integer: true };
+const SECONDS = { min: 0.1, max: 86_400 };
+
+/** @throws InputError that names Maelstrom's flag */
+export function translate(flags: MaelstromFlags, programArgs: readonly string[]) {
+  const { bin, workload, rate, topology, concurrency, availability, seed } = flags;
+  const named = [...(flags.node ?? []), ...(flags.nodes?.split(",") ?? [])].length;
+  const nodes = checkNumber("--node-count", flags.nodeCount ?? (named || NODES), COUNT);
+  const seconds = checkNumber("--time-limit", flags.timeLimit, SECONDS);
+  const latency = checkNumber("--latency", flags.latency, { min: 0, max: 30_000 });
+  // A script may follow its interpreter.
+  const isInterpreter = basename(bin) === "node" && programArgs.length > 0;
+  const [file, ...args] = isInterpreter ? programArgs : [bin, ...programArgs];
+  const [, clients, perNode] = /^(.*?)(n?)$/s.exec(concurrency ?? "")!;
+  const settings = {
+    // A simulation has at least two nodes, so the second one stays idle.
+    servers: nodes === 1 && 1,
+    concurrency:
+      concurrency !== undefined &&
+      checkNumber("--concurrency", clients, COUNT) * (perNode ? nodes : 1),
+    clientTimeout: workload === "lin-kv" && Math.max(1, latency / 100),
+  };
+  const least =
+    availability === "total"
+      ? 1
+      : availability && checkNumber("--availability", availability, { min: 0, max: 1 });
+  const pairs: (readonly [string, string | number | false | undefined])[] = [
+    ["--workload", workload],
+    ["--nodes", Math.max(2, nodes)],
+    ["--rate", rate],
+    ["--time-limit", seconds],
+    ["--latency", latencyText(latency, flags.latencyDist)],
+    ["--topology", workload === "broadcast" && topology],
+    ...Object.entries(settings).map(
+      ([name, value]) => ["--set", value && `${name}=${value}`] as const,
+    ),
+    ...partitions(flags, nodes, seconds).map((text) => ["--partition", text] as const),
+    ["--goal", least && `min(availability) >= ${least}`],
+    ["--trials", checkNumber("--test-count", flags.testCount, RUN.trials.range)],
+    ["--seed", seed !== "1" && seed],
+  ];
+  const logsNet = flags.logNetSend ?? flags.logNetRecv;
+  return {
+    args: [
+      "run",
+      file!.startsWith("-") ? `./${file}` : file!,
+      ...pairs.flatMap(([flag, value]) => (value ? [flag, String(value)] : [])),
+      ...args.map((each) => `--arg=${each}`),
+      ...(flags.logStderr ? ["--log"] : []),
+    ],
+    notes: logsNet ? ["Messages are not logged. The line above with --microscope shows them."] : [],
+  };
+}
+
+/** A message takes at least one tick, which is 1 ms. */
+function latencyText(ms: number, distribution: string): string {
+  const kind = checkChoice("--latency-dist", distribution, ["constant", "uniform", "exponential"]);
+  if (kind === "constant" || ms === 0) return String(Math.max(1, ms));
+  return kind === "uniform" ? `uniform:0:${2 * ms}` : `exponential:${ms}`;
+}
+
+/**
+ * Jepsen's nemesis starts with the load, and changes after uniform times. It cuts off one node, less than a third, or
+ * less than half. Its ring of overlapping majorities is left out.
+ */
+function partitions(flags: MaelstromFlags, nodes: number, seconds: number): string[] {
+  if (flags.nemesis === undefined) return [];
+  for (const name of flags.nemesis.split(",")) checkChoice("--nemesis", name.trim(), ["partition"]);
+  const meanMs = 1000 * checkNumber("--nemesis-interval", flags.nemesisInterval, SECONDS);
+  const stream = seededStream(checkNumber("--seed", flags.seed, RUN.seed.range), 0);
+  const later = (ms: number): number =>
+    ms + 100 * Math.ceil((2 * meanMs * stream.unit() + 1) / 100);
+  const endMs = LOAD_FROM_MS + 1000 * seconds;
+  const texts: string[] = [];
+  for (let from = LOAD_FROM_MS; from < endMs && nodes > 1;) {
+    const until = Math.min(endMs, later(from));
+    const count = Math.max(1, stream.pick([1, Math.floor((nodes - 1) / 3), nodes >> 1]));
+    const first = stream.below(nodes - count + 1);
+    const who = count === 1 ? first : `${first}..${first + count - 1}`;
+    texts.push(`${who}@${from / 1000}s..${until / 1000}s`);
+    from = later(until);
+  }
+  return texts;
+}

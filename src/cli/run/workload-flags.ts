@@ -1,0 +1,45 @@
+/** The flags that put a subject under a workload. Those of its load are short forms of `--set`. */
+import type { Command } from "commander";
+import { InputError } from "../../shared/errors.js";
+import type { WorkloadChoice } from "../../simulator/run/own-workload.js";
+import { appendFlag } from "../frame/flags.js";
+
+export interface WorkloadFlags {
+  readonly workload?: string;
+  readonly arg?: readonly string[];
+  readonly log?: true;
+  readonly rate?: string;
+  readonly timeLimit?: string;
+  readonly topology?: string;
+}
+
+const LOAD = ["rate", "timeLimit", "topology"] as const;
+
+export function addWorkloadFlags(command: Command): Command {
+  return command
+    .option("--workload <name>", "clients and their checker: broadcast, lin-kv ...")
+    .option("--rate <count>", "workload: operations a second; default 20")
+    .option("--time-limit <time>", "workload: how long the load lasts; default 20s")
+    .option("--topology <name>", "broadcast: grid, line, total, tree2, tree3, tree4")
+    .option("--arg <text>", "workload: an argument of the program; repeatable", appendFlag);
+}
+
+export function workloadChoice({ workload, arg, log }: WorkloadFlags): WorkloadChoice | undefined {
+  if (workload !== undefined) return { name: workload, args: arg, logs: log };
+  if (arg !== undefined) throw new InputError("--arg needs --workload");
+  return undefined;
+}
+
+/** The flags of the load as values of `--set`, such as "rate=100". */
+export function loadAssignments(flags: WorkloadFlags): string[] {
+  return LOAD.flatMap((name) => (flags[name] === undefined ? [] : `${name}=${flags[name]}`));
+}
+
+/** The same flags as arguments of another command. */
+export function workloadArguments(flags: WorkloadFlags): string[] {
+  return [
+    ...(flags.workload === undefined ? [] : ["--workload", flags.workload]),
+    ...(flags.arg ?? []).map((text) => `--arg=${text}`),
+    ...loadAssignments(flags).flatMap((text) => ["--set", text]),
+  ];
+}

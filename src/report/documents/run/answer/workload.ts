@@ -1,0 +1,58 @@
+/** What a page of runs under a workload leads with: the checkers' verdict, and a chart of times. */
+import { listInWords } from "../../../../shared/words.js";
+import { isWorthDrawing } from "../../../chart-worth.js";
+import type { ChartWithTable } from "../../../chart.js";
+import { planeChart } from "../charts/plane.js";
+import { withNotes, type CourseChart } from "../questions/over-time.js";
+import { quoted, type Run } from "../runs.js";
+import { answerNames } from "../values.js";
+
+/** A subject that broke a law. It has no record. */
+export interface Invalid {
+  readonly name: string;
+  readonly message: string;
+}
+
+const hasWorkload = ({ trials }: Run): boolean => trials[0]?.verdict !== undefined;
+
+/** @returns the sentence that precedes the answer, "" without a workload; and the notes that explain it */
+export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
+  const runs = all.filter(hasWorkload);
+  if (runs.length === 0) return { sentence: "", notes: [], state: undefined };
+  const undecided = runs.flatMap(({ label, trials }) => {
+    const open = trials.filter(({ verdict }) => verdict!.undecided !== undefined);
+    const share = trials.length === 1 ? "" : ` in ${open.length} of ${trials.length} trials`;
+    const note = `${quoted(label)} has no verdict${share}: ${open[0]?.verdict!.undecided}.`;
+    return open.length === 0 ? [] : note;
+  });
+  const names = new Set(runs.map(({ trials }) => trials[0]!.verdict!.workload));
+  const under = `under ${listInWords([...names])}`;
+  const total = runs.length + invalid.length;
+  const some = (count: number, word: string): string =>
+    total === 1
+      ? `${word[0]!.toUpperCase()}${word.slice(1)} ${under}.`
+      : `${count === total ? "All" : `${count} of`} ${total} ${count === 1 ? "is" : "are"} ${word} ${under}.`;
+  const notes = [
+    ...invalid.map(({ name, message }) => `${quoted(name)}: ${message}.`),
+    ...undecided,
+  ];
+  if (invalid.length > 0)
+    return { sentence: some(invalid.length, "invalid"), notes, state: "wrong" as const };
+  if (undecided.length > 0)
+    return { sentence: some(undecided.length, "undecided"), notes, state: "partial" as const };
+  return { sentence: some(total, "valid"), notes, state: undefined };
+}
+
+/** Several subjects: traffic against time. One: its longest times over the trial, with the faults. */
+export function workloadChart(
+  runs: readonly Run[],
+  curves: ReadonlyMap<string, readonly CourseChart[]>,
+): ChartWithTable | undefined {
+  if (!runs.every(hasWorkload) || runs.some(({ goals = [] }) => goals.length > 0)) return undefined;
+  const [traffic, median, longest, ...others] = answerNames(runs[0]!);
+  if (traffic !== "messagesPerOperation" || longest === undefined) return undefined;
+  if (runs.length > 1)
+    return planeChart(runs, { id: "answer", names: [median!, traffic, longest, ...others] });
+  const chart = [longest, "availability"].map((name) => curves.get(name)?.[0]).find(isWorthDrawing);
+  return chart && withNotes(chart);
+}

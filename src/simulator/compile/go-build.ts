@@ -1,0 +1,112 @@
+/** Builds a Maelstrom program in Go for WebAssembly, with the user's own `go`. Go caches the builds. */
+import { execFile } from "node:child_process";
+import { readdirSync, statSync } from "node:fs";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { inLines, InputError } from "../../shared/errors.js";
+
+export const GO_BUILD_LINE = "GOOS=js GOARCH=wasm go build -o program.wasm .";
+const ERROR_LINES_MAX = 10;
+
+/** true for a file of Go, and for a folder that has one. */
+export function isGoPackage(path: string): boolean {
+  if (statSync(path).isDirectory()) return readdirSync(path).some((name) => name.endsWith(".go"));
+  return path.endsWith(".go");
+}
+
+/** @param path the folder of a main package, or one file @throws InputError with what the compiler says */
+export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
+  const [cwd, target] = statSync(path).isDirectory()
+    ? [path, "."]
+    : [dirname(path), basename(path)];
+  const folder = await mkdtemp(join(tmpdir(), "hearsay-go-"));
+  const out = join(folder, "program.wasm");
+  // Without paths and the state of git, the module is the same in each copy of a project.
+  const args = ["-trimpath", "-buildvcs=false", "-o", out, target];
+  const env = { ...process.env, GOOS: "js", GOARCH: "wasm", CGO_ENABLED: "0" };
+  const go = async (...words: string[]): Promise<string> =>
+    (await promisify(execFile)("go", words, { cwd, env })).stdout.trim();
+  try {
+    // The overlay only saves time. Go refuses it for a toolchain in its module cache.
+    await writeOverlay(await go("env", "GOROOT"), folder)
+      .then((overlay) => go("build", `-overlay=${overlay}`, ...args))
+      .catch(() => go("build", ...args));
+    return await readFile(out);
+  } catch (error) {
+    const { code, stderr = "" } = error as { code?: unknown; stderr?: string };
+    if (code === "ENOENT") {
+      throw new InputError(
+        `${path} is a Go program, but go is not on the PATH; install Go, or name a module built with ${GO_BUILD_LINE}`,
+      );
+    }
+    const lines = stderr.split("\n").filter((line) => !/^(go: downloading|#|\s*$)/.test(line));
+    throw inLines(InputError, [`${path}: go build fails`, ...lines.slice(0, ERROR_LINES_MAX)]);
+  } finally {
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
+
+const WRITE = "func Write(fd int, b []byte) (int, error) {";
+const READ = "func Read(fd int, b []byte) (int, error) {";
+
+/**
+ * Changes to Go's library, by file. They halve the time of a Maelstrom program. With GOOS=js each read and write makes a
+ * JavaScript function and an array; now they call clients/go-process.ts directly. And the goroutine of each message would
+ * copy its stack several times as it decodes JSON.
+ */
+const PATCHES: Readonly<Record<string, readonly (readonly [old: string, changed: string])[]>> = {
+  "runtime/stack.go": [["stackMin = 2048", "stackMin = 8192"]],
+  "syscall/fs_js.go": [
+    ["import (", 'import (\n"unsafe"'],
+    [
+      WRITE,
+      `//go:wasmimport hearsay_process write
+//go:noescape
+func hearsayWrite(fd int32, at unsafe.Pointer, n int32) int32
+
+${WRITE}
+if f, err := fdToFile(fd); err == nil && !f.seeked && len(b) > 0 && hearsayWrite(int32(fd), unsafe.Pointer(&b[0]), int32(len(b))) == 1 {
+	f.pos += int64(len(b))
+	return len(b), nil
+}`,
+    ],
+    [
+      READ,
+      `//go:wasmimport hearsay_process read
+//go:noescape
+func hearsayRead(at unsafe.Pointer, n int32) int32
+
+var hearsayInput chan struct{}
+
+${READ}
+if fd == 0 && len(b) > 0 {
+	if hearsayInput == nil {
+		hearsayInput = make(chan struct{}, 1)
+		jsFS.Call("watchStdin", js.FuncOf(func(js.Value, []js.Value) any { hearsayInput <- struct{}{}; return nil }))
+	}
+	hearsayRead(nil, 0)
+	<-hearsayInput
+	return int(hearsayRead(unsafe.Pointer(&b[0]), int32(len(b)))), nil
+}`,
+    ],
+  ],
+};
+
+/** @returns the file for `go build -overlay` */
+async function writeOverlay(root: string, folder: string): Promise<string> {
+  const replaced: Record<string, string> = {};
+  for (const [name, patches] of Object.entries(PATCHES)) {
+    const [own, copy] = [join(root, "src", name), join(folder, basename(name))];
+    const source = await readFile(own, "utf8");
+    await writeFile(
+      copy,
+      patches.reduce((text, [old, changed]) => text.replace(old, changed), source),
+    );
+    replaced[own] = copy;
+  }
+  const overlay = join(folder, "overlay.json");
+  await writeFile(overlay, JSON.stringify({ Replace: replaced }));
+  return overlay;
+}

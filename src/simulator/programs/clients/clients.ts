@@ -1,0 +1,313 @@
+/**
+ * The clients of a trial with a workload. They stand beside their nodes, so their messages take no time and are never
+ * lost. They belong to the host, so their history survives a crash. The schedule is that of Maelstrom: the load, the end
+ * of the faults, a time for recovery, the final requests, and the verdict.
+ */
+import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
+import { BrokenLaw } from "../../../shared/errors.js";
+import { seededStream, type SeededStream } from "../../../shared/seeded.js";
+import { NEVER, type EnvironmentPlan } from "../../engine/environment/environment.js";
+import { workloadOf } from "../../workloads/all.js";
+import { isObject } from "../../workloads/json.js";
+import { mistakeIn, operationText, outcomeOf, secondsText } from "../../workloads/replies.js";
+import { shortened, type Body } from "../../workloads/replies.js";
+import { FOLLOWS_PROTOCOL, judge, measure, type Measured } from "../../workloads/verdict.js";
+import type { Operation, Workload, WorkloadRequest } from "../../workloads/workload.js";
+import { CELLS, SETUP_MS, type Load } from "./protocol.js";
+import type { ClientHost, Desk, Message } from "./server.js";
+import { Servers } from "./servers.js";
+
+/** Purposes of random streams. With separate ones, all subjects get the same requests at the same times. */
+const STREAM = {
+  gaps: 0x636c00,
+  clients: 0x636c01,
+  requests: 0x636c02,
+  servers: 0x636c03,
+} as const;
+const PROOF_LINES_MAX = 12;
+const LINE_CHARS_MAX = 300;
+const MS_PER_S = 1000;
+
+export interface ClientsOutput extends Measured {
+  /** The name of the workload. */
+  readonly workload: string;
+  /** Measures that are only lower bounds. */
+  readonly unsure?: { measures: string[]; why: string };
+  /** Why the trial is no pass, although no law is broken. */
+  readonly undecided?: { readonly reason: string; readonly isIdle?: true } | undefined;
+}
+
+type Open = { -readonly [Key in keyof Operation]: Operation[Key] };
+
+/** The state of a client. Its name in messages is "c1" for client 0. */
+interface Client {
+  readonly node: number;
+  /** The `msg_id` of its last request. */
+  sent: number;
+  open?: Open | undefined;
+}
+
+export class Clients implements Desk {
+  readonly #host: ClientHost;
+  readonly #load: Load;
+  readonly #servers: Servers;
+  readonly #gaps: SeededStream;
+  readonly #choices: SeededStream;
+  readonly #calm: ReturnType<typeof faultsEnd>;
+  readonly #history: Open[] = [];
+  readonly #clients: Client[] = [];
+  /** Clients without an open request, and those that join them in the next tick. */
+  readonly #free: number[] = [];
+  readonly #freed: number[] = [];
+  /** The types of requests that have succeeded. */
+  readonly #succeeded = new Set<string>();
+  #workload!: Workload;
+  #generate!: ReturnType<Workload["generator"]>;
+  #nextMs: number;
+  /** All operations of the history before this one have ended. */
+  #oldest = 0;
+  #successes = 0;
+  #hasAskedFinally = false;
+  #mistake: BrokenLaw | undefined;
+  #output: Omit<ClientsOutput, "workload"> | undefined;
+
+  constructor(host: ClientHost, load: Load) {
+    const { seed, plan } = host.stage;
+    this.#host = host;
+    this.#load = load;
+    this.#gaps = seededStream(seed, STREAM.gaps);
+    this.#choices = seededStream(seed, STREAM.clients);
+    this.#calm = faultsEnd(plan.environment);
+    this.#nextMs = load.warmup * MS_PER_S + this.#gap();
+    this.#servers = new Servers(host, load, this, seededStream(seed, STREAM.servers));
+  }
+
+  /** Call it in each tick, for each shard. @throws BrokenLaw */
+  act(): void {
+    const { stage } = this.#host;
+    if (this.#output === undefined && stage.at(CONTEXT.FIRST) === 0) this.#advance();
+    this.#servers.deliver();
+    if (this.#mistake !== undefined) throw this.#mistake;
+  }
+
+  /** Fills the cells, at the end of a step. @throws BrokenLaw when a node has died */
+  measure(): void {
+    const { stage } = this.#host;
+    this.#checkAlive();
+    if (stage.at(CONTEXT.FIRST) !== 0) return;
+    const cells = new Float64Array(stage.words.buffer, stage.at(CONTEXT.CELLS_AT), CELLS.length);
+    cells[CELLS.indexOf("unjudged")] = Number(this.#output === undefined);
+    cells[CELLS.indexOf("successes")] = this.#successes;
+  }
+
+  /** What a node does in a turn that the clients ask for. */
+  readonly event = (): void => this.#servers.passOn();
+
+  output(): ClientsOutput {
+    const reason = "the trial ended before its history was checked; raise --max-rounds";
+    return {
+      workload: this.#host.stage.program.declared!.workload!.name,
+      ...(this.#output ?? { metrics: {}, curves: {}, undecided: { reason } }),
+    };
+  }
+
+  reply(node: number, message: Message, line = JSON.stringify(message.body)): void {
+    const { dest, body } = message;
+    if (this.#servers.takesReply(node, message, line)) return;
+    const client = this.#clients[Number(dest.slice(1)) - 1];
+    if (client === undefined)
+      return this.mistake(node, `writes to ${dest}, which is no client`, line);
+    const id = body["in_reply_to"];
+    // Maelstrom's clients ignore what is no reply, and replies that come late or twice.
+    if (id === undefined && !/^error$|_ok$/.test(String(body["type"]))) return;
+    if (!Number.isInteger(id) || Number(id) < 1 || Number(id) > client.sent)
+      return this.mistake(node, `replies without the msg_id of a request as "in_reply_to"`, line);
+    const { open } = client;
+    if (open === undefined || id !== client.sent) return;
+    const { type } = open.request;
+    const wrong = mistakeIn(body, type, this.#workload.replies[type]);
+    if (wrong !== undefined) return this.mistake(node, `replies wrongly: ${wrong}`, line);
+    open.reply = body;
+    this.#close(open, outcomeOf(body));
+  }
+
+  mistake(node: number, what: string, line?: string): void {
+    const proof = line === undefined ? [] : [`the line: ${shortened(line, LINE_CHARS_MAX)}`];
+    this.#mistake ??= this.#broken(FOLLOWS_PROTOCOL, `node ${node} ${what}`, proof);
+  }
+
+  get #nowMs(): number {
+    const { tick, plan } = this.#host.stage;
+    return Number((tick * plan.clock.tickMs).toFixed(6));
+  }
+
+  get #endMs(): number {
+    return (this.#load.warmup + this.#load.timeLimit) * MS_PER_S;
+  }
+
+  /** When the faults have ended, and TCP has delivered what they held up. */
+  get #calmMs(): number {
+    return Math.max(this.#calm.tick, this.#host.heldUntil()) * this.#host.stage.plan.clock.tickMs;
+  }
+
+  /** Jepsen's `stagger`: uniform, with the mean that the rate asks for. */
+  #gap(): number {
+    return (2 * MS_PER_S * this.#gaps.unit()) / this.#load.rate;
+  }
+
+  #advance(): void {
+    const { stage } = this.#host;
+    if (stage.tick === 0) this.#open();
+    const [nowMs, endMs, calmMs] = [this.#nowMs, this.#endMs, this.#calmMs];
+    // An operation precedes the next one of its client only if it ends in an earlier tick.
+    if (this.#freed.length > 0) this.#free.push(...this.#freed.splice(0));
+    this.#expire(nowMs);
+    const isSetUp = this.#servers.checkSetup(nowMs - SETUP_MS, calmMs);
+    if (nowMs < endMs) return this.#issue(nowMs);
+    if (this.#oldest < this.#history.length || !isSetUp) return;
+    const { final } = this.#workload;
+    if (final === undefined || this.#hasAskedFinally) return this.#judge();
+    if (nowMs < Math.max(endMs, calmMs) + this.#load.recovery * MS_PER_S) return;
+    this.#hasAskedFinally = true;
+    for (let node = 0; node < this.#servers.count; node++) {
+      // A node that is down for good owes no answer.
+      if (stage.kernels.isUpAnywhere(stage.context, node) === 0) continue;
+      this.#ask(this.#clients.push({ node, sent: 0 }) - 1, final, { isFinal: true });
+    }
+  }
+
+  #open(): void {
+    const { scripts, stage } = this.#host;
+    const requests = seededStream(stage.seed, STREAM.requests);
+    const workload = workloadOf(scripts.definition().workload);
+    const { count } = this.#servers;
+    const clients = this.#load.concurrency || count * (workload.clientsPerNode ?? 1);
+    const random = (below: number): number => requests.below(below);
+    this.#workload = workload;
+    this.#generate = scripts.look(() => workload.generator({ clients, random }));
+    for (let client = 0; client < clients; client++)
+      this.#free.push(this.#clients.push({ node: client % count, sent: 0 }) - 1);
+  }
+
+  #issue(nowMs: number): void {
+    const free = this.#free;
+    while (this.#nextMs <= nowMs && free.length > 0) {
+      const at = this.#choices.below(free.length);
+      const client = free[at]!;
+      free[at] = free.at(-1)!;
+      free.pop();
+      this.#nextMs += this.#gap();
+      this.#ask(
+        client,
+        this.#host.scripts.look(() => this.#request(client)),
+      );
+    }
+    // While all clients wait, no backlog builds up.
+    if (free.length === 0) this.#nextMs = Math.max(this.#nextMs, nowMs);
+  }
+
+  #request(client: number): WorkloadRequest {
+    const request = this.#generate(client);
+    if (isObject(request) && Object.hasOwn(this.#workload.replies, request.type)) return request;
+    throw new TypeError("the generator must return requests whose types are keys of replies");
+  }
+
+  #ask(number: number, request: WorkloadRequest, more?: Pick<Operation, "isFinal">): void {
+    const client = this.#clients[number]!;
+    const [{ node }, start] = [client, this.#nowMs];
+    const open: Open = {
+      client: number,
+      node,
+      request,
+      start,
+      end: NaN,
+      outcome: "unknown",
+      ...more,
+    };
+    client.open = open;
+    this.#history.push(open);
+    const body: Body = { ...request, msg_id: ++client.sent };
+    if (!this.#servers.send(node, `c${number + 1}`, body)) this.#close(open, "failed");
+  }
+
+  #close(open: Open, outcome: Operation["outcome"]): void {
+    open.end = this.#nowMs;
+    open.outcome = outcome;
+    this.#clients[open.client]!.open = undefined;
+    this.#freed.push(open.client);
+    if (outcome !== "ok") return;
+    this.#successes++;
+    this.#succeeded.add(open.request.type);
+  }
+
+  #expire(nowMs: number): void {
+    for (; this.#oldest < this.#history.length; this.#oldest++) {
+      const open = this.#history[this.#oldest]!;
+      if (!Number.isNaN(open.end)) continue;
+      if (nowMs < open.start + this.#load.clientTimeout * MS_PER_S) return;
+      this.#close(open, "unknown");
+    }
+  }
+
+  #judge(): void {
+    const [workload, history, { scripts }] = [this.#workload, this.#history, this.#host];
+    this.#checkAlive();
+    const found = scripts.look(() => judge(workload, history, this.#calm.isForGood));
+    if (found !== undefined && !found.isUndecided) {
+      const proof = found.proof.map(operationText);
+      const more = proof.length - PROOF_LINES_MAX;
+      if (more > 1) proof.splice(1, more, `${more} more operations`);
+      throw this.#broken(found.law, found.message, proof);
+    }
+    const measured = scripts.look(() => measure(workload, history));
+    // A node that refuses all writes breaks no law.
+    const idle = Object.keys(workload.replies).find((type) => !this.#succeeded.has(type));
+    const undecided = found
+      ? { reason: found.message }
+      : idle !== undefined && ({ reason: `no ${idle} succeeded`, isIdle: true } as const);
+    // No client sees what happens between the load and the final requests.
+    const measures = Object.keys(measured.metrics).filter((name) =>
+      /^(?!answer)[a-z]+Ms/.test(name),
+    );
+    const isBlind = measures.length > 0 && this.#calmMs > this.#endMs;
+    const why = `faults last until ${secondsText(this.#calmMs)}, but the load only until ${secondsText(this.#endMs)}, so the times of the workload are too short; raise --time-limit`;
+    this.#output = {
+      ...measured,
+      undecided: undecided || undefined,
+      ...(isBlind && { unsure: { measures, why } }),
+    };
+  }
+
+  /** A node that dies fails the trial, as in Maelstrom. */
+  #checkAlive(): void {
+    const [crash] = this.#host.crashes;
+    if (crash === undefined) return;
+    const { node, ms, cause, stack = [] } = crash;
+    const message = `node ${node} dies after ${secondsText(ms)} (seed ${this.#host.stage.seed}): ${cause}`;
+    throw new BrokenLaw(message, { law: cause, at: ms, node, stack });
+  }
+
+  #broken(law: string, cause: string, operations: readonly string[]): BrokenLaw {
+    const { stage, scripts } = this.#host;
+    const at = this.#nowMs;
+    const title = `${JSON.stringify(law)} is broken after ${secondsText(at)} (seed ${stage.seed})`;
+    const hasViews = scripts.viewTexts().some((view) => view !== null && view !== "null");
+    const breach = { law, at, proof: [cause, ...operations], ...(!hasViews && { views: [] }) };
+    return new BrokenLaw(`${title}: ${cause}`, breach);
+  }
+}
+
+/** The last tick at which a fault begins or ends, and whether none is left after it. */
+function faultsEnd({ outages, partitions, churn }: EnvironmentPlan) {
+  const spans = [
+    ...partitions,
+    ...outages
+      // The outage for nodes that die by themselves hits none.
+      .filter(({ from, nodes }) => from < NEVER && !(nodes.kind === "range" && nodes.end === 0))
+      .map(({ from, until, every, ends = NEVER }) => ({ from, until: every > 0 ? ends : until })),
+  ];
+  return {
+    tick: Math.max(0, ...spans.map(({ from, until }) => (until < NEVER ? until : from))),
+    isForGood: churn === 0 && spans.every(({ until }) => until < NEVER),
+  };
+}

@@ -1,0 +1,164 @@
+/** Runs a Maelstrom program in Go within a node. It is built with GOOS=js, and its system calls reach the node's stdio and files. */
+import { posix } from "node:path";
+import type { NodeBundle } from "../../../protocols/program.js";
+import { running, type Callback } from "../../nodes/loop.js";
+import { need, ownProcess } from "../../nodes/modules.js";
+import { ownStdio } from "../../nodes/stdio.js";
+import { timers } from "../../nodes/timers.js";
+import { shortened } from "../../workloads/replies.js";
+import { goNode } from "../go.js";
+import { HOST_MODULE } from "../interface.js";
+
+/** Takes one line for a program, with its line break. */
+export type Stdin = (line: Buffer) => void;
+
+const US_PER_MS = 1000;
+/** What Go's syscall/fs_js.go calls, beside `read` and `write`. */
+const FILE_CALLS =
+  "open close fstat stat lstat mkdir readdir unlink rmdir rename truncate ftruncate fsync chmod fchmod";
+
+/** All nodes of a thread share the compiled code. */
+const modules = new Map<string, WebAssembly.Module>();
+const MODULES_MAX = 4;
+
+function compiled({ key, files }: NodeBundle, path: string): WebAssembly.Module {
+  if (!modules.has(key)) {
+    if (modules.size === MODULES_MAX) modules.clear();
+    modules.set(key, new WebAssembly.Module(Buffer.from(files![path]!, "base64")));
+  }
+  return modules.get(key)!;
+}
+
+/** Call it within a turn of the node. @param path of the module among the files of the bundle */
+export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Stdin {
+  const loop = running();
+  const files = new Files(isQuiet);
+  const micros = (ms: number): number => Math.round(ms * US_PER_MS);
+  const clock = {
+    now: () => micros(loop.world.nowMs() + loop.world.skewMs(loop.id)),
+    set_timer: (_: number, us: number) =>
+      timers.setTimeout(() => exports.timer(0), Math.ceil(us / US_PER_MS)),
+  };
+  const memory = (at: number, length: number) =>
+    Buffer.from(exports.memory.buffer, at >>> 0, length);
+  // The calls of a module that hearsay has built; see compile/go-build.ts.
+  let wake: () => void;
+  const direct = {
+    /** Without room it asks for a call of `wake`. */
+    read: (at: number, length: number) =>
+      length === 0 ? files.whenReadable(wake) : files.take(memory(at, length)),
+    /** After 0, Go takes its usual way, and gets the error. */
+    write: (file: number, at: number, length: number) =>
+      Number(files.put(file, memory(at, length))),
+  };
+  const { exports } = goNode(
+    compiled(bundle, path),
+    {
+      imports: { [HOST_MODULE]: clock, hearsay_process: direct },
+      steadyNow: () => micros(loop.world.nowMs()),
+      note: (line) => loop.world.print(`${line}\n`),
+      system: {
+        args: (ownProcess() as NodeJS.Process).argv.slice(2),
+        fs: { ...files.calls(), watchStdin: (listener: () => void) => void (wake = listener) },
+        process: { pid: 1, ppid: 0, cwd: () => "/", getuid: () => 1000, getgid: () => 1000 },
+        path: { resolve: (name: string) => posix.resolve("/", name) },
+        exit: (cause, isPanic) => {
+          // log.Fatal writes its reason just before.
+          const reason = isPanic ? "" : shortened(files.lastLogged.trim());
+          const message = reason === "" ? cause : `${cause} after: ${reason}`;
+          return Object.assign(new Error(message), { name: "Go" });
+        },
+      },
+    },
+    // A program that restarts must not repeat its random numbers.
+    { seed: loop.world.random(), node: loop.id },
+  );
+  exports._initialize!();
+  return (line) => files.feed(line);
+}
+
+type Transfer = [
+  file: number,
+  bytes: Uint8Array,
+  at: number,
+  length: number,
+  place: unknown,
+  done: Callback,
+];
+
+/** The descriptors of one process. Files answer at once. */
+class Files {
+  lastLogged = "";
+  readonly #isQuiet: boolean;
+  readonly #lines: Buffer[] = [];
+  #reader: (() => void) | undefined;
+
+  constructor(isQuiet: boolean) {
+    this.#isQuiet = isQuiet;
+  }
+
+  feed(line: Buffer): void {
+    this.#lines.push(line);
+    if (this.#reader !== undefined) this.whenReadable(this.#reader);
+  }
+
+  /** A read always waits, and gets one line. So the handler of a line starts before the next line is read, as it mostly does in a process. */
+  whenReadable(reader: () => void): void {
+    this.#reader = this.#lines.length === 0 ? reader : undefined;
+    if (this.#lines.length > 0) running().onInput(reader);
+  }
+
+  take(into: Uint8Array): number {
+    const line = this.#lines.shift()!;
+    const count = line.copy(into);
+    if (count < line.length) this.#lines.unshift(line.subarray(count));
+    return count;
+  }
+
+  /** @returns false after an error */
+  put(file: number, bytes: Buffer): boolean {
+    if (file > 2) return attempt("write", [file, bytes])[0] === null;
+    if (file === 2) this.lastLogged = bytes.toString();
+    if (file === 1 || !this.#isQuiet) ownStdio().write(file as 1 | 2, bytes);
+    return true;
+  }
+
+  /** The functions of node:fs, as Go calls them. */
+  calls(): Record<string, unknown> {
+    const call =
+      (name: string) =>
+      (...values: unknown[]) =>
+        void (values.pop() as Callback)(...attempt(name, values));
+    return {
+      ...Object.fromEntries(FILE_CALLS.split(" ").map((name) => [name, call(name)])),
+      constants: { O_DIRECTORY: -1, ...(need("node:fs") as { constants: object }).constants },
+      read: (...values: Transfer) => {
+        const [file, bytes, , , , done] = values;
+        if (file === 0) this.whenReadable(() => done(null, this.take(bytes)));
+        else call("read")(...values);
+      },
+      write: (...values: Transfer) => {
+        const [file, bytes, , length, , done] = values;
+        if (file > 2) return call("write")(...values);
+        this.put(file, Buffer.from(bytes));
+        done(null, length);
+      },
+    };
+  }
+}
+
+/** Calls a synchronous function of the node's file system. Go sees only the own properties of a result. */
+function attempt(name: string, values: unknown[]): [error: object | null, result?: unknown] {
+  try {
+    const result = (need("node:fs") as Record<string, Callback>)[`${name}Sync`]!(...values);
+    const { isDirectory } = Object(result) as { isDirectory?: () => boolean };
+    return [
+      null,
+      isDirectory ? { ...Object(result), isDirectory: isDirectory.bind(result) } : result,
+    ];
+  } catch (error) {
+    // Go panics at a code that is no errno.
+    const { code = "" } = error as { code?: string };
+    return [{ code: /^E[A-Z]+$/.test(code) ? code : "ENOSYS" }];
+  }
+}

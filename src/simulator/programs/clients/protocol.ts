@@ -1,0 +1,118 @@
+/** What a workload adds to the protocol of TypeScript nodes: its parameters, its measures, and the length of a trial. */
+import type { MeasureText } from "../../../protocols/measure-text.js";
+import type { DeclaredWorkload } from "../../../protocols/program.js";
+import type { Measures, Parameters, ParameterSpec, Protocol } from "../../../protocols/protocol.js";
+import { measure, sums } from "../../../protocols/shared/measure.js";
+import { TOPOLOGIES } from "../../workloads/topologies.js";
+
+/** The history of a trial stays in memory. */
+const OPERATIONS_MAX = 1e6;
+/** Maelstrom waits this long for the reply to `init`. */
+export const SETUP_MS = 10_000;
+/** Linux's longest wait before it resends (TCP_RTO_MAX), and as much again for the resend of an acknowledgement. */
+const BACKOFF_SECONDS = 240;
+
+const spec = (
+  description: string,
+  [min, usual, max]: readonly [min: number, usual: number, max: number],
+  unit = "",
+): ParameterSpec => ({ description, min, default: usual, max, unit, integer: false });
+const whole = (given: ParameterSpec): ParameterSpec => ({ ...given, integer: true });
+
+const LOAD = {
+  rate: spec("operations a second, of all clients together", [0.01, 20, 1e5]),
+  timeLimit: spec("how long the load lasts", [0.1, 20, 86_400], "s"),
+  concurrency: whole(spec("clients; 0: one for each node, or two with lin-kv", [0, 0, 1e6])),
+  clientTimeout: spec("how long a client waits for its reply", [0.001, 5, 3600], "s"),
+  warmup: spec("when the load begins", [2, 2, 3600], "s"),
+  recovery: spec(
+    "the time from the last fault, or the load, to the final reads",
+    [0, 10, 3600],
+    "s",
+  ),
+  servers: whole(spec("the nodes that get requests, from node 0; 0: all", [0, 0, 1e6])),
+};
+const TOPOLOGY: ParameterSpec = {
+  ...whole(spec("the neighbours that nodes are offered", [0, 0, TOPOLOGIES.length - 1])),
+  choices: TOPOLOGIES,
+};
+
+export type Load = Parameters<keyof typeof LOAD>;
+
+export function loadParameters({ hasTopology }: DeclaredWorkload): Record<string, ParameterSpec> {
+  return { ...LOAD, ...(hasTopology && { topology: TOPOLOGY }) };
+}
+
+/** The cells that the clients fill. The count of successes makes the replies a part of the digest. */
+export const CELLS = ["covered", "unjudged", "successes"];
+
+export function workloadMeasures({ times }: DeclaredWorkload): Measures {
+  const ofTimes = Object.entries(times).flatMap(([name, meaning]) => {
+    const time = (ending: string, words: string, more?: Partial<MeasureText>) => {
+      const label = `${words} time ${meaning}`;
+      const text = { label, says: `a ${words} time of # ${meaning}`, ...more };
+      return [`${name}Ms${ending}`, measure("ms", `${meaning}, ${words}`, "lower", text)] as const;
+    };
+    return [
+      time("P50", "median"),
+      time("P95", "95th percentile"),
+      time("P99", "99th percentile"),
+      time("Max", "longest", { hasCurve: true }),
+    ];
+  });
+  return {
+    named: {
+      messagesPerOperation: measure("number", "messages between nodes for an operation", "lower", {
+        label: "messages per operation",
+        says: "# messages per operation",
+      }),
+      bytesPerOperation: measure("bytes", "between nodes for an operation", "lower", {
+        label: "bytes per operation",
+        says: "# per operation",
+      }),
+      ...Object.fromEntries(ofTimes),
+      availability: measure("share", "operations that succeed", "higher", {
+        label: "operations that succeed",
+        says: "# of the operations succeed",
+        hasCurve: true,
+      }),
+      withoutVerdict: measure("share", "trials whose history has no verdict", "lower", {
+        label: "trials without a verdict",
+        says: "# of the trials have no verdict",
+        none: "with a verdict in every trial",
+      }),
+      operations: measure("number", "requests of all clients", undefined, { label: "operations" }),
+    },
+    cells: sums(CELLS),
+    derive: ([, unjudged = 0]) => ({ unjudged }),
+    open: (values) => values["unjudged"] ?? 0,
+    endsWhenAnswered: true,
+    spreadsNothing: true,
+    summary: () => ({}),
+  };
+}
+
+/** The main measures: the traffic, and the workload's first time. */
+export function workloadAnswer({ times }: DeclaredWorkload): string[] {
+  const [first] = Object.keys(times);
+  return [
+    "messagesPerOperation",
+    `${first}MsP50`,
+    `${first}MsMax`,
+    "availability",
+    "withoutVerdict",
+  ];
+}
+
+/** A trial ends with its verdict, so this is only a bound. */
+export function workloadSeconds(load: Parameters): number {
+  const { warmup, timeLimit, clientTimeout, recovery } = load as Load;
+  return warmup + timeLimit + 2 * clientTimeout + recovery + SETUP_MS / 1000 + BACKOFF_SECONDS;
+}
+
+export const refusesLoad: NonNullable<Protocol["refuses"]> = ({ nodes, parameters }) => {
+  const { rate, timeLimit, servers } = parameters as Load;
+  if (servers > nodes) return `servers must be at most the ${nodes} nodes, got ${servers}`;
+  if (rate * timeLimit <= OPERATIONS_MAX) return undefined;
+  return `rate times timeLimit must be at most ${OPERATIONS_MAX} operations, got ${rate * timeLimit}`;
+};

@@ -1,0 +1,77 @@
+/**
+ * Carries the lines of Maelstrom programs. A line for a node is a datagram of any size. One for a service goes from the
+ * node to itself and back, so it has the network's latency and is counted, but no partition cuts it.
+ */
+import { dgram } from "../../nodes/dgram.js";
+import { running } from "../../nodes/loop.js";
+import { PACKET } from "../../nodes/world.js";
+import { isObject, parseExact } from "../../workloads/json.js";
+import { SERVICES, type Service } from "../../workloads/services.js";
+import type { Desk, Message } from "./server.js";
+
+const PORT = { node: 1, service: 2 } as const;
+const CLIENT = /^c\d+$/;
+
+export class Router {
+  readonly #nodes: ReadonlyMap<string, number>;
+  readonly #services: ReadonlyMap<string, Service>;
+  readonly #desk: Desk;
+
+  constructor(names: readonly string[], desk: Desk, random: (below: number) => number) {
+    this.#nodes = new Map(names.map((name, node) => [name, node]));
+    this.#services = new Map(Object.entries(SERVICES).map(([name, make]) => [name, make(random)]));
+    this.#desk = desk;
+  }
+
+  /** From now on, `onLine` gets the lines for the running node. */
+  listen(onLine: (line: Buffer) => void): void {
+    dgram.createSocket("udp4").on("message", onLine).bind(PORT.node);
+    const serve = (line: Buffer): void => {
+      const { src, dest, body } = parseExact(line.toString()) as Message;
+      const reply = { ...this.#services.get(dest)!(src, body), in_reply_to: body["msg_id"] };
+      this.take(JSON.stringify({ src: dest, dest: src, body: reply }));
+    };
+    dgram.createSocket("udp4").on("message", serve).bind(PORT.service);
+  }
+
+  /** Takes a line that the running node has printed. */
+  readonly take = (line: string): void => {
+    const loop = running();
+    if (loop.failure !== undefined) return;
+    const message = this.#read(line);
+    if (typeof message === "string") return this.#desk.mistake(loop.id, message, line);
+    const peer = this.#nodes.get(message.dest);
+    if (peer === undefined && !this.#services.has(message.dest))
+      return this.#desk.reply(loop.id, message, line);
+    loop.send({
+      kind: PACKET.datagram,
+      peer: peer ?? loop.id,
+      fromPort: PORT.node,
+      toPort: peer === undefined ? PORT.service : PORT.node,
+      end: 0,
+      number: 0,
+      body: Buffer.from(`${line}\n`),
+    });
+  };
+
+  /** @returns a message, or what is wrong with the line */
+  #read(line: string): Message | string {
+    let message: unknown;
+    try {
+      message = parseExact(line);
+    } catch {
+      return "prints a line that is not JSON; logs belong on stderr";
+    }
+    if (!isObject(message) || !isObject(message["body"]))
+      return 'prints a line that is not an object with "src", "dest" and an object as "body"';
+    // A node may pass on the request of a client as it is, so any known name can be the source.
+    for (const field of ["src", "dest"]) {
+      const name = message[field];
+      if (typeof name !== "string") return `prints a message without a name as "${field}"`;
+      if (this.#nodes.has(name) || this.#services.has(name) || CLIENT.test(name)) continue;
+      const known = `n0 to n${this.#nodes.size - 1}, a client, or ${[...this.#services.keys()].join(", ")}`;
+      return `prints a message whose "${field}" is unknown; it must be ${known}`;
+    }
+    return message as unknown as Message;
+  }
+}

@@ -1,0 +1,71 @@
+/** How requests reach a node, and the server of a node that gives `context.serve` its handlers. */
+import { isObject, parseExact } from "../../workloads/json.js";
+import type { Body } from "../../workloads/replies.js";
+import type { Death } from "../runner.js";
+import type { ScriptHost } from "../scripts.js";
+import type { Stage } from "../stage.js";
+
+/** What the clients need of the host of the nodes. */
+export interface ClientHost {
+  readonly stage: Stage;
+  readonly scripts: ScriptHost;
+  /** Counts the starts and stops of each node. */
+  readonly lives: Uint32Array;
+  /** The nodes that have died so far. */
+  readonly crashes: readonly (Death & { readonly node: number; readonly ms: number })[];
+  /** The tick at which the bytes arrive that TCP held when the faults ended. */
+  heldUntil(): number;
+  /** true: nobody reads the stderr of programs. */
+  isQuiet(): boolean;
+  /** Runs `event` of the clients as a turn of a node of the running shard. */
+  turn(node: number): void;
+}
+
+/** A message of Maelstrom's protocol. */
+export interface Message {
+  readonly src: string;
+  readonly dest: string;
+  readonly body: Body;
+}
+
+/** Call it within a turn of its node. */
+export type Deliver = (request: Message) => void;
+
+/** What a server may ask of the clients. */
+export interface Desk {
+  /** Takes a message for a client. @param line what the node printed, if it is a program */
+  reply(node: number, message: Message, line?: string): void;
+  /** Ends the trial. @param what follows "node 3" */
+  mistake(node: number, what: string, line?: string): void;
+}
+
+export type Handlers = Readonly<Record<string, (request: Body) => unknown>>;
+
+export function handlerServer(node: number, handlers: Handlers, desk: Desk): Deliver {
+  return ({ src, dest, body }) => {
+    const type = body["type"] as string;
+    const { msg_id: id, ...request } = body;
+    // The history must not change with the node's state, nor the other way round.
+    const copy = (value: object): Body => parseExact(JSON.stringify(value)) as Body;
+    const reply = (fields: object): void =>
+      desk.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
+    const succeed = (fields: unknown): void => {
+      const own = isObject(fields) && !(Symbol.iterator in fields) ? fields : {};
+      reply({ ...own, type: `${type}_ok` });
+    };
+    // Only an error with one of Maelstrom's codes is a reply. Any other is a bug, and ends the node.
+    const fail = (error: unknown): void => {
+      const { code, message: text } = Object(error) as { code?: unknown; message?: unknown };
+      if (!Number.isInteger(code) || error instanceof DOMException) throw error;
+      reply({ type: "error", code, text });
+    };
+    let result: unknown;
+    try {
+      result = handlers[type]?.(copy(request));
+    } catch (error) {
+      return fail(error);
+    }
+    if (typeof (result as Promise<unknown> | undefined)?.then !== "function") succeed(result);
+    else void Promise.resolve(result).then(succeed, fail);
+  };
+}

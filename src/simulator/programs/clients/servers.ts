@@ -1,0 +1,211 @@
+/** The nodes as the clients see them: which of them serve, their setup (`init` and `topology`), and the requests that wait for them. */
+import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
+import type { NodeBundle } from "../../../protocols/program.js";
+import type { SeededStream } from "../../../shared/seeded.js";
+import { running } from "../../nodes/loop.js";
+import { ownConsole } from "../../nodes/process.js";
+import { ownStdio } from "../../nodes/stdio.js";
+import { timers } from "../../nodes/timers.js";
+import { isObject } from "../../workloads/json.js";
+import { mistakeIn, type Body } from "../../workloads/replies.js";
+import { nameOf, topologyOf } from "../../workloads/topologies.js";
+import { moduleOf } from "../mix.js";
+import { startGo, type Stdin } from "./go-process.js";
+import { SETUP_MS, type Load } from "./protocol.js";
+import { Router } from "./router.js";
+import {
+  handlerServer,
+  type ClientHost,
+  type Deliver,
+  type Desk,
+  type Handlers,
+  type Message,
+} from "./server.js";
+
+/** The client that sends `init` and `topology`. */
+const SETUP_CLIENT = "c0";
+/** Maelstrom starts all programs at about one time, and sends topologies when all have started. Nodes are up after 1 s. */
+const LAUNCH_MS = { from: 1000, spread: 50, topology: 1500 } as const;
+
+/** One life of a node that has called `serve`. */
+interface Server {
+  readonly life: number;
+  deliver: Deliver;
+  isReady: boolean;
+}
+
+interface Sent {
+  readonly node: number;
+  readonly server: Server;
+  readonly request: Message;
+}
+
+/** A request of the setup that has no reply yet. */
+interface Setup {
+  readonly node: number;
+  readonly server: Server;
+  readonly type: string;
+  readonly atMs: number;
+  readonly next: () => void;
+}
+
+export class Servers {
+  /** The nodes from this number on get no requests. */
+  readonly count: number;
+  readonly #host: ClientHost;
+  readonly #desk: Desk;
+  readonly #stream: SeededStream;
+  readonly #names: readonly string[];
+  readonly #topology: Body | undefined;
+  readonly #router: Router;
+  readonly #servers: (Server | undefined)[] = [];
+  readonly #setups = new Map<unknown, Setup>();
+  #setupCount = 0;
+  #waiting: Sent[] = [];
+  #due: Sent | undefined;
+
+  constructor(host: ClientHost, load: Load, desk: Desk, stream: SeededStream) {
+    this.count = load.servers || host.stage.plan.nodes;
+    this.#host = host;
+    this.#desk = desk;
+    this.#stream = stream;
+    this.#names = Array.from({ length: this.count }, (_, node) => nameOf(node));
+    const shape = host.stage.program.declared!.workload!.hasTopology ? load["topology"] : undefined;
+    this.#topology = shape === undefined ? undefined : topologyOf(shape, this.count);
+    this.#router = new Router(this.#names, desk, (below) => stream.below(below));
+    host.scripts.onServe = (given) => this.#serve(given);
+  }
+
+  /** @returns false when the node is down or not ready, so that the request is not sent */
+  send(node: number, src: string, body: Body): boolean {
+    const server = this.#servers[node];
+    if (server?.isReady !== true || !this.#isAlive(node, server)) return false;
+    this.#waiting.push({ node, server, request: { src, dest: nameOf(node), body } });
+    return true;
+  }
+
+  /** Passes the requests on to the nodes of the running shard. Those for a paused node wait. */
+  deliver(): void {
+    if (this.#waiting.length === 0) return;
+    const { stage } = this.#host;
+    const [first, end] = [stage.at(CONTEXT.FIRST), stage.at(CONTEXT.END)];
+    this.#waiting = this.#waiting.filter((sent) => {
+      const { node, server } = sent;
+      if (node < first || node >= end || stage.kernels.isPaused(stage.context, node) === 1)
+        return true;
+      this.#due = sent;
+      if (this.#isAlive(node, server)) this.#host.turn(node);
+      return false;
+    });
+  }
+
+  /** The turn that `deliver` asks for. */
+  passOn(): void {
+    this.#due!.server.deliver(this.#due!.request);
+  }
+
+  /**
+   * A setup may need other nodes, so its time counts from the end of the faults.
+   * @returns true when no setup is open
+   */
+  checkSetup(overdueMs: number, calmMs: number): boolean {
+    for (const [id, { node, server, type, atMs }] of this.#setups) {
+      if (!this.#isAlive(node, server)) this.#setups.delete(id);
+      else if (Math.max(atMs, calmMs) < overdueMs) {
+        const hint = `it must print {"src":"${nameOf(node)}","dest":"${SETUP_CLIENT}","body":{"type":"${type}_ok","in_reply_to":${String(id)}}} and a line break`;
+        this.#desk.mistake(node, `does not reply to ${type} within ${SETUP_MS / 1000} s; ${hint}`);
+      }
+    }
+    return this.#setups.size === 0;
+  }
+
+  /** @returns true for a message to the client of the setup */
+  takesReply(node: number, { dest, body }: Message, line: string): boolean {
+    if (dest !== SETUP_CLIENT) return false;
+    const setup = this.#setups.get(body["in_reply_to"]);
+    if (setup === undefined) {
+      if (!Number.isInteger(body["in_reply_to"]) && String(body["type"]).endsWith("_ok"))
+        this.#desk.mistake(node, `replies without the msg_id of a request as "in_reply_to"`, line);
+      return true;
+    }
+    const wrong =
+      body["type"] === "error" ? `${setup.type} must succeed` : mistakeIn(body, setup.type);
+    this.#setups.delete(body["in_reply_to"]);
+    if (wrong === undefined) setup.next();
+    else this.#desk.mistake(node, `replies wrongly: ${wrong}`, line);
+    return true;
+  }
+
+  #isAlive(node: number, { life }: Server): boolean {
+    return this.#host.lives[node] === life;
+  }
+
+  /** `context.serve` of the running node. */
+  #serve(given: unknown): void {
+    const { id: node } = running();
+    const earlier = this.#servers[node];
+    if (earlier !== undefined && this.#isAlive(node, earlier))
+      throw new Error("serve() can be called only once");
+    if (node >= this.count) return;
+    const server: Server = { life: this.#host.lives[node]!, deliver: () => {}, isReady: false };
+    this.#servers[node] = server;
+    if (!isObject(given)) return this.#launch(node, server, given);
+    const { requests } = this.#host.stage.program.declared!.workload!;
+    const missing = requests.filter((type) => typeof given[type] !== "function");
+    if (missing.length > 0)
+      throw new TypeError(`serve() needs a handler for ${missing.join(" and ")}`);
+    server.deliver = handlerServer(node, given as Handlers, this.#desk);
+    running().onInput(() => this.#offerTopology(node, server, "topology" in given));
+  }
+
+  /** @param program imports a script, or is the path of a Go module in the bundle */
+  #launch(node: number, server: Server, program: unknown): void {
+    if (typeof program !== "function" && typeof program !== "string")
+      throw new TypeError("serve() needs handlers, or a function that imports a program");
+    const { stage } = this.#host;
+    const early: Buffer[] = [];
+    let stdin: Stdin = (line) => void early.push(line);
+    this.#router.listen((line) => stdin(line));
+    const at = (ms: number, call: () => void): unknown =>
+      ms > running().world.nowMs()
+        ? timers.setTimeout(call, ms - running().world.nowMs())
+        : running().onInput(call);
+    at(LAUNCH_MS.from + this.#stream.below(LAUNCH_MS.spread), () => {
+      const bundle = moduleOf(stage.program, stage.seed, node, running().startMs) as NodeBundle;
+      const isQuiet = this.#host.isQuiet();
+      ownStdio().takeLines(this.#router.take);
+      const own =
+        typeof program === "string"
+          ? startGo(bundle, program, isQuiet)
+          : startScript(program as () => unknown, isQuiet);
+      server.deliver = (request) => own(Buffer.from(`${JSON.stringify(request)}\n`));
+      this.#setUp(
+        node,
+        server,
+        { type: "init", node_id: nameOf(node), node_ids: this.#names },
+        () => at(LAUNCH_MS.topology, () => this.#offerTopology(node, server, true)),
+      );
+      stdin = own;
+      early.splice(0).forEach(own);
+    });
+  }
+
+  #offerTopology(node: number, server: Server, isWanted: boolean): void {
+    const [topology, ready] = [this.#topology, () => void (server.isReady = true)];
+    if (topology === undefined || !isWanted) ready();
+    else this.#setUp(node, server, { type: "topology", topology }, ready);
+  }
+
+  #setUp(node: number, server: Server, body: Body & { type: string }, next: () => void): void {
+    const id = ++this.#setupCount;
+    this.#setups.set(id, { node, server, type: body.type, atMs: running().world.nowMs(), next });
+    server.deliver({ src: SETUP_CLIENT, dest: nameOf(node), body: { ...body, msg_id: id } });
+  }
+}
+
+/** @param load imports the program. If that fails, the rejection ends the node */
+function startScript(load: () => unknown, isQuiet: boolean): Stdin {
+  if (isQuiet) Object.assign(ownConsole(), { warn() {}, error() {} });
+  void load();
+  return (line) => ownStdio().feed(line);
+}

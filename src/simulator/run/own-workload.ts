@@ -1,0 +1,130 @@
+/** Bundles a subject together with a workload. The result is an ordinary node, whose definition names the workload. */
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { extname } from "node:path";
+import type { DeclaredWorkload, NodeBundle } from "../../protocols/program.js";
+import { InputError } from "../../shared/errors.js";
+import { FAULT_KINDS } from "../../shared/fault-kinds.js";
+import { isNodeFile } from "../../shared/node-files.js";
+import { pathLabel, readFailure } from "../../shared/text/file.js";
+import { buildGo, GO_BUILD_LINE, isGoPackage } from "../compile/go-build.js";
+import { bundleNode } from "../compile/node-bundle.js";
+import type { NodeDefinition } from "../nodes/definition.js";
+import { GO_MODULES, HOST_MODULE } from "../programs/interface.js";
+import { isPath, isScript } from "../scenario/load.js";
+import { workloadOf } from "../workloads/all.js";
+import { ANSWERS_IN_THE_END, FOLLOWS_PROTOCOL, timesOf } from "../workloads/verdict.js";
+
+/** What `--workload` and `--arg` ask for. */
+export interface WorkloadChoice {
+  /** A built-in workload, or the file of one. */
+  readonly name: string;
+  /** The arguments of a Maelstrom program. */
+  readonly args?: readonly string[] | undefined;
+  /** true: the log has the program's stderr. */
+  readonly logs?: boolean | undefined;
+}
+
+/** Maelstrom's programs never restart, and its network delivers a message at most once. So a hunt tries only these. */
+const PROGRAM_FAULTS: readonly string[] = ["partition", "partial", "cut", "pause", "slow", "loss"];
+/** Maelstrom's number of nodes. With this `within`, most faults of a hunt fall into the load. */
+const PROGRAM = { nodes: 5, within: 30 } as const;
+const GO_PATH = "/program.wasm";
+const KEY_LENGTH = 32;
+/** The first bytes of executables of Linux, macOS and Windows. */
+const NATIVE = /^(\x7fELF|\xcf\xfa\xed\xfe|\xca\xfe\xba\xbe|MZ)/;
+
+const isFile = (name: string): boolean => isPath(name) || isScript(name);
+
+/** @throws InputError for a file that cannot run under a workload */
+export async function bundleWithWorkload(
+  file: string,
+  choice: WorkloadChoice,
+): Promise<NodeBundle> {
+  const { name, args = [] } = choice;
+  if (!isFile(name)) workloadOf(name, "--workload");
+  else if (!existsSync(name)) throw new InputError(`--workload ${pathLabel(name)} does not exist`);
+  const text = JSON.stringify;
+  const argv = args.length > 0 && { argv: args };
+  const excludedFaults = FAULT_KINDS.filter((kind) => !PROGRAM_FAULTS.includes(kind));
+  const definition = (start: string): string =>
+    `{ ...${text({ ...PROGRAM, excludedFaults, ...argv })}, start: ({ serve }) => serve(${start}) }`;
+  /** @param subject an expression for the definition */
+  const entry = (subject: string, specifierOf: (path: string) => string): string =>
+    isFile(name)
+      ? `import * as own from ${specifierOf(name)}; __loaded({ ...${subject}, workload: own.default ?? null });`
+      : `__loaded({ ...${subject}, workload: ${text(name)} });`;
+  if (isNodeFile(file)) {
+    const subject = `{ ...all.default, ...${text(argv)} }`;
+    return bundleNode(file, (of) => `import * as all from ${of(file)}; ${entry(subject, of)}`);
+  }
+  const module = await goModuleOf(file);
+  if (module === undefined)
+    return bundleNode(file, (of) => entry(definition(`() => import(${of(file)})`), of));
+  const subject = definition(text(GO_PATH));
+  // A project in Go has no esbuild, and needs none for a built-in workload.
+  const bundle = isFile(name)
+    ? await bundleNode(name, (of) => entry(subject, of))
+    : { code: entry(subject, String), files: {} };
+  const key = createHash("sha256").update(bundle.code).update(module).digest("hex");
+  const files = { ...bundle.files, [GO_PATH]: module.toString("base64") };
+  return { ...bundle, key: key.slice(0, KEY_LENGTH), files };
+}
+
+export const flagsOf = ({ name, args = [] }: WorkloadChoice): string[] => [
+  "--workload",
+  name,
+  ...args.map((each) => `--arg=${each}`),
+];
+
+/** @returns undefined for a script @throws InputError for a program in any other language */
+async function goModuleOf(file: string): Promise<Buffer | undefined> {
+  const label = pathLabel(file);
+  let bytes: Buffer<ArrayBuffer>;
+  try {
+    if (isGoPackage(file)) bytes = await buildGo(file);
+    else if (statSync(file).isFile()) bytes = readFileSync(file);
+    else
+      throw new InputError(
+        `${label} has no Go files; name the program's file, or its main package`,
+      );
+  } catch (error) {
+    throw error instanceof InputError ? error : readFailure(error, label);
+  }
+  const head = bytes.toString("latin1", 0, 200);
+  if (isScript(file) || (extname(file) === "" && /^#!.*\bnode\b/.test(head))) return undefined;
+  if (head.startsWith("!<arch>")) throw new InputError(`${label} is not a main package`);
+  if (head.startsWith("\0asm") && WebAssembly.validate(bytes)) {
+    const from = WebAssembly.Module.imports(new WebAssembly.Module(bytes)).map(
+      (each) => each.module,
+    );
+    if (from.some((each) => GO_MODULES.includes(each)) && !from.includes(HOST_MODULE)) return bytes;
+    throw new InputError(`${label}: with a workload, a module must be built with ${GO_BUILD_LINE}`);
+  }
+  if (NATIVE.test(head) && bytes.includes("\xff Go buildinf:", 0, "latin1")) {
+    throw new InputError(
+      `${label} is a native Go binary, which cannot be simulated; name the folder of its main package, or a module built there with ${GO_BUILD_LINE}`,
+    );
+  }
+  throw new InputError(
+    `${label} cannot be simulated: a workload runs programs in JavaScript, TypeScript and Go, and NAME.node.ts`,
+  );
+}
+
+/** The workload of a definition, without its functions. */
+export function declaredWorkload(given: NodeDefinition["workload"]): DeclaredWorkload {
+  const workload = workloadOf(given);
+  const { always, eventually, final, replies, hasTopology = false } = workload;
+  const times = Object.entries(timesOf(workload)).map(([name, { meaning }]) => [name, meaning]);
+  return {
+    name: typeof given === "string" ? given : "own",
+    laws: [
+      ...Object.keys({ ...always, ...eventually }),
+      ...(final ? [ANSWERS_IN_THE_END] : []),
+      FOLLOWS_PROTOCOL,
+    ],
+    requests: Object.keys(replies),
+    times: Object.fromEntries(times) as DeclaredWorkload["times"],
+    hasTopology,
+  };
+}

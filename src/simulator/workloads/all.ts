@@ -1,0 +1,85 @@
+/** The built-in workloads by name, and the check of a user's own. */
+import { checkChoice, shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import { gCounter, pnCounter } from "./counters.js";
+import { echo } from "./echo.js";
+import { isObject } from "./json.js";
+import { linKv } from "./lin-kv.js";
+import { broadcast, gSet } from "./sets.js";
+import { uniqueIds } from "./unique-ids.js";
+import { FIELD_TYPES, type Workload } from "./workload.js";
+
+const WORKLOADS: Readonly<Record<string, Workload>> = {
+  broadcast,
+  "g-set": gSet,
+  "g-counter": gCounter,
+  "pn-counter": pnCounter,
+  "lin-kv": linKv,
+  echo,
+  "unique-ids": uniqueIds,
+};
+/** Maelstrom has these too. */
+const LEFT_OUT = ["kafka", "txn-list-append", "txn-rw-register"];
+
+/** @throws InputError for an unknown name, and for an object that is no workload */
+export function workloadOf(given: unknown, field = "workload"): Workload {
+  if (typeof given !== "string") return checked(given);
+  const names = Object.keys(WORKLOADS);
+  if (!LEFT_OUT.includes(given)) return WORKLOADS[checkChoice(field, given, names)]!;
+  throw new InputError(`hearsay lacks Maelstrom's workload ${given}; it has ${names.join(", ")}`);
+}
+
+type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
+
+const isFunction = (value: unknown): boolean => typeof value === "function";
+const each = (value: unknown, fits: Rule[1]): boolean =>
+  isObject(value) && Object.values(value).every(fits);
+const CHECKERS: Rule = [
+  'an object such as { "no id comes twice": (history) => … }',
+  (laws) => each(laws, isFunction),
+];
+
+const RULES: Readonly<Record<keyof Workload, Rule>> = {
+  replies: [
+    `an object such as { read: { value: "integer" } }, with the types ${FIELD_TYPES.join(", ")}`,
+    (replies) =>
+      each(replies, (fields) => each(fields, (type) => FIELD_TYPES.some((one) => one === type))),
+  ],
+  generator: ["a function", isFunction],
+  final: ['a request such as { type: "read" }', (body) => isObject(body) && "type" in body],
+  always: CHECKERS,
+  eventually: CHECKERS,
+  times: [
+    "an object such as { stable: { meaning, samples } }, with names of small letters",
+    (times) =>
+      each(
+        times,
+        (time) =>
+          isObject(time) && typeof time["meaning"] === "string" && isFunction(time["samples"]),
+      ) && Object.keys(times as object).every((name) => /^(?!answer$)[a-z]+$/.test(name)),
+  ],
+  hasTopology: ["true or false", (value) => typeof value === "boolean"],
+  clientsPerNode: [
+    "a whole number from 1",
+    (count) => Number.isInteger(count) && Number(count) > 0,
+  ],
+};
+
+function checked(given: unknown): Workload {
+  if (!isObject(given)) {
+    throw new InputError(
+      `a workload must be an object such as { replies, generator, always }, got ${shown(given)}`,
+    );
+  }
+  const keys = Object.keys(RULES) as (keyof Workload)[];
+  for (const key of Object.keys(given)) checkChoice("a key of the workload", key, keys);
+  for (const key of keys) {
+    const [expected, fits] = RULES[key];
+    const isOmitted = given[key] === undefined && key !== "replies" && key !== "generator";
+    if (!isOmitted && !fits(given[key]))
+      throw new InputError(`${key} of the workload must be ${expected}`);
+  }
+  const workload = given as unknown as Workload;
+  if (Object.keys({ ...workload.always, ...workload.eventually }).length > 0) return workload;
+  throw new InputError("a workload needs a checker in always or eventually");
+}

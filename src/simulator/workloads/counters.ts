@@ -1,0 +1,48 @@
+/** `g-counter` and `pn-counter`: clients add to a counter, and read it. Only the final reads are judged, as in Maelstrom. */
+import { sum } from "../../shared/statistics/sum.js";
+import type { Operation, Violation, Workload } from "./workload.js";
+
+/** Maelstrom draws deltas from -5 to 4, and its g-counter skips the negative ones. */
+const DELTAS = { least: -5, count: 10 } as const;
+
+export const pnCounter = counter(DELTAS.least);
+export const gCounter = counter(0);
+
+function counter(least: number): Workload {
+  return {
+    replies: { add: {}, read: { value: "integer" } },
+    generator:
+      ({ random }) =>
+      () => {
+        for (;;) {
+          if (random(2) === 0) return { type: "read" };
+          const delta = DELTAS.least + random(DELTAS.count);
+          if (delta >= least) return { type: "add", delta };
+        }
+      },
+    final: { type: "read" },
+    eventually: { "final reads are the sum of the additions": wrongSum },
+  };
+}
+
+function wrongSum(history: readonly Operation[]): Violation | undefined {
+  const deltas = (outcome: Operation["outcome"]): number[] =>
+    history.flatMap((op) =>
+      op.request.type === "add" && op.outcome === outcome ? (op.request["delta"] as number) : [],
+    );
+  const [certain, unknown] = [deltas("ok"), deltas("unknown")];
+  const sums = new Set([sum(certain)]);
+  for (const delta of unknown) for (const each of Array.from(sums)) sums.add(each + delta);
+  const read = history.find(
+    (op) => op.isFinal && op.outcome === "ok" && !sums.has(op.reply!["value"] as number),
+  );
+  if (read === undefined) return undefined;
+  const doubt =
+    unknown.length === 0
+      ? ""
+      : `, and no choice among the ${unknown.length} with an unknown outcome makes up the difference`;
+  return {
+    message: `node ${read.node} reads ${String(read.reply!["value"])} in the end, but the ${certain.length} acknowledged additions sum to ${sum(certain)}${doubt}`,
+    proof: [read],
+  };
+}

@@ -1,0 +1,19 @@
+/** `echo`: a node returns what it is sent. */
+import { canonical } from "./json.js";
+import type { Workload } from "./workload.js";
+
+export const echo: Workload = {
+  replies: { echo: { echo: "any" } },
+  generator:
+    ({ random }) =>
+    () => ({ type: "echo", echo: `Please echo ${random(128)}` }),
+  always: {
+    "the reply is the request": (history) => {
+      const wrong = history.find(
+        ({ outcome, request, reply }) =>
+          outcome === "ok" && canonical(reply!["echo"]) !== canonical(request["echo"]),
+      );
+      return wrong && { message: `node ${wrong.node} echoes something else`, proof: [wrong] };
+    },
+  },
+};

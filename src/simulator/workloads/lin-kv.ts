@@ -1,0 +1,69 @@
+/** `lin-kv`: reads, writes and compare-and-sets of a store whose history must be linearizable. Keys are independent. */
+import { canonical } from "./json.js";
+import { ABSENT, findAnomaly, type Access } from "./linearizable.js";
+import { ERROR } from "./replies.js";
+import type { Operation, Violation, Workload } from "./workload.js";
+
+/** Few values make a compare-and-set succeed often (Jepsen's linearizable-register has the same). */
+const VALUES = 5;
+/** The search is exponential in the operations of a key whose outcome is unknown, so clients move on to a new key. */
+const OPERATIONS_PER_KEY = 100;
+/** Steps of the search for all keys together: about 3 s. */
+const STEPS_MAX = 2e6;
+/** Each operation adds this many, so that a long history is not undecided only for its length. */
+const STEPS_PER_OPERATION = 4;
+
+export const linKv: Workload = {
+  replies: { read: { value: "any" }, write: {}, cas: {} },
+  clientsPerNode: 2,
+  generator({ clients, random }) {
+    let count = 0;
+    return (client) => {
+      const key = Math.floor(count++ / OPERATIONS_PER_KEY);
+      // Half of the clients only read, so reads go on while writes wait for their timeout.
+      const isReader = clients === 1 ? random(2) === 0 : client < clients >> 1;
+      if (isReader) return { type: "read", key };
+      return random(3) === 0
+        ? { type: "write", key, value: random(VALUES) }
+        : { type: "cas", key, from: random(VALUES), to: random(VALUES) };
+    };
+  },
+  always: { "each key is linearizable": (history) => checkKeys(history) },
+};
+
+export function checkKeys(
+  history: readonly Operation[],
+  steps = STEPS_MAX + STEPS_PER_OPERATION * history.length,
+): Violation | undefined {
+  const budget = { steps };
+  let undecided: Violation | undefined;
+  for (const [key, operations] of Map.groupBy(history, ({ request }) => request["key"])) {
+    // One hard key must leave steps for the others.
+    const share = { steps: Math.ceil(budget.steps / 2) };
+    budget.steps -= share.steps;
+    const found = findAnomaly(operations.flatMap(accessOf), share);
+    budget.steps += Math.max(0, share.steps);
+    const name = `key ${canonical(key)}`;
+    if (Array.isArray(found)) {
+      const message = `no order of the operations on ${name} explains the last of these`;
+      return { message, proof: found.map(({ operation }) => operation) };
+    }
+    if (found === undefined) continue;
+    const message = `the search for an order of the operations on ${name} got too long; lower the rate, or the number of clients`;
+    undecided ??= { message, proof: [], isUndecided: true };
+  }
+  return undecided;
+}
+
+function accessOf(operation: Operation): (Access & { operation: Operation })[] {
+  const { request, reply, outcome, start } = operation;
+  const span = { operation, start, end: outcome === "unknown" ? Infinity : operation.end };
+  if (request.type === "read") {
+    if (outcome === "ok") return [{ ...span, needs: canonical(reply!["value"]) }];
+    return reply?.["code"] === ERROR.keyDoesNotExist ? [{ ...span, needs: ABSENT }] : [];
+  }
+  if (outcome === "failed") return [];
+  return request.type === "write"
+    ? [{ ...span, sets: canonical(request["value"]) }]
+    : [{ ...span, needs: canonical(request["from"]), sets: canonical(request["to"]) }];
+}

@@ -1,0 +1,113 @@
+/**
+ * Linearizability of one register: the search of Wing and Gong (Testing and Verifying Concurrent Objects, 1993), with
+ * Lowe's cache of the states that it has seen (Testing for Linearizability, 2017).
+ */
+
+/** A read `needs` a value, a write `sets` one, and a compare-and-set does both. */
+export interface Access {
+  readonly start: number;
+  /** Infinity when the outcome is unknown: it may take effect at any later time, or never. */
+  readonly end: number;
+  readonly needs?: string;
+  readonly sets?: string;
+}
+
+/** The value of a register that was never written. */
+export const ABSENT = "null";
+/** In place of a value: the register may hold any. No JSON text is empty. */
+const ANY = "";
+
+interface Budget {
+  steps: number;
+}
+
+/**
+ * @param history in the order of the starts
+ * @param budget is reduced by the steps that were taken
+ * @returns undefined if it is linearizable; otherwise a few accesses, the last of which no order explains
+ */
+export function findAnomaly<T extends Access>(
+  history: readonly T[],
+  budget: Budget,
+): T[] | "undecided" | undefined {
+  const stuck = search(history, ABSENT, budget);
+  return typeof stuck === "object" ? proofOf(history, stuck, budget) : stuck;
+}
+
+/** @returns the latest access that no order gets past; undefined when an order has all */
+function search<T extends Access>(
+  history: readonly T[],
+  initial: string,
+  budget: Budget,
+): T | "undecided" | undefined {
+  const entries = history.map((access, index) => ({ access, bit: 1n << BigInt(index) }));
+  const certain = entries.filter(({ access }) => access.end < Infinity);
+  const unknown = entries.filter(({ access }) => access.end === Infinity);
+  /** For each set of certain accesses and value: the sets of unknown accesses with which it was reached. */
+  const seen = new Map<string, bigint[]>();
+  let stuck: T | undefined;
+
+  const completes = (open: typeof certain, done: bigint, used: bigint, value: string): boolean => {
+    if (open.length === 0) return true;
+    const key = `${done.toString(32)} ${value}`;
+    const earlier = seen.get(key) ?? [];
+    budget.steps -= 1 + (earlier.length >> 4);
+    // With fewer unknown accesses used up, all is possible that is possible now.
+    if (budget.steps < 0 || earlier.some((other) => (other & used) === other)) return false;
+    earlier.push(used);
+    seen.set(key, earlier);
+    const first = open.reduce((a, b) => (b.access.end < a.access.end ? b : a)).access;
+    if (stuck === undefined || first.end > stuck.end) stuck = first;
+    const fits = ({ access: { start, needs = value } }: (typeof entries)[number]): boolean =>
+      start <= first.end && (needs === value || value === ANY);
+    const next = open.filter(fits);
+    // A read that fits changes nothing, so no order is lost by taking it at once.
+    const read = value === ANY ? undefined : next.find(({ access }) => access.sets === undefined);
+    for (const entry of read === undefined ? next : [read]) {
+      const rest = open.filter((other) => other !== entry);
+      const { needs, sets = needs! } = entry.access;
+      if (completes(rest, done | entry.bit, used, sets)) return true;
+    }
+    if (read !== undefined) return false;
+    // Of equal unknown accesses that have all started, any serves as well as another.
+    const tried = new Set([value]);
+    // An unknown write can stand in for a compare-and-set, but not the other way round, so both are tried.
+    for (const entry of unknown) {
+      const { needs, sets } = entry.access;
+      const kind = needs === undefined ? sets! : `${needs} ${sets}`;
+      if ((used & entry.bit) !== 0n || !fits(entry) || tried.has(kind)) continue;
+      tried.add(kind);
+      if (completes(open, done, used | entry.bit, sets!)) return true;
+    }
+    return false;
+  };
+
+  if (completes(certain, 0n, 0n, initial)) return undefined;
+  return budget.steps < 0 ? "undecided" : stuck;
+}
+
+/**
+ * Each step only allows more orders, so what is left is still a proof: accesses at the edges of a window become optional,
+ * the value before the window is open, and reads are left out.
+ */
+function proofOf<T extends Access>(history: readonly T[], last: T, budget: Budget): T[] {
+  const isInside = ({ start, end }: Access, from: number): boolean =>
+    start >= from && end <= last.end;
+  const fails = (accesses: readonly T[], from: number): boolean => {
+    const window = accesses.flatMap((access): Access[] => {
+      if (isInside(access, from)) return [access];
+      const mayAct = access.sets !== undefined && access.end >= from && access.start <= last.end;
+      return mayAct ? [{ ...access, end: Infinity }] : [];
+    });
+    return typeof search(window, from === -Infinity ? ABSENT : ANY, budget) === "object";
+  };
+  const starts = history.map(({ start }) => start).filter((start) => start <= last.start);
+  const from = starts.findLast((start) => fails(history, start)) ?? -Infinity;
+  let kept = history;
+  for (const read of history) {
+    if (read === last || read.sets !== undefined || !isInside(read, from)) continue;
+    const fewer = kept.filter((other) => other !== read);
+    if (fails(fewer, from)) kept = fewer;
+  }
+  return [...kept.filter((access) => access !== last && isInside(access, from)), last];
+}

@@ -1,0 +1,59 @@
+/** Replies in Maelstrom's protocol (its doc/protocol.md): their shapes, their outcomes, and operations as text. */
+import type { Operation, Workload } from "./workload.js";
+
+export type Body = Readonly<Record<string, unknown>>;
+
+export const ERROR = {
+  notSupported: 10,
+  keyDoesNotExist: 20,
+  preconditionFailed: 22,
+} as const;
+/** The codes after which an operation has certainly had no effect. After any other it may have. */
+const DEFINITE = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
+
+const TYPES = {
+  any: ["a value", (value: unknown) => value !== undefined],
+  integer: ["an integer", Number.isInteger],
+  array: ["an array", Array.isArray],
+} as const;
+
+/** @returns what is wrong with a reply to a request of this type */
+export function mistakeIn(
+  reply: Body,
+  type: string,
+  fields: Workload["replies"][string] = {},
+): string | undefined {
+  if (reply["type"] === "error")
+    return Number.isInteger(reply["code"]) ? undefined : 'an error needs an integer as "code"';
+  if (reply["type"] !== `${type}_ok`) return `the reply to ${type} must have the type "${type}_ok"`;
+  for (const [name, kind] of Object.entries(fields)) {
+    const [words, fits] = TYPES[kind];
+    if (!fits(reply[name])) return `${type}_ok needs ${words} as "${name}"`;
+  }
+  return undefined;
+}
+
+export function outcomeOf(reply: Body): Operation["outcome"] {
+  if (reply["type"] !== "error") return "ok";
+  return DEFINITE.has(reply["code"]) ? "failed" : "unknown";
+}
+
+/** A read of a large set would fill the screen. */
+const CHARS_MAX = 120;
+
+export const shortened = (text: string, most = CHARS_MAX): string =>
+  text.length > most ? `${text.slice(0, most)}…` : text;
+
+export const secondsText = (ms: number): string => `${Number((ms / 1000).toFixed(6))} s`;
+
+/** `2.5 s to 2.6 s, node 1: read key=0 → ok value=3` */
+export function operationText({ node, request, start, end, outcome, reply }: Operation): string {
+  const fields = (body: Body): string =>
+    Object.entries(body)
+      .filter(([name]) => !["type", "msg_id", "in_reply_to"].includes(name))
+      .map(([name, value]) => ` ${name}=${shortened(JSON.stringify(value), CHARS_MAX / 3)}`)
+      .join("");
+  const span = [...new Set([start, end])].map(secondsText).join(" to ");
+  const result = reply === undefined ? ", no reply" : shortened(fields(reply));
+  return `${span}, node ${node}: ${request.type}${fields(request)} → ${outcome}${result}`;
+}

@@ -1,0 +1,82 @@
+/** The key-value stores that Maelstrom programs can call (its doc/services.md). They never fail. */
+import { canonical } from "./json.js";
+import { ERROR, type Body } from "./replies.js";
+
+/** @param client the name of the sender */
+export type Service = (client: string, request: Body) => Body;
+type Random = (below: number) => number;
+
+/** `seq-kv` serves any of this many last states, as the original does. */
+const OLD_STATES = 32;
+
+export const SERVICES: Readonly<Record<string, (random: Random) => Service>> = {
+  "lin-kv": () => sequential(1, () => 0),
+  "seq-kv": (random) => sequential(OLD_STATES, random),
+  "lww-kv": lastWriteWins,
+};
+
+interface Version {
+  readonly stamp: number;
+  readonly value: unknown;
+}
+
+const error = (code: number, text: string): Body => ({ type: "error", code, text });
+
+/** The reply of a key that has this version, and the key's new value if the request writes. */
+function apply(held: Version | undefined, request: Body): { reply: Body; written?: unknown } {
+  const { type, value = null, from, to = null, create_if_not_exists: creates } = request;
+  if (type === "write") return { reply: { type: "write_ok" }, written: value };
+  if (type !== "read" && type !== "cas")
+    return { reply: error(ERROR.notSupported, "the type must be read, write or cas") };
+  if (held === undefined && !(type === "cas" && creates === true))
+    return { reply: error(ERROR.keyDoesNotExist, "key does not exist") };
+  if (type === "read") return { reply: { type: "read_ok", value: held!.value } };
+  if (held === undefined || canonical(held.value) === canonical(from))
+    return { reply: { type: "cas_ok" }, written: to };
+  const text = `current value ${canonical(held.value)} is not ${canonical(from)}`;
+  return { reply: error(ERROR.preconditionFailed, text) };
+}
+
+/**
+ * A request that changes nothing is served from any of the last states that is not older than its client's last one.
+ * Any other request acts on the newest state. With one state, the store is linearizable.
+ */
+function sequential(states: number, random: Random): Service {
+  const keys = new Map<string, Version[]>();
+  const seen = new Map<string, number>();
+  let newest = 0;
+  return (client, request) => {
+    const key = canonical(request["key"]);
+    const versions = keys.get(key) ?? [];
+    const oldest = Math.max(seen.get(client) ?? 0, newest - states + 1);
+    const chosen = oldest + random(newest - oldest + 1);
+    const held = versions.findLast(({ stamp }) => stamp <= chosen);
+    const { reply, written } = apply(held, request);
+    if (written === undefined || (held && canonical(written) === canonical(held.value))) {
+      seen.set(client, chosen);
+      return reply;
+    }
+    const last = versions.at(-1);
+    const now = apply(last, request);
+    seen.set(client, ++newest);
+    if (now.written !== undefined)
+      keys.set(key, [...versions.slice(-states), { stamp: newest, value: now.written }]);
+    return now.reply;
+  };
+}
+
+/** Two replicas with Lamport clocks. Each request goes to either, and sometimes one first takes over the other's newer values. */
+function lastWriteWins(random: Random): Service {
+  const replicas = [0, 1].map(() => ({ clock: 0, keys: new Map<string, Version>() }));
+  return (_, request) => {
+    const key = canonical(request["key"]);
+    const [from, to] = [replicas[random(2)]!, replicas[random(2)]!];
+    to.clock = Math.max(to.clock, from.clock);
+    for (const [name, version] of from.keys)
+      if (version.stamp >= (to.keys.get(name)?.stamp ?? 0)) to.keys.set(name, version);
+    const replica = replicas[random(2)]!;
+    const { reply, written } = apply(replica.keys.get(key), request);
+    if (written !== undefined) replica.keys.set(key, { stamp: replica.clock++, value: written });
+    return reply;
+  };
+}

@@ -1,0 +1,21 @@
+/** `unique-ids`: nodes generate ids, which may be any JSON values. */
+import { canonical } from "./json.js";
+import type { Operation, Workload } from "./workload.js";
+
+export const uniqueIds: Workload = {
+  replies: { generate: { id: "any" } },
+  generator: () => () => ({ type: "generate" }),
+  always: {
+    "no id comes twice": (history) => {
+      const firsts = new Map<string, Operation>();
+      for (const op of history) {
+        if (op.outcome !== "ok") continue;
+        const id = canonical(op.reply!["id"]);
+        const first = firsts.get(id);
+        if (first !== undefined) return { message: `the id ${id} comes twice`, proof: [first, op] };
+        firsts.set(id, op);
+      }
+      return undefined;
+    },
+  },
+};

@@ -1,0 +1,94 @@
+/** Judges the history of a trial, and measures it. */
+import { quantile } from "../../shared/statistics/quantile.js";
+import type { Operation, Violation, Workload, WorkloadTime } from "./workload.js";
+
+/** The laws that every workload has, beside its own. */
+export const FOLLOWS_PROTOCOL = "nodes follow the protocol";
+export const ANSWERS_IN_THE_END = "every node answers in the end";
+
+export interface Finding extends Violation {
+  readonly law: string;
+}
+
+/**
+ * @param isHealed false when a fault has no end. Then a law of liveness that does not hold may still come true
+ * @returns the first law that is broken, or else the first that is undecided
+ */
+export function judge(
+  { always = {}, eventually = {}, final }: Workload,
+  history: readonly Operation[],
+  isHealed: boolean,
+): Finding | undefined {
+  const liveness = { ...eventually, ...(final && { [ANSWERS_IN_THE_END]: unanswered }) };
+  const findings = Object.entries({ ...always, ...liveness }).flatMap(([law, check]): Finding[] => {
+    const found = check(history);
+    if (found === undefined) return [];
+    if (typeof found?.message !== "string" || !Array.isArray(found.proof))
+      throw new TypeError(`the checker "${law}" must return nothing, or { message, proof }`);
+    if (isHealed || law in always) return [{ ...found, law }];
+    const message = `${found.message}, but a fault has no end`;
+    return [{ ...found, law, message, isUndecided: true }];
+  });
+  return findings.find(({ isUndecided }) => !isUndecided) ?? findings[0];
+}
+
+function unanswered(history: readonly Operation[]): Violation | undefined {
+  const last = history.find(({ isFinal, outcome }) => isFinal && outcome !== "ok");
+  return last && { message: `the final request to node ${last.node} fails`, proof: [last] };
+}
+
+/** A request that times out counts with its timeout. Otherwise a node that gives up would look fast. */
+const ANSWER: WorkloadTime = {
+  meaning: "until a client has its answer",
+  samples: (history) =>
+    history.flatMap(({ start, end, outcome, reply }) =>
+      outcome === "failed" && reply === undefined ? [] : { at: start, ms: end - start },
+    ),
+};
+
+export const timesOf = ({ times }: Workload): Record<string, WorkloadTime> => ({
+  ...times,
+  answer: ANSWER,
+});
+
+/** The endings of the measures of a time. */
+export const QUANTILES = { P50: 0.5, P95: 0.95, P99: 0.99, Max: 1 } as const;
+/** A point of a curve describes the operations that start in this time. */
+export const CURVE_MS = 1000;
+
+export interface Measured {
+  readonly metrics: Readonly<Record<string, number | null>>;
+  /** For some measures, their value in each CURVE_MS of the trial. NaN where nothing happened. */
+  readonly curves: Readonly<Record<string, readonly number[]>>;
+}
+
+export function measure(workload: Workload, history: readonly Operation[]): Measured {
+  const availability = (some: readonly Operation[]): number =>
+    some.filter(({ outcome }) => outcome === "ok").length / some.length;
+  const metrics: Record<string, number | null> = {
+    operations: history.length,
+    availability: history.length === 0 ? null : availability(history),
+  };
+  const curves: Record<string, number[]> = {};
+  for (const [name, time] of Object.entries(timesOf(workload))) {
+    const samples = time.samples(history);
+    const sorted = Float64Array.from(samples, ({ ms }) => ms).sort();
+    for (const [ending, share] of Object.entries(QUANTILES))
+      metrics[`${name}Ms${ending}`] = sorted.length === 0 ? null : quantile(sorted, share);
+    curves[`${name}MsMax`] = curveOf(
+      Map.groupBy(samples, ({ at }) => Math.floor(at / CURVE_MS)),
+      (some) => some.reduce((most, { ms }) => Math.max(most, ms), 0),
+    );
+  }
+  curves["availability"] = curveOf(
+    Map.groupBy(history, ({ start }) => Math.floor(start / CURVE_MS)),
+    availability,
+  );
+  return { metrics, curves };
+}
+
+function curveOf<T>(groups: Map<number, T[]>, valueOf: (group: T[]) => number): number[] {
+  return Array.from({ length: Math.max(-1, ...groups.keys()) + 1 }, (_, at) =>
+    groups.has(at) ? valueOf(groups.get(at)!) : NaN,
+  );
+}

@@ -1,0 +1,64 @@
+// Small Maelstrom programs, right and wrong. The first argument chooses one.
+import { createInterface } from "node:readline";
+
+const [, , chosen] = process.argv;
+let [self, peers, count] = ["", [], 0];
+const values = new Set();
+const waiting = new Map();
+const send = (dest, body) => console.log(JSON.stringify({ src: self, dest, body }));
+const ask = (dest, body) =>
+  new Promise((resolve) => {
+    waiting.set(++count, resolve);
+    send(dest, { ...body, msg_id: count });
+  });
+
+const counter = (isSynced) => ({
+  async add({ delta }) {
+    for (;;) {
+      const { value = 0 } = await ask("seq-kv", { type: "read", key: "sum" });
+      const change = { key: "sum", from: value, to: value + delta, create_if_not_exists: true };
+      if ((await ask("seq-kv", { type: "cas", ...change })).type === "cas_ok") return;
+    }
+  },
+  async read() {
+    if (isSynced) await ask("seq-kv", { type: "write", key: self, value: count });
+    return { value: (await ask("seq-kv", { type: "read", key: "sum" })).value ?? 0 };
+  },
+});
+
+const PROGRAMS = {
+  echo: { echo: ({ echo }) => ({ echo }) },
+  // It never repeats a message, so a partition loses values.
+  "send-once": {
+    broadcast({ message }) {
+      values.add(message);
+      for (const peer of peers) send(peer, { type: "gossip", message });
+    },
+    gossip: ({ message }) => void values.add(message),
+    read: () => ({ messages: [...values] }),
+  },
+  // Right, unless the node restarts.
+  counted: { generate: () => ({ id: [self, count++] }) },
+  snowflake: { generate: () => ({ id: JSON.rawJSON(`${2n ** 62n + BigInt(16 * count++ + Number(self.slice(1)))}`) }) },
+  synced: counter(true),
+  unsynced: counter(false),
+  proxy: Object.fromEntries(["read", "write", "cas"].map((type) => [type, (body) => ask(process.argv[3], body)])),
+  refuses: { echo: () => ({ type: "error", code: 11 }) },
+  chatty: { echo: () => console.log("got an echo") },
+  lost: { echo: () => send("n9", { type: "hello" }) },
+  shapeless: { echo: () => ({ text: "echo" }) },
+  unlinked: { echo: ({ echo }) => ({ echo, in_reply_to: undefined }) },
+  silent: { init: () => new Promise(() => {}) },
+  dies: { echo: () => JSON.parse("{") },
+};
+
+createInterface({ input: process.stdin }).on("line", async (line) => {
+  const { src, body } = JSON.parse(line);
+  console.error("received", body.type);
+  if (body.in_reply_to !== undefined) return waiting.get(body.in_reply_to)(body);
+  if (body.type === "init") [self, peers] = [body.node_id, body.node_ids.filter((name) => name !== body.node_id)];
+  const fields = await PROGRAMS[chosen][body.type]?.(body);
+  const { in_reply_to: _, ...passedOn } = chosen === "proxy" ? (fields ?? {}) : {};
+  const reply = { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...(chosen === "proxy" ? passedOn : fields) };
+  if (body.msg_id !== undefined) send(src, reply);
+});

@@ -1,0 +1,239 @@
+/** Workloads through the command line: each kind of subject, planted bugs, mistakes in the protocol, and the report. */
+import { execFileSync, spawnSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import type { HuntResult } from "../../src/records/hunt/record.js";
+import type { RunRecord } from "../../src/records/run/record.js";
+import { isolatedEnv } from "../../src/shared/git-env.js";
+import { words } from "../cli/examples.js";
+import { hearsayHere } from "../cli/in-process.js";
+import { recordOf, valuesOf } from "../nodes/project.js";
+import { isFull, sample } from "../sample.js";
+
+const folder = mkdtempSync(join(tmpdir(), "hearsay-workloads-"));
+cpSync(join(import.meta.dirname, "programs"), folder, { recursive: true });
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const hearsay = (line: string) => hearsayHere(words(line), folder);
+const small = (program: string, workload: string): string =>
+  `small.mjs --workload ${workload} --arg ${program}`;
+const first = (record: RunRecord, name: string) => valuesOf(record, name)[0]!;
+
+async function hunt(line: string): Promise<HuntResult> {
+  const { stdout, stderr } = await hearsay(`hunt ${line} --seed 1 --json --no-report`);
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout) as HuntResult;
+}
+
+await hearsay("new node gossip --from broadcast");
+
+describe("run", () => {
+  it("measures a broadcast as its topology and latency demand", async () => {
+    const line = `${small("send-once", "broadcast")} --rate 500 --time-limit 2 --latency 100 --trials 1`;
+    const record = await recordOf(folder, line);
+    expect(Math.abs(first(record, "operations") - 1005)).toBeLessThan(60);
+    // Half of the operations send to the four other nodes.
+    expect(first(record, "messagesPerOperation")).toBeCloseTo(2, 0);
+    expect(first(record, "stableMsMax")).toBe(99);
+    expect(first(record, "stableMsP50")).toBeGreaterThan(90);
+    expect(first(record, "availability")).toBe(1);
+  });
+
+  it("repeats a seed, with and without the log", async () => {
+    const line = "raft.mjs --workload lin-kv --time-limit 5 --latency uniform:5:50 --trials 2";
+    const digests = async (more: string) =>
+      (await recordOf(folder, line + more)).arms[0]!.trials.map(({ digest }) => digest);
+    const plain = await digests("");
+    expect(new Set(plain).size).toBe(2);
+    expect(await digests(" --log")).toEqual(plain);
+  });
+
+  it("reads once more when the faults have ended, and leads with the verdict", async () => {
+    const { code, stdout } = await hearsay(
+      "run gossip.mjs --workload broadcast --time-limit 3 --partition 0..1@3s..40s --trials 1",
+    );
+    expect([code, stdout]).toEqual([0, expect.stringContaining("Valid under broadcast.")]);
+    const page = readFileSync(join(folder, "reports", "gossip.html"), "utf8");
+    expect(/"id":"over-time-stableMsMax.*?"shades":\[\{"from":3000/.test(page)).toBe(true);
+    expect(stdout.replace(/\s+/g, " ")).toContain("but the load only until 5 s");
+  });
+
+  it("names the subject of a table that breaks a law", async () => {
+    const { code, stdout, stderr } = await hearsay(
+      "run gossip.mjs,small.mjs --workload broadcast --arg send-once --partition 0@3s..5s --trials 1",
+    );
+    expect(code).toBe(4);
+    expect(stdout).toContain("1 of 2 is invalid under broadcast.");
+    expect(stderr).toMatch(/broadcast message=\d+ → ok\n.*read → ok/);
+  });
+
+  it.each(
+    sample(
+      [
+        [`${small("send-once", "broadcast")} --partition 0@3s`, "but a fault has no end"],
+        [small("refuses", "echo"), "no echo succeeded"],
+        [`${small("echo", "echo")} --max-rounds 5`, "raise --max-rounds"],
+      ],
+      1,
+    ),
+  )("is undecided for %s", async (line, reason) => {
+    const { code, stdout } = await hearsay(`run ${line} --trials 1 --no-report`);
+    expect(stdout.replace(/\s+/g, " ")).toContain(reason);
+    expect([code, stdout]).toEqual([3, expect.stringContaining("Undecided under")]);
+  });
+
+  it("counts the requests to a node that is down or paused", async () => {
+    const line = "counter.node.ts --workload pn-counter --rate 100 --time-limit 8 --trials 1";
+    const crashed = await recordOf(folder, `${line} --crash 1@2s..6s`);
+    expect(first(crashed, "availability")).toBeCloseTo(1 - 1 / 8, 1);
+    const paused = await recordOf(folder, `${line} --pause 1@2s..9s`);
+    expect(first(paused, "answerMsMax")).toBe(5000);
+  });
+
+  it("sweeps the load, and judges goals", async () => {
+    const line = `run ${small("echo", "echo")} --rate 5,50 --time-limit 2 --trials 2 --no-report`;
+    expect((await hearsay(`${line} --goal "operations >= 5"`)).code).toBe(0);
+    expect((await hearsay(`${line} --goal "operations >= 500"`)).code).toBe(1);
+  });
+
+  it.each(
+    sample(
+      [
+        [small("synced", "g-counter"), 0],
+        [small("unsynced", "g-counter"), 4],
+        [`${small("proxy", "lin-kv")} --arg lin-kv`, 0],
+        [`${small("proxy", "lin-kv")} --arg seq-kv`, 4],
+        [`${small("proxy", "lin-kv")} --arg lww-kv`, 4],
+        [small("snowflake", "unique-ids"), 0],
+        [small("counted", "./rising.workload.ts"), 0],
+        [`${small("counted", "./rising.workload.ts")} --crash 1@8s..9s`, 4],
+      ],
+      3,
+    ),
+  )("%s exits with %d", async (line, expected) => {
+    const { code, stderr } = await hearsay(`run ${line} --latency 5 --trials 2 --no-report`);
+    expect(code, stderr).toBe(expected);
+  });
+
+  it.each(
+    sample(
+      [
+        ["chatty", /node \d prints a line that is not JSON.*\n +the line: got an echo/],
+        ["lost", /node \d prints a message whose "dest" is unknown.*\n +the line: .*"n9"/],
+        [
+          "shapeless",
+          /node \d replies wrongly: echo_ok needs a value as "echo"\n +the line: .*"text"/,
+        ],
+        ["unlinked", /node \d replies without the msg_id.*\n +the line: /],
+        ["silent", /node \d does not reply to init within 10 s/],
+        ["dies", /node \d dies after .*SyntaxError.* at small.mjs:\d+/],
+      ],
+      2,
+    ),
+  )("names the mistake of %s", async (program, message) => {
+    const { code, stderr } = await hearsay(`run ${small(program, "echo")} --no-report`);
+    expect([code, stderr]).toEqual([4, expect.stringMatching(message)]);
+  });
+
+  it.each([
+    ["gossip.mjs --workload kafka", "lacks Maelstrom's workload kafka"],
+    ["push --workload echo", "push is a model"],
+    ["counter.node.ts --workload echo", "serve() needs a handler for echo"],
+    ["go/go.mod --workload echo", "JavaScript, TypeScript and Go"],
+    ["gossip.mjs --workload echo --rate 1e5", "at most 1000000 operations"],
+  ])("refuses %s", async (line, message) => {
+    const { code, stderr } = await hearsay(`run ${line} --no-report`);
+    expect([code === 0, stderr]).toEqual([false, expect.stringContaining(message)]);
+  });
+});
+
+describe("hunt", () => {
+  it.each(
+    sample(
+      [
+        ["a lost write", small("send-once", "broadcast"), "no value is lost"],
+        ["a stale read", "raft.mjs --workload lin-kv --arg stale", "each key is linearizable"],
+        ["a duplicate id", `${small("counted", "unique-ids")} --faults crash`, "no id comes twice"],
+      ],
+      1,
+    ),
+  )("finds %s, shrinks it, and repeats it", async (_, line, law) => {
+    const [failure] = (await hunt(`${line} --cases 200 --fail-fast`)).failures;
+    expect(failure).toMatchObject({ law, repeats: true, isSmallest: true });
+    const { faults, settings } = failure!.case;
+    const { rate, timeLimit } = settings["parameters"] as Record<string, number>;
+    expect([faults.length, rate! * timeLimit! < 400]).toEqual([1, true]);
+    expect(failure!.proof!.length).toBeLessThan(7);
+    const again = await hearsayHere([...failure!.repeat, "--json", "--no-report"], folder);
+    expect((JSON.parse(again.stdout) as HuntResult).failures[0]!.proof).toEqual(failure!.proof);
+  });
+
+  it.each(
+    sample(
+      [
+        ["raft.mjs --workload lin-kv", isFull ? 1000 : 12],
+        ["gossip.mjs --workload broadcast", isFull ? 200 : 8],
+        ["counter.node.ts --workload pn-counter", isFull ? 200 : 12],
+        [small("counted", "unique-ids"), 12],
+      ],
+      1,
+    ),
+  )("passes %s", { timeout: 900_000 }, async (line, cases) => {
+    const { verdict, failures, doubts } = await hunt(`${line} --cases ${cases}`);
+    expect({ verdict, failures, doubts }).toEqual({ verdict: "passed", failures: [], doubts: [] });
+  });
+
+  it("does not pass nodes that refuse all requests", async () => {
+    const { doubts } = await hunt(`${small("refuses", "echo")} --cases 3`);
+    expect(doubts).toContainEqual({ kind: "unjudged", cases: 3, reason: "no echo succeeded" });
+  });
+});
+
+it("takes a line of Maelstrom", async () => {
+  const test =
+    "maelstrom test -w echo --bin small.mjs --node-count 1 --time-limit 3 --availability total";
+  const { code, stderr } = await hearsay(`${test} echo`);
+  expect([code, stderr]).toEqual([
+    0,
+    expect.stringContaining("hearsay run small.mjs --workload echo"),
+  ]);
+  const lossy =
+    "-w broadcast --bin node --nemesis partition --latency 9 --latency-dist exponential";
+  expect((await hearsay(`maelstrom test ${lossy} small.mjs send-once`)).code).toBe(4);
+  expect((await hearsay(`maelstrom test ${lossy} gossip.mjs`)).code).toBe(0);
+});
+
+it.each(sample(["gate"], 0))("%s sees more messages for an operation", async () => {
+  const git = (line: string) =>
+    execFileSync("git", words(line), { cwd: folder, env: isolatedEnv() });
+  const commit = () =>
+    git("-c user.name=a -c user.email=a@example.com commit -qm change gossip.mjs");
+  git("init -q");
+  git("add gossip.mjs");
+  commit();
+  const file = join(folder, "gossip.mjs");
+  writeFileSync(file, readFileSync(file, "utf8").replace("RETRY_MS = 1000", "RETRY_MS = 10"));
+  commit();
+  const { code, stdout, stderr } = await hearsay(
+    "gate --base HEAD~1 --suite gossip.mjs --workload broadcast --time-limit 3 --nodes 4 --no-report",
+  );
+  expect([code, stdout], stderr).toEqual([1, expect.stringContaining("messagesPerOperation")]);
+});
+
+it("builds and runs a program in Go, and runs its plain module", async ({ skip }) => {
+  skip(spawnSync("go", ["version"]).status !== 0, "go is not on the PATH");
+  const env = { ...process.env, GOOS: "js", GOARCH: "wasm" };
+  execFileSync("go", ["build", "-trimpath", "-o", "../plain.wasm", "."], {
+    cwd: join(folder, "go"),
+    env,
+  });
+  for (const subject of ["./go", "plain.wasm"]) {
+    const line = `${subject} --workload broadcast --nodes 3 --time-limit 3 --latency 10 --trials 1`;
+    const record = await recordOf(folder, line);
+    expect(first(record, "stableMsMax")).toBeGreaterThan(300);
+    expect(first(record, "stableMsMax")).toBeLessThan(512);
+    expect((await hearsay(`run ${line} --arg x`)).stderr).toContain("cannot start with [x]");
+  }
+});
