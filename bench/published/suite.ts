@@ -14,6 +14,7 @@ import { gossipsubFigures } from "./gossipsub.js";
 import { dhtFigures } from "./dht.js";
 import { ethereumFigures } from "./ethereum.js";
 import { fanout } from "./fanout.js";
+import { maelstromFigures } from "./maelstrom.js";
 import { merkleFigures } from "./merkle.js";
 import { pbftFigures } from "./pbft.js";
 import { cassandraFigures, phiFigures } from "./phi.js";
@@ -65,6 +66,7 @@ export const publishedSources: readonly PublishedSource[] = [
   ...ethereumFigures,
   ...gossipsubFigures,
   ...dhtFigures,
+  maelstromFigures,
   reductions,
 ];
 
