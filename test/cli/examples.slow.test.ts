@@ -32,7 +32,8 @@ const SMALL: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Examples with a file that the reader makes: a protocol or a program to compile, or a scenario. */
-const NEEDS_READER = /\.\/my-|\.\/(?:tell|send)-once|foca_node|\.node\.ts|\.mjs|(?:sweep|beside)\.yaml/;
+const NEEDS_READER =
+  /\.\/my-|\.\/(?:tell|send)-once|foca_node|\.node\.ts|\.mjs|(?:sweep|beside)\.yaml/;
 
 function scaledDown(line: string): string[] {
   const args = words(line.replace(/\s*\|.*/, ""));
