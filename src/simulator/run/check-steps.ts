@@ -24,8 +24,8 @@ const SMALL_WORK_MAX = 50_000;
 const USUAL_ROUNDS_MAX = 1000;
 /** The share of a large run's time that its check may take. */
 const CHECK_SHARE = 0.1;
-/** The time of a round, relative to WebAssembly. Measured with the templates of `hearsay new protocol`. */
-const COST = { wasm: 1, ts: 2, checked: 6 };
+/** The time of a round, relative to WebAssembly. Checked, the templates of `hearsay new protocol` took up to 2.4. */
+const COST = { wasm: 1, ts: 2, checked: 4 };
 /** Nodes times rounds that a check may always take: about as long as the start of its thread. */
 const FREE_WORK = 1_000_000;
 

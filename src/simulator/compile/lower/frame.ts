@@ -126,7 +126,7 @@ export function nullOf(frame: Frame, type: string): string {
  * In checked steps: throws for a null. A message that is null may be written to.
  * @param isWrite true: a member of it is changed, so a `!` does not excuse it
  */
-export function checkedValue(frame: Frame, node: Ast, value: Value, isWrite = false): Value {
+function checkedValue(frame: Frame, node: Ast, value: Value, isWrite = false): Value {
   const mayBeNull = value.type.endsWith("?") || (isWrite && value.wasNullable === true);
   if (!frame.checksIndexes || !mayBeNull || fits(frame, value.type, "Message")) return value;
   const code = `check$present(${value.code}, ${nullOf(frame, value.type)}, ${placeCode(frame, node)}, ${isWrite})`;
