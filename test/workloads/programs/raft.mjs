@@ -102,5 +102,6 @@ setInterval(() => {
   if (performance.now() < deadline) return;
   [term, votedFor, leader, votes] = [term + 1, self, null, new Set([self])];
   wait();
-  for (const peer of peers) send(peer, { type: "vote", length: log.length, lastTerm: log.at(-1).term });
+  for (const peer of peers)
+    send(peer, { type: "vote", length: log.length, lastTerm: log.at(-1).term });
 }, 100);

@@ -39,10 +39,16 @@ const PROGRAMS = {
   },
   // Right, unless the node restarts.
   counted: { generate: () => ({ id: [self, count++] }) },
-  snowflake: { generate: () => ({ id: JSON.rawJSON(`${2n ** 62n + BigInt(16 * count++ + Number(self.slice(1)))}`) }) },
+  snowflake: {
+    generate: () => ({
+      id: JSON.rawJSON(`${2n ** 62n + BigInt(16 * count++ + Number(self.slice(1)))}`),
+    }),
+  },
   synced: counter(true),
   unsynced: counter(false),
-  proxy: Object.fromEntries(["read", "write", "cas"].map((type) => [type, (body) => ask(process.argv[3], body)])),
+  proxy: Object.fromEntries(
+    ["read", "write", "cas"].map((type) => [type, (body) => ask(process.argv[3], body)]),
+  ),
   refuses: { echo: () => ({ type: "error", code: 11 }) },
   chatty: { echo: () => console.log("got an echo") },
   lost: { echo: () => send("n9", { type: "hello" }) },
@@ -56,9 +62,14 @@ createInterface({ input: process.stdin }).on("line", async (line) => {
   const { src, body } = JSON.parse(line);
   console.error("received", body.type);
   if (body.in_reply_to !== undefined) return waiting.get(body.in_reply_to)(body);
-  if (body.type === "init") [self, peers] = [body.node_id, body.node_ids.filter((name) => name !== body.node_id)];
+  if (body.type === "init")
+    [self, peers] = [body.node_id, body.node_ids.filter((name) => name !== body.node_id)];
   const fields = await PROGRAMS[chosen][body.type]?.(body);
   const { in_reply_to: _, ...passedOn } = chosen === "proxy" ? (fields ?? {}) : {};
-  const reply = { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...(chosen === "proxy" ? passedOn : fields) };
+  const reply = {
+    type: `${body.type}_ok`,
+    in_reply_to: body.msg_id,
+    ...(chosen === "proxy" ? passedOn : fields),
+  };
   if (body.msg_id !== undefined) send(src, reply);
 });
