@@ -6,10 +6,11 @@ import { openProtocol } from "../run/suite.js";
 import { CHAIN_LENGTH, isContinued, randomCase } from "./cases.js";
 import type { Depth } from "./examine.js";
 import { Failures, FULL } from "./failures.js";
+import { settingsOf } from "./faults.js";
 import { Lanes, type Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
 import { Relapses } from "./relapses.js";
-import { repeatArguments } from "./repeat.js";
+import { replayArguments } from "./repeat.js";
 import { search, unlessAborted, type Examined } from "./search.js";
 import { spaceOf, type Space } from "./space.js";
 import { Tally } from "./tally.js";
@@ -107,7 +108,7 @@ class Hunt {
           lanes.examine({ protocol, case: one, depth: { laws: "all", length } }),
           signal,
         ),
-      repeatOf: (one) => repeatArguments(subject, one, false),
+      repeatOf: (one) => replayArguments(subject, { ...settingsOf(one), protocol }),
     });
   }
 
