@@ -49,7 +49,7 @@ const STEPS: readonly Step[] = [
   { line: "run push --nodes none", code: 2, prints: "--nodes" },
   { line: "check push --cases 3 --seed 1", prints: "kept all laws" },
   {
-    line: "check swim-basic --hunt --cases 4 --seed 1 --faults slow",
+    line: "hunt swim-basic --cases 4 --seed 1 --faults slow",
     writes: "reports/swim-basic-hunt.html",
   },
   { line: "advise consul.hcl --nodes 10 --trials 2", prints: "probe_interval" },
@@ -58,7 +58,7 @@ const STEPS: readonly Step[] = [
   { line: "new node counts", writes: "counts.node.ts" },
   { line: "run ./counts.node.ts --nodes 5 --trials 1", hasDigests: true, notInWine: NO_ESBUILD },
   {
-    line: "check ./counts.node.ts --hunt --cases 4 --seed 1 --faults pause",
+    line: "hunt ./counts.node.ts --cases 4 --seed 1 --faults pause",
     notInWine: NO_ESBUILD,
   },
 ];

@@ -11,7 +11,7 @@ import { parseRecording } from "../../src/records/microscope/record.js";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { argumentsOf } from "../../src/report/command-text.js";
 import { artifact, packageRoot } from "../../src/shared/artifacts.js";
-import { words } from "../cli/examples.js";
+import { commandsOf, words } from "../cli/examples.js";
 import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 
@@ -69,6 +69,25 @@ function started(args: readonly string[], cwd: string, env = {}): [ChildProcess,
   return [child, () => stripVTControlCharacters(text)];
 }
 
+it("docs/debugging.md shows what its commands print, and its fix mends its case", async () => {
+  const cwd = emptyFolder();
+  const commands = commandsOf("docs/debugging.md");
+  const run = (part: RegExp) => hearsayHere(words(commands.find((line) => part.test(line))!), cwd);
+  await run(/^new node/);
+  const page = readFileSync(join(packageRoot, "docs", "debugging.md"), "utf8");
+  const shown = [...page.matchAll(/^```text\n(.*?)\n```$/gms)].flatMap(([, text]) =>
+    text!.split("\n"),
+  );
+  expect((await run(/--trace/)).stdout.split("\n")).toEqual(expect.arrayContaining(shown));
+  const file = join(cwd, "election.node.ts");
+  const fixed = readFileSync(file, "utf8").replace(
+    /(await save\(from\);[^]*?)(votedFor = from;)/,
+    "$2\n$1",
+  );
+  writeFileSync(file, fixed);
+  expect((await run(/--keep/)).code).toBe(0);
+});
+
 describe("a replay", () => {
   it("prints the log or all events, with names for addresses, and keeps its case once", async () => {
     const { cwd, run } = project(nodeWith(ONCE));
@@ -98,6 +117,27 @@ describe("a replay", () => {
       "replay ./a.node.ts --nodes 2 --partition 0@1s..2s --trace --no-report",
     );
     expect(stdout).toContain('node 0 sends to 1 (lost): {"type":"hello","from":0,"starts":1}');
+  });
+});
+
+it("the microscope names the arrows of HTTP, and knows the request that changed a view", async () => {
+  const { cwd, run } = project(`import { createServer } from "node:http";
+    export default { nodes: 2, within: 3, always: { calm: (views) => views.every((v) => v.calls === 0) },
+      start({ id, addressOf }, calls = 0) {
+        createServer((_, response) => response.end(String(++calls))).listen(80);
+        if (id === 0) setTimeout(() => fetch("http://" + addressOf(1) + "/<b>?x=1", { method: "PUT" }), 1500);
+        return () => ({ calls });
+      } };`);
+  await run("replay ./a.node.ts --nodes 2 --latency 10ms --microscope --no-report");
+  const [file = ""] = readdirSync(join(cwd, "reports"));
+  const { events } = parseRecording(file, readFileSync(join(cwd, "reports", file), "utf8"));
+  const messages = events.filter((event) => "message" in event);
+  const request = messages.find(({ kind }) => kind === "PUT /%3Cb%3E")!;
+  expect(messages[0]).toMatchObject({ kind: "TCP open", port: 80 });
+  expect(messages.find(({ kind }) => kind === "HTTP 200")!.after).toBe(request.message);
+  expect(events.findLast((event) => "knows" in event)).toMatchObject({
+    knows: { calls: 1 },
+    after: request.message,
   });
 });
 

@@ -13,6 +13,7 @@ const FOLDER = join(packageRoot, "docs", "nodes");
 /** The examples, each with the flags of a first run. */
 const STARTS = {
   starter: "--nodes 200 --loss 0.05 --crash 17@10s..20s",
+  election: "--crash 0@2s..3s",
   swim: "--nodes 32 --crash 17@20s",
   gossipsub: "--nodes 32 --latency 50ms --trials 2",
   yjs: "--partition 0..2@5s..30s",

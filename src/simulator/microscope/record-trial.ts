@@ -120,7 +120,7 @@ export async function recordOn<T>(
   const views = host?.scripts && new Views(host.scripts, knowledge, nodes);
   const recorder = new Recorder(memory, bundle, views ?? knowledge, clock, endAt !== undefined);
   host?.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
-  host?.watchPackets((packet) => recorder.posted(contentOf(packet)));
+  host?.watchPackets((packet) => recorder.posted(contentOf(packet), packet.signal !== undefined));
   const look = (c: number, tick: number): void => {
     recorder.look(c, tick);
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();

@@ -71,6 +71,9 @@ export class Recorder implements Witness {
   readonly #due = new Map<number, Waiting[]>();
   readonly #fates: SeenFateName[] = [];
   readonly #names = new Set<string>();
+  readonly #ofStreams = new Set<number | undefined>();
+  /** For each node: the last packet of a stream that it got in this tick. */
+  readonly #unread = new Map<number, number>();
   /** Of the packet that the engine is about to report. */
   #content: Content | undefined;
   #cut = "";
@@ -137,6 +140,7 @@ export class Recorder implements Witness {
     // A message that the network delivers twice is recorded as the same message again.
     const isSecond = m === this.#at(c, CONTEXT.SECOND_COPY_AT);
     const message = isSecond ? before : this.#take(tick, m)?.seen.message;
+    if (this.#ofStreams.delete(message)) this.#unread.set(this.#at(m, MESSAGE_TO), message!);
     this.#taken = { node: this.#at(m, MESSAGE_TO), ...(message === undefined ? {} : { message }) };
   }
 
@@ -147,6 +151,7 @@ export class Recorder implements Witness {
     this.#due.delete(tick);
     this.#surroundings(c, tick);
     this.askAll(this.#at(c, CONTEXT.NODES));
+    this.#unread.clear();
     if (this.events.length > EVENTS_MAX && !this.#keepsEnd) throw new RecordingFull();
     if (this.events.length <= 2 * LAST_EVENTS || !this.#keepsEnd) return;
     this.from = this.events.at(-LAST_EVENTS)!.at;
@@ -155,10 +160,12 @@ export class Recorder implements Witness {
 
   askAll(nodes: number): void {
     if (!this.#knowledge.hasChanged()) return;
-    for (let node = 0; node < nodes; node++) this.#ask(this.lastTick, node);
+    for (let node = 0; node < nodes; node++) this.#ask(this.lastTick, node, this.#unread.get(node));
   }
 
-  posted(content: Content): void {
+  /** @param isStream true: the node reads it only after all packets of its tick have arrived */
+  posted(content: Content, isStream: boolean): void {
+    if (isStream) this.#ofStreams.add(this.#count + 1);
     if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);
     this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
   }
@@ -195,7 +202,7 @@ export class Recorder implements Witness {
 
   #note(tick: number, kind: string, from: number, to: number): Open<SeenMessage> {
     if (this.#count === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
-    const after = this.#taken?.node === from ? this.#taken.message : undefined;
+    const after = this.#taken?.node === from ? this.#taken.message : this.#unread.get(from);
     const seen: Open<SeenMessage> = {
       at: this.#clock.timeOf(tick),
       message: ++this.#count,
