@@ -29,7 +29,10 @@ console.log(printed);
 const replay = /repeat: hearsay (.*)/.exec(printed)![1]!.split(" ");
 const node = spawn(process.execPath, ["--inspect-brk=127.0.0.1:0", main, ...replay], { cwd });
 const flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"];
-const chrome = spawn(findChromium()!, [...flags, `--user-data-dir=${join(cwd, "profile")}`]);
+// Debian starts Chromium through a script, so the whole group of processes must be ended.
+const chrome = spawn(findChromium()!, [...flags, `--user-data-dir=${join(cwd, "profile")}`], {
+  detached: true,
+});
 try {
   const [ofNode, ofChrome] = await Promise.all([addressOf(node), addressOf(chrome)]);
   const browser = await chromium.connectOverCDP(ofChrome.href);
@@ -50,12 +53,15 @@ try {
   const target = ofNode.href.replace("ws://", "");
   await page.goto(`http://${ofChrome.host}/devtools/js_app.html?v8only=true&ws=${target}`);
   await page.getByText("Debugger paused").waitFor();
+  await page.waitForTimeout(3000);
   await page.keyboard.press("F8");
   await page.getByText("Paused on breakpoint").waitFor();
   await page.waitForTimeout(3000);
-  await page.screenshot({ path: join(root, "docs", "debugging-breakpoint.png") });
+  // The list of files on the left has the paths of this machine.
+  const clip = { x: 225, y: 28, width: 1055, height: 592 };
+  await page.screenshot({ path: join(root, "docs", "debugging-breakpoint.png"), clip });
 } finally {
   node.kill("SIGKILL");
-  chrome.kill();
+  process.kill(-chrome.pid!, "SIGKILL");
   rmSync(cwd, { recursive: true, force: true, maxRetries: 5 });
 }
