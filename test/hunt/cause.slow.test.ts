@@ -1,6 +1,7 @@
 /** The way from a failure to its cause and to a test, as docs/debugging.md describes it. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import type { Debugger } from "node:inspector";
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -227,6 +228,14 @@ it("a run plots the gauges of a node, and its conditions are no share of the nod
   expect(page).not.toMatch(/odes where|--backend both|one backend/);
 });
 
+/** An answer or an event of the inspector's protocol. */
+interface Received {
+  readonly id?: number;
+  readonly result: unknown;
+  readonly method?: string;
+  readonly params: Debugger.ScriptParsedEventDataType & Debugger.PausedEventDataType;
+}
+
 it("a breakpoint binds in the node's own file, once for each call, and time stands still", async () => {
   const { cwd } = project(nodeWith(ONCE));
   const args = ["--inspect-brk=127.0.0.1:0", artifact("cli", "main.js"), "replay", "./a.node.ts"];
@@ -241,11 +250,13 @@ it("a breakpoint binds in the node's own file, once for each call, and time stan
     );
   const source = pathToFileURL(join(cwd, "greet.ts")).href;
   const stops: string[] = [];
-  let script = { scriptId: "", sourceMapURL: "" };
+  let script: Pick<Debugger.ScriptParsedEventDataType, "scriptId" | "sourceMapURL"> = {
+    scriptId: "",
+  };
 
   /** What a debugger does before a script with a source map runs. */
   async function bind(): Promise<void> {
-    const payload = JSON.parse(atob(script.sourceMapURL.split(",")[1]!)) as SourceMapPayload;
+    const payload = JSON.parse(atob(script.sourceMapURL!.split(",")[1]!)) as SourceMapPayload;
     expect(payload.sourcesContent[payload.sources.indexOf(source)]).toBe(GREET);
     const map = new SourceMap(payload);
     const lineNumber = Array.from({ length: 500 }, (_, line) => line).find((line) => {
@@ -271,12 +282,12 @@ it("a breakpoint binds in the node's own file, once for each call, and time stan
 
   let isBound = false;
   socket.onmessage = async ({ data }) => {
-    const { id, result, method, params } = JSON.parse(String(data));
+    const { id, result, method, params } = JSON.parse(String(data)) as Received;
     if (id !== undefined) answers[id - 1]!(result as never);
-    if (method === "Debugger.scriptParsed" && params.sourceMapURL.startsWith("data:"))
+    if (method === "Debugger.scriptParsed" && params.sourceMapURL!.startsWith("data:"))
       script = params;
     if (method !== "Debugger.paused") return;
-    if (params.hitBreakpoints?.length > 0) await stop(params.callFrames[0].callFrameId);
+    if (params.hitBreakpoints?.[0] !== undefined) await stop(params.callFrames[0]!.callFrameId);
     else if (script.scriptId !== "" && !isBound) {
       isBound = true;
       await bind();

@@ -54,7 +54,7 @@ export function failedTrialOf(error: unknown): FailedTrial | undefined {
   const scenario = error instanceof TrialFailure && failedScenarios.get(error);
   if (!scenario) return failedTrialOf(error.cause);
   const at = error instanceof BrokenLaw ? error.broken.at : undefined;
-  return { ...(error as TrialFailure).trial!, scenario, at };
+  return { ...error.trial!, scenario, at };
 }
 
 export class TrialExecutor {

@@ -29,9 +29,19 @@ export function huntText(result: HuntResult): string {
       doubt.kind === "lost again" ? [[`repeat: ${printable(commandText(doubt.repeat))}`]] : [],
     ),
     ...result.failures.map(failureLines),
-    [...triedLines(result), ...keptLines(result)].flatMap((line) => wrap(line)),
+    [...triedLines(result), ...keptLines(result), ...nextLines(result)].flatMap((line) =>
+      wrap(line),
+    ),
   ];
   return parts.map((lines) => lines.join("\n")).join("\n\n");
+}
+
+/** A replay has no file of kept failures, unless it adds to one. */
+function nextLines({ failures, keptIn }: HuntResult): string[] {
+  const isHunt = keptIn !== undefined && keptIn.isReplay !== true;
+  return isHunt && failures.length > 0
+    ? ["With --log or --trace, a repeat line shows what the nodes did."]
+    : [];
 }
 
 function failureLines(failure: Failure, index: number): string[] {

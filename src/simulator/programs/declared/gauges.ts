@@ -1,4 +1,5 @@
 /** The curves of TypeScript nodes: the numbers that they declare, and their conditions. Each is one value for the whole cluster. */
+import type { MeasureText } from "../../../protocols/measure-text.js";
 import type { DeclaredNode } from "../../../protocols/program.js";
 import type { Measures } from "../../../protocols/protocol.js";
 import { sums } from "../../../protocols/shared/measure.js";
@@ -33,10 +34,10 @@ export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Meas
 
 /** A condition of steps holds for a share of the nodes. One of TypeScript nodes is true or false, so its curve counts trials. */
 export function ofWholeCluster(measures: Measures): Measures {
-  const texts = Object.entries(measures.named ?? {}).map(([name, text]) => {
-    if (text.condition === undefined) return [name, text] as const;
+  const texts = Object.entries(measures.named ?? {}).map(([name, text]): [string, MeasureText] => {
+    if (text.condition === undefined) return [name, text];
     const { share: _, ...condition } = text.condition;
-    return [name, { ...text, condition }] as const;
+    return [name, { ...text, condition }];
   });
   return texts.length === 0 ? measures : { ...measures, named: Object.fromEntries(texts) };
 }
