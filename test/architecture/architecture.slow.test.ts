@@ -26,7 +26,7 @@ const PACKAGES: PackagePlaces = {
   zod: ["src/records/*", "src/simulator/scenario/*", "src/cli/new/ci/*"],
   yaml: ["src/shared/text/yaml.ts"],
   "js-yaml": ["src/advice/read/yaml-tree.ts"],
-  memfs: ["src/simulator/nodes/files/volume.ts"],
+  memfs: ["src/simulator/nodes/files/*"],
   piscina: ["src/simulator/workers/*"],
   sax: ["src/simulator/network/files/graph-xml.ts"],
   yauzl: ["src/simulator/network/files/zip.ts"],

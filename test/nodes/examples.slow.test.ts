@@ -56,3 +56,14 @@ it("Yjs has one text after a partition, and not during it", async (context) => {
   expect(valuesOf(record, "allHaveTheFinalTextAfterFault")).not.toContain(null);
   expect(valuesOf(record, "diedNodes")).toEqual([0, 0]);
 });
+
+it("the log over WebSocket keeps its entries through a loss of power, but only with fsync", async (context) => {
+  const cwd = folderOf("ws", context);
+  const run = `${runOf("./log.node.ts")} --trials 2`;
+  const record = await recordOf(cwd, run);
+  for (const ms of valuesOf(record, "allEntriesAreAcknowledged"))
+    expect(ms).toBeGreaterThan(13_000);
+  expect(valuesOf(record, "diedNodes")).toEqual([0, 0]);
+  const { code, stderr } = hearsay(["run", ...words(run), "--set", "fsync=0"], { cwd });
+  expect([code, stderr]).toEqual([4, expect.stringContaining("each acknowledged entry is stored")]);
+});

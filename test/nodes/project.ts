@@ -28,8 +28,10 @@ export function valuesOf({ arms }: RunRecord, name: string): (number | null | un
 }
 
 /** @returns the folder node_modules, which later runs use again, or why there is none */
-export function installExamples(): { readonly modules: string } | { readonly failure: string } {
-  const hash = createHash("sha256").update(readFileSync(join(EXAMPLES, "package-lock.json")));
+export function installExamples(
+  source = EXAMPLES,
+): { readonly modules: string } | { readonly failure: string } {
+  const hash = createHash("sha256").update(readFileSync(join(source, "package-lock.json")));
   const folder = join(
     packageRoot,
     "node_modules",
@@ -41,7 +43,7 @@ export function installExamples(): { readonly modules: string } | { readonly fai
   const target = `${folder}.${process.pid}`;
   mkdirSync(target, { recursive: true });
   for (const name of ["package.json", "package-lock.json"])
-    copyFileSync(join(EXAMPLES, name), join(target, name));
+    copyFileSync(join(source, name), join(target, name));
   const { status, stderr, error } = spawnSync(
     "npm ci --ignore-scripts --no-audit --no-fund --loglevel=error",
     {

@@ -57,6 +57,7 @@ export default {
         "{assembly,bench,src,test,tools}/**/*.{ts,mjs}",
         "!tools/build/{steps,vitest}.d.ts",
         "!bench/workloads/libraries/**",
+        "!test/nodes/libraries/**",
       ],
       ignore: generated,
       // Programs of the system.

@@ -17,6 +17,7 @@ const STARTS = {
   swim: "--nodes 32 --crash 17@20s",
   gossipsub: "--nodes 32 --latency 50ms --trials 2",
   yjs: "--partition 0..2@5s..30s",
+  ws: "--crash 0@5s..8s",
 } as const;
 
 /** @returns what to type next. @throws InputError for a file that exists */

@@ -7,7 +7,7 @@ import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 /** A library may have caught the error, and gone on in another way than it would on a real machine. */
 export function refusalLines({ refusals = [] }: ProgramOutput): string[] {
-  return refusals.map((text) => `a node was refused a call: ${text}`);
+  return refusals.map((text) => `a node met a limit of the simulation: ${text}`);
 }
 
 /** Further deaths in one trial usually have the same causes. */

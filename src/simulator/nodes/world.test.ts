@@ -223,8 +223,9 @@ describe("a trial", () => {
       await runNodes(start, { seconds: 3 }),
       await runNodes(start, { seconds: 3 }),
     ];
-    expect(one.printed(0)).toEqual([expect.stringMatching(/^0 \d+ \d+ 16 2 true$/), "true"]);
-    expect([one.printed(1), again.printed(0)]).toEqual([one.printed(0), one.printed(0)]);
+    for (const node of [0, 1])
+      expect(one.printed(node)).toEqual([expect.stringMatching(/^0 \d+ \d+ 16 2 true$/), "true"]);
+    expect(again.log).toEqual(one.log);
   });
 
   it("keeps the disk through a crash, but no timer, unless the disk is cleared", async () => {

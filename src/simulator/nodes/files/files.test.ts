@@ -43,6 +43,20 @@ async function useFiles(need: Need, folder: string, log: (line: string) => void)
   await files.unlink(at("a/b/copy"));
   await show(() => files.rmdir(at("a/b")));
   await show(() => new Promise((done) => fs.stat(at("c"), (...all) => done(all.length))));
+  await files.writeFile(at("c/parts"), ["x\n", "y"]);
+  for await (const line of (await files.open(at("c/parts"))).readLines()) log(line);
+  await show(() => fs.writeSync(fs.openSync(at("c/parts"), "r"), "z"));
+  await show(() => fs.readSync(fs.openSync(at("c/parts"), "a"), Buffer.alloc(1)));
+  await show(() => files.rename(at("a"), at("c")));
+  await show(() => files.rename(at("c/parts"), at("a")));
+  await files.symlink(at("c/parts"), at("next"));
+  await files.rename(at("next"), at("current"));
+  await show(() => [
+    fs.readFileSync(at("current"), "utf8"),
+    fs.rmSync(at("current")),
+    fs.readdirSync(at("c")),
+  ]);
+  await show(() => [fs.appendFileSync("/dev/null", "a"), fs.readFileSync("/dev/null", "utf8")]);
   await show(() => files.rm(at("c"), { recursive: true }).then(() => fs.readdirSync(folder)));
 }
 
@@ -54,7 +68,7 @@ it("has the results and errors of real files, and touches none", async ({ onTest
   expect([crashes, refusals, existsSync(join(folder, "a"))]).toEqual([[], undefined, false]);
   const real: string[] = [];
   await useFiles(process.getBuiltinModule.bind(process), folder, (line) => real.push(line));
-  expect(real).toHaveLength(17);
+  expect(real).toHaveLength(25);
   // The second node does not see the files of the first.
   expect([printed(0), printed(1)]).toEqual([real, real]);
 });

@@ -5,6 +5,7 @@
  */
 import real from "node:fs";
 import { posix } from "node:path";
+import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import type { NodeBundle } from "../../../protocols/program.js";
 import type { Disk } from "../disk.js";
@@ -190,7 +191,7 @@ function readArguments([fd, ...rest]: unknown[]): unknown[] {
     const { buffer = Buffer.alloc(2 ** 14) } = (rest[0] ?? {}) as { buffer?: unknown };
     rest.unshift(buffer);
   }
-  if (typeof rest[1] === "number") return [fd, ...rest];
+  if (rest.length > 2) return [fd, rest[0], rest[1] ?? 0, rest[2], rest[3] ?? null];
   const given = (rest[1] ?? {}) as { offset?: number; length?: number; position?: number };
   const { offset = 0, length = (rest[0] as Buffer).byteLength - offset, position } = given;
   return [fd, rest[0], offset, length, position ?? null];
@@ -265,10 +266,29 @@ const promised =
   (...values) =>
     own().promises[name]!(...values);
 
+/** The promise of `writeFile` also takes parts that come one by one. */
+async function writeParts(file: unknown, data: unknown, options: unknown): Promise<unknown> {
+  const isWhole = typeof data !== "object" || data === null || ArrayBuffer.isView(data);
+  const hasParts = !isWhole && (Symbol.iterator in data || Symbol.asyncIterator in data);
+  const parts: Buffer[] = [];
+  for await (const part of hasParts ? (data as AsyncIterable<string>) : [])
+    parts.push(Buffer.from(part, optionsOf(options).encoding as BufferEncoding));
+  return promised("writeFile")(file, hasParts ? Buffer.concat(parts) : data, options);
+}
+
+async function openHandle(...values: unknown[]): Promise<object> {
+  const handle = (await promised("open")(...values)) as real.promises.FileHandle;
+  const readLines: typeof handle.readLines = (options) =>
+    createInterface({ input: handle.createReadStream(options), crlfDelay: Infinity });
+  return Object.assign(handle, { readLines });
+}
+
 const PROMISES = {
   ...Object.fromEntries(
     NAMES.filter((name) => name in real.promises).map((name) => [name, promised(name)]),
   ),
+  writeFile: writeParts,
+  open: openHandle,
   watch: refused("watch of node:fs/promises", NO_WATCH),
 };
 

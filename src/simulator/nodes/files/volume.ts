@@ -10,8 +10,8 @@ import { running } from "../loop.js";
 import { USER } from "../process.js";
 import { randomUnit } from "../random.js";
 import { ownStdio } from "../stdio.js";
+import { behaveAsLinux, type Core } from "./linux.js";
 
-type Core = Memfs.Volume["_core"];
 type Link = Core["root"];
 type Inode = Link["node"];
 
@@ -84,6 +84,7 @@ export class Volume {
     const core = (this.#core = new memfs!.Volume()._core);
     const process = { cwd: () => "/", platform: "linux", env: {}, emitWarning: () => undefined };
     Object.assign(core, { process: { ...process, getuid: () => USER, getgid: () => USER } });
+    behaveAsLinux(core);
     const [createNode, write] = [core.createNode.bind(core), core.write.bind(core)];
     core.createNode = (mode) => this.#watchInode(createNode(mode));
     // A removed file may come back, so its number is not used again.
@@ -104,7 +105,9 @@ export class Volume {
     };
     this.#watchInode(core.root.node);
     this.#watchFolder(core.root);
-    core.mkdirp("/tmp", 0o777);
+    for (const folder of ["/tmp", "/dev"]) core.mkdirp(folder, 0o777);
+    core.close(core.open("/dev/null", O_CREAT, 0o666));
+    core.getLinkOrThrow("/dev/null").node.write = (bytes, _, length = bytes.length) => length;
   }
 
   /** The functions of memfs on these files, for one life. */

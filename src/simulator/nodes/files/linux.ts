@@ -1,0 +1,48 @@
+/** Corrects memfs where it allows what Linux refuses, or does something else. files.test.ts compares each with real files. */
+import { constants } from "node:os";
+import { posix } from "node:path";
+import { getSystemErrorMap } from "node:util";
+import type * as Memfs from "memfs";
+
+export type Core = Memfs.Volume["_core"];
+
+const ACCESS = { mask: 3, readOnly: 0, writeOnly: 1 };
+const UMASK = 0o022;
+
+function fail(code: keyof typeof constants.errno, syscall: string, path?: string): never {
+  const text = [...getSystemErrorMap().values()].find(([name]) => name === code)![1];
+  const error = new Error(`${code}: ${text}, ${syscall}${path === undefined ? "" : ` '${path}'`}`);
+  throw Object.assign(error, { errno: -constants.errno[code], code, syscall, path });
+}
+
+export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }): void {
+  const { read, rename, rm } = core;
+  const [write, createNode] = [core.write.bind(core), core.createNode.bind(core)];
+  const accessOf = (fd: number): number => core.getFileByFdOrThrow(fd, "fcntl").flags & ACCESS.mask;
+  /** memfs would act on the target of a symbolic link. */
+  const onLinkItself = (work: () => void): void => {
+    core.getResolvedLinkOrThrow = (path, call) => core.getLinkOrThrow(path, call);
+    try {
+      work();
+    } finally {
+      Reflect.deleteProperty(core, "getResolvedLinkOrThrow");
+    }
+  };
+  core.createNode = (mode) => createNode(mode & ~UMASK);
+  core.read = (fd, ...rest) =>
+    accessOf(fd) === ACCESS.writeOnly ? fail("EBADF", "read") : read(fd, ...rest);
+  core.write = (fd, ...rest) =>
+    accessOf(fd) === ACCESS.readOnly ? fail("EBADF", "write") : write(fd, ...rest);
+  core.rm = (...values) => onLinkItself(() => rm(...values));
+  core.rename = (from, to) => {
+    const [source, target] = [from, to].map((path) =>
+      core.getLink(posix.resolve("/", path).split("/").slice(1)),
+    );
+    if (source && target && source !== target) {
+      if (source.node.isDirectory() !== target.node.isDirectory())
+        fail(target.node.isDirectory() ? "EISDIR" : "ENOTDIR", "rename", from);
+      if (target.length > 0) fail("ENOTEMPTY", "rename", from);
+    }
+    onLinkItself(() => rename(from, to));
+  };
+}
