@@ -107,6 +107,15 @@ describe("the faults of sockets and files", () => {
     const { tried } = await json("hunt", "--cases 6 --faults reset");
     expect([tried.idle, tried.untested!.map(({ what }) => what)]).toEqual([[], ["file"]]);
   });
+
+  it("do not reach `disk`, and a pass says what that hides", async () => {
+    const text = client(`eventually: ${ONLINE}`).replace(
+      "addressOf }) {",
+      'addressOf, disk }) { disk.set("a", 1);',
+    );
+    const { code, stdout } = await project(text).run("hunt", "--seed 1 --cases 3 --faults slow");
+    expect([code, stdout]).toEqual([0, expect.stringContaining("Note: `disk` stores at once")]);
+  });
 });
 
 describe("a law of liveness", () => {

@@ -178,4 +178,4 @@ export interface Tried {
   readonly untested?: readonly { readonly what: Untested; readonly reason: string }[];
 }
 
-export type Untested = "connection" | "broken connection" | "file";
+export type Untested = "connection" | "broken connection" | "file" | "disk";

@@ -21,6 +21,11 @@ const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly Faul
     reason: "no file was written, so recovery from files was not tested",
     kinds: ["slowdisk"],
   },
+  disk: {
+    reason:
+      "`disk` stores at once, so races during a write and lost or torn writes were not tested; node:fs has them",
+    kinds: [],
+  },
 };
 
 export class Tally {
@@ -36,6 +41,8 @@ export class Tally {
   #untested: Outcome["untested"];
   /** Of each case with a workload: why it has no verdict. */
   readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
+  /** One case that wrote to `disk` is enough for its note. */
+  #usesDisk = false;
   #cases = 0;
   #simulated = 0;
   #messages = 0;
@@ -59,6 +66,7 @@ export class Tally {
     const { untested } = outcome;
     if (untested !== undefined)
       this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
+    this.#usesDisk ||= untested?.includes("disk") === true;
     if (outcome.clients && outcome.findings.length === 0)
       this.#unjudged.push(outcome.clients.undecided);
     for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
@@ -73,7 +81,9 @@ export class Tally {
 
   get tried(): Tried {
     const sizes = this.#sizes.size === 0 ? [0] : [...this.#sizes];
-    const all = this.#untested ?? [];
+    const all = [
+      ...new Set([...(this.#untested ?? []), ...(this.#usesDisk ? ["disk" as const] : [])]),
+    ];
     // No connection broke where none was opened.
     const untested = all.filter(
       (what) => what !== "broken connection" || !all.includes("connection"),

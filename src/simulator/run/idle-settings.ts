@@ -112,11 +112,12 @@ export function untestedIn(
   { output }: FinishedTrial,
 ): Untested[] | undefined {
   if (protocol.program?.declared === undefined || output === undefined) return undefined;
-  const { brokenConnections, filesWritten } = output;
+  const { brokenConnections, filesWritten, diskWrites } = output;
   return [
     ...(brokenConnections === undefined ? ["connection" as const] : []),
     ...(brokenConnections ? [] : ["broken connection" as const]),
     ...(filesWritten ? [] : ["file" as const]),
+    ...(diskWrites ? ["disk" as const] : []),
   ];
 }
 

@@ -8,7 +8,7 @@ export default {
     const gun =
       id === 0
         ? Gun({ web: http.createServer().listen(8765) })
-        : Gun({ peers: ["http://node-0:8765/gun"] });
+        : Gun({ peers: ["http://node-0:8765/gun"], axe: false });
     const seen = new Set();
     gun
       .get("items")
