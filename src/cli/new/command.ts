@@ -10,8 +10,8 @@ KIND is one of these. Except for node and ci, NAME is a new folder.
   protocol  A working protocol, with a test. --from chooses the template:
             rumor (the default), detector, counter or election.
   node      NAME.node.ts: TypeScript that runs as the nodes, and a vitest test.
-            --from chooses an example with a library (swim, gossipsub or yjs),
-            or one with a bug to find (election).
+            --from chooses an example with a library (swim, gossipsub, yjs or
+            ws), or one with a bug to find (election).
             --from broadcast writes a Maelstrom program for that workload.
   program   A program that runs as the nodes, with its host calls and its build
             command. --from chooses a language (c, rust, go or typescript) or a

@@ -2,12 +2,17 @@
 import { posix } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { NodeDisk } from "./definition.js";
-import { INSTEAD } from "./errors.js";
-import type { Volume } from "./files/volume.js";
+
+/** What the host needs of files/volume.ts. */
+export interface Files {
+  readonly filesWritten: number;
+  losePower(atMs: number): void;
+  restart(): void;
+}
 
 export class Disk implements NodeDisk {
   /** undefined until the node calls a function of node:fs. */
-  volume: Volume | undefined;
+  volume: Files | undefined;
   /** The paths that the node wanted to read, and did not find. */
   readonly missing = new Set<string>();
   /** The paths of the files and folders that it created. */
@@ -62,6 +67,9 @@ export class Disk implements NodeDisk {
 /** Packages look here to learn which machine they are on, and do without. */
 const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
 
+const ADVICE =
+  "name a data file in a string, relative to __dirname or import.meta, or write it in start()";
+
 type Disks = readonly (Disk | undefined)[];
 
 /** Counts of all nodes of a trial. One that is 0 is left out. */
@@ -85,7 +93,5 @@ export function missingFiles(disks: Disks): string[] {
   );
   const [first] = lacked;
   const others = lacked.size > 1 ? ` and ${lacked.size - 1} more` : "";
-  return first === undefined
-    ? []
-    : [`reading ${first}${others}, which no node has; ${INSTEAD.data}`];
+  return first === undefined ? [] : [`reading ${first}${others}, which no node has; ${ADVICE}`];
 }

@@ -57,7 +57,6 @@ export function refused(name: string, instead: string): () => never {
 export const INSTEAD = {
   network: "use HTTP/1.1, WebSocket, node:net or node:dgram",
   files: "keep state in files of node:fs",
-  data: "name a data file in a string, relative to __dirname or import.meta, or write it in start()",
   threads: "do the work in the node itself",
   names: "use the addresses of addressOf()",
   none: "a node must do without it",

@@ -66,7 +66,7 @@ const fileOf = (file: unknown): unknown =>
 /** memfs of the running node. Its functions with callbacks are replaced, because its promises call them. */
 const own = perNode(() => {
   const { disk, bundle } = mounted();
-  const volume = (disk!.volume ??= new Volume(disk!.created));
+  const volume = (disk!.volume ??= new Volume(disk!.created)) as Volume;
   const memfs = volume.mount(bundle!);
   const plain = Object.fromEntries(
     NAMES.map((name) => [name, (Reflect.get(memfs, `${name}Sync`) as Callback).bind(memfs)]),

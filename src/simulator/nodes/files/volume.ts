@@ -6,6 +6,7 @@
 import { posix } from "node:path";
 import type * as Memfs from "memfs";
 import type { NodeBundle } from "../../../protocols/program.js";
+import type { Files } from "../disk.js";
 import { running } from "../loop.js";
 import { USER } from "../process.js";
 import { randomUnit } from "../random.js";
@@ -64,7 +65,7 @@ const decoded = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
 const nowMs = (): number => running().world.nowMs();
 const upTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
 
-export class Volume {
+export class Volume implements Files {
   /** The number of files whose content the node has changed. */
   filesWritten = 0;
   readonly #core: Core;
