@@ -83,7 +83,10 @@ export class Ending {
     if (rounds >= (this.#plan.stop.minRounds ?? 0)) {
       this.#settle(step);
       if (this.#isAnswered(step)) return (this.#stopped = "coverage");
-      if (this.#isOver(step)) return (this.#stopped = "quiescent");
+      const rest = this.#whoMayAct(step);
+      if (rest === "sleepers") this.#sleepers.noteSilentStep(this.#tick);
+      const isIdle = rest === "sleepers" && this.#sleepers.areIdle(this.#tick, this.#quietTicks);
+      if (rest === "nobody" || isIdle) return (this.#stopped = "quiescent");
     }
     return this.#isAtLimit(rounds) ? (this.#stopped = "round-limit") : undefined;
   }
@@ -124,18 +127,17 @@ export class Ending {
     return !dies || this.#isSilent(step);
   }
 
-  /** true when no node can act again, or no action can change the answer. */
-  #isOver(step: Activity): boolean {
+  /** The nodes whose action could still change the answer: any, only those that are down or paused, or none. */
+  #whoMayAct(step: Activity): "anybody" | "sleepers" | "nobody" {
     const { dies, endless, rests, clock } = this.#plan;
-    if (endless) return false;
+    if (endless) return "anybody";
     const isCovering = this.#question?.endsWhenAnswered !== true;
-    if (!dies && isCovering && this.#run.informed >= this.#run.task.reachable) return true;
-    if ((rests && !dies) || !this.#isSilent(step)) return false;
-    if (this.#hasOnlyTimers) return true;
+    if (!dies && isCovering && this.#run.informed >= this.#run.task.reachable) return "nobody";
+    if ((rests && !dies) || !this.#isSilent(step)) return "anybody";
+    if (this.#hasOnlyTimers) return "nobody";
     // Turns at random times are timers too, and never end.
-    if (rests && clock.timer === "periodic" && step.waiting > 0) return false;
-    if (step.inFlight > 0 && this.#sleepers.mayHoldMessages(this.#tick)) return false;
-    return this.#sleepers.areIdle(this.#tick, this.#quietTicks);
+    if (rests && clock.timer === "periodic" && step.waiting > 0) return "anybody";
+    return step.inFlight > 0 && this.#sleepers.mayHoldMessages(this.#tick) ? "anybody" : "sleepers";
   }
 
   /** true when every node that is awake has had a turn without work, and no work is under way. */
@@ -162,7 +164,7 @@ export class Ending {
     if (isAway || isBusy) {
       this.#quietTicks = 0;
       this.#settled = undefined;
-      this.#sleepers.forget();
+      this.#sleepers.noteEndOfSilence();
     } else this.#quietTicks += this.#stepTicks;
   }
 

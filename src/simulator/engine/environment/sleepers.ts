@@ -1,4 +1,7 @@
-/** Nodes that are down or paused, and may act when they return. A silence of the other nodes proves nothing about them. */
+/**
+ * Nodes that are down or paused, and may act when they return. A silence of the other nodes proves nothing about them.
+ * Only the methods `note…` change state.
+ */
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialRun } from "../trial-run.js";
 import { has } from "./effects.js";
@@ -7,8 +10,22 @@ import type { PlannedOutage } from "./planned-faults.js";
 
 /** A connection tries again after at most as long as a cut has lasted, and this much more. */
 const RESEND_MS = 1000;
+/**
+ * A turn at a random time finds a node awake with the share of time that it is awake. `turnTicks` has at least two
+ * periods, so after this many of them, counted in time awake, a node is left without a turn with a chance of e^-16.
+ * That is the one in ten million which ending.ts accepts for a Poisson wait.
+ */
+const RANDOM_TURNS = 8;
 
 const repeatsForever = ({ every, ends }: PlannedOutage): boolean => every > 0 && ends === undefined;
+
+/** true when the outage lasts in the tick before `tick`, which ends a step, or in that tick. */
+const lastsAround = (outage: PlannedOutage, tick: number): boolean =>
+  ticksLeft(outage, tick - 1) > 0 || ticksLeft(outage, tick) > 0;
+
+/** A node's word of churn; see LIVES_AT in assembly/runtime/layout/context.ts. */
+const isUp = (life: number): boolean => (life & 1) === 1;
+const nextChangeOf = (life: number): number => life >>> 1;
 
 export class Sleepers {
   readonly #run: TrialRun;
@@ -39,10 +56,10 @@ export class Sleepers {
   }
 
   mayReturn(tick: number): boolean {
-    const isActive = (outage: PlannedOutage): boolean =>
-      ticksLeft(outage, tick - 1) + ticksLeft(outage, tick) > 0;
     const hasChurn = this.#run.task.plan.environment.churn !== 0;
-    return hasChurn || this.#passing.some(isActive) || this.#repeated.some(isActive);
+    return (
+      hasChurn || [...this.#passing, ...this.#repeated].some((each) => lastsAround(each, tick))
+    );
   }
 
   /** true while a cut that ends may still keep messages of connections back. */
@@ -65,16 +82,33 @@ export class Sleepers {
     this.#haveRequests = true;
   }
 
-  /** Call it when a silence ends. */
-  forget(): void {
+  noteEndOfSilence(): void {
     this.#unseen = undefined;
   }
 
-  /** true when every node that could act has had a turn in this silence. Call it after each further step of the silence. */
+  /** Call it before `areIdle`, after each further step of a silence. It notes the nodes that churn has let have a turn. */
+  noteSilentStep(tick: number): void {
+    const { churn, churnForgets } = this.#run.task.plan.environment;
+    if (churn === 0 || churnForgets) return;
+    const lives = this.#run.words.subarray(this.#run.at("lives") / 4);
+    const stopping = this.#stoppingAt(tick);
+    const turnEnd = tick + this.#turnTicks;
+    const unseen: number[] = [];
+    for (const node of this.#unseen ?? this.#nodesWithWork()) {
+      const life = lives[node]!;
+      // The churn of a node is not computed while an outage keeps it down.
+      const outage = stopping.find(({ index }) => this.#isHit(node, index));
+      if (outage === undefined && isUp(life) && nextChangeOf(life) > turnEnd)
+        this.#seenAt = turnEnd;
+      else if ((outage?.until ?? nextChangeOf(life)) < NEVER) unseen.push(node);
+    }
+    this.#unseen = unseen;
+  }
+
+  /** true when every node that could act has had a turn in this silence. */
   areIdle(tick: number, quietTicks: number): boolean {
-    const areChurnedIdle = this.#areChurnedIdle(tick);
     return (
-      areChurnedIdle &&
+      this.#areChurnedIdle(tick) &&
       this.#repeated.every((each) => tick <= each.from || quietTicks >= this.#ticksToWake(each))
     );
   }
@@ -87,38 +121,27 @@ export class Sleepers {
     if (awake >= this.#turnTicks) return every + this.#turnTicks;
     // Turns and outages repeat together after the least common multiple of their periods.
     if (timer === "periodic") return (every * periodTicks) / greatestDivisor(every, periodTicks);
-    return (8 * this.#turnTicks * every) / awake;
+    return (RANDOM_TURNS * this.#turnTicks * every) / awake;
   }
 
   #areChurnedIdle(tick: number): boolean {
-    const { words, task, isRumor } = this.#run;
-    const { environment, dies } = task.plan;
-    if (environment.churn === 0) return true;
-    const actsWithoutNews = !dies && (!isRumor || this.#haveRequests);
-    if (environment.churnForgets) return !actsWithoutNews;
-    const lives = this.#run.at("lives") / 4;
-    const stopping = this.#stoppingAt(tick);
-    this.#unseen = (this.#unseen ?? this.#holders(actsWithoutNews)).filter((node) => {
-      // The churn of a node is not computed while an outage keeps it down.
-      const outage = stopping.find(({ index }) => this.#isHit(node, index));
-      if (outage !== undefined) return outage.until < NEVER;
-      const life = words[lives + node]!;
-      if ((life & 1) === 0) return life >>> 1 < NEVER;
-      if (life >>> 1 <= tick + this.#turnTicks) return true;
-      this.#seenAt = tick + this.#turnTicks;
-      return false;
-    });
-    return this.#unseen.length === 0 && tick >= this.#seenAt;
+    const { churn, churnForgets } = this.#run.task.plan.environment;
+    if (churn === 0) return true;
+    // A node that returns without its state has no news to spread.
+    if (churnForgets) return !this.#actsWithoutNews;
+    return this.#unseen?.length === 0 && tick >= this.#seenAt;
   }
 
-  /** The nodes that may have work. */
-  #holders(areAll: boolean): number[] {
+  get #actsWithoutNews(): boolean {
+    return !this.#run.task.plan.dies && (!this.#run.isRumor || this.#haveRequests);
+  }
+
+  #nodesWithWork(): number[] {
     const { words, task, isRumor } = this.#run;
-    const informed = isRumor && !areAll ? this.#run.at("informed") / 4 : undefined;
+    const informed = isRumor && !this.#actsWithoutNews ? this.#run.at("informed") : undefined;
     const nodes: number[] = [];
     for (let node = 0; node < task.plan.nodes; node++) {
-      if (informed === undefined || (words[informed + (node >>> 5)]! >>> node) & 1)
-        nodes.push(node);
+      if (informed === undefined || hasBit(words, informed, node)) nodes.push(node);
     }
     return nodes;
   }
@@ -127,19 +150,25 @@ export class Sleepers {
   #stoppingAt(tick: number): { readonly index: number; readonly until: number }[] {
     return this.#run.task.plan.environment.outages
       .flatMap((outage, index) => {
-        const isActive = ticksLeft(outage, tick - 1) + ticksLeft(outage, tick) > 0;
-        return isActive && has(outage, "stopsNodes") ? [{ index, until: outage.until }] : [];
+        const isStopping = has(outage, "stopsNodes") && lastsAround(outage, tick);
+        return isStopping ? [{ index, until: outage.until }] : [];
       })
       .sort((a, b) => b.until - a.until);
   }
 
+  /** The bit path has a field of bits for each outage. The other paths have a word for each node, with a bit for each outage. */
   #isHit(node: number, outage: number): boolean {
     const { words, task } = this.#run;
     const { outageHits, hitBits } = task.plan.fields;
-    if (hitBits === undefined) return ((words[outageHits!.at / 4 + node]! >>> outage) & 1) === 1;
-    const first = (hitBits.at + outage * paddedBytes(task.plan.nodes)) / 4;
-    return ((words[first + (node >>> 5)]! >>> node) & 1) === 1;
+    return hitBits === undefined
+      ? hasBit(words, outageHits!.at + 4 * node, outage)
+      : hasBit(words, hitBits.at + outage * paddedBytes(task.plan.nodes), node);
   }
+}
+
+/** @param at the address of a field of bits */
+function hasBit(words: Uint32Array, at: number, bit: number): boolean {
+  return ((words[at / 4 + (bit >>> 5)]! >>> bit) & 1) === 1;
 }
 
 function greatestDivisor(a: number, b: number): number {
