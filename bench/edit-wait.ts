@@ -22,7 +22,7 @@ function seconds(...args: string[]): number {
 try {
   seconds("new", "protocol", "my-rumor");
   for (const flags of [[], ["--backend", "both"]]) {
-    const args = ["run", "./my-rumor", "--nodes", "1000", ...flags];
+    const args = ["run", "./my-rumor", "--nodes", "1000", "--trials", "5", ...flags];
     const times = Array.from({ length: EDITS }, () => {
       appendFileSync(join(folder, "my-rumor", "steps.ts"), "// An edit.\n");
       return seconds(...args);

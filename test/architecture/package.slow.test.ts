@@ -92,7 +92,7 @@ describe("the packed file", () => {
   afterAll(() => rmSync(project, { recursive: true, force: true }));
 
   it("runs a protocol on both backends, and writes a report", () => {
-    const { arms, agreement } = recordOf("run push-pull");
+    const { arms, agreement } = recordOf("run push-pull --trials 2");
     expect([arms.length, agreement.digestsEqual]).toEqual([2, true]);
     expect(readFileSync(join(project, "reports", "push-pull.html"), "utf8")).toContain("<canvas");
   });
@@ -143,7 +143,7 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
     expect(hearsay("run ./mine").text).toContain("cannot be compiled with assemblyscript 0.27.0");
     rmSync(other, { recursive: true });
     link("assemblyscript");
-    const { arms, agreement } = recordOf("run ./mine --no-report");
+    const { arms, agreement } = recordOf("run ./mine --trials 2 --no-report");
     expect([arms.length, agreement.digestsEqual]).toEqual([2, true]);
   });
 

@@ -13,6 +13,7 @@ import { CHEAP_RELATIONS } from "../../src/simulator/run/metamorphic/warnings.js
 import { loadProtocol } from "../../src/simulator/run/own-protocol.js";
 import { isFull, sample } from "../sample.js";
 import { honestIntervals } from "./intervals.js";
+import { countedDuplicates, finerTick, latencyTail, longerTrial } from "./resolution.js";
 import { expectRelation } from "./subjects.js";
 
 /** If intervals hold 90 % of the time, more than 5 of 16 miss once in 300 cases. */
@@ -20,21 +21,21 @@ const intervals = honestIntervals({ runs: 16, trials: 8, least: 11 });
 /** The 128 trials of these take too long for a sample, so only HEARSAY_FULL=1 tests their intervals. */
 const COSTLY = ["kad-dht", "bitcoin-block-compact", "k8s-endpoint-churn"];
 const RELATIONS = [...Object.values(CHEAP_RELATIONS), intervals];
+const OF_ENGINE = [longerTrial, finerTick, latencyTail, countedDuplicates];
 
-describe.each(RELATIONS.map((relation, index) => [relation.claim, relation, index] as const))(
-  "%s",
-  (_, relation, index) => {
-    const fitting = protocols
-      .filter((protocol) => relation.appliesTo?.(protocol, "event") ?? true)
-      .filter(({ id }) => isFull || relation !== intervals || !COSTLY.includes(id));
-    // Samples of one size are equal, so each relation begins at another model.
-    const turned = [...fitting.slice(index), ...fitting.slice(0, index)];
-    const chosen = sample(turned, relation === intervals ? 1 : 4);
-    it.each(chosen.map((protocol) => [protocol.id, protocol] as const))("%s", (__, protocol) =>
-      expectRelation(relation, protocol),
-    );
-  },
-);
+describe.each(
+  [...RELATIONS, ...OF_ENGINE].map((relation, index) => [relation.claim, relation, index] as const),
+)("%s", (_, relation, index) => {
+  const fitting = protocols
+    .filter((protocol) => relation.appliesTo?.(protocol, "event") ?? true)
+    .filter(({ id }) => isFull || relation !== intervals || !COSTLY.includes(id));
+  // Samples of one size are equal, so each relation begins at another model.
+  const turned = [...fitting.slice(index), ...fitting.slice(0, index)];
+  const chosen = sample(turned, relation === intervals || relation === finerTick ? 1 : 4);
+  it.each(chosen.map((protocol) => [protocol.id, protocol] as const))("%s", (__, protocol) =>
+    expectRelation(relation, protocol),
+  );
+});
 
 it("slight jitter changes Raft only slightly when many appends are under way", () => {
   const parameters = { entries: 200, entryInterval: 2, relay: 0 };

@@ -21,7 +21,7 @@ export const BYTES: u32 = 10;
 /** With zones: bytes taken into another data centre, and into another rack of the same one. */
 export const CROSS_DC: u32 = 11;
 export const CROSS_RACK: u32 = 12;
-/** Second copies of messages, which the network created. */
+/** Second copies of messages with the rumor, which the network created. */
 export const DUPLICATED: u32 = 13;
 /** As a step ends: nodes that are up, and of these the informed. */
 export const LIVE: u32 = 14;

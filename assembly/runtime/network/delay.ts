@@ -35,13 +35,14 @@ export function pairDelay(c: u32, from: u32, to: u32, edge: u32): u32 {
   if (kind != BY_QUANTILES && kind != BY_ZONES) return delayOf(c, from, to, edge);
   const size = getU32(c, DC_SIZE);
   const isNear = kind == BY_QUANTILES || div32(from, size) == div32(to, size);
-  return getU16(getU32(c, DELAY_TABLE_AT), (isNear ? 0 : QUANTILE_ENTRIES) + (pairWord(c, from, to) >>> 22));
+  return quantileDelay(c, getU32(c, DELAY_TABLE_AT), isNear ? 0 : QUANTILE_ENTRIES, pairWord(c, from, to));
 }
 
 /**
  * Like delayOf, for a connection: a random delay that varies, but lets no message pass an earlier one. It needs no state.
  * Time is cut into spans as long as the range of the delays. In the middle of each span the delay changes to a new random
  * value. It rises at once, and falls by one tick in each tick, as when a queue drains. So the mean is that of the table.
+ * The finer tables of the tail are left out: a longer range would make each delay last as much longer.
  */
 function driftingDelay(c: u32, from: u32, to: u32): u32 {
   const size = getU32(c, DC_SIZE);
@@ -82,12 +83,28 @@ export function latencyOf(c: u32, from: u32, to: u32, kind: u32, edge: u32): u32
 export function placelessLatency(c: u32, from: u32, to: u32, kind: u32): u32 {
   if (getU32(c, LATENCY) == CONSTANT) return getU32(c, DELAY_TICKS);
   if ((kind & IN_ORDER) == 0 && drifts(c, kind)) return driftingDelay(c, from, to);
-  return getU16(getU32(c, DELAY_TABLE_AT), ((kind & IN_ORDER) != 0 ? pairWord(c, from, to) : shortWord(c, from, to)) >>> 22);
+  return quantileDelay(c, getU32(c, DELAY_TABLE_AT), 0, (kind & IN_ORDER) != 0 ? pairWord(c, from, to) : shortWord(c, from, to));
 }
 
 /** An entry of the table of quantiles that begins at `first`, chosen at random for this message. */
 function sampledDelay(c: u32, from: u32, to: u32, first: u32): u32 {
-  return getU16(getU32(c, DELAY_TABLE_AT), first + (shortWord(c, from, to) >>> 22));
+  return quantileDelay(c, getU32(c, DELAY_TABLE_AT), first, shortWord(c, from, to));
+}
+
+/** The delay that the top ten bits of a random word choose, among the quantiles that begin at entry `first`. @inline */
+export function quantileDelay(c: u32, table: u32, first: u32, word: u32): u32 {
+  return word >>> 22 == QUANTILE_ENTRIES - 1 ? tailDelay(c, table, first, word) : getU16(table, first + (word >>> 22));
+}
+
+/**
+ * The last entry of a table stands for the whole tail. So two finer tables follow, each of which divides the last entry
+ * of the one before, and the next bits of the word choose there. With zones, both tables of a level lie together.
+ */
+export function tailDelay(c: u32, table: u32, first: u32, word: u32): u32 {
+  const level: u32 = getU32(c, LATENCY) == BY_ZONES ? QUANTILE_ENTRIES << 1 : QUANTILE_ENTRIES;
+  const entry = (word >>> 12) & (QUANTILE_ENTRIES - 1);
+  if (entry < QUANTILE_ENTRIES - 1) return getU16(table, level + first + entry);
+  return getU16(table, (level << 1) + first + ((word >>> 2) & (QUANTILE_ENTRIES - 1)));
 }
 
 /** Delay of an answer to message `m`. An edge has the same delay in both directions. */

@@ -5,7 +5,7 @@ import { BANDWIDTH_AT, CONTROL_BYTES, COPY_BYTES, DUPLICATE_BELOW, LOST_AT, SEED
 import { DUPLICATED, LOST, REQUESTS_LOST } from "../layout/counters";
 import { CONTROL, CONTROL_SHIFT, COPY, COPY_SHIFT } from "../layout/message";
 import { LONGEST_WAIT } from "../layout/network";
-import { addArrived, countArrived, countSent } from "../access";
+import { countArrived, countSent } from "../access";
 
 /** Random stream of second copies. */
 const DUPLICATE: u32 = 0xe7000000;
@@ -35,8 +35,7 @@ export function isDuplicated(c: u32, from: u32, to: u32, kind: u32): u32 {
   return threefry(getU32(c, SEED), key, from, to) < getU32(c, DUPLICATE_BELOW) ? 1 : 0;
 }
 export function countDuplicate(c: u32, kind: u32): void {
-  const both = (kind & COPY) != 0 && (kind & CONTROL) != 0;
-  addArrived(c, DUPLICATED, both ? 2.0 : 1.0);
+  if ((kind & COPY) != 0) countArrived(c, DUPLICATED);
 }
 
 /** Bytes of a message on the wire: the fixed size for its flags, plus `more`. */

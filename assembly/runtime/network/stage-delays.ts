@@ -1,5 +1,5 @@
 /** The stage of a batch (stages.ts) that gives each message the latency that latencyOf would give. */
-import { div32, getU16, getU32, loadU32, mul32, storeU32 } from "../../memory";
+import { div32, getU32, loadU32, mul32, storeU32 } from "../../memory";
 import { fillWords, takeDistances, takeQuantiles } from "../../kernels/batch";
 import { mixWords } from "../../kernels/random";
 import {
@@ -10,7 +10,7 @@ import { POST_DELAY, POST_FROM, POST_KIND, POST_RANDOM, POST_TO } from "../layou
 import { BY_DISTANCE, BY_EDGE, BY_ZONES, CONSTANT, QUANTILE_ENTRIES } from "../layout/values";
 import { firstKey, secondKey } from "../numbers/short-random";
 import { edgeOfPost } from "../stages/entries";
-import { drifts, latencyOf } from "./delay";
+import { drifts, latencyOf, quantileDelay, tailDelay } from "./delay";
 
 /** @param flags of all kinds in the batch */
 export function stageDelays(c: u32, first: u32, end: u32, flags: u32): void {
@@ -21,16 +21,24 @@ export function stageDelays(c: u32, first: u32, end: u32, flags: u32): void {
   else if (latency == BY_EDGE || (flags & IN_ORDER) != 0 || drifts(c, flags)) stageSingly(c, first, end);
   else {
     mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
-    if (latency == BY_ZONES) takeZoneQuantiles(table, getU32(c, DC_SIZE), first, end);
-    else takeQuantiles(first, end, table);
+    if (latency == BY_ZONES) takeZoneQuantiles(c, table, getU32(c, DC_SIZE), first, end);
+    else takeQuantilesWithTail(c, table, first, end);
   }
 }
 
-function takeZoneQuantiles(table: u32, size: u32, first: u32, end: u32): void {
+function takeQuantilesWithTail(c: u32, table: u32, first: u32, end: u32): void {
+  takeQuantiles(first, end, table);
+  for (let entry = first; entry < end; entry += 4) {
+    const word = loadU32(entry + POST_RANDOM);
+    if (word >>> 22 == QUANTILE_ENTRIES - 1) storeU32(entry + POST_DELAY, tailDelay(c, table, 0, word));
+  }
+}
+
+function takeZoneQuantiles(c: u32, table: u32, size: u32, first: u32, end: u32): void {
   for (let entry = first; entry < end; entry += 4) {
     const apart = div32(loadU32(entry + POST_FROM), size) ^ div32(loadU32(entry + POST_TO), size);
     const across = (0 - apart) >>> 31;
-    storeU32(entry + POST_DELAY, getU16(table, mul32(across, QUANTILE_ENTRIES) + (loadU32(entry + POST_RANDOM) >>> 22)));
+    storeU32(entry + POST_DELAY, quantileDelay(c, table, mul32(across, QUANTILE_ENTRIES), loadU32(entry + POST_RANDOM)));
   }
 }
 

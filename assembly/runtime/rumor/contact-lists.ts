@@ -2,7 +2,7 @@
  * How contacts (contacts.ts) wait in the wheel. A contact is in the list of the first tick of its stretch, so that few
  * lists are written in turn. The receiver sorts the contacts of a stretch by tick, in its own cache.
  */
-import { clear, div32, getU16, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
+import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";
 import {
   ASKS, CARRIES, CONTACT_BYTES, CONTACT_INFO, CONTACT_TO, DRAFT_FROM, DRAFT_KIND, DRAFT_RANDOM, DRAFT_TO, SORTED_LISTS,
@@ -18,6 +18,7 @@ import {
 } from "../layout/wheel";
 import { addArrived } from "../access";
 import { append, clearList, giveBack, listOffset, place } from "../messages/wheel";
+import { quantileDelay } from "../network/delay";
 import { readLinesAhead } from "../nodes/ahead";
 import { firstKey, secondKey } from "../numbers/short-random";
 
@@ -128,7 +129,7 @@ function addDelays(c: u32, drafts: u32, end: u32): void {
   const places = placesFromNow(c);
   const shift = senderShift(c);
   for (let draft = drafts; draft < end; draft += 4) {
-    const delay = getU16(table, loadU32(draft + DRAFT_RANDOM) >>> 22);
+    const delay = quantileDelay(c, table, 0, loadU32(draft + DRAFT_RANDOM));
     const late = getU8(places, delay);
     storeU32(draft + DRAFT_RANDOM, delay - late);
     storeU32(draft + DRAFT_KIND, (loadU32(draft + DRAFT_FROM) << shift) | (late << 2) | loadU32(draft + DRAFT_KIND));

@@ -1,11 +1,12 @@
 /** Notes for the user about a scenario before it runs: how files were read, facts of the network, and warnings. */
+import { connectedKinds } from "../../protocols/protocol.js";
 import type { Duration } from "../../simulator/network/network.js";
 import { partsText } from "../../report/documents/run/runs.js";
 import { sameNameNote } from "../../simulator/run/suite.js";
 import { hiddenMeasureNotes } from "../../simulator/scenario/answer-names.js";
 import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import type { ResolvedScenario } from "../../simulator/scenario/resolve.js";
-import { tickCaution } from "../../simulator/scenario/tick.js";
+import { linkCaution, tickCaution } from "../../simulator/scenario/tick.js";
 import { trimmed } from "../../shared/units.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
@@ -22,14 +23,34 @@ export function settingNotes(
 
 export function scenarioNotes(scenario: Scenario): string[] {
   const caution = scenario.protocol.outsideDomain?.({ ...scenario, cutMs: longestCut(scenario) });
-  const coarse = tickCaution(scenario);
+  const limits = [tickCaution(scenario), linkCaution(scenario), tailCaution(scenario)];
   return [
     ...networkLines(scenario),
     ...hiddenMeasureNotes(scenario.protocol),
     ...(caution === undefined ? [] : [`${scenario.name}: outside the domain: ${caution}`]),
     // Without the name, so that a suite prints it once.
-    ...(coarse === undefined ? [] : [coarse]),
+    ...limits.filter((note) => note !== undefined),
   ];
+}
+
+/** The delay of a connection drifts within the table of quantiles, without its tail. */
+function tailCaution({
+  protocol,
+  parameters,
+  network,
+  hasShippedTimes,
+}: Scenario): string | undefined {
+  const { latency } = network;
+  const drifts =
+    protocol.inOrder === undefined &&
+    protocol.linkWords === undefined &&
+    connectedKinds(protocol, parameters) === true;
+  if (!drifts || hasShippedTimes === true) return undefined;
+  const hasTail =
+    latency.kind === "zones" || (latency.kind === "quantiles" && latency.tailMs !== undefined);
+  if (!hasTail) return undefined;
+  const longest = (latency.kind === "zones" ? latency.acrossMs : latency.quantilesMs).at(-1)!;
+  return `over connections the latency ends at ${trimmed(longest)} ms, its 99.95th percentile`;
 }
 
 /** The duration of the longest partition in ms; 0 without one. */

@@ -179,7 +179,10 @@ async function buildAll(
     progress.end();
   }
   for (const scenario of scenarios) checkFits(scenario, scenarios.length > 1);
-  return scenarios;
+  // The scenarios share the time for further trials.
+  return scenarios.map((each) =>
+    each.spareMs === undefined ? each : { ...each, spareMs: each.spareMs / scenarios.length },
+  );
 }
 
 /** Plans every trial, so that a suite whose last scenario does not fit is refused at its start. */

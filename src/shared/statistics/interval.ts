@@ -1,9 +1,9 @@
 /**
  * 95 % confidence intervals of a mean and of the ratio of paired times, both by Student's t.
- * They assume independent samples, roughly normal (for the ratio: in the logarithm).
+ * They assume independent samples, roughly normal (for the ratio: in the logarithm). A share of events has an exact interval.
  */
 import { invariant } from "../errors.js";
-import { studentTQuantile } from "./distributions.js";
+import { regularizedBeta, studentTQuantile } from "./distributions.js";
 import { sum } from "./sum.js";
 
 /** The lower and the upper end. Both are null with fewer than two samples. */
@@ -27,6 +27,21 @@ export function meanInterval(values: readonly number[]): MeanInterval {
   const stddev = Math.sqrt(sum(values, (value) => (value - mean) ** 2) / (count - 1));
   const reach = (studentTQuantile(0.975, count - 1) * stddev) / Math.sqrt(count);
   return { mean, stddev, ci95: [mean - reach, mean + reach] };
+}
+
+/** The exact two-sided interval of the chance of an event that `seen` of `count` trials had (Clopper and Pearson 1934). */
+export function binomialInterval(seen: number, count: number, level = 0.95): [number, number] {
+  const highest = (events: number): number => {
+    if (events === count) return 1;
+    let [low, high] = [events / count, 1];
+    while (high - low > 1e-12) {
+      const middle = (low + high) / 2;
+      if (regularizedBeta(middle, events + 1, count - events) < (1 + level) / 2) low = middle;
+      else high = middle;
+    }
+    return high;
+  };
+  return [1 - highest(count - seen), highest(seen)];
 }
 
 export interface PairedRatio {

@@ -102,7 +102,8 @@ export class Ending {
   }
 
   get #isCovered(): boolean {
-    return this.#run.informed >= Math.ceil(this.#plan.stop.coverage * this.#run.live);
+    const { informed, live } = this.#run.reach;
+    return informed >= Math.ceil(this.#plan.stop.coverage * live);
   }
 
   /** The wait begins when all nodes that are awake have had a turn without work, and the last copy has arrived. */

@@ -167,7 +167,7 @@ function runTicks(ticks: Ticks): PackedResult {
     if (overlay && stopped === undefined && endsRound(plan, until)) overlay.runRound(until);
   }
   const elapsedMs = task.now() - start;
-  const { rounds, spread } = totals;
+  const { rounds, spread, duplicates } = totals;
   return {
     seed,
     origin,
@@ -181,6 +181,7 @@ function runTicks(ticks: Ticks): PackedResult {
     informings: run.informings,
     lastInformedTick: spread.lastInformedTick,
     spread: spread.points,
+    ...(duplicates > 0 && { duplicates }),
     ...(leads && { leads: leads.found }),
   };
 }

@@ -10,6 +10,7 @@ import {
   PROGRESS_INFORMED,
   PROGRESS_ROUND,
 } from "./control.js";
+import { NONE_RETURNING, ReturningNodes } from "./environment/returning.js";
 import type { TrialPlan } from "./plan/plan.js";
 import {
   firstSteps,
@@ -51,6 +52,8 @@ export interface TrialResult {
   readonly kernelMs?: KernelTimes;
   /** What checked steps have found suspicious. */
   readonly warnings?: Readonly<Record<string, string>>;
+  /** Second copies that the network made of messages with the rumor, if any. */
+  readonly duplicates?: number;
   /** Messages that full queues of links dropped, if any. */
   readonly queueDrops?: number;
   /** Connections that full tables closed while they had messages under way, if any. */
@@ -68,7 +71,7 @@ export interface TrialResult {
   readonly series: TrialSeries;
   /** Tick at which the last node was informed; 0 on a round clock, and where nobody counts that. */
   readonly lastInformedTick: number;
-  /** The ticks at which coverage changed, with the informed nodes and the nodes that were up; empty on a round clock. */
+  /** The ticks at which coverage changed, with the counts of `TrialRun.reach`; empty on a round clock. */
   readonly spread: Readonly<Record<"ticks" | "informed" | "live", readonly number[]>>;
   /** For a model with measures on an event clock. */
   readonly leads?: TrialLeads;
@@ -136,6 +139,9 @@ export class TrialRun {
   informings = 0;
   /** Nodes that are up. */
   live: number;
+  /** Nodes that are down, and will return. */
+  returning = NONE_RETURNING;
+  readonly #returningNodes: ReturningNodes | undefined;
   readonly #progress: Float64Array;
   /** Counts on their way into the digest, and the address of its state. */
   readonly #block: Float64Array;
@@ -151,6 +157,7 @@ export class TrialRun {
     this.live = plan.nodes;
     this.team = new Team(memory.buffer, this.at("control"), plan.workers, task.now);
     this.words = new Uint32Array(memory.buffer);
+    this.#returningNodes = ReturningNodes.of(plan, this.words);
     this.#isUsed = this.words[this.at("control") / 4 + CONTROL_WORDS.trials]! > 1;
     this.doubles = new Float64Array(memory.buffer);
     this.#progress = new Float64Array(memory.buffer, this.at("control"), 4);
@@ -160,6 +167,12 @@ export class TrialRun {
       COUNTS_LENGTH,
     );
     this.#historyAt = this.at("control") + COURSE_STATE_OFFSET;
+  }
+
+  /** The nodes of which coverage is a share, and the informed ones among them: those that are up or will return. */
+  get reach(): { readonly informed: number; readonly live: number } {
+    const { informed, live, returning } = this;
+    return { informed: informed + returning.informed, live: live + returning.nodes };
   }
 
   /** The series until now. */
@@ -206,6 +219,11 @@ export class TrialRun {
     columns.crossDcBytes.add(crossDcBytes);
     columns.crossRackBytes.add(crossRackBytes);
     if (this.task.plan.environment.mortal) columns.live.add(this.live);
+    if (this.#returningNodes !== undefined) {
+      this.returning = this.#returningNodes.count(time);
+      columns.returning.add(this.returning.nodes);
+      columns.returningInformed.add(this.returning.informed);
+    }
     this.#progress[PROGRESS_ROUND] = time;
     this.#progress[PROGRESS_INFORMED] = this.informed;
     // prettier-ignore

@@ -22,7 +22,7 @@ interface Faults {
 
 /** The settings that decide the answer. A Scenario fits this type. */
 export interface AnsweredRun extends MeasuredRun {
-  readonly protocol: MeasuredRun["protocol"] & Pick<Protocol, "answer">;
+  readonly protocol: MeasuredRun["protocol"] & Pick<Protocol, "answer" | "dies">;
   readonly parameters: Readonly<Record<string, number>>;
   readonly stop?: { readonly coverage: number };
   /** The measures that the user asks for. */
@@ -130,7 +130,9 @@ export function omittedOf(run: AnsweredRun): string[] {
   const spreads = answers.spreads ?? answers.calm.some((name) => name.startsWith("timeTo"));
   const hasRumor =
     spreads && protocol.program === undefined && protocol.measures?.reached === undefined;
+  const dies = typeof protocol.dies === "function" ? protocol.dies(run.parameters) : protocol.dies;
   const unrelated = [
+    ...(dies === true || whyAbsent("diedOut", run) !== undefined ? [] : ["diedOut"]),
     ...(spreads ? [] : spreadMeasures().map(({ name }) => name)),
     ...(hasRumor ? [] : OF_RUMORS.filter((name) => own.every((each) => each.name !== name))),
   ];

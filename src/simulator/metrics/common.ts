@@ -103,7 +103,7 @@ export function spreadMeasures(reached = "know"): Measure[] {
     name: "coverage",
     unit: "share",
     better: "higher",
-    meaning: `nodes that ${reached} at the end, of all that are up`,
+    meaning: `nodes that ${reached} at the end, of all that are up or will return`,
     label: `share of nodes that ${reached}`,
     says: `# of the nodes ${reached}`,
   };
@@ -111,7 +111,7 @@ export function spreadMeasures(reached = "know"): Measure[] {
     name: "residue",
     unit: "share",
     better: "lower",
-    meaning: `nodes that do not ${reached} at the end, of all that are up`,
+    meaning: `nodes that do not ${reached} at the end, of all that are up or will return`,
     label: isRumor ? "share of nodes not reached" : `share of nodes that do not ${reached}`,
     says: isRumor ? "# of the nodes are not reached" : `# of the nodes do not ${reached}`,
     none: isRumor ? "without a missed node" : `in which all nodes ${reached}`,
@@ -132,6 +132,15 @@ export const COMMON: readonly CommonMeasure[] = [
     ...measure,
     absence: measure.unit === "time" ? ofSpreadWithEnd : ofSpread,
   })),
+  {
+    name: "diedOut",
+    unit: "share",
+    better: "lower",
+    meaning: "trials in which the rumor stops before half of the nodes know it",
+    label: "share of trials in which the rumor dies out",
+    says: "the rumor dies out in # of the trials",
+    absence: ofRumors,
+  },
   {
     name: "messagesPerNode",
     unit: "number",

@@ -10,9 +10,9 @@ export interface TrialCounts {
   readonly time: readonly number[];
   /** Nodes informed at time[i], the origin included: cumulative, never falling, 1 .. nodes. */
   readonly informed: readonly number[];
-  /** On an event clock: the times at which coverage changed, with the informed nodes and the nodes that were up. */
+  /** On an event clock: the times at which coverage changed, with the counts of `informed` and `live` then. */
   readonly spread?: Readonly<Record<"time" | "informed" | "live", readonly number[]>>;
-  /** Nodes that were up at time[i]. Coverage is a share of these. Without this array all nodes were up. */
+  /** Nodes that were up at time[i], or were to return. Coverage is a share of these. Without this array all nodes were up. */
   readonly live?: readonly number[];
   /** Rumor copies sent in step i: pushes and replies, lost ones included. */
   readonly sent: readonly number[];
@@ -22,6 +22,8 @@ export interface TrialCounts {
   readonly lost: readonly number[];
   /** Bytes that step i sent in addition to the fixed sizes of its messages. */
   readonly bytes?: readonly number[];
+  /** Second copies that the network made of rumor copies. */
+  readonly duplicates?: number | undefined;
   /** How often a node was informed. Default: once for each informed node but the origin. */
   readonly informings?: number;
 }

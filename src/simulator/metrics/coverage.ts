@@ -13,7 +13,7 @@ export function timeToName(clock: ClockKind, percent: number): string {
 }
 
 /**
- * First time at which at least `percent` % of the nodes that are up are informed; null when this never happened. When
+ * First time at which at least `percent` % of the nodes in `live` are informed; null when this never happened. When
  * the origin alone is such a share, the time is 0.
  * @param percent 0 .. 100, in whole tenths
  */

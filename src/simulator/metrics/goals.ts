@@ -5,9 +5,9 @@
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { quantityIn, UNITS } from "../../shared/units.js";
 import type { MeasuredRun } from "./common.js";
+import { trialInterval, type Fate } from "./intervals.js";
 import { measuresOf, whyAbsent } from "./measures.js";
 import { possibleInterval, summarize, type SampleSummary } from "./summary.js";
 
@@ -107,6 +107,8 @@ export interface GoalSample {
   readonly values: readonly (number | null)[];
   /** Simulated hours of all trials, in which the event could have happened. */
   readonly hours: number;
+  /** For a single rumor: how it ended in each trial. */
+  readonly fates?: readonly Fate[] | undefined;
   /** true: a trial ended before it could break the goal. */
   readonly isUnfinished?: boolean;
   /** true: the model cannot tell the measure for some trial. */
@@ -148,18 +150,19 @@ function isSurelyMissed(
   return missesAlways || byValues(goal, { values: least, hours }, level).state === "missed";
 }
 
-function byValues(goal: Goal, { values, hours }: GoalSample, level: number): GoalResult {
+function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
+  const { values } = sample;
   const summary = summarize(values);
   // When the event never happened, its time is longer than any limit.
   const isWhole = summary.count === values.length && values.length > 0;
   const value = isWhole ? summary[goal.of] : null;
-  const ci95 = isWhole ? intervalOf(goal, summary, hours, 0.95) : ([null, null] as const);
+  const ci95 = isWhole ? intervalOf(goal, summary, sample, 0.95) : ([null, null] as const);
   const trialsMissed = values.filter((each) => each === null || !holds(goal, each)).length;
   const result = { ...goal, value, ci95, trials: values.length, trialsMissed };
   if (values.length === 0) return { ...result, state: "undecided" };
   if (value === null) return { ...result, state: "missed" };
   if (goal.of !== "mean") return { ...result, state: holds(goal, value) ? "met" : "missed" };
-  return { ...result, state: stateOf(goal, intervalOf(goal, summary, hours, level)) };
+  return { ...result, state: stateOf(goal, intervalOf(goal, summary, sample, level)) };
 }
 
 function stateOf(goal: Goal, [low, high]: Ends): GoalResult["state"] {
@@ -175,15 +178,18 @@ type Ends = readonly [low: number | null, high: number | null];
  * The interval of the mean. When no event was seen, its rate may still be up to 3 in the simulated hours. These hours
  * are not multiplied by the number of nodes, because one wrong verdict can reach every node.
  */
-function intervalOf({ unit }: Goal, summary: SampleSummary, hours: number, level: number): Ends {
-  const { mean, stddev, count, max } = summary;
-  if (unit === "per hour" && max === 0) {
+function intervalOf(
+  { measure, unit }: Goal,
+  summary: SampleSummary,
+  { values, hours, fates }: GoalSample,
+  level: number,
+): Ends {
+  if (unit === "per hour" && summary.max === 0) {
     // When 3 events are expected, the chance to see none is 5 %.
     return [0, hours > 0 ? -Math.log(1 - level) / hours : null];
   }
-  if (mean === null || stddev === null) return [null, null];
-  const reach = (studentTQuantile((1 + level) / 2, count - 1) * stddev) / Math.sqrt(count);
-  return possibleInterval({ ...summary, ci95: [mean - reach, mean + reach] }, unit === "share");
+  const ci95 = trialInterval({ name: measure, unit }, values, fates, level);
+  return possibleInterval({ ...summary, ci95 }, unit === "share");
 }
 
 function holds({ comparison, limit }: Goal, value: number): boolean {

@@ -15,7 +15,7 @@ export interface SampleSummary {
   p90: number | null;
   p99: number | null;
   max: number | null;
-  /** Interval of the mean, by Student's t. */
+  /** Interval of the mean: by Student's t, or for a measure of a run by intervals.ts. */
   ci95: Interval;
 }
 
@@ -42,6 +42,11 @@ export function summarize(samples: readonly (number | null)[]): SampleSummary {
 function emptySummary(): SampleSummary {
   const none = { mean: null, stddev: null, min: null, p50: null, p90: null, p99: null, max: null };
   return { count: 0, ...none, ci95: [null, null] };
+}
+
+/** Whether an interval can be written as the mean ± a half. */
+export function isCentred(mean: number, [low, high]: Readonly<Interval>): boolean {
+  return low === null || high === null || Math.abs(low + high - 2 * mean) <= 0.01 * (high - low);
 }
 
 /** Limits of possible values: a share is at most 1, and a count or a time is at least 0. */

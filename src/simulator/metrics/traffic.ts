@@ -15,8 +15,8 @@ const MS_PER_SECOND = 1000;
  * - requests: messages without the rumor
  * - lost: rumor copies lost
  * - bytes, bytesPerNode: sent by all nodes, requests included
- * - redundancy: copies received per node beyond the one that informed it; a copy still in flight at the end of the
- *   trial counts as received
+ * - redundancy: copies received per node beyond the one that informed it, duplicates included; a copy still in flight
+ *   at the end of the trial counts as received
  * @param startSteps the steps before the first news, whose traffic is left out
  */
 export function trafficMetrics(counts: TrialCounts, size: MessageBytes, startSteps = 0): Metrics {
@@ -34,7 +34,7 @@ export function trafficMetrics(counts: TrialCounts, size: MessageBytes, startSte
     lost,
     bytes,
     bytesPerNode: bytes / nodes,
-    redundancy: (messages - lost - informings) / nodes,
+    redundancy: (messages + (counts.duplicates ?? 0) - lost - informings) / nodes,
   };
 }
 

@@ -383,6 +383,7 @@ function zonesLatencyOf(reader: Reader): Described<Latency> {
       kind: "zones",
       withinMs: within.part.quantilesMs,
       acrossMs: across.part.quantilesMs,
+      tailsMs: [within.part.tailMs, across.part.tailMs],
     },
     description: { latencyMs, latencyMsAcross, latencySigma: within.sigma },
   };

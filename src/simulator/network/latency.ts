@@ -5,9 +5,12 @@
 import type { Latency } from "./network.js";
 
 type Quantiles = Extract<Latency, { kind: "quantiles" }>;
+type Unbounded = Required<Quantiles>;
 
 /** Steps of a quantile table: the p99.9 still has its own entry. */
 export const QUANTILES_LENGTH = 1024;
+/** Finer tables of a tail. With them a table takes 30 bits of a random word, and reaches 6.1 sigma. */
+export const TAIL_LEVELS = 2;
 /** A delay in a trial has 16 bits. */
 export const DELAY_TICKS_MAX = 65_535;
 
@@ -22,22 +25,37 @@ export function uniformLatency({ minMs, maxMs }: { minMs: number; maxMs: number 
 }
 
 /** Log-normal: ln(delay) has mean ln(medianMs) and standard deviation `sigma`. */
-export function logNormalLatency(options: { medianMs: number; sigma: number }): Quantiles {
+export function logNormalLatency(options: { medianMs: number; sigma: number }): Unbounded {
   const { medianMs, sigma } = options;
-  return fromQuantile((probability) => medianMs * Math.exp(sigma * normalQuantile(probability)));
+  return {
+    ...fromQuantile((probability) => medianMs * Math.exp(sigma * normalQuantile(probability))),
+    tailMs: tailOf((from, to) => medianMs * Math.exp(-sigma * normalQuantile((from + to) / 2))),
+  };
 }
 
 /** SimBlock's law: Pareto with a shape of a fifth of the mean in ms, and no delay below the mean minus 5 ms. */
 export const PARETO_MS_MIN = 5.5;
 /** Each entry is the mean of its part of the law, so that the heavy tail counts in full. @param meanMs PARETO_MS_MIN or more */
-export function paretoLatency(meanMs: number): Quantiles {
+export function paretoLatency(meanMs: number): Unbounded {
   const power = 1 - 1 / (0.2 * meanMs);
   const above = (entry: number): number => (1 - entry / QUANTILES_LENGTH) ** power;
   const quantilesMs = Float64Array.from({ length: QUANTILES_LENGTH }, (_, entry) => {
     const part = (above(entry) - above(entry + 1)) / power;
     return (meanMs - 5) * QUANTILES_LENGTH * part;
   });
-  return { kind: "quantiles", quantilesMs };
+  const tailMs = tailOf(
+    (from, to) => ((meanMs - 5) * (from ** power - to ** power)) / power / (from - to),
+  );
+  return { kind: "quantiles", quantilesMs, tailMs };
+}
+
+/** @param delayMs of an entry; longer delays have the probability `from` at its start, and `to` at its end */
+function tailOf(delayMs: (from: number, to: number) => number): Float64Array {
+  return Float64Array.from({ length: TAIL_LEVELS * QUANTILES_LENGTH }, (_, index) => {
+    const width = QUANTILES_LENGTH ** -(2 + Math.floor(index / QUANTILES_LENGTH));
+    const left = QUANTILES_LENGTH - (index % QUANTILES_LENGTH);
+    return delayMs(left * width, (left - 1) * width);
+  });
 }
 
 /**

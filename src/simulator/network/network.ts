@@ -39,7 +39,8 @@ export interface Zones {
 /**
  * One-way delay of a message.
  * `round`: no time, every message takes one tick of a round clock.
- * `quantiles`: sampled per message; quantilesMs[i] is the delay at probability (i + 0.5) / length.
+ * `quantiles`: sampled per message; quantilesMs[i] is the delay at probability (i + 0.5) / length. A distribution
+ * without an upper limit has `tailMs` too: a table that divides the last entry, and one that divides its last entry.
  * `zones`: two such tables, for messages within a data centre and for those between two (needs zones).
  * `edge`: the delay of the edge that is used (needs csr.latencyMs).
  * `distance`: from places on the globe, see geography.ts.
@@ -47,11 +48,16 @@ export interface Zones {
 export type Latency =
   | { readonly kind: "round" }
   | { readonly kind: "constant"; readonly ms: number }
-  | { readonly kind: "quantiles"; readonly quantilesMs: Float64Array }
+  | {
+      readonly kind: "quantiles";
+      readonly quantilesMs: Float64Array;
+      readonly tailMs?: Float64Array;
+    }
   | {
       readonly kind: "zones";
       readonly withinMs: Float64Array;
       readonly acrossMs: Float64Array;
+      readonly tailsMs?: readonly [within: Float64Array, across: Float64Array];
     }
   | { readonly kind: "edge" }
   | {

@@ -1,6 +1,7 @@
 /** Judges goals by the trials of a run. */
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
 import { isUpper, judgeGoal, type Goal, type GoalResult } from "../metrics/goals.js";
+import { fatesOf } from "../metrics/intervals.js";
 import { measuresOf } from "../metrics/measures.js";
 import { fullRounds } from "../scenario/length.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -75,12 +76,15 @@ export function goalResults(
 ): GoalRecord[] {
   const { goals = [] } = scenario;
   const hours = sum(trials, (trial) => hoursOf(scenario, trial));
+  const fates = fatesOf(trials);
   return goals.map((goal) => {
     const values = trials.map((trial) => measured(trial, goal.measure));
     const isCut = !isLongEnough && trials.some((trial) => isUnfinished(scenario, trial, goal));
     const atLeast = isLongEnough ? [] : trials.map((trial) => leastValue(scenario, trial, goal));
     const isUnsure = trials.some((trial) => cannotTell(trial, goal));
-    return goalRecord(judgeGoal(goal, { values, hours, isUnfinished: isCut, isUnsure, atLeast }));
+    return goalRecord(
+      judgeGoal(goal, { values, hours, fates, isUnfinished: isCut, isUnsure, atLeast }),
+    );
   });
 }
 

@@ -32,11 +32,12 @@ import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
 import { eventsOf } from "./events.js";
 import { goalResults } from "./goals.js";
+import { trialsInAll } from "./more-trials.js";
 import { observe, PICTURE_NODES_MAX } from "./observe/observe.js";
 import { NUMBERS_MAX } from "./record-size.js";
 import { SLOT_NODES_MAX } from "./side-by-side.js";
 import { runInSlots } from "./slots.js";
-import { trialRecord } from "./trial-record.js";
+import { summariesOf, trialRecord } from "./trial-record.js";
 import { TrialExecutor } from "./trials.js";
 import type { RunHooks } from "./types.js";
 import type { BackendName, Scenario } from "../scenario/scenario.js";
@@ -142,7 +143,8 @@ export function scenarioRecord(scenario: Scenario): ScenarioRecord {
 
 /** The trials of one scenario, and their record. */
 export class Session {
-  readonly #scenario: Scenario;
+  /** Its number of trials grows when more are cheap. */
+  #scenario: Scenario;
   readonly #hooks: RunHooks;
   readonly #trials: Record<BackendName, TrialRecord[]> = { wasm: [], ts: [] };
   #numbers = 0;
@@ -156,7 +158,7 @@ export class Session {
 
   /** Each slot takes the next seed and runs it on all backends. Results are in the order of the seeds. */
   async runTrials(executors: readonly TrialExecutor[]): Promise<void> {
-    const { trials, backends, seed, nodes } = this.#scenario;
+    const { backends, seed, nodes } = this.#scenario;
     const first = executors[0]!;
     if (executors.length === 1 && nodes <= WARM_UP_NODES_MAX && first.plan.path === "bits") {
       for (const backend of backends) await this.#runTrial(first, backend, seed, 0);
@@ -172,8 +174,12 @@ export class Session {
         this.#traceHere(executor, result);
       }
     };
+    const work = { next: () => (next < this.#scenario.trials ? next++ : undefined), run };
     try {
-      await runInSlots(executors.length, { next: () => (next < trials ? next++ : undefined), run });
+      await runInSlots(executors.length, work);
+      const trials = trialsInAll(this.#scenario, results[backends[0]!]);
+      this.#scenario = { ...this.#scenario, trials };
+      await runInSlots(executors.length, work);
     } finally {
       // A trial that did not finish leaves a gap.
       for (const backend of backends)
@@ -255,8 +261,15 @@ export class Session {
   #variant(backend: BackendName, executor: Pick<TrialExecutor, "plan">): RunVariant {
     const trials = this.#trials[backend];
     const names = Object.keys(trials[0]?.metrics ?? {});
+    const summaryOf = summariesOf(this.#scenario, trials);
     const summary: RunVariant["summary"] = Object.fromEntries(
-      names.map((name) => [name, summarize(trials.map(({ metrics }) => metrics[name] ?? null))]),
+      names.map((name) => [
+        name,
+        summaryOf(
+          name,
+          trials.map(({ metrics }) => metrics[name] ?? null),
+        ),
+      ]),
     );
     for (const name of ["rounds", "elapsedMs", "nsPerNodeRound"] as const) {
       if (trials.length > 0) summary[name] = summarize(trials.map((trial) => trial[name]));

@@ -27,6 +27,7 @@ function finished(
   const counts = { sent: [3, 7, 10], requests: [1, 1, 0], lost: [0, 2, 1], bytes: [0, 36, 0] };
   const zones = { carriedBytes: [50, 30, 0], crossDcBytes: [8, 12, 0], crossRackBytes: none };
   const curve = { time: [20, 40, 60], informed: [4, 9, 10], live: [], measures: {} };
+  const away = { returning: [], returningInformed: [] };
   return {
     seed: 5,
     origin: 0,
@@ -38,7 +39,7 @@ function finished(
     lastInformedTick: 0,
     informings: 9,
     spread: { ticks: [], informed: [], live: [] },
-    series: { ...curve, ...counts, ...zones, redundant: [0, 1, 4], inFlight: none, ...series },
+    series: { ...curve, ...away, ...counts, ...zones, redundant: [0, 1, 4], inFlight: none, ...series },
     ...more,
   };
 }

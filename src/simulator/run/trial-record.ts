@@ -4,11 +4,14 @@ import type { TrialRecord } from "../../records/run/record.js";
 import { leadSeries } from "../engine/results/lead-series.js";
 import type { Metrics, TrialCounts } from "../metrics/counts.js";
 import { conditionMetrics } from "../metrics/conditions.js";
+import { STORED_TIMES } from "../metrics/common.js";
 import { coverageMetrics } from "../metrics/coverage.js";
 import { energyMetrics } from "../metrics/energy.js";
+import { diedOut, fatesOf, trialInterval } from "../metrics/intervals.js";
 import { kindTotals } from "../metrics/kinds.js";
 import { measuresOf, namedMetrics } from "../metrics/measures.js";
 import { withNulls } from "../metrics/missing.js";
+import { summarize, type SampleSummary } from "../metrics/summary.js";
 import { byteRate, trafficMetrics } from "../metrics/traffic.js";
 import { zoneMetrics } from "../metrics/zones.js";
 import { CURVE_MS } from "../workloads/verdict.js";
@@ -22,7 +25,8 @@ const NS_PER_MS = 1e6;
 export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRecord {
   const { clock, nodes, protocol, parameters, network } = scenario;
   const { series, elapsedMs, rounds, ranRounds = rounds } = result;
-  const counts = countsOf(scenario, result);
+  const reach = withReturning(series);
+  const counts = countsOf(scenario, { ...result, series: reach });
   const size = protocol.wireBytes(parameters);
   const leadMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
   const startSteps = leadMs === 0 ? 0 : counts.time.findLastIndex((time) => time <= leadMs) + 1;
@@ -39,7 +43,7 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     ...energyOf(scenario, counts),
     // No message is redundant where every message changes a value. The messages of a program are unknown.
     ...(protocol.measures === undefined && protocol.program === undefined
-      ? {}
+      ? { diedOut: diedOut({ stopped: result.stopped, metrics: coverage }) }
       : { redundancy: null }),
     ...ownMetrics(protocol, { ...series.measures, ...leads }, coverage),
     ...conditionMetrics(scenario, { time: [0].concat(counts.time), measures: series.measures }),
@@ -89,7 +93,31 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     nsPerNodeRound,
     ...machine,
     metrics: named,
-    series: keptSeries(scenario, series, whole.series),
+    series: keptSeries(scenario, reach, whole.series),
+  };
+}
+
+/** @returns a function that summarises a figure of these trials, given its name and its value in each */
+export function summariesOf(
+  scenario: Scenario,
+  trials: readonly TrialRecord[],
+): (name: string, values: readonly (number | null)[]) => SampleSummary {
+  const measures = [...measuresOf(scenario), ...STORED_TIMES];
+  const fates = fatesOf(trials);
+  return (name, values) => {
+    const { unit = "number" } = measures.find((measure) => measure.name === name) ?? {};
+    return { ...summarize(values), ci95: trialInterval({ name, unit }, values, fates) };
+  };
+}
+
+/** Coverage is a share of the nodes that are up or will return. */
+function withReturning(series: FinishedTrial["series"]): FinishedTrial["series"] {
+  const { informed, live, returning, returningInformed } = series;
+  if (returning.length === 0) return series;
+  return {
+    ...series,
+    informed: informed.map((nodes, step) => nodes + returningInformed[step]!),
+    live: live.map((nodes, step) => nodes + returning[step]!),
   };
 }
 
@@ -106,6 +134,7 @@ function countsOf({ clock, nodes }: Scenario, result: FinishedTrial): TrialCount
     lost: series.lost,
     bytes: series.bytes,
     informings: result.informings,
+    duplicates: result.duplicates,
     ...(spread.ticks.length > 0 && {
       spread: { ...spread, time: spread.ticks.map((tick) => tick * unit) },
     }),

@@ -35,7 +35,7 @@ import { checkVariants, rangesOf, variantsOf, type Range, type Value } from "./r
 import type { NetworkSettings, PlainSettings, ScenarioSettings } from "./schema.js";
 import type { SettingsLayer } from "./layer.js";
 import { implied, systemRefusal, withoutKeys } from "./system-keys.js";
-import { withFineTick } from "./tick.js";
+import { withFineTick, withTickForRates } from "./tick.js";
 import type { Scenario } from "./scenario.js";
 
 /** A scenario with checked settings, whose network has not been built yet. */
@@ -184,6 +184,9 @@ function choosesTimes({ settings: { network = {}, clock }, isShipped }: Settings
   return isShipped !== true && (hasLatency || clock?.tickMs !== undefined);
 }
 
+/** A second more is hardly noticed beside the start of a command. */
+const SPARE_MS = 1000;
+
 /** A scenario before its network is built. */
 interface Choice extends Origin {
   readonly settings: PlainSettings;
@@ -271,8 +274,9 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
   const { settings, label, protocol, spec, seed, trials, parameters, usual } = choice;
   const bare = await labelled(() => buildOne(spec, choice.nodes, seed), label);
   const isSet = settings.clock?.tickMs !== undefined;
-  const clock = isSet ? usual : withFineTick(usual, protocol, bare, label);
-  const network = withEnvironment(bare, settings, { protocol, clock, parameters }, label);
+  const fine = isSet ? usual : withFineTick(usual, protocol, bare, label);
+  const network = withEnvironment(bare, settings, { protocol, clock: fine, parameters }, label);
+  const clock = isSet ? fine : withTickForRates({ protocol, parameters, network, clock: fine });
   const { nodes } = network.topology;
   if (settings.nodes !== undefined && settings.nodes !== nodes) {
     const got = `got ${settings.nodes}`;
@@ -295,6 +299,8 @@ async function buildScenario(choice: Choice, buildOne: BuildNetwork): Promise<Sc
     ...planned,
     seed,
     trials,
+    // The size of a cluster does not tell what a program's code costs.
+    ...(settings.trials === undefined && !isProgram && { spareMs: SPARE_MS }),
     backends: backend === "both" ? ["wasm", "ts"] : [backend],
     // One thread runs a trial of programs; trials run in parallel.
     workers: isProgram ? 1 : (settings.workers ?? RUN.workers.default),

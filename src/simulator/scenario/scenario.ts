@@ -22,6 +22,8 @@ export interface Scenario {
   /** Seed of the first trial; trial k runs on seed + k. */
   readonly seed: number;
   readonly trials: number;
+  /** Set if the user named no number of trials: the estimated time that further ones may take (run/more-trials.ts). */
+  readonly spareMs?: number;
   readonly backends: readonly BackendName[];
   /** Threads that share one trial. */
   readonly workers: number;

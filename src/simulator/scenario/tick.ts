@@ -1,4 +1,4 @@
-/** Finds a tick for the latencies of a network, because a latency takes a whole number of ticks. */
+/** Finds a tick for a network, because a latency and the time of a message on a link take whole numbers of ticks. */
 import { InputError } from "../../shared/errors.js";
 import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Network } from "../network/network.js";
@@ -12,6 +12,63 @@ type Distances = Pick<Network, "latency" | "topology">;
 
 /** Share of latencies that may be shorter than a tick, and then take one tick: the tail of a distribution. */
 const SHORT_SHARE_MAX = 0.1;
+
+/** Error of a hop's time from rounding its time on links: more than `tolerated` asks for a tick that reaches `aim`. */
+const LINK_ERROR = { tolerated: 0.03, aim: 0.01 } as const;
+/** A node often sends about this many messages at once, and their times on its link add up. */
+const BURST_MESSAGES = 10;
+/** Stands for a message whose size only the steps know: a full packet. */
+const UNKNOWN_BYTES = 1500;
+/** Rates never ask for more ticks in a period, because a trial of many shards runs each tick. */
+const LINK_TICKS_MAX = 100_000;
+
+type Linked = Pick<Scenario, "protocol" | "parameters" | "network" | "clock">;
+
+/** The clock of a scenario without a given tick, with a shorter tick where the rates of its links need one. */
+export function withTickForRates(scenario: Linked): ClockSettings {
+  const { clock, protocol, network } = scenario;
+  if (protocol.endless === true || linkError(scenario, clock.tickMs) <= LINK_ERROR.tolerated)
+    return clock;
+  const periodMs = clock.periodTicks * clock.tickMs;
+  const finer = usableTicks(network, periodMs).filter(
+    (ms) => ms < clock.tickMs && periodMs / ms <= LINK_TICKS_MAX && isOnTick(network, ms),
+  );
+  const tickMs = finer.find((ms) => linkError(scenario, ms) <= LINK_ERROR.aim) ?? finer.at(-1);
+  if (tickMs === undefined) return clock;
+  return { ...clock, tickMs, periodTicks: Math.round(periodMs / tickMs) };
+}
+
+/** The share of a usual hop's time by which a tick can move it: half a tick on each link that takes as long. */
+function linkError({ protocol, parameters, network, clock }: Linked, tickMs: number): number {
+  const { bandwidth } = network.environment ?? {};
+  const medians = latenciesOf(network).map((values) => medianOf(values));
+  if (clock.kind === "round" || bandwidth === undefined || medians.length === 0) return 0;
+  const bits = 8 * protocol.wireBytes(parameters).rumor;
+  const isPlain = protocol.measures === undefined && protocol.program === undefined;
+  const largestBits = isPlain ? bits : Math.max(bits, 8 * UNKNOWN_BYTES);
+  let [errorMs, hopMs] = [0, Math.max(tickMs, Math.min(...medians))];
+  for (const direction of ["uplinkKbps", "downlinkKbps"] as const) {
+    const all = (bandwidth.nodeRates ?? [bandwidth]).map((rates) => rates[direction]);
+    const kbps = [...all, bandwidth.reachableKbps ?? 0].filter((rate) => rate > 0);
+    if (kbps.length === 0) continue;
+    errorMs += Math.min(
+      tickMs / 2,
+      (BURST_MESSAGES * largestBits) / kbps.reduce((a, b) => Math.min(a, b)),
+    );
+    hopMs += all.includes(0) ? 0 : bits / largest(kbps);
+  }
+  return errorMs / hopMs;
+}
+
+/** Of at most a thousand evenly spaced values, because a graph may have millions. */
+function medianOf(values: ArrayLike<number>): number {
+  const count = Math.min(values.length, 1000);
+  const some = Array.from(
+    { length: count },
+    (_, at) => values[Math.floor((at * values.length) / count)]!,
+  );
+  return some.sort((a, b) => a - b)[count >>> 1] ?? 0;
+}
 
 /**
  * The clock of a scenario without a given tick, with a tick that is not longer than the latencies. Models that monitor
@@ -36,11 +93,7 @@ export function withFineTick(
  * @throws InputError when a constant latency is shorter than all ticks
  */
 function tickFor(network: Network, periodMs: number, label: (field: string) => string): number {
-  const longest = Math.max(0, ...latenciesOf(network).map(largest));
-  const usable = TICKS_MS.filter((ms) => {
-    const isPart = ms <= periodMs && isNearlyWhole(periodMs / ms, 1e-9);
-    return isPart && longest <= DELAY_TICKS_MAX * ms;
-  });
+  const usable = usableTicks(network, periodMs);
   // Some links of a user's network may take no time at all. No tick is as short as that.
   const above = network.latency.kind === "constant" ? -1 : 0;
   const fitting = usable.find((ms) => {
@@ -52,6 +105,15 @@ function tickFor(network: Network, periodMs: number, label: (field: string) => s
     `${label("network.latencyMs")} must be at least ${TICKS_MS.at(-1)} ms, the shortest tick; ` +
       `in rounds messages take no time: latency "round"`,
   );
+}
+
+/** The ticks that divide the period, and in which the longest latency can be counted. */
+function usableTicks(network: Network, periodMs: number): number[] {
+  const longest = Math.max(0, ...latenciesOf(network).map(largest));
+  return TICKS_MS.filter((ms) => {
+    const isPart = ms <= periodMs && isNearlyWhole(periodMs / ms, 1e-9);
+    return isPart && longest <= DELAY_TICKS_MAX * ms;
+  });
 }
 
 function isNearlyWhole(value: number, error: number): boolean {
@@ -74,6 +136,19 @@ export function tickCaution({
   if (share <= SHORT_SHARE_MAX) return undefined;
   const percent = Math.round(share * 100);
   return `${percent} % of the latencies are shorter than the tick of ${clock.tickMs} ms and take a whole one`;
+}
+
+/** Note for the user when the tick is too long for the rates of links, and the user chose one of them. */
+export function linkCaution(
+  scenario: Linked & Pick<Scenario, "hasShippedTimes">,
+): string | undefined {
+  const { tickMs } = scenario.clock;
+  const error = linkError(scenario, tickMs);
+  if (scenario.hasShippedTimes === true || error <= LINK_ERROR.tolerated) return undefined;
+  return (
+    `times on links are rounded to the tick of ${tickMs} ms, so a hop may be off by ` +
+    `${Math.round(error * 100)} %; a shorter clock.tickMs is more exact`
+  );
 }
 
 /** Largest share, of any table, of latencies that are shorter than a tick and longer than `above`. */

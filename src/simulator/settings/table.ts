@@ -49,7 +49,7 @@ export const RUN = {
     default: 5,
     // More trials would make intervals smaller than the error of the model itself.
     range: { min: 1, max: 10_000, integer: true },
-    sentence: "trials per backend",
+    sentence: "trials per backend; more in small runs",
   },
   seed: {
     kind: "number",

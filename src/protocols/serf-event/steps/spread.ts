@@ -2,7 +2,7 @@
  * The events of a trial: when each is born, which have a slot now, and how far they have spread. An event has its slot
  * until `slots` later ones are born. Then it is over.
  */
-import { MORTAL, bornBy, bornTick, getU32 } from "../../../../assembly/internal";
+import { CHURN, MORTAL, bornBy, bornTick, getU32 } from "../../../../assembly/internal";
 import { addTallies, c, cells, count, lastCells, lowestBit, now, period, settings, shard, sizes, world } from "../model";
 
 /** With this shortest interval an event has a slot in the tick of its birth, and in the next. */
@@ -120,5 +120,6 @@ function timeEvent(event: u32, periods: f64): bool {
     count.reached100++;
     progress.shares++;
   }
-  return progress.shares == 4;
+  // Members that return from a crash may lack it again. Under churn some always do.
+  return progress.shares == 4 && (share >= 1.0 || getU32(c, CHURN) != 0);
 }

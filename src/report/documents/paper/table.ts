@@ -1,6 +1,6 @@
 /** A table of results for a paper: the settings that differ, then measures. Each column has one unit, in its head. */
 import { InputError } from "../../../shared/errors.js";
-import { possibleInterval } from "../../../simulator/metrics/summary.js";
+import { isCentred, possibleInterval } from "../../../simulator/metrics/summary.js";
 import type { GroupedTable } from "../../formats/latex.js";
 import type { Column, Table } from "../../table.js";
 import { meansCaption } from "../run/tables/ranking.js";
@@ -116,7 +116,7 @@ function cellOf(result: Result, name: string, size: number, ofColumn: number): s
   if (isLeast(result, name)) return `at least ${written(summary.mean)}${part}`;
   const some = `${part}${isCutShort(result, name) ? ", cut short" : ""}`;
   if (low === null || high === null || low === high) return `${written(summary.mean)}${some}`;
-  if (from !== low || to !== high)
+  if (from !== low || to !== high || !isCentred(summary.mean, summary.ci95))
     return `${written(summary.mean)} (${written(from!)} to ${written(to!)})${some}`;
   // A narrow interval is rounded up: 0 would claim certainty.
   const half = Math.max((high - low) / 2, size * 10 ** -decimals);

@@ -15,7 +15,7 @@ import { undeclaredAnswers } from "../../../simulator/metrics/answer.js";
 import type { Measure } from "../../../simulator/metrics/common.js";
 import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
 import { measureIn } from "../../../simulator/metrics/stored.js";
-import { possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
+import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
 import { formatRounded, formatValue } from "../../format.js";
 import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 
@@ -239,7 +239,8 @@ export function cellText(run: Measured, name: string): string {
   if (isLeast(run, name)) return `${valueText(run, name)}${some}`;
   const [low, high] = value.ci95;
   const [from, to] = possibleInterval(value, measure.unit === "share");
-  if (from === low && to === high) return `${text}${reach === "" ? "" : ` ± ${reach}`}${some}`;
+  if (from === low && to === high && isCentred(value.mean, value.ci95))
+    return `${text}${reach === "" ? "" : ` ± ${reach}`}${some}`;
   const format = formatOf(measure);
   const [least, most] = [from, to].map((end) =>
     end === 0 || end === 1

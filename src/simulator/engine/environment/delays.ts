@@ -1,6 +1,6 @@
 /** Converts latencies in ms to the tables of whole ticks that assembly/runtime/network/delay.ts reads. */
 import { InputError } from "../../../shared/errors.js";
-import { DELAY_TICKS_MAX } from "../../network/latency.js";
+import { DELAY_TICKS_MAX, TAIL_LEVELS } from "../../network/latency.js";
 import type { Latency, Network } from "../../network/network.js";
 
 export interface DelayTables {
@@ -11,6 +11,10 @@ export interface DelayTables {
   readonly table: Uint16Array;
   /** u16 factors in 1/256. */
   readonly inflation: Uint16Array;
+  /** u16 ticks of the finer tables, which follow a table of quantiles in memory. */
+  readonly tail?: Uint16Array;
+  /** Ticks by which a rare delay of the tail can exceed `longest`. Too few messages take them to need memory. */
+  readonly tailTicks?: number;
   /** Longest and shortest delay in ticks. */
   readonly longest: number;
   readonly shortest: number;
@@ -52,7 +56,33 @@ export function delayTables(
   const table = tableOf(network, latency, ticks);
   const kind = { quantiles: 1, edge: 2, zones: 4 }[latency.kind];
   const bounds = { longest: largest(table), shortest: smallest(table) };
-  return { kind, constant: 1, table, inflation: EMPTY, ...bounds };
+  const tables = { kind, constant: 1, table, inflation: EMPTY, ...bounds };
+  if (latency.kind === "edge") return tables;
+  const tails = latency.kind === "zones" ? (latency.tailsMs ?? []) : [latency.tailMs];
+  const tail = tailOf(table, tails, clock.tickMs);
+  return { ...tables, tail, tailTicks: largest(tail) - bounds.longest };
+}
+
+/**
+ * Level by level, for each table. A distribution without a tail repeats its last entry. A delay beyond 16 bits is cut
+ * off: it is too rare to ask for a longer tick.
+ */
+function tailOf(
+  tables: Uint16Array,
+  tailsMs: readonly (Float64Array | undefined)[],
+  tickMs: number,
+): Uint16Array {
+  const tail = new Uint16Array(TAIL_LEVELS * tables.length);
+  for (let at = 0; at < tail.length; at++) {
+    const level = Math.floor(at / tables.length);
+    const zone = Math.floor((at % tables.length) / QUANTILES);
+    const ms = tailsMs[zone]?.[level * QUANTILES + (at % QUANTILES)];
+    tail[at] =
+      ms === undefined
+        ? tables[(zone + 1) * QUANTILES - 1]!
+        : Math.min(DELAY_TICKS_MAX, Math.max(1, Math.round(ms / tickMs)));
+  }
+  return tail;
 }
 
 function tableOf(

@@ -58,7 +58,7 @@ export function writeNetwork(plan: TrialPlan, network: Network, memory: WebAssem
       write("targets", csr.targets);
     }
   }
-  write("delays", delays);
+  write("delays", tables.tail === undefined ? delays : Uint16Array.of(...delays, ...tables.tail));
   write("inflation", tables.inflation);
   const rule = network.selection?.rule;
   if (rule !== undefined && "table" in rule) write("selection", rule.table);

@@ -275,7 +275,7 @@ function placeTrial(settings: TrialSettings, environment: EnvironmentPlan) {
     tables.shortest,
     Math.min(windowTicks, places, stretchLimit(environment)),
   );
-  const delayTicksMax = tables.longest + planResends(settings).longest;
+  const delayTicksMax = tables.longest + (tables.tailTicks ?? 0) + planResends(settings).longest;
   const messages = planMessages(settings, asked, {
     ...cut,
     stretch,
@@ -439,7 +439,8 @@ function topologyFields(settings: TrialSettings, tables: DelayTables, shards: nu
   if (rule !== undefined && "table" in rule) {
     add("selection", "u32", rule.table.length, "alias tables of whom to address");
   }
-  if (tables.table.length > 0) add("delays", "u16", tables.table.length, "delays in ticks");
+  const entries = tables.table.length + (tables.tail?.length ?? 0);
+  if (entries > 0) add("delays", "u16", entries, "delays in ticks");
   if (tables.inflation.length > 0) add("inflation", "u16", tables.inflation.length, "x 256");
   if (network.latency.kind === "distance") add("places", "i16", 4 * nodes, "unit vectors");
   if (clock.kind === "event" && clock.timer === "periodic") {

@@ -21,6 +21,9 @@ export interface TrialSeries {
   readonly inFlight: number[];
   /** Nodes that were up; empty when none can be down. */
   readonly live: number[];
+  /** Nodes that were down and were to return, and those of them that had the rumor; empty when there can be none. */
+  readonly returning: number[];
+  readonly returningInformed: number[];
   /**
    * With zones: bytes that the network took from senders, and of these into another data centre, into
    * another rack of the same one.
@@ -87,6 +90,8 @@ export class SeriesWriter {
     bytes: new Column(),
     inFlight: new Column(),
     live: new Column(),
+    returning: new Column(),
+    returningInformed: new Column(),
     carriedBytes: new Column(),
     crossDcBytes: new Column(),
     crossRackBytes: new Column(),

@@ -7,7 +7,7 @@ import { has } from "../environment/effects.js";
 import { COUNT_RING } from "../plan/plan.js";
 import type { TrialRun } from "../trial-run.js";
 
-/** Nodes that are up, and of these the informed ones. */
+/** Nodes that are up or will return, and of these the informed ones. */
 interface Counted {
   readonly informed: number;
   readonly live: number;
@@ -58,7 +58,8 @@ export class Spread {
    * @param reported for a model that does not count these nodes: the last tick at which an item arrived, or -1
    */
   note(step: number, before: Counted, gained: number, reported: number): void {
-    const { informed, live, isRumor, informings } = this.#run;
+    const { isRumor, informings } = this.#run;
+    const { informed, live } = this.#run.reach;
     this.lastInformedTick = Math.max(this.lastInformedTick, reported);
     if (gained === 0 && step > 0 && informed === before.informed && live === before.live) return;
     const hasOutage = this.#outages.last !== undefined && (isRumor || informings > 0);
@@ -69,7 +70,8 @@ export class Spread {
 
   /** Counts forwards until the first outage of the step, and backwards until the last. Churn counts from the step's start. */
   #noteTicks(step: number, before: Counted, gained: number): void {
-    const { doubles, informed, live, task } = this.#run;
+    const { doubles, task } = this.#run;
+    const { informed, live } = this.#run.reach;
     const { first = -1, last = -1 } = this.#outages;
     const ticks = this.#stepTicks;
     const tables = this.#run.at("gains") / 8 + (step % COUNT_RING) * ticks;

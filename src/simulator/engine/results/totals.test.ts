@@ -99,6 +99,8 @@ describe("the totals of a step", () => {
       bytes: [5, 0],
       inFlight: [6938, 6900],
       live: [],
+      returning: [],
+      returningInformed: [],
       carriedBytes: [6, 0],
       crossDcBytes: [7, 0],
       crossRackBytes: [9, 0],

@@ -6,6 +6,7 @@ import {
   COUNTERS,
   CROSS_DC,
   CROSS_RACK,
+  DUPLICATED,
   INFORMED,
   KIND_COUNTS,
   LAST_TICK,
@@ -29,6 +30,8 @@ import type { StepCounts, TrialRun } from "../trial-run.js";
 /** Reads the counters of closed steps, and keeps the running totals. */
 export class Totals {
   rounds = 0;
+  /** Second copies of messages with the rumor. */
+  duplicates = 0;
   readonly outages: OutageTicks;
   readonly spread: Spread;
   readonly #run: TrialRun;
@@ -71,7 +74,7 @@ export class Totals {
     const redundant = at(REDUNDANT);
     const event = plan.clock.kind === "event";
     const time = event ? (step + 1) * this.#stepTicks : step + 1;
-    const before = { informed: run.informed, live: run.live };
+    const before = run.reach;
     if (plan.environment.mortal) run.live = at(LIVE);
     const known = plan.environment.mortal && run.isRumor ? at(LIVE_INFORMED) : covered;
     const counts: StepCounts = {
@@ -90,6 +93,7 @@ export class Totals {
       this.spread.note(step, before, gained, this.#reportedTick);
     }
     this.rounds = event ? time / plan.clock.periodTicks : time;
+    this.duplicates += at(DUPLICATED);
     // Contacts are no messages of the wheel: the number under way follows from their counts.
     const arrived = gained + redundant + at(REQUESTS_ARRIVED);
     this.#copies += sent - lost - gained - redundant;

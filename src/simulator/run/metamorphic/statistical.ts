@@ -65,7 +65,7 @@ function differingMean(one: Run, other: Run, errors: number): string | undefined
 }
 
 /** Compares the means of each base with those after a change. */
-async function sameMeans(
+export async function sameMeans(
   subject: Subject,
   bases: readonly Settings[],
   change: Settings,

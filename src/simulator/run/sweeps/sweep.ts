@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { TrialRecord } from "../../../records/run/record.js";
 import { TRIALS_KEPT_MAX, type SweptRun } from "../../../records/sweep/record.js";
 import { timeCurve } from "../../../records/curves.js";
-import { summarize } from "../../metrics/summary.js";
+import { summariesOf } from "../trial-record.js";
 import { goalResults } from "../goals.js";
 import { runSideBySide, type RunTrials } from "../side-by-side.js";
 import type { PlainSettings } from "../../scenario/schema.js";
@@ -69,6 +69,7 @@ export function sweptRun(
     cpuMsPerNode: trial.cpuMsPerNode ?? null,
   }));
   const names = Object.keys(all[0] ?? {}) as (keyof (typeof all)[number])[];
+  const summaryOf = summariesOf(scenario, trials);
   const columns = names
     .map((name) => [String(name), all.map((metrics) => metrics[name] ?? null)] as const)
     .filter(([, column]) => column.some((value) => value !== null));
@@ -80,7 +81,7 @@ export function sweptRun(
     elapsedMs: sum(trials, ({ elapsedMs }) => elapsedMs),
     atRoundLimit: trials.filter(({ stopped }) => stopped === "round-limit").length,
     digest: digestOf(trials),
-    summary: Object.fromEntries(columns.map(([name, column]) => [name, summarize(column)])),
+    summary: Object.fromEntries(columns.map(([name, column]) => [name, summaryOf(name, column)])),
     ...(trialCount > TRIALS_KEPT_MAX ? {} : { trialValues: Object.fromEntries(columns) }),
     ...(trialCount > CURVE_TRIALS_MAX ? {} : curvesOf(scenario, trials)),
     ...(scenario.goals === undefined ? {} : { goals: goalResults(scenario, trials) }),

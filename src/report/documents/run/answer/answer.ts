@@ -15,6 +15,7 @@ import { answerNames, lacks, meanOf, phraseOf, textOf } from "../values.js";
 import { allOf, firstInWords, someOf, type Answer } from "./certainty.js";
 import { bestOf, costName, listAnswer } from "./choice.js";
 import { alternativesOf, apartNote, comparedNames } from "./conditions.js";
+import { fewTrialsNotes } from "./few-trials.js";
 import { goalAnswer, stateOf } from "./goal-answer.js";
 import { faultNames, faultsText, incidentNotes, vacancyText } from "./incidents.js";
 import { oneGraphNotes } from "./one-graph.js";
@@ -77,7 +78,7 @@ function oneAnswer(run: Run): Answer<Run> {
     ...(all.length > 1 ? [`The faults are ${firstInWords(all)}`] : []),
     ...(run.trials.length === 1
       ? ["One trial gives no interval: --trials 5 shows how certain this is"]
-      : []),
+      : fewTrialsNotes(run)),
   ];
   return { sentence, facts, notes };
 }

@@ -1,0 +1,40 @@
+/** Notes on what the trials of one run may have missed: a rumor that dies out, and a rare other value. */
+import { unseenChance } from "../../../../simulator/metrics/intervals.js";
+import { formatValue } from "../../../format.js";
+import { headOf } from "../../../measure-words.js";
+import { answerNames, cellText, textOf, valueOf, type Measured } from "../values.js";
+
+/** From here on, equal values leave a chance below 10 % for another one. */
+const EQUAL_TRIALS_MIN = 30;
+
+export function fewTrialsNotes(run: Measured): string[] {
+  const trials = run.trials.length;
+  return [deathNote(run, trials) || equalNote(run, trials)].filter((note) => note !== "");
+}
+
+const percent = (share: number): string => formatValue(Number(share.toPrecision(2)), "percent");
+
+function deathNote(run: Measured, trials: number): string {
+  const { mean = null, ci95 } = valueOf(run, "diedOut") ?? {};
+  if (mean === null || mean === 1) return "";
+  if (mean > 0)
+    return `the rumor dies out in ${Math.round(mean * trials)} of ${trials} trials: ${cellText(run, "diedOut")}`;
+  if (run.record.scenario.omitted?.includes("diedOut") === true) return "";
+  return `the rumor died out in none of ${trials} trials, but may in up to ${percent(ci95![1]!)}; only more --trials can rule that out`;
+}
+
+/** An interval without width looks certain. The measures of the headline and of goals get this note. */
+function equalNote(run: Measured, trials: number): string {
+  const asked = [
+    ...(run.goals ?? []).map(({ measure }) => measure),
+    ...answerNames(run).slice(0, 1),
+  ];
+  const name = asked.find((each) => {
+    const { count = 0, ci95: [low, high] = [] } = valueOf(run, each) ?? {};
+    // A rate that was not seen has a limit of its own.
+    return count === trials && low === high && textOf(run.record, each).unit !== "per hour";
+  });
+  if (name === undefined || trials >= EQUAL_TRIALS_MIN) return "";
+  const head = headOf(textOf(run.record, name));
+  return `${head}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further ones may differ`;
+}

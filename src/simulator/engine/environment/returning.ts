@@ -1,0 +1,93 @@
+/**
+ * Counts the nodes that an outage keeps down for a while. They belong to the nodes that news must reach, as paused
+ * nodes do. Otherwise "all know" would hold while some have yet to return and learn.
+ */
+import { popcount } from "../../../shared/kernels/memory.js";
+import { paddedBytes } from "../bits/bit-plan.js";
+import type { TrialPlan } from "../plan/plan.js";
+import { has } from "./effects.js";
+import { NEVER, nextChange, ticksLeft } from "./environment.js";
+import type { PlannedOutage } from "./planned-faults.js";
+
+export interface Returning {
+  readonly nodes: number;
+  /** Those of them that have kept the rumor. Only a model of one rumor tells this of a node that is down. */
+  readonly informed: number;
+}
+
+export const NONE_RETURNING: Returning = { nodes: 0, informed: 0 };
+
+/** false too for an outage that begins again as it ends, forever. */
+function hasEnd(outage: PlannedOutage): boolean {
+  const { from, until, every, ends } = outage;
+  const isUnbroken = every > 0 && every <= until - from && ends === undefined;
+  return has(outage, "endsProcess") && until < NEVER && !isUnbroken;
+}
+
+export class ReturningNodes {
+  readonly #plan: TrialPlan;
+  readonly #words: Uint32Array;
+  #counted = NONE_RETURNING;
+  /** Nodes that are down neither learn nor forget, so the counts hold until the outages change at this tick. */
+  #until = 0;
+
+  /** @returns undefined for a trial without such outages, and for a model that has no coverage to reach */
+  static of(plan: TrialPlan, words: Uint32Array): ReturningNodes | undefined {
+    const isNeeded = !plan.endless && plan.environment.outages.some(hasEnd);
+    return isNeeded ? new ReturningNodes(plan, words) : undefined;
+  }
+
+  private constructor(plan: TrialPlan, words: Uint32Array) {
+    this.#plan = plan;
+    this.#words = words;
+  }
+
+  /** Call it as each step closes. @param time the end of the step, in rounds or ticks */
+  count(time: number): Returning {
+    const { clock, roundTicks, environment } = this.#plan;
+    // The tick in which the nodes that are up are counted.
+    const tick = clock.kind === "event" ? time - 1 : time * roundTicks;
+    if (tick < this.#until) return this.#counted;
+    this.#until = nextChange(environment, tick);
+    // Bit i stands for outage i.
+    let [passing, lasting] = [0, 0];
+    for (const [index, outage] of environment.outages.entries()) {
+      if (!has(outage, "endsProcess") || ticksLeft(outage, tick) === 0) continue;
+      if (hasEnd(outage)) passing |= 1 << index;
+      else lasting |= 1 << index;
+    }
+    this.#counted = passing === 0 ? NONE_RETURNING : this.#scan(passing, lasting);
+    return this.#counted;
+  }
+
+  #scan(passing: number, lasting: number): Returning {
+    const { nodes, fields, protocolFields } = this.#plan;
+    const informedAt = protocolFields[0] === "informed" ? fields["informed"]!.at / 4 : undefined;
+    const counted = { nodes: 0, informed: 0 };
+    for (let word = 0; 32 * word < nodes; word++) {
+      const returning = this.#hitBy(passing, word) & ~this.#hitBy(lasting, word);
+      counted.nodes += popcount(returning);
+      if (informedAt !== undefined)
+        counted.informed += popcount(returning & this.#words[informedAt + word]!);
+    }
+    return counted;
+  }
+
+  /** The bits of the nodes from 32 * `word` on that any of the outages hits. */
+  #hitBy(outages: number, word: number): number {
+    const { nodes, fields } = this.#plan;
+    const { hitBits, outageHits } = fields;
+    let bits = 0;
+    if (hitBits !== undefined) {
+      for (let rest = outages; rest !== 0; rest &= rest - 1) {
+        const outage = 31 - Math.clz32(rest & -rest);
+        bits |= this.#words[(hitBits.at + outage * paddedBytes(nodes)) / 4 + word]!;
+      }
+      return bits;
+    }
+    for (let node = 32 * word; outages !== 0 && node < Math.min(nodes, 32 * word + 32); node++) {
+      if ((this.#words[outageHits!.at / 4 + node]! & outages) !== 0) bits |= 1 << node;
+    }
+    return bits;
+  }
+}

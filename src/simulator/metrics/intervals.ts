@@ -1,0 +1,111 @@
+/**
+ * The confidence interval of a measure's mean over trials. It is Student's t, except where a few trials are known to
+ * mislead: for equal numbers of rounds, and for a rumor that can die out.
+ */
+import { studentTQuantile } from "../../shared/statistics/distributions.js";
+import { binomialInterval, meanInterval, type Interval } from "../../shared/statistics/interval.js";
+import { sum } from "../../shared/statistics/sum.js";
+import type { Metrics } from "./counts.js";
+
+/** How the rumor of one trial ended. */
+export interface Fate {
+  readonly hasDiedOut: boolean;
+  /** The share of the nodes that it can no longer reach. */
+  readonly missed: number;
+}
+
+interface EndedTrial {
+  readonly stopped: string;
+  readonly metrics: Metrics;
+}
+
+/** A rumor has died out when it stops before this share of the nodes knows it. */
+const DIED_OUT_BELOW = 0.5;
+/** Where a rumor misses fewer nodes, an early death is too rare to widen an interval for. A note still states it. */
+const MISSED_MIN = 0.01;
+
+/** The measures of a trial whose rumor never leaves its origin, as far as they have a value then. */
+const IF_DEAD: Readonly<Record<string, number>> = {
+  coverage: 0,
+  residue: 1,
+  messages: 0,
+  messagesPerNode: 0,
+  redundancy: 0,
+  lost: 0,
+  bytes: 0,
+  bytesPerNode: 0,
+};
+
+/** The measure `diedOut` of a trial: 1 or 0. */
+export function diedOut({ stopped, metrics }: EndedTrial): number {
+  return Number(stopped === "quiescent" && (metrics["coverage"] ?? 0) < DIED_OUT_BELOW);
+}
+
+/** @returns undefined unless the trials spread a single rumor */
+export function fatesOf(trials: readonly EndedTrial[]): Fate[] | undefined {
+  if (trials.some(({ metrics }) => typeof metrics["diedOut"] !== "number")) return undefined;
+  return trials.map(({ stopped, metrics }) => ({
+    hasDiedOut: metrics["diedOut"] === 1,
+    missed: stopped === "quiescent" ? (metrics["residue"] ?? 0) : 0,
+  }));
+}
+
+/** The highest chance of an outcome that none of the trials had, at a one-sided level: about 3 / trials at 95 %. */
+export function unseenChance(trials: number, level = 0.95): number {
+  return 1 - (1 - level) ** (1 / trials);
+}
+
+/**
+ * @param values one for each trial; those that are null are left out
+ * @param fates of the same trials
+ */
+export function trialInterval(
+  { name, unit }: { readonly name: string; readonly unit: string },
+  values: readonly (number | null)[],
+  fates: readonly Fate[] | undefined,
+  level = 0.95,
+): Interval {
+  const known = values.filter((value) => value !== null);
+  if (known.length < 2) return [null, null];
+  if (name === "diedOut") return binomialInterval(sum(known), known.length, level);
+  const { mean, reach } = meanAndReach(known, level);
+  // A further trial may take a round more or less. The length of a trial is often fixed, and so is a time of 0.
+  if (reach === 0 && unit === "rounds" && name !== "rounds" && Number.isInteger(mean) && mean > 0) {
+    const chance = unseenChance(known.length, level);
+    return [mean - chance, mean + chance];
+  }
+  const isMixed = Object.hasOwn(IF_DEAD, name) && fates?.length === known.length;
+  const shifts = isMixed ? shiftsByDeaths(IF_DEAD[name]!, known, fates, level) : [];
+  return [mean + Math.min(-reach, ...shifts), mean + Math.max(reach, ...shifts)];
+}
+
+function meanAndReach(values: readonly number[], level: number): { mean: number; reach: number } {
+  const { mean, stddev } = meanInterval(values);
+  const t = studentTQuantile((1 + level) / 2, values.length - 1);
+  return { mean, reach: (t * stddev!) / Math.sqrt(values.length) };
+}
+
+/**
+ * How far the true mean may lie from the trials' mean, to either side. It mixes the trials that died with the others, by a
+ * chance that has a binomial interval. Both errors add up as in Zou and Donner 2008 (MOVER).
+ */
+function shiftsByDeaths(
+  ifDead: number,
+  values: readonly number[],
+  fates: readonly Fate[],
+  level: number,
+): number[] {
+  const alive = values.filter((_, trial) => !fates[trial]!.hasDiedOut);
+  const dead = values.filter((_, trial) => fates[trial]!.hasDiedOut);
+  const missed = sum(fates, (fate) => fate.missed) / fates.length;
+  if (alive.length < 2 || missed < MISSED_MIN) return [];
+  const share = dead.length / values.length;
+  const [least, most] = binomialInterval(dead.length, values.length, level);
+  // On a random graph, a rumor fails to start about as often as it fails to reach a given node.
+  const likely = dead.length > 0 ? most : Math.min(most, missed);
+  const { mean, reach } = meanAndReach(alive, level);
+  const gap = (dead.length > 0 ? sum(dead) / dead.length : ifDead) - mean;
+  const shift = (chance: number): number => Math.hypot(gap * chance, reach * (1 - share));
+  const side = gap < 0 ? -1 : 1;
+  return [side * shift(likely - share), -side * shift(share - least)];
+}

@@ -1,0 +1,69 @@
+/**
+ * How many trials a run gets when the user names no number. Five give a rough interval, so a small scenario gets more.
+ * Their cost is estimated from what the first trials counted, never from the clock, so a seed gives the same trials on
+ * any machine, backend and number of workers.
+ */
+import type { TrialRecord } from "../../records/run/record.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { planTrial, type TrialPlan } from "../engine/plan/plan.js";
+import { isOverlay, type TopologyName } from "../network/build.js";
+import type { Scenario } from "../scenario/scenario.js";
+
+/** With 30 trials, 95 % intervals hold 90 % of the time or more, also for skewed times (bench/intervals.ts). */
+const TRIALS = [30, 15] as const;
+/** Early deaths are rare events, which take more trials to see. */
+const TRIALS_IF_DYING = 100;
+
+/** Rough costs in ms on both backends together, fitted to all built-in models with 50 nodes, and to rumors up to 1e5. */
+const COST_MS = {
+  trial: 3,
+  messageOfBits: 0.000_05,
+  messageOfRumor: 0.000_5,
+  message: 0.002,
+  /** A single shard jumps over most ticks. */
+  tickAlone: 0.000_2,
+  tickOfShard: 0.000_4,
+  stateByteInRound: 0.000_005,
+  /** Each seed builds its own random graph or overlay. */
+  builtEdge: 0.000_5,
+  overlayNodeInRound: 0.005,
+} as const;
+/** An overlay gossips for about this many rounds before its trial begins. */
+const OVERLAY_ROUNDS = 30;
+
+/** @param first the trials that the scenario names, of one backend @returns the trials in all, these included */
+export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): number {
+  const { spareMs = 0, trials } = scenario;
+  if (spareMs === 0 || first.length < trials) return trials;
+  // The plan that runs may differ by its workers.
+  const plan = planTrial({ ...scenario, workers: 1, observe: false });
+  const eachMs = sum(first, (trial) => costMs(scenario, plan, trial)) / trials;
+  const mayDie =
+    first[0]!.metrics["diedOut"] !== undefined &&
+    first.some(({ stopped }) => plan.dies || stopped === "quiescent");
+  const wanted = [...(mayDie ? [TRIALS_IF_DYING] : []), ...TRIALS];
+  return wanted.find((count) => count > trials && (count - trials) * eachMs <= spareMs) ?? trials;
+}
+
+function costMs(
+  { protocol, network, nodes, clock }: Scenario,
+  plan: TrialPlan,
+  trial: TrialRecord,
+): number {
+  const { metrics, rounds } = trial;
+  const ofRumor = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
+  const messageMs = protocol.measures === undefined ? ofRumor : COST_MS.message;
+  const tickMs = plan.shards === 1 ? COST_MS.tickAlone : COST_MS.tickOfShard * plan.shards;
+  const isBuilt = network.graphs !== undefined;
+  const edges = network.topology.kind === "graph" ? network.topology.csr.targets.length : 0;
+  const hasViews = isOverlay(network.description["topology"] as TopologyName);
+  const overlayRounds = hasViews ? rounds + (isBuilt ? OVERLAY_ROUNDS : 0) : 0;
+  return (
+    COST_MS.trial +
+    ((metrics["messages"] ?? 0) + (metrics["requests"] ?? 0)) * messageMs +
+    rounds * clock.periodTicks * tickMs +
+    rounds * nodes * plan.bytesPerNode * COST_MS.stateByteInRound +
+    (isBuilt ? edges * COST_MS.builtEdge : 0) +
+    overlayRounds * nodes * COST_MS.overlayNodeInRound
+  );
+}

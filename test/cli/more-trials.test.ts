@@ -1,0 +1,62 @@
+/** Runs without a number of trials, and what they say about a rumor that can die. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, it } from "vitest";
+import { runScenario, type ShortScenario } from "../../src/simulator/run/run-protocol.js";
+import { hearsayHere } from "./in-process.js";
+
+const folder = mkdtempSync(join(tmpdir(), "hearsay-more-trials-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const DYING =
+  "push --nodes 1000 --set fanout=3 --set activeRounds=1 --loss 40% --backend wasm --no-report";
+
+async function run(flags: string, ...goals: string[]) {
+  const args = ["run", ...flags.split(" "), ...goals.flatMap((goal) => ["--goal", goal])];
+  const { stdout, code } = await hearsayHere(args, folder);
+  return { text: stdout.replace(/\s+/g, " "), code };
+}
+
+it("adds trials to a small run by its size, whatever runs it", async () => {
+  const seedsOf = async (more: Partial<ShortScenario>) => {
+    const settings = {
+      protocol: "push-pull",
+      nodes: 100,
+      backend: "wasm",
+      observe: false,
+    } as const;
+    const { scenario, arms } = await runScenario({ ...settings, ...more });
+    expect(arms[0]!.trials.map(({ seed }) => seed - 1)).toEqual([...Array(scenario.trials).keys()]);
+    return scenario.trials;
+  };
+  expect([await seedsOf({}), await seedsOf({ backend: "ts", workers: 2 })]).toEqual([30, 30]);
+  expect([await seedsOf({ trials: 5 }), await seedsOf({ nodes: 2e5 })]).toEqual([5, 5]);
+});
+
+it("says how often a rumor dies out, and judges goals by it", async () => {
+  // With 1,000 trials the coverage is 66.9 %, and one rumor in eleven dies.
+  const { text, code } = await run(DYING, "coverage >= 70%", "diedOut <= 1%");
+  expect(text).toMatch(/coverage >= 70%: (undecided|missed)/);
+  expect(text).toContain("diedOut <= 1%: missed");
+  expect(text).toMatch(
+    /The rumor dies out in \d+ of 100 trials: [\d.]+ % \([\d.]+ % to [\d.]+ %\)/,
+  );
+  expect(code).toBe(1);
+});
+
+it("does not take five trials without a death for certainty", async () => {
+  const { text } = await run(`${DYING} --trials 5`, "coverage >= 70%");
+  expect(text).toContain("coverage >= 70%: undecided");
+  expect(text).toContain("The rumor died out in none of 5 trials, but may in up to 52 %");
+});
+
+it("says what equal values leave open", async () => {
+  const { text } = await run(
+    "push --nodes 50 --trials 5 --backend wasm --no-report",
+    "coverage >= 99%",
+  );
+  expect(text).toContain(
+    "Share of nodes that know: all 5 trials have the same value, but up to 45 % of further ones may differ",
+  );
+});

@@ -1,0 +1,106 @@
+/** Runs that once gave a wrong number without a warning, beside values from arithmetic or from plain loops. */
+import { describe, expect, it } from "vitest";
+import { scenarioNotes } from "../../src/cli/run/scenario-notes.js";
+import { sum } from "../../src/shared/statistics/sum.js";
+import type { Settings } from "../../src/simulator/run/metamorphic/subject.js";
+import { trialRecord } from "../../src/simulator/run/trial-record.js";
+import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
+import { runAll } from "../metamorphic/subjects.js";
+
+async function trialsOf(settings: Settings) {
+  const scenario = await scenarioOf({ trials: 1, observe: false, ...settings });
+  return (await runAll(scenario)).map((result) => trialRecord(scenario, result));
+}
+
+const metricsOf = async (settings: Settings) => (await trialsOf(settings))[0]!.metrics;
+const constant = (latencyMs: number) => ({ latency: "constant", latencyMs }) as const;
+
+describe("nodes that are to return", () => {
+  it("are not reached by a flood that has passed", async () => {
+    const network = { topology: "k-out", ...constant(10) } as const;
+    const metrics = await metricsOf({
+      protocol: "flood",
+      nodes: 1000,
+      network,
+      crash: ["30%@0s..2s"],
+    });
+    expect(metrics).toMatchObject({ coverage: 0.7, timeTo90: null, timeTo100: null });
+  });
+
+  it.each([
+    ["bits", {}],
+    ["messages", { observe: true }],
+  ])("learn last, and those that stay down do not count, on %s", async (_, more) => {
+    const crash = ["0..299@0..60", "200..399@0"];
+    const [trial] = await trialsOf({ protocol: "push-pull", nodes: 1000, crash, ...more });
+    expect(trial!.series.coverage[59]).toBe(600 / 800);
+    expect(trial!.metrics["timeTo50"]).toBeLessThan(20);
+    expect(trial!.metrics["timeTo90"]).toBeGreaterThan(60);
+    expect(trial!.metrics["coverage"]).toBe(1);
+  });
+
+  it.each([
+    ["kept", 1],
+    ["lost", 0.7],
+  ] as const)("count as informed unless they lose their state: %s", async (state, coverage) => {
+    const outages = [{ from: 20, until: 60, share: 0.3, state }];
+    const stop = { minRounds: 30, maxRounds: 30 };
+    const metrics = await metricsOf({
+      protocol: "push-pull",
+      nodes: 100,
+      environment: { outages },
+      stop,
+    });
+    expect(metrics["coverage"]).toBe(coverage);
+  });
+});
+
+describe("the time on a link", () => {
+  const ring = (uplinkKbps: number): Settings => ({
+    protocol: "flood",
+    nodes: 101,
+    parameters: { payloadBytes: 548 },
+    network: { topology: "ring", ...constant(1) },
+    environment: { uplinkKbps },
+  });
+
+  it.each([10_000, 8000, 5000, 1300])("adds up over 50 hops at %i kbit/s", async (kbps) => {
+    // The origin sends two messages of 4,800 bits, one after the other.
+    const exact = 50 * (1 + 4800 / kbps) + 4800 / kbps;
+    expect((await metricsOf(ring(kbps)))["timeTo100"]! / exact).toBeCloseTo(1, 1.7);
+  });
+
+  it("gets a note when the user's tick is too long for it", async () => {
+    const notesOf = async (more: Settings) =>
+      scenarioNotes(await scenarioOf({ ...ring(10_000), ...more })).join();
+    expect(await notesOf({ clock: { tickMs: 1 } })).toContain("a hop may be off by 34 %");
+    expect(await notesOf({})).not.toContain("hop");
+  });
+});
+
+it.each([
+  ["lognormal", {}],
+  ["zones", { dcs: 2, latencyMsAcross: 50 }],
+] as const)("the slowest of 11,900 messages has the tail of %s", async (latency, more) => {
+  const network = { latency, latencyMs: 50, latencySigma: 1, ...more };
+  const scenario = await scenarioOf({
+    protocol: "flood",
+    nodes: 110,
+    network,
+    trials: 30,
+    stop: { minRounds: 30 },
+  });
+  const lastMs = (await runAll(scenario)).map(
+    ({ series: { time, redundant } }) =>
+      time[redundant.findLastIndex((copies) => copies > 0)]! * scenario.clock.tickMs,
+  );
+  // The largest of 11,900 normal values has the mean 3.89 and varies by 0.3. A table without a tail ends at 3.3.
+  expect(sum(lastMs, (ms) => Math.log(ms / 50)) / lastMs.length).toBeCloseTo(3.92, 0.5);
+});
+
+it("redundancy has the duplicates that the network makes", async () => {
+  const network = { topology: "grid", ...constant(10) } as const;
+  const settings = { protocol: "flood", nodes: 144, network, duplicate: ["50%@0s"], trials: 10 };
+  const mean = sum(await trialsOf(settings), ({ metrics }) => metrics["redundancy"]!) / 10;
+  expect(mean).toBeCloseTo((433 * 1.5 - 143) / 144, 0.8);
+});
