@@ -118,8 +118,11 @@ export function formatRounded(
 
 const UNITS = /(\d) (%|×|[µmn]?s|min|h|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;
 
-/** Prevents a line break before a unit. */
-export const unbroken = (text: string): string => text.replace(UNITS, "$1\u00a0$2");
+const PERCENT_RANGE = /(\d) to (?=[\d.]+\s%)/g;
+
+/** Prevents a line break before a unit, and within a range such as "67 to 73 %". */
+export const unbroken = (text: string): string =>
+  text.replace(UNITS, "$1\u00a0$2").replace(PERCENT_RANGE, "$1\u00a0to\u00a0");
 
 /** Capitalises the first letter, except in a name such as probeInterval. */
 export function asSentence(text: string): string {

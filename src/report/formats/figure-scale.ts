@@ -11,6 +11,8 @@ export interface Scale {
 }
 
 const TICKS_MAX = 6;
+/** Labels of four digits touch each other from here on. */
+const OWN_TICKS_MAX = 10;
 
 /**
  * @param values the values, which decide between a linear and a log scale
@@ -28,7 +30,10 @@ export function scaleOf(
   const [least, most] = extremes(values);
   const all = [...values, ...ends];
   const isWide = least > 0 && most / least > LINEAR_FACTOR_MAX;
-  if (!hasZero && !isWide && scale !== "linear" && isDoubling(values)) {
+  // Sizes such as 2, 4, … 256 lie between the usual ticks of a log scale.
+  const isBinary = values.every((value) => Number.isInteger(Math.log2(value)));
+  const hasOwnTicks = !isWide || (isBinary && new Set(values).size <= OWN_TICKS_MAX);
+  if (!hasZero && hasOwnTicks && scale !== "linear" && isDoubling(values)) {
     const share = (value: number): number => Math.log(value / least) / Math.log(most / least);
     return { isLog: true, share, ticks: [...new Set(values)].sort((a, b) => a - b), minor: [] };
   }

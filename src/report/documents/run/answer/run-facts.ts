@@ -171,7 +171,11 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
 
 /** The facts of a run, each with the value that it has in `base`. */
 export function comparedFacts(base: Measured, run: Measured, names: readonly string[]): Fact[] {
-  return tileNames([run, base], names).map((name) => {
+  const all = tileNames([run, base], names);
+  // That both runs reach every node is not worth a tile beside two others.
+  const isNews = (name: string): boolean =>
+    name !== "residue" || name === all[0] || all.length < 3 || [run, base].some((each) => meanOf(each, name) !== 0);
+  return all.filter(isNews).map((name) => {
     const fact = { ...factOf(run, name), of: run.label };
     if (valueOf(base, name) === undefined || !isSameMeasure(base, run, name)) return fact;
     const before = { ...readingOf(base, name), of: base.label };
