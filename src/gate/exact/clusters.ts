@@ -5,7 +5,7 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { isAbsolute, join, posix } from "node:path";
 import { promisify } from "node:util";
@@ -14,6 +14,7 @@ import { isolatedEnv } from "../../shared/git-env.js";
 import { isNodeFile } from "../../shared/node-files.js";
 import type { RunRecord } from "../../records/run/record.js";
 import type { TimingRow } from "../../records/timing/record.js";
+import { isRunning } from "../../records/whole-file.js";
 import { emptyRow } from "../timing/row.js";
 import { compareSeeds, type Pair } from "./cluster-verdict.js";
 
@@ -92,7 +93,8 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
     (side) => !existsSync(join(roots[side], plan.file)),
   );
   if (lacking === "head") return [rowWithout(plan, "missing-head", "only the base has it")];
-  const out = await mkdtemp(join(tmpdir(), "hearsay-cluster-"));
+  await sweepKilled();
+  const out = await mkdtemp(join(tmpdir(), `hearsay-cluster-${process.pid}-`));
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
   let rows = [undecidedRow(plan)];
   try {
@@ -102,6 +104,16 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
     return [rowWithout(plan, "failed", (error as Error).message)];
   } finally {
     await rm(out, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
+
+/** Removes the folders of processes that were killed. */
+async function sweepKilled(): Promise<void> {
+  for (const name of await readdir(tmpdir())) {
+    const pid = /^hearsay-cluster-(\d+)-[A-Za-z0-9]{6}$/.exec(name)?.[1];
+    if (pid === undefined || isRunning(Number(pid))) continue;
+    // The folder may be another user's.
+    await rm(join(tmpdir(), name), { recursive: true, force: true }).catch(() => undefined);
   }
 }
 
