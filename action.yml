@@ -259,12 +259,22 @@ runs:
           switch --smallest "$SMALLEST"
           args=(gate --base="$BASE" --out="$OUT" "${args[@]}")
         fi
+        # npx refuses to start in a project whose devEngines names another package manager.
+        hearsay=(npx --no-install hearsay)
+        folder=$PWD
+        while [ "$folder" != "$GITHUB_WORKSPACE" ] && [ "$folder" != / ] && [ ! -x "$folder/node_modules/.bin/hearsay" ]; do
+          folder=$(dirname "$folder")
+        done
+        if [ -x "$folder/node_modules/.bin/hearsay" ]; then
+          hearsay=("$folder/node_modules/.bin/hearsay")
+          PATH="$PWD/node_modules/.bin:$folder/node_modules/.bin:$PATH"
+        fi
         stamp=$(mktemp "$RUNNER_TEMP/hearsay.XXXXXX")
         # What benches are called is printed: between these lines the runner takes nothing for a command.
         token="hearsay-$RANDOM-$RANDOM-$RANDOM"
         echo "::stop-commands::$token"
         code=0
-        npx --no-install hearsay "${args[@]}" || code=$?
+        "${hearsay[@]}" "${args[@]}" || code=$?
         echo "::$token::"
         if [ -z "$PARTS" ]; then
           # The record, the page and the profiles of this run; OUT may hold older ones.

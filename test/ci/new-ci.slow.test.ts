@@ -64,7 +64,9 @@ async function worldOf(files: Files, settings: WorldSettings) {
   installStub(join(folder, "packages"));
   const note = `echo "$(basename "$0") $* in /$(git rev-parse --show-prefix)" >> "${log}"`;
   for (const name of ["npm", "pnpm"]) {
-    writeProgram(join(folder, "bin"), name, `${note}; cp -R "${folder}/packages/node_modules" .`);
+    const exec = `if [ "$1" = exec ]; then exec npx "$@"; fi`;
+    const install = `${note}; cp -R "${folder}/packages/node_modules" .`;
+    writeProgram(join(folder, "bin"), name, `${exec}; ${install}`);
   }
   writeProgram(join(folder, "bin"), "corepack", "");
   const gh = `echo "gh $*" >> "${log}"

@@ -19,7 +19,7 @@ it("the table has the versions that are tested", () => {
 
 it.for(FILES)("%s brings all edits to all nodes, and repeats", async (file, { skip }) => {
   skip(process.env["HEARSAY_FULL"] !== "1", "it installs 250 packages; set HEARSAY_FULL=1");
-  const installed = installExamples(FOLDER);
+  const installed = installLocked(FOLDER);
   if ("failure" in installed) return skip(`npm ci failed: ${installed.failure}`);
   const cwd = emptyFolder();
   cpSync(FOLDER, cwd, { recursive: true });

@@ -1,11 +1,11 @@
 /**
- * Builds commits of a repository in folders of their own: git worktrees, which use the packages of the checkout when
- * these are the same.
+ * Builds commits of a repository in folders of their own: git worktrees with their own node_modules, so that a build
+ * cannot write into the user's checkout.
  */
 import { existsSync, rmSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { basename, join, posix, resolve as resolvePath, sep } from "node:path";
+import { basename, dirname, join, posix, resolve as resolvePath, sep } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import { isRunning } from "../../records/whole-file.js";
 import { WORKING_TREE } from "../../records/timing/record.js";
@@ -13,9 +13,10 @@ import { forgetModules } from "../processes/variant-process.js";
 import { suiteFiles } from "../suites/list.js";
 import { git, gitList, gitSync } from "./git.js";
 import { ownInstalls } from "./installs.js";
-import { sharePackages } from "./packages.js";
+import { packageFolders, PACKAGES, projectOf } from "./manifests.js";
+import { copyPackages, redirectLinks } from "./packages.js";
 import { keepSnapshot } from "./snapshot.js";
-import { errorLineOf, runStep } from "./step.js";
+import { errorLineOf, runStep, stepEnv } from "./step.js";
 import { fillSubmodules } from "./submodules.js";
 import { copyEdits, editsOf, type Edit } from "./working-tree.js";
 
@@ -235,8 +236,9 @@ export async function buildCommit(
   if (openFolders.size === 0) process.once("exit", sweep);
   openFolders.set(folder, repository);
   const root = join(folder, "tree");
+  const env = stepEnv({ repository, root });
   const step: Step = (line, place, args) =>
-    runStep(line, { cwd: join(root, place), hooks: join(folder, "hooks"), args, signal });
+    runStep(line, { cwd: join(root, place), env, args, signal });
   let forgetSnapshot: (() => void) | undefined;
   const remove = async (): Promise<void> => {
     forgetSnapshot?.();
@@ -250,7 +252,9 @@ export async function buildCommit(
     await inTurn(() => git(repository, ["worktree", "add", "--detach", root, start]));
     const emptySubmodules = await fillSubmodules(repository, root);
     if (commit === WORKING_TREE) await copyEdits(repository, root);
-    const packages = await providePackages({ repository, root, part, commit }, recipe, step);
+    redirectLinks({ repository, root });
+    const place = { repository, root, part, commit };
+    const packages = await providePackages(place, recipe, step, signal);
     if (typeof build === "string") await step(build, part);
     if (build === undefined) {
       const buildArgs = ["tools/build/build.mjs", "--force", "--for-measuring"];
@@ -279,6 +283,7 @@ async function providePackages(
   { repository, root, part, commit }: Record<"repository" | "root" | "part" | "commit", string>,
   { build, suites = [], beside = [] }: Recipe,
   step: Step,
+  signal: AbortSignal | undefined,
 ): Promise<Pick<Checkout, "installedFor" | "warnings">> {
   const benches = [root, repository].flatMap((top) => suiteFiles(join(top, part), suites));
   const installs = await ownInstalls({
@@ -289,26 +294,49 @@ async function providePackages(
     buildInstalls: INSTALLING.test(build ?? ""),
   });
   const warnings: string[] = [];
-  const attempt = (line: string, folder: string, isNeeded: boolean): Promise<void> =>
-    step(line, folder).catch((error: unknown) => {
-      const name = line.replace(/ --.*/, "") + (folder === "." ? "" : ` in ${folder}`);
-      const reason = `${name} failed: ${errorLineOf((error as Error).message)}`;
-      if (isNeeded) throw new BuildFailure(commit, `does not build: ${reason}`);
-      warnings.push(reason);
+  const attempt = (line: string, folder: string, isNeeded: boolean, way = ""): Promise<boolean> =>
+    step(line, folder).then(
+      () => true,
+      (error: unknown) => {
+        const name = line.replace(/ --.*/, "") + (folder === "." ? "" : ` in ${folder}`);
+        const reason = `${name} failed${way}: ${errorLineOf((error as Error).message)}`;
+        if (isNeeded) throw new BuildFailure(commit, `does not build: ${reason}`);
+        warnings.push(reason);
+        return false;
+      },
+    );
+  const installed: string[] = [];
+  for (const { folder, line, scripts, isUsed, cause } of installs) {
+    await withoutRepository(root, async () => {
+      const way = cause === null ? ", so your installed packages were copied" : "";
+      if ((await attempt(line, folder, isUsed && cause !== null, way)) || cause !== null)
+        installed.push(folder);
+      else await removePackages(root, folder);
+      // This package is built by its own recipe.
+      for (const script of build === undefined ? [] : scripts) {
+        await attempt(script.line, script.folder, isUsed && script.patches);
+      }
     });
-  for (const { folder, line, scripts, isUsed } of installs) {
-    await attempt(line, folder, isUsed);
-    // This package is built by its own recipe.
-    for (const script of build === undefined ? [] : scripts) {
-      await attempt(script.line, script.folder, isUsed && script.patches);
-    }
   }
-  await sharePackages(
-    repository,
-    root,
-    installs.map(({ folder }) => folder),
-  );
-  return { installedFor: installs.map(({ cause }) => cause), warnings };
+  await copyPackages({ repository, root }, installed, signal);
+  return { installedFor: installs.flatMap(({ cause }) => cause ?? []), warnings };
+}
+
+/** Install scripts write hooks and settings of git, which a worktree shares with the user. They get an empty repository. */
+async function withoutRepository(root: string, work: () => Promise<void>): Promise<void> {
+  const [link, aside] = [join(root, ".git"), join(dirname(root), "git-link")];
+  await rename(link, aside);
+  await git(root, ["init", "--quiet"]);
+  await work();
+  await rm(link, REMOVE);
+  await rename(aside, link);
+}
+
+/** Removes what a failed install has left. */
+async function removePackages(root: string, project: string): Promise<void> {
+  for (const folder of await packageFolders(root)) {
+    if (projectOf(root, folder) === project) await rm(join(root, folder, PACKAGES), REMOVE);
+  }
 }
 
 let turn: Promise<unknown> = Promise.resolve();

@@ -1,20 +1,24 @@
 /**
- * Decides which packages a commit must install itself. The user's installed packages serve only while nothing that
- * decides their content differs: lockfile, patches, install scripts, and settings of the package manager.
+ * Decides which packages a commit must install itself. A copy of the user's packages serves only while nothing that
+ * decides their content differs: lockfile, patches, install scripts, and settings of the package manager. pnpm and
+ * Yarn 2+ record where they have installed, so they install each commit themselves.
  */
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, posix } from "node:path";
 import { WORKING_TREE } from "../../records/timing/record.js";
+import { InputError } from "../../shared/errors.js";
 import { git, gitList } from "./git.js";
 import {
   contains,
   dependenciesOf,
+  isFound,
   LOCKFILES,
   manifestIn,
   packageFolders,
   PACKAGES,
   parseManifest,
+  plugAndPlayAdvice,
   projectOf,
   type Manifest,
 } from "./manifests.js";
@@ -42,14 +46,19 @@ export interface Install {
   readonly line: string;
   /** The project's own install scripts. They run afterwards, because they may patch packages. */
   readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
-  /** The file that makes the install necessary. */
-  readonly cause: string;
+  /** The file that makes the install necessary; null: the packages are the user's, so a copy can replace the install. */
+  readonly cause: string | null;
   /** false: no bench lies in this project, so the benches may run without it. */
   readonly isUsed: boolean;
 }
 
 /** Yarn since version 2 has other flags. */
 const YARN_2 = "yarn install --immutable --mode=skip-build";
+/** For packages that the user has installed too. Their scripts run as they did then, because they may build add-ons. */
+const REPEATED: Readonly<Record<string, string>> = {
+  [YARN_2]: "yarn install --immutable",
+  "pnpm install --frozen-lockfile --ignore-scripts": "pnpm install --frozen-lockfile",
+};
 const WITHOUT_LOCKFILE: Readonly<Record<string, string>> = {
   npm: "npm install --ignore-scripts --no-audit --no-fund --no-package-lock",
   pnpm: "pnpm install --no-frozen-lockfile --ignore-scripts",
@@ -58,6 +67,7 @@ const SETTINGS =
   /^(\.npmrc|\.yarnrc(\.yml)?|\.pnpmfile\.[cm]js|pnpm-workspace\.yaml|bunfig\.toml)$/;
 const PATCH = /\.(patch|diff)$/;
 
+/** @throws InputError for a project with Plug'n'Play */
 export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
   const { repository, root, used, buildInstalls } = plan;
   const projects = Map.groupBy(await packageFolders(root), (folder) => projectOf(root, folder));
@@ -65,6 +75,8 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
   const installs: Install[] = [];
   for (const [folder, members] of projects) {
     const isUsed = used.some((path) => contains(folder, path));
+    const advice = isUsed ? plugAndPlayAdvice(join(repository, folder)) : null;
+    if (advice !== null) throw new InputError(advice);
     const isInstalled = existsSync(join(repository, folder, PACKAGES));
     const names = members.flatMap((one) =>
       Object.keys(dependenciesOf(manifestIn(join(root, one)))),
@@ -82,8 +94,12 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     if (isLeftOut && names.some((name) => !isFound(repository, folder, name))) {
       cause ??= posix.join(folder, "package.json");
     }
-    if (cause === undefined) continue;
     const line = await installLine(join(root, folder), locks);
+    if (cause === undefined) {
+      const repeated = isUsed && isInstalled ? REPEATED[line] : undefined;
+      if (repeated) installs.push({ folder, line: repeated, scripts: [], cause: null, isUsed });
+      continue;
+    }
     const scripts = members.flatMap((member) =>
       installScripts(manifestIn(join(root, member))).map(([name, text]) => ({
         folder: member,
@@ -194,12 +210,6 @@ async function installLine(folder: string, locks: typeof LOCKFILES): Promise<str
   const isNewYarn =
     file === "yarn.lock" && (await readFile(join(folder, file))).includes("__metadata:");
   return isNewYarn ? YARN_2 : line;
-}
-
-/** true: a file in this folder of the checkout can import the package. */
-function isFound(repository: string, folder: string, name: string): boolean {
-  if (existsSync(join(repository, folder, PACKAGES, name))) return true;
-  return folder !== "." && isFound(repository, posix.dirname(folder), name);
 }
 
 async function changedPaths(repository: string, commit: string): Promise<string[]> {

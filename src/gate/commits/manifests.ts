@@ -12,16 +12,18 @@ export const LOCKFILES: readonly (readonly [file: string, line: string])[] = [
   ["npm-shrinkwrap.json", "npm ci --ignore-scripts --no-audit --no-fund"],
   ["pnpm-lock.yaml", "pnpm install --frozen-lockfile --ignore-scripts"],
   ["yarn.lock", "yarn install --frozen-lockfile --ignore-scripts"],
-  ["bun.lock", "bun install --frozen-lockfile --ignore-scripts"],
-  ["bun.lockb", "bun install --frozen-lockfile --ignore-scripts"],
+  ["bun.lock", "bun install --frozen-lockfile --ignore-scripts --backend=copyfile"],
+  ["bun.lockb", "bun install --frozen-lockfile --ignore-scripts --backend=copyfile"],
 ];
 
 type Texts = Readonly<Record<string, string>>;
 
 export interface Manifest {
+  readonly name?: string;
   readonly dependencies?: Texts;
   readonly devDependencies?: Texts;
   readonly optionalDependencies?: Texts;
+  readonly peerDependencies?: Texts;
   readonly overrides?: unknown;
   readonly resolutions?: unknown;
   readonly pnpm?: unknown;
@@ -75,6 +77,19 @@ export function projectOf(top: string, folder: string): string {
     if (isMember || existsSync(join(top, above, "pnpm-workspace.yaml"))) return above;
   }
   return folder;
+}
+
+/** true: a file in this folder below `top` can import the package. */
+export function isFound(top: string, folder: string, name: string): boolean {
+  if (existsSync(join(top, folder, PACKAGES, name))) return true;
+  return folder !== "." && isFound(top, posix.dirname(folder), name);
+}
+
+/** @returns the advice for a project whose packages are in no node_modules; null: it is not such a project */
+export function plugAndPlayAdvice(folder: string): string | null {
+  return [".pnp.cjs", ".pnp.js"].some((file) => existsSync(join(folder, file)))
+    ? "hearsay cannot build commits with Plug'n'Play: set \"nodeLinker: node-modules\" in .yarnrc.yml, and commit it"
+    : null;
 }
 
 /** @param folder "." contains every path */

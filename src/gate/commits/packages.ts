@@ -1,88 +1,147 @@
 /**
- * Links the user's installed packages into the folder of a commit. Packages whose source is in the repository must come
- * from the commit. Otherwise both sides would run the same code.
+ * Copies the user's installed packages into the folder of a commit. Links would let a build write into the checkout, and
+ * would lead an installed package to the checkout's version of a workspace package.
  */
-import { existsSync, lstatSync, statSync } from "node:fs";
-import { mkdir, readdir, realpath, rm, symlink, writeFile } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
-import { below, checkoutFile } from "../count/folder.js";
-import { dependenciesOf, manifestIn, packageFolders, PACKAGES, projectOf } from "./manifests.js";
+import fs, { existsSync, realpathSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { below } from "../count/folder.js";
+import {
+  dependenciesOf,
+  isFound,
+  manifestIn,
+  packageFolders,
+  PACKAGES,
+  projectOf,
+} from "./manifests.js";
 
 /** An old commit runs today's benches, and may not have their tool. */
 const BENCH_TOOLS = ["tinybench", "vitest", "mitata", "benchmark", "hearsay"];
-const COMMANDS = ".bin";
+/** The folders with a dot that belong to an install. The others are caches, with which a build might skip its work. */
+const INSTALLED = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
+
+export interface Folders {
+  /** The top folder of the user's checkout. */
+  readonly repository: string;
+  /** The top folder of the commit. Its parent belongs to the commit too. */
+  readonly root: string;
+}
 
 /** @param installed the projects that have installed their own packages into `root` */
-export async function sharePackages(
-  repository: string,
-  root: string,
+export async function copyPackages(
+  { repository, root }: Folders,
   installed: readonly string[],
+  signal?: AbortSignal,
 ): Promise<void> {
   // node_modules may be a link into another checkout.
-  const checkout = await realpath(join(repository, PACKAGES)).then(dirname, () =>
-    realpath(repository),
-  );
-  await writeFile(checkoutFile(root), checkout);
-  const sourceOf = async (path: string): Promise<string | null> => {
-    const place = below(checkout, await realpath(path).catch(() => path));
-    return place === null || place.includes(PACKAGES) ? null : join(root, place);
-  };
+  const packages = join(repository, PACKAGES);
+  const tops = [repository, ...(existsSync(packages) ? [dirname(realpathSync(packages))] : [])];
   const own = await packageFolders(root);
   // Packages of a workspace may have their own node_modules. With pnpm they all do.
-  for (const folder of new Set([...own, ...(await packageFolders(repository))])) {
-    const from = [repository, checkout].map((top) => join(top, folder, PACKAGES)).find(existsSync);
-    if (from === undefined) continue;
-    const names = await packagesIn(from, sourceOf);
-    const hasOwn = installed.includes(projectOf(root, folder));
-    for (const name of hasOwn ? names.filter((one) => BENCH_TOOLS.includes(one)) : names) {
-      const target = (await sourceOf(join(from, name))) ?? join(from, name);
-      await linkTo(target, join(root, folder, PACKAGES, name));
+  const folders = [...new Set([...own, ...(await packageFolders(repository))])].flatMap((name) => {
+    const from = tops.map((top) => join(top, name, PACKAGES)).find(existsSync);
+    return from === undefined ? [] : [{ name, from }];
+  });
+  for (const [project, members] of Map.groupBy(folders, ({ name }) => projectOf(root, name))) {
+    const hasOwn = installed.includes(project);
+    const tools = members.flatMap(({ name, from }) =>
+      BENCH_TOOLS.filter((tool) => existsSync(join(from, tool)) && !isFound(root, name, tool)).map(
+        (tool) => join(name, PACKAGES, tool),
+      ),
+    );
+    if (hasOwn && tools.length === 0) continue;
+    // A missing tool needs its own dependencies, which must not mix with the commit's install.
+    const to = hasOwn ? join(dirname(root), "tools") : root;
+    for (const { name, from } of members) {
+      const sources: Mapping[] = [
+        [realpathSync(from), join(to, name, PACKAGES)],
+        ...tops.map((top): Mapping => [top, to]),
+      ];
+      const targetOf = (path: string): string => {
+        const moved = mapped(path, sources);
+        const place = below(to, moved);
+        return place === null || place.split(sep).includes(PACKAGES) ? moved : join(root, place);
+      };
+      await copyFolder(...sources[0]!, { targetOf, signal });
     }
+    for (const tool of hasOwn ? tools : []) linkTo(join(to, tool), join(root, tool));
   }
-  for (const folder of own) await linkCopies(root, folder);
+  for (const folder of own) linkCopies(root, folder);
+}
+
+/** A link among the commit's own files may name the checkout by its absolute path. */
+export function redirectLinks({ repository, root }: Folders): void {
+  for (const entry of fs.readdirSync(root, { recursive: true, withFileTypes: true })) {
+    if (!entry.isSymbolicLink()) continue;
+    const link = join(entry.parentPath, entry.name);
+    const place = below(root, linkedPath(link)) === null && below(repository, linkedPath(link));
+    if (typeof place !== "string") continue;
+    fs.rmSync(link);
+    linkTo(join(root, place), link);
+  }
+}
+
+type Mapping = readonly [from: string, to: string];
+
+/** The first mapping that contains the path decides. A path outside all of them stays. */
+function mapped(path: string, mappings: readonly Mapping[]): string {
+  const [from, to] = mappings.find(([folder]) => below(folder, path) !== null) ?? [path, path];
+  return join(to, below(from, path)!);
+}
+
+function linkedPath(link: string): string {
+  return existsSync(link) ? realpathSync(link) : resolve(dirname(link), fs.readlinkSync(link));
+}
+
+interface Copying {
+  /** Where the copy of a link to this path leads. */
+  readonly targetOf: (path: string) => string;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** What is there already stays: the commit contains it. Files share their blocks where the file system can do that. */
+async function copyFolder(from: string, to: string, copying: Copying): Promise<void> {
+  const isTop = from.endsWith(sep + PACKAGES);
+  copying.signal?.throwIfAborted();
+  const isNew = fs.mkdirSync(to, { recursive: true }) !== undefined;
+  for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
+    const [source, copy] = [join(from, entry.name), join(to, entry.name)];
+    const isCache = isTop && entry.name.startsWith(".") && !INSTALLED.includes(entry.name);
+    if (!isNew && isThere(copy)) continue;
+    if (entry.isFile()) fs.copyFileSync(source, copy, fs.constants.COPYFILE_FICLONE);
+    else if (isCache) continue;
+    else if (entry.isSymbolicLink()) linkTo(copying.targetOf(linkedPath(source)), copy);
+    else if (entry.isDirectory()) await copyFolder(source, copy, copying);
+    // The calls are synchronous, which is faster. Ctrl-C is noticed between packages.
+    if (isTop) await nextTurn();
+  }
 }
 
 /** Yarn and pnpm install a copy of a `file:` folder. That copy has neither the commit's source nor its build. */
-async function linkCopies(root: string, folder: string): Promise<void> {
+function linkCopies(root: string, folder: string): void {
   for (const [name, range] of Object.entries(dependenciesOf(manifestIn(join(root, folder))))) {
     const place = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
     if (place === undefined) continue;
     const source = resolve(root, folder, place);
-    if (below(root, source) === null || !statSync(source, { throwIfNoEntry: false })?.isDirectory())
-      continue;
+    const isFolder = fs.statSync(source, { throwIfNoEntry: false })?.isDirectory() === true;
+    if (below(root, source) === null || !isFolder) continue;
     for (const holder of new Set([folder, projectOf(root, folder)])) {
       const link = join(root, holder, PACKAGES, name);
-      // A parent folder may be a link to the user's files, which must not be removed.
-      if (!existsSync(link) || below(await realpath(root), await realpath(dirname(link))) === null)
+      // A parent folder may be a link to files outside the repository, which must not be removed.
+      if (!existsSync(link) || below(realpathSync(root), realpathSync(dirname(link))) === null)
         continue;
-      await rm(link, { recursive: true });
-      await linkTo(source, link);
+      fs.rmSync(link, { recursive: true });
+      linkTo(source, link);
     }
   }
 }
 
-/** Names of packages ("name" and "@scope/name") and of commands, without the data of tools. */
-async function packagesIn(
-  folder: string,
-  sourceOf: (path: string) => Promise<string | null>,
-): Promise<string[]> {
-  const names: string[] = [];
-  for (const name of await readdir(folder)) {
-    const isGroup = name.startsWith("@") || name === COMMANDS;
-    if (!isGroup && !name.startsWith(".")) names.push(name);
-    if (!isGroup) continue;
-    const parts = (await readdir(join(folder, name))).map((part) => join(name, part));
-    const sources = await Promise.all(parts.map((part) => sourceOf(join(folder, part))));
-    // Commands may be scripts that find their package from their own folder, so it stays whole if it can.
-    const isWhole = name === COMMANDS && sources.every((source) => source === null);
-    names.push(...(isWhole ? [name] : parts));
-  }
-  return names;
+function isThere(path: string): boolean {
+  return fs.lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** What is there already stays: the commit has installed it, or contains it. */
-async function linkTo(target: string, link: string): Promise<void> {
-  if (lstatSync(link, { throwIfNoEntry: false }) !== undefined) return;
-  await mkdir(dirname(link), { recursive: true });
-  await symlink(target, link, "junction");
+function linkTo(target: string, link: string): void {
+  if (isThere(link)) return;
+  fs.mkdirSync(dirname(link), { recursive: true });
+  fs.symlinkSync(target, link, "junction");
 }

@@ -50,8 +50,3 @@ export function below(folder: string, path: string): string | null {
   const place = relative(folder, path);
   return place.split(sep)[0] === ".." || isAbsolute(place) ? null : place;
 }
-
-/** Lies beside the top folder of a commit, and has the path of the user's checkout, whose packages the commit uses. */
-export function checkoutFile(top: string): string {
-  return join(dirname(top), "hearsay-checkout");
-}

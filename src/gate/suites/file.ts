@@ -10,7 +10,7 @@ import { setFlagsFromString } from "node:v8";
 import type { Listing, SuiteLoader } from "../processes/messages.js";
 import type { Batch, Collector } from "./collector.js";
 import { collectMitata } from "./tools/mitata.js";
-import { loadAsMain, loadByNode, stayInCommit } from "./modules.js";
+import { loadAsMain, loadByNode } from "./modules.js";
 import { benchId, isWasmInputs } from "./plan.js";
 import { exit, QUIET_MS, Script } from "./script.js";
 import { collectBenchmarkJs } from "./tools/benchmark.js";
@@ -200,7 +200,6 @@ export async function startLoader(
   hasInterop = false,
 ): Promise<{ readonly settings: TestSettings; readonly urlOf: (file: string) => string }> {
   loadByNode();
-  stayInCommit();
   if (vite === null) {
     return { settings: NO_SETTINGS, urlOf: (file) => pathToFileURL(realpathSync(file)).href };
   }

@@ -4,9 +4,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { registerHooks, type LoadFnOutput } from "node:module";
-import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { below, checkoutFile, fileOf, topOf } from "../count/folder.js";
+import { fileURLToPath } from "node:url";
 import { inspection } from "../processes/inspection.js";
 
 export function generated(source: string): LoadFnOutput {
@@ -20,26 +18,6 @@ export function isRequired({ conditions }: { readonly conditions: Iterable<strin
 /** Reads a file to learn how to load it. This is no read by the bench. */
 export function sourceText(file: string | URL): string {
   return inspection.unnoted(() => readFileSync(file, "utf8"));
-}
-
-/**
- * A commit's folder has links to the user's installed packages. Such a package finds a package of the workspace in the
- * user's checkout, so both sides would run the same code. These hooks lead it back to the commit.
- */
-export function stayInCommit(): void {
-  const top = topOf(process.cwd());
-  if (top === null || !existsSync(checkoutFile(top))) return;
-  const checkout = sourceText(checkoutFile(top));
-  registerHooks({
-    resolve(specifier, context, next) {
-      const found = next(specifier, context);
-      const file =
-        context.parentURL?.includes("/node_modules/") === true ? fileOf(found.url) : null;
-      const place = file === null || below(top, file) !== null ? null : below(checkout, file);
-      if (place === null || place.includes("node_modules")) return found;
-      return { ...found, url: pathToFileURL(join(top, place)).href };
-    },
-  });
 }
 
 const HAS_MODULE_SYNTAX = /^(import\s+[\w{*"']|export\s+[\w{*])/m;

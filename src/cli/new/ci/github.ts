@@ -209,9 +209,11 @@ function historyScript(project: Project): string {
   const gate = measureCommand(project, [`gate --base=${REFERENCE} --no-count --budget=20m ${out}`]);
   const timing = `# A slowdown (exit code 1) is recorded. A fault fails the job.
 ${gate} || [ $? = 1 ]
-npx --no-install hearsay history add --store="$store" "$RUNNER_TEMP"/hearsay/gate-*.jsonl`;
+${project.hearsay} history add --store="$store" "$RUNNER_TEMP"/hearsay/gate-*.jsonl`;
   const counting = `# Counts each recent commit that has no record, so also those within a push.\n${count}`;
-  return [OPEN_STORE, counting, ...(project.counts ? [] : [timing]), KEEP_RECORDS].join("\n");
+  return [OPEN_STORE, counting, ...(project.counts ? [] : [timing]), keepRecords(project)].join(
+    "\n",
+  );
 }
 
 const OPEN_STORE = `store="$RUNNER_TEMP/history"
@@ -222,9 +224,9 @@ else
 fi
 git worktree add --detach "$store" "$start"`;
 
-const KEEP_RECORDS = `{
+const keepRecords = ({ hearsay }: Project): string => `{
   echo '\`\`\`'
-  npx --no-install hearsay history trend --store="$store"
+  ${hearsay} history trend --store="$store"
   echo '\`\`\`'
 } >> "$GITHUB_STEP_SUMMARY"
 cd "$store"

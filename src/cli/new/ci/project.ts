@@ -6,10 +6,12 @@ import { spawnSync } from "node:child_process";
 import { existsSync, globSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { z } from "zod";
+import { plugAndPlayAdvice } from "../../../gate/commits/manifests.js";
 import { parseJson } from "../../../records/json-text.js";
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { readTextFile } from "../../../shared/text/file.js";
+import { buildLine } from "./build-line.js";
 
 export interface Project {
   /** The repository's root. Both services read their files only there. */
@@ -23,7 +25,9 @@ export interface Project {
   /** Folder of the lockfile, like `folder`. */
   readonly installFolder: string;
   readonly install: readonly string[];
-  /** The command that runs the script "build", if there is one. */
+  /** The command that starts the project's hearsay in the package's folder. */
+  readonly hearsay: string;
+  /** The command that builds the package, after the packages of its workspace that it depends on. */
   readonly build: string | undefined;
   readonly suites: readonly string[];
   /** The subjects of hunts, each as a path that begins with "./" or "../". */
@@ -48,26 +52,38 @@ interface Manager {
   readonly name: string;
   readonly lockfile: string;
   readonly install: readonly string[];
+  /** npx refuses to start in a project whose `devEngines` names another manager. */
+  readonly hearsay: string;
 }
+
+const NPM: Manager = {
+  name: "npm",
+  lockfile: "package-lock.json",
+  install: ["npm ci"],
+  hearsay: "npx --no-install hearsay",
+};
 
 const MANAGERS: readonly Manager[] = [
   {
     name: "pnpm",
     lockfile: "pnpm-lock.yaml",
     install: ["corepack enable", "pnpm install --frozen-lockfile"],
+    hearsay: "pnpm exec hearsay",
   },
   {
     name: "yarn",
     lockfile: "yarn.lock",
     install: ["corepack enable", "yarn install --frozen-lockfile"],
+    hearsay: "yarn --silent hearsay",
   },
   {
     name: "bun",
     lockfile: "bun.lock",
     install: ["npm install --global bun", "bun install --frozen-lockfile"],
+    hearsay: "bun run hearsay",
   },
-  { name: "npm", lockfile: "package-lock.json", install: ["npm ci"] },
-  { name: "npm", lockfile: "npm-shrinkwrap.json", install: ["npm ci"] },
+  NPM,
+  { ...NPM, lockfile: "npm-shrinkwrap.json" },
 ];
 
 const texts = z.record(z.string(), z.string()).catch({});
@@ -97,18 +113,20 @@ export function readProject(
   const folders = [here];
   while (below(folders.at(-1)!) !== "") folders.push(dirname(folders.at(-1)!));
   const lockFolder = folders.find((each) => managerIn(each) !== undefined);
-  const manager = lockFolder === undefined ? undefined : managerIn(lockFolder);
+  const manager = lockFolder === undefined ? undefined : managerIn(lockFolder, here);
   const name = ["hearsay", ...(folder.toLowerCase().match(/[\p{L}\d]+/gu) ?? [])].join("-");
-  const hasBuild = manifestIn(here).scripts["build"] !== undefined;
   const lockfile = lockFolder === undefined ? [] : [join(lockFolder, manager!.lockfile)];
   const hunted = [...new Set(hunts.map((subject) => checkSubject(subject, here, top)))];
+  const build = buildLine((manager ?? NPM).name, top, folder || ".");
+  const plugAndPlay = plugAndPlayAdvice(lockFolder ?? here);
   return {
     top,
     folder,
     name,
     installFolder: below(lockFolder ?? here),
     install: manager?.install ?? ["npm install"],
-    build: hasBuild ? `${manager?.name ?? "npm"} run build` : undefined,
+    hearsay: (manager ?? NPM).hearsay,
+    build: build && checkPlain("the name of a package", build),
     suites: suites.map(checkSuite),
     hunted,
     counts,
@@ -117,9 +135,7 @@ export function readProject(
       ...packageWarnings(top, folders),
       ...lockfile.filter((file) => isIgnored(top, file)).map((file) => ignoredWarning(below(file))),
       ...huntWarnings(hunted, top, folders),
-      ...(existsSync(join(lockFolder ?? here, ".pnp.cjs"))
-        ? ['hearsay needs node_modules: set "nodeLinker: node-modules" in .yarnrc.yml.']
-        : []),
+      ...(plugAndPlay === null ? [] : [`${plugAndPlay}.`]),
       ...suites
         .filter(
           (suite) => !existsSync(join(here, suite)) && globSync(suite, { cwd: here }).length === 0,
@@ -129,16 +145,22 @@ export function readProject(
   };
 }
 
-/** With two lockfiles, the field packageManager decides. */
-function managerIn(folder: string): Manager | undefined {
+/** With two lockfiles, the field packageManager decides. @param here the folder in which hearsay starts */
+function managerIn(folder: string, here = folder): Manager | undefined {
   const found = MANAGERS.filter(({ lockfile }) => existsSync(join(folder, lockfile)));
   const { packageManager } = manifestIn(folder);
   const manager = found.find(({ name }) => packageManager.startsWith(`${name}@`)) ?? found[0];
   const isYarn2 =
     manager?.name === "yarn" && readTextFile(join(folder, "yarn.lock")).includes("__metadata:");
-  return isYarn2
-    ? { ...manager, install: ["corepack enable", "yarn install --immutable"] }
-    : manager;
+  if (!isYarn2) return manager;
+  // It finds only the commands of a package's own dependencies.
+  const { dependencies, devDependencies } = manifestIn(here);
+  const isOwn = here === folder || "hearsay" in { ...dependencies, ...devDependencies };
+  return {
+    ...manager,
+    install: ["corepack enable", "yarn install --immutable"],
+    hearsay: `yarn run ${isOwn ? "" : "--top-level "}hearsay`,
+  };
 }
 
 function manifestIn(folder: string): Manifest {

@@ -20,14 +20,14 @@ export function gateCommand(project: Project, [first, ...others]: readonly strin
 
 /** A command that builds the project's commits. @param lines the command and its flags, as shell text */
 export function measureCommand(
-  { build, suites }: Project,
+  { build, suites, hearsay }: Project,
   [first, ...others]: readonly string[],
 ): string {
   const own = [
     ...(build === undefined ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
   ];
-  return [`npx --no-install hearsay ${first}`, ...own, ...others].join(" \\\n  ");
+  return [`${hearsay} ${first}`, ...own, ...others].join(" \\\n  ");
 }
 
 /** The limits of a hunt for each subject, in minutes: for a change, and on a schedule. */
@@ -42,7 +42,7 @@ export function huntMinutes({ hunted }: Project): number {
  * Hunts in every subject, also after a failure, and exits with the highest code.
  * @param event shell text that is "schedule" in a scheduled run
  */
-export function huntScript({ build, hunted }: Project, event: string): string {
+export function huntScript({ build, hunted, hearsay }: Project, event: string): string {
   return `${build === undefined ? "" : `${build}\n`}if [ "${event}" = schedule ]; then
   # A new seed each time.
   limits="--budget=${HUNT_MINUTES.schedule}m"
@@ -53,7 +53,7 @@ fi
 worst=0
 for subject in ${hunted.map(word).join(" ")}; do
   code=0
-  npx --no-install hearsay hunt "$subject" $limits --out=hearsay-hunt || code=$?
+  ${hearsay} hunt "$subject" $limits --out=hearsay-hunt || code=$?
   if [ "$code" -gt "$worst" ]; then worst=$code; fi
 done
 exit "$worst"`;

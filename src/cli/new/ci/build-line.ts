@@ -1,0 +1,58 @@
+/** The command that builds a package in a fresh clone, with the packages of its workspace that it depends on. */
+import { globSync } from "node:fs";
+import { join, posix } from "node:path";
+import { dependenciesOf, manifestIn, projectOf } from "../../../gate/commits/manifests.js";
+import { shellWord } from "../../../shared/shell.js";
+
+/** @param folder of the package, below `top` @returns undefined: nothing has a script "build" */
+export function buildLine(manager: string, top: string, folder: string): string | undefined {
+  const hasBuild = (place: string): boolean =>
+    manifestIn(join(top, place)).scripts?.["build"] !== undefined;
+  const workspace = projectOf(top, folder);
+  const needed = neededPackages(top, workspace, folder);
+  const names = [...needed].flatMap(([name, place]) => (hasBuild(place) ? [name] : []));
+  const lines = [
+    ...dependencyLines(manager, names),
+    ...(hasBuild(folder) ? [`${manager} run build`] : []),
+  ];
+  if (lines.length > 0) return lines.join(" && ");
+  // Some workspaces have one script for all packages.
+  const isShared = needed.size > 0 && hasBuild(workspace);
+  const up = posix.relative(`/${folder}`, `/${workspace}`);
+  return isShared ? `(cd ${up} && ${manager} run build)` : undefined;
+}
+
+function dependencyLines(manager: string, names: readonly string[]): string[] {
+  // pnpm finds the dependencies of each commit itself.
+  if (manager === "pnpm") return names.length === 0 ? [] : ['pnpm --filter "{.}^..." run build'];
+  return names.map((name) => {
+    const word = shellWord(name, "linux");
+    if (manager === "yarn") return `yarn workspace ${word} run build`;
+    return manager === "bun"
+      ? `bun run --filter ${word} build`
+      : `npm run build --workspace ${word}`;
+  });
+}
+
+/** @returns the folder of each package by its name. A package comes after those that it depends on. */
+function neededPackages(top: string, workspace: string, folder: string): Map<string, string> {
+  const cwd = join(top, workspace);
+  const members = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
+    .map((file) => posix.join(workspace, posix.dirname(file.replaceAll("\\", "/"))))
+    .filter((place) => projectOf(top, place) === workspace);
+  const places = new Map(members.map((place) => [manifestIn(join(top, place)).name, place]));
+  const needed = new Map<string, string>();
+  const seen = new Set([folder]);
+  const visit = (from: string): void => {
+    const manifest = manifestIn(join(top, from));
+    for (const name of Object.keys({ ...manifest.peerDependencies, ...dependenciesOf(manifest) })) {
+      const place = places.get(name);
+      if (place === undefined || seen.has(place)) continue;
+      seen.add(place);
+      visit(place);
+      needed.set(name, place);
+    }
+  };
+  visit(folder);
+  return needed;
+}

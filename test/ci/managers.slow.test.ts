@@ -1,0 +1,208 @@
+/**
+ * The job of `new ci` with the real npm, pnpm and Yarn, in a workspace whose build writes wherever it can. All packages
+ * of the workspace are files in its repository, so only the managers themselves come from the registry.
+ */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import fs from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { writeCi } from "../../src/cli/new/ci.js";
+import { artifact, packageRoot } from "../../src/shared/artifacts.js";
+import { emptyFolder } from "../cli/hearsay.js";
+import { benchOf, Repository, type Files } from "../gate/repository.js";
+import { installLocked } from "../install.js";
+import { sample } from "../sample.js";
+import type { Workflow } from "./documents.js";
+import { execute } from "./runner.js";
+import { writeProgram } from "./worlds.js";
+
+const json = JSON.stringify;
+const installed = installLocked(join(import.meta.dirname, "managers"));
+
+interface Manager {
+  readonly title: string;
+  readonly name: string;
+  /** Below the installed node_modules. npm is the system's. */
+  readonly program?: string;
+  readonly range: string;
+  readonly files: Files;
+}
+
+const PNPM = {
+  name: "pnpm",
+  range: "workspace:*",
+  files: {
+    "pnpm-workspace.yaml": json({
+      packages: ["packages/*"],
+      dangerouslyAllowAllBuilds: true,
+      packageImportMethod: "hardlink",
+    }),
+  },
+};
+const YARN_4: Manager = {
+  title: "Yarn 4",
+  name: "yarn",
+  program: "yarn-4/bin/yarn.js",
+  range: "workspace:*",
+  files: {
+    ".yarnrc.yml": "nodeLinker: node-modules\nenableScripts: true\nnmMode: hardlinks-global\n",
+  },
+};
+const YARN_1: Manager = {
+  title: "Yarn 1",
+  name: "yarn",
+  program: "yarn-1/bin/yarn.js",
+  range: "*",
+  files: {},
+};
+const MANAGERS: readonly Manager[] = [
+  { title: "npm", name: "npm", range: "*", files: {} },
+  ...sample([11, 12], 1).map((major) => ({
+    title: `pnpm ${major}`,
+    program: `pnpm-${major}/bin/pnpm.mjs`,
+    ...PNPM,
+  })),
+  ...sample([YARN_4, YARN_1], 1),
+];
+
+/** A compiler with bad habits. It needs the file that its install script makes, as a native add-on does. */
+const COMPILER = `#!/usr/bin/env node
+const fs = require("node:fs"), { join } = require("node:path");
+require("./addon.js");
+const top = join(process.cwd(), "../..");
+fs.mkdirSync(join(top, "node_modules/.cache"), { recursive: true });
+for (const file of [
+  join(top, "node_modules/.cache/compiler"),
+  join(top, "node_modules/.bin/added"),
+  join(top, "node_modules/tinybench/package.json"),
+  join(top, "linked/log"),
+  join(process.env.INIT_CWD, "log"),
+  __filename,
+]) fs.appendFileSync(file, "\\n");
+fs.cpSync("src", "dist", { recursive: true });`;
+
+const core = (passes: number): string =>
+  `export function spin() { let n = 0; for (let i = 0; i < ${passes}; i++) n = (n * 31 + i) | 0; return n; }`;
+
+function packed(manifest: object, files: Files): Buffer {
+  const folder = join(emptyFolder(), "package");
+  fs.mkdirSync(folder);
+  for (const [name, text] of Object.entries({
+    "package.json": json({ version: "1.0.0", ...manifest }),
+    ...files,
+  }))
+    fs.writeFileSync(join(folder, name), text, { mode: 0o755 });
+  return execFileSync("tar", ["-cz", "package"], { cwd: dirname(folder) });
+}
+
+function workspaceOf({ name, range, files }: Manager): Repository {
+  const tinybench = fs.readFileSync(join(packageRoot, "node_modules/tinybench/dist/index.js"));
+  const vendor = (up: string, ...names: string[]) =>
+    Object.fromEntries(names.map((each) => [each, `file:${up}vendor/${each}.tgz`]));
+  const member = (own: string, dependencies: object): string =>
+    json({
+      name: own,
+      version: "1.0.0",
+      type: "module",
+      exports: "./dist/index.js",
+      scripts: { build: "compile" },
+      dependencies: { ...dependencies, ...vendor("../../", "compiler") },
+    });
+  const repository = new Repository({
+    ".gitignore": "node_modules\ndist\n.yarn\n.pnp.*\nlog\n",
+    "package.json": json({
+      name: "top",
+      private: true,
+      workspaces: ["packages/*"],
+      devEngines: { packageManager: { name, onFail: name === "npm" ? "error" : "warn" } },
+      scripts: { postinstall: "git config hooks.folder $PWD" },
+      devDependencies: vendor("", "hearsay", "tinybench"),
+    }),
+    "vendor/hearsay.tgz": packed(
+      { name: "hearsay", bin: { hearsay: "main.js" } },
+      { "main.js": `#!/usr/bin/env node\nimport(${json(artifact("cli", "main.js"))});` },
+    ),
+    "vendor/tinybench.tgz": packed(
+      { name: "tinybench", type: "module", exports: "./index.js" },
+      { "index.js": tinybench },
+    ),
+    "vendor/compiler.tgz": packed(
+      { name: "compiler", bin: { compile: "main.js" }, scripts: { install: "touch addon.js" } },
+      { "main.js": COMPILER },
+    ),
+    "docs/index.md": "",
+    "packages/core/package.json": member("core", {}),
+    "packages/core/src/index.js": core(1000),
+    "packages/middle/package.json": member("middle", { core: range }),
+    "packages/middle/src/index.js": 'export * from "core";',
+    "packages/app/package.json": member("app", { middle: range }),
+    "packages/app/src/index.js": 'export * from "middle";',
+    "packages/app/a.bench.js": benchOf({ spin: "lib.spin" }, "./dist/index.js"),
+    ...(name === "yarn" ? { "yarn.lock": "" } : {}),
+    ...files,
+  });
+  fs.rmSync(join(repository.folder, "node_modules"), { recursive: true });
+  fs.symlinkSync(join(repository.folder, "docs"), join(repository.folder, "linked"));
+  return repository;
+}
+
+/** @returns a function that runs a line of bash in a folder of the repository, as a new user with this manager */
+function shellOf({ name, program }: Manager, modules: string, { folder }: Repository) {
+  const home = emptyFolder();
+  if (program) writeProgram(home, name, `exec node "${join(modules, program)}" "$@"`);
+  const PATH = [home, dirname(process.execPath), process.env["PATH"]].join(":");
+  const { NODE_COMPILE_CACHE = "" } = process.env;
+  const env = { PATH, HOME: home, NODE_COMPILE_CACHE, npm_config_offline: "true" };
+  return (line: string, place = ".", more = {}) =>
+    execute(["-ec", line], join(folder, place), { ...env, ...more });
+}
+
+/** Each file with its content, and each link with its target. */
+function contentOf(top: string): Record<string, string> {
+  const entries = fs.readdirSync(top, { recursive: true, withFileTypes: true }).flatMap((entry) => {
+    const path = join(entry.parentPath, entry.name);
+    const name = relative(top, path);
+    if (entry.isDirectory() || name.startsWith("packages/app/hearsay/")) return [];
+    const bytes = entry.isSymbolicLink() ? fs.readlinkSync(path) : fs.readFileSync(path);
+    return [[name, createHash("sha1").update(bytes).digest("hex")] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
+test.for(MANAGERS)(
+  "the job runs twice with $title, and leaves the checkout as it was",
+  async (manager, { skip }) => {
+    if ("failure" in installed)
+      return skip(`the managers could not be installed: ${installed.failure}`);
+    const repository = workspaceOf(manager);
+    const shell = shellOf(manager, installed.modules, repository);
+    const install = await shell(`${manager.name} install`);
+    expect(install.code, install.text).toBe(0);
+    writeCi("github", { count: true }, join(repository.folder, "packages/app"));
+    repository.commit({});
+    repository.commit({ "packages/core/src/index.js": core(8000) });
+    repository.commit({ "README.md": "" });
+    const file = join(repository.folder, ".github/workflows/hearsay-packages-app.yml");
+    const { jobs } = parse(fs.readFileSync(file, "utf8")) as Workflow;
+    const job = jobs["hearsay-packages-app"]!.steps.find(({ name }) => name === "Measure")!;
+    const before = contentOf(repository.folder);
+    const slower = await shell(job.run!, job["working-directory"], { BASE: "HEAD~2" });
+    expect(slower.text).toContain("spin (packages/core/dist/index.js:1)");
+    expect(slower.text).not.toContain("failed");
+    expect(slower.code, slower.text).toBe(1);
+    const same = await shell(job.run!, job["working-directory"], { BASE: "HEAD~1" });
+    expect(same.text).toContain("the same work");
+    expect(same.code, same.text).toBe(0);
+    expect(contentOf(repository.folder)).toEqual(before);
+  },
+);
+
+test("Plug'n'Play is refused before anything is built", async () => {
+  const repository = workspaceOf(YARN_4);
+  repository.write({ ".pnp.cjs": "" });
+  const { code, stderr } = await repository.hearsay("gate", "--base", "HEAD", "--build", "exit 1");
+  expect(stderr).toContain("Plug'n'Play: set \"nodeLinker: node-modules\"");
+  expect(code).toBe(2);
+});
