@@ -19,6 +19,8 @@ export interface Pair {
   readonly plain: number;
   /** The figures of usage that must be shown as risen. */
   readonly rises: readonly string[];
+  /** The kinds of flaw that the gate must find. It must find no others. */
+  readonly flaws: readonly string[];
   /** Shell commands, for pairs that need them. */
   readonly build: string | undefined;
   readonly install: string | undefined;
@@ -43,10 +45,9 @@ function parsePair(name: string, text: string): Pair {
   }
   const [build, install, rises] = [field("build"), field("install"), field("rises")];
   const plain = Number(field("plain"));
-  return { name, time, plain, rises: rises?.split(" ") ?? [], build, install, files };
+  const flaws = field("flaws")?.split(" ") ?? [];
+  return { name, time, plain, rises: rises?.split(" ") ?? [], flaws, build, install, files };
 }
-
-const TINYBENCH = join(root, "node_modules", "tinybench");
 
 const COMMON_FILES = {
   ".gitignore": "node_modules\nreports\nout\n",
@@ -71,7 +72,8 @@ export function writeRepository(pair: Pair, folder: string, side: "base" | "head
     git("commit", "--quiet", "--no-gpg-sign", "--no-verify", "-m", title);
   };
   mkdirSync(join(folder, "node_modules"), { recursive: true });
-  symlinkSync(TINYBENCH, join(folder, "node_modules", "tinybench"), "junction");
+  const tool = join("node_modules", "vitest.config.js" in pair.files.base ? "vitest" : "tinybench");
+  symlinkSync(join(root, tool), join(folder, tool), "junction");
   git("init", "--quiet");
   commit({ ...COMMON_FILES, ...pair.files.base }, "base");
   if (side === "head") commit(pair.files.head, pair.name);

@@ -47,7 +47,10 @@ export function runGate(pair: Pair, folder: string, flags: readonly string[]): O
   const rises = rows
     .filter(({ kind, verdict: { state } }) => kind === "usage" && state === "advisory")
     .map(({ metric }) => metric);
+  const flaws: readonly string[] = row.flaws?.map(({ kind }) => kind) ?? [];
   const faults = [
+    ...pair.flaws.filter((kind) => !flaws.includes(kind)).map((kind) => `no warning "${kind}"`),
+    ...flaws.filter((kind) => !pair.flaws.includes(kind)).map((kind) => `warning "${kind}"`),
     ...(row.status !== "measured" || WRONG[pair.time].includes(verdict) ? [verdict] : []),
     ...(status === (verdict === "regressed" ? 1 : 0) ? [] : [`exit ${status}`]),
     ...pair.rises.filter((name) => !rises.includes(name)).map((name) => `no rise of ${name}`),

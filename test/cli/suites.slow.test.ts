@@ -7,6 +7,7 @@ import { packageRoot } from "../../src/shared/artifacts.js";
 import { TrialFailure } from "../../src/shared/errors.js";
 import { parseTimingRecord, type TimingRecord } from "../../src/records/timing/record.js";
 import { declaredSuites } from "../../src/gate/suites/list.js";
+import { projectWith } from "../gate/project.js";
 import { emptyFolder, hearsay } from "./hearsay.js";
 
 const QUICK = ["--rounds", "2", "--quads", "2", "--out", "out", "--no-report"];
@@ -40,7 +41,7 @@ bench.add("sum", () => { let x = 1; for (let i = 0; i < steps; i++) x = (Math.im
 
 describe("gate --suite", () => {
   it("builds two commits of a user's repository, finds the one that does less work, and writes files", () => {
-    const cwd = project({
+    const cwd = projectWith(["tinybench"], {
       ".gitignore": "node_modules\nout\ndist\n",
       "steps.js": "export const steps = 30000;\n",
       "bench/sum.bench.js": SUM,

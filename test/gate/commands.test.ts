@@ -109,6 +109,7 @@ const sampler: Sampler = {
   alignBenches: (targets) => Promise.resolve({ targets, restore: () => undefined }),
   // Without counts every row is timed. test/gate/counting.slow.test.ts has real counts.
   countTargets: () => Promise.resolve(new Map()),
+  checkTargets: () => Promise.resolve(new Map()),
   timeCounted: ({ rows }) => Promise.resolve(rows),
   profileVariants: () => Promise.resolve([]),
   measureSession: (plan, hooks) => {

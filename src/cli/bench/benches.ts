@@ -16,6 +16,8 @@ export interface BenchFlags extends RecordFlags {
   readonly profile?: true;
   /** false: --no-pin. Kernels are never pinned. */
   readonly pin?: boolean;
+  readonly only?: string;
+  readonly nodeFlag?: readonly string[];
   readonly rounds?: number;
   readonly seed: number;
 }

@@ -2,6 +2,7 @@
 import type { BenchFlags } from "./benches.js";
 import { defineCommand, RECORD_FLAGS } from "../frame/command.js";
 import { numberFlag, seedFlag } from "../frame/flags.js";
+import { nodeFlag } from "../gate/flags.js";
 
 const ROUNDS = { min: 1, max: 1000, integer: true };
 
@@ -12,9 +13,10 @@ and C if gcc is installed. Their results are compared first. Then each round
 times them in random order. Times depend on the machine; ratios within one run
 depend on it much less. --quick is too short for a reliable result.
 
-FILTER can also be your own file for tinybench, vitest, mitata or benchmark.js.
-Its tasks take turns, in 5 rounds of new processes (--quick: 1 round). The
-processes of a round are pinned to one core, unless you give --no-pin.
+FILTER can also be your own files for tinybench, vitest, mitata or benchmark.js,
+or folders with files like parse.bench.ts. Their tasks take turns, in 5 rounds
+of new processes (--quick: 1 round). The processes of a round are pinned to one
+core, unless you give --no-pin.
 
 Exit codes: 2 if a file cannot be loaded, 4 if results differ or a task throws.
 
@@ -23,6 +25,7 @@ Examples:
   hearsay bench bloom
   hearsay bench merkle --full --json > merkle.json
   hearsay bench bench/parse.bench.js --quick
+  hearsay bench . --only parse --node-flag=--no-opt
 `;
 
 export const benchCommand = defineCommand({
@@ -30,8 +33,9 @@ export const benchCommand = defineCommand({
   summary: "time the kernels: WASM, TypeScript, packages, C",
   description: "Time the kernels in WASM and TypeScript, and compare with npm packages and C.",
   flags: (command) =>
-    command
-      .argument("[filter]", "kernels, a family, part of a name, or your own file", "kernels")
+    nodeFlag(command)
+      .argument("[filter...]", "your files or folders; or kernels (default), or a name")
+      .option("-t, --only <part>", "only your tasks with this text in their name")
       .option("--quick", "smallest size of each bench, 3 short rounds")
       .option("--full", "all sizes, 9 long rounds; takes an hour")
       .option("--profile", "show time by function; write .cpuprofile files")
@@ -40,13 +44,13 @@ export const benchCommand = defineCommand({
       .option("--seed <number>", "seed of the random order", seedFlag, 1),
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, filter: string, flags: BenchFlags) => {
-    const isFile = /\.[cm]?[jt]sx?$/.test(filter);
-    const timed = isFile
-      ? await (await import("./tasks.js")).runTasks(filter, flags, context)
-      : await (await import("./benches.js")).runKernelBenches(filter, flags, context);
+  run: async (context, words: string[], flags: BenchFlags) => {
+    const wanted = (await import("./wanted.js")).wantedBy(words, flags);
+    const timed =
+      "files" in wanted
+        ? await (await import("./tasks.js")).runTasks(wanted, flags, context)
+        : await (await import("./benches.js")).runKernelBenches(wanted.filter, flags, context);
     if (flags.profile !== true) return timed;
-    const wanted = isFile ? { file: filter } : { filter };
     return (await import("./profile.js")).withProfiles(timed, wanted, flags, context);
   },
 });

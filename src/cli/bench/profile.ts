@@ -1,5 +1,5 @@
 /** `hearsay bench --profile`: after the times, a profile of each task or variant, with a page of its own. */
-import { join, relative, resolve } from "node:path";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { artifact, packageRoot } from "../../shared/artifacts.js";
 import type { VariantSource } from "../../gate/processes/messages.js";
@@ -10,22 +10,20 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
+import { wantedBenches, type Wanted, type WantedFiles } from "./wanted.js";
 
 /**
- * @param wanted a user's file, or a filter of kernels
  * @returns the result of the timing, with the profiles
  */
 export async function withProfiles(
   timed: Result,
-  wanted: { readonly file: string } | { readonly filter: string },
+  wanted: Wanted,
   flags: BenchFlags,
   context: Context,
 ): Promise<Result> {
   if (timed.exit === EXIT.interrupted || timed.exit instanceof Error) return timed;
   const sources =
-    "file" in wanted
-      ? await tasksOf(wanted.file, context)
-      : await listKernels(wanted.filter, flags);
+    "files" in wanted ? await tasksOf(wanted, flags) : await listKernels(wanted.filter, flags);
   const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
@@ -63,18 +61,10 @@ export async function withProfiles(
   };
 }
 
-async function tasksOf(file: string, { sampler }: Context): Promise<VariantSource[]> {
-  const root = process.cwd();
-  const suite = relative(root, resolve(file));
-  const benches = await (await sampler()).declaredSuites(root, root, [suite], () => undefined);
-  return benches.flatMap(({ id, variants, suites }) =>
-    variants.map((variant) => ({
-      root,
-      suite: suites.head,
-      bench: id,
-      variant,
-      smallest: false,
-    })),
+async function tasksOf(wanted: WantedFiles, flags: BenchFlags): Promise<VariantSource[]> {
+  const common = { root: process.cwd(), smallest: false, nodeFlags: flags.nodeFlag };
+  return (await wantedBenches(wanted, flags, () => undefined)).flatMap(({ id, suite, batches }) =>
+    batches.flat().map((variant) => ({ ...common, suite, bench: id, variant })),
   );
 }
 

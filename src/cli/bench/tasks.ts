@@ -1,9 +1,8 @@
 /** `hearsay bench FILE`: times the tasks of a user's suite. It gives no verdict. */
-import { join, relative, resolve } from "node:path";
+import { join } from "node:path";
 import { withCountedWork } from "../../gate/suites/counted-work.js";
 import { withPinning } from "../../gate/timing/cores.js";
 import { THIS_MACHINE } from "../../gate/timing/round.js";
-import { listedBenches } from "../../gate/suites/list.js";
 import { QUADS, ROUNDS } from "../../gate/suites/plan.js";
 import { recordOfRows } from "../../gate/suites/record.js";
 import { timeBenches } from "../../gate/suites/run.js";
@@ -17,16 +16,19 @@ import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable } from "../terminal/files.js";
 import type { BenchFlags } from "./benches.js";
+import { wantedBenches, type WantedFiles } from "./wanted.js";
 
-export async function runTasks(file: string, flags: BenchFlags, context: Context): Promise<Result> {
+export async function runTasks(
+  wanted: WantedFiles,
+  flags: BenchFlags,
+  context: Context,
+): Promise<Result> {
   if (flags.full === true) {
     throw new InputError("--full can only be used for kernels, not for a suite");
   }
   checkFolderWritable("--out", flags.out);
   const root = process.cwd();
-  // Rows are named by the path from here, however the file was given.
-  const suite = relative(root, resolve(file));
-  const benches = await listedBenches(root, [suite]);
+  const benches = await wantedBenches(wanted, flags);
   const { seed } = flags;
   const rounds = flags.quick === true ? 1 : Math.max(2, flags.rounds ?? ROUNDS);
   const { rows, status } = await context.watch(async ({ progress, signal }) => {
@@ -37,6 +39,7 @@ export async function runTasks(file: string, flags: BenchFlags, context: Context
       seed,
       signal,
       onStep,
+      nodeFlags: flags.nodeFlag,
       machine: withPinning(THIS_MACHINE, flags.pin),
     };
     const timed = await withCountedWork(await timeBenches(benches, plan), benches, plan);
@@ -45,7 +48,7 @@ export async function runTasks(file: string, flags: BenchFlags, context: Context
   const id = context.newId();
   const command = commandText(context.args);
   const plan = { seed, quads: QUADS, look: rounds === 1 ? ROUNDS : rounds };
-  const record = recordOfRows(rows, { id, command, name: suite, status, ...plan });
+  const record = recordOfRows(rows, { id, command, name: wanted.name, status, ...plan });
   const stem = join(flags.out, `${rounds === 1 ? "quick" : "compare"}-${id}`);
   const content = () => tasksContent([record]);
   const isWrong = rows.some((row) => row.status === "failed" || row.status === "incorrect");

@@ -101,7 +101,9 @@ describe("a commit of a bisection", () => {
         encoding: "utf8",
       }).trim();
     git("init", "--quiet");
-    symlinkSync(join(packageRoot, "node_modules"), "node_modules", "junction");
+    mkdirSync("node_modules");
+    const tinybench = join("node_modules", "tinybench");
+    symlinkSync(join(packageRoot, tinybench), tinybench, "junction");
     writeFileSync(".gitignore", "node_modules\nreports\n");
     mkdirSync("bench");
     return commits.map((files, index) => {

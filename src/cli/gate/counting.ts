@@ -1,7 +1,9 @@
 /** The count that comes before timing, and the rows of `--count`. */
 import { Interrupted } from "../../shared/errors.js";
+import type { Flaw } from "../../records/timing/flaws.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import { WORK_METRIC, WORK_UNIT } from "../../records/timing/work.js";
+import { isUsersTask } from "../../gate/checks/pair.js";
 import { changedBenchParts } from "../../gate/commits/bench-forms.js";
 import type { Counted } from "../../gate/count/pair.js";
 import { emptyRow, type Target } from "../../gate/timing/row.js";
@@ -34,18 +36,34 @@ export async function withCounts(
     let done = 0;
     const found = await countTargets({
       targets: open,
+      suites: [...new Set(targets.flatMap(({ head }) => head.suite ?? []))],
       signal: AbortSignal.any([signal, ...ends]),
       onRow: (id) => progress.step(`counting ${id}`, done++, open.length),
     });
     if (signal.aborted) throw new Interrupted("stopped before anything was measured");
     return found;
   });
+  const isForeign = open.every(({ id, head }) => {
+    const found = counted.get(id);
+    return found?.status === "measured"
+      ? found.unloadedSource !== null && isUsersTask(head)
+      : found !== undefined;
+  });
   return targets.map((target) => {
     const found = counted.get(target.id);
     // The first round of a row that could not be counted shows what is wrong with it.
     if (found === undefined || (!isOnly && found.status !== "measured")) return target;
-    return { ...target, known: knownOf(target, found, isOnly) };
+    const flaws = isForeign && found.status === "measured" ? { flaws: foreignFlaws(found) } : {};
+    return { ...target, known: { ...knownOf(target, found, isOnly), ...flaws } };
   });
+}
+
+function foreignFlaws({ unloadedSource, work }: Counted & { status: "measured" }): Flaw[] {
+  const detail = `${unloadedSource} changed${work.unseen === null ? "" : `, and the bench ${work.unseen}`}`;
+  return [
+    { side: "base", kind: "foreign", detail },
+    { side: "head", kind: "foreign", detail },
+  ];
 }
 
 function knownOf(target: Target, counted: Counted, isOnly: boolean): NonNullable<Target["known"]> {

@@ -30,7 +30,7 @@ Exit codes:
 
 /** Flags of all commands that measure in pairs. */
 export function timingFlags(command: Command): Command {
-  return command
+  command
     .option("--only <part>", "only benches with this text in their name", "")
     .option("--also <figures>", "measure more than time: usage,tails,growth", alsoFlag)
     .option("--budget <time>", "end within this time, e.g. 5m or 90s", timeFlag("--budget"))
@@ -53,6 +53,25 @@ export function timingFlags(command: Command): Command {
       "your benches (a file, or a pattern in quotes), or NAME.node.ts",
       appendFlag,
     );
+  return nodeFlag(command);
+}
+
+export function nodeFlag(command: Command): Command {
+  const help = "run your benches with this flag of Node or V8";
+  return command.option("--node-flag <flag>", help, (flag: string, earlier?: string[]) =>
+    appendFlag(checkNodeFlag(flag), earlier),
+  );
+}
+
+/** Node decides, because its flags differ between versions. With some, such as --version, it runs no script. */
+function checkNodeFlag(flag: string): string {
+  const { spawnSync } = process.getBuiltinModule("node:child_process");
+  const probe = [flag, "--eval", "process.exit(7)"];
+  const runs = (): boolean => spawnSync(process.execPath, probe, { timeout: 30_000 }).status === 7;
+  if (flag.startsWith("--") && runs()) return flag;
+  throw new InputError(
+    `--node-flag must be one flag that Node accepts, such as --no-opt or --stack-size=2000, got ${shown(flag)}`,
+  );
 }
 
 /** For commands that build the commits that they measure. */

@@ -16,7 +16,7 @@ import { isProgram } from "../../gate/processes/messages.js";
 import { SIZE_PREFIX } from "../../gate/exact/sizes.js";
 import { pastTimes, shardOf, type ShardChoice } from "../../gate/timing/shards.js";
 import type { Target } from "../../gate/timing/row.js";
-import { declaredSuites, LoadFailure } from "../../gate/suites/list.js";
+import { declaredSuites, LoadFailure, suiteReader } from "../../gate/suites/list.js";
 import { pairId, pairsOfTasks } from "../../gate/suites/plan.js";
 import { loadTiming } from "./files.js";
 
@@ -51,6 +51,8 @@ export interface TargetFlags {
   readonly smallest?: true;
   /** The user's bench files or patterns, relative to each side. Default: hearsay's own benches. */
   readonly suite?: readonly string[];
+  /** Flags for each Node that loads these files. */
+  readonly nodeFlag?: readonly string[];
   /**
    * Compare each task with the first task of its bench, instead of with itself on the other side.
    */
@@ -111,8 +113,12 @@ export async function listTargets(
     flags.suite === undefined
       ? await declaredKernels(base.root, head.root)
       : [
-          ...(await lister.declaredSuites(base.root, head.root, benches, (line) =>
-            process.stderr.write(`  ${line}\n`),
+          ...(await lister.declaredSuites(
+            base.root,
+            head.root,
+            benches,
+            (line) => process.stderr.write(`  ${line}\n`),
+            suiteReader(flags.nodeFlag),
           )),
           ...declaredPrograms(base, head),
         ];
@@ -125,6 +131,7 @@ export async function listTargets(
           variant,
           smallest: flags.smallest === true,
           ...(suites === undefined ? {} : { suite: suites[name] }),
+          ...(flags.nodeFlag && { nodeFlags: flags.nodeFlag }),
         });
         const name =
           base.variant === null ? pairId(id, first, second) : `${id}/${second}-over-${first}`;

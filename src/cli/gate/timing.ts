@@ -21,12 +21,13 @@ import { figureCount, type FigureName } from "../../gate/figures/figures.js";
 import { canaryTargets, type SessionHooks, type SessionPlan } from "../../gate/timing/session.js";
 import type { ShardChoice } from "../../gate/timing/shards.js";
 import { clearLevelOf } from "../../gate/verdicts/clear.js";
-import { canariesOf, percent } from "../../gate/verdicts/verdicts.js";
+import { canariesOf, ifSound, percent } from "../../gate/verdicts/verdicts.js";
 import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
 import { checkFolderWritable } from "../terminal/files.js";
 import { pairedContent } from "../../report/documents/timing/document.js";
 import type { TimingOptions } from "../../records/timing/ending.js";
+import { withChecks } from "./checking.js";
 import { countRow, withCounts } from "./counting.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { withoutExports, writeExports, type ExportFlags } from "./exports.js";
@@ -77,6 +78,8 @@ const LOOKS_OF: Readonly<Partial<Record<TimingHeader["purpose"], readonly number
  * equal work.
  */
 const COUNTING: readonly TimingHeader["purpose"][] = ["gate", "bisect"];
+/** These judge benches that may be new. The other commands measure benches that a gate has seen. */
+const CHECKING: readonly TimingHeader["purpose"][] = ["gate", "compare"];
 const TITLE_CHARS_MAX = 200;
 const idOf = ({ id }: { readonly id: string }): string => id;
 const CANARY_IDS = canaryTargets().map(idOf);
@@ -90,7 +93,11 @@ export function checkTimingFlags({
   also,
   count,
   rounds,
+  nodeFlag,
 }: TimingFlags): void {
+  if (nodeFlag !== undefined && suite === undefined) {
+    throw new InputError("--node-flag is only for your own benches: name them with --suite");
+  }
   checkFolderWritable("--out", out);
   const figures = timedFigures({ also, suite });
   if (suite !== undefined && figures.length > 0) {
@@ -205,7 +212,10 @@ async function measureTargets(run: Run, flags: TimingFlags, context: Context): P
     isJudged || purpose === "gate"
       ? await usageOf(counted, { isJudged, isOnly: onlyUsage, budgetMs: leftMs() }, context)
       : [];
-  const targets = onlyUsage ? counted.filter(isKnown) : counted;
+  const checked = CHECKING.includes(purpose)
+    ? await withChecks(counted, leftMs(), context)
+    : counted;
+  const targets = onlyUsage ? checked.filter(isKnown) : checked;
   // Exact rows are not split: the first shard has them all.
   const ready = [
     ...(isOnly ? targets.map(countRow) : []),
@@ -296,7 +306,9 @@ async function keepSession(
       const plan = { ...session, signal };
       const measured =
         count === true
-          ? await timeCounted({ ...plan, rows: ready, clearLevel: planned.clearLevel! }, hooks)
+          ? (
+              await timeCounted({ ...plan, rows: ready, clearLevel: planned.clearLevel! }, hooks)
+            ).map(ifSound)
           : [...(await measureSession(plan, hooks)), ...ready];
       const status = signal.aborted ? "partial" : "complete";
       const rows =

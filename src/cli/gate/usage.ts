@@ -1,6 +1,5 @@
 /** The rows of memory and loading for the tasks of users' benches. */
-import { isProgram } from "../../gate/processes/messages.js";
-import { isWasmInputs } from "../../gate/suites/plan.js";
+import { isUsersTask } from "../../gate/checks/pair.js";
 import type { Target } from "../../gate/timing/row.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import { isSameWork } from "../../records/timing/work.js";
@@ -31,7 +30,7 @@ export async function usageOf(
 ): Promise<readonly TimingRow[]> {
   const open = all.filter((target) => typeof target.head.suite === "string" && !isKnown(target));
   // hearsay itself compiles and loads these, so their start and their memory are not the user's.
-  const targets = open.filter(({ head }) => !isProgram(head.suite!) && !isWasmInputs(head.suite!));
+  const targets = open.filter(({ head }) => isUsersTask(head));
   if (isJudged && targets.length < open.length) {
     const rows = plural(open.length - targets.length, "row");
     context.stderr.write(`  --also usage leaves out ${rows} of programs or of wasm-inputs\n`);

@@ -18,6 +18,7 @@ import { InputError } from "../../shared/errors.js";
 import { MODULE } from "../count/files.js";
 import { SideFolder } from "../count/folder.js";
 import { inOneProcess } from "../count/process.js";
+import { BENCH_PART } from "../count/suspects.js";
 import { tokenDigest } from "../count/tokens.js";
 import { gitList } from "./git.js";
 import { isProgram, type VariantSource } from "../processes/messages.js";
@@ -38,7 +39,6 @@ export interface Aligned<T extends Target> {
   readonly restore: () => void;
 }
 
-const BENCH_PART = /(^|\/)(__)?bench(es|marks?)?(__)?\/|\.bench(mark)?\./;
 const BUILT = /(^|\/)(dist|build|out|node_modules)\//;
 
 type Outcome = "done" | "missing" | "failed";

@@ -10,7 +10,8 @@ import { InputError } from "../../shared/errors.js";
 import { isRunning } from "../../records/whole-file.js";
 import { WORKING_TREE } from "../../records/timing/record.js";
 import { forgetModules } from "../processes/variant-process.js";
-import { suiteFiles } from "../suites/list.js";
+import { BENCH_FILE, suiteFiles } from "../suites/list.js";
+import { isWasmInputs } from "../suites/plan.js";
 import { git, gitList, gitSync } from "./git.js";
 import { ownInstalls } from "./installs.js";
 import { packageFolders, PACKAGES, projectOf } from "./manifests.js";
@@ -119,7 +120,7 @@ export async function benchFiles(folder: string, commit: string): Promise<readon
       ? await gitList(folder, ["ls-files", "-z", "--cached", "--others", "--exclude-standard"])
       : await gitList(folder, ["ls-tree", "-r", "-z", "--name-only", commit]);
   return files
-    .filter((file) => /\.(bench|benchmark)\.[cm]?[jt]sx?$|(^|\/)wasm-inputs\.m?[jt]s$/.test(file))
+    .filter((file) => BENCH_FILE.test(file) || isWasmInputs(file))
     .filter((file) => !file.split("/").includes("node_modules"))
     .filter((file) => commit !== WORKING_TREE || existsSync(join(folder, file)));
 }

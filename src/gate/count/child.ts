@@ -1,15 +1,17 @@
 /**
- * Entry of a child process that counts, tries or profiles variants. The worker threads of a counted variant load it too, before
+ * Entry of a child process that counts, checks, tries or profiles variants. The worker threads of a counted variant load it too, before
  * their own code.
  */
 import { isMainThread } from "node:worker_threads";
+import { checkCalls } from "../checks/calls.js";
+import { resultsOfCalls } from "../checks/results.js";
 import { openVariant, type OpenVariant } from "../processes/variants.js";
 import { inspection } from "../processes/inspection.js";
 import { isProgram } from "../processes/messages.js";
 import { profileVariant } from "../profile/side.js";
 import { countBuiltIns } from "../suites/built-in-calls.js";
 import { exit } from "../suites/script.js";
-import { prepareTask } from "../suites/task.js";
+import { prepareTask, type SuiteTask } from "../suites/task.js";
 import { measureUsage } from "../usage/side.js";
 import type { VariantReply, ChildRequest, OpenRequest } from "./messages.js";
 import { countRow, type ReadyVariant } from "./side.js";
@@ -36,6 +38,10 @@ async function answer(request: ChildRequest): Promise<unknown> {
   if (request.ask === "count") return countRow(request, () => readyVariant(request));
   if (request.ask === "usage") {
     return measureUsage(request, (loaded) => readyVariant(request, loaded));
+  }
+  if (request.ask === "check") return checkCalls(request.source, () => nextTask(request));
+  if (request.ask === "results") {
+    return resultsOfCalls(request.source.root!, request.calls, () => nextTask(request));
   }
   const variant = await readyVariant(request);
   if (variant === null) return null;
@@ -78,14 +84,19 @@ async function opened(
   if (isAlone || root === null || typeof suite !== "string" || isProgram(suite)) {
     return openVariant(source, loader);
   }
-  const task = await (walk ??= new Walk({ root, suite }, loader)).find(
-    source.bench,
-    source.variant,
-  );
+  const task = await nextTask({ source, loader });
   if (task === null) return null;
   loaded?.();
   const variant = await prepareTask(task);
   return { variant, size: 1, close: () => variant.dispose() };
+}
+
+function nextTask({
+  source,
+  loader,
+}: Pick<OpenRequest, "source" | "loader">): Promise<SuiteTask | null> {
+  walk ??= new Walk({ root: source.root!, suite: source.suite! }, loader);
+  return walk.find(source.bench, source.variant);
 }
 
 function plainLoop(run: () => unknown, calls: number): void {

@@ -62,7 +62,7 @@ export class FileLog {
     }
     before(process, "loadEnvFile", (path = ".env") => this.note(path));
     this.#watchFunctionTexts();
-    for (const name of BULK_READERS) inAllForms(name, () => this.#hide(`calls fs.${name}`));
+    for (const name of BULK_READERS) inAllForms(name, () => this.hide(`calls fs.${name}`));
     const started = (): void => {
       if (!this.#isPaused) this.miss("starts another process");
     };
@@ -72,7 +72,7 @@ export class FileLog {
     }
     before(process, "dlopen", (_, file) => {
       this.note(file);
-      this.#hide("loads a native add-on");
+      this.hide("loads a native add-on");
     });
     before(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
     syncBuiltinESMExports();
@@ -102,7 +102,7 @@ export class FileLog {
     const name = this.#folder.nameOf(file);
     if (name === null) return;
     const digest = this.unnoted(() => digestOf(file, what));
-    if (digest === null) return this.#hide(`reads ${name}, which cannot be compared`);
+    if (digest === null) return this.hide(`reads ${name}, which cannot be compared`);
     this.add(name, digest);
     this.#paths.set(digest, file);
   }
@@ -132,7 +132,7 @@ export class FileLog {
 
   /** Records work that cannot be counted. Such work may also read files. */
   miss(reason: string): void {
-    this.#hide(reason);
+    this.hide(reason);
     this.#uncounted ??= reason;
   }
 
@@ -168,7 +168,7 @@ export class FileLog {
 
   #noteModule(url: string): void {
     const file = fileOf(url);
-    if (NATIVE_READERS.includes(url)) this.#hide(`uses ${url}`);
+    if (NATIVE_READERS.includes(url)) this.hide(`uses ${url}`);
     else this.note(file, MODULE.test(file ?? "") ? "presence" : "content");
   }
 
@@ -182,7 +182,8 @@ export class FileLog {
     Object.assign(Function.prototype, { toString: new Proxy(real, { apply }) });
   }
 
-  #hide(reason: string): void {
+  /** Records why the list of files may be incomplete. */
+  hide(reason: string): void {
     this.#unseen ??= reason;
   }
 }

@@ -47,11 +47,13 @@ export interface CountRequest {
   };
 }
 
-/** try: runs the variant once, to learn whether the side has it and whether it works there. */
+/** try: runs the variant once, to learn whether the side has it and whether it works there. check, results: see ../checks. */
 export type VariantRequest =
   | CountRequest
   | UsageRequest
   | { readonly ask: "built-ins"; readonly source: VariantSource; readonly calls: number }
+  | { readonly ask: "results"; readonly source: VariantSource; readonly calls: number }
+  | { readonly ask: "check"; readonly source: VariantSource }
   | { readonly ask: "try"; readonly source: VariantSource }
   | { readonly ask: "profile"; readonly source: VariantSource; readonly repository: string };
 

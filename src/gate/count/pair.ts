@@ -4,6 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { workDelta, type RowWork } from "../../records/timing/work.js";
+import { withPortAdvice } from "../processes/messages.js";
 import type { Target } from "../timing/row.js";
 import { haveEqualCounts, workOf, type Sides } from "./compare.js";
 import type { CountRequest, RowCounts } from "./messages.js";
@@ -17,11 +18,15 @@ export type Counted =
       readonly digests: Sides<string | null>;
       /** Source files of the functions that ran, and changed files that the row loaded or read. */
       readonly files: ReadonlySet<string>;
+      /** A source file that changed, if the row loads no code of the repository besides benches. */
+      readonly unloadedSource: string | null;
     }
   | { readonly status: "failed" | "missing-base" | "missing-head"; readonly note: string };
 
 export interface CountPlan {
   readonly targets: readonly Target[];
+  /** The bench files of all rows. */
+  readonly suites: readonly string[];
   /** Aborting ends the processes. Rows that are complete by then are returned. */
   readonly signal: AbortSignal;
   /** Called when the first count of a row has finished. */
@@ -83,11 +88,13 @@ async function countAll(
 
 /** @returns the rows whose head is too slow for the base's calls, each with the calls that it should get */
 async function countFile(
-  { targets, signal, onRow }: CountPlan,
+  { targets, signal, onRow, suites }: CountPlan,
   extentOf: (target: Target) => Extent,
   counted: Map<string, Counted>,
 ): Promise<ReadonlyMap<Target, number>> {
   const changes = await Changes.between(targets[0]!.base.root!, targets[0]!.head.root!);
+  const isBench = (file: string): boolean =>
+    suites.some((suite) => `/${file}`.endsWith(`/${suite}`));
   const count = (
     side: keyof Sides<unknown>,
     rows: number,
@@ -118,7 +125,7 @@ async function countFile(
       fewer.set(target, Math.max(calls * FEWER.share, Math.min(calls, FEWER.least)));
     } else {
       const first = { base: base.value, head: head.value };
-      if (haveEqualCounts(first)) counted.set(id, measured(first, null, changes));
+      if (haveEqualCounts(first)) counted.set(id, measured(first, null, changes, isBench));
       else differing.set(at, first);
     }
   }
@@ -129,7 +136,8 @@ async function countFile(
     const [base = null, head = null] = (await Promise.all([again.base[at]!, again.head[at]!])).map(
       (outcome) => (outcome.status === "done" ? outcome.value : null),
     );
-    if (!signal.aborted) counted.set(targets[at]!.id, measured(first, { base, head }, changes));
+    if (!signal.aborted)
+      counted.set(targets[at]!.id, measured(first, { base, head }, changes, isBench));
   }
   return fewer;
 }
@@ -149,6 +157,7 @@ function measured(
   first: Sides<RowCounts>,
   again: Sides<RowCounts | null> | null,
   changes: Changes,
+  isBench: (file: string) => boolean,
 ): Counted {
   const { base, head } = first;
   const ran = [...base.functions, ...head.functions].map(({ file }) => file);
@@ -157,12 +166,13 @@ function measured(
     work: workOf(first, again, changes.suspectsOf(first)),
     digests: { base: base.digest, head: head.digest },
     files: new Set([...ran, ...changes.readChanges(first)]),
+    unloadedSource: changes.unloadedSource(first, isBench),
   };
 }
 
 function problemOf(base: Outcome<RowCounts>, head: Outcome<RowCounts>): Counted {
-  if (head.status === "failed") return { status: "failed", note: head.reason };
-  if (base.status === "failed") return { status: "failed", note: base.reason };
+  if (head.status === "failed") return { status: "failed", note: withPortAdvice(head.reason) };
+  if (base.status === "failed") return { status: "failed", note: withPortAdvice(base.reason) };
   const side = base.status === "missing" ? "base" : "head";
   return { status: `missing-${side}`, note: `the ${side} does not declare it` };
 }

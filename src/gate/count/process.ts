@@ -16,6 +16,8 @@ export type Outcome<Value> =
 
 const FLAGS = {
   count: COUNT_FLAGS,
+  check: COUNT_FLAGS,
+  results: [],
   usage: USAGE_FLAGS,
   "built-ins": [],
   try: [],
@@ -72,7 +74,7 @@ class Child<Value> {
       const loader = await suiteLoader(request.source);
       this.#signal.throwIfAborted();
       this.#signal.addEventListener("abort", this.#stop);
-      const flags = ["--expose-gc", ...FLAGS[request.ask]];
+      const flags = [...(request.source.nodeFlags ?? []), "--expose-gc", ...FLAGS[request.ask]];
       this.#process ??= new AskedProcess(forkChild({ file: ["measure", "counter.js"], flags }));
       const { value } = await this.#process.ask({ ...request, loader, isAlone });
       return value === null ? { status: "missing" } : { status: "done", value: value as Value };

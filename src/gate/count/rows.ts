@@ -2,9 +2,10 @@
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
-/** true for a row of times that need not be timed. */
-export function isSettled({ kind, status, work }: TimingRow): boolean {
-  return kind === "wall" && status === "measured" && isSameWork(work);
+/** true for a row of times that need not be timed: it does the same work, or no time could give it a verdict. */
+export function isSettled({ kind, status, work, flaws = [] }: TimingRow): boolean {
+  const isVoid = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
+  return kind === "wall" && status === "measured" && (isSameWork(work) || isVoid);
 }
 
 /** @returns null: counts do not decide this row */

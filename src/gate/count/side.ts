@@ -52,7 +52,7 @@ export async function countRow(
   { source, extent }: CountRequest,
   prepare: () => Promise<ReadyVariant | null>,
 ): Promise<RowCounts | null> {
-  const { thread } = (counters ??= started(source.root!));
+  const thread = threadCounter(source.root!);
   thread.reseed();
   const variant = await prepare();
   if (variant === null) return null;
@@ -122,11 +122,17 @@ async function deferredWork(timers: number): Promise<Counts> {
   return counters!.thread.take();
 }
 
+/** The counter of this process. The first call starts it. */
+export function threadCounter(root: string): ThreadCounter {
+  return (counters ??= started(root)).thread;
+}
+
 function started(root: string): NonNullable<typeof counters> {
   // Processes and threads that a bench starts must not inherit these flags.
   process.execArgv = process.execArgv.filter((flag) => !COUNT_FLAGS.includes(flag));
   const thread = new ThreadCounter(root);
   inspection.unnoted = (work) => thread.files.unnoted(work);
+  inspection.hide = (reason) => thread.files.hide(reason);
   const entry = artifact("measure", "counter.js");
   return { thread, workers: new WorkerCounts(thread, root, entry) };
 }

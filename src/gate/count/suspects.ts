@@ -29,6 +29,11 @@ const ACT_ONLY_IF_READ = [
 /** Settings in the form of source code. Their tool reads them in a process of its own. */
 const SETTINGS = /(^|\/)\.[^/]*$|\.(config|conf|workspace|projects)(\.[\w-]+)?\.[cm]?[jt]s$/;
 
+const CODE = endings("[cm]?[jt]sx? vue svelte wasm node");
+export const BENCH_PART = /(^|\/)(__)?bench(es|marks?)?(__)?\/|\.bench(mark)?\./;
+const TEST_PART = /(^|\/)(__)?tests?(__)?\/|\.(test|spec|d)\./;
+const isOwn = (name: string): boolean => !/^\(|node_modules\//.test(name);
+
 /** A relative path in quotes. The group `open` means that the code adds more to it. */
 const PATH =
   /(?<call>\(\s*)?["'`](?<path>\.\.?(?:\/[^"'`$\n]*)?)(?:(?<open>\$\{|["'`]\s*\+)|["'`])/g;
@@ -70,7 +75,6 @@ export class Changes {
   /** What the row loaded or read comes first, then the other files of the repository, then those of packages. */
   suspectsOf(sides: Sides<Logged>): string[] {
     const read = this.readChanges(sides);
-    const isOwn = (name: string): boolean => !/^\(|node_modules\//.test(name);
     const isBlind = sides.base.unseen !== null || sides.head.unseen !== null;
     let later: ReadonlySet<string> | undefined;
     const others = this.#changed.filter((file) => {
@@ -80,6 +84,25 @@ export class Changes {
       return (mayBeRead || !isHarmless) && !this.#hasEqualTokens(file);
     });
     return [...new Set([...read.filter(isOwn), ...others, ...read])];
+  }
+
+  /**
+   * A row that loads no code of the repository may measure a published copy of the library.
+   * @param isBench true for the file of a bench
+   * @returns a changed source file; null: there is none, or the row runs the repository's code or reads a changed file
+   */
+  unloadedSource(sides: Sides<Counts>, isBench: (file: string) => boolean): string | null {
+    const isSource = (file: string): boolean =>
+      CODE.test(file) &&
+      isOwn(file) &&
+      !isBench(file) &&
+      ![BENCH_PART, TEST_PART, SETTINGS].some((kind) => kind.test(file));
+    const { files, uncounted } = sides.head;
+    const loadsSource = files.some(
+      ([file, digest]) => isSource(file) && !digest.startsWith(PRESENT),
+    );
+    if (loadsSource || uncounted !== null || this.readChanges(sides).length > 0) return null;
+    return this.#changed.find((file) => isSource(file) && !this.#hasEqualTokens(file)) ?? null;
   }
 
   /** What the row loaded or read, and found different. Code may differ in comments and layout. */

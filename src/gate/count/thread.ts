@@ -34,7 +34,8 @@ export class ThreadCounter {
     post(this.session, "Profiler.enable");
     post(this.session, "Profiler.startPreciseCoverage", { callCount: true, detailed: true });
     this.files.watch();
-    this.#wasm.watch();
+    // With --jitless there is no WebAssembly.
+    if ("WebAssembly" in globalThis) this.#wasm.watch();
     // Finalizers run whenever V8 collects, so their work would not be repeatable.
     Object.assign(FinalizationRegistry.prototype, { register: () => undefined });
     Object.assign(Math, { random: () => this.#random() });

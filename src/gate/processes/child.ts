@@ -9,8 +9,7 @@ import { exit } from "../suites/script.js";
 import { watchInstances } from "../timing/tiers.js";
 
 const server = new VariantServer();
-const isProbe = process.execArgv.includes("--allow-natives-syntax");
-if (isProbe) {
+if (process.env["HEARSAY_PROBE"] === "1") {
   watchInstances();
   // Child processes of a variant inherit V8's flags, but not the log file. Without the file V8 would end them.
   process.execArgv = process.execArgv.filter((flag) => !compileLogFlags.includes(flag));

@@ -6,4 +6,6 @@ export const inspection = {
   sourceFolder: null as string | null,
   /** Runs work that is not part of a bench, such as a compiler. */
   unnoted: <T>(work: () => T): T => work(),
+  /** Reports why the files that this process loads may not be those that the bench's own tool would load. */
+  hide: (_reason: string): void => undefined,
 };

@@ -19,6 +19,15 @@ export interface VariantSource {
   readonly variant: string;
   /** true: the smallest size of the bench, else its headline size. */
   readonly smallest: boolean;
+  /** The user's flags for each Node that loads the suite. */
+  readonly nodeFlags?: readonly string[] | undefined;
+}
+
+/** Adds the cause to the error of one of two processes that run a file at once, if that is a port in use. */
+export function withPortAdvice(message: string): string {
+  const advice =
+    "hearsay runs a second process of this file at the same time: listen on port 0, which is any free port";
+  return message.includes("EADDRINUSE") ? `${message.split("\n")[0]}; ${advice}` : message;
 }
 
 /** true for a module whose instances are nodes. */

@@ -1,6 +1,7 @@
 /** Everything that runs the code of two sides in other processes. Commands get it from their host, and tests replace it. */
 import { behaviourRows } from "../exact/behaviour.js";
 import { alignBenches } from "../commits/bench-forms.js";
+import { checkTargets } from "../checks/pair.js";
 import { countTargets } from "../count/pair.js";
 import { profileVariants } from "../profile/files.js";
 import { measureSession } from "../timing/session.js";
@@ -11,6 +12,7 @@ import { usageRows } from "../usage/pair.js";
 export const SAMPLER = {
   alignBenches,
   behaviourRows,
+  checkTargets,
   countTargets,
   declaredSuites,
   measureSession,

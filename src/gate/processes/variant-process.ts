@@ -17,17 +17,25 @@ export interface VariantProcessOptions {
   readonly padding?: number;
   /** true: V8's natives are enabled, so the times of this process do not count. */
   readonly isProbe?: boolean;
+  readonly nodeFlags?: VariantSource["nodeFlags"];
 }
 
 export class VariantProcess extends AskedProcess<Request & SuiteLoader, Reply> {
   #hasSuite = false;
 
-  constructor({ padding = 0, isProbe = false }: VariantProcessOptions = {}, fork?: Fork) {
+  constructor(
+    { padding = 0, isProbe = false, nodeFlags = [] }: VariantProcessOptions = {},
+    fork?: Fork,
+  ) {
     const source = {
       file: ["measure", "child.js"],
-      env: { ...process.env, HEARSAY_PADDING: "x".repeat(padding) },
+      env: {
+        ...process.env,
+        HEARSAY_PADDING: "x".repeat(padding),
+        ...(isProbe && { HEARSAY_PROBE: "1" }),
+      },
     };
-    const flags = ["--expose-gc"];
+    const flags = [...nodeFlags, "--expose-gc"];
     const probing = [...flags, "--allow-natives-syntax", ...compileLogFlags];
     super(
       isProbe

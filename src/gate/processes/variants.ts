@@ -93,6 +93,7 @@ async function openTask(
     notes: batch.notes(),
     returnsNothing: variant.returnsNothing,
     isEmpty: false,
+    ...(variant.isTimedAlone && { isTimedAlone: true }),
     rare: null,
     ...variant.amounts,
     nodeEnv: process.env["NODE_ENV"] ?? null,

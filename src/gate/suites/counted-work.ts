@@ -1,8 +1,10 @@
-/** Counts the work of timed tasks without the optimiser, so that a time that is too short for it can be noticed. */
+/** Counts the work of timed tasks without the optimiser, and checks their calls, so that a misleading time is noticed. */
 import { blocksOfSide } from "../../records/timing/estimate.js";
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import { median } from "../../shared/statistics/quantile.js";
+import { callFlaws, isUsersTask } from "../checks/pair.js";
+import type { CallFlaw } from "../checks/calls.js";
 import { stepsOf, type RowCounts } from "../count/messages.js";
 import { inOneProcess } from "../count/process.js";
 import type { ListedBench } from "./list.js";
@@ -15,13 +17,13 @@ const keyOf = (file: string, group: readonly string[], name: string): string =>
   JSON.stringify([file, group, name]);
 const keyOfTask = ({ file, group, name }: TaskFacts): string => keyOf(file, group, name);
 
-/** @returns the rows, whose tasks have `counted` unless they are slow */
+/** @returns the rows with their flaws. Their tasks have `counted`, unless they are slow. */
 export async function withCountedWork(
   rows: readonly TimingRow[],
   benches: readonly ListedBench[],
-  plan: Pick<BenchesPlan, "root" | "signal" | "onStep">,
+  plan: Pick<BenchesPlan, "root" | "signal" | "onStep" | "nodeFlags">,
 ): Promise<TimingRow[]> {
-  const { root, signal } = plan;
+  const { root, signal, nodeFlags } = plan;
   const times = new Map<string, number>();
   for (const row of rows.filter(({ rounds }) => rounds.length > 0)) {
     times.set(keyOfTask(row.tasks!.base), median(blocksOfSide(row, "A").flat()));
@@ -36,36 +38,48 @@ export async function withCountedWork(
         COUNTED.callsMax,
         2 ** Math.max(0, Math.floor(Math.log2(COUNTED.ns / ns))),
       );
-      const source = { root, suite, bench: id, variant, smallest: false };
+      const source = { root, suite, bench: id, variant, smallest: false, nodeFlags };
       return ns > COUNTED.callNsMax ? [] : [{ key, source, calls }];
     }),
   );
   if (signal.aborted) return [...rows];
   plan.onStep("counting steps", 0, 1);
-  const steps = inOneProcess<RowCounts>(
-    tasks.map(({ source, calls }) => ({ ask: "count", source, extent: { calls } })),
-    signal,
-  );
-  // Two runs of a file at the same time might both open a port or write a file.
-  const counts = await Promise.all(steps);
-  const builtIns = await Promise.all(
-    inOneProcess<number | false>(
-      tasks.map(({ source, calls }) => ({ ask: "built-ins", source, calls })),
-      signal,
-    ),
-  );
   const found = new Map<string, TaskFacts["counted"]>();
-  for (const [at, { key }] of signal.aborted ? [] : tasks.entries()) {
-    const [own, called] = [counts[at]!, builtIns[at]!];
-    if (own.status !== "done" || called.status !== "done") found.set(key, null);
-    else if (called.value !== false) {
-      found.set(key, { steps: stepsOf(own.value) / own.value.calls, builtIns: called.value });
+  const flawed = new Map<string, CallFlaw | false | null>();
+  for (const ofFile of Map.groupBy(tasks, ({ source }) => source.suite).values()) {
+    // Two runs of a file at the same time might both open a port or write a file.
+    const counts = await Promise.all(
+      inOneProcess<RowCounts>(
+        ofFile.map(({ source, calls }) => ({ ask: "count", source, extent: { calls } })),
+        signal,
+      ),
+    );
+    const builtIns = await Promise.all(
+      inOneProcess<number | false>(
+        ofFile.map(({ source, calls }) => ({ ask: "built-ins", source, calls })),
+        signal,
+      ),
+    );
+    const flaws = await callFlaws(ofFile.map(({ source }) => source).filter(isUsersTask), signal);
+    for (const [at, { key }] of signal.aborted ? [] : ofFile.entries()) {
+      const [own, called] = [counts[at]!, builtIns[at]!];
+      flawed.set(key, flaws[at] ?? null);
+      if (own.status !== "done" || called.status !== "done") found.set(key, null);
+      else if (called.value !== false) {
+        found.set(key, { steps: stepsOf(own.value) / own.value.calls, builtIns: called.value });
+      }
     }
   }
   const counted = (task: TaskFacts): TaskFacts =>
     found.has(keyOfTask(task)) ? { ...task, counted: found.get(keyOfTask(task)) } : task;
   return rows.map((row) => {
     const { base, head } = row.tasks!;
-    return { ...row, tasks: { base: counted(base), head: counted(head) } };
+    const checked = (["base", "head"] as const).flatMap((side) => {
+      const flaw = flawed.get(keyOfTask(row.tasks![side]));
+      return flaw ? [{ ...flaw, side }] : [];
+    });
+    const flaws = [...checked, ...(row.flaws ?? [])];
+    const tasks = { base: counted(base), head: counted(head) };
+    return { ...row, tasks, ...(flaws.length > 0 && { flaws }) };
   });
 }

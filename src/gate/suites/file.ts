@@ -16,7 +16,7 @@ import { exit, QUIET_MS, Script } from "./script.js";
 import { collectBenchmarkJs } from "./tools/benchmark.js";
 import { OtherTool, refuseOtherTools } from "./tools/others.js";
 import { collectTinybench } from "./tools/tinybench.js";
-import { expectTimedTask, forgetUntimedCalls } from "./untimed-calls.js";
+import { costlyTaskNotes, expectTimedTask, forgetUntimedCalls } from "./untimed-calls.js";
 import type { TestSettings } from "./vite/messages.js";
 import { isForVitest } from "./vite/project.js";
 
@@ -56,6 +56,7 @@ async function listBenches(source: SuiteFile, loader: SuiteLoader): Promise<List
   const notes = new Set<string>();
   const neverEnds = await runFile(source, loader, {
     visit({ path, tasks }) {
+      for (const line of costlyTaskNotes()) notes.add(line);
       const id = benchId(source.suite, path);
       if (!benches.has(id)) benches.set(id, { path, batches: [] });
       benches.get(id)!.batches.push(tasks.map(({ name }) => name));
@@ -96,7 +97,7 @@ export function openBatch(
       if (state !== "looking" || !isWanted || benchId(suite, batch.path) !== bench)
         return undefined;
       state = "open";
-      for (const line of forgetUntimedCalls()) notes.add(line);
+      for (const line of [...costlyTaskNotes(), ...forgetUntimedCalls()]) notes.add(line);
       setFlagsFromString(NO_MIDDLE_TIER_INLINING);
       opened.resolve({ ...batch, notes: () => [...notes], close });
       return released.promise;

@@ -54,7 +54,7 @@ export async function declaredSuites(
   head: string,
   patterns: readonly string[],
   note: Note,
-  read: ReadSuite = readSuite,
+  read = suiteReader(),
 ): Promise<readonly DeclaredSuite[]> {
   if (patterns.length === 0) return [];
   checkPatterns([head, base], patterns, note);
@@ -85,9 +85,10 @@ export async function listedBenches(
   root: string,
   patterns: readonly string[],
   note = (line: string): void => void process.stderr.write(`  ${line}\n`),
+  read = suiteReader(),
 ): Promise<readonly ListedBench[]> {
   checkPatterns([root], patterns, note);
-  const listed = await list(root, patterns, readSuite);
+  const listed = await list(root, patterns, read);
   checkLoaded(listed, note);
   if (listed.benches.size === 0) throw noBench(patterns);
   return [...listed.benches.values()];
@@ -117,7 +118,8 @@ function checkPatterns(roots: readonly string[], patterns: readonly string[], no
 /** A file for another tool is left out while there are other benches. */
 function checkLoaded({ benches, failures, refusals }: TaskList, note: Note): void {
   for (const [suite, reason] of failures) {
-    throw new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}`);
+    const advice = reason.includes("token '%'") ? "; try --node-flag=--allow-natives-syntax" : "";
+    throw new LoadFailure(`${shown(suite)} cannot be loaded: ${reason}${advice}`);
   }
   if (benches.size === 0 && refusals.length > 0) throw new InputError(refusals[0]);
   for (const line of refusals) note(`left out: ${line}`);
@@ -125,9 +127,12 @@ function checkLoaded({ benches, failures, refusals }: TaskList, note: Note): voi
 
 function noBench(patterns: readonly string[]): InputError {
   return new InputError(
-    `${patterns.map(shown).join(", ")} declares no bench for ${TOOL_NAMES}, or all its benches are skipped`,
+    `${patterns.map(shown).join(", ")} declares no bench for ${TOOL_NAMES}, or all its benches are skipped; if a script loads and runs the benches, name that script`,
   );
 }
+
+/** vitest's convention for the names of bench files. */
+export const BENCH_FILE = /\.(bench|benchmark)\.[cm]?[jt]sx?$/;
 
 /**
  * Paths below `root`, sorted. An existing file name is taken literally, even if it looks like a
@@ -149,13 +154,15 @@ export function suiteFiles(root: string, patterns: readonly string[]): string[] 
 
 export type ReadSuite = (root: string, suite: string) => Promise<Listing>;
 
-async function readSuite(root: string, suite: string): Promise<Listing> {
-  const process = new VariantProcess();
-  try {
-    return (await process.ask({ ask: "benches", root, suite })).listing!;
-  } finally {
-    process.stop();
-  }
+export function suiteReader(nodeFlags?: readonly string[]): ReadSuite {
+  return async (root, suite) => {
+    const process = new VariantProcess({ nodeFlags });
+    try {
+      return (await process.ask({ ask: "benches", root, suite })).listing!;
+    } finally {
+      process.stop();
+    }
+  };
 }
 
 /**

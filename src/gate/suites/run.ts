@@ -18,6 +18,7 @@ export interface BenchesPlan {
   readonly rounds: number;
   readonly seed: number;
   readonly machine: Machine;
+  readonly nodeFlags?: VariantSource["nodeFlags"];
   /** Stops after the current step. */
   readonly signal: AbortSignal;
   onStep(name: string, done: number, planned: number): void;
@@ -44,9 +45,14 @@ export async function timeBenches(
   return rows;
 }
 
-function pairOfTasks(root: string, bench: ListedBench, base: string, head: string): Pair {
+function pairOfTasks(
+  { root, nodeFlags }: Plan,
+  bench: ListedBench,
+  base: string,
+  head: string,
+): Pair {
   const source = (variant: string): VariantSource => {
-    return { root, suite: bench.suite, bench: bench.id, variant, smallest: false };
+    return { root, suite: bench.suite, bench: bench.id, variant, smallest: false, nodeFlags };
   };
   return { base: source(base), head: source(head) };
 }
@@ -106,7 +112,7 @@ async function nextRound(
   plan: Plan,
 ): Promise<TimingRow | undefined> {
   const id = pairId(bench.id, ...names);
-  const pair = pairOfTasks(plan.root, bench, ...names);
+  const pair = pairOfTasks(plan, bench, ...names);
   plan.step(id);
   try {
     const before = row ?? emptyRow({ id, scope: "end-to-end", floor: 0.02, ...pair });

@@ -63,6 +63,8 @@ export interface TaskVariant {
   readonly run: () => unknown;
   readonly empty: () => unknown;
   readonly returnsNothing: boolean;
+  /** true: hooks run around each call, so the clock is read for each. */
+  readonly isTimedAlone: boolean;
   readonly amounts: Amounts;
   readonly results: SideResults;
   /** A new loop with a call site of its own. */
@@ -164,6 +166,7 @@ export async function prepareTask(
     },
     empty,
     returnsNothing: first.result === undefined && !form.isAsync && !task.keepsResult && !ownLoop,
+    isTimedAlone: hasHooks && !timesItself,
     amounts,
     results,
     loop: () =>

@@ -6,6 +6,7 @@
  */
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { sum } from "../../shared/statistics/sum.js";
 import { inspection } from "../processes/inspection.js";
 
 /** Filters leave the compilers' own switches alone, whose defaults differ between versions of Node. */
@@ -36,6 +37,26 @@ export function beforeUntimedCalls(): void {
   watchdog.unref();
   interpreting = { watchdog, since: performance.now() };
   setFlagsFromString(COMPILERS.off);
+}
+
+/** Earlier tasks are named when their calls take this long together. A round itself takes about as long. */
+const COSTLY = { ms: 1000, namesMax: 3, shareMin: 0.1 };
+const untimed: { readonly name: string; readonly ms: number }[] = [];
+
+export function afterUntimedCall(name: string, ms: number): void {
+  untimed.push({ name, ms });
+}
+
+/** Notes on the tasks so far that delay each process of a later task. */
+export function costlyTaskNotes(): string[] {
+  const total = sum(untimed, ({ ms }) => ms);
+  return (total < COSTLY.ms ? [] : untimed)
+    .toSorted((a, b) => b.ms - a.ms)
+    .filter(({ ms }, at) => at === 0 || (at < COSTLY.namesMax && ms >= COSTLY.shareMin * total))
+    .map(
+      ({ name }) =>
+        `the slow task "${name}" runs again before each round of every later task, which uses up time and budget. Move it to the end of the file, or to a file of its own.`,
+    );
 }
 
 /** Called when the file has reached the timed task. @returns notes for the user */

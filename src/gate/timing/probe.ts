@@ -30,7 +30,7 @@ async function probe(
 ): Promise<VariantTiers | null> {
   let side: Child | undefined;
   try {
-    side = machine.start({ isProbe: true });
+    side = machine.start({ isProbe: true, nodeFlags: source.nodeFlags });
     const { missing } = await side.ask({ ask: "prepare", source });
     if (missing) return null;
     return (await side.ask({ ask: "tiers", calls })).tiers ?? null;

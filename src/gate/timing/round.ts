@@ -20,7 +20,13 @@ import {
 import { disturbedShares, readDisturbance, shareCore } from "./cores.js";
 import type { FigureRequest } from "../figures/figure-messages.js";
 import { measureFigures, type FigureName, type FigureValues } from "../figures/figures.js";
-import type { VariantSource, Block, Reply, WarmUpPlan } from "../processes/messages.js";
+import {
+  withPortAdvice,
+  type VariantSource,
+  type Block,
+  type Reply,
+  type WarmUpPlan,
+} from "../processes/messages.js";
 import { overlapsOf } from "./order.js";
 import { uniform } from "./random.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
@@ -138,7 +144,9 @@ const QUADS_MS_MAX = 1000;
 
 /** Rejects when a process fails, ends or hangs. */
 export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> {
-  return withProcesses(plan, (processes) => processes.round(pair, plan));
+  return withProcesses({ ...plan, nodeFlags: pair.head.nodeFlags }, (processes) =>
+    processes.round(pair, plan),
+  );
 }
 
 /** Two processes, which may be used for several rounds when their variants can be prepared again. */
@@ -149,12 +157,17 @@ export interface Processes {
 }
 
 export async function withProcesses<T>(
-  { seed, signal, machine = THIS_MACHINE }: Pick<RoundPlan, "seed" | "signal" | "machine">,
+  {
+    seed,
+    signal,
+    machine = THIS_MACHINE,
+    nodeFlags,
+  }: Pick<RoundPlan, "seed" | "signal" | "machine"> & Pick<VariantSource, "nodeFlags">,
   work: (processes: Processes) => Promise<T>,
 ): Promise<T> {
   const random = uniform(seed);
   let start = machine.now();
-  const sides = startBoth(random, machine);
+  const sides = startBoth(random, machine, nodeFlags);
   const stop = (): void => {
     sides.a.stop();
     sides.b.stop();
@@ -248,8 +261,9 @@ async function prepareBoth({ a, b }: Sides, pair: Pair, compares: boolean): Prom
     b.ask({ ask: "prepare", source: pair.head, compares }),
   ]);
   const [base, head] = replies.map((reply) => {
-    if (reply.status === "rejected") throw reply.reason;
-    return reply.value;
+    if (reply.status === "fulfilled") return reply.value;
+    const error = reply.reason as Error;
+    throw Object.assign(error, { message: withPortAdvice(error.message) });
   }) as [Reply, Reply];
   const digests = { base: base.digest ?? null, head: head.digest ?? null };
   const tasks = base.task && head.task && { base: base.task, head: head.task };
@@ -297,9 +311,14 @@ function withFindings(
  * Properties that would otherwise stay the same during a run are randomised in each round: which side starts first, and the
  * position of the stack.
  */
-function startBoth(random: () => number, machine: Machine): Sides {
+function startBoth(
+  random: () => number,
+  machine: Machine,
+  nodeFlags: VariantSource["nodeFlags"],
+): Sides {
   const baseFirst = random() < 0.5;
-  const start = (): Child => machine.start({ padding: Math.floor(random() * PADDING_BYTES) });
+  const start = (): Child =>
+    machine.start({ padding: Math.floor(random() * PADDING_BYTES), nodeFlags });
   const [first, second] = [start(), start()];
   return baseFirst ? { a: first, b: second, machine } : { a: second, b: first, machine };
 }

@@ -1,6 +1,7 @@
 /** A row of paired times: empty at first, then one round longer at a time. Every command that times in rounds uses it. */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
+import { slowingFlaws } from "../checks/slowing.js";
 import { plainVerdict } from "../verdicts/verdicts.js";
 import { callsOfRow } from "./block-size.js";
 import { childSeed } from "./random.js";
@@ -15,7 +16,7 @@ export interface Target extends Pair {
    * is not timed.
    */
   readonly known?: Partial<
-    Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench">
+    Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench" | "flaws">
   >;
 }
 
@@ -69,7 +70,14 @@ export async function addRound(
     calls: row.rounds.length === 0 ? null : callsOfRow(row),
     probedBlocks: Math.max(0, ...tiersOf(row).map(({ blocks }) => blocks)),
   });
-  return { row: withRound(row, found), found };
+  return { row: withSlowing(withRound(row, found)), found };
+}
+
+/** Each round may confirm this flaw of a user's task, or refute it. */
+function withSlowing({ flaws: earlier = [], ...row }: TimingRow): TimingRow {
+  const others = earlier.filter(({ kind }) => kind !== "slowing");
+  const flaws = [...others, ...(row.tasks === undefined ? [] : slowingFlaws(row.rounds))];
+  return flaws.length === 0 ? row : { ...row, flaws };
 }
 
 function tiersOf({ evidence }: TimingRow): readonly VariantTiers[] {

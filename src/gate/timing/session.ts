@@ -248,7 +248,8 @@ class Session {
     while (work.row.status === "measured" && work.target.scope !== "canary") {
       const judgement = judgeRows([work.row], this.plan)[0]?.judgement;
       work.isClear = judgement?.isClear === true;
-      if (work.isClear && judgement?.state === "regressed") {
+      const isVoid = work.row.flaws?.some(({ side }) => side === "base") === true;
+      if (work.isClear && judgement?.state === "regressed" && !isVoid) {
         this.hooks.onClear?.(work.row.id, judgement.estimate!.mean);
       }
       if (work.isClear || !mayBecomeClear(ratiosOf(work.row).rounds)) break;

@@ -1,4 +1,5 @@
 /** Computes the verdicts of a record's rows, and their explanation. Both need only the raw quads. */
+import { causeOfFlaw, voidingFlaw } from "../../records/timing/flaws.js";
 import type { MeasuredRound, TimingRow, Verdict } from "../../records/timing/record.js";
 import { isDeferring } from "../../records/timing/work.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
@@ -64,8 +65,16 @@ export function withVerdicts(rows: readonly TimingRow[], rule: JudgeRule): Timin
   return rows.map((row) => {
     const timed = judged.get(row);
     const verdict = timed === undefined ? checkedCount(row, rule).verdict : ifWhole(row, timed);
-    return { ...row, verdict };
+    return ifSound({ ...row, verdict });
   });
+}
+
+/** A row that does not measure what it claims has no ratio. */
+export function ifSound(row: TimingRow): TimingRow {
+  const flaw = row.status === "measured" ? voidingFlaw(row) : undefined;
+  if (flaw === undefined) return row;
+  const { work: _, ...uncounted } = row;
+  return { ...row, verdict: { ...plainVerdict(uncounted), note: causeOfFlaw(flaw) } };
 }
 
 /** The verdict of a row that is not judged by looks. A verdict from counts needs the support of the clock. */

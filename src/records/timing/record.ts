@@ -5,6 +5,7 @@
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
+import { flawSchema } from "./flaws.js";
 import { rowTasksSchema } from "./task-facts.js";
 import { parseJson } from "../json-text.js";
 import { environmentSchema } from "../head.js";
@@ -120,6 +121,7 @@ export const timingRowSchema = z.strictObject({
   evidence: rowEvidenceSchema.optional(),
   work: rowWorkSchema.optional(),
   bench: rowBenchSchema.optional(),
+  flaws: z.array(flawSchema).optional(),
   profile: rowProfileSchema.optional(),
 });
 

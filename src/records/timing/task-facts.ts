@@ -30,6 +30,8 @@ const taskFactsSchema = z.strictObject({
   returnsNothing: z.boolean(),
   /** A call takes about as long as a call of an empty function. */
   isEmpty: z.boolean(),
+  /** Set when hooks run around each call, so that each call is timed alone. */
+  isTimedAlone: z.literal(true).optional(),
   rare: rareCallsSchema.nullable(),
   ...amountsSchema.shape,
   /**

@@ -5,7 +5,7 @@ import { inspection } from "../../processes/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { Stop } from "../script.js";
 import type { SuiteTask } from "../task.js";
-import { beforeUntimedCalls } from "../untimed-calls.js";
+import { afterUntimedCall, beforeUntimedCalls } from "../untimed-calls.js";
 
 /** A function, or the text of its body. */
 type Code = string | ((this: unknown, deferred?: object) => unknown);
@@ -94,9 +94,7 @@ class Runs {
   }
 
   #batchOf(suite: Suite | null, benchmarks: readonly Benchmark[]): Batch {
-    const tasks = benchmarks.map((one) =>
-      taskOf(one, one.setup !== this.#nothing, this.#collector),
-    );
+    const tasks = benchmarks.map((one) => taskOf(one, one.setup !== this.#nothing));
     return { path: suite?.name ? [String(suite.name)] : [], tasks };
   }
 
@@ -136,7 +134,7 @@ interface Prepared {
   readonly teardown: () => unknown;
 }
 
-function taskOf(benchmark: Benchmark, hasSetup: boolean, collector: Collector): SuiteTask {
+function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
   const { name = `<Test #${benchmark.id}>`, setup, teardown } = benchmark;
   const task = {
     name: String(name),
@@ -149,7 +147,7 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean, collector: Collector): 
     teardown !== Reflect.get(Object.getPrototypeOf(benchmark) as object, "teardown");
   if (!hasSetup && !hasTeardown && !("start" in events)) return task;
   if (hasSetup && /\bthis\.count\b/.test(textOf(setup))) {
-    collector.note("not used: this.count (setup runs once, before all calls)");
+    return { ...task, ownLoop: (calls) => sampleMs(benchmark, calls) };
   }
   const start: SuiteTask["start"] = () => {
     benchmark.emit("start");
@@ -157,6 +155,21 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean, collector: Collector): 
     return Promise.resolve({ run: prepared.run, options: { afterAll: prepared.teardown } });
   };
   return { ...task, start };
+}
+
+/** For a `setup` that prepares `this.count` calls. It runs before each block, as it does before each sample. */
+async function sampleMs(benchmark: Benchmark, calls: number): Promise<number> {
+  // `prepare` may try one call.
+  Object.assign(benchmark, { count: calls + 1 });
+  const { run, teardown } = prepare(benchmark, true);
+  const start = performance.now();
+  for (let call = 0; call < calls; call++) {
+    const result = run.call(benchmark);
+    if (benchmark.defer) await result;
+  }
+  const ms = performance.now() - start;
+  teardown();
+  return ms;
 }
 
 /** A deferred function gets an object, and calls its `resolve` when it is done. */
@@ -202,6 +215,7 @@ function callOnce(benchmark: Benchmark, hasSetup: boolean): unknown {
   const start = performance.now();
   const finish = (): void => {
     const period = Math.max(performance.now() - start, 1e-6) / 1000;
+    afterUntimedCall(String(benchmark.name ?? benchmark.id), period * 1000);
     Object.assign(benchmark, { count: 1, cycles: 1, hz: 1 / period });
     Object.assign(benchmark.stats, { mean: period, sample: [period] });
     Object.assign(benchmark.times, { period, cycle: period, elapsed: period });

@@ -10,14 +10,18 @@ import {
   type SuiteTask,
   type TaskOptions,
 } from "../task.js";
-import { beforeUntimedCalls } from "../untimed-calls.js";
+import { afterUntimedCall, beforeUntimedCalls } from "../untimed-calls.js";
 
 /** The part of tinybench's Bench that is used here, for any version. */
 interface AnyBench {
   add(name: string, run: () => unknown, options?: TaskOptions): unknown;
   getTask(name: string): unknown;
-  run(): Promise<unknown>;
-  runSync(): unknown;
+  run(): Promise<readonly RunTask[]>;
+  runSync(): readonly RunTask[];
+}
+interface RunTask {
+  readonly name: string;
+  readonly result?: { readonly totalTime?: number };
 }
 interface BenchOptions extends SetupOptions {
   readonly name?: string;
@@ -74,20 +78,25 @@ export function reportingBench(
       return added;
     }
 
-    override async run(): Promise<unknown> {
+    override async run(): Promise<readonly RunTask[]> {
       const timed = collector.visit(this.#take());
       if (timed !== undefined) await timed;
       beforeUntimedCalls();
       const tasks = await super.run();
       await Promise.all(this.#pending.splice(0));
-      return tasks;
+      return this.#noted(tasks);
     }
 
-    override runSync(): unknown {
+    override runSync(): readonly RunTask[] {
       // The file cannot wait here, and its next lines may change what the tasks use.
       if (collector.visit(this.#take()) !== undefined) throw new Stop("its tasks are timed");
       beforeUntimedCalls();
-      return super.runSync();
+      return this.#noted(super.runSync());
+    }
+
+    #noted(tasks: readonly RunTask[]): readonly RunTask[] {
+      for (const { name, result } of tasks) afterUntimedCall(name, result?.totalTime ?? 0);
+      return tasks;
     }
 
     #take(): Batch {

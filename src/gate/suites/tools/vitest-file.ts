@@ -2,6 +2,7 @@
  * Runs a file with the user's own vitest: its runner collects the file, and runs hooks and fixtures. Only `bench` and
  * `expect` are replaced.
  */
+import { inspection } from "../../processes/inspection.js";
 import type { Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import type { SuiteTask } from "../task.js";
@@ -19,8 +20,11 @@ export interface VitestFile {
 export async function runVitestFile(source: VitestFile, collector: Collector): Promise<void> {
   const { file, settings, importFile } = source;
   Object.assign(process.env, { VITEST: "true", NODE_ENV: process.env["NODE_ENV"] ?? "test" });
-  for (const name of settings.ignored)
+  for (const name of settings.ignored) {
     collector.note(`not used: test.${name} of the configuration`);
+    // `provide` only passes data to the file.
+    if (name !== "provide") inspection.hide(`runs without test.${name} of the configuration`);
+  }
   const config = {
     root: process.cwd(),
     setupFiles: settings.setupFiles,

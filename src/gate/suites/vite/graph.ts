@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Link, Linked, TestSettings, ViteModule } from "./messages.js";
-import type { ViteProject } from "./project.js";
+import { configIn, type ViteProject } from "./project.js";
 import {
   commonNamesImport,
   exportsOf,
@@ -11,10 +11,13 @@ import {
   withoutMissingImports,
   type SyntaxNode,
 } from "./syntax.js";
+import { projectsOf, type TestProject } from "./test-projects.js";
 
 /** The part of vite that is used here. */
 interface Vite {
   createServer(options: object): Promise<Server>;
+  loadConfigFromFile(env: object, file: string): Promise<{ readonly config: object } | null>;
+  mergeConfig(defaults: object, overrides: object): object;
   parseAst(code: string): { readonly body: readonly SyntaxNode[] };
 }
 interface Server {
@@ -35,16 +38,21 @@ interface Transformed {
 }
 interface TestConfig extends Partial<Pick<TestSettings, "env" | "environmentOptions">> {
   readonly alias?: unknown;
+  readonly projects?: readonly unknown[];
   readonly setupFiles?: string | readonly string[];
   readonly environment?: string;
   readonly sequence?: { readonly hooks?: string };
   readonly browser?: { readonly enabled?: boolean };
 }
 
-const IGNORED = ["globalSetup", "projects", "workspace", "execArgv", "provide", "runner"];
+const IGNORED = ["globalSetup", "workspace", "execArgv", "provide", "runner"];
+/** vitest up to version 3 also reads its projects from these files. */
+const WORKSPACE_FILES = ["vitest.workspace", "vitest.projects"];
 
 export class ModuleGraph {
   readonly settings: TestSettings;
+  /** The graphs of `test.projects`, by their place. */
+  readonly #projects = new Map<number, Promise<ModuleGraph>>();
   readonly #vite: Vite;
   readonly #server: Server;
   readonly #bodies = new Map<string, readonly SyntaxNode[]>();
@@ -63,11 +71,15 @@ export class ModuleGraph {
       ignored: [
         ...IGNORED.filter((name) => Reflect.get(test, name) !== undefined),
         ...(test.browser?.enabled === true ? ["browser"] : []),
+        ...(configIn(root, WORKSPACE_FILES) === undefined ? [] : ["workspace"]),
       ],
     };
   }
 
-  static async start({ root, config, vite: folder, mode }: ViteProject): Promise<ModuleGraph> {
+  /** @param own the options of one of `test.projects` */
+  static async start(parent: ViteProject, own?: TestProject): Promise<ModuleGraph> {
+    const { vite: folder, mode } = parent;
+    const options = own ?? { root: parent.root, configFile: parent.config ?? false };
     const vite = (await import(pathToFileURL(join(folder, "dist/node/index.js")).href)) as Vite;
     const asVitest = {
       name: "hearsay",
@@ -77,18 +89,50 @@ export class ModuleGraph {
       configResolved: ({ env, test }: { env: object; test?: TestConfig }) =>
         void Object.assign(env, test?.env),
     };
-    const server = await vite.createServer({
-      root,
-      configFile: config ?? false,
-      mode,
-      appType: "custom",
-      logLevel: "silent",
-      server: { middlewareMode: true, hmr: false, ws: false, watch: null },
-      optimizeDeps: { noDiscovery: true, include: [] },
-      environments: { ssr: { dev: { moduleRunnerTransform: false } } },
-      plugins: [asVitest],
-    });
-    return new ModuleGraph(vite, server, root);
+    const server = await vite.createServer(
+      vite.mergeConfig(options, {
+        mode,
+        appType: "custom",
+        logLevel: "silent",
+        server: { middlewareMode: true, hmr: false, ws: false, watch: null },
+        optimizeDeps: { noDiscovery: true, include: [] },
+        environments: { ssr: { dev: { moduleRunnerTransform: false } } },
+        plugins: [asVitest],
+      }),
+    );
+    return new ModuleGraph(vite, server, options.root);
+  }
+
+  /**
+   * The graph of the first of `test.projects` that runs the file. Without such a project, it is this graph.
+   * @returns it with its settings. Other projects may load other code, so they count as ignored.
+   */
+  async forFile(
+    file: string,
+    parent: ViteProject,
+  ): Promise<{ graph: ModuleGraph; settings: TestSettings }> {
+    const entries = this.#server.config.test?.projects;
+    if (entries === undefined) return { graph: this, settings: this.settings };
+    const env = { command: "serve", mode: parent.mode };
+    const load = async (config: string) =>
+      config === parent.config
+        ? this.#server.config
+        : (await this.#vite.loadConfigFromFile(env, config))?.config;
+    const [first, ...others] = await projectsOf(file, entries, parent, load);
+    if (first !== undefined && !this.#projects.has(first.index)) {
+      this.#projects.set(first.index, ModuleGraph.start(parent, first.project));
+    }
+    const graph = first === undefined ? this : await this.#projects.get(first.index)!;
+    const unread =
+      first === undefined
+        ? ["projects"]
+        : others.length > 0
+          ? ["projects (except the first that runs this file)"]
+          : [];
+    return {
+      graph,
+      settings: { ...graph.settings, ignored: [...graph.settings.ignored, ...unread] },
+    };
   }
 
   async follow(link: Link): Promise<Linked> {

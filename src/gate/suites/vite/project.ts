@@ -32,13 +32,18 @@ export function viteProjectOf(top: string, suite: string): ViteProject | null {
   if (vite === null || !existsSync(join(vite, RUNNER))) return null;
   const mode = vitest !== null && majorOf(vitest) < 5 ? "benchmark" : "test";
   for (let folder = dirname(file); !relative(top, folder).startsWith("..");) {
-    const config = NAMES.flatMap((name) => ENDINGS.map((end) => join(folder, `${name}.${end}`)));
-    const found = config.find((each) => existsSync(each));
+    const found = configIn(folder);
     if (found !== undefined) return { root: folder, config: found, vite, mode };
     if (dirname(folder) === folder) break;
     folder = dirname(folder);
   }
   return { root: top, config: null, vite, mode };
+}
+
+export function configIn(folder: string, names = NAMES): string | undefined {
+  return names
+    .flatMap((name) => ENDINGS.map((end) => join(folder, `${name}.${end}`)))
+    .find((file) => existsSync(file));
 }
 
 function isForVite(file: string): boolean {

@@ -3,6 +3,7 @@
  * request modules through a local socket.
  */
 import { createServer } from "node:net";
+import { resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { ModuleGraph } from "./graph.js";
 import type { Linked, LoadedSettings, ViteReply, ViteRequest } from "./messages.js";
@@ -17,10 +18,17 @@ const graphs = new Map<string, Promise<ModuleGraph>>();
 /** By suite: the imports that its processes asked for. */
 const followed = new Map<string, Map<string, Linked>>();
 
-async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
+const ofSuites = new Map<string, ReturnType<typeof graphOf>>();
+
+async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
   const project = viteProjectOf(process.cwd(), suite)!;
   if (!graphs.has(project.root)) graphs.set(project.root, ModuleGraph.start(project));
-  const graph = await graphs.get(project.root)!;
+  return (await graphs.get(project.root)!).forFile(resolve(suite), project);
+}
+
+async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
+  if (!ofSuites.has(suite)) ofSuites.set(suite, graphOf(suite));
+  const { graph, settings } = await ofSuites.get(suite)!;
   const links = followed.get(suite) ?? new Map<string, Linked>();
   followed.set(suite, links);
   if (link !== undefined) {
@@ -32,7 +40,7 @@ async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSett
     module === undefined ? [] : [[url, module] as const],
   );
   return {
-    ...graph.settings,
+    ...settings,
     links: [...links].map(([key, { module: _, ...linked }]) => [key, linked]),
     modules: [...new Map(modules)],
   };

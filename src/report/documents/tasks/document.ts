@@ -4,6 +4,7 @@
  */
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import { FIRST_TASK } from "../../../records/timing/estimate.js";
+import { causeOfFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRecord } from "../../../records/timing/record.js";
 import { isPinned } from "../../../records/timing/round-evidence.js";
 import { logAxis } from "../../chart-axes.js";
@@ -60,7 +61,7 @@ export function tasksContent(
   const problems = tasks.flatMap(({ title, name, problem }) =>
     problem === null ? [] : [`${title} > ${name}: ${problem}`],
   );
-  const warnings = taskWarnings(rows);
+  const warnings = taskWarnings(rows, false);
   const isPartial = header.status === "partial";
   const [chart, ...more] = [...sizeCharts(sized), ...timesChart(timed)];
   const fastest = tableOf(
@@ -120,9 +121,17 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
     return `${wrong} of ${plural(tasks.length, "task")} failed or gave different results.`;
   if (timed.length === 0) return "Nothing was timed.";
   if (comparisons.length === 1 && timed.length === 2) return `${comparisons[0]!.headline}.`;
-  const doubted = timed.filter((task) => !isCredible(task)).length;
-  if (doubted > 0) {
-    return `${doubted} of ${plural(timed.length, "task")} ran too fast to have done the work.`;
+  const [flawed, ...more] = timed.filter(({ flaw }) => flaw !== undefined);
+  if (flawed !== undefined) {
+    const others =
+      more.length === 0 ? "" : ` See the warnings for ${plural(more.length, "more task")}.`;
+    return `The time of ${flawed.name} is misleading: ${causeOfFlaw(flawed.flaw!)}.${others}`;
+  }
+  const doubted = timed.filter((task) => !isCredible(task));
+  if (doubted.length > 0) {
+    const isClock = doubted.every(({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone);
+    const aim = isClock ? "be timed one call at a time" : "have done the work";
+    return `${doubted.length} of ${plural(timed.length, "task")} ran too fast to ${aim}.`;
   }
   const times = timed.map(({ time }) => time.ns).sort((a, b) => a - b);
   const [least, most] = [times[0], times.at(-1)].map((ns) => timeText(ns));

@@ -1,5 +1,6 @@
 /** The tasks of a record of `hearsay bench FILE`: its rows are pairs, and readers want a time for each task. */
 import { blocksOfSide, pairEstimate, timeEstimate } from "../../../records/timing/estimate.js";
+import type { Flaw } from "../../../records/timing/flaws.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import type { TaskFacts } from "../../../records/timing/task-facts.js";
 import { formatValue } from "../../format.js";
@@ -11,6 +12,8 @@ export interface Task extends TaskFacts {
   readonly time: TaskTime | null;
   /** Why the task was not timed, unless another task is the cause. */
   readonly problem: string | null;
+  /** Why its time does not show what it claims. */
+  readonly flaw?: Flaw | undefined;
 }
 
 interface TaskTime {
@@ -44,7 +47,7 @@ export function isTooFast({ counted }: TaskFacts, ns: number): boolean {
 
 /** false: the task's time must not be compared, because its work was not done. */
 export function isCredible(task: TimedTask): boolean {
-  return !task.isEmpty && !isTooFast(task, task.time.ns);
+  return task.flaw === undefined && !task.isEmpty && !isTooFast(task, task.time.ns);
 }
 
 export function isTimed(task: Task): task is TimedTask {
@@ -92,7 +95,11 @@ function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
       time: isTimedRow ? headTime(row, first!) : null,
     });
   }
-  return [...tasks.values()];
+  const flaws = rows.flatMap(({ tasks: sides, flaws = [] }) =>
+    flaws.map((flaw) => [sides![flaw.side].name, flaw] as const),
+  );
+  const byName = new Map(flaws);
+  return [...tasks.values()].map((task) => ({ ...task, flaw: byName.get(task.name) }));
 }
 
 function headTime(row: TimingRow, first: TaskTime): TaskTime {

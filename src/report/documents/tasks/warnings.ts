@@ -5,6 +5,7 @@ import type { RareCalls, TaskFacts } from "../../../records/timing/task-facts.js
 import { median } from "../../../shared/statistics/quantile.js";
 import { mean } from "../../../shared/statistics/sum.js";
 import { formatValue } from "../../format.js";
+import { flawWarnings } from "./flaws.js";
 import { isTooFast, timeText } from "./times.js";
 
 /** The most names in one line. The rest are only counted. */
@@ -14,7 +15,8 @@ const MEAN_OVER_MEDIAN = 1.3;
 
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
 
-export function taskWarnings(rows: readonly TimingRow[]): string[] {
+/** @param hasSides false: the rows are of one folder */
+export function taskWarnings(rows: readonly TimingRow[], hasSides = true): string[] {
   const sides = rows.flatMap((row) =>
     row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
       ? []
@@ -24,18 +26,34 @@ export function taskWarnings(rows: readonly TimingRow[]): string[] {
         ],
   );
   const byTask = [...Map.groupBy(sides, (task) => `${task.file} ${nameOf(task)}`).values()];
-  const named = (has: (task: TaskFacts) => boolean, line: string): string[] => {
-    const names = byTask.filter((all) => all.some(has)).map(([task]) => nameOf(task!));
-    const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
-    return names.length === 0 ? [] : [`${names.slice(0, NAMES_MAX).join(", ")}${more}: ${line}`];
-  };
+  const named = (has: (task: TaskFacts) => boolean, line: string): string[] =>
+    withNames(
+      byTask.filter((all) => all.some(has)).map(([task]) => nameOf(task!)),
+      line,
+    );
+  // The first task of a group is in several rows.
+  const flaws = new Map(
+    rows
+      .flatMap((row) => flawWarnings(row, hasSides))
+      .map((one) => [`${one[0]} ${one[1].split(":")[0]}`, one]),
+  );
   const isOneFile = new Set(sides.map(({ file }) => file)).size === 1;
   const notes = sides.flatMap(({ file, notes }) =>
     notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
   );
   return [
+    ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, all]) =>
+      withNames(
+        all.map(([name]) => name),
+        line,
+      ),
+    ),
     ...named(
-      ({ isEmpty }) => isEmpty,
+      ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone === true,
+      "hooks or computed parameters run around each call, so each is timed alone, and reading the clock takes longer than the call. Prepare the inputs beforehand.",
+    ),
+    ...named(
+      ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
       "about as fast as an empty call, so the time means nothing. The optimiser may have removed the work.",
     ),
     ...byTask.flatMap((all) => {
@@ -60,6 +78,11 @@ export function taskWarnings(rows: readonly TimingRow[]): string[] {
     }),
     ...new Set(notes),
   ];
+}
+
+function withNames(names: readonly string[], line: string): string[] {
+  const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
+  return names.length === 0 ? [] : [`${names.slice(0, NAMES_MAX).join(", ")}${more}: ${line}`];
 }
 
 function tooFastText({ counted }: TaskFacts, ns: number): string {

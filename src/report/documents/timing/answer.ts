@@ -1,4 +1,5 @@
 /** The sentences about timing records: the question, the answer, and how far it can be trusted. */
+import { causeOfFlaw, resultFlaw, voidingFlaw, type Flaw } from "../../../records/timing/flaws.js";
 import type { TimingHeader, TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import type { PageContent } from "../../content.js";
 import { asSentence, plural } from "../../format.js";
@@ -11,6 +12,7 @@ import {
   isOfSteps,
   isSteady,
   judgedRows,
+  sidesText,
   stateOf,
   timedRows,
   type Measured,
@@ -112,6 +114,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     !isAccepted && changeWords(slower, "slower"),
     growthWords(rows, "regressed"),
     suspectWords(all),
+    flawWords(judged, "was not compared", voidingFlaw),
+    flawWords(judged, "may be broken", resultFlaw),
     isAccepted && changeWords(slower, "slower"),
     grown &&
       `row ${grown.id} needs more ${formatOf(grown) === "bytes" ? "memory" : "time"}: ${usageText(grown)}`,
@@ -130,6 +134,19 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   ];
 }
 
+/** "row a was not compared: its work is unfinished". */
+function flawWords(
+  rows: readonly Measured[],
+  state: string,
+  flawOf: (row: TimingRow) => Flaw | undefined,
+): string | null {
+  const [first, ...others] = rows.filter(({ row }) => flawOf(row) !== undefined);
+  if (first === undefined) return null;
+  const more =
+    others.length === 0 ? "" : `; see the remarks for ${plural(others.length, "more row")}`;
+  return `row ${first.name} ${state}: ${causeOfFlaw(flawOf(first.row)!)}${more}`;
+}
+
 /** The finding for rows of which none is, or looks, slower. */
 function calmWords(rows: readonly Measured[]): string {
   if (rows.length === 0) return "no row was timed";
@@ -144,7 +161,8 @@ function calmWords(rows: readonly Measured[]): string {
 /** @param rows the largest change first */
 function changeWords(rows: readonly Measured[], word: "slower" | "faster"): string[] {
   return rows.slice(0, 1).map(({ name, row }) => {
-    const amount = `${changeText(row.verdict.delta)} ${isOfSteps(row) ? "steps" : "time"}`;
+    const sides = sidesText(row);
+    const amount = `${changeText(row.verdict.delta)} ${isOfSteps(row) ? "steps" : "time"}${sides === null ? "" : ` (${sides})`}`;
     const [one, many] = isOfSteps(row) ? ["does", "do"] : ["is", "are"];
     const how = isOfSteps(row) ? `${word === "slower" ? "more" : "less"} work` : word;
     return rows.length === 1

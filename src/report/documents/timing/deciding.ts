@@ -1,4 +1,5 @@
 /** Advice for undecided rows: a larger budget, more rounds, or a quieter machine. */
+import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { isDeferring } from "../../../records/timing/work.js";
 import { trimmedEstimate } from "../../../shared/statistics/margin.js";
@@ -46,9 +47,10 @@ function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
   return verdict.obstacle === "unstable" || header.canaries.some(({ stable }) => !stable);
 }
 
-/** More rounds do not show work that a call leaves for later. */
-function isOpen({ status, verdict, work }: TimingRow): boolean {
-  return status === "measured" && verdict.state === "inconclusive" && !isDeferring(work);
+/** More rounds do not show work that a call leaves for later, and do not mend a bench. */
+function isOpen(row: TimingRow): boolean {
+  const isHopeless = isDeferring(row.work) || voidingFlaw(row) !== undefined;
+  return row.status === "measured" && row.verdict.state === "inconclusive" && !isHopeless;
 }
 
 function ratiosOf({ rounds }: TimingRow): number[] {

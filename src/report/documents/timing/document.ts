@@ -80,7 +80,7 @@ export function pairedContent(
           ...table(verdictTable(timed)),
           ...table(countTable(counted)),
           ...workRemarks(all).map((line) => text(line)),
-          ...remarkBlocks(timed, accepted),
+          ...remarkBlocks(judgedRows(all), accepted),
         ]),
         ...rowSection(records, timed, raw()),
         ...exactSections(all),

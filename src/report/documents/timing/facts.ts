@@ -1,4 +1,5 @@
 /** The facts of a timing report: the rows that decide its outcome, with the colour of their verdict. */
+import { resultFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, VerdictState } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
 import { asSentence, formatValue } from "../../format.js";
@@ -10,6 +11,7 @@ import {
   formatOf,
   isOfSteps,
   judgedRows,
+  sidesText,
   stateOf,
   type Measured,
 } from "./rows.js";
@@ -38,6 +40,7 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
       name: `${isTime ? figureName(row) : "Steps"} of ${name}`,
       ...changeReading(change, ci95),
       verdict: "undecided",
+      note: sidesText(row) ?? undefined,
     })),
     ...rises,
     ...byWeight(inState("improved")).map(changeFact),
@@ -56,12 +59,13 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
 }
 
 function changeFact({ name, row, isAccepted }: Measured): Fact {
-  const notes = [isAccepted && "accepted", causeWords({ row })];
+  const notes = [sidesText(row), isAccepted && "accepted", causeWords({ row })];
   const { delta, ci95 } = estimateOf(row);
   return {
     name: `${isOfSteps(row) ? "Steps" : figureName(row)} of ${name}`,
     ...changeReading(delta!, ci95),
-    verdict: VERDICTS[row.verdict.state],
+    verdict:
+      resultFlaw(row) && row.verdict.state === "improved" ? "changed" : VERDICTS[row.verdict.state],
     note: notes.filter(Boolean).join("; ") || undefined,
   };
 }

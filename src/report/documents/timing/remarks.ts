@@ -1,6 +1,7 @@
 /** Lines below the table of verdicts: on the page, and with the reasons and exact changes in the terminal. */
 import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
 import { growthLines } from "../../../records/timing/figure-values.js";
+import { resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { table, text, type Block } from "../../content.js";
 import { asSentence, plural } from "../../format.js";
@@ -21,7 +22,7 @@ export function terminalBlocks(
   all: readonly Measured[],
   accepted: readonly Accepted[],
 ): Block[] {
-  const rows = byWeight(timedRows(all));
+  const rows = byWeight(judgedRows(all));
   const listed = byWeight(judgedRows(all)).filter(isNotable);
   const exact = listingsOf(records.flatMap((record) => record.rows)).flatMap(
     ({ name, summary, changes }) => [
@@ -54,11 +55,12 @@ export function terminalBlocks(
 }
 
 /** Remarks that the table of verdicts does not show. */
-export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accepted[]): Block[] {
+export function remarkBlocks(judged: readonly Measured[], accepted: readonly Accepted[]): Block[] {
+  const rows = timedRows(judged);
   const overhead = Math.max(0, ...rows.map(({ row }) => row.overhead ?? 0));
   return [
     ...rows.flatMap(growthOf),
-    ...taskWarnings(rows.map(({ row }) => row)),
+    ...taskWarnings(judged.map(({ row }) => row)),
     ...digestLines(rows.map(({ row }) => row)),
     ...accepted.map(acceptedText),
     ...(rows.every(({ row }) => row.rounds.length === 0)
@@ -71,8 +73,8 @@ export function remarkBlocks(rows: readonly Measured[], accepted: readonly Accep
 function reasonLines(rows: readonly Measured[]): string[] {
   // What is wrong with the row matters more than that it has too few rounds.
   const reasonOf = ({ row }: Measured): string | null =>
-    // The remarks on counts are more useful than the note of such a verdict.
-    row.note ?? (isByCounts(row) ? null : row.verdict.note);
+    // The remarks on counts and the warnings are more useful than the note of such a verdict.
+    row.note ?? (isByCounts(row) || voidingFlaw(row) !== undefined ? null : row.verdict.note);
   const byReason = Map.groupBy(rows, reasonOf);
   return [...byReason].flatMap(([reason, { length, 0: first }]) =>
     reason === null ? [] : [`${length === 1 ? first!.name : `${length} rows`}: ${reason}`],
@@ -91,7 +93,9 @@ function growthOf({ row, name }: Measured): string[] {
 
 /** A user's suite may have no digest. Then a faster but wrong result goes unnoticed. */
 export function digestLines(rows: readonly TimingRow[]): string[] {
-  const bare = rows.filter(({ rounds, digests }) => rounds.length > 0 && digests.head === null);
+  const bare = rows.filter(
+    (row) => row.rounds.length > 0 && row.digests.head === null && !resultFlaw(row),
+  );
   if (bare.length === 0) return [];
   return [`results of ${plural(bare.length, "row")} were not compared: no digest is given`];
 }

@@ -6,6 +6,7 @@ import type {
   VerdictState,
 } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
+import { voidingFlaw } from "../../../records/timing/flaws.js";
 import { intervalOf, trimmedEstimate } from "../../../shared/statistics/margin.js";
 import { roundLogRatio } from "../../../shared/statistics/quads.js";
 import { median } from "../../../shared/statistics/quantile.js";
@@ -88,9 +89,9 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
 
 /** false for a row in which counting found nothing, and which has no time. Short tables leave it out. */
 export function isNotable({ row }: Measured): boolean {
-  const { kind, rounds, verdict, work, bench } = row;
+  const { kind, rounds, verdict, work, bench, flaws } = row;
   const isTimed = kind === "count" ? verdict.state !== "equivalent" : rounds.length > 0;
-  return work?.isEqual !== true || isTimed || bench !== undefined;
+  return work?.isEqual !== true || isTimed || bench !== undefined || flaws !== undefined;
 }
 
 /** true when the change in a row's verdict is one of steps, and not of time. */
@@ -100,6 +101,7 @@ export function isOfSteps({ kind, verdict }: TimingRow): boolean {
 
 /** The change of time in the short timing of a counted row, as a logarithm; null: it was not timed. */
 export function clockChange(row: TimingRow): number | null {
+  if (voidingFlaw(row) !== undefined) return null;
   if (row.verdict.reason === "clock") return row.verdict.delta;
   return row.rounds.length === 0 ? null : median(row.rounds.map(roundLogRatio));
 }
@@ -108,7 +110,7 @@ export function clockChange(row: TimingRow): number | null {
 export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
   const { verdict, kind, status, rounds } = row;
   const isOpen = kind === "wall" && status === "measured" && verdict.state === "inconclusive";
-  if (verdict.delta !== null || !isOpen) return verdict;
+  if (verdict.delta !== null || !isOpen || voidingFlaw(row) !== undefined) return verdict;
   const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
   if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
   const estimate = trimmedEstimate(ratios);
@@ -143,6 +145,15 @@ export function sideTime(
     quads.flatMap(({ order, ns }) => ns.filter((_, place) => order[place] === letter)),
   );
   return times.length === 0 ? null : median(times);
+}
+
+/** "1.2 µs → 3.1 µs"; null: the row is not judged by its times. */
+export function sidesText(row: TimingRow): string | null {
+  const [base, head] = (["base", "head"] as const).map((side) =>
+    isOfSteps(row) ? null : sideTime(row, side),
+  );
+  if (base === null || head === null) return null;
+  return `${formatValue(base, formatOf(row))} → ${formatValue(head, formatOf(row))}`;
 }
 
 /** Blocks hold times, except in the rows that `--also` adds. */

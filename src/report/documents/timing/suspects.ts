@@ -1,4 +1,5 @@
 /** Undecided rows that look slower. A run passes with them, so every format names them first. */
+import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { Verdict } from "../../../records/timing/record.js";
 import { CLOCK_TOLERANCE, workDelta } from "../../../records/timing/work.js";
 import { plural } from "../../format.js";
@@ -26,6 +27,7 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
       const { state, floor } = row.verdict;
       if (row.status !== "measured" || (state !== "inconclusive" && state !== "advisory"))
         return [];
+      if (voidingFlaw(row) !== undefined) return [];
       const clock = row.kind === "count" ? clockChange(row) : null;
       const { delta, ci95 } = clock === null ? estimateOf(row) : { ...row.verdict, delta: clock };
       const margin = Math.log1p(floor) + (clock !== null && isOfSteps(row) ? CLOCK_TOLERANCE : 0);

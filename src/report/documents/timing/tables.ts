@@ -89,9 +89,10 @@ export function verdictTable(rows: readonly Measured[]): Table {
   );
   return withShort(table, {
     Row: "Row",
+    Base: "Base",
+    Head: "Head",
     Change: "Change",
     "95 % interval": "95 % interval",
-    ...(isCounted(rows) ? { Work: "Work" } : { Detectable: "Detectable" }),
     Verdict: "Verdict",
   });
 }

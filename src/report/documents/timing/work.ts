@@ -2,6 +2,7 @@
  * Describes the results of counting: the functions that do more work, what counts cannot see, and
  * changed benches.
  */
+import { voidingFlaw } from "../../../records/timing/flaws.js";
 import { isSameWork, workDelta, type FunctionWork } from "../../../records/timing/work.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
@@ -46,15 +47,16 @@ function changeOfWork({ row: { work } }: OfRow): number {
 }
 
 /** The change of a row's steps; "–" where it has no count. */
-export function workText({ row: { work } }: Measured): string {
-  if (work === undefined) return "–";
+export function workText({ row }: Measured): string {
+  const { work } = row;
+  if (work === undefined || voidingFlaw(row) !== undefined) return "–";
   return `${work.isRepeatable ? "" : "~"}${changeText(workDelta(work))}`;
 }
 
 /** 1: slower, or more work than its floor. -1: faster, or less work. 0: neither. */
 function directionOf(measured: OfRow): number {
   const { verdict, work } = measured.row;
-  if (work === undefined) return 0;
+  if (work === undefined || voidingFlaw(measured.row) !== undefined) return 0;
   if (verdict.state === "regressed" || verdict.state === "improved") {
     return verdict.state === "regressed" ? 1 : -1;
   }
@@ -181,7 +183,7 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
 
 function countRemarks(measured: Measured): string[] {
   const { work, kind, verdict, rounds } = measured.row;
-  if (work === undefined || isSameWork(work)) return [];
+  if (work === undefined || isSameWork(work) || voidingFlaw(measured.row) !== undefined) return [];
   if (!work.isRepeatable) return [UNSTEADY];
   if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
   const isPassed = kind === "count" && verdict.state === "equivalent";

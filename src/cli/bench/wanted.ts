@@ -1,0 +1,73 @@
+/** What the arguments of `hearsay bench` name: the user's files and tasks, or hearsay's kernels. */
+import { globSync, statSync } from "node:fs";
+import { join, relative } from "node:path";
+import {
+  BENCH_FILE,
+  listedBenches,
+  suiteReader,
+  type ListedBench,
+} from "../../gate/suites/list.js";
+import { shown } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
+import type { BenchFlags } from "./benches.js";
+
+export interface WantedFiles {
+  /** Paths or patterns. Rows are named by the path from here, however a file was given. */
+  readonly files: readonly string[];
+  /** The arguments, for the title. */
+  readonly name: string;
+}
+
+export type Wanted = WantedFiles | { readonly filter: string };
+
+export function wantedBy(words: readonly string[], { only, nodeFlag }: BenchFlags): Wanted {
+  const found = words.map(filesOf);
+  const [filter = "kernels"] = words;
+  // A folder without benches may have the name of a kernel.
+  const isPath = /^[./]|\/$/.test(filter);
+  if (words.length <= 1 && !found[0]?.length && !isPath) {
+    if (only === undefined && nodeFlag === undefined) return { filter };
+    const flag = only === undefined ? "--node-flag" : "--only";
+    throw new InputError(`${flag} is only for your own benches: name their files, or a folder`);
+  }
+  const empty = words.find((_, at) => found[at]!.length === 0);
+  if (empty !== undefined) {
+    throw new InputError(
+      `${shown(empty)} is not a bench file, or a folder with files like *.bench.ts`,
+    );
+  }
+  const files = found.flat().map((file) => relative("", file));
+  const name = files.length === 1 ? files[0]! : `${files[0]} and ${files.length - 1} more`;
+  return { files, name };
+}
+
+function filesOf(word: string): string[] {
+  if (statSync(word, { throwIfNoEntry: false })?.isDirectory() !== true) {
+    return /\.[cm]?[jt]sx?$/.test(word) ? [word] : [];
+  }
+  // As in vitest 3, built copies of the benches are left out.
+  return globSync("**/*.bench*.*", { cwd: word, exclude: ["**/node_modules/**", "**/dist/**"] })
+    .filter((file) => BENCH_FILE.test(file))
+    .map((file) => join(word, file))
+    .sort();
+}
+
+/** The benches of the files, with the tasks that --only selects. */
+export async function wantedBenches(
+  { files }: WantedFiles,
+  { only = "", nodeFlag }: BenchFlags,
+  note?: (line: string) => void,
+): Promise<readonly ListedBench[]> {
+  const listed = await listedBenches(process.cwd(), files, note, suiteReader(nodeFlag));
+  const benches = listed.flatMap((bench) => {
+    // The name of the row, or the name that vitest prints.
+    const isWanted = (task: string): boolean =>
+      [`${bench.id}/${task}`, [...bench.path, task].join(" > ")].some((name) =>
+        name.includes(only),
+      );
+    const batches = bench.batches.map((tasks) => tasks.filter(isWanted));
+    return batches.flat().length === 0 ? [] : [{ ...bench, batches }];
+  });
+  if (benches.length === 0) throw new InputError(`--only ${shown(only)} matches no task`);
+  return benches;
+}

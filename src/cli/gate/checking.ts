@@ -1,0 +1,37 @@
+/** The check before timing that each row measures what it claims. */
+import { isUsersTask } from "../../gate/checks/pair.js";
+import type { Target } from "../../gate/timing/row.js";
+import { Interrupted } from "../../shared/errors.js";
+import type { Context } from "../frame/context.js";
+import { isKnown } from "./usage.js";
+
+/** The share of the remaining budget that it may take. */
+const CHECK_SHARE = 0.25;
+
+/** @returns the targets with their flaws. Rows that do the same work need no check. */
+export async function withChecks(
+  all: readonly Target[],
+  budgetMs: number | null,
+  context: Context,
+): Promise<readonly Target[]> {
+  const targets = all.filter(
+    (one) => isUsersTask(one.base) && isUsersTask(one.head) && !isKnown(one),
+  );
+  if (targets.length === 0) return all;
+  const { checkTargets } = await context.sampler();
+  const found = await context.watch(async ({ progress, signal }) => {
+    const ends = budgetMs === null ? [] : [AbortSignal.timeout(Math.ceil(budgetMs * CHECK_SHARE))];
+    const flaws = await checkTargets({
+      targets,
+      signal: AbortSignal.any([signal, ...ends]),
+      onFile: (file, done, files) => progress.step(`checking ${file}`, done, files),
+    });
+    if (signal.aborted) throw new Interrupted("stopped before anything was timed");
+    if (ends[0]?.aborted) progress.note("  the budget ended the check of the benches early");
+    return flaws;
+  });
+  return all.map((target) => {
+    const flaws = [...(target.known?.flaws ?? []), ...(found.get(target.id) ?? [])];
+    return flaws.length === 0 ? target : { ...target, known: { ...target.known, flaws } };
+  });
+}

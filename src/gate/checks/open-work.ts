@@ -1,0 +1,79 @@
+/**
+ * Finds work that calls leave open. It makes calls without a pause, as a timed block does, and looks for resources that
+ * pile up: one or more for each call. A few open ones are normal, because a finished call may still close a socket.
+ */
+import { createHook } from "node:async_hooks";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { isPromise } from "../suites/task.js";
+
+/** The resources that only run JavaScript later. All others are requests to the thread pool or the system. */
+const CALLBACKS: Readonly<Record<string, string>> = {
+  PROMISE: "promises",
+  Microtask: "microtasks",
+  TickObject: "callbacks of process.nextTick",
+  Immediate: "callbacks of setImmediate",
+  Timeout: "timers",
+};
+/** The first calls may be complete when the last one returns. */
+const PILED_SHARE = 0.75;
+/** Callbacks matter from this share of the steps of the calls themselves. */
+const STEPS_SHARE_MIN = 0.2;
+/** How long to wait for a callback: on an idle process, and while its threads work. */
+const WAIT_MS = { idle: 250, busy: 5000, step: 10 };
+
+/**
+ * @param takeSteps returns the steps since its last call
+ * @returns what stays open; null: nothing does
+ */
+export async function openWork(
+  call: (count: number) => unknown,
+  calls: number,
+  takeSteps: () => number,
+): Promise<string | null> {
+  const open = new Map<number, string>();
+  const late: string[] = [];
+  let phase: "calls" | "microtasks" | "waiting" = "calls";
+  const hook = createHook({
+    // A dropped promise may start its request after an await.
+    init: (id, type) => void (phase !== "waiting" && open.set(id, type)),
+    before(id) {
+      if (phase === "calls") open.delete(id);
+      else if (open.has(id)) late.push(open.get(id)!);
+    },
+  });
+  await nextTurn();
+  takeSteps();
+  hook.enable();
+  try {
+    const pending = call(calls);
+    if (isPromise(pending)) await pending;
+    const steps = takeSteps();
+    phase = "microtasks";
+    await nextTurn();
+    phase = "waiting";
+    const piled = [...Map.groupBy(open.values(), (type) => type)]
+      .filter(([, { length }]) => length >= PILED_SHARE * calls)
+      .map(([type]) => type);
+    // pbkdf2Sync makes a request too, and a debounce sets a timer in each call. But these never call back.
+    const hasCalledBack = (type: string): boolean =>
+      late.filter((each) => each === type).length >= (type in CALLBACKS ? PILED_SHARE * calls : 1);
+    await waitFor(() => piled.every((type) => type === "PROMISE" || hasCalledBack(type)));
+    const found = piled.filter(hasCalledBack);
+    const request = found.find((type) => !(type in CALLBACKS));
+    if (request !== undefined) return `requests (${request})`;
+    const isMuch = takeSteps() > STEPS_SHARE_MIN * steps;
+    return found.length > 0 && isMuch ? CALLBACKS[found.at(-1)!]! : null;
+  } finally {
+    hook.disable();
+  }
+}
+
+async function waitFor(isDone: () => boolean): Promise<void> {
+  const start = performance.now();
+  for (let isBusy = false; !isDone();) {
+    if (performance.now() - start > (isBusy ? WAIT_MS.busy : WAIT_MS.idle)) return;
+    const before = process.cpuUsage();
+    await sleep(WAIT_MS.step);
+    isBusy = process.cpuUsage(before).user / 1e3 > WAIT_MS.step / 4;
+  }
+}

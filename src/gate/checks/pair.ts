@@ -1,0 +1,97 @@
+/** The parent's side of the checks that a row measures what it claims. Each runs all tasks of a file in one process. */
+import type { Flaw } from "../../records/timing/flaws.js";
+import { inOneProcess, type Outcome } from "../count/process.js";
+import { isProgram, type VariantSource } from "../processes/messages.js";
+import { isWasmInputs } from "../suites/plan.js";
+import type { Target } from "../timing/row.js";
+import type { CallFlaw } from "./calls.js";
+import { changedResult, type Leaves } from "./results.js";
+
+/** Benches often cycle through 64 inputs. A slow row compares as many calls as it counted, but at least four. */
+const RESULTS = { least: 4, most: 64 };
+
+/** true for a task whose calls are the user's own code. hearsay makes those of programs and of wasm-inputs. */
+export function isUsersTask({ suite }: VariantSource): boolean {
+  return typeof suite === "string" && !isProgram(suite) && !isWasmInputs(suite);
+}
+
+/** A check that fails finds nothing: the timing reports the error. */
+async function valuesOf<Value>(outcomes: Promise<Outcome<Value>>[]): Promise<(Value | null)[]> {
+  return (await Promise.all(outcomes)).map((one) => (one.status === "done" ? one.value : null));
+}
+
+/** @param sources tasks of one file, in its order */
+export async function callFlaws(
+  sources: readonly VariantSource[],
+  signal: AbortSignal,
+): Promise<(CallFlaw | false | null)[]> {
+  const requests = sources.map((source) => ({ ask: "check", source }) as const);
+  return valuesOf(inOneProcess<CallFlaw | false>(requests, signal));
+}
+
+export interface CheckPlan {
+  readonly targets: readonly Target[];
+  readonly signal: AbortSignal;
+  readonly onFile: (file: string, done: number, all: number) => void;
+}
+
+/** @returns the flaws of each row, by its id */
+export async function checkTargets({
+  targets,
+  signal,
+  onFile,
+}: CheckPlan): Promise<ReadonlyMap<string, readonly Flaw[]>> {
+  const found = new Map<string, Flaw[]>();
+  const files = [
+    ...Map.groupBy(targets, ({ base, head }) => `${base.suite} ${head.suite}`).values(),
+  ];
+  for (const [done, rows] of files.entries()) {
+    onFile(rows[0]!.head.suite!, done, files.length);
+    const flawsOf = (side: Flaw["side"]) =>
+      callFlaws(
+        rows.map((row) => row[side]),
+        signal,
+      );
+    const [base, head] = await Promise.all([flawsOf("base"), flawsOf("head")]);
+    const results = await changedResults(rows.filter(hasComparableResults), signal);
+    for (const [at, { id }] of rows.entries()) {
+      const [old, newer, detail] = [base[at], head[at], results.get(id)];
+      found.set(id, [
+        ...(old ? [{ ...old, side: "base" } as const] : []),
+        ...(newer ? [{ ...newer, side: "head" } as const] : []),
+        ...(detail ? [{ side: "head", kind: "result", detail } as const] : []),
+      ]);
+    }
+  }
+  return found;
+}
+
+/** A digest says what must be equal. Two tasks, or two versions of a bench, may well return different values. */
+function hasComparableResults({ base, head, known }: Target): boolean {
+  const hasDigest = typeof known?.digests?.head === "string";
+  return base.variant === head.variant && !hasDigest && known?.bench?.differs === undefined;
+}
+
+/** A difference counts only if a second process of the base repeats the results of the first. */
+async function changedResults(
+  rows: readonly Target[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, string>> {
+  const resultsOf = (side: Flaw["side"]) => {
+    const requests = rows.map((row) => {
+      const calls = Math.max(RESULTS.least, Math.min(RESULTS.most, row.known?.work?.calls ?? 0));
+      return { ask: "results", source: row[side], calls } as const;
+    });
+    return valuesOf(inOneProcess<Leaves[]>(requests, signal));
+  };
+  const [base, head] = await Promise.all([resultsOf("base"), resultsOf("head")]);
+  const changes = rows.map((_, at) => changedResult(base[at] ?? [], head[at] ?? []));
+  if (changes.every((change) => change === null)) return new Map();
+  const again = await resultsOf("base");
+  const repeats = (at: number): boolean => JSON.stringify(base[at]) === JSON.stringify(again[at]);
+  return new Map(
+    changes.flatMap((change, at) =>
+      change !== null && repeats(at) ? [[rows[at]!.id, change]] : [],
+    ),
+  );
+}

@@ -1,0 +1,103 @@
+/**
+ * The results of a task that has no digest. They may be anything, such as a huge graph or an endless iterator. So only
+ * their first parts are read, and nothing is called or consumed.
+ */
+import { types } from "node:util";
+import { shortDigest } from "../count/blocks.js";
+import { SideFolder } from "../count/folder.js";
+import type { SuiteTask } from "../suites/task.js";
+import { uniform } from "../timing/random.js";
+import { spiedTask } from "./spy.js";
+
+/** The text of each part of a value, by its path. The outer parts come first. */
+export type Leaves = readonly (readonly [path: string, text: string])[];
+
+const LEAVES_MAX = 200;
+const TEXT_CHARS_MAX = 30;
+
+/** @param neutral removes from a text what depends on the side's folder */
+export function leavesOf(result: unknown, neutral = (text: string): string => text): Leaves {
+  const waiting: (readonly [string, unknown])[] = [["result", result]];
+  const leaves: [string, string][] = [];
+  for (const [path, value] of waiting) {
+    const [text, parts = []] = describe(typeof value === "string" ? neutral(value) : value);
+    leaves.push([path, text]);
+    for (const [step, part] of parts) {
+      if (waiting.length === LEAVES_MAX) break;
+      waiting.push([path + step, part]);
+    }
+  }
+  return leaves;
+}
+
+function describe(value: unknown): [text: string, parts?: Iterable<readonly [string, unknown]>] {
+  // Another order of additions changes the last digits.
+  if (typeof value === "number")
+    return [String(Number.isInteger(value) ? value : Number(value.toPrecision(9)))];
+  if (typeof value === "string") return [shortText(JSON.stringify(value))];
+  if (typeof value === "function") return ["a function"];
+  if (typeof value !== "object" || value === null) return [String(value)];
+  if (Array.isArray(value) || types.isTypedArray(value)) {
+    const items = Array.prototype.entries
+      .call(value)
+      .map(([at, item]) => [`[${at}]`, item] as const);
+    return [`a list of ${value.length}`, items];
+  }
+  if (types.isMap(value) || types.isSet(value)) return [`a collection of ${value.size}`];
+  // Getters are not called. The fields of a class may change with its implementation, so only common ones count.
+  const keys = Object.keys(value)
+    .filter((key) => !key.startsWith("_"))
+    .sort();
+  const fields = keys
+    .values()
+    .map((key) => [`.${key}`, Object.getOwnPropertyDescriptor(value, key)?.value] as const);
+  const isPlain = [Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null);
+  return [isPlain ? shortText(`{${keys.join(", ")}}`) : "an object", fields];
+}
+
+function shortText(text: string): string {
+  if (text.length <= TEXT_CHARS_MAX) return text;
+  return `${text.slice(0, TEXT_CHARS_MAX)}… (#${shortDigest(text).slice(0, 6)})`;
+}
+
+const realRandom = Math.random;
+
+/**
+ * The child's side. Random inputs are the same in each process, but a result that is itself random must not repeat.
+ * @returns the result of each call; null: the side does not have the task
+ */
+export async function resultsOfCalls(
+  root: string,
+  calls: number,
+  find: () => Promise<SuiteTask | null>,
+): Promise<Leaves[] | null> {
+  const seeded = uniform(1);
+  let isCalling = false;
+  Math.random = () => (isCalling ? realRandom() : seeded());
+  const task = await find();
+  if (task === null) return null;
+  const folder = new SideFolder(root);
+  const results: Leaves[] = [];
+  const spied = await spiedTask(task, {
+    beforeFirstCall: () => void (isCalling = true),
+    onResult: (result) => void results.push(leavesOf(result, (text) => folder.neutral(text))),
+  });
+  try {
+    await spied.call(calls - 1);
+  } finally {
+    isCalling = false;
+    await spied.dispose();
+  }
+  return results;
+}
+
+/** @returns the first difference in words; null: the parts that both have are equal */
+export function changedResult(base: readonly Leaves[], head: readonly Leaves[]): string | null {
+  for (const [call, leaves] of base.entries()) {
+    const newer = new Map(head[call]);
+    const [path, was] = leaves.find(([at, text]) => (newer.get(at) ?? text) !== text) ?? [];
+    if (path !== undefined)
+      return `in call ${call + 1}, ${path} was ${was} and is ${newer.get(path)}`;
+  }
+  return null;
+}

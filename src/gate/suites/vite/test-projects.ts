@@ -1,0 +1,94 @@
+/** Finds the project of vitest's `test.projects` that runs a bench file. */
+import { existsSync, globSync, statSync } from "node:fs";
+import { dirname, matchesGlob, relative, resolve } from "node:path";
+import { below } from "../../count/folder.js";
+import { configIn, type ViteProject } from "./project.js";
+
+/** The options of a project that decide whether it runs a file. */
+interface Options {
+  readonly root?: string;
+  readonly extends?: string | boolean;
+  readonly test?: {
+    readonly root?: string;
+    readonly dir?: string;
+    readonly browser?: { readonly enabled?: boolean };
+    readonly benchmark?: {
+      readonly include?: readonly string[];
+      readonly exclude?: readonly string[];
+    };
+  };
+}
+
+/** Options for vite's createServer. */
+export type TestProject = Options & { readonly root: string; readonly configFile: string | false };
+
+/** Reads the options in a project's own configuration file. */
+type Load = (configFile: string) => Promise<Options | undefined>;
+
+/** @param entries the value of `test.projects` @returns those that run the file in Node, with their place among all */
+export async function projectsOf(
+  file: string,
+  entries: readonly unknown[],
+  parent: ViteProject,
+  load: Load,
+): Promise<{ readonly index: number; readonly project: TestProject }[]> {
+  const exclude = entries.flatMap((one) =>
+    typeof one === "string" && one[0] === "!" ? one.slice(1) : [],
+  );
+  const projects: TestProject[] = [];
+  for (const entry of entries) {
+    if (typeof entry !== "string") projects.push(await inlineProject(entry, parent));
+    else if (entry[0] !== "!") projects.push(...projectsAt(entry, exclude, parent.root));
+  }
+  const found = [];
+  for (const [index, project] of projects.entries()) {
+    if (below(project.root, file) === null) continue;
+    const { configFile } = project;
+    const inFile = configFile === false ? undefined : await load(configFile);
+    if (runs(file, project.root, { ...inFile?.test, ...project.test }))
+      found.push({ index, project });
+  }
+  return found;
+}
+
+function runs(
+  file: string,
+  root: string,
+  { dir = "", benchmark = {}, browser }: NonNullable<Options["test"]>,
+): boolean {
+  const folder = resolve(root, dir);
+  const matches = (pattern: string): boolean =>
+    matchesGlob(relative(folder, file), relative(folder, resolve(folder, pattern)));
+  const { include, exclude = [] } = benchmark;
+  const isIncluded = include?.some(matches) ?? below(folder, file) !== null;
+  return isIncluded && !exclude.some(matches) && browser?.enabled !== true;
+}
+
+async function inlineProject(
+  entry: unknown,
+  { root, config, mode }: ViteProject,
+): Promise<TestProject> {
+  const options = (await (typeof entry === "function"
+    ? (entry as (env: object) => unknown)({ command: "serve", mode })
+    : entry)) as Options;
+  // Since vitest 5, which has the mode "test", a project extends its configuration by default.
+  const { extends: parent = mode === "test" } = options;
+  const configFile =
+    typeof parent === "string" ? resolve(root, parent) : parent && (config ?? false);
+  return { ...options, root: resolve(root, options.root ?? options.test?.root ?? ""), configFile };
+}
+
+/** A pattern names configuration files, or folders that may have one. */
+function projectsAt(pattern: string, exclude: string[], cwd: string): TestProject[] {
+  const paths = existsSync(resolve(cwd, pattern))
+    ? [pattern]
+    : globSync(pattern.replace("<rootDir>", "."), {
+        cwd,
+        exclude: ["**/node_modules/**", ...exclude],
+      });
+  return paths.sort().flatMap((name) => {
+    const path = resolve(cwd, name);
+    if (statSync(path).isDirectory()) return { root: path, configFile: configIn(path) ?? false };
+    return /\.config\./.test(name) ? { root: dirname(path), configFile: path } : [];
+  });
+}

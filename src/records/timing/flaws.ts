@@ -1,0 +1,43 @@
+/** Signs that a row does not measure what it claims. */
+import { z } from "zod";
+
+export const flawSchema = z.strictObject({
+  side: z.enum(["base", "head"]),
+  /**
+   * used-up: the first calls use up the input. slowing: each call is slower than the last. iterator: the task returns an
+   * iterator that nobody reads. open: it leaves promises, callbacks or requests open. foreign: source changed, and no row
+   * loads code of the repository. result: the head returns another value than the base.
+   */
+  kind: z.enum(["used-up", "slowing", "iterator", "open", "foreign", "result"]),
+  /** The evidence, in a few words. */
+  detail: z.string(),
+});
+
+export type Flaw = z.infer<typeof flawSchema>;
+
+interface Checked {
+  readonly flaws?: readonly Flaw[] | undefined;
+  readonly verdict: { readonly state: string };
+}
+
+const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
+  "used-up": "its calls do unequal work",
+  slowing: "its calls do unequal work",
+  iterator: "its work is unfinished",
+  open: "its work is unfinished",
+  foreign: "it loads no code of the repository",
+  result: "it returns another value than the base",
+};
+
+export const causeOfFlaw = ({ kind }: Flaw): string => CAUSES[kind];
+
+/** A changed result may be intended, so it only gets a warning. */
+export function resultFlaw({ flaws }: Checked): Flaw | undefined {
+  return flaws?.find(({ kind }) => kind === "result");
+}
+
+/** @returns the flaw because of which the row has no ratio. A head that adds a flaw and is slower still regresses. */
+export function voidingFlaw({ flaws = [], verdict }: Checked): Flaw | undefined {
+  const spoiling = flaws.filter(({ kind }) => kind !== "result");
+  return verdict.state === "regressed" ? spoiling.find(({ side }) => side === "base") : spoiling[0];
+}

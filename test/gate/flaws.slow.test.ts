@@ -1,0 +1,168 @@
+/** The check that a row measures what it claims: benches with a flaw, and ordinary ones that look like them. */
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { callFlaws } from "../../src/gate/checks/pair.js";
+import { packageRoot } from "../../src/shared/artifacts.js";
+import { hearsayHere } from "../cli/in-process.js";
+import { projectWith } from "./project.js";
+import { benchOf, Repository } from "./repository.js";
+import { symlinkSync } from "node:fs";
+
+const LIB = `
+export { pbkdf2, pbkdf2Sync } from "node:crypto";
+export { readFile } from "node:fs/promises";
+export { gzipSync } from "node:zlib";
+import { createReadStream } from "node:fs";
+import { text } from "node:stream/consumers";
+export const streamed = () => text(createReadStream("lib.js"));
+export const list = (n) => Array.from({ length: n }, (_, i) => (i * 7919) % 1009);
+export const sum = (items) => { let all = 0; for (const item of items) all += item; return all; };
+export const [a, b, c, d, e, pool] = [500, 500, 500, 500, 5000, 100].map(list);
+export const byValue = (x, y) => x - y;
+export function drain(queue) { let all = 0; while (queue.length > 0) all += queue.pop(); return all; }
+export function* doubled(items) { for (const item of items) yield 2 * item; }
+export async function later() { await null; return sum(list(100)); }
+let table;
+export function lookUp(at) { if (!table) { table = []; for (let i = 0; i < 65536; i++) table.push(i); } return table[at]; }
+const known = new Map();
+export function fib(n) { if (!known.has(n)) known.set(n, n < 2 ? n : fib(n - 1) + fib(n - 2)); return known.get(n); }
+let timer;
+export const debounced = () => { clearTimeout(timer); timer = setTimeout(() => sum(list(1000)), 5); return 1; };
+export const inputs = [list(5000), ...Array.from({ length: 63 }, () => list(10))];
+export const state = { at: 0, ids: doubled({ *[Symbol.iterator]() { for (;;) yield 1; } }) };`;
+
+const TASKS: Readonly<Record<string, readonly [kind: string | false, run: string]>> = {
+  "own loop": ["used-up", "() => { while (lib.a.length > 0) lib.a.pop(); }"],
+  "library's loop": ["used-up", "() => lib.drain(lib.b)"],
+  "no result": ["used-up", "() => { lib.drain(lib.e); }"],
+  "sort in place": ["used-up", "() => lib.c.sort((x, y) => x - y)"],
+  "all at once": ["used-up", "() => lib.d.splice(0)"],
+  "pool of inputs": ["used-up", "() => lib.pool.pop()"],
+  generator: ["iterator", "() => lib.doubled(lib.list(9))"],
+  helpers: ["iterator", "async () => lib.list(9).values().map((x) => x)"],
+  promise: ["open", "() => { lib.later(); }"],
+  promises: ["open", "() => [1, 2].map(lib.later)"],
+  immediate: ["open", "async () => { setImmediate(() => lib.list(100)); }"],
+  "thread pool": ["open", '() => { lib.pbkdf2("a", "b", 100, 32, "sha256", () => {}); }'],
+  file: ["open", '() => { lib.readFile("lib.js"); }'],
+  "lazy table": [false, "() => lib.lookUp(7)"],
+  cache: [false, "() => { lib.fib(40); }"],
+  "sort a copy": [false, "() => lib.list(300).sort((x, y) => x - y)"],
+  "large first input": [
+    false,
+    "() => { let n = 0; for (const x of lib.inputs[lib.state.at++ & 63]) n += x; return n; }",
+  ],
+  "read iterator": [false, "() => { const all = lib.doubled([1]); lib.sum(all); return all; }"],
+  "shared iterator": [false, "() => (lib.state.ids.next(), lib.state.ids)"],
+  awaited: [false, "() => lib.later()"],
+  "awaited file": [false, '() => lib.readFile("lib.js")'],
+  stream: [false, "() => lib.streamed()"],
+  "synchronous request": [false, '() => lib.gzipSync(lib.pbkdf2Sync("a", "b", 1, 32, "sha256"))'],
+  debounce: [false, "() => lib.debounced()"],
+  "small callback": [false, "() => (process.nextTick(() => 0), lib.list(100))"],
+};
+
+test("unequal and unfinished calls are told from ordinary ones", async () => {
+  const entries = Object.entries(TASKS);
+  const bench = benchOf(Object.fromEntries(entries.map(([name, [, run]]) => [name, run])));
+  const root = projectWith(["tinybench"], { "lib.js": LIB, "a.bench.js": bench });
+  const sources = entries.map(([variant]) => ({
+    root,
+    suite: "a.bench.js",
+    bench: "a",
+    variant,
+    smallest: false,
+  }));
+  const flaws = await callFlaws(sources, new AbortController().signal);
+  const found = entries.map(([name], at) => [name, flaws[at] && flaws[at].kind]);
+  expect(Object.fromEntries(found)).toEqual(
+    Object.fromEntries(entries.map(([name, [kind]]) => [name, kind])),
+  );
+});
+
+test("bench takes folders, a name and flags for Node, and gives a flawed task no ratio", async () => {
+  const cwd = projectWith(["tinybench"], {
+    "lib.js": `${LIB}\n%NeverOptimizeFunction(sum);`,
+    "in/a.bench.js": benchOf(
+      {
+        "x read": "() => [...lib.doubled(lib.a)]",
+        "x lazy": "() => lib.doubled(lib.a)",
+        other: "() => 1",
+      },
+      "../lib.js",
+    ),
+    "b.bench.js": benchOf({ other: "() => 1" }),
+  });
+  const args = ["bench", "in", "b.bench.js", "--quick", "--no-report", "-t", "x "];
+  expect((await hearsayHere(args, cwd)).stderr).toContain("--node-flag=--allow-natives-syntax");
+  const { stdout, code } = await hearsayHere([...args, "--node-flag=--allow-natives-syntax"], cwd);
+  expect(stdout).toContain("The time of x lazy is misleading: its work is unfinished.");
+  expect(stdout).toContain("Warning: x lazy: it returns an iterator that nobody reads");
+  expect(stdout).not.toMatch(/times as fast|other/);
+  expect(code).toBe(0);
+  const wrong = await hearsayHere([...args, "--node-flag=--version"], cwd);
+  expect([wrong.code, wrong.stderr]).toEqual([2, expect.stringContaining("--node-flag must be")]);
+});
+
+test("the gate gives a flawed row no ratio, and warns of a result that only the head changes", async () => {
+  const lib = (size: number, text: string): string => `${LIB}
+    export const words = () => ({ all: ["a", "${text}"], folder: import.meta.url });
+    export const dice = () => Math.random() * ${size};
+    export const work = () => drain(queue), queue = list(${size});`;
+  const repository = new Repository({
+    "lib.js": lib(1000, "b"),
+    "a.bench.js": benchOf({
+      words: "() => lib.words()",
+      dice: "() => lib.dice()",
+      work: "() => lib.work()",
+    }),
+  });
+  repository.commit({ "lib.js": lib(5000, "c") });
+  const { rows } = await repository.gate("--base", "HEAD~1", "--count");
+  expect(rows["words"]!.flaws).toEqual([
+    { side: "head", kind: "result", detail: 'in call 1, result.all[1] was "b" and is "c"' },
+  ]);
+  expect(rows["dice"]!.flaws).toBeUndefined();
+  expect(rows["work"]!.verdict).toMatchObject({
+    state: "inconclusive",
+    delta: null,
+    note: "its calls do unequal work",
+  });
+});
+
+const spin = (passes: number): string =>
+  `export function spin() { let n = 0; for (let i = 0; i < ${passes}; i++) n ^= i; return n; }`;
+const ALIAS = 'resolve: { alias: { own: import.meta.dirname + "/src.js" } }';
+
+test.each<[string, string, object]>([
+  [
+    "reads the alias of the project that runs the bench",
+    `projects: [{ test: { benchmark: { include: ["other/*"] } } }, { ${ALIAS} }]`,
+    { verdict: { state: "regressed" } },
+  ],
+  [
+    "does not pass a bench that loads an installed copy",
+    `workspace: [{ ${ALIAS} }]`,
+    {
+      verdict: { state: "inconclusive", note: "it loads no code of the repository" },
+      flaws: [{}, { detail: expect.stringMatching(/^src.js changed.* test.workspace/) as string }],
+    },
+  ],
+])("the gate %s", async (_, options, wanted) => {
+  const repository = new Repository({
+    "src.js": spin(1000),
+    "node_modules/own/package.json": '{ "type": "module", "main": "index.js" }',
+    "node_modules/own/index.js": spin(1000),
+    "vitest.config.js": `export default { test: { ${options} } };`,
+    "a.bench.js":
+      'import { bench } from "vitest"; import { spin } from "own"; bench("spin", spin);',
+  });
+  const vitest = join("node_modules", "vitest");
+  symlinkSync(
+    join(packageRoot, "tools/vitest-4", vitest),
+    join(repository.folder, vitest),
+    "junction",
+  );
+  repository.commit({ "src.js": spin(3000) });
+  expect((await repository.gate("--base", "HEAD~1", "--count")).rows["spin"]).toMatchObject(wanted);
+});
