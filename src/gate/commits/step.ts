@@ -109,5 +109,5 @@ const OUTPUT_CHARS = 10_000;
  */
 export function errorLineOf(text: string): string {
   const lines = text.trim().split("\n");
-  return (lines.find((line) => /error\b/i.test(line)) ?? lines.at(-1) ?? "").trim();
+  return (lines.find((line) => /error\b|\bERR_PNPM/i.test(line)) ?? lines.at(-1) ?? "").trim();
 }

@@ -153,7 +153,9 @@ export function sidesText(row: TimingRow): string | null {
     isOfSteps(row) ? null : sideTime(row, side),
   );
   if (base === null || head === null) return null;
-  return `${formatValue(base, formatOf(row))} → ${formatValue(head, formatOf(row))}`;
+  // The unit of a counted row is that of its steps.
+  const format = row.kind === "count" ? "nanoseconds" : formatOf(row);
+  return `${formatValue(base, format)} → ${formatValue(head, format)}`;
 }
 
 /** Blocks hold times, except in the rows that `--also` adds. */
