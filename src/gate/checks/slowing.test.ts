@@ -31,6 +31,8 @@ it("finds the side whose blocks get longer in half of the rounds", () => {
 
 it.each<[string, (block: number) => number]>([
   ["another program starts", (block) => (block < 18 ? 100 : 200) + block / 100],
+  ["other programs disturb more and more blocks", (block) => (block % 9 < block / 4.5 ? 300 : 100)],
+  ["the machine gets busier", (block) => 100 + 3 * block],
   ["the processor drifts", (block) => 100 + block / 2],
   ["V8 compiles the task", (block) => 100 + 1000 / (block + 1)],
 ])("finds nothing when %s", (_, time) => {

@@ -3,9 +3,10 @@ import type { Flaw } from "../../records/timing/flaws.js";
 import type { MeasuredRound } from "../../records/timing/record.js";
 import { median } from "../../shared/statistics/quantile.js";
 
-/** Noise moves the times in one or two steps. It seldom raises each of six parts above the part before. */
-const PARTS = 6;
-const RISE_MIN = { part: 1.01, whole: 1.25 };
+/** Other programs only add time, and in a step or two. So the fastest block of each part must rise above the one before. */
+const PARTS = 4;
+/** A busy neighbour on the same core can almost double a time. One process alone must show more than that. */
+const RISE_MIN = { part: 1.1, alone: 2.2 };
 
 /** A side has the flaw when at least half of its processes show it. */
 export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
@@ -15,7 +16,8 @@ export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
       const timed = quads.flatMap(({ order, ns }) => ns.filter((_, at) => order[at] === letter));
       return steadyRise([...warmUp[side].ns, ...timed]) ?? [];
     });
-    if (rises.length < Math.max(1, rounds.length / 2)) return [];
+    const isSure = rises.length > 1 || rises.some((rise) => rise >= RISE_MIN.alone);
+    if (!isSure || rises.length < rounds.length / 2) return [];
     const detail = `${median(rises).toFixed(1)} times as long at the end of a round as at its start`;
     return [{ side, kind: "slowing", detail }];
   });
@@ -23,10 +25,11 @@ export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
 
 /** @returns the last part of the blocks divided by the first; null: they do not rise steadily */
 function steadyRise(ns: readonly number[]): number | null {
-  if (ns.length < 2 * PARTS) return null;
+  if (ns.length < 4 * PARTS) return null;
   const edge = (part: number): number => Math.round((part * ns.length) / PARTS);
-  const parts = Array.from({ length: PARTS }, (_, at) => median(ns.slice(edge(at), edge(at + 1))));
-  const rise = parts.at(-1)! / parts[0]!;
+  const parts = Array.from({ length: PARTS }, (_, at) =>
+    Math.min(...ns.slice(edge(at), edge(at + 1))),
+  );
   const isSteady = parts.slice(1).every((part, at) => part >= RISE_MIN.part * parts[at]!);
-  return isSteady && rise >= RISE_MIN.whole ? rise : null;
+  return isSteady ? parts.at(-1)! / parts[0]! : null;
 }
