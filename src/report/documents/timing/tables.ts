@@ -1,8 +1,10 @@
 /** The tables of paired measuring, as data. */
 import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
+import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
 import { formatValue } from "../../format.js";
 import {
+  marked,
   tableOf,
   wholeText,
   type Cell,
@@ -81,20 +83,24 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   };
 }
 
+/** Of a terminal's 80 columns, the name of a row keeps 16. */
+const FIGURES_WIDTH_MAX = 64;
+
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
     "Every row, the slowest in units of its floor first: time of one call, change with its 95 % interval, the change that would have been found with 80 % power, one-sided p-values",
     rows,
     CELLS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
-  return withShort(table, {
-    Row: "Row",
-    Base: "Base",
-    Head: "Head",
-    Change: "Change",
-    "95 % interval": "95 % interval",
-    Verdict: "Verdict",
-  });
+  const titles = ["Base", "Head", "Change", "95 % interval", "Verdict"];
+  const width = sum(
+    cellsOf(...titles),
+    ([title, cell]) =>
+      rows.reduce((most, row) => Math.max(most, marked(cell(row)).text.length), title.length) + 2,
+  );
+  // A second table would part the verdicts from the times. The facts below it have the intervals of changed rows.
+  const short = titles.filter((title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval");
+  return withShort(table, Object.fromEntries(["Row", ...short].map((title) => [title, title])));
 }
 
 export function isCounted(rows: readonly Measured[]): boolean {
