@@ -5,7 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import fs from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { writeCi } from "../../src/cli/new/ci.js";
@@ -145,6 +145,7 @@ function workspaceOf({ name, range, files }: Manager): Repository {
   });
   fs.rmSync(join(repository.folder, "node_modules"), { recursive: true });
   fs.symlinkSync(join(repository.folder, "docs"), join(repository.folder, "linked"));
+  fs.symlinkSync("index.md", join(repository.folder, "docs/start.md"));
   return repository;
 }
 
@@ -159,16 +160,15 @@ function shellOf({ name, program }: Manager, modules: string, { folder }: Reposi
     execute(["-ec", line], join(folder, place), { ...env, ...more });
 }
 
-/** Each file with its content, and each link with its target. */
-function contentOf(top: string): Record<string, string> {
-  const entries = fs.readdirSync(top, { recursive: true, withFileTypes: true }).flatMap((entry) => {
-    const path = join(entry.parentPath, entry.name);
-    const name = relative(top, path);
-    if (entry.isDirectory() || name.startsWith("packages/app/hearsay/")) return [];
+/** Each file with its content, and each link with its target, without the results of the job. */
+function contentOf(folder: string): string[] {
+  return fs.readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory())
+      return path.endsWith("packages/app/hearsay") ? [] : [path, ...contentOf(path)];
     const bytes = entry.isSymbolicLink() ? fs.readlinkSync(path) : fs.readFileSync(path);
-    return [[name, createHash("sha1").update(bytes).digest("hex")] as const];
+    return `${path} ${createHash("sha1").update(bytes).digest("hex")}`;
   });
-  return Object.fromEntries(entries);
 }
 
 test.for(MANAGERS)(

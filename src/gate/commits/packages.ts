@@ -70,14 +70,16 @@ export async function copyPackages(
 }
 
 /** A link among the commit's own files may name the checkout by its absolute path. */
-export function redirectLinks({ repository, root }: Folders): void {
-  for (const entry of fs.readdirSync(root, { recursive: true, withFileTypes: true })) {
-    if (!entry.isSymbolicLink()) continue;
-    const link = join(entry.parentPath, entry.name);
-    const place = below(root, linkedPath(link)) === null && below(repository, linkedPath(link));
-    if (typeof place !== "string") continue;
-    fs.rmSync(link);
-    linkTo(join(root, place), link);
+export function redirectLinks({ repository, root }: Folders, folder = root): void {
+  // The option `recursive` would follow the links.
+  for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) redirectLinks({ repository, root }, path);
+    if (!entry.isSymbolicLink() || below(realpathSync(root), linkedPath(path)) !== null) continue;
+    const place = below(repository, linkedPath(path));
+    if (place === null) continue;
+    fs.unlinkSync(path);
+    linkTo(join(root, place), path);
   }
 }
 
