@@ -2,6 +2,7 @@
  * The results of a task that has no digest. They may be anything, such as a huge graph or an endless iterator. So only
  * their first parts are read, and nothing is called or consumed.
  */
+import { randomInt } from "node:crypto";
 import { types } from "node:util";
 import { shortDigest } from "../count/blocks.js";
 import { SideFolder } from "../count/folder.js";
@@ -60,8 +61,6 @@ function shortText(text: string): string {
   return `${text.slice(0, TEXT_CHARS_MAX)}… (#${shortDigest(text).slice(0, 6)})`;
 }
 
-const realRandom = Math.random;
-
 /**
  * The child's side. Random inputs are the same in each process, but a result that is itself random must not repeat.
  * @returns the result of each call; null: the side does not have the task
@@ -73,7 +72,8 @@ export async function resultsOfCalls(
 ): Promise<Leaves[] | null> {
   const seeded = uniform(1);
   let isCalling = false;
-  Math.random = () => (isCalling ? realRandom() : seeded());
+  const unseeded = uniform(randomInt(2 ** 32));
+  Object.assign(Math, { random: () => (isCalling ? unseeded() : seeded()) });
   const task = await find();
   if (task === null) return null;
   const folder = new SideFolder(root);

@@ -319,7 +319,7 @@ async function providePackages(
       }
     });
   }
-  await copyPackages({ repository, root }, installed, signal);
+  await copyPackages({ repository, root }, { installed, isBuilt: build !== null, signal });
   return { installedFor: installs.flatMap(({ cause }) => cause ?? []), warnings };
 }
 

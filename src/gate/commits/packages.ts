@@ -1,5 +1,5 @@
 /**
- * Copies the user's installed packages into the folder of a commit. Links would let a build write into the checkout, and
+ * Copies the user's installed packages into the folder of a commit. Symbolic links would let a build write into the checkout, and
  * would lead an installed package to the checkout's version of a workspace package.
  */
 import fs, { existsSync, realpathSync } from "node:fs";
@@ -27,11 +27,17 @@ export interface Folders {
   readonly root: string;
 }
 
-/** @param installed the projects that have installed their own packages into `root` */
+export interface CopyPlan {
+  /** The projects that have installed their own packages into the commit's folder. */
+  readonly installed: readonly string[];
+  /** false: no build follows that could change a file. So hard links serve as copies, and are much faster. */
+  readonly isBuilt: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
 export async function copyPackages(
   { repository, root }: Folders,
-  installed: readonly string[],
-  signal?: AbortSignal,
+  { installed, ...plan }: CopyPlan,
 ): Promise<void> {
   // node_modules may be a link into another checkout.
   const packages = join(repository, PACKAGES);
@@ -62,7 +68,7 @@ export async function copyPackages(
         const place = below(to, moved);
         return place === null || place.split(sep).includes(PACKAGES) ? moved : join(root, place);
       };
-      await copyFolder(...sources[0]!, { targetOf, signal });
+      await copyFolder(...sources[0]!, { ...plan, targetOf });
     }
     for (const tool of hasOwn ? tools : []) linkTo(join(to, tool), join(root, tool));
   }
@@ -95,13 +101,12 @@ function linkedPath(link: string): string {
   return existsSync(link) ? realpathSync(link) : resolve(dirname(link), fs.readlinkSync(link));
 }
 
-interface Copying {
+interface Copying extends Omit<CopyPlan, "installed"> {
   /** Where the copy of a link to this path leads. */
   readonly targetOf: (path: string) => string;
-  readonly signal: AbortSignal | undefined;
 }
 
-/** What is there already stays: the commit contains it. Files share their blocks where the file system can do that. */
+/** What is there already stays: the commit contains it. */
 async function copyFolder(from: string, to: string, copying: Copying): Promise<void> {
   const isTop = from.endsWith(sep + PACKAGES);
   copying.signal?.throwIfAborted();
@@ -110,13 +115,22 @@ async function copyFolder(from: string, to: string, copying: Copying): Promise<v
     const [source, copy] = [join(from, entry.name), join(to, entry.name)];
     const isCache = isTop && entry.name.startsWith(".") && !INSTALLED.includes(entry.name);
     if (!isNew && isThere(copy)) continue;
-    if (entry.isFile()) fs.copyFileSync(source, copy, fs.constants.COPYFILE_FICLONE);
+    if (entry.isFile()) copyFile(source, copy, copying);
     else if (isCache) continue;
     else if (entry.isSymbolicLink()) linkTo(copying.targetOf(linkedPath(source)), copy);
     else if (entry.isDirectory()) await copyFolder(source, copy, copying);
     // The calls are synchronous, which is faster. Ctrl-C is noticed between packages.
     if (isTop) await nextTurn();
   }
+}
+
+function copyFile(source: string, copy: string, { isBuilt }: Copying): void {
+  try {
+    if (!isBuilt) return fs.linkSync(source, copy);
+  } catch {
+    // The temporary folder is on another file system.
+  }
+  fs.copyFileSync(source, copy, fs.constants.COPYFILE_FICLONE);
 }
 
 /** Yarn and pnpm install a copy of a `file:` folder. That copy has neither the commit's source nor its build. */

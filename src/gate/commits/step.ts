@@ -26,9 +26,9 @@ export function stepEnv({ repository, root }: Folders): NodeJS.ProcessEnv {
     if (/^PATH$/i.test(name))
       env[name] = [...new Set(paths.flatMap((path) => [moved(path), path]))].join(delimiter);
   }
-  // A file that is a hard link to the manager's store is also a file of the user's node_modules.
+  // A hard link to the manager's store is also a file of the user's node_modules. pnpm 11 ignores "clone-or-copy" here.
   const pnpm = {
-    package_import_method: "clone-or-copy",
+    package_import_method: "copy",
     enable_global_virtual_store: "false",
     verify_deps_before_run: "false",
     ...pnpmStore(repository),

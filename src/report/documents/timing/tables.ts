@@ -96,7 +96,10 @@ export function verdictTable(rows: readonly Measured[]): Table {
   const width = sum(
     cellsOf(...titles),
     ([title, cell]) =>
-      rows.reduce((most, row) => Math.max(most, marked(cell(row)).text.length), title.length) + 2,
+      rows.reduce(
+        (most, row, at) => Math.max(most, marked(cell(row, at)).text.length),
+        title.length,
+      ) + 2,
   );
   // A second table would part the verdicts from the times. The facts below it have the intervals of changed rows.
   const short = titles.filter((title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval");
