@@ -48,8 +48,10 @@ export function runGate(pair: Pair, folder: string, flags: readonly string[]): O
     .filter(({ kind, verdict: { state } }) => kind === "usage" && state === "advisory")
     .map(({ metric }) => metric);
   const flaws: readonly string[] = row.flaws?.map(({ kind }) => kind) ?? [];
+  // The short timing of --count may end before calls are seen to get slower.
+  const wanted = pair.flaws.filter((kind) => kind !== "slowing" || !flags.includes("--count"));
   const faults = [
-    ...pair.flaws.filter((kind) => !flaws.includes(kind)).map((kind) => `no warning "${kind}"`),
+    ...wanted.filter((kind) => !flaws.includes(kind)).map((kind) => `no warning "${kind}"`),
     ...flaws.filter((kind) => !pair.flaws.includes(kind)).map((kind) => `warning "${kind}"`),
     ...(row.status !== "measured" || WRONG[pair.time].includes(verdict) ? [verdict] : []),
     ...(status === (verdict === "regressed" ? 1 : 0) ? [] : [`exit ${status}`]),
