@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { VariantProcess } from "../../src/gate/processes/variant-process.js";
-import { listedBenches } from "../../src/gate/suites/list.js";
+import { listedBenches, type ListedBench } from "../../src/gate/suites/list.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { projectWith } from "./project.js";
 
@@ -115,4 +115,53 @@ it("refuses a file for another tool by name before it runs, and leaves it out be
     expect.stringContaining("nanobench"),
     expect.stringContaining("bench-node"),
   ]);
+});
+
+it("runs a setup of benchmark.js that reads this.count before each block", async () => {
+  const root = projectWith(["benchmark"], {
+    "a.bench.cjs": `const { Suite } = require("benchmark");
+      const state = { left: 0 };
+      new Suite().add("take", {
+        setup() { state.left = this.count; },
+        fn() { if (!(state.left-- > 0)) throw new Error("no input is left"); },
+      }).run();`,
+  });
+  const child = new VariantProcess();
+  try {
+    const source = { root, suite: "a.bench.cjs", bench: "a", variant: "take", smallest: false };
+    await child.ask({ ask: "prepare", source });
+    const { block } = await child.ask({ ask: "block", calls: 100, collects: false });
+    expect(block!.ns).toBeGreaterThan(0);
+  } finally {
+    await child.close();
+  }
+});
+
+it("names an earlier task that delays each round of the later ones", async () => {
+  const cwd = projectWith(["tinybench"], {
+    "a.bench.js": `import { Bench } from "tinybench";
+      const wait = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100);
+      await new Bench().add("huge", wait).run();
+      await new Bench().add("late", () => 1).run();`,
+  });
+  const [{ notes }] = (await listedBenches(cwd, ["a.bench.js"])) as [ListedBench];
+  expect(notes).toEqual([expect.stringContaining('the slow task "huge" runs again')]);
+});
+
+it("names the second process as the cause of a port in use", async () => {
+  const cwd = projectWith(["tinybench"], {
+    // The first process to find no file chooses the port, and all others take the same.
+    "a.bench.js": `import { Bench } from "tinybench";
+      import fs from "node:fs";
+      import { createServer } from "node:net";
+      const port = fs.existsSync("port") ? Number(fs.readFileSync("port")) : 0;
+      const server = createServer();
+      await new Promise((done) => server.listen(port, "127.0.0.1", done));
+      if (port === 0) fs.writeFileSync("port", String(server.address().port));
+      await new Bench().add("one", () => 1).run();
+      server.close();`,
+  });
+  const { code, stdout } = await hearsayHere(["bench", ".", "--quick", "--no-report"], cwd);
+  expect(stdout.replaceAll("\n", " ")).toMatch(/EADDRINUSE.*a second process of this file.*port 0/);
+  expect(code).toBe(4);
 });

@@ -24,7 +24,7 @@ export function wantedBy(words: readonly string[], { only, nodeFlag }: BenchFlag
   const found = words.map(filesOf);
   const [filter = "kernels"] = words;
   // A folder without benches may have the name of a kernel.
-  const isPath = /^[./]|\/$/.test(filter);
+  const isPath = isFolder(filter) && /[./]/.test(filter);
   if (words.length <= 1 && !found[0]?.length && !isPath) {
     if (only === undefined && nodeFlag === undefined) return { filter };
     const flag = only === undefined ? "--node-flag" : "--only";
@@ -41,8 +41,12 @@ export function wantedBy(words: readonly string[], { only, nodeFlag }: BenchFlag
   return { files, name };
 }
 
+function isFolder(word: string): boolean {
+  return statSync(word, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
 function filesOf(word: string): string[] {
-  if (statSync(word, { throwIfNoEntry: false })?.isDirectory() !== true) {
+  if (!isFolder(word)) {
     return /\.[cm]?[jt]sx?$/.test(word) ? [word] : [];
   }
   // As in vitest 3, built copies of the benches are left out.

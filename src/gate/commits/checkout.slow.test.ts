@@ -29,6 +29,8 @@ it("builds commits in parallel, while others are removed", async () => {
     `hearsay-tree-999999999-${String(process.pid).padStart(6, "0").slice(-6)}`,
   );
   git("worktree", "add", "--detach", join(killed, "tree"));
+  const cluster = killed.replace("-tree-", "-cluster-");
+  mkdirSync(cluster);
   // git fails on a worktree that another git is adding. Without a queue, this test failed in one of
   // three runs.
   const roots = await Promise.all(
@@ -41,7 +43,7 @@ it("builds commits in parallel, while others are removed", async () => {
     }),
   );
   expect(new Set(roots).size).toBe(12);
-  expect([killed, ...roots].filter((root) => existsSync(root))).toEqual([]);
+  expect([killed, cluster, ...roots].filter((root) => existsSync(root))).toEqual([]);
   expect(git("worktree", "list").split("\n")).toHaveLength(1);
   const [first, second] = commits;
   expect(await isAncestor(repository, first, second)).toBe(true);

@@ -9,6 +9,7 @@ import { basename, dirname, join, posix, resolve as resolvePath, sep } from "nod
 import { InputError } from "../../shared/errors.js";
 import { isRunning } from "../../records/whole-file.js";
 import { WORKING_TREE } from "../../records/timing/record.js";
+import { sweepClusterFolders } from "../exact/clusters.js";
 import { forgetModules } from "../processes/variant-process.js";
 import { BENCH_FILE, suiteFiles } from "../suites/list.js";
 import { isWasmInputs } from "../suites/plan.js";
@@ -172,6 +173,7 @@ const FOLDERS = "hearsay-tree-";
 
 /** Removes folders that killed processes left behind. */
 async function sweepKilled(repository: string): Promise<void> {
+  await sweepClusterFolders();
   const { stdout } = await inTurn(() => git(repository, ["worktree", "list", "--porcelain"]));
   for (const [, folder = "", pid] of stdout.matchAll(TREE)) {
     if (!isRunning(Number(pid))) await removeTree(repository, folder);

@@ -93,7 +93,6 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
     (side) => !existsSync(join(roots[side], plan.file)),
   );
   if (lacking === "head") return [rowWithout(plan, "missing-head", "only the base has it")];
-  await sweepKilled();
   const out = await mkdtemp(join(tmpdir(), `hearsay-cluster-${process.pid}-`));
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
   let rows = [undecidedRow(plan)];
@@ -108,7 +107,7 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
 }
 
 /** Removes the folders of processes that were killed. */
-async function sweepKilled(): Promise<void> {
+export async function sweepClusterFolders(): Promise<void> {
   for (const name of await readdir(tmpdir())) {
     const pid = /^hearsay-cluster-(\d+)-[A-Za-z0-9]{6}$/.exec(name)?.[1];
     if (pid === undefined || isRunning(Number(pid))) continue;
