@@ -78,7 +78,7 @@ scenarios:
     preset: cassandra
     stop: { maxRounds: 110 }
     environment:
-      outages: [{ from: "30 s", until: "36 s", every: "20 s", share: 0.05, effect: paused }]
+      outages: [{ from: "30 s", until: "36 s", every: "20 s", share: 0.05, effect: pause }]
 
   - name: slow-3
     title: 5 % stop for 6 s every 20 s, threshold 3
@@ -90,7 +90,7 @@ scenarios:
     preset: cassandra
     stop: { maxRounds: 110 }
     environment:
-      outages: [{ from: "30 s", until: "36 s", every: "20 s", share: 0.05, effect: paused }]
+      outages: [{ from: "30 s", until: "36 s", every: "20 s", share: 0.05, effect: pause }]
 
   - name: partition
     title: The second data centre is cut off for 40 s, threshold 8

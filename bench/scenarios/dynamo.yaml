@@ -147,4 +147,4 @@ scenarios:
     trials: 3
     stop: { maxRounds: 120 }
     environment:
-      outages: [{ from: "20 s", until: "25 s", every: "20 s", share: 0.1, effect: paused }]
+      outages: [{ from: "20 s", until: "25 s", every: "20 s", share: 0.1, effect: pause }]

@@ -19,7 +19,7 @@ scenarios:
     environment: &crash
       outages:
         - { from: "20 s", first: 0 }
-        - { from: "2 s", until: "3 s", every: "5 s", share: 0.04, effect: paused }
+        - { from: "2 s", until: "3 s", every: "5 s", share: 0.04, effect: pause }
 
   - name: phi-8
     title: Phi, threshold 8

@@ -309,7 +309,7 @@ scenarios:
     stop: { maxRounds: 72 }
     parameters: { changes: 64, changeInterval: 400 }
     environment:
-      { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: paused }] }
+      { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: pause }] }
 
   - name: gossip-slow
     title: Gossip, a tenth of the nodes stops for 5 s
@@ -321,7 +321,7 @@ scenarios:
     stop: { maxRounds: 360 }
     parameters: { changes: 64, changeInterval: 400 }
     environment:
-      { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: paused }] }
+      { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: pause }] }
 
   - name: consul-slow
     title: Consul's agents and servers, a tenth of the nodes stops for 5 s
@@ -333,4 +333,4 @@ scenarios:
     stop: { maxRounds: 72 }
     parameters: { changes: 64, changeInterval: 400 }
     environment:
-      { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: paused }] }
+      { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: pause }] }

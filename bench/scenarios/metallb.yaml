@@ -42,7 +42,7 @@ scenarios:
     trials: 10
     stop: { maxRounds: 90 }
     parameters: { subjects: 32, addresses: 32 }
-    environment: { outages: [{ from: "20 s", until: "40 s", share: 0.1, effect: paused }] }
+    environment: { outages: [{ from: "20 s", until: "40 s", share: 0.1, effect: pause }] }
 
   - name: loss
     title: 5 % of the datagrams are lost

@@ -65,7 +65,7 @@ scenarios:
     preset: redis-cluster
     stop: { maxRounds: 150 }
     environment:
-      outages: [{ from: "30 s", until: "50 s", every: "60 s", share: 0.05, effect: paused }]
+      outages: [{ from: "30 s", until: "50 s", every: "60 s", share: 0.05, effect: pause }]
 
   - name: timeout-5
     against: crash-one

@@ -131,7 +131,7 @@ scenarios:
     stop: { maxRounds: 100 }
     parameters: { fanout: 3, writeRounds: 1000, writesPerRound: 0.1 }
     environment:
-      { outages: [{ from: "40 s", until: "46 s", every: "20 s", share: 0.1, effect: paused }] }
+      { outages: [{ from: "40 s", until: "46 s", every: "20 s", share: 0.1, effect: pause }] }
 
   - name: tombstones
     title: Keys are deleted, tombstones outlive a partition of 30 rounds

@@ -97,7 +97,7 @@ scenarios:
     nodes: 1000
     trials: 10
     backend: wasm
-    environment: { outages: [{ from: "0 s", until: "5 s", share: 0.1, effect: paused }] }
+    environment: { outages: [{ from: "0 s", until: "5 s", share: 0.1, effect: pause }] }
   - name: serf-rolling
     title: LAN, events every 2 s while all restart in 20 batches, each down for 2 s
     protocol: serf-event

@@ -120,7 +120,7 @@ scenarios:
     clock: *clock
     stop: *minute
     environment: &slow
-      outages: [{ from: "10 s", until: "21 s", share: 0.1, effect: paused }]
+      outages: [{ from: "10 s", until: "21 s", share: 0.1, effect: pause }]
   - name: lifeguard-slow
     against: basic-slow
     title: Lifeguard, a tenth of the nodes stop for 11 s

@@ -58,7 +58,7 @@ export function faultTexts(run: MeasuredRun): Record<string, MeasureText> {
     spans.map(({ from, until }, index) => {
       const { afterFault } = conditionNames(name);
       const fault =
-        until === null
+        until === null || text(until) === text(from)
           ? `the fault at ${text(from)}`
           : `the fault from ${text(from)} to ${text(until)}`;
       const words = `after ${fault} until ${meaning}`;
