@@ -107,15 +107,16 @@ describe("a replay", () => {
     ]);
     const second = await run(`replay ./a.node.ts ${CASE} --trace --keep --no-report`);
     expect(second.stdout).toContain(`ms  node 1 gets from 0: ${JSON.stringify(json)}\n`);
+    expect(second.stdout).toContain("2,000 ms  fault: node 1 crashes. It restarts at 3 s\n");
     expect(second.stdout).toContain("has this case already");
     const hunted = await run("hunt ./a.node.ts --fail-fast --no-report");
     expect(hunted.stdout).toContain("has 1 failure in 1 kept case");
   });
 
-  it("has the content of a message that is lost as it leaves", async () => {
+  it("through check has the content of a message that is lost as it leaves", async () => {
     const { run } = project(nodeWith(ONCE));
     const { stdout } = await run(
-      "replay ./a.node.ts --nodes 2 --partition 0@1s..2s --trace --no-report",
+      "check ./a.node.ts --replay --nodes 2 --crash 1@2s..3s --partition 0@1s..2s --trace --no-report",
     );
     expect(stdout).toContain('node 0 sends to 1 (lost): {"type":"hello","from":0,"starts":1}');
   });

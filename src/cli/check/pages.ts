@@ -98,8 +98,9 @@ function withFailure(recording: Recording, failure: Failure): Recording | undefi
   if (broken !== undefined) return undefined;
   if (kind === "throws")
     return events.some((event) => "cause" in event && event.node === node) ? recording : undefined;
-  if (kind !== "slow" && kind !== "stuck") return recording;
-  const late = { at, broken: `${JSON.stringify(law)} is due, but false` };
+  if (kind !== "slow" && kind !== "stuck" && kind !== "unstable") return recording;
+  const how = kind === "unstable" ? "is lost again" : "is due, but false";
+  const late = { at, broken: `${JSON.stringify(law)} ${how}` };
   const before = events.filter((event) => event.at <= at);
   return { heading: { ...heading, until: at }, events: [...before, late] };
 }

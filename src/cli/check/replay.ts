@@ -1,8 +1,9 @@
 /** `hearsay replay`: from flags to one case, and from its trial to the log, the verdict and the pages. */
 import { keepFailures, readKept } from "../../records/hunt/kept.js";
-import type { HuntResult } from "../../records/hunt/record.js";
+import type { Case, HuntResult } from "../../records/hunt/record.js";
 import { RECORDED_NODES_MAX } from "../../records/microscope/record.js";
 import { traceOf } from "../../report/documents/microscope/trace.js";
+import { faultText } from "../../report/documents/hunt/words.js";
 import { traceLines } from "../../report/documents/microscope/terminal.js";
 import { printable } from "../../report/escape.js";
 import { InputError } from "../../shared/errors.js";
@@ -45,7 +46,7 @@ export async function runReplay(
     }),
   );
   const result = withKept(name, flags, withMix(replayed.result, mix));
-  const output = linesOf(replayed, nodes, flags, context).map((line) => `${printable(line)}\n`);
+  const output = linesOf(replayed, one, flags, context).map((line) => `${printable(line)}\n`);
   if (flags.json === true) for (const line of output) context.stderr.write(line);
   return {
     ...(await huntPages(result, protocol.id, flags, context, replayed.recording)),
@@ -88,7 +89,7 @@ function withKept(name: string, { keep }: CheckFlags, result: HuntResult): HuntR
 /** The lines of --trace, which has the log among them, or of --log. */
 function linesOf(
   { log, recording, result }: Replay,
-  nodes: number,
+  { nodes, faults, unit }: Case,
   flags: CheckFlags,
   { note }: Context,
 ): string[] {
@@ -99,7 +100,11 @@ function linesOf(
   }
   if (flags.trace === true && recording !== undefined) {
     if (recording.heading.from !== undefined) note("The trace has only the last events.");
-    return traceLines(traceOf(recording));
+    const planned = faults.map((fault) => ({
+      at: fault.from,
+      text: `fault: ${faultText(fault, unit).replaceAll("\u00a0", " ")}`,
+    }));
+    return traceLines(traceOf(recording), planned);
   }
   if (log.length === 0) note("The nodes printed nothing. --trace shows their messages and views.");
   return log.map((line) => withNodeNames(line, nodes));

@@ -55,7 +55,7 @@ export async function replay(
 }
 
 class ReplayPool extends WorkerPool {
-  /** Of the case's own trial, which is the first one on the usual backend. */
+  /** Of the case's own trial, which is the first one. */
   seen: Omit<Replay, "result"> | undefined;
   readonly #records: boolean;
 
@@ -65,7 +65,8 @@ class ReplayPool extends WorkerPool {
   }
 
   protected override async send(job: SentJob): Promise<TrialOutcome> {
-    if (this.seen !== undefined || job.backend === "ts")
+    // Steps run on the TypeScript backend only to check their indexes.
+    if (this.seen !== undefined || (job.backend === "ts" && job.program === undefined))
       return super.send({ ...job, program: job.program && withoutBreakpoints(job.program) });
     const own = { ...job, records: this.#records };
     const outcome = isDebugged()

@@ -4,6 +4,7 @@ import { capitalised } from "../../../shared/capital.js";
 import type { FaultKind } from "../../../shared/fault-kinds.js";
 import { formatCount } from "../../../shared/units.js";
 import { sum } from "../../../shared/statistics/sum.js";
+import { commandText } from "../../command-text.js";
 import { table, text, type PageContent, type Section } from "../../content.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
@@ -108,6 +109,14 @@ function triedSection(result: HuntResult): Section {
       ? []
       : [`${headline(result)}.`, ...doubtLines(result), ...keptLines(result)]
     ).map((line) => text(line)),
+    ...result.doubts.flatMap((doubt) =>
+      doubt.kind === "lost again"
+        ? [
+            text(`This command repeats the case that loses ${JSON.stringify(doubt.law)}:`, "note"),
+            text(commandText(doubt.repeat), "command"),
+          ]
+        : [],
+    ),
     text(triedLines(result)[0]!),
     ...table(
       tableOf("Laws", rows, [

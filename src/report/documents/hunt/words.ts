@@ -67,7 +67,7 @@ const groupText = ({ first, count }: Pick<Fault, "first" | "count">): string =>
     ? `node ${first}`
     : `nodes ${first} ${count === 2 ? "and" : "to"} ${first + count - 1}`;
 
-function faultText(
+export function faultText(
   { kind, first, count, until, amount = 0, direction, others }: Fault,
   unit: TimeUnit,
 ): string {

@@ -150,7 +150,8 @@ function wordsOf(step: SeenEvent): [look: string, name: string, rest?: string] {
       "bad",
       step.apart.length === 0 ? "the partition heals" : `cut off: ${step.apart.join(", ")}`,
     ];
-  if ("is" in step) return ["bad", step.cause === undefined ? step.is : "dies"];
+  if ("is" in step)
+    return [step.is === "up" ? "change" : "bad", step.cause === undefined ? step.is : "dies"];
   return ["bad", "the law is broken"];
 }
 

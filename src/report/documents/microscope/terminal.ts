@@ -4,7 +4,11 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import type { Trace } from "./trace.js";
 import { contentText, knownText, stepText, timeText } from "./words.js";
 
-export function traceLines(trace: Trace): string[] {
+/** @param faults a sentence for each, because a recording does not show all kinds */
+export function traceLines(
+  trace: Trace,
+  faults: readonly { at: number; text: string }[],
+): string[] {
   const { unit, nodes, until } = trace.heading;
   const says = (message: SeenMessage): string => {
     const content = withNodeNames(contentText(message), nodes);
@@ -27,6 +31,7 @@ export function traceLines(trace: Trace): string[] {
     };
   });
   return [
+    ...faults.filter(({ at }) => at <= until).map((fault) => ({ ...fault, order: -1 })),
     ...arrivals,
     ...trace.steps.map((step) => ({ at: step.at, order: 1, text: textOf(step) })),
   ]
