@@ -1,5 +1,5 @@
 /** Parses the command in a URL with the flags, parsers and messages of `hearsay run`. */
-import { addScenarioFlags, flagLayer, type ScenarioFlags } from "../cli/run/options.js";
+import { addListedFlags, flagLayer, type ScenarioFlags } from "../cli/run/options.js";
 import { findProtocol } from "../protocols/registry.js";
 import { PART, valuesOf, type Command } from "../report/playground/address.js";
 import { checkChoice, nearestName, shown } from "../shared/check.js";
@@ -20,7 +20,7 @@ export function scenarioFlags(): ReadonlyMap<string, Parser | undefined> {
       return collector;
     },
   };
-  addScenarioFlags(collector as unknown as Parameters<typeof addScenarioFlags>[0]);
+  addListedFlags(collector as unknown as Parameters<typeof addListedFlags>[0]);
   return flags;
 }
 

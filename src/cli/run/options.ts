@@ -3,7 +3,7 @@
  * and become the top layer of a scenario. Several values, 1..8 or 0,0.05,0.2, make a list.
  */
 import { existsSync } from "node:fs";
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import { checkChoice, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
@@ -77,6 +77,22 @@ const SPECIAL: Readonly<Record<string, (text: string) => NetworkSettings>> = {
 };
 
 export function addScenarioFlags(command: Command): Command {
+  addListedFlags(command);
+  // The spelling of a fault in the results of hunts works too, unless it is another flag.
+  for (const name of FAULT_NAMES) {
+    const { flag, kind } = FAULTS[name];
+    if (!kind || command.options.some(({ long }) => long === `--${kind}`)) continue;
+    const alias = command
+      .createOption(`--${kind} <${flag.value}>`)
+      .argParser(appendFlag)
+      .hideHelp();
+    command.addOption(Object.assign(alias, { attributeName: () => name }));
+  }
+  return command;
+}
+
+/** The flags that the help shows. The playground reads them without commander, so this calls only `option`. */
+export function addListedFlags(command: Command): Command {
   for (const [field, setting] of Object.entries(FIELDS)) {
     const { flag, sentence } = setting;
     // A flag without <...> is part of another one's text.
@@ -86,12 +102,8 @@ export function addScenarioFlags(command: Command): Command {
   }
   command.option("--set <name=value>", "set a parameter of the protocol; repeatable", assignment);
   for (const name of FAULT_NAMES) {
-    const { flag, kind } = FAULTS[name];
+    const { flag } = FAULTS[name];
     command.option(`--${name} <${flag.value}>`, flag.help, appendFlag);
-    // The spelling in the results of hunts works too, unless it is another flag.
-    if (!kind || command.options.some(({ long }) => long === `--${kind}`)) continue;
-    const alias = new Option(`--${kind} <${flag.value}>`).argParser(appendFlag).hideHelp();
-    command.addOption(Object.assign(alias, { attributeName: () => name }));
   }
   return command
     .option("--goal <text>", '"allKnow <= 20 s"; repeatable, exit 1 if missed', appendFlag)
