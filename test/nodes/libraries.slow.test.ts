@@ -3,7 +3,8 @@ import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "../cli/hearsay.js";
-import { EXAMPLES, installExamples, recordOf, valuesOf } from "./project.js";
+import { installLocked } from "../install.js";
+import { EXAMPLES, recordOf, valuesOf } from "./project.js";
 
 const FOLDER = join(import.meta.dirname, "libraries");
 const FILES = readdirSync(FOLDER).filter((name) => name.endsWith(".node.mjs"));
