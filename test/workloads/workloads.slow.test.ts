@@ -92,6 +92,15 @@ describe("run", () => {
     expect(first(paused, "answerMsMax")).toBe(5000);
   });
 
+  it("does not pass a sweep without a verdict", async () => {
+    const line = `run ${small("refuses", "echo")} --rate 5,6 --trials 1 --no-report`;
+    const { code, stderr } = await hearsay(line);
+    expect([code, stderr]).toEqual([
+      3,
+      expect.stringContaining("no verdict for 2 of the settings"),
+    ]);
+  });
+
   it("sweeps the load, and judges goals", async () => {
     const line = `run ${small("echo", "echo")} --rate 5,50 --time-limit 2 --trials 2 --no-report`;
     expect((await hearsay(`${line} --goal "operations >= 5"`)).code).toBe(0);
@@ -183,6 +192,12 @@ describe("hunt", () => {
   )("passes %s", { timeout: 900_000 }, async (line, cases) => {
     const { verdict, failures, doubts } = await hunt(`${line} --cases ${cases}`);
     expect({ verdict, failures, doubts }).toEqual({ verdict: "passed", failures: [], doubts: [] });
+  });
+
+  it("passes a small case, although no request of some type succeeds in it", async () => {
+    const line = "replay raft.mjs --workload lin-kv --nodes 3 --rate 1 --time-limit 4 --no-report";
+    expect((await hearsay(line.replace("replay", "run"))).code).toBe(3);
+    expect((await hearsay(line)).code).toBe(0);
   });
 
   it("does not pass nodes that refuse all requests", async () => {

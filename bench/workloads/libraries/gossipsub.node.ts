@@ -19,6 +19,8 @@ export default defineNode({
       connectionEncrypters: [plaintext()],
       streamMuxers: [yamux()],
       connectionManager: { maxIncomingPendingConnections: 100 },
+      // Otherwise a ping that waits for a partition closes its connection, and nobody dials again.
+      connectionMonitor: { abortConnectionOnPingFailure: false },
       services: {
         identify: identify(),
         pubsub: gossipsub({ globalSignaturePolicy: "StrictNoSign", floodPublish: false }),

@@ -72,7 +72,7 @@ export interface Outcome {
   /** The kinds of faults that did nothing to the nodes. */
   readonly idle?: ReturnType<typeof idleSpans>;
   /** Only with a workload. */
-  readonly clients?: Pick<ClientsOutput, "undecided">;
+  readonly clients?: Pick<ClientsOutput, "undecided" | "successes">;
 }
 
 /** A law that is late gets this many times its time, to tell slow from stuck. A model may refuse the longest trial. */
@@ -218,7 +218,12 @@ class CaseTrials {
       })),
       untested: untestedIn(scenario, trial),
       idle: idleSpans(scenario, trial),
-      ...(trial.output?.clients && { clients: { undecided: trial.output.clients.undecided } }),
+      ...(trial.output?.clients && {
+        clients: {
+          undecided: trial.output.clients.undecided,
+          successes: trial.output.clients.successes,
+        },
+      }),
     };
     const difference = other && (await this.#difference(scenario, trial, other));
     if (difference !== undefined) return [trial, [plainFinding("differs", difference)]];

@@ -43,6 +43,7 @@ export class Tally {
   readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
   /** One case that wrote to `disk` is enough for its note. */
   #usesDisk = false;
+  #successes = 0;
   #cases = 0;
   #simulated = 0;
   #messages = 0;
@@ -67,6 +68,7 @@ export class Tally {
     if (untested !== undefined)
       this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
     this.#usesDisk ||= untested?.includes("disk") === true;
+    this.#successes += outcome.clients?.successes ?? 0;
     if (outcome.clients && outcome.findings.length === 0)
       this.#unjudged.push(outcome.clients.undecided);
     for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
@@ -128,8 +130,8 @@ export class Tally {
       doubts.push({ kind: "refused", cases, reason });
     if (this.#sizes.size === 0 || (isSearch && this.#cases === 0))
       return [{ kind: "no case" }, ...doubts];
-    // Faults may let all requests of a type fail in some cases, but not in all.
-    const isAllIdle = !this.#unjudged.includes(undefined);
+    // Faults may let all requests of a type fail in some cases, but not in all. A shrunk case may have too few requests for that.
+    const isAllIdle = isSearch ? !this.#unjudged.includes(undefined) : this.#successes === 0;
     const open = this.#unjudged.filter((each) => each !== undefined && (isAllIdle || !each.isIdle));
     if (open.length > 0)
       doubts.push({ kind: "unjudged", cases: open.length, reason: open[0]!.reason });

@@ -39,7 +39,15 @@ function finished(
     lastInformedTick: 0,
     informings: 9,
     spread: { ticks: [], informed: [], live: [] },
-    series: { ...curve, ...away, ...counts, ...zones, redundant: [0, 1, 4], inFlight: none, ...series },
+    series: {
+      ...curve,
+      ...away,
+      ...counts,
+      ...zones,
+      redundant: [0, 1, 4],
+      inFlight: none,
+      ...series,
+    },
     ...more,
   };
 }

@@ -14,7 +14,8 @@ const DEFINITE = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 const TYPES = {
   any: ["a value", (value: unknown) => value !== undefined],
   integer: ["an integer", Number.isInteger],
-  array: ["an array", Array.isArray],
+  // Go writes an empty slice as null, and Maelstrom accepts that.
+  array: ["an array", (value: unknown) => value === null || Array.isArray(value)],
 } as const;
 
 /** @returns what is wrong with a reply to a request of this type */
@@ -31,6 +32,13 @@ export function mistakeIn(
     if (!fits(reply[name])) return `${type}_ok needs ${words} as "${name}"`;
   }
   return undefined;
+}
+
+/** The reply as checkers get it: where an array is due, null is an empty one. */
+export function withArrays(reply: Body, fields: Workload["replies"][string]): Body {
+  const empty = Object.keys(fields).filter((name) => fields[name] === "array" && !reply[name]);
+  if (empty.length === 0 || reply["type"] === "error") return reply;
+  return { ...reply, ...Object.fromEntries(empty.map((name) => [name, []])) };
 }
 
 export function outcomeOf(reply: Body): Operation["outcome"] {

@@ -35,7 +35,8 @@ const PROGRAMS = {
       for (const peer of peers) send(peer, { type: "gossip", message });
     },
     gossip: ({ message }) => void values.add(message),
-    read: () => ({ messages: [...values] }),
+    // Go writes an empty slice as null.
+    read: () => ({ messages: values.size === 0 ? null : [...values] }),
   },
   // Right, unless the node restarts.
   counted: { generate: () => ({ id: [self, count++] }) },

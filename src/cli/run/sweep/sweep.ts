@@ -70,7 +70,14 @@ export async function runSweep(
   const result = sweepResult(record, `${stem}.json`, context);
   if (record.status === "complete" && result.written !== undefined) journal.remove();
   const goals = record.runs.flatMap(({ goals = [] }) => goals);
-  const isUnjudged = record.runs.some(({ summary }) => summary["withoutVerdict"]?.max === 1);
+  const unjudged = record.runs.filter(({ summary }) => summary["withoutVerdict"]?.max === 1);
+  const isUnjudged = unjudged.length > 0;
+  if (isUnjudged) {
+    const first = unjudged[0]!.values.join(", ");
+    context.stderr.write(
+      `the workload has no verdict for ${unjudged.length} of the settings; run ${first} alone to see why\n`,
+    );
+  }
   const exit = goalExit(goals, flags.strict === true) || (isUnjudged ? EXIT.undecided : EXIT.fine);
   return { ...result, exit: result.exit ?? stopped ?? exit };
 }

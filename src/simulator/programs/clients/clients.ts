@@ -10,7 +10,7 @@ import { NEVER, type EnvironmentPlan } from "../../engine/environment/environmen
 import { workloadOf } from "../../workloads/all.js";
 import { isObject } from "../../workloads/json.js";
 import { mistakeIn, operationText, outcomeOf, secondsText } from "../../workloads/replies.js";
-import { shortened, type Body } from "../../workloads/replies.js";
+import { shortened, withArrays, type Body } from "../../workloads/replies.js";
 import { FOLLOWS_PROTOCOL, judge, measure, type Measured } from "../../workloads/verdict.js";
 import type { Operation, Workload, WorkloadRequest } from "../../workloads/workload.js";
 import { CELLS, SETUP_MS, type Load } from "./protocol.js";
@@ -31,6 +31,8 @@ const MS_PER_S = 1000;
 export interface ClientsOutput extends Measured {
   /** The name of the workload. */
   readonly workload: string;
+  /** The operations that succeeded. */
+  readonly successes: number;
   /** Measures that are only lower bounds. */
   readonly unsure?: { measures: string[]; why: string };
   /** Why the trial is no pass, although no law is broken. */
@@ -69,7 +71,7 @@ export class Clients implements Desk {
   #successes = 0;
   #hasAskedFinally = false;
   #mistake: BrokenLaw | undefined;
-  #output: Omit<ClientsOutput, "workload"> | undefined;
+  #output: Omit<ClientsOutput, "workload" | "successes"> | undefined;
 
   constructor(host: ClientHost, load: Load) {
     const { seed, plan } = host.stage;
@@ -107,6 +109,7 @@ export class Clients implements Desk {
     const reason = "the trial ended before its history was checked; raise --max-rounds";
     return {
       workload: this.#host.stage.program.declared!.workload!.name,
+      successes: this.#successes,
       ...(this.#output ?? { metrics: {}, curves: {}, undecided: { reason } }),
     };
   }
@@ -127,7 +130,7 @@ export class Clients implements Desk {
     const { type } = open.request;
     const wrong = mistakeIn(body, type, this.#workload.replies[type]);
     if (wrong !== undefined) return this.mistake(node, `replies wrongly: ${wrong}`, line);
-    open.reply = body;
+    open.reply = withArrays(body, this.#workload.replies[type]!);
     this.#close(open, outcomeOf(body));
   }
 
@@ -252,6 +255,8 @@ export class Clients implements Desk {
   #judge(): void {
     const [workload, history, { scripts }] = [this.#workload, this.#history, this.#host];
     this.#checkAlive();
+    if (this.#servers.isEmpty && this.#calm.tick === 0)
+      return this.mistake(0, "has not called serve() of its context");
     const found = scripts.look(() => judge(workload, history, this.#calm.isForGood));
     if (found !== undefined && !found.isUndecided) {
       const proof = found.proof.map(operationText);

@@ -76,6 +76,11 @@ export class Servers {
     host.scripts.onServe = (given) => this.#serve(given);
   }
 
+  /** true when no node has ever served. */
+  get isEmpty(): boolean {
+    return this.#servers.length === 0;
+  }
+
   /** @returns false when the node is down or not ready, so that the request is not sent */
   send(node: number, src: string, body: Body): boolean {
     const server = this.#servers[node];

@@ -35,7 +35,8 @@ func main() {
 	}
 	var lock sync.Mutex
 	var start body
-	values, known := []int{}, map[int]bool{}
+	var values []int // Until the first value, this is null in JSON.
+	known := map[int]bool{}
 	send := func(dest string, b body) { json.NewEncoder(os.Stdout).Encode(message{start.Self, dest, b}) }
 	go func() {
 		for range time.Tick(500 * time.Millisecond) {

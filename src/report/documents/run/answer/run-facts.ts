@@ -174,7 +174,10 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
   const all = tileNames([run, base], names);
   // That both runs reach every node is not worth a tile beside two others.
   const isNews = (name: string): boolean =>
-    name !== "residue" || name === all[0] || all.length < 3 || [run, base].some((each) => meanOf(each, name) !== 0);
+    name !== "residue" ||
+    name === all[0] ||
+    all.length < 3 ||
+    [run, base].some((each) => meanOf(each, name) !== 0);
   return all.filter(isNews).map((name) => {
     const fact = { ...factOf(run, name), of: run.label };
     if (valueOf(base, name) === undefined || !isSameMeasure(base, run, name)) return fact;

@@ -26,12 +26,12 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
     return open.length === 0 ? [] : note;
   });
   const names = new Set(runs.map(({ trials }) => trials[0]!.verdict!.workload));
-  const under = `under ${listInWords([...names])}`;
+  const under = `under ${listInWords([...names].map((name) => (name === "own" ? "your workload" : name)))}`;
   const total = runs.length + invalid.length;
   const some = (count: number, word: string): string =>
     total === 1
       ? `${word[0]!.toUpperCase()}${word.slice(1)} ${under}.`
-      : `${count === total ? "All" : `${count} of`} ${total} ${count === 1 ? "is" : "are"} ${word} ${under}.`;
+      : `${count < total ? `${count} of ${total}` : total === 2 ? "Both" : `All ${total}`} ${count === 1 ? "is" : "are"} ${word} ${under}.`;
   const notes = [
     ...invalid.map(({ name, message }) => `${quoted(name)}: ${message}.`),
     ...undecided,
@@ -48,7 +48,8 @@ export function workloadChart(
   runs: readonly Run[],
   curves: ReadonlyMap<string, readonly CourseChart[]>,
 ): ChartWithTable | undefined {
-  if (!runs.every(hasWorkload) || runs.some(({ goals = [] }) => goals.length > 0)) return undefined;
+  if (runs.length === 0 || !runs.every(hasWorkload)) return undefined;
+  if (runs.some(({ goals = [] }) => goals.length > 0)) return undefined;
   const [traffic, median, longest, ...others] = answerNames(runs[0]!);
   if (traffic !== "messagesPerOperation" || longest === undefined) return undefined;
   if (runs.length > 1)
