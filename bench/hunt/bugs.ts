@@ -134,3 +134,27 @@ export const LIBRARY_BUGS: readonly Bug[] = [
     schedule: "--nodes 3 --partition 0@5s..9s",
   },
 ];
+
+/** A bug that a library has fixed. `--set fixed=1` selects the version with the fix. */
+export interface FixedBug {
+  /** Its node is docs/library-bugs/NAME.node.ts. */
+  readonly name: string;
+  /** Matches the law of the failure, or the error of which a node dies. Any other failure is not this bug. */
+  readonly symptom: RegExp;
+}
+
+export const FIXED_FOLDER = "docs/library-bugs";
+
+/** The faults and verdicts of the hunt were built with the first five in mind. The others were chosen afterwards. */
+export const FIXED_BUGS: readonly FixedBug[] = [
+  { name: "aedes", symptom: /every publish completes/ },
+  { name: "mqtt-keepalive", symptom: /all are connected/ },
+  { name: "sharedb", symptom: /all have the same count/ },
+  { name: "socket-io", symptom: /every request is answered/ },
+  { name: "write-file-atomic", symptom: /SyntaxError.*JSON/ },
+  { name: "eventsource", symptom: /no event arrives twice/ },
+  { name: "graphql-ws", symptom: /every subscriber hears/ },
+  { name: "mqtt-subscribe", symptom: /every subscription works/ },
+  { name: "ndjson", symptom: /records arrive unchanged/ },
+  { name: "nedb", symptom: /old records survive/ },
+];

@@ -1,6 +1,6 @@
 /**
- * `npm run hunt -- [NAME ...] [--seed N] [--cases N] [--write]`: how long `hearsay check --hunt` needs for each known bug, and
- * whether the same nodes pass without one. A name is a bug, or `bugs`, `libraries` or `sound`. `--write` puts the
+ * `npm run hunt -- [NAME ...] [--seed N] [--cases N] [--write]`: how long `hearsay hunt` needs for each known bug, and
+ * whether the same nodes pass without one. A name is a bug, or `bugs`, `libraries`, `fixed` or `sound`. `--write` puts the
  * results into docs/hunt-results.md. Exit code 1: an aim was missed.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -10,19 +10,21 @@ import { parseArgs } from "node:util";
 import type { Failure, HuntResult } from "../../src/records/hunt/record.js";
 import { root, runHearsay, temporaryFolder } from "../built.ts";
 import { withPart } from "../../tools/docs/generated.ts";
-import { BUGS, LIBRARY_BUGS, type Bug } from "./bugs.ts";
+import { BUGS, FIXED_BUGS, FIXED_FOLDER, LIBRARY_BUGS, type Bug, type FixedBug } from "./bugs.ts";
 
 /** The aims hold for two cores. */
 const WORKERS = 2;
 const BUDGET_S = 60;
 const MISSES_MAX = 1;
-const PARTS = ["bugs", "libraries", "sound"];
+const PARTS = ["bugs", "libraries", "fixed", "sound"];
+/** The cases that code without a bug must pass. Real libraries take longer for each. */
+const CASES = { sound: "1000", fixed: "300" } as const;
 
 const { values: flags, positionals: names } = parseArgs({
   allowPositionals: true,
   options: {
     seed: { type: "string", default: "1" },
-    cases: { type: "string", default: "1000" },
+    cases: { type: "string" },
     write: { type: "boolean" },
   },
 });
@@ -32,9 +34,9 @@ const out = temporaryFolder("hunt");
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 function hunt(file: string, ...more: string[]): HuntResult {
-  const common = ["--hunt", "--json", "--seed", flags.seed, "--workers", WORKERS, "--out", out];
+  const common = ["--json", "--seed", flags.seed, "--workers", WORKERS, "--out", out];
   return JSON.parse(
-    runHearsay(["check", join(root, file), ...common, ...more]).stdout,
+    runHearsay(["hunt", join(root, file), ...common, ...more]).stdout,
   ) as HuntResult;
 }
 
@@ -57,7 +59,7 @@ function printFailure(failure: Failure): void {
 }
 
 /** Hunts until the first failure, and prints it. */
-function find({ file, name }: Bug, ...more: string[]): HuntResult {
+function find({ file, name }: Pick<Bug, "file" | "name">, ...more: string[]): HuntResult {
   const result = hunt(file, "--budget", `${BUDGET_S}s`, "--fail-fast", ...more);
   const [failure] = result.failures;
   if (failure === undefined) printRow([name, "not found", result.tried.cases, "", "", ""]);
@@ -92,9 +94,14 @@ function measureBugs(bugs: readonly Bug[]): void {
   printAim(text, found.length + allowed >= bugs.length);
 }
 
+function hasPackages(folder: string): boolean {
+  if (existsSync(join(root, folder, "node_modules"))) return true;
+  printAim(`First run npm ci --ignore-scripts --prefix ${folder}`, false);
+  return false;
+}
+
 function measureLibraries(bugs: readonly Bug[]): void {
-  if (!existsSync(join(root, "docs", "nodes", "node_modules")))
-    return printAim("First run npm ci --ignore-scripts --prefix docs/nodes", false);
+  if (!hasPackages("docs/nodes")) return;
   printHead(HEAD, "smallest schedule");
   const found = bugs.filter((bug) => {
     const { failures, elapsedMs } = find(bug);
@@ -105,21 +112,55 @@ function measureLibraries(bugs: readonly Bug[]): void {
   printAim(text, found.length === bugs.length);
 }
 
+function measureFixed(bugs: readonly FixedBug[]): void {
+  if (!hasPackages(FIXED_FOLDER)) return;
+  const fileOf = (name: string): string => `${FIXED_FOLDER}/${name}.node.ts`;
+  printHead(HEAD, "smallest schedule");
+  const found = bugs.filter(({ name, symptom }) =>
+    find({ name, file: fileOf(name) }).failures.some(
+      ({ kind, law }) => kind !== "slow" && symptom.test(law),
+    ),
+  );
+  const text = `${found.length} of ${bugs.length} found within ${BUDGET_S} s`;
+  printAim(text, found.length === bugs.length);
+  const cases = ["--set", "fixed=1", "--cases", flags.cases ?? CASES.fixed];
+  const nodes = bugs.map(({ name }) => ({ name, file: fileOf(name) }));
+  measurePasses("with the fix", nodes, cases);
+}
+
 function measureSound(): void {
-  printHead(["without a bug", "time", "cases", "simulated"], "verdict");
   const files = [...new Set(BUGS.map(({ file }) => file))];
-  const passed = files.filter((file) => {
-    const { verdict, failures, tried, elapsedMs } = hunt(file, "--cases", flags.cases);
+  const nodes = files.map((file) => ({ name: basename(file), file }));
+  measurePasses("without a bug", nodes, ["--cases", flags.cases ?? CASES.sound]);
+}
+
+function measurePasses(
+  title: string,
+  nodes: readonly Pick<Bug, "file" | "name">[],
+  more: readonly string[],
+): void {
+  printHead([title, "time", "cases", "simulated"], "verdict");
+  const passed = nodes.filter(({ name, file }) => {
+    const { verdict, failures, tried, elapsedMs } = hunt(file, ...more);
     const hours = `${(tried.simulated / 3.6e6).toFixed(1)} h`;
-    printRow([basename(file), seconds(elapsedMs), tried.cases, hours], verdict);
+    printRow([name, seconds(elapsedMs), tried.cases, hours], verdict);
     console.log(`  ${verdict}`);
     failures.forEach(printFailure);
     return verdict === "passed";
   });
-  printAim(`${passed.length} of ${files.length} passed`, passed.length === files.length);
+  printAim(`${passed.length} of ${nodes.length} passed`, passed.length === nodes.length);
 }
 
-const known = [...PARTS, ...[...BUGS, ...LIBRARY_BUGS].map(({ name }) => name)];
+/** Moves the tables that were printed since the last call into a part of the page. */
+function writePart(name: string, setting: string): void {
+  const tables = page.splice(0);
+  if (flags.write !== true || tables.length === 0) return;
+  const file = join(root, "docs", "hunt-results.md");
+  const results = `${setting}\n${tables.join("\n")}`;
+  writeFileSync(file, withPart(readFileSync(file, "utf8"), name, results));
+}
+
+const known = [...PARTS, ...[...BUGS, ...LIBRARY_BUGS, ...FIXED_BUGS].map(({ name }) => name)];
 const unknown = names.find((name) => !known.includes(name));
 if (unknown !== undefined) {
   console.error(`no part or bug ${unknown}; there are ${known.join(", ")}`);
@@ -129,6 +170,7 @@ const isChosen = (...any: string[]): boolean =>
   names.length === 0 || any.some((name) => names.includes(name));
 const own = BUGS.filter(({ name }) => isChosen("bugs", name));
 const ofLibraries = LIBRARY_BUGS.filter(({ name }) => isChosen("libraries", name));
+const fixed = FIXED_BUGS.filter(({ name }) => isChosen("fixed", name));
 
 const machine = `${availableParallelism()} cores of ${cpus()[0]?.model.trim()}, Node ${process.version}`;
 const setting = `Seed ${flags.seed}, ${WORKERS} workers, ${machine}.`;
@@ -136,8 +178,5 @@ console.log(`${setting}\n`);
 if (own.length > 0) measureBugs(own);
 if (ofLibraries.length > 0) measureLibraries(ofLibraries);
 if (isChosen("sound")) measureSound();
-if (flags.write === true) {
-  const file = join(root, "docs", "hunt-results.md");
-  const results = `${setting}\n${page.join("\n")}`;
-  writeFileSync(file, withPart(readFileSync(file, "utf8"), "npm run hunt -- --write", results));
-}
+writePart("npm run hunt -- --write", setting);
+if (fixed.length > 0) measureFixed(fixed);
