@@ -61,7 +61,7 @@ function testText(file: string): string {
   return `import { check } from "hearsay";
 import { test } from "vitest";
 
-// Never called: it tells "vitest related" and "vitest --changed" which files this test depends on.
+// Never called: it shows "vitest related" and "vitest --changed" which files this test depends on.
 export const sources = () => import(${path});
 
 // The failures that "hearsay hunt --keep" has stored run first, then the random cases.
