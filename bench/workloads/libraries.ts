@@ -1,5 +1,5 @@
 /**
- * `node bench/workloads/libraries.ts [--write] [NAME ...]`: five libraries under the workload `broadcast`. --write puts
+ * `node bench/workloads/libraries.ts [--write] [--nodes 25,100] [NAME ...]`: five libraries under the workload `broadcast`. --write puts
  * the table into docs/workloads.md. First: npm ci --ignore-scripts --prefix bench/workloads/libraries
  */
 import { readFileSync, writeFileSync } from "node:fs";
@@ -17,7 +17,7 @@ const HEAD = `| nodes | partition | library | messages | bytes | median ms | lon
 |--:|---|---|--:|--:|--:|--:|--:|`;
 
 const { values, positionals } = parseArgs({
-  options: { write: { type: "boolean" } },
+  options: { write: { type: "boolean" }, nodes: { type: "string", default: "25,100" } },
   allowPositionals: true,
 });
 const out = temporaryFolder("libraries");
@@ -38,7 +38,7 @@ function figuresOf(library: string, nodes: number, isCut: boolean): string[] {
 
 const rows = [HEAD];
 console.log(HEAD);
-for (const nodes of [25, 100]) {
+for (const nodes of values.nodes.split(",").map(Number)) {
   for (const isCut of [false, true]) {
     for (const library of positionals.length > 0 ? positionals : LIBRARIES) {
       const cells = [nodes, isCut ? "4 s" : "none", library, ...figuresOf(library, nodes, isCut)];

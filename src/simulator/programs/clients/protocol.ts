@@ -95,13 +95,7 @@ export function workloadMeasures({ times }: DeclaredWorkload): Measures {
 /** The main measures: the traffic, and the workload's first time. */
 export function workloadAnswer({ times }: DeclaredWorkload): string[] {
   const [first] = Object.keys(times);
-  return [
-    "messagesPerOperation",
-    `${first}MsP50`,
-    `${first}MsMax`,
-    "availability",
-    "withoutVerdict",
-  ];
+  return ["messagesPerOperation", `${first}MsP50`, `${first}MsMax`, "availability"];
 }
 
 /** A trial ends with its verdict, so this is only a bound. */
