@@ -146,10 +146,8 @@ interface Pace {
  * looks like the first trial of its backend and is not counted twice.
  */
 function createPace(scenario: Scenario, title: string, startedAt: number): Pace {
-  const { nodes, trials, backends, observe, protocol, stop } = scenario;
+  const { nodes, backends, observe, protocol, stop } = scenario;
   const isEndless = protocol.endless === true;
-  const timed = backends.length * trials;
-  const total = timed + Number(observe);
   const begun = new Set<string>();
   const begunAt: number[] = [];
   let current = "";
@@ -175,7 +173,11 @@ function createPace(scenario: Scenario, title: string, startedAt: number): Pace 
       if (curve.length > SPARK_WIDTH) curve.shift();
       return isFirst ? title : undefined;
     },
-    parts({ backend, coverage: informed }, at) {
+    parts({ backend, coverage: informed, trials: planned }, at) {
+      // A small run goes on to more trials than its scenario names.
+      const trials = Math.max(scenario.trials, planned);
+      const timed = backends.length * trials;
+      const total = timed + Number(observe);
       // Few nodes know in the first half of the rounds, so the rounds move the gauge too.
       const share = isEndless
         ? round / stop.maxRounds
