@@ -1,5 +1,6 @@
 /**
- * The two kinds of failure: InputError for the user's mistakes (one line, exit code 2), invariant() for bugs.
+ * The kinds of failure: InputError for the user's mistakes, TrialFailure and its subclasses for a trial that cannot go
+ * on, Interrupted for a signal, and invariant() for bugs.
  * Nothing else in the project decides an exit code; cli/ maps these classes to numbers.
  */
 
