@@ -91,7 +91,7 @@ describe("the example of the docs", () => {
   });
 
   it("has a page with every curve, and with no word of other protocols", async () => {
-    await store("one.json", "./majority --nodes 300");
+    await store("one.json", "./majority --nodes 300 --trials 5");
     await hearsay("report one.json -o one.html");
     const page = visible(read("one.html"));
     for (const title of ["Blank nodes", "Colours in use", "Changes of colour, in all"])
@@ -184,7 +184,7 @@ describe("a condition reads as what it is", () => {
     const page = (await hearsay("report both.json --md")).stdout;
     expect(text).not.toContain("is faster");
     expect(page).toContain("so its values are not compared");
-    expect(page).toMatch(/\| blink \| 3 rounds \| – \|/);
+    expect(page).toMatch(/\| blink \| 3 rounds ± 0.10 \| – \|/);
     expect((await hearsay("report both.json --svg --measure done")).code).toBe(2);
     await hearsay("report both.json -o both.html");
     expect(read("both.html")).not.toContain("<i>#1");

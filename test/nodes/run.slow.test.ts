@@ -96,7 +96,7 @@ describe("conditions", () => {
   it.each([
     [
       "always: { a: (views) => { views.length; } }",
-      'always "a" must return true or false, got nothing',
+      'always "a" must return true or false, or call assert or expect; got nothing',
     ],
     ["eventually: { a: async () => true }", "got an object of the class Promise"],
     ["always: { a: ([view]) => view.no.such }", "a.node.ts:2:"],

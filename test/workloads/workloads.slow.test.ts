@@ -195,7 +195,7 @@ describe("hunt", () => {
   });
 
   it("passes a small case, although no request of some type succeeds in it", async () => {
-    const line = "replay raft.mjs --workload lin-kv --nodes 3 --rate 1 --time-limit 4 --no-report";
+    const line = "replay raft.mjs --workload lin-kv --nodes 3 --rate 1 --time-limit 8 --no-report";
     expect((await hearsay(line.replace("replay", "run"))).code).toBe(3);
     expect((await hearsay(line)).code).toBe(0);
   });

@@ -47,13 +47,13 @@ function progressOf(
   const progress = onTerminal(name, () => createProgress(stream, false, now));
   const sizes = { nodes: 1000, trials: 2, backends: ["ts"], observe: false };
   const scenario = { name: "push", ...sizes, protocol: {}, stop: { maxRounds: 8 }, ...changes };
-  progress.update({ backend: "ts", trial: 0, trials: 2, round: 0, coverage: 0 });
+  progress.update({ backend: "ts", trial: 0, trials: scenario.trials, round: 0, coverage: 0 });
   progress.end();
   progress.begin(scenario as unknown as Scenario, 1, "trials" in changes ? 1 : 2);
   progress.note("a note");
   for (const [ms, trial, round, coverage] of updates) {
     seen.ms = 1000 + ms;
-    progress.update({ backend: "ts", trial, trials: 2, round, coverage });
+    progress.update({ backend: "ts", trial, trials: scenario.trials, round, coverage });
   }
   progress.end();
   return seen.text.split(/(?=\^)|\n/).filter((line) => line !== "");
