@@ -5,8 +5,14 @@ import { stripVTControlCharacters } from "node:util";
 /** A diff of two large views would hide the rest of a failure. */
 const LINES_MAX = 40;
 const LINE_CHARS_MAX = 200;
-/** In a bundle, the functions of node:assert/strict are members of `import_strict`. */
-const ASSERTS = /assert|expect|import_strict/i;
+/**
+ * `expect` counts only as a call, also of a helper such as `expectSorted`: variables are often named `expected`. In a
+ * bundle, a call may be `(0, x.expect)(…)`, and the functions of node:assert/strict are members of `import_strict`.
+ */
+const ASSERTS = /[aA]ssert(?![a-z])|[eE]xpect(?![a-z])\w*(?:\.soft)?\)?\(|import_strict/;
+/** How Node says that two values differ only in their prototypes. */
+const SAME_STRUCTURE = "same structure but";
+const OWN_CLASSES = "Each node has its own copy of a class, so compare plain data.";
 
 /**
  * A law that asserts holds if it returns. Any other law must return a boolean, so that a forgotten `return` is no pass.
@@ -35,6 +41,7 @@ export function assertionLines(error: Error): string[] {
     .split("\n")
     .filter((line) => line.trim() !== "")
     .map((line) => (line.length > LINE_CHARS_MAX ? `${line.slice(0, LINE_CHARS_MAX)}…` : line));
+  if (lines[0]?.includes(SAME_STRUCTURE) === true) lines.splice(1, 0, OWN_CLASSES);
   const more = lines.length - LINES_MAX;
   return more > 0 ? [...lines.slice(0, LINES_MAX), `… ${more} more lines`] : lines;
 }
