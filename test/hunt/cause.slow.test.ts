@@ -113,6 +113,29 @@ describe("a replay", () => {
     expect(hunted.stdout).toContain("has 1 failure in 1 kept case");
   });
 
+  it("traces a datagram as often as its node reads it", async () => {
+    const { run } = project(`import { createSocket } from "node:dgram";
+      export default { nodes: 2, within: 2, always: { any: () => true },
+        start({ id }) {
+          const socket = createSocket("udp4").bind(7);
+          socket.on("message", (bytes) => console.log(String(bytes)));
+          for (const [text, port, at] of id === 0 ? [["early", 7, 1], ["stray", 8, 1200], ["add", 7, 1500]] : [])
+            setTimeout(() => socket.send(text, port, "node-1"), at);
+        } };`);
+    const { stdout } = await run(
+      "replay ./a.node.ts --nodes 2 --latency 10ms --duplicate 99%@1s..2s --trace --no-report",
+    );
+    expect(stdout.match(/node \d (sends|gets|prints).*/g)).toEqual([
+      "node 0 sends to 1 (lost, port 7 is closed): early",
+      "node 0 sends to 1 (lost, port 8 is closed): stray",
+      "node 0 sends to 1: add",
+      "node 1 gets from 0: add",
+      "node 1 gets from 0 (duplicate): add",
+      "node 1 prints: add",
+      "node 1 prints: add",
+    ]);
+  });
+
   it("through check has the content of a message that is lost as it leaves", async () => {
     const { run } = project(nodeWith(ONCE));
     const { stdout } = await run(

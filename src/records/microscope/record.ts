@@ -61,8 +61,10 @@ const messageSchema = z.strictObject({
   to: node,
   /** When it arrives. */
   arrives: time.optional(),
-  /** Where the message was lost. A receiver loses it when it is down or full. */
-  lost: z.enum(["on its way", "at its receiver"]).optional(),
+  /** Where the message was lost. A receiver loses it when it is down or full, and a datagram when no socket has its port. */
+  lost: z.enum(["on its way", "at its receiver", "at a closed port"]).optional(),
+  /** Of a datagram: its receiver gets a duplicate right after it. */
+  twice: z.literal(true).optional(),
   /** The received message that caused this one. */
   after: message.optional(),
   /** Of a packet: the port of its receiver, and the size of its payload. */

@@ -121,6 +121,7 @@ export async function recordOn<T>(
   const recorder = new Recorder(memory, bundle, views ?? knowledge, clock, endAt !== undefined);
   host?.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
   host?.watchPackets((packet) => recorder.posted(contentOf(packet), packet.signal !== undefined));
+  host?.watchDatagrams((isRead) => recorder.delivered(isRead));
   const look = (c: number, tick: number): void => {
     recorder.look(c, tick);
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();

@@ -80,6 +80,10 @@ export class Recorder implements Witness {
   #count = 0;
   /** The node that is acting, and the message that it handles. A timer has no message. */
   #taken: { readonly node: number; readonly message?: number } | undefined;
+  /** The last message that arrived. */
+  #arrival:
+    | { readonly seen: Open<SeenMessage> | undefined; readonly isSecond: boolean }
+    | undefined;
   /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
   readonly #pushed = new Set<string>();
 
@@ -134,12 +138,13 @@ export class Recorder implements Witness {
   taken(c: number, m: number): void {
     if (this.#at(c, CONTEXT.INBOX_PREVIEW) !== 0) return;
     const tick = this.#at(c, CONTEXT.TICK);
-    const before = this.#taken?.message;
     this.#settle(c, tick);
     if (m === 0) return;
     // A message that the network delivers twice is recorded as the same message again.
     const isSecond = m === this.#at(c, CONTEXT.SECOND_COPY_AT);
-    const message = isSecond ? before : this.#take(tick, m)?.seen.message;
+    const seen = isSecond ? this.#arrival?.seen : this.#take(tick, m)?.seen;
+    const message = seen?.message;
+    this.#arrival = { seen, isSecond };
     if (this.#ofStreams.delete(message)) this.#unread.set(this.#at(m, MESSAGE_TO), message!);
     this.#taken = { node: this.#at(m, MESSAGE_TO), ...(message === undefined ? {} : { message }) };
   }
@@ -168,6 +173,14 @@ export class Recorder implements Witness {
     if (isStream) this.#ofStreams.add(this.#count + 1);
     if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);
     this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
+  }
+
+  /** The last arrival is a datagram. The engine does not know whether the node has a socket for it. */
+  delivered(isRead: boolean): void {
+    const { seen, isSecond } = this.#arrival!;
+    if (seen === undefined) return;
+    if (isSecond && isRead) seen.twice = true;
+    if (!isSecond && !isRead) seen.lost = "at a closed port";
   }
 
   printed(at: number, node: number, line: string): void {

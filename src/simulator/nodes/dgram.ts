@@ -316,6 +316,9 @@ Object.assign(Socket.prototype, {
   dropSourceSpecificMembership: multicast,
 });
 
+/** Whether a socket of the running node has this port. */
+export const isBound = (port: number): boolean => bound().has(port);
+
 /** A datagram for the running node. It is lost when no socket has its port. */
 export function receiveDatagram(packet: Packet): void {
   bound().get(packet.toPort)?.hear(packet);

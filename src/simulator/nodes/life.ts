@@ -4,7 +4,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 import { addressOf, nodeOf } from "./addresses.js";
 import { checkDefinition, checkedArgv, checkedEnv } from "./check-definition.js";
 import type { NodeContext, NodeDefinition } from "./definition.js";
-import { receiveDatagram } from "./dgram.js";
+import { isBound, receiveDatagram } from "./dgram.js";
 import { attachDisk } from "./files/module.js";
 import { ownGlobal } from "./globals.js";
 import { Loop, running } from "./loop.js";
@@ -98,6 +98,10 @@ export class Life {
   receive(packet: Packet): void {
     const take = packet.kind === PACKET.datagram ? receiveDatagram : receiveSegment;
     this.loop.turn(() => take(packet));
+  }
+
+  takesDatagrams(port: number): boolean {
+    return this.#inKernel(() => isBound(port));
   }
 
   /** Takes a packet that the node reads in its next turn. */

@@ -113,6 +113,7 @@ export class ProgramHost {
   #packetHash = 0;
   #hasRumorBegun = false;
   #lostDisk = false;
+  #onDatagram: ((isRead: boolean) => void) | undefined;
 
   constructor(
     protocol: Protocol,
@@ -264,6 +265,11 @@ export class ProgramHost {
           body: this.#payloads.kept.bytes.subarray(place, place + length),
         },
       );
+  }
+
+  /** For each copy of a datagram that arrives, `listener` learns whether the node reads it. */
+  watchDatagrams(listener: (isRead: boolean) => void): void {
+    this.#onDatagram = listener;
   }
 
   /** The first node that stopped by a fault of its own. */
@@ -432,6 +438,10 @@ export class ProgramHost {
       // The network delivers it a second time. A stream passes its bytes on only once.
       const comesAgain = this.#stage.at(CONTEXT.INBOX_REPEAT) !== 0;
       const state = this.#states[node];
+      if (how === DATAGRAM)
+        this.#onDatagram?.(
+          state === STATE.running && this.scripts?.isPortClosed(node, place) !== true,
+        );
       if (isHeard && !(comesAgain && how === STREAM)) {
         const hasWaited = how === STREAM && (words[at + MESSAGE_INFO]! & WAITED) !== 0;
         if (state === STATE.running && hasWaited) this.scripts?.hold(node);

@@ -155,6 +155,12 @@ export class ScriptHost implements Runner {
     return { body, port: toPort, signal: kind === PACKET.datagram ? undefined : signal };
   }
 
+  /** Whether a running node has no socket for a datagram. One that is held may still bind it before it reads. */
+  isPortClosed(node: number, place: number): boolean {
+    const { toPort } = this.#packetAt(place, 0, 0);
+    return !this.#held.has(node) && !this.#lives[node]!.takesDatagrams(toPort);
+  }
+
   /** A call to a node has returned. */
   afterTurn(node: number): void {
     this.#listener?.(this.#parts.stage.now / US_PER_MS, node);

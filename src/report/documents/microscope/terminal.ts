@@ -18,17 +18,17 @@ export function traceLines(
     if ("log" in step) return `node ${step.node} prints: ${step.log}`;
     if ("knows" in step) return `node ${step.node} changes: ${knownText(step.knows)}`;
     if (!("message" in step)) return stepText(trace, step).replace(/^Node/, "node");
-    return `node ${step.from} sends to ${step.to}${step.lost === undefined ? "" : " (lost)"}: ${says(step)}`;
+    return `node ${step.from} sends to ${step.to}${lossText(step)}: ${says(step)}`;
   };
   const arrivals = trace.lines.flatMap(({ seen }) => {
-    const { at, arrives = Infinity, lost, from, to } = seen;
+    const { at, arrives = Infinity, lost, from, to, twice } = seen;
     if (lost !== undefined || arrives > until) return [];
     // An arrival comes before all that happens at its time, except its own sending.
-    return {
+    return (twice ? ["", " (duplicate)"] : [""]).map((copy) => ({
       at: arrives,
       order: arrives > at ? 0 : 2,
-      text: `node ${to} gets from ${from}: ${says(seen)}`,
-    };
+      text: `node ${to} gets from ${from}${copy}: ${says(seen)}`,
+    }));
   });
   return [
     ...faults.filter(({ at }) => at <= until).map((fault) => ({ ...fault, order: -1 })),
@@ -37,4 +37,11 @@ export function traceLines(
   ]
     .sort((one, other) => one.at - other.at || one.order - other.order)
     .map(({ at, text }) => `${timeText(at, unit).replace("\u202f", " ")}  ${text}`);
+}
+
+function lossText({ lost, port }: SeenMessage): string {
+  if (lost === undefined) return "";
+  return lost === "at a closed port" && port !== undefined
+    ? ` (lost, port ${port} is closed)`
+    : " (lost)";
 }

@@ -53,11 +53,12 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
 }
 
 function fateText({ seen, news }: Line, unit: Unit): string {
-  const { at, to, arrives, lost, bytes } = seen;
+  const { at, to, arrives, lost, bytes, twice } = seen;
   if (lost === "on its way") return "It is lost on its way.";
+  if (lost === "at a closed port") return `It is lost: node ${to} does not listen for it.`;
   if (lost !== undefined) return `It is lost at the receiver: node ${to} is down or full.`;
   const effect = bytes === undefined ? " and brings news" : " and changes the view";
-  return `It arrives after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
+  return `It arrives${twice ? " twice" : ""} after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
 }
 
 /** " (port 7000, 24 bytes)". */
@@ -131,11 +132,16 @@ export function storyOf(trace: Trace): Story {
   const { title, nodes, isWhole, until, unit, from, notes = [] } = heading;
   const onWay = lines.filter(({ seen }) => seen.lost === "on its way").length;
   const there = lines.filter(({ seen }) => seen.lost === "at its receiver").length;
+  const closed = lines.filter(({ seen }) => seen.lost === "at a closed port").length;
   const news = lines.filter((line) => line.news !== undefined).length;
   const end = shortTime(until, unit);
   const span = from === undefined ? `in ${end}` : `from ${shortTime(from, unit)} to ${end}`;
   const sent = isWhole ? { name: `Messages ${span}` } : { name: "Messages", cutShortAt: end };
-  const lost = Object.entries({ "Lost on the way": onWay, "Lost at a down or full node": there });
+  const lost = Object.entries({
+    "Lost on the way": onWay,
+    "Lost at a down or full node": there,
+    "Lost at a closed port": closed,
+  });
   const facts: Fact[] = [
     { ...sent, unit: "count", value: lines.length },
     { name: "Brought news", unit: "count", value: news },
