@@ -28,6 +28,7 @@ async function hunt(line: string): Promise<HuntResult> {
 }
 
 await hearsay("new node gossip --from broadcast");
+writeFileSync(join(folder, "deno.js"), 'import "https://example.com/lines.ts";');
 
 describe("run", () => {
   it("measures a broadcast as its topology and latency demand", async () => {
@@ -73,7 +74,7 @@ describe("run", () => {
     sample(
       [
         [`${small("send-once", "broadcast")} --partition 0@3s`, "but a fault has no end"],
-        [small("refuses", "echo"), "no echo succeeded"],
+        [small("refuses", "unique-ids"), "no generate succeeded"],
         [`${small("echo", "echo")} --max-rounds 5`, "raise --max-rounds"],
       ],
       1,
@@ -92,8 +93,27 @@ describe("run", () => {
     expect(first(paused, "answerMsMax")).toBe(5000);
   });
 
+  it("begins the load when all nodes are set up", async () => {
+    const load = "--time-limit 2 --trials 1";
+    const slow = await recordOf(folder, `${small("slow-init", "echo")} ${load}`);
+    const quick = await recordOf(folder, `${small("echo", "echo")} ${load}`);
+    expect(first(slow, "availability")).toBe(1);
+    expect(first(slow, "operations")).toBe(first(quick, "operations"));
+    // A value that came before its topology would never leave node 2.
+    const line = `run gossip.mjs --workload broadcast --topology line ${load} --no-report`;
+    for (const span of ["0s..5s", "1.2s..5s"])
+      expect((await hearsay(`${line} --pause 2@${span}`)).code).toBe(0);
+    expect((await hearsay(`${line} --pause 2@0s`)).code).toBe(3);
+  });
+
+  it("fails an echo that stops after its first reply", async () => {
+    const line = `run ${small("tires", "echo")} --time-limit 2 --trials 1 --no-report`;
+    const { code, stderr } = await hearsay(line);
+    expect([code, stderr]).toEqual([4, expect.stringContaining("every node answers in the end")]);
+  });
+
   it("does not pass a sweep without a verdict", async () => {
-    const line = `run ${small("refuses", "echo")} --rate 5,6 --trials 1 --no-report`;
+    const line = `run ${small("refuses", "unique-ids")} --rate 5,6 --trials 1 --no-report`;
     const { code, stderr } = await hearsay(line);
     expect([code, stderr]).toEqual([
       3,
@@ -150,6 +170,7 @@ describe("run", () => {
     ["gossip.mjs --workload kafka", "lacks Maelstrom's workload kafka"],
     ["push --workload echo", "push is a model"],
     ["counter.node.ts --workload echo", "serve() needs a handler for echo"],
+    ["deno.js --workload echo", "deno.js:1:8: Node cannot import a URL"],
     ["go/go.mod --workload echo", "JavaScript, TypeScript and Go"],
     ["gossip.mjs --workload echo --rate 1e5", "at most 1000000 operations"],
   ])("refuses %s", async (line, message) => {
@@ -201,8 +222,8 @@ describe("hunt", () => {
   });
 
   it("does not pass nodes that refuse all requests", async () => {
-    const { doubts } = await hunt(`${small("refuses", "echo")} --cases 3`);
-    expect(doubts).toContainEqual({ kind: "unjudged", cases: 3, reason: "no echo succeeded" });
+    const { doubts } = await hunt(`${small("refuses", "unique-ids")} --cases 3`);
+    expect(doubts).toContainEqual({ kind: "unjudged", cases: 3, reason: "no generate succeeded" });
   });
 });
 

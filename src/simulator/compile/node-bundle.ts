@@ -138,6 +138,9 @@ async function resolveImport(
   { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
 ): Promise<Esbuild.OnResolveResult | undefined> {
   if (isBuiltin(path)) return { path, namespace: SPACE.host };
+  // esbuild would leave the import in the bundle.
+  if (kind === "import-statement" && /^https?:/.test(path))
+    return { errors: [{ text: "Node cannot import a URL; programs for Deno do not run" }] };
   const isBare = !path.startsWith(".");
   // Most imports are of a file beside the importer. They need no second search.
   if (!isBare && kind === "import-statement" && !path.endsWith(".node")) return undefined;

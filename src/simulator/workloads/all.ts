@@ -80,6 +80,8 @@ function checked(given: unknown): Workload {
       throw new InputError(`${key} of the workload must be ${expected}`);
   }
   const workload = given as unknown as Workload;
+  if (workload.final !== undefined && !Object.hasOwn(workload.replies, workload.final.type))
+    throw new InputError(`replies of the workload lacks ${workload.final.type}, the type of final`);
   if (Object.keys({ ...workload.always, ...workload.eventually }).length > 0) return workload;
   throw new InputError("a workload needs a checker in always or eventually");
 }

@@ -292,12 +292,12 @@ test("echo agrees with brute force", () => {
   compare(
     "echo",
     (random) =>
-      times(3, () =>
+      times(3, (at) =>
         op(
           { type: "echo", echo: "1" },
           spanIn(random, 9),
           { echo: random.pick<unknown>("1", "1", "1", 1, null) },
-          outcomeBy(random),
+          at === 0 ? { isFinal: true } : outcomeBy(random),
         ),
       ),
     (history) => history.every(({ outcome, reply }) => outcome !== "ok" || reply!["echo"] === "1"),
@@ -309,11 +309,17 @@ test("a final read without an answer breaks a law of its own", () => {
   expect(judge(workloadOf("g-counter"), history, true)?.law).toBe("every node answers in the end");
 });
 
+test("a history without a final read is undecided", () => {
+  const history = [op({ type: "add", delta: 1 }, [0, 0]), op({ type: "read" }, [1, 1])];
+  expect(judge(workloadOf("g-counter"), history, false)?.isUndecided).toBe(true);
+});
+
 test.each([
   ["kafka", /lacks Maelstrom's workload kafka/],
   ["brodcast", /broadcast/],
   [{ replies: {}, generator() {} }, /needs a checker/],
   [{ replies: { read: { value: "number" } } }, /replies of the workload must be/],
+  [{ replies: {}, generator() {}, final: { type: "read" } }, /lacks read, the type of final/],
   [{ replys: {} }, /replies/],
 ])("refuses the workload %j", (given, message) => {
   expect(() => workloadOf(given)).toThrow(message);

@@ -7,6 +7,8 @@ export const echo: Workload = {
   generator:
     ({ random }) =>
     () => ({ type: "echo", echo: `Please echo ${random(128)}` }),
+  // Without it, a program that stops after its first reply would pass.
+  final: { type: "echo", echo: "Please echo once more" },
   always: {
     "the reply is the request": (history) => {
       const wrong = history.find(

@@ -33,6 +33,8 @@ export function judge(
 }
 
 function unanswered(history: readonly Operation[]): Violation | undefined {
+  if (!history.some(({ isFinal }) => isFinal))
+    return { message: "no node is up for the final request", proof: [], isUndecided: true };
   const last = history.find(({ isFinal, outcome }) => isFinal && outcome !== "ok");
   return last && { message: `the final request to node ${last.node} fails`, proof: [last] };
 }

@@ -50,7 +50,12 @@ const PROGRAMS = {
   proxy: Object.fromEntries(
     ["read", "write", "cas"].map((type) => [type, (body) => ask(process.argv[3], body)]),
   ),
-  refuses: { echo: () => ({ type: "error", code: 11 }) },
+  refuses: { generate: () => ({ type: "error", code: 11 }) },
+  tires: { echo: ({ echo }) => (count++ === 0 ? { echo } : new Promise(() => {})) },
+  "slow-init": {
+    init: () => new Promise((resolve) => setTimeout(resolve, 4000)),
+    echo: ({ echo }) => ({ echo }),
+  },
   chatty: { echo: () => console.log("got an echo") },
   lost: { echo: () => send("n9", { type: "hello" }) },
   shapeless: { echo: () => ({ text: "echo" }) },

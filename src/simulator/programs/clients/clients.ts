@@ -65,7 +65,9 @@ export class Clients implements Desk {
   readonly #succeeded = new Set<string>();
   #workload!: Workload;
   #generate!: ReturnType<Workload["generator"]>;
-  #nextMs: number;
+  #beginMs: number;
+  #hasBegun = false;
+  #nextMs = 0;
   /** All operations of the history before this one have ended. */
   #oldest = 0;
   #successes = 0;
@@ -80,7 +82,7 @@ export class Clients implements Desk {
     this.#gaps = seededStream(seed, STREAM.gaps);
     this.#choices = seededStream(seed, STREAM.clients);
     this.#calm = faultsEnd(plan.environment);
-    this.#nextMs = load.warmup * MS_PER_S + this.#gap();
+    this.#beginMs = load.warmup * MS_PER_S;
     this.#servers = new Servers(host, load, this, seededStream(seed, STREAM.servers));
   }
 
@@ -145,7 +147,7 @@ export class Clients implements Desk {
   }
 
   get #endMs(): number {
-    return (this.#load.warmup + this.#load.timeLimit) * MS_PER_S;
+    return this.#beginMs + this.#load.timeLimit * MS_PER_S;
   }
 
   /** When the faults have ended, and TCP has delivered what they held up. */
@@ -166,6 +168,7 @@ export class Clients implements Desk {
     if (this.#freed.length > 0) this.#free.push(...this.#freed.splice(0));
     this.#expire(nowMs);
     const isSetUp = this.#servers.checkSetup(nowMs - SETUP_MS, calmMs);
+    if (!this.#hasBegun && !this.#begin(nowMs, calmMs)) return;
     if (nowMs < endMs) return this.#issue(nowMs);
     if (this.#oldest < this.#history.length || !isSetUp) return;
     const { final } = this.#workload;
@@ -177,6 +180,19 @@ export class Clients implements Desk {
       if (stage.kernels.isUpAnywhere(stage.context, node) === 0) continue;
       this.#ask(this.#clients.push({ node, sent: 0 }) - 1, final, { isFinal: true });
     }
+  }
+
+  /**
+   * Maelstrom begins the load when all nodes are set up, and programs rely on it: no value reaches a node before its
+   * topology. The wait has an end, because a pause may have none.
+   */
+  #begin(nowMs: number, calmMs: number): boolean {
+    if (nowMs < this.#beginMs) return false;
+    const latestMs = Math.max(this.#load.warmup * MS_PER_S, calmMs) + SETUP_MS;
+    this.#hasBegun = nowMs >= latestMs || !this.#servers.areStarting;
+    if (this.#hasBegun) this.#nextMs = this.#beginMs + this.#gap();
+    else this.#beginMs = nowMs;
+    return this.#hasBegun;
   }
 
   #open(): void {

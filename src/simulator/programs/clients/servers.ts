@@ -81,6 +81,16 @@ export class Servers {
     return this.#servers.length === 0;
   }
 
+  /** true while a node is in its setup, or was paused before it. */
+  get areStarting(): boolean {
+    const { kernels, context } = this.#host.stage;
+    return this.#names.some((_, node) => {
+      const server = this.#servers[node];
+      if (server === undefined) return kernels.isPaused(context, node) === 1;
+      return !server.isReady && this.#isAlive(node, server);
+    });
+  }
+
   /** @returns false when the node is down or not ready, so that the request is not sent */
   send(node: number, src: string, body: Body): boolean {
     const server = this.#servers[node];
