@@ -9,6 +9,7 @@ async function useFiles(need: Need, folder: string, log: (line: string) => void)
   const [fs, { promisify }] = [need("node:fs"), need("node:util")];
   const { pipeline } = need("node:stream/promises");
   const files = fs.promises;
+  const isLinux = process.platform === "linux";
   const at = (name: string): string => `${folder}/${name}`;
   const show = async (work: () => unknown): Promise<void> => {
     try {
@@ -49,6 +50,18 @@ async function useFiles(need: Need, folder: string, log: (line: string) => void)
   await show(() => fs.readSync(fs.openSync(at("c/parts"), "a"), Buffer.alloc(1)));
   await show(() => files.rename(at("a"), at("c")));
   await show(() => files.rename(at("c/parts"), at("a")));
+  await show(() => files.rename(at("c"), at("c/inner")));
+  // macOS has EPERM.
+  await show(() => files.unlink(at("c")).catch(({ code }) => code === "EISDIR" || !isLinux));
+  for (let round = 0; round < 20; round++) {
+    const appended = await files.open(at("a/log"), "a");
+    await Promise.all([appended.write("x"), appended.close()]);
+  }
+  const last = await files.open(at("a/log"), "a");
+  await last.writeFile(["y", "z"]);
+  await last.close();
+  await show(() => last.sync());
+  await show(() => files.readFile(at("a/log"), "utf8"));
   await files.symlink(at("c/parts"), at("next"));
   await files.rename(at("next"), at("current"));
   await show(() => [
@@ -68,7 +81,7 @@ it("has the results and errors of real files, and touches none", async ({ onTest
   expect([crashes, refusals, existsSync(join(folder, "a"))]).toEqual([[], undefined, false]);
   const real: string[] = [];
   await useFiles(process.getBuiltinModule.bind(process), folder, (line) => real.push(line));
-  expect(real).toHaveLength(25);
+  expect(real).toHaveLength(29);
   // The second node does not see the files of the first.
   expect([printed(0), printed(1)]).toEqual([real, real]);
 });

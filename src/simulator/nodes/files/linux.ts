@@ -16,7 +16,7 @@ function fail(code: keyof typeof constants.errno, syscall: string, path?: string
 }
 
 export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }): void {
-  const { read, rename, rm } = core;
+  const { read, rename, rm, unlink } = core;
   const [write, createNode] = [core.write.bind(core), core.createNode.bind(core)];
   const accessOf = (fd: number): number => core.getFileByFdOrThrow(fd, "fcntl").flags & ACCESS.mask;
   /** memfs would act on the target of a symbolic link. */
@@ -34,10 +34,16 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   core.write = (fd, ...rest) =>
     accessOf(fd) === ACCESS.readOnly ? fail("EBADF", "write") : write(fd, ...rest);
   core.rm = (...values) => onLinkItself(() => rm(...values));
+  core.unlink = (path) =>
+    core.getLinkOrThrow(path, "unlink").node.isDirectory()
+      ? fail("EISDIR", "unlink", path)
+      : unlink(path);
   core.rename = (from, to) => {
     const [source, target] = [from, to].map((path) =>
       core.getLink(posix.resolve("/", path).split("/").slice(1)),
     );
+    const isIntoItself = posix.resolve("/", to).startsWith(`${posix.resolve("/", from)}/`);
+    if (source?.node.isDirectory() && isIntoItself) fail("EINVAL", "rename", from);
     if (source && target && source !== target) {
       if (source.node.isDirectory() !== target.node.isDirectory())
         fail(target.node.isDirectory() ? "EISDIR" : "ENOTDIR", "rename", from);

@@ -266,28 +266,52 @@ const promised =
   (...values) =>
     own().promises[name]!(...values);
 
-/** The promise of `writeFile` also takes parts that come one by one. */
-async function writeParts(file: unknown, data: unknown, options: unknown): Promise<unknown> {
-  const isWhole = typeof data !== "object" || data === null || ArrayBuffer.isView(data);
-  const hasParts = !isWhole && (Symbol.iterator in data || Symbol.asyncIterator in data);
-  const parts: Buffer[] = [];
-  for await (const part of hasParts ? (data as AsyncIterable<string>) : [])
-    parts.push(Buffer.from(part, optionsOf(options).encoding as BufferEncoding));
-  return promised("writeFile")(file, hasParts ? Buffer.concat(parts) : data, options);
-}
+/** The promises of `writeFile` and `appendFile` also take parts that come one by one. */
+const withParts =
+  (name: string): Callback =>
+  async (file, data, options) => {
+    const isWhole = typeof data !== "object" || data === null || ArrayBuffer.isView(data);
+    const hasParts = !isWhole && (Symbol.iterator in data || Symbol.asyncIterator in data);
+    const parts: Buffer[] = [];
+    for await (const part of hasParts ? (data as AsyncIterable<string>) : [])
+      parts.push(Buffer.from(part, optionsOf(options).encoding as BufferEncoding));
+    return promised(name)(file, hasParts ? Buffer.concat(parts) : data, options);
+  };
 
+const HANDLE_CALLS =
+  "appendFile chmod chown datasync read readFile readv stat sync truncate utimes write writeFile writev";
+
+/** As in Node, `close` waits for the calls of the handle that are under way. */
 async function openHandle(...values: unknown[]): Promise<object> {
   const handle = (await promised("open")(...values)) as real.promises.FileHandle;
+  const pending = new Set<Promise<unknown>>();
+  for (const name of HANDLE_CALLS.split(" ")) {
+    const method = /^(append|write)File$/.test(name)
+      ? withParts(name).bind(undefined, handle)
+      : (Reflect.get(handle, name) as Callback).bind(handle);
+    Reflect.set(handle, name, async (...given: unknown[]) => {
+      if (handle.fd === -1) throw coded("EBADF", "file closed");
+      const result = method(...given) as Promise<unknown>;
+      pending.add(result);
+      return result.finally(() => pending.delete(result));
+    });
+  }
+  const closeNow = handle.close.bind(handle);
+  const close = async (): Promise<void> => {
+    while (pending.size > 0) await Promise.allSettled(pending);
+    return closeNow();
+  };
   const readLines: typeof handle.readLines = (options) =>
     createInterface({ input: handle.createReadStream(options), crlfDelay: Infinity });
-  return Object.assign(handle, { readLines });
+  return Object.assign(handle, { close, readLines });
 }
 
 const PROMISES = {
   ...Object.fromEntries(
     NAMES.filter((name) => name in real.promises).map((name) => [name, promised(name)]),
   ),
-  writeFile: writeParts,
+  writeFile: withParts("writeFile"),
+  appendFile: withParts("appendFile"),
   open: openHandle,
   watch: refused("watch of node:fs/promises", NO_WATCH),
 };
