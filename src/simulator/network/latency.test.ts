@@ -5,6 +5,7 @@ import { mean } from "../../shared/statistics/sum.js";
 import {
   QUANTILES_LENGTH,
   constantLatency,
+  exponentialLatency,
   logNormalLatency,
   normalQuantile,
   uniformLatency,
@@ -70,5 +71,15 @@ describe("tables", () => {
     expect(Math.sqrt(quantilesMs[middle - 1]! * quantilesMs[middle]!)).toBeCloseTo(80, 9);
     expect(mean(quantilesMs) / (80 * Math.exp(0.125))).toBeCloseTo(1, 3);
     expect(quantilesMs.every((ms, i) => i === 0 || ms > quantilesMs[i - 1]!)).toBe(true);
+  });
+
+  it("exponential has its tail: each finer table repeats the first, longer by mean * ln(1024)", () => {
+    const { quantilesMs, tailMs } = exponentialLatency(50);
+    expect(mean(quantilesMs) / 50).toBeCloseTo(1, 3);
+    expect(tailMs.length).toBe(2 * QUANTILES_LENGTH);
+    for (const [at, ms] of tailMs.entries()) {
+      const shift = 50 * Math.log(QUANTILES_LENGTH) * (1 + Math.floor(at / QUANTILES_LENGTH));
+      expect(ms).toBeCloseTo(shift + quantilesMs[at % QUANTILES_LENGTH]!, 6);
+    }
   });
 });

@@ -105,10 +105,9 @@ const TAIL_BOTTOM = [
 ];
 
 /** Each entry is the median of its part of the distribution. */
-export function exponentialLatency(meanMs: number): Quantiles {
-  const quantilesMs = Float64Array.from(
-    { length: QUANTILES_LENGTH },
-    (_, entry) => -meanMs * Math.log1p(-(entry + 0.5) / QUANTILES_LENGTH),
-  );
-  return { kind: "quantiles", quantilesMs };
+export function exponentialLatency(meanMs: number): Unbounded {
+  return {
+    ...fromQuantile((probability) => -meanMs * Math.log1p(-probability)),
+    tailMs: tailOf((from, to) => -meanMs * Math.log((from + to) / 2)),
+  };
 }
