@@ -13,6 +13,9 @@ const LIBRARY =
 const EMPTY_IN_IMAGE = /^\/consul\/config\/?$/;
 const LINES_MAX = 12;
 
+const REPLACED =
+  "This file was not found. The keys elsewhere in the input are taken as its content.";
+const NO_VARIABLES = "This was not found, so its variables are not read.";
 const MISSING =
   "was not found, and may set keys; pass it as a further argument or put it beside this file";
 const PROBLEMS: Readonly<Partial<Record<Gap["kind"], string>>> = {
@@ -45,10 +48,14 @@ export function checkSyntax({ gaps }: Reading, statesKeys: boolean): void {
  */
 export function checkGaps(reading: Reading, context: Context, needsVariables: boolean): void {
   const { ledger } = context;
-  const judge = new Judge(reading, context);
-  const open = reading.gaps.filter(
-    (gap) => !ledger.isSkipped(gap) && judge.isOpen(gap, needsVariables),
-  );
+  const gaps = reading.gaps.filter((gap) => !ledger.isSkipped(gap));
+  const judge = new Judge(reading, context, gaps);
+  const open: Gap[] = [];
+  for (const gap of gaps) {
+    const { isOpen, note } = judge.verdictOn(gap, needsVariables);
+    if (isOpen) open.push(gap);
+    if (note !== undefined) ledger.note(note, gap.name);
+  }
   for (const { text, at } of reading.notes) ledger.note(text, at);
   const [first] = open;
   if (first === undefined) return;
@@ -64,19 +71,21 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
   throw first.name.failure(`${problem}. If it sets no key, add ${ignore}`);
 }
 
+const isFile = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";
+const pathOf = ({ path, name }: Gap): string => path ?? name.plain;
+const assumed = (note: string) => ({ isOpen: false, note });
+
 class Judge {
   readonly #context: Context;
   /** Names of the files and objects in the input, also of files within a ConfigMap. */
   readonly #provided = new Set<string>();
-  /** For files and for variables: the texts of the input that have keys of the system. */
-  readonly #texts = { file: new Set<string>(), env: new Set<string>() };
-  /** The missing paths that one of these texts stands for. */
+  /** For files and for variables: the missing paths for which a text of the input with keys of the system stands. */
   readonly #replaced = { file: new Set<string>(), env: new Set<string>() };
   readonly #lacksVariables: boolean;
   /** The files that are units of systemd. */
   readonly #units: ReadonlySet<SourceFile>;
 
-  constructor({ parsed, gaps, entries }: Reading, context: Context) {
+  constructor({ parsed, gaps, entries }: Reading, context: Context, judged: readonly Gap[]) {
     this.#context = context;
     const files = [...parsed];
     const referring = new Set(
@@ -88,47 +97,57 @@ class Judge {
       if (name === "metadata.name") this.#provided.add(`object ${value.plain}`);
       else if (/^(?:data|stringData)$/.test(path.at(-2) ?? "")) this.#provided.add(path.name);
     }
+    const texts = { file: new Set<string>(), env: new Set<string>() };
     const isLoose = (entry: Entry): boolean =>
       reaches(entry) && context.servers.commandOf(entry) === undefined;
     for (const { origin, key, unit, syntax } of context.servers.marks.filter(isLoose)) {
       const text = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
-      if (origin === "file") this.#texts.file.add(text);
-      if (origin === "env" && !referring.has(key.file)) this.#texts.env.add(text);
+      if (origin === "file") texts.file.add(text);
+      if (origin === "env" && !referring.has(key.file)) texts.env.add(text);
     }
     this.#units = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
     this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
+    // A file may be copied under another name, and a manifest has it as an entry of a ConfigMap.
+    for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
+      const origin = isFile(gap) ? "file" : "env";
+      if (this.#isMissing(gap) && this.#replaced[origin].size < texts[origin].size)
+        this.#replaced[origin].add(pathOf(gap));
+    }
   }
 
-  isOpen(gap: Gap, needsVariables: boolean): boolean {
-    const { servers, variables, ledger } = this.#context;
-    const { kind, name } = gap;
-    const note = (text: string): false => (ledger.note(text, name), false);
-    if (kind === "syntax") return note("This file was only searched for the names of keys.");
-    if (kind === "lines") return servers.isNamedIn(name.file) && !variables.knows(name, gap);
-    if (kind === "words") {
-      // For systemd, a variable that is not set is empty.
-      const isEmpty =
-        this.#units.has(name.file) && name.plain.startsWith("$") && !this.#lacksVariables;
-      return servers.starts(gap) && !variables.knows(name, gap) && !isEmpty;
-    }
-    const path = gap.path ?? name.plain;
-    const isFile = kind === "config" || kind === "mounted";
+  /** An open gap may set a key. `note` states what is assumed about a closed one. */
+  verdictOn(gap: Gap, needsVariables: boolean): { isOpen: boolean; note?: string } {
+    const { kind, member } = gap;
+    if (kind === "syntax") return assumed("This file was only searched for the names of keys.");
+    if (kind === "lines" || kind === "words") return { isOpen: this.#mayHoldKeys(gap) };
+    if (!this.#isMissing(gap)) return { isOpen: false };
+    if (kind === "include") return { isOpen: true };
+    if (kind !== "object" && this.#replaced[isFile(gap) ? "file" : "env"].has(pathOf(gap)))
+      return assumed(REPLACED);
+    if (isFile(gap))
+      return { isOpen: kind === "mounted" || member === 0 || !EMPTY_IN_IMAGE.test(pathOf(gap)) };
+    return needsVariables ? { isOpen: true } : assumed(NO_VARIABLES);
+  }
+
+  /** Whether a placeholder without a value reaches a server. */
+  #mayHoldKeys(gap: Gap): boolean {
+    const { servers, variables } = this.#context;
+    const { file, plain } = gap.name;
+    // For systemd, a variable that is not set is empty.
+    const isEmpty = this.#units.has(file) && plain.startsWith("$") && !this.#lacksVariables;
+    const reaches =
+      gap.kind === "lines" ? servers.isNamedIn(file) : servers.starts(gap) && !isEmpty;
+    return reaches && !variables.knows(gap.name, gap);
+  }
+
+  /** Whether a server reads the file or object, and the input has none of its name. */
+  #isMissing(gap: Gap): boolean {
+    const { servers } = this.#context;
+    const [{ kind, name }, path] = [gap, pathOf(gap)];
     const isOtherUnit =
       this.#units.has(name.file) && !servers.isNamedIn(name.file) && servers.marks.length > 0;
-    const isOwn = isFile ? servers.owns(gap) : !servers.isForeign(gap) && !isOtherUnit;
+    const isOwn = isFile(gap) ? servers.owns(gap) : !servers.isForeign(gap) && !isOtherUnit;
     if ((kind !== "include" && !isOwn) || (kind === "script" && LIBRARY.test(path))) return false;
-    if (this.#provided.has(kind === "object" ? `object ${path}` : basename(path))) return false;
-    if (kind === "include") return true;
-    const origin = isFile ? "file" : "env";
-    const replaced = this.#replaced[origin];
-    // A file may be copied under another name, and a manifest has it as an entry of a ConfigMap.
-    if (kind !== "object" && (replaced.has(path) || replaced.size < this.#texts[origin].size)) {
-      replaced.add(path);
-      return note(
-        "This file was not found. The keys elsewhere in the input are taken as its content.",
-      );
-    }
-    if (isFile) return kind === "mounted" || gap.member === 0 || !EMPTY_IN_IMAGE.test(path);
-    return needsVariables || note("This was not found, so its variables are not read.");
+    return !this.#provided.has(kind === "object" ? `object ${path}` : basename(path));
   }
 }
