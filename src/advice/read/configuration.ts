@@ -4,6 +4,7 @@ import { refusalOf, type System, type SystemKey } from "../../protocols/system.j
 import { InputError } from "../../shared/errors.js";
 import { PRESETS } from "../../simulator/scenario/presets.js";
 import { findOutsideComments } from "./comments.js";
+import { checkDefaults } from "./defaults.js";
 import type { Reading } from "./files.js";
 import { checkGaps } from "./gaps.js";
 import { Ledger, spellings, type Watched } from "./guard.js";
@@ -135,7 +136,9 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   checkGaps(reading, context, hasDefault || (system.variablePrefix !== undefined && !embedded));
   if (family === "redis") checkClustered(context);
   checkReached(settings, context, reading.gaps);
-  const assumed = defaultNotes(settings, context, versions, embedded);
+  const unset = settings.flatMap((each) => (each.sources[0] || each.isStated ? [] : [each.key]));
+  if (!embedded) checkDefaults(unset, reading, context, unset.length < settings.length);
+  const assumed = releaseNotes(unset, versions, embedded);
   if (oldConsul && !context.stated.has(CONSUL_PRE_VOTE))
     assumed.push({ text: "This release of Consul has no pre-votes.", at: oldConsul });
   const notes = [...settings.flatMap(settingNotes), ...assumed, ...size.notes, ...ledger.notes];
@@ -197,41 +200,25 @@ function etcdVersions(
     .sort((a, b) => a.minor - b.minor);
 }
 
-/**
- * A default is certain only if the input shows the file or the command of a server, and the release does not matter.
- * @throws InputError when the input names releases with different defaults
- */
-function defaultNotes(
-  settings: readonly Setting[],
-  { servers }: Context,
+/** What is assumed about the release. @throws InputError when the input names releases with different defaults */
+function releaseNotes(
+  unset: readonly string[],
   versions: readonly Version[],
-  embedded: Entry | undefined,
+  embedded?: Entry,
 ): Note[] {
-  const unset = settings.filter(({ sources, isStated }) => sources.length === 0 && !isStated);
   if (embedded !== undefined) {
     const text = "The defaults are those of k3s and RKE2, with etcd 3.5 or later.";
     return unset.length === 0 ? [] : [{ text, at: embedded.key }];
   }
-  const notes: Note[] = [];
-  const isShown = ({ origin, syntax, path }: Entry): boolean =>
-    origin === "flag" ||
-    (origin === "env"
-      ? syntax === "word" && path.name.startsWith("ETCD_")
-      : path.length === 1 && !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name));
-  if (unset.length > 0 && servers.marks.length > 0 && !servers.marks.some(isShown)) {
-    const text =
-      "hearsay assumes that no chart, role or image sets the keys that have their default.";
-    notes.push({ text });
-  }
-  if (!unset.some(({ key }) => key === "pre-vote")) return notes;
+  if (!unset.includes("pre-vote")) return [];
   const [oldest, newest] = [versions[0], versions.at(-1)!];
   if (oldest === undefined) {
     const text = "hearsay assumes etcd 3.5 or later. For an older one, add --set pre-vote=false.";
-    return [...notes, { text }];
+    return [{ text }];
   }
-  if (oldest.minor >= PRE_VOTE_MINOR) return notes;
+  if (oldest.minor >= PRE_VOTE_MINOR) return [];
   if (newest.minor < PRE_VOTE_MINOR)
-    return [...notes, { text: "pre-vote is off by default in this release.", at: oldest.at }];
+    return [{ text: "pre-vote is off by default in this release.", at: oldest.at }];
   throw oldest.at.failure(
     `pre-vote is off by default in this release, and on in that at ${newest.at.place}; state it with ${setText("pre-vote")}`,
   );

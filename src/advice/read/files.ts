@@ -4,7 +4,8 @@ import { stripVTControlCharacters } from "node:util";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel, readTextFile } from "../../shared/text/file.js";
 import { IMAGE_PATH, readStart } from "./command.js";
-import { dropInsOf, filesIn, kindOf, locate, realPath, type Mount } from "./locate.js";
+import { findOutsideComments } from "./comments.js";
+import { dropInsOf, filesBelow, filesIn, kindOf, locate, realPath, type Mount } from "./locate.js";
 import { MENTION } from "./recognize.js";
 import { readShell } from "./shell.js";
 import { attempt, Collector, type Excuse, type Item } from "./sink.js";
@@ -16,6 +17,7 @@ import { Variables } from "./values.js";
 
 /** Kubernetes limits an object to about 1.5 MB, and a rendered chart has a few. */
 export const CONFIG_BYTES_MAX = 2 ** 22;
+const LIMITS = { bytesMax: CONFIG_BYTES_MAX };
 /** All files together. A file counts again for each container that reads it. */
 const CHARS_MAX = 8 * CONFIG_BYTES_MAX;
 const INCLUDES_MAX = 8;
@@ -25,6 +27,9 @@ export const GIVEN = "--env";
 
 export const EXTENSIONS = "hcl|json|conf|cfg|ya?ml|service|env|sh|options|nomad|j2|tpl|tmpl|erb";
 const CONFIG_FILE = new RegExp(`\\.(?:${EXTENSIONS})$|^Dockerfile$|^(?:etcd|consul|cassandra)$`);
+const SEARCHED = new RegExp(`\\.(?:${EXTENSIONS}|tf|tfvars|tftpl|toml)$`);
+/** hearsay's own records name the keys too. */
+const RECORD = /^\{\s*"schema":\s*"hearsay\./;
 const CONSUL_FILE = /\.(?:hcl|json)$/;
 const SERVICES = /^services:[ \t]*(?:#.*)?$/m;
 /** Lines of a server's own file. Redis, etcd and Cassandra read one such file, and never merge two. */
@@ -60,6 +65,7 @@ export class Reading {
   /** The files that are being read, the outermost first. */
   readonly #open: SourceFile[] = [];
   readonly #byPath = new Map<string, SourceFile>();
+  readonly #folders: string[] = [];
   readonly #followed = new Set<string>();
   /** The entries of each file that was read before any other referred to it. */
   readonly #alone = new Map<SourceFile, readonly Entry[]>();
@@ -84,6 +90,7 @@ export class Reading {
       );
     }
     if (isFolder) checkOneProject(paths);
+    if (isFolder) this.#folders.push(path);
     for (const each of paths) {
       if (this.#byPath.has(realPath(each)) || (isFolder && OVERRIDE.test(each))) continue;
       const file = this.#load(each);
@@ -95,6 +102,22 @@ export class Reading {
       this.#alone.set(file, this.entries.slice(length));
       for (const dropIn of dropInsOf(each)) this.#read(this.#load(dropIn), scope);
     }
+  }
+
+  /** The first place with this pattern in the files that lie anywhere in the given folders, and were not loaded. */
+  findUnread(pattern: RegExp): Text | undefined {
+    for (const path of this.#folders.flatMap((folder) => filesBelow(folder, SEARCHED))) {
+      if (this.#byPath.has(realPath(path))) continue;
+      let text = "";
+      // A file that is too large or not readable is no configuration of this user.
+      attempt(Text.of(this.files[0]!), () => (text = readTextFile(path, LIMITS)));
+      const file = new SourceFile(path, this.files.length + 1, text);
+      const [found] = RECORD.test(file.text) ? [] : findOutsideComments(file, pattern);
+      if (found === undefined) continue;
+      this.files.push(file);
+      return Text.of(file).slice(found.index);
+    }
+    return undefined;
   }
 
   readText(path: string, text: string): void {
@@ -155,7 +178,7 @@ export class Reading {
       if (this.files.length >= FILES_MAX) {
         throw new InputError(`${pathLabel(path)}: a configuration has at most ${FILES_MAX} files`);
       }
-      this.#byPath.set(real, this.#add(path, readTextFile(path, { bytesMax: CONFIG_BYTES_MAX })));
+      this.#byPath.set(real, this.#add(path, readTextFile(path, LIMITS)));
     }
     return this.#byPath.get(real)!;
   }
@@ -315,7 +338,7 @@ export class Reading {
 function checkOneProject(paths: readonly string[]): void {
   const [first, second] = paths
     .filter((path) => /\.ya?ml$/.test(path) && !OVERRIDE.test(path))
-    .filter((path) => SERVICES.test(readTextFile(path, { bytesMax: CONFIG_BYTES_MAX })));
+    .filter((path) => SERVICES.test(readTextFile(path, LIMITS)));
   if (second === undefined) return;
   throw new InputError(
     `${pathLabel(second)}:1:1: the folder also has ${pathLabel(first!)}; name the files of Compose in their order, as for its -f`,

@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import type { Gap, Reading } from "./files.js";
 import { ignoreText } from "./guard.js";
+import { ASK } from "./recognize.js";
 import type { Context } from "./resolver.js";
 import type { Entry, SourceFile } from "./text.js";
 
@@ -68,7 +69,9 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
   const ignore =
     first.kind === "lines" ? ignoreText(first.name, lines) : `${ignoreText(first.name)}:${column}`;
   const problem = first.failure?.message ?? PROBLEMS[first.kind];
-  throw first.name.failure(`${problem}. If it sets no key, add ${ignore}`);
+  throw first.name.failure(
+    `${problem}. If it sets no key, add ${ignore}. Otherwise ${ASK[context.family]}`,
+  );
 }
 
 const isFile = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";

@@ -40,6 +40,12 @@ export function filesIn(folder: string, form: RegExp): string[] {
     .filter((path) => kindOf(path) === "file");
 }
 
+/** The same in all subfolders too, except hidden ones and node_modules. */
+export function filesBelow(folder: string, form: RegExp): string[] {
+  const paths = globSync("**/*", { cwd: folder, exclude: ["**/node_modules"] }).sort();
+  return paths.filter((path) => form.test(path)).map((path) => join(folder, path));
+}
+
 /** Whether this is a unit that systemd on this machine reads. */
 export const isInstalled = (path: string): boolean =>
   /^\/(?:etc|run|lib|usr\/lib)\/systemd\/system\//.test(path);

@@ -9,6 +9,14 @@ import { Text, type Entry, type SourceFile } from "./text.js";
 const FAMILIES = ["consul", "redis", "etcd", "cassandra"] as const;
 export type Family = (typeof FAMILIES)[number];
 
+/** How to get what a running server has, in a form that hearsay reads. */
+export const ASK: Readonly<Record<Family, string>> = {
+  consul: "pass the files of the agent's -config-dir",
+  redis: "pass the output of: redis-cli config get 'cluster-*'",
+  etcd: "pass the output of: ps -o args= -C etcd",
+  cassandra: "pass the cassandra.yaml of a running node",
+};
+
 /** A string is read as a configuration only if it has one of these words. Others may be in any language. */
 export const MENTION =
   /\b(?:gossip_[lw]an|retry_join|bootstrap_expect|raft_(?:multiplier|prevote)|cluster-(?:enabled|node-timeout|message-gossip-perc|ping-interval|replica|slave)|cluster create|heartbeat-interval|election-timeout|initial-cluster|listen-client-urls|pre-vote|force-new-cluster|etcd-arg|cluster-init(?=:? *true)|ETCD_[A-Z_]{1,60}=|phi_convict_threshold|seed_provider|Dcassandra\.|(?:redis|valkey)-server |consul agent|etcd\s+(?:\\\s+)?--)|"encrypt"|^[ \t]*encrypt[ \t]*=/im;
@@ -39,12 +47,12 @@ const MARKS: Readonly<Record<Family, readonly [keys: RegExp, programs: RegExp]>>
   ],
 };
 
-/**
- * Unsupported systems: a pattern for the start of a line, and the scenario that runs their model.
- */
+/** The content of a block of HCL, with two levels of blocks in it. */
+const NESTED = String.raw`(?:[^{}]|\{(?:[^{}]|\{[^{}]{0,999}\}){0,999}\}){0,2000}`;
+/** Unsupported systems: a pattern for the start of a line, and the scenario that runs their model. */
 const OTHERS: readonly (readonly [name: string, line: string, scenario: string])[] = [
   ["Scylla", "(?:api_port|developer_mode|failure_detector_timeout_in_ms|api_ui_dir):", ""],
-  ["Nomad", String.raw`(?:server|client)\s*\{[^{}]{0,2000}\benabled\s*=`, "serf-lan"],
+  ["Nomad", String.raw`(?:server|client)\s*\{${NESTED}\benabled\s*=`, "serf-lan"],
   ["Mimir", "(?:mimir|blocks_storage|store_gateway|multitenancy_enabled):", "mimir"],
   [
     "Tempo",

@@ -16,10 +16,11 @@ const OPENS = new RegExp(
 );
 const TURNS = new RegExp(`${STATEMENT}(?:else|elif|elsif|when)\\b`);
 const CLOSES = new RegExp(`${STATEMENT}end(?:if|for|with|block|macro)?\\b`);
-const SILENT = /^(?:\{%(?![-+]?\s*include)|<%(?!=)|%\{|\{\{-?\s*(?:\$\w+\s*:?=|fail\b))/;
-/** Parts of a manifest or a file that hold no setting of a server. */
-const HARMLESS =
-  /label|annotation|resources|affinity|toleration|selector|context|probe|image|port|volume|strategy|topology|storage|namespace|ansible_managed/i;
+const SILENT =
+  /^(?:\{%(?![-+]?\s*include)|<%(?!=)|%\{|\{\{-?\s*(?:\$\w+\s*:?=|fail\b|ansible_managed\b))/;
+/** Fields of a Kubernetes manifest that no server reads. */
+const UNREAD_FIELD =
+  /^[ -]*(?:labels|matchLabels|annotations|selector|nodeSelector|resources|affinity|tolerations|securityContext|ports|imagePullSecrets):$/;
 
 /** Whether a tag only controls its template, and prints nothing. */
 export function isStatement(tag: string): boolean {
@@ -42,6 +43,7 @@ export class Template {
   constructor(file: SourceFile) {
     const plain = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
     this.#findBranches(file, plain);
+    const isManifest = /^apiVersion:/m.test(plain);
     let [parent, parentEnd] = ["", 0];
     const masked = plain
       .replace(TAG_LINE, (line, at: number) => {
@@ -49,9 +51,11 @@ export class Template {
         // The key above a line of tags says what the line is for.
         parent = plain.slice(parentEnd, at).trimEnd().split("\n").at(-1) || parent;
         parentEnd = at + line.length;
-        const isHarmless = HARMLESS.test(parent.endsWith(":") ? parent.slice(-80) + line : line);
-        if (!isHarmless && !tags.every(isStatement)) {
-          this.unknown.push(Text.of(file).slice(at + line.search(/\S/), parentEnd));
+        if (!tags.every(isStatement)) {
+          if (!isManifest || !UNREAD_FIELD.test(parent))
+            this.unknown.push(Text.of(file).slice(at + line.search(/\S/), parentEnd));
+          // A further line of tags may print the next field.
+          parent = "";
         }
         return " ".repeat(line.length);
       })

@@ -1,0 +1,56 @@
+/** A default counts only when the input shows the place where its key would stand. */
+import type { Reading } from "./files.js";
+import { spellings } from "./guard.js";
+import { ASK, isProgram } from "./recognize.js";
+import { setText, type Context } from "./resolver.js";
+import { Text, type Entry } from "./text.js";
+
+/** Usual keys of a server's own file that other programs have too. They count once the system is named. */
+const USUAL = {
+  consul: /^(?:server|data_dir|node_name|bind_addr|performance)$/,
+  redis: /^(?:port|bind|dir)$/,
+  etcd: /^(?:data-dir$|ETCD_)/,
+  cassandra: /^(?:cluster_name|num_tokens)$/,
+};
+
+/** Whether this key of the system is in the file or the command of a server, and not in a chart or a role. */
+const isShown = ({ origin, syntax, path }: Entry): boolean =>
+  origin === "flag" ||
+  (origin === "env"
+    ? syntax === "word" && path.name.startsWith("ETCD_")
+    : path.length === 1 && !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name));
+
+/** @param hasValue another key is set or stated. @throws InputError when nothing speaks for the defaults */
+export function checkDefaults(
+  unset: readonly string[],
+  reading: Reading,
+  context: Context,
+  hasValue: boolean,
+): void {
+  if (unset.length === 0) return;
+  const { family, entries, servers, ledger } = context;
+  // The output of CLUSTER NODES shows no key.
+  const marks = servers.marks.filter(({ syntax }) => syntax !== "paste");
+  const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
+  const unread = reading.findUnread(names);
+  if (unread && marks.some(isShown)) ledger.note("This file names a key, and is not read.", unread);
+  if (marks.some(isShown)) return;
+  if (unread)
+    throw unread.failure(
+      "a key is named here, but this file was not read; pass it as an argument, or state the key with --set KEY=VALUE",
+    );
+  const isPlace = (entry: Entry): boolean =>
+    isProgram(family, entry) || USUAL[family].test(entry.name);
+  // A file as its package ships it has the keys in comments.
+  const hasComment =
+    marks.length === servers.marks.length &&
+    reading.files.some(({ text }) => text.search(names) >= 0);
+  if (!hasValue && marks.length === 0 && !entries.some(isPlace) && !hasComment) {
+    throw Text.of(reading.files[0]!).failure(
+      `the input does not show where ${unset[0]} would be set; state it with ${setText(unset[0]!)}, or ${ASK[family]}`,
+    );
+  }
+  ledger.note(
+    "hearsay assumes that no chart, role or image sets the keys that have their default.",
+  );
+}

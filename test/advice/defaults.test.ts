@@ -1,0 +1,72 @@
+/** A default counts only when the input shows the place where its key would stand. */
+import { expect, it } from "vitest";
+import { valuesOf } from "../../src/advice/read/configuration.js";
+import type { ReadOptions } from "../../src/advice/read/rules.js";
+import { read, type Files } from "./inputs.js";
+
+const RAFT = { system: "consul", pool: "raft" } as const;
+const NODE = `${"a".repeat(40)} 192.0.2.1:1@2 myself,master - 0 0 1 connected 0-16383\n`;
+const ENABLED = "port 7000\ncluster-enabled yes\n";
+
+it.each<[Files, ReadOptions, string | RegExp]>([
+  ["hello: world", { system: "etcd" }, /f:1:1: the input does not show where .* ps -o args=/],
+  [NODE, {}, /does not show where cluster-node-timeout .* redis-cli config get/],
+  [`a:1> config get cluster-node-timeout\n${NODE}`, {}, "does not show where"],
+  [
+    { "./": "", "a.yml": "a: b", "defaults/main.yml": "a:\n  raft_multiplier: 1" },
+    RAFT,
+    "main.yml:2:3: a key is named here",
+  ],
+  [{ "./": "", "a.json": "{}", "main.tf": "raft_multiplier = 1" }, RAFT, "main.tf:1:1: a key"],
+  [
+    {
+      "./": "",
+      "values.yaml": "image: redis-cluster",
+      "templates/a.yaml": "cluster-node-timeout 60000",
+    },
+    {},
+    "a.yaml:1:9: a key",
+  ],
+  [
+    'datacenter = "a"\nserver {\n  server_join {\n    retry_join = ["a"]\n  }\n  enabled = true\n}',
+    {},
+    "no advice for Nomad",
+  ],
+  ...["imported_config", "export", "transport", "labels"].map(
+    (name): [Files, ReadOptions, string] => [
+      `${ENABLED}{{ redis_${name} }}`,
+      {},
+      "f:3:1: this placeholder may hold keys",
+    ],
+  ),
+  ["apiVersion: v1\nimage: etcd\nlabels:\n  {{ a }}\n{{ b }}", {}, "f:5:1: this placeholder"],
+])("refuses %j", (files, options, message) => {
+  expect(() => read(files, options)).toThrow(message);
+});
+
+it.each<[Files, ReadOptions, number]>([
+  ["server = true", RAFT, 5],
+  ['#ETCD_ELECTION_TIMEOUT="1000"', { system: "etcd" }, 1000],
+  [ENABLED + NODE, {}, 15_000],
+  [`cluster-node-timeout\n3000\n${NODE}`, {}, 3000],
+  [`{{ ansible_managed | comment }}\n${ENABLED}`, {}, 15_000],
+  ["apiVersion: v1\nimage: etcd\nlabels:\n  {{ a }}", {}, 1000],
+  [
+    {
+      "./": "",
+      "a.hcl": "server = true",
+      "out/a.json": '{"schema":"hearsay.record/2","kind":"advise","key":"raft_multiplier"}',
+    },
+    RAFT,
+    5,
+  ],
+  [{ "./": "", "a.hcl": "server = true", "node_modules/a/a.hcl": "raft_multiplier = 1" }, RAFT, 5],
+])("answers for %j", (files, options, value) => {
+  expect(Object.values(valuesOf(read(files, options)))).toContain(value);
+});
+
+it("notes a key in a subfolder, when the server's own file lacks it", () => {
+  const { notes } = read({ "./": "", "a.conf": ENABLED, "old/a.conf": "cluster-node-timeout 9" });
+  const note = notes.find(({ text }) => text === "This file names a key, and is not read.");
+  expect(note?.at?.place).toMatch(/old.a\.conf:1:9$/);
+});
