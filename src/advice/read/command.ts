@@ -20,6 +20,7 @@ const FIRST_ARGUMENT =
 const WRAPPER = /^(?:exec|nohup|sudo|env|time|setsid|\$)$/;
 /** These search for their arguments, so a key among them is not set. */
 const SEARCHER = /^(?:sed|awk|perl|[ef]?grep)$/;
+const TEST = /^(?:\[\[?|test)$/;
 const DECLARATION = /^(?:export|local|readonly|declare)$/;
 const CONFIG_FLAGS = ["config-file", "config-dir", "include"];
 /** The images of the systems read these paths without a flag. */
@@ -78,7 +79,7 @@ export function readCommand(
     } else if (/\s/.test(word.text)) {
       const text = head === "printf" || before === "-e" ? word.unescaped : word;
       if (before !== "-hcl") sink.embedded(text, index === start ? "shell" : undefined);
-    } else if (index > Math.max(server, start) && mayBeFlags(word, before)) {
+    } else if (index > Math.max(server, start) && !TEST.test(head) && mayBeFlags(word, before)) {
       sink.refer({ kind: "words", name: word });
     } else readWord(word, index === server, sink);
   }

@@ -11,7 +11,7 @@ import { Ledger, spellings, type Watched } from "./guard.js";
 import { unreferenced } from "./objects.js";
 import { PREMISES, type Premise } from "./premises.js";
 import { checkReached } from "./reach.js";
-import { embeddedIn, familyOf, isValkey, type Family } from "./recognize.js";
+import { embeddedIn, familyOf, isValkey, UNINTERPRETED, type Family } from "./recognize.js";
 import { entriesOf, resolve, setText, shortName, type Context, type Resolved } from "./resolver.js";
 import {
   checkClustered,
@@ -131,7 +131,11 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     .filter(({ key }) => !context.stated.has(key))
     .map(({ key }): Watched => ({ name: key, pattern: spellings(key), flag: setText(key) }));
   if (family === "redis" && options.replicas === undefined) watched.push(REPLICAS);
-  ledger.check(files, [...reading.excuses, ...othersOf(all, otherPool, context)], watched);
+  const others = [
+    ...othersOf(all, otherPool, context),
+    ...(family === "consul" ? textsOf(all) : []),
+  ];
+  ledger.check(files, [...reading.excuses, ...others], watched);
   const hasDefault = settings.some(({ sources }) => sources.some(({ by }) => by === "default"));
   checkGaps(reading, context, hasDefault || (system.variablePrefix !== undefined && !embedded));
   if (family === "redis") checkClustered(context);
@@ -271,6 +275,18 @@ function othersOf(all: readonly Entry[], otherPool: string, context: Context): E
     const reason = isOther ? "this container runs another program" : undefined;
     return (/\s/.test(value.text) ? [key] : [key, value]).map((at) => ({ at, reason }));
   });
+}
+
+/** A file with one of these blocks at its top is Consul's own, so its other strings set nothing. */
+function textsOf(all: readonly Entry[]): Excuse[] {
+  const isOfKeys = ({ path }: Entry): boolean =>
+    /^(?:gossip_[lw]an|performance)$/.test(path.at(0)!);
+  const placeOf = ({ key, unit, syntax }: Entry): string => `${key.file.number} ${unit} ${syntax}`;
+  const own = new Set(
+    all.filter((each) => /hcl|json/.test(each.syntax) && isOfKeys(each)).map(placeOf),
+  );
+  const texts = all.filter((each) => own.has(placeOf(each)) && !isOfKeys(each));
+  return texts.map(({ value }) => ({ at: value, reason: UNINTERPRETED }));
 }
 
 /** The parameters of a preset and of its model, as numbers. */

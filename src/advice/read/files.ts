@@ -31,7 +31,8 @@ const SEARCHED = new RegExp(`\\.(?:${EXTENSIONS}|tf|tfvars|tftpl|toml)$`);
 /** hearsay's own records name the keys too. */
 const RECORD = /^\{\s*"schema":\s*"hearsay\./;
 const CONSUL_FILE = /\.(?:hcl|json)$/;
-const SERVICES = /^services:[ \t]*(?:#.*)?$/m;
+/** In the files of Travis and GitLab, the services are a list. */
+const SERVICES = /^services:[ \t]*(?:#.*)?$(?!(?:\s|#.*$)*-)/m;
 /** Lines of a server's own file. Redis, etcd and Cassandra read one such file, and never merge two. */
 const OF_ONE_NODE =
   /^(?:(?:cluster-[\w-]+|include)[ \t]+[^\s:=]|(?:election-timeout|heartbeat-interval|initial-cluster|phi_convict_threshold|seed_provider):)/im;

@@ -3,6 +3,7 @@ import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import type { Gap, Reading } from "./files.js";
 import { ignoreText } from "./guard.js";
+import { knownMounts, mountKey } from "./objects.js";
 import { ASK } from "./recognize.js";
 import type { Context } from "./resolver.js";
 import type { Entry, SourceFile } from "./text.js";
@@ -16,6 +17,7 @@ const LINES_MAX = 12;
 
 const REPLACED =
   "This file was not found. The keys elsewhere in the input are taken as its content.";
+const EMPTY_DIR = "This is an emptyDir. hearsay assumes that no program writes keys into it.";
 const NO_VARIABLES = "This was not found, so its variables are not read.";
 const MISSING =
   "was not found, and may set keys; pass it as a further argument or put it beside this file";
@@ -84,12 +86,14 @@ class Judge {
   readonly #provided = new Set<string>();
   /** For files and for variables: the missing paths for which a text of the input with keys of the system stands. */
   readonly #replaced = { file: new Set<string>(), env: new Set<string>() };
+  readonly #mounts: ReturnType<typeof knownMounts>;
   readonly #lacksVariables: boolean;
   /** The files that are units of systemd. */
   readonly #units: ReadonlySet<SourceFile>;
 
   constructor({ parsed, gaps, entries }: Reading, context: Context, judged: readonly Gap[]) {
     this.#context = context;
+    this.#mounts = knownMounts(gaps.some(isFile) ? entries : []);
     const files = [...parsed];
     const referring = new Set(
       gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
@@ -125,6 +129,8 @@ class Judge {
     if (kind === "lines" || kind === "words") return { isOpen: this.#mayHoldKeys(gap) };
     if (!this.#isMissing(gap)) return { isOpen: false };
     if (kind === "include") return { isOpen: true };
+    const mount = isFile(gap) ? this.#mounts.get(mountKey(member, pathOf(gap))) : undefined;
+    if (mount !== undefined) return mount === "emptyDir" ? assumed(EMPTY_DIR) : { isOpen: false };
     if (kind !== "object" && this.#replaced[isFile(gap) ? "file" : "env"].has(pathOf(gap)))
       return assumed(REPLACED);
     if (isFile(gap))

@@ -3,6 +3,7 @@
  * Nomad it also finds the tasks, with their commands, variables and templates.
  */
 import { readCommand, readImage } from "./command.js";
+import { FREE_FIELD, UNINTERPRETED } from "./recognize.js";
 import { printsNoKey } from "./templates.js";
 import { DEPTH_MAX, MASK, Path, type Sink, type Text } from "./text.js";
 
@@ -23,6 +24,8 @@ class HclReader {
   readonly #source: Text;
   #at = 0;
   #depth = 0;
+  /** The reader is within a free field, which has no entries. */
+  #isFree = false;
 
   constructor(source: Text) {
     this.#source = source;
@@ -48,7 +51,11 @@ class HclReader {
       let sink = outer;
       if (isJob && key.text === "task") sink = outer.within({ member: outer.fresh() });
       if (isJob && key.text === "group") sink = outer.within({ document: outer.fresh() });
+      const [from, isFree] = [this.#at, FREE_FIELD.test(names.tail(3))];
+      this.#isFree ||= isFree;
       const values = this.#value(names, key, sink);
+      if (isFree) sink.excuse(this.#source.slice(from, this.#at), UNINTERPRETED);
+      if (isFree) this.#isFree = false;
       if (isJob && key.text === "image" && values.length === 1) readImage(values[0]!, sink);
       if (isJob && /^(?:command|args)$/.test(key.text))
         command[key.text === "args" ? 1 : 0] = values;
@@ -63,6 +70,7 @@ class HclReader {
     const origin = path.at(-2) === "env" ? "env" : "file";
     if (next !== "{" && next !== "[") {
       const value = this.#heredoc() ?? this.#expression();
+      if (this.#isFree) return [];
       sink.add({ path, origin, syntax: "hcl", key, value });
       if (origin === "env" || FILES.includes(key.text)) sink.embedded(value);
       return [value];
@@ -71,7 +79,7 @@ class HclReader {
     if (++this.#depth > DEPTH_MAX)
       throw this.#source.failure("blocks are nested too deeply", opened);
     const empty = this.#source.slice(opened, opened);
-    sink.add({ path, origin, syntax: "hcl", key, value: empty, holds: "block" });
+    if (!this.#isFree) sink.add({ path, origin, syntax: "hcl", key, value: empty, holds: "block" });
     const items: Text[] = [];
     if (next === "{") this.body(path, opened, sink);
     else {

@@ -1,19 +1,22 @@
 /** ConfigMaps and Secrets reach a server only through a reference in its workload. */
+import { countBefore } from "../../shared/bisect.js";
 import type { Servers } from "./servers.js";
 import type { Entry } from "./text.js";
 
 /** The name of an object in a volume, in envFrom or in valueFrom. */
 const REFERENCE = /(?:^|\.)(?:(?:configMap|secret)(?:(?:Key)?Ref)?\.name|secret\.secretName)$/;
 
+const [KIND, NAME] = [/^(?:items\.)?kind$/, /^(?:items\.)?metadata\.name$/];
+
+const matching = (entries: readonly Entry[], form: RegExp): Entry[] =>
+  entries.filter(({ name }) => form.test(name));
+/** The value of a field in each document. */
+const field = (entries: readonly Entry[], form: RegExp): Map<number, string> =>
+  new Map(matching(entries, form).map(({ document, value }) => [document, value.plain]));
+
 /** The documents of the objects that no server's workload refers to. Without a workload in the input, there are none. */
 export function unreferenced(entries: readonly Entry[], servers: Servers): ReadonlySet<number> {
-  const field = (name: RegExp): Map<number, string> =>
-    new Map(
-      entries
-        .filter((entry) => name.test(entry.name))
-        .map(({ document, value }) => [document, value.plain]),
-    );
-  const kinds = field(/^(?:items\.)?kind$/);
+  const kinds = field(entries, KIND);
   if (kinds.size === 0) return new Set();
   const nodes = entries.filter(
     ({ member, document }) => kinds.has(document) && servers.isNode(member),
@@ -30,9 +33,45 @@ export function unreferenced(entries: readonly Entry[], servers: Servers): Reado
       .map(({ value }) => value.plain),
   );
   return new Set(
-    [...field(/^(?:items\.)?metadata\.name$/)]
+    [...field(entries, NAME)]
       .filter(([document]) => /^(?:ConfigMap|Secret)$/.test(kinds.get(document) ?? ""))
       .filter(([, name]) => !referred.has(name))
       .map(([document]) => document),
+  );
+}
+
+export const mountKey = (member: number, path: string): string =>
+  `${member} ${path.replace(/\/$/, "")}`;
+
+/**
+ * The mounts that hide nothing, by `mountKey`: those whose objects are in the input, and an emptyDir. A script may fill
+ * that from any ConfigMap of its pod, so these must all be in the input.
+ */
+export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | "emptyDir"> {
+  const kinds = field(entries, KIND);
+  const given = new Set([...field(entries, NAME)].map(([at, name]) => `${kinds.get(at)} ${name}`));
+  // Each item of a list has its own unit, and the lists within it have the next ones.
+  const volumes = matching(entries, /\.volumes\.name$/);
+  const nameOf = (entry?: Entry): string => `${entry?.document} ${entry?.value.plain}`;
+  const volumeOf = ({ unit }: Entry): string =>
+    nameOf(volumes[countBefore(volumes, (each) => each.unit <= unit) - 1]);
+  const isMap = ({ name }: Entry): boolean => name.includes("configMap");
+  const used = matching(entries, REFERENCE).filter(({ path }) => path.names.includes("volumes"));
+  const lacking = used.filter(
+    (each) => !given.has(`${isMap(each) ? "ConfigMap" : "Secret"} ${each.value.plain}`),
+  );
+  const known = new Map<string, "objects" | "emptyDir">(
+    used.map((each) => [volumeOf(each), "objects"]),
+  );
+  for (const each of lacking) known.delete(volumeOf(each));
+  const unsure = new Set(lacking.filter(isMap).map(({ document }) => document));
+  for (const each of matching(entries, /\.volumes\.emptyDir$/))
+    if (!unsure.has(each.document)) known.set(volumeOf(each), "emptyDir");
+  const names = new Map(matching(entries, /volumeMounts\.name$/).map((each) => [each.unit, each]));
+  return new Map(
+    matching(entries, /volumeMounts\.mountPath$/).flatMap(({ member, unit, value }) => {
+      const kind = known.get(nameOf(names.get(unit)));
+      return kind === undefined ? [] : [[mountKey(member, value.plain), kind] as const];
+    }),
   );
 }

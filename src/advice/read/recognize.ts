@@ -21,6 +21,10 @@ export const ASK: Readonly<Record<Family, string>> = {
 export const MENTION =
   /\b(?:gossip_[lw]an|retry_join|bootstrap_expect|raft_(?:multiplier|prevote)|cluster-(?:enabled|node-timeout|message-gossip-perc|ping-interval|replica|slave)|cluster create|heartbeat-interval|election-timeout|initial-cluster|listen-client-urls|pre-vote|force-new-cluster|etcd-arg|cluster-init(?=:? *true)|ETCD_[A-Z_]{1,60}=|phi_convict_threshold|seed_provider|Dcassandra\.|(?:redis|valkey)-server |consul agent|etcd\s+(?:\\\s+)?--)|"encrypt"|^[ \t]*encrypt[ \t]*=/im;
 
+/** Fields of Consul's files with the user's own names and texts. */
+export const FREE_FIELD = /^(?:node_meta|watches|checks?|services?\.(?:meta|tags|checks?))$/;
+export const UNINTERPRETED = "Consul does not read this text as a setting";
+
 /** Keys and flags of k3s and RKE2, which run an etcd of their own. */
 const K3S =
   /^(?:cluster-init|tls-san|write-kubeconfig-mode)$|(?:^|\.)etcd-(?:arg\+?|expose-metrics|snapshot-(?:retention|schedule-cron))$/;

@@ -25,6 +25,8 @@ export interface Wanted {
   readonly flag?: string;
   /** Servers that do not set the key are no contradiction. */
   readonly isPartial?: boolean;
+  /** An entry that counts although it is set under a condition. */
+  readonly isSure?: (entry: Entry) => boolean;
 }
 
 export interface Resolved {
@@ -141,7 +143,7 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
       `${key} is ${last.value} here and ${other.value} at ${other.at.place}, and neither replaces the other; ${way}`,
     );
   }
-  const isSure = sources.some(({ entry }) => servers.conditionOf(entry) === undefined);
+  const isSure = sources.some(({ entry }) => !servers.conditionOf(entry) || wanted.isSure?.(entry));
   if (!isSure && last.value !== byDefault) {
     throw last.at.failure(
       `${key} is set under a condition, which hearsay does not evaluate; ${way}, or skip the line with ${ignoreText(last.entry.key)}`,

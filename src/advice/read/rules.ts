@@ -220,10 +220,10 @@ function membersOf(entry: Entry, variables: Variables): Counted | undefined {
   return { nodes: names.size, at: entry.value };
 }
 
-/** The entries of such a name, as sizes. */
+/** The entries of such a name, as sizes. In the values of a chart, null means unset. */
 function counted({ entries, variables }: Found, names: RegExp): Counted[] {
   return entries
-    .filter(({ name, holds, value }) => holds !== "block" && names.test(name) && value.text !== "0")
+    .filter(({ name, value }) => names.test(name) && !/^(?:0|null|~|)$/.test(value.text))
     .map((entry) => ({ nodes: countOf("the number of nodes", entry, variables), at: entry.value }));
 }
 
@@ -252,8 +252,11 @@ function listedNodes(found: Found): Counted | undefined {
 /** The replicas with which the cluster is created. Without a number, redis-cli creates none. */
 function createdReplicas(found: Found): { value: number; at: Text } | undefined {
   const wanted = { key: REPLICAS.name, names: REPLICAS_NAME, flag: REPLICAS.flag };
+  // In Bitnami's charts one pod creates the cluster, and only that one needs the number.
+  const creators = named(found.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
+  const isSure = ({ branch }: Entry): boolean => creators.some((each) => each.branch === branch);
   const { value, sources } = resolve(
-    { ...wanted, form: "whole", byDefault: -1, isPartial: true },
+    { ...wanted, form: "whole", byDefault: -1, isPartial: true, isSure },
     found,
   );
   const creates = found.entries.find(

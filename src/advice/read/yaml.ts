@@ -7,6 +7,7 @@ import {
   readMount,
   readStart,
 } from "./command.js";
+import { FREE_FIELD, UNINTERPRETED } from "./recognize.js";
 import { wordsIn } from "./shell.js";
 import { DEPTH_MAX, Path, Text, type Found, type Sink } from "./text.js";
 import { Collection, documentsOf, type Node } from "./yaml-tree.js";
@@ -157,7 +158,9 @@ class YamlReader {
         sink.within({ unit: sink.fresh() }),
       );
     }
-    if (COPY.test(name) || (PROSE.includes(name) && node instanceof Text))
+    if (syntax === "json" && this.#services.size === 0 && FREE_FIELD.test(path.tail(3)))
+      sink.excuse(this.#spanOf(node), UNINTERPRETED);
+    else if (COPY.test(name) || (PROSE.includes(name) && node instanceof Text))
       sink.excuse(this.#spanOf(node));
     else if (SKIPPED.includes(name)) {
       const pairs = this.#pairs(node);
