@@ -13,12 +13,13 @@ import { diffOf } from "./diff.js";
 import { CRASHES_MAX, type Purpose } from "./effort.js";
 import { usualName } from "./file-names.js";
 import { growthOf } from "./growth.js";
+import { nodesOf as listedNodes } from "./layout.js";
 import { TrialPool } from "../simulator/run/side-by-side.js";
 import { profileOf } from "./profiles.js";
 import { defaultsOf, parametersOf, valuesOf } from "./read/configuration.js";
 import type { Configuration, Setting } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
-import type { Text } from "./read/text.js";
+import { placeOf, type Text } from "./read/text.js";
 import { valueText } from "./read/values.js";
 import { Search } from "./search.js";
 import { isNeedlessGoal, NEEDLESS, needlessLimit, USUAL_GOAL, weekly } from "./stalls/needless.js";
@@ -113,6 +114,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
       ...(stalls && { stalls: stallsOf(stalls, base) }),
       notes: notesOf(question, base),
       answers,
+      ...(await base.hosts()),
       growth: options.grows === false ? [] : await growthOf(question, base, studyAt),
       outcome: worstState(answers.goals),
       searched: [],
@@ -250,10 +252,6 @@ function nodesOf(configuration: Configuration): number {
   );
 }
 
-function placeOf(at: Text | undefined): { file: number | null; line: number | null } {
-  return { file: at?.file.number ?? null, line: at?.line ?? null };
-}
-
 function shown({ spec, sources }: Setting, value: number): string {
   return valueText(spec.form ?? "whole", value, sources.at(-1)?.text);
 }
@@ -327,6 +325,9 @@ function notesOf(
     trials === undefined &&
       effort.crashes < CRASHES_MAX &&
       `Only ${effort.crashes} trials with a crash and ${effort.start} of a pause fit into the time, so the intervals are wide. --trials runs more.`,
+    machines?.layout === undefined &&
+      listedNodes(configuration).length > 0 &&
+      "The hosts of CLUSTER NODES are not used, because its lines are not those of the whole cluster.",
     machines !== undefined &&
       effort.losses === 0 &&
       "The loss of a zone is not simulated, because it would take too long.",

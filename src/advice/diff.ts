@@ -10,7 +10,7 @@ import { isMark } from "./read/recognize.js";
 import { shortName, variableOf, type Source } from "./read/resolver.js";
 import type { Values } from "./read/rules.js";
 import { Servers } from "./read/servers.js";
-import type { Entry, Text } from "./read/text.js";
+import { placeOf, type Entry } from "./read/text.js";
 import { valueText } from "./read/values.js";
 
 const HARMLESS = /^(?:[\s"'=:,\\{}[\]-]|export|Environment|ENV|value|gossip_[lw]an|performance)*$/;
@@ -72,10 +72,6 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
     (a, b) => (a.file ?? 0) - (b.file ?? 0) || (a.line ?? 0) - (b.line ?? 0),
   );
   return asStored(sorted, configuration);
-}
-
-function placeOf(at: Text): Pick<Hunk, "file" | "line"> {
-  return { file: at.file.number, line: at.line };
 }
 
 function variableForm(name: string): RegExp {

@@ -1,5 +1,12 @@
 /** The answers for one size and one set of values. Each simulation runs when it is first needed. */
-import type { Answers, Loss, Needless, PauseCurve, PausePoint } from "../records/advice/record.js";
+import type {
+  Answers,
+  Hosts,
+  Loss,
+  Needless,
+  PauseCurve,
+  PausePoint,
+} from "../records/advice/record.js";
 import type { GoalRecord, TrialRecord } from "../records/run/record.js";
 import { formatDuration } from "../shared/units.js";
 import { causesOf } from "../simulator/metrics/causes.js";
@@ -7,6 +14,7 @@ import { summarize } from "../simulator/metrics/summary.js";
 import { hostRange } from "../simulator/network/zones.js";
 import { goalResults, hoursOf, measured } from "../simulator/run/goals.js";
 import { effortOf, type Effort, type Purpose } from "./effort.js";
+import { balanced, lossesOf, type Layout } from "./layout.js";
 import { clearMs, firstAlarms, tried, withRise, type PauseTrials } from "./pauses.js";
 import { profileOf, type Cluster, type Profile } from "./profiles.js";
 import type { Configuration } from "./read/configuration.js";
@@ -32,6 +40,8 @@ export interface Machines {
   /** Without it each node has its own host. */
   readonly hosts?: number | undefined;
   readonly placement?: "apart" | "together" | undefined;
+  /** The real hosts. The fields above describe an assumed layout. */
+  readonly layout?: Layout | undefined;
 }
 
 /** Trials without an alarm meet --longest-pause only when they show a risk below this. That takes 59 of them. */
@@ -42,6 +52,8 @@ const LOSS_COST = 6;
 /** Up to this size each zone is tried, because one master more can cost the majority. */
 const UNEVEN_NODES_MAX = 24;
 
+/** A scenario has at most this many outages. */
+const OUTAGES_MAX = 31;
 /** Processor time to start a trial and to read its result. */
 const TRIAL_MS = 3;
 
@@ -289,17 +301,47 @@ export class Study {
     };
   }
 
-  #losses(): Promise<Loss[]> {
-    const { zones = 1, hosts = 1 } = this.#question.machines ?? {};
-    if (this.effort.losses === 0) return Promise.resolve([]);
-    const units = [["zone", zones] as const, ["host", hosts] as const].filter(([, all]) => all > 1);
-    return Promise.all(units.map(([unit, all]) => this.#loss(unit, all)));
+  /** The hosts that must not fail, and the failovers that make them fewer. */
+  async hosts(): Promise<{ hosts?: Hosts }> {
+    const { layout } = this.#question.machines ?? {};
+    if (layout === undefined) return {};
+    const next = balanced(layout);
+    const [losses, left] = [lossesOf(layout), lossesOf(next).filter(({ isFatal }) => isFatal)];
+    const fatal = losses.filter(({ isFatal }) => isFatal);
+    const saved = fatal.find(({ host }) => left.every((each) => each.host !== host));
+    const [loss] = saved === undefined ? [] : await this.#realLoss(next, saved.host);
+    const replicas = next.flatMap(([own], index) => (own === layout[index]![0] ? [] : [own!.at]));
+    const fix = saved && loss?.ms.count !== 0 && { replicas, risksLeft: left.length, loss };
+    const risks = fatal.map(({ risk }) => risk);
+    return { hosts: { count: losses.length, masters: layout.length, risks, ...(fix && { fix }) } };
+  }
+
+  async #losses(): Promise<Loss[]> {
+    const { zones = 1, hosts = 1, layout } = this.#question.machines ?? {};
+    if (this.effort.losses === 0) return [];
+    const real = layout === undefined ? [] : await this.#realLoss(layout);
+    const units = [["zone", zones] as const, ["host", hosts === real[0]?.of ? 1 : hosts] as const];
+    const assumed = units.filter(([, all]) => all > 1).map(([unit, all]) => this.#loss(unit, all));
+    return [...real, ...(await Promise.all(assumed))];
+  }
+
+  /** The model's shards have equal sizes and consecutive ids. Each master fails with the replicas that its shard then lacks. */
+  async #realLoss(layout: Layout, lost?: string): Promise<Loss[]> {
+    const losses = lossesOf(layout);
+    const { nodes, spare } = losses.find(({ host }) => host === lost) ?? losses[0]!;
+    if (this.effort.losses === 0 || spare.length > OUTAGES_MAX) return [];
+    const size = 1 + Math.max(...spare, this.cluster.parameters.replicas!);
+    const time = timeText(this.#warmUpMs);
+    const crash = spare.map((up, at) => `${at * size}..${(at + 1) * size - 1 - up}@${time}`);
+    const setup = { nodes: size * layout.length, set: { replicas: size - 1 }, crash };
+    return [
+      { unit: "host", of: losses.length, nodes, isRead: true, ...(await this.#after(setup)) },
+    ];
   }
 
   /** The first zone or host is the largest, and has the leader. In a small cluster another can have more masters. */
   async #loss(unit: Loss["unit"], all: number): Promise<Loss> {
     const { zones = 1, hosts, placement } = this.#question.machines ?? {};
-    const { recovery, times, placesRoles } = this.#profile;
     const { nodes } = this.cluster;
     const where = {
       dcs: zones,
@@ -307,28 +349,30 @@ export class Study {
       ...(placement && { set: { placement } }),
     };
     const layout = { dcs: zones, racks: unit === "zone" ? 1 : all / zones };
-    const length = placesRoles === true && nodes <= UNEVEN_NODES_MAX ? all : 1;
+    const length = this.#profile.placesRoles === true && nodes <= UNEVEN_NODES_MAX ? all : 1;
     const choices = Array.from({ length }, (_, index) => {
       const [first, end] = hostRange(nodes, layout, index);
       const crash = `${unit}:${index}@${timeText(this.#warmUpMs)}`;
       return { size: end - first, setup: { ...where, crash } };
     }).filter(({ size }) => size > 0);
-    // The time of some failovers is no time of all.
-    const hasFailed = async (setup: Setup, trial: number): Promise<boolean> => {
-      const record = await this.#trials.one(setup, trial);
-      return causesOf(await this.#trials.scenario(setup), [record])[0]?.lateMs === null;
-    };
-    const failed = await Promise.all(choices.map(({ setup }) => hasFailed(setup, 0)));
+    const failed = await Promise.all(choices.map(({ setup }) => this.#hasFailed(setup, 0)));
     const { size, setup } = choices[Math.max(0, failed.indexOf(true))]!;
+    return { unit, of: all, nodes: size, ...(await this.#after(setup)) };
+  }
+
+  /** The time of some failovers is no time of all. */
+  async #hasFailed(setup: Setup, trial: number): Promise<boolean> {
+    const record = await this.#trials.one(setup, trial);
+    return causesOf(await this.#trials.scenario(setup), [record])[0]?.lateMs === null;
+  }
+
+  async #after(setup: Setup): Promise<Omit<Loss, "unit" | "of" | "nodes">> {
     const trials = await this.#trials.first(setup, this.effort.losses);
-    const [measure, label] = recovery ?? Object.entries(times)[0]!;
+    const [measure, label] = this.#profile.recovery ?? Object.entries(this.#profile.times)[0]!;
     const ms = trials.map(async (trial, index) =>
-      (await hasFailed(setup, index)) ? null : measured(trial, measure),
+      (await this.#hasFailed(setup, index)) ? null : measured(trial, measure),
     );
     return {
-      unit,
-      of: all,
-      nodes: size,
       measure,
       label,
       trials: trials.length,

@@ -12,14 +12,15 @@ import type { Values } from "./read/rules.js";
 
 /** What happens in a trial. Each field is a flag of `run`. Without a fault the trial is a calm one. */
 export interface Setup {
-  readonly crash?: string;
+  readonly nodes?: number;
+  readonly crash?: string | readonly string[];
   readonly pause?: string;
   readonly loss?: number;
   readonly dcs?: number;
   readonly hosts?: number;
   readonly maxRounds?: number;
   readonly goals?: readonly string[];
-  readonly set?: Readonly<Record<string, string>>;
+  readonly set?: Readonly<Record<string, string | number>>;
 }
 
 /** The longest delay of the presets' networks is 7.2 times their median, and a tick is up to 10 ms. */
@@ -68,10 +69,10 @@ export class Trials {
         ...({ backend: "wasm", workers: 1, observe: false, seed: this.seed } as const),
         preset,
         protocol,
-        nodes: this.cluster.nodes,
+        nodes: setup.nodes ?? this.cluster.nodes,
         parameters: this.#parameters(setup),
         network: { ...(loss && { lossRatio: loss }), ...(dcs && { dcs }), ...(hosts && { hosts }) },
-        ...(crash && { crash: [crash] }),
+        ...(crash && { crash: [crash].flat() }),
         ...(pause && { pause: [pause] }),
         ...(maxRounds && { stop: { maxRounds } }),
         goals: [...goals],
@@ -101,13 +102,13 @@ export class Trials {
     const { crash, pause, dcs, hosts, maxRounds, goals = [] } = setup;
     const flags: (readonly [string, string | number | undefined])[] = [
       ["preset", preset],
-      ["nodes", this.cluster.nodes],
+      ["nodes", setup.nodes ?? this.cluster.nodes],
       ...Object.entries(this.#parameters(setup)).map(
         ([name, value]) => ["set", `${name}=${value}`] as const,
       ),
       ["dcs", dcs],
       ["hosts", hosts],
-      ["crash", crash],
+      ...[crash].flat().map((each) => ["crash", each] as const),
       ["pause", pause],
       ["max-rounds", maxRounds],
       ...goals.map((goal) => ["goal", goal] as const),

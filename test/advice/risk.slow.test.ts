@@ -13,6 +13,7 @@ import { adviceRecordSchema } from "../../src/records/advice/record.js";
 import { adviceContent } from "../../src/report/documents/advice/document.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { sample } from "../sample.js";
+import { clusterNodes, shardsOf } from "./cluster-nodes.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-risk-"));
 const pool = new TrialPool();
@@ -183,6 +184,39 @@ it("finds the zone with two of four masters, though it is not the first", async 
   const { content } = await advise("redis.conf", redis(1000), "--nodes", "8");
   expect(content.notes.join()).toContain("only 2 of 4 masters are up, which is no majority");
   expect(content.facts!.find(({ name }) => name.startsWith("Loss"))).not.toHaveProperty("note");
+});
+
+it.each([
+  ["12 23 31", 0, undefined],
+  ["13 12 32", 1, "only 1 of 3 masters is up, which is no majority"],
+  ["11 23 32", 1, "a master is down with all its replicas"],
+  ["123 2 31", 1, "a master is down with all its replicas"],
+])("simulates the worst host of the layout %s", async (shards, exit, cause) => {
+  const text = clusterNodes(shardsOf(shards));
+  const found = await advise("nodes.txt", text, "--check", "--hosts", "3");
+  const [loss, ...others] = found.answers.losses!;
+  expect([found.code, loss!.isRead, loss!.causes[0]?.text, others]).toEqual([
+    exit,
+    true,
+    cause,
+    [],
+  ]);
+  expect(JSON.stringify(found)).not.toContain("192.0.2.");
+  // One to one and a half timeouts of 3 s, and an election. Real servers took 4.7 s.
+  const ms = (found.hosts!.fix?.loss ?? loss!).ms.mean ?? 0;
+  expect(ms > 3500 && ms < 6500).toBe(cause === undefined || cause.endsWith("majority"));
+});
+
+it("names the host and the failover in the terminal, and exits with 0 without --check", async () => {
+  writeFileSync(join(folder, "nodes.txt"), clusterNodes(shardsOf("13 12 32")));
+  const flags = ["--trials", "2", "--zones", "3", "-o", join(folder, "out")];
+  const { code, stdout } = await hearsayHere(["advise", "nodes.txt", ...flags], folder);
+  expect(code).toBe(0);
+  expect(stdout).toContain(
+    "Do not lose host 192.0.2.1 (nodes.txt:3): 1 of 3 masters would be left",
+  );
+  expect(stdout).toContain("\n  redis-cli -h 192.0.2.2 -p 7011 CLUSTER FAILOVER\n");
+  expect(stdout).toContain("Loss of 1 of 3 zones (assumed layout)");
 });
 
 it("lets a master stop at any phase of the waves of pings", async () => {

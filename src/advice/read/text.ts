@@ -160,6 +160,9 @@ export class Text {
   }
 }
 
+/** A position as records store it. */
+export const placeOf = (at?: Text) => ({ file: at?.file.number ?? null, line: at?.line ?? null });
+
 /** The names of the enclosing blocks, then that of an entry. The entries of a block share its path. */
 export class Path {
   static readonly TOP = new Path(undefined, "");

@@ -1,5 +1,6 @@
-/** The work of `hearsay advise`. Only the terminal gets the names of the user's files. */
+/** The work of `hearsay advise`. Only the terminal gets the names of the user's files, and the addresses of hosts. */
 import { advise } from "../../advice/advise.js";
+import { layoutOf, lossesOf, nodesOf } from "../../advice/layout.js";
 import { patchPathsOf } from "../../advice/patch.js";
 import type { Configuration } from "../../advice/read/configuration.js";
 import { CONFIG_BYTES_MAX } from "../../advice/read/files.js";
@@ -35,15 +36,18 @@ export async function runAdvise(
   context: Context,
 ): Promise<Result> {
   const { goal: goals = [], longestPause: pauseMs, trials, seed } = flags;
-  if (flags.check === true && goals.length === 0 && (pauseMs ?? flags.stalls) === undefined) {
-    throw new InputError("--check needs --goal, --longest-pause or --stalls");
-  }
   const env = variablesOf(flags.env ?? []);
   const stalls = await stallsOf(flags, paths);
   const inputs = await Promise.all(paths.map(inputOf));
   const asksForRaft = namesRaft(goals);
   const configuration = readConfiguration(inputs, { ...flags, env, asksForRaft });
   const machines = machinesOf(flags, configuration);
+  const hasGoal = goals.length > 0 || (pauseMs ?? stalls) !== undefined;
+  if (flags.check === true && !hasGoal && machines.layout === undefined) {
+    throw new InputError(
+      "--check needs --goal, --longest-pause or --stalls, or the whole output of CLUSTER NODES",
+    );
+  }
   const targets = recordTargets(
     "advise",
     `${configuration.preset}-${configuration.size?.nodes}`,
@@ -64,10 +68,14 @@ export async function runAdvise(
   const record: AdviceRecord = { ...head, command: commandOf(flags), ...findings };
   const files = configuration.files.map(({ path }) => pathLabel(path));
   const patch = patchPathsOf(configuration.files, record.change?.diff ?? []);
+  const addresses = nodesOf(configuration);
+  const isAtRisk = flags.check === true && (record.hosts?.risks.length ?? 0) > 0;
   return {
     ...recordResult(record, targets, () => adviceContent([record]), context.stdout),
-    summary: () => renderTerminal(adviceContent([record], { files, patch }), context.stdout),
-    exit: record.status === "partial" ? EXIT.interrupted : EXITS[record.outcome],
+    summary: () =>
+      renderTerminal(adviceContent([record], { files, patch, addresses }), context.stdout),
+    exit:
+      record.status === "partial" ? EXIT.interrupted : EXITS[isAtRisk ? "missed" : record.outcome],
   };
 }
 
@@ -78,13 +86,15 @@ function namesRaft(goals: readonly string[]): boolean {
   return goals.some((goal) => goal.split(/\W+/).some((word) => own.includes(word)));
 }
 
-/** Most clouds have three zones in a region. A number of hosts without zones means one zone. */
-function machinesOf({ zones, hosts, placement }: AdviseFlags, { size }: Configuration): Machines {
-  return {
-    zones: zones ?? (hosts === undefined ? Math.min(3, size?.nodes ?? 3) : 1),
-    hosts,
-    placement,
-  };
+/** Most clouds have three zones in a region. Nodes that share hosts are in one zone, unless --zones is given. */
+function machinesOf(
+  { zones, hosts, placement }: AdviseFlags,
+  configuration: Configuration,
+): Machines {
+  const layout = layoutOf(configuration);
+  const sharesHosts = hosts !== undefined || lossesOf(layout ?? []).some(({ nodes }) => nodes > 1);
+  const usual = sharesHosts ? 1 : Math.min(3, configuration.size?.nodes ?? 3);
+  return { zones: zones ?? usual, hosts, placement, layout };
 }
 
 async function stallsOf(

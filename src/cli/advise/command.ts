@@ -18,13 +18,16 @@ servers), needlessPerWeek (with --stalls), or any other measure of hearsay run.
 
 Exit codes:
   0  your settings meet the goals, or the proposed change does
-  1  no valid values meet them; with --check: your settings miss a goal
+  1  no valid values meet them; with --check: your settings miss a goal,
+     or the loss of one host of CLUSTER NODES stops a shard or the cluster
   3  undecided: use more --trials or a longer --budget
 
 Examples:
   hearsay advise /etc/consul.d --nodes 800 --goal "allKnow <= 12 s" \\
     --longest-pause 8s
   hearsay advise redis.conf --nodes 12 --goal "promotedFirst <= 10 s" --check
+  (redis-cli config get 'cluster-*'; redis-cli cluster nodes) |
+    hearsay advise - --check
   hearsay advise etcd.yaml --nodes 3 --stalls metrics.txt --stalls-over 7d
 `;
 

@@ -59,12 +59,32 @@ const lossSchema = z.strictObject({
   unit: z.enum(["zone", "host"]),
   of: z.int(),
   nodes: z.int(),
+  /** The layout is that of CLUSTER NODES, and the host is its worst. Otherwise the layout is assumed. */
+  isRead: z.literal(true).optional(),
   measure: z.string(),
   label: z.string(),
   trials: z.int(),
   ms: summarySchema,
   causes: causesSchema,
   command: z.string(),
+});
+
+/** What is left after the loss of a host. The place is the line of one of its nodes in CLUSTER NODES. */
+const hostRiskSchema = z.strictObject({ ...place, mastersUp: z.int(), shardsLost: z.int() });
+
+const hostsSchema = z.strictObject({
+  count: z.int(),
+  masters: z.int(),
+  /** The hosts whose loss takes a shard, or the majority of the masters. */
+  risks: z.array(hostRiskSchema),
+  /** CLUSTER FAILOVER on `replicas` leaves `risksLeft` such hosts. `loss` is then the loss of a former one. */
+  fix: z
+    .strictObject({
+      replicas: z.array(z.strictObject(place)),
+      risksLeft: z.int(),
+      loss: lossSchema.optional(),
+    })
+    .optional(),
 });
 
 const tradeOffSchema = z.strictObject({
@@ -184,6 +204,8 @@ export const adviceRecordSchema = z.strictObject({
   tradeOff: tradeOffSchema.optional(),
   notes: z.array(z.strictObject({ text: z.string(), ...place })),
   answers: answersSchema,
+  /** The real hosts of a Redis Cluster. */
+  hosts: hostsSchema.optional(),
   growth: z.array(growthSchema),
   /**
    * met: the configuration meets all goals, or there are none. changed: it meets them with `change`. missed: it misses
@@ -216,6 +238,8 @@ export type PausePoint = z.infer<typeof pointSchema>;
 export type PauseCurve = z.infer<typeof curveSchema>;
 export type Needless = z.infer<typeof needlessSchema>;
 export type Loss = z.infer<typeof lossSchema>;
+export type Hosts = z.infer<typeof hostsSchema>;
+export type HostRisk = z.infer<typeof hostRiskSchema>;
 export type TradeOff = z.infer<typeof tradeOffSchema>;
 export type Growth = z.infer<typeof growthSchema>;
 export type Hunk = z.infer<typeof hunkSchema>;

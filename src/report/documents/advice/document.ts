@@ -19,6 +19,7 @@ import { plural } from "../../format.js";
 import { goalText } from "../../goals.js";
 import { diffBlocks, diffLines, type PatchPaths } from "./diff.js";
 import { factsOf, goalsOf } from "./facts.js";
+import { failoverBlocks, hostNotes, hostRiskTexts, type Address, type Names } from "./hosts.js";
 import { pauseChart, pauseTable, stallNotes, tradeOffChart, tradeOffTable } from "./risk.js";
 import { answersTable, growthTable, readTable, timesChart } from "./tables.js";
 import {
@@ -36,11 +37,12 @@ interface Options {
   /** Names of the files that were read. Only the terminal has them. */
   readonly files?: readonly string[];
   readonly patch?: PatchPaths;
+  readonly addresses?: readonly Address[];
 }
 
 export function adviceContent(
   records: readonly AdviceRecord[],
-  { title, files, patch }: Options = {},
+  { title, files, patch, addresses }: Options = {},
 ): ReportContent {
   if (records.length > 1) throw new InputError(`a report shows one advice, got ${records.length}`);
   const record = records[0]!;
@@ -49,10 +51,13 @@ export function adviceContent(
   const notes = record.notes.map((note) =>
     note.file === null ? note.text : `${placeText(note, nameOf)}: ${note.text}`,
   );
-  const [answer, ...explanations] = outcomeTexts(record);
+  const names = { nameOf, addresses };
+  const [outcomes, risks] = [outcomeTexts(record), hostRiskTexts(record, names)];
+  const texts = change === null ? [...risks, ...outcomes] : [...outcomes, ...risks];
+  const [answer = "", ...explanations] = [...texts, ...hostNotes(record)];
   const [chart, ...otherCharts] = chartsOf(record);
   const sections = sectionsOf(record, nameOf, otherCharts);
-  const needsChange = outcome === "missed" || outcome === "impossible";
+  const needsChange = outcome === "missed" || outcome === "impossible" || risks.length > 0;
   const cluster = `${formatCount(read.nodes)} ${read.preset === "consul-raft" ? "servers" : "nodes"}${read.preset === "consul-wan" ? " in the WAN pool" : ""}`;
   return {
     kind: "advise",
@@ -74,7 +79,7 @@ export function adviceContent(
     origins: records,
     chart,
     sections,
-    terminal: () => terminalBlocks(record, nameOf, patch),
+    terminal: () => terminalBlocks(record, names, patch),
     tables: tablesOf(sections),
     data: { records, labels: [`advise-${record.id}`] },
     client: "client",
@@ -94,14 +99,15 @@ function chartsOf(record: AdviceRecord): ChartWithTable[] {
 }
 
 /** The causes of the settings that the answer is about. That of a crash without any failover is in the answer. */
-function causeNotes({ answers, change }: AdviceRecord): string[] {
+function causeNotes({ answers, change, hosts }: AdviceRecord): string[] {
   const side = change?.answers ?? answers;
   const { causes = [], losses = [], trials } = side;
   if (noFailoverText(side) !== undefined) return [];
   return [
     ...causes.map((cause) => causeText(cause, trials)),
     ...losses.flatMap((loss) =>
-      loss.causes.map(
+      // The sentence on the host has this cause.
+      (loss.isRead && hosts?.risks.length ? [] : loss.causes).map(
         (cause) =>
           `Loss of a ${loss.unit} with ${plural(loss.nodes, "node")}. ${causeText(cause, loss.trials)}`,
       ),
@@ -170,6 +176,7 @@ function sectionsOf(
       ? []
       : [part("change", "The change", [...changeLead(record), { kind: "diff", lines }])]),
     part("answers", "Answers", [
+      ...failoverBlocks(record, { nameOf }),
       ...table(answersTable(record)),
       ...table(tradeOffTable(record)),
       ...charts("", others),
@@ -193,8 +200,8 @@ function sectionsOf(
   ];
 }
 
-function terminalBlocks(record: AdviceRecord, nameOf: FileName, patch?: PatchPaths): Block[] {
-  const { change } = record;
+function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths): Block[] {
+  const [{ change }, { nameOf }] = [record, names];
   const [lead, ...others] = changeLead(record) as [Block & { kind: "text" }, ...Block[]];
   const diff = diffBlocks(change?.diff ?? [], nameOf, patch);
   return [
@@ -204,9 +211,17 @@ function terminalBlocks(record: AdviceRecord, nameOf: FileName, patch?: PatchPat
     ...table(tradeOffTable(record) ?? pauseTable(record)),
     ...table(growthTable(record)),
     text(limitText(record)),
+    ...failoverBlocks(record, names),
     ...(change === null ? [] : [text(lead.text, "lead"), ...others, ...diff]),
     ...repeatBlocks(record),
   ];
+}
+
+function hostCases(record: AdviceRecord) {
+  if (record.hosts === undefined) return [];
+  const message = hostRiskTexts(record, { nameOf: () => undefined }).join(" ");
+  const [suite, name] = [record.read.system, "the loss of any one host is survived"];
+  return [{ suite, name, seconds: 0, outcome: message ? "failure" : "passed", message } as const];
 }
 
 /** The figures for machines. Goals are those of the user's own settings. */
@@ -248,14 +263,16 @@ function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | 
         value,
       ]),
     }),
-    cases: () =>
-      goalsOf(record.answers).map((goal) => ({
+    cases: () => [
+      ...hostCases(record),
+      ...goalsOf(record.answers).map((goal) => ({
         suite: read.system,
         name: goal.text,
         seconds: 0,
         outcome: ({ met: "passed", missed: "failure", undecided: "skipped" } as const)[goal.state],
         message: goal.state === "met" ? "" : goalText(goal),
       })),
+    ],
     families: () => [
       {
         name: "hearsay_advise_seconds",

@@ -5,7 +5,7 @@ import { FACTS_MAX, type Fact, type Reading } from "../../facts.js";
 import { plural } from "../../format.js";
 import type { Goal } from "../../goals.js";
 import { clearPoint, riskText } from "./risk.js";
-import { meanOf } from "./words.js";
+import { lostText, meanOf } from "./words.js";
 
 type Head = Pick<Fact, "name" | "unit" | "measure" | "note">;
 
@@ -55,7 +55,7 @@ export function factsOf(record: AdviceRecord): Fact[] {
       ? []
       : fact(
           {
-            name: `Loss of 1 of ${zone.of} ${zone.unit}s`,
+            name: `Loss of ${lostText(zone)}`,
             unit: "ms",
             ...(zone.ms.count > 0 && { note: zone.label }),
           },

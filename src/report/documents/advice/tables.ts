@@ -7,6 +7,7 @@ import { formatValue } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
 import { clearPoint, needlessText, riskText } from "./risk.js";
 import {
+  lostText,
   meanOf,
   noFailoverText,
   pauseText,
@@ -78,8 +79,8 @@ function leastText(ms: number | null, count: number, trials: number): string {
 }
 
 function lossRows({ losses = [] }: Answers): Row[] {
-  return losses.map(({ unit, of, label }, index): Row => [
-    `1 of ${of} ${unit}s lost: ${label}`,
+  return losses.map((loss, index): Row => [
+    `Loss of ${lostText(loss)}: ${loss.label}`,
     (side) => {
       const { ms, trials, causes } = side.losses?.[index] ?? {};
       if (ms === undefined) return "not simulated";

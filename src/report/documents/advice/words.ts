@@ -1,10 +1,10 @@
 /** The sentences of an advice. */
-import type { AdviceRecord, Answers, Hunk } from "../../../records/advice/record.js";
+import type { AdviceRecord, Answers, Hunk, Loss } from "../../../records/advice/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
 import { causeText } from "../../causes.js";
-import { formatValue } from "../../format.js";
+import { formatValue, plural } from "../../format.js";
 
 /** The name of a file by its number. Without one, pages write "file 2". */
 export type FileName = (file: number) => string | undefined;
@@ -20,6 +20,10 @@ export function placeText({ file, line }: Pick<Hunk, "file" | "line">, nameOf: F
   const name = nameOf(file);
   return name === undefined ? `file ${file}, line ${line}` : `${name}:${line}`;
 }
+
+/** "1 of 3 zones (assumed layout)". */
+export const lostText = ({ of, unit, isRead }: Loss): string =>
+  `1 of ${plural(of, unit)}${isRead ? "" : " (assumed layout)"}`;
 
 /** null when a trial did not see the event. */
 export function meanOf({ trials }: Answers, { ms }: Answers["times"][number]): number | null {

@@ -1,0 +1,74 @@
+/** The real hosts of a Redis Cluster, from CLUSTER NODES: what the loss of each one does, and which failovers help. */
+import type { HostRisk } from "../records/advice/record.js";
+import type { Configuration } from "./read/configuration.js";
+import { MASTER, REPLICA } from "./read/redis.js";
+import { placeOf } from "./read/text.js";
+
+/** What follows a node's id: ip:port@cport[,hostname], its flags, and the id of its master. */
+const FIELDS = /^ +([\w.:-]+):(\d+)\S* +(\S+) +(\S+)/;
+
+/** The shards. Each has its master, then its live replicas. */
+export type Layout = readonly (readonly ReturnType<typeof nodesOf>[number][])[];
+
+/** Of two lines for one node, the later counts. */
+export function nodesOf({ entries }: Configuration) {
+  const lines = entries.filter(({ name }) => name === MASTER || name === REPLICA);
+  return [...new Map(lines.map((line) => [line.key.text, line])).values()].map(({ key, name }) => {
+    const [, host = "", port = "", flags = "", master] = FIELDS.exec(key.lineTail) ?? [];
+    const [isDown, hasSlots] = [/\bfail\b/.test(flags), name === MASTER];
+    return { id: key.text, host, port, master, isDown, hasSlots, at: placeOf(key) };
+  });
+}
+
+/** Undefined unless the lines show the whole cluster that the question is about. */
+export function layoutOf(configuration: Configuration): Layout | undefined {
+  const [nodes, { size, facts }] = [nodesOf(configuration), configuration];
+  const ids = new Set(["-", ...nodes.map(({ id }) => id)]);
+  const isWhole = nodes.length === size?.nodes && nodes.every(({ master }) => ids.has(master!));
+  const shards = nodes
+    .filter(({ hasSlots }) => hasSlots)
+    .map((own) => [own, ...nodes.filter(({ master, isDown }) => master === own.id && !isDown)]);
+  return isWhole && shards.length > 0 && !facts[0]?.flag ? shards : undefined;
+}
+
+/** The loss of each host, the worst first. A failover needs a live replica, and the votes of a majority of the masters. */
+export function lossesOf(layout: Layout) {
+  const hosts = Map.groupBy(layout.flat(), ({ host }) => host);
+  const losses = [...hosts].map(([host, nodes]) => {
+    const hit = layout.filter(([master]) => master!.isDown || master!.host === host);
+    // The live replicas of each shard that needs a new master.
+    const spare = hit.map((shard) => shard.slice(1).filter((node) => node.host !== host).length);
+    const [mastersUp, shardsLost] = [layout.length - hit.length, spare.filter((n) => !n).length];
+    const risk: HostRisk = { ...nodes[0]!.at, mastersUp, shardsLost };
+    const isFatal = shardsLost > 0 || 2 * mastersUp <= layout.length;
+    return { host, nodes: nodes.length, spare, risk, isFatal };
+  });
+  return losses.sort((a, b) => +b.isFatal - +a.isFatal || b.spare.length - a.spare.length);
+}
+
+/** The layout after failovers that leave fewer than half of the masters on each host, where they can. */
+export function balanced(layout: Layout): Layout {
+  const shards = [...layout];
+  const most = Math.floor((shards.length - 1) / 2);
+  const load = (host: string): number => shards.filter(([own]) => own!.host === host).length;
+  /** Moves one master off a host, along an augmenting path as in bipartite matching. */
+  const relieve = (host: string, seen: Set<string>): boolean => {
+    const moves = layout
+      .flatMap((shard, index) =>
+        shards[index]![0]!.host === host ? shard.map((node) => ({ node, index })) : [],
+      )
+      .sort((a, b) => load(a.node.host) - load(b.node.host));
+    for (const { node, index } of moves) {
+      if (seen.has(node.host)) continue;
+      if (load(node.host) >= most && !relieve(node.host, seen.add(node.host))) continue;
+      shards[index] = [node, ...layout[index]!.filter((each) => each !== node)];
+      return true;
+    }
+    return false;
+  };
+  // CLUSTER FAILOVER needs the old master.
+  if (layout.some(([master]) => master!.isDown)) return layout;
+  for (const { host } of lossesOf(layout))
+    while (load(host) > most && relieve(host, new Set([host])));
+  return shards;
+}

@@ -1,0 +1,59 @@
+/** Which host of a Redis Cluster must not fail. The first three layouts were tried on real servers of Valkey 9.1.0. */
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { balanced, layoutOf, lossesOf, type Layout } from "../../src/advice/layout.js";
+import { readConfiguration } from "../../src/advice/read/index.js";
+import type { ReadOptions } from "../../src/advice/read/rules.js";
+import { clusterNodes, shardsOf } from "./cluster-nodes.js";
+
+const layoutIn = (text: string, options?: ReadOptions) =>
+  layoutOf(readConfiguration([{ name: "f", text }], options));
+const fatal = (layout: Layout): string =>
+  lossesOf(layout)
+    .filter(({ isFatal }) => isFatal)
+    .map(({ host }) => host.at(-1)!)
+    .sort()
+    .join("");
+
+it.each([
+  ["12 23 31", "", ""],
+  ["13 12 32", "1", ""],
+  ["11 23 32", "1", "1"],
+  ["12 12 23", "1", ""],
+  ["12 12 23 31", "1", "1"],
+  ["12 12 21", "1", "1"],
+  ["12 13 23 34", "1", ""],
+  ["1-2 23 31", "1", "1"],
+  ["-1 23 34 42 52", "12345", "12345"],
+  ["1 2 3", "123", "123"],
+  ["112 223 331", "", ""],
+])("%s must not lose [%s], and after failovers [%s]", (text, before, after) => {
+  const layout = layoutIn(clusterNodes(shardsOf(text)))!;
+  expect([fatal(layout), fatal(balanced(layout))]).toEqual([before, after]);
+});
+
+it("removes all risks whenever some choice of masters does", () => {
+  const shard = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 2, maxLength: 3 });
+  const isSafe = (shards: readonly number[][], masters: readonly number[]): boolean =>
+    shards.length > masters.length
+      ? shards[masters.length]!.some((host) => isSafe(shards, [...masters, host]))
+      : masters.every(
+          (host) => 2 * masters.filter((each) => each === host).length < masters.length,
+        );
+  fc.assert(
+    fc.property(fc.array(shard, { minLength: 3, maxLength: 6 }), (shards) => {
+      const canBeSafe = shards.every((hosts) => new Set(hosts).size > 1) && isSafe(shards, []);
+      expect(fatal(balanced(layoutIn(clusterNodes(shards))!)) === "").toBe(canBeSafe);
+    }),
+    { numRuns: 200 },
+  );
+});
+
+it("has no layout for a part of the lines, or for another size", () => {
+  const text = clusterNodes(shardsOf("12 23 31"));
+  expect(layoutIn(text, { nodes: 6 })).toHaveLength(3);
+  expect(layoutIn(text, { nodes: 12 })).toBeUndefined();
+  expect(layoutIn(text, { replicas: 2 })).toBeUndefined();
+  expect(layoutIn(text.replace(/^.* master .*\n/m, ""))).toBeUndefined();
+  expect(layoutIn(text.replace("192.0.2.1:", ":"))).toBeUndefined();
+});
