@@ -217,6 +217,8 @@ it("names the host and the failover in the terminal, and exits with 0 without --
   );
   expect(stdout).toContain("\n  redis-cli -h 192.0.2.2 -p 7011 CLUSTER FAILOVER\n");
   expect(stdout).toContain("Loss of 1 of 3 zones (assumed layout)");
+  expect(stdout).not.toMatch(/larger clusters|False alarms|hearsay run/);
+  expect(stdout.split("\n").length).toBeLessThan(33);
 });
 
 it("lets a master stop at any phase of the waves of pings", async () => {

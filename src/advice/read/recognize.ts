@@ -13,7 +13,7 @@ export type Family = (typeof FAMILIES)[number];
 export const ASK: Readonly<Record<Family, string>> = {
   consul: "pass the files of the agent's -config-dir",
   redis: "pass the output of: redis-cli config get 'cluster-*'",
-  etcd: "pass the output of: ps -o args= -C etcd",
+  etcd: "pass etcd's env file and the output of: ps -o args= -C etcd",
   cassandra: "pass the cassandra.yaml of a running node",
 };
 

@@ -20,8 +20,8 @@ import { goalText } from "../../goals.js";
 import { diffBlocks, diffLines, type PatchPaths } from "./diff.js";
 import { factsOf, goalsOf } from "./facts.js";
 import { failoverBlocks, hostNotes, hostRiskTexts, type Address, type Names } from "./hosts.js";
-import { pauseChart, pauseTable, stallNotes, tradeOffChart, tradeOffTable } from "./risk.js";
-import { answersTable, growthTable, readTable, timesChart } from "./tables.js";
+import { pauseChart, stallNotes, tradeOffChart, tradeOffTable } from "./risk.js";
+import { answersTable, furtherRisksTable, growthTable, readTable, timesChart } from "./tables.js";
 import {
   limitText,
   meanOf,
@@ -200,6 +200,7 @@ function sectionsOf(
   ];
 }
 
+/** What the headline and the facts leave out, and an operator must know. The page has the rest. */
 function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths): Block[] {
   const [{ change }, { nameOf }] = [record, names];
   const [lead, ...others] = changeLead(record) as [Block & { kind: "text" }, ...Block[]];
@@ -207,13 +208,11 @@ function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths):
   return [
     ...table(readTable(record, nameOf)),
     ...unmodelledBlocks(record, nameOf),
-    ...table(answersTable(record)),
-    ...table(tradeOffTable(record) ?? pauseTable(record)),
-    ...table(growthTable(record)),
-    text(limitText(record)),
+    ...table(tradeOffTable(record)),
+    ...table(furtherRisksTable(record)),
+    ...(record.growth[0]?.crosses.length ? [text(limitText(record), "lead")] : []),
     ...failoverBlocks(record, names),
     ...(change === null ? [] : [text(lead.text, "lead"), ...others, ...diff]),
-    ...repeatBlocks(record),
   ];
 }
 

@@ -43,7 +43,7 @@ export function clearPoint({ pause, longestPauseMs }: Answers): PausePoint | und
   return pause?.points.find(({ ms }) => ms === longestPauseMs);
 }
 
-export function pauseTable(record: AdviceRecord): Table {
+function pauseTable(record: AdviceRecord): Table {
   const rows = sidesOf(record).flatMap(([side, { pause }]) => [
     ...(pause?.safeMs
       ? [[side, `up to ${timeText(pause.safeMs)}`, "", "none, by the timers"]]

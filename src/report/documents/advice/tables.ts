@@ -61,7 +61,23 @@ export function answersTable(record: AdviceRecord): Table {
     ...(isTelling ? alarms : []),
     ["A node sends", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
   ];
-  return tableOf(`Times are means from the crash of one ${words.victim}`, rows, [
+  return sidesTable(`Times are means from the crash of one ${words.victim}`, rows, record);
+}
+
+/** The losses that have no fact, and the false alarms that occurred. */
+export function furtherRisksTable(record: AdviceRecord): Table | undefined {
+  const { words, answers } = record;
+  const alarms = answers.alarms.flatMap(({ loss }, index): Row[] => {
+    const label = `${capitalised(words.alarms)} with ${formatShare(loss)} loss`;
+    const occurs = sidesOf(record).some(([, side]) => side.alarms[index]!.perHour > 0);
+    return occurs ? [[label, (side) => alarmText(side.alarms[index]!)]] : [];
+  });
+  const rows = [...lossRows(answers).slice(1), ...alarms];
+  return rows.length === 0 ? undefined : sidesTable("Further risks", rows, record);
+}
+
+function sidesTable(title: string, rows: readonly Row[], record: AdviceRecord): Table {
+  return tableOf(title, rows, [
     ["Answer", ([label]) => label],
     ...sidesOf(record).map(([name, side]): Cell<Row> => [name, ([, text]) => text(side)]),
   ]);
