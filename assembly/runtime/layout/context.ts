@@ -103,7 +103,7 @@ export const DRAWN_SLOTS: u32 = 47;
 export const DRAWN_PUSH_LOSS: u32 = 48;
 export const DRAWN_REPLY_LOSS: u32 = 49;
 /** Calls of `node.random()` by the shard in this tick. Their numbers are the keys of their random words. */
-export const RANDOM_CALLS: u32 = 271;
+export const RANDOM_CALLS: u32 = 261;
 
 // Turns
 /** 0 periodic: the same phase every time; 1 Poisson; 2 fresh: once a period at a new random phase. */
