@@ -19,7 +19,7 @@ import { readModules, readSources, type Module } from "./modules.js";
 /** The files that may import each third-party package, so that it is easy to replace. */
 const PACKAGES: PackagePlaces = {
   // As in a protocol or a node of a user. tsconfig.json leads it to src/.
-  hearsay: ["src/protocols/*/protocol.ts", "bench/hunt/*"],
+  hearsay: ["src/protocols/*/protocol.ts", "bench/hunt/*", "bench/workloads/libraries/*"],
   commander: ["src/cli/*"],
   "@sveltejs/acorn-typescript": ["src/simulator/compile/lower/syntax.ts"],
   acorn: ["src/gate/count/*", "src/simulator/compile/lower/syntax.ts"],
@@ -40,7 +40,13 @@ const PACKAGES: PackagePlaces = {
   ...Object.fromEntries(
     ["@libp2p/gossipsub", "@libp2p/identify", "@libp2p/plaintext", "@libp2p/tcp", "@libp2p/yamux"]
       .concat("libp2p", "bittorrent-dht", "k-rpc", "k-rpc-socket")
-      .map((name) => [name, ["bench/fidelity/npm/*"]]),
+      .map((name) => [name, ["bench/fidelity/npm/*", "bench/workloads/libraries/*"]]),
+  ),
+  ...Object.fromEntries(
+    ["@automerge/automerge", "@multiformats/multiaddr", "loro-crdt", "yjs"].map((name) => [
+      name,
+      ["bench/workloads/libraries/*"],
+    ]),
   ),
   // Peers that the kernels are measured against.
   ...Object.fromEntries(
@@ -79,6 +85,8 @@ const INDEXES = [
   "assembly/steps.ts",
   "src/node.ts",
   "src/protocol.ts",
+  // It stands in for a whole module.
+  "test/engine/checked-memory.ts",
 ];
 
 const root = join(import.meta.dirname, "../..");

@@ -127,7 +127,10 @@ it.each([
   [["raft-gossip", "--nodes", "3", "--crash", "leader@0s"], "no node had the role leader"],
   [["push", "--nodes", "9", "--crash", "100%@1"], "with 100 % down:"],
   [["push", "--nodes", "9", "--partition", "100%@1"], "a partition of all nodes has no effect"],
-  [["push", "--nodes", "90", "--restart", "all@1..2"], "ends before the rolling restart has"],
+  [
+    ["push", "--nodes", "90", "--restart", "all@1..2", "--max-rounds", "20"],
+    "ends before the rolling restart has",
+  ],
   [["connected.yaml"], "environment.duplicateratio has no effect"],
   [["connected.yaml"], "raise environment.keptconnections"],
   [

@@ -432,7 +432,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
       question: "a <b> & 'c'",
       createdAt: GENERATED_AT,
       answer: "Push-pull is the fastest of 3 runs.",
-      values: [9.75, 0, 3.69],
+      values: [9.75, 3.69],
       state: "fine",
     });
     expect(readHeading("<h1>Another page</h1>")).toBeUndefined();

@@ -88,7 +88,7 @@ it.each([
 });
 
 it("knows every flag that changes a scenario", () => {
-  const { options } = addScenarioFlags(new Command());
+  const options = addScenarioFlags(new Command()).options.filter(({ hidden }) => !hidden);
   expect([...scenarioFlags().keys()]).toEqual(options.map(({ long }) => long!.slice(2)));
 });
 

@@ -8,7 +8,7 @@ import { ENTRIES, PAGE_ENTRIES } from "./bundles.ts";
 
 /** The build uses these files instead of those with the same names in assembly/. */
 const kernelTwins = readdirSync("assembly/kernels")
-  .concat("memory.ts", "witness.ts")
+  .concat("memory.ts", "step-checks.ts", "witness.ts")
   .map((name) => `src/shared/kernels/${name}`)
   .filter((file) => existsSync(file));
 
@@ -28,7 +28,7 @@ const entry = [
   "assembly/programs/typescript/*.ts",
   "tools/ci/comment.mjs",
   // Scripts that the docs name, and the files that they start.
-  "bench/{edit-wait,programs,queue,reading,sweeps,tune}.ts",
+  "bench/{edit-wait,intervals,programs,queue,reading,sweeps,tune}.ts",
   "bench/plain/*.ts",
   "bench/harness/{counts,detect,overhead,same,simulated,simulation,warm-up}.ts",
   "bench/corpus/plain-loop.ts",
@@ -37,7 +37,8 @@ const entry = [
   "bench/harness/vitest.config.ts",
   "bench/wasm/ports-table.ts",
   "bench/workloads/{libraries,speed}.ts",
-  "tools/{sample,screenshots,states}.ts",
+  "tools/build/compile.ts",
+  "tools/{debugging-pictures,sample,screenshots,states}.ts",
   "test/workloads/programs/*.{mjs,ts}",
   "test/nodes/probes/{probes.node,real}.mjs",
 ];
@@ -61,7 +62,7 @@ export default {
       ],
       ignore: generated,
       // Programs of the system.
-      ignoreBinaries: ["hyperfine", "mount", "openssl", "taskset", "umount", "wine"],
+      ignoreBinaries: ["go", "hyperfine", "mount", "openssl", "taskset", "umount", "wine"],
       // tools/build starts the linter and typescript-7 by their paths. Tests write bench files that import
       // benchmark and mitata.
       ignoreDependencies: ["benchmark", "mitata", "oxlint", "oxlint-tsgolint", "typescript-7"],
@@ -71,5 +72,9 @@ export default {
     "tools/vitest-4": { ignoreDependencies: ["vitest"] },
   },
   // One stub replaces several functions of Node.
-  ignoreIssues: { "src/playground/stand-ins/files.ts": ["duplicates"] },
+  ignoreIssues: {
+    "src/playground/stand-ins/files.ts": ["duplicates"],
+    // Only users' translated steps call `nextRandom`, and only the check of offsets reads RECOVERY_WORDS.
+    "assembly/runtime/{models/readable,layout/network}.ts": ["exports"],
+  },
 } satisfies KnipConfig;

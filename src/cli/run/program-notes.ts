@@ -2,7 +2,7 @@
 import { commandText } from "../../report/command-text.js";
 import { withNodeNames } from "../../shared/node-names.js";
 import { trialArguments } from "../../simulator/hunt/repeat.js";
-import type { ProgramOutput } from "../../simulator/programs/host.js";
+import type { ProgramOutput } from "../../simulator/programs/output.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
 /** A library may have caught the error, and gone on in another way than it would on a real machine. */

@@ -33,7 +33,7 @@ import { fitDemo } from "./demo.js";
 import { forecast } from "./forecast.js";
 import { checkLinkable, linkOutput } from "./link.js";
 import { flagLayer, type RunFlags } from "./options.js";
-import type { ProgramOutput } from "../../simulator/programs/host.js";
+import type { ProgramOutput } from "../../simulator/programs/output.js";
 import { programPrinter, refusalLines } from "./program-notes.js";
 import { buildRunNetwork } from "../../simulator/network/build.js";
 import type { OnRound } from "../../library/views/overlay.js";

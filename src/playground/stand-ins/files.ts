@@ -50,3 +50,6 @@ export function readEnvironment(): Environment {
   const texts = { node: "", v8: "", os: "", arch: "", cpu: "", wasmHash: "", class: "" };
   return { ...texts, cores: 1, memoryBytes: 0, commit: null, dirty: null, flags: [] };
 }
+
+/** Of node:diagnostics_channel. Nothing in a page subscribes to one. */
+export const channel = () => ({ hasSubscribers: false, publish: (): void => undefined });

@@ -1,19 +1,7 @@
 /** Signs that a row does not measure what it claims. */
-import { z } from "zod";
+import type { StoredFlaw } from "./flaw-schema.js";
 
-export const flawSchema = z.strictObject({
-  side: z.enum(["base", "head"]),
-  /**
-   * used-up: the first calls use up the input. slowing: each call is slower than the last. iterator: the task returns an
-   * iterator that nobody reads. open: it leaves promises, callbacks or requests open. foreign: source changed, and no row
-   * loads code of the repository. result: the head returns another value than the base.
-   */
-  kind: z.enum(["used-up", "slowing", "iterator", "open", "foreign", "result"]),
-  /** The evidence, in a few words. */
-  detail: z.string(),
-});
-
-export type Flaw = z.infer<typeof flawSchema>;
+export type Flaw = StoredFlaw;
 
 interface Checked {
   readonly flaws?: readonly Flaw[] | undefined;

@@ -5,7 +5,7 @@
  */
 import { z } from "zod";
 import { InputError } from "../../shared/errors.js";
-import { flawSchema } from "./flaws.js";
+import { flawSchema } from "./flaw-schema.js";
 import { rowTasksSchema } from "./task-facts.js";
 import { parseJson } from "../json-text.js";
 import { environmentSchema } from "../head.js";

@@ -1,6 +1,6 @@
 /** What a packet of a program or a TypeScript node says: a short name for its arrow, its port, its size and its first bytes. */
 import { CONTENT_BYTES_MAX, type SeenMessage } from "../../records/microscope/record.js";
-import type { SentPacket } from "../programs/host.js";
+import type { SentPacket } from "../programs/output.js";
 
 export type Content = Pick<SeenMessage, "kind" | "port" | "bytes" | "json" | "text" | "hex">;
 

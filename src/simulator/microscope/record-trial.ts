@@ -13,7 +13,8 @@ import {
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { watchedBackend } from "../../shared/kernels/ts.js";
 import { withNodeNames } from "../../shared/node-names.js";
-import { withPrograms, type Crash, type ProgramHost } from "../programs/host.js";
+import { withPrograms, type ProgramHost } from "../programs/host.js";
+import type { Crash } from "../programs/output.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
 import { contentOf } from "./content.js";

@@ -23,18 +23,18 @@ import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import type { Law, LawState } from "../../protocols/laws.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { Beliefs } from "./beliefs.js";
-import { Clients, type ClientsOutput } from "./clients/clients.js";
+import { Clients } from "./clients/clients.js";
 import type { Load } from "./clients/protocol.js";
 import { CALL, CALL_NAMES } from "./deadline.js";
 import { askedNodes, Laws } from "./declared/laws.js";
-import type { WatchedWork } from "./declared/work.js";
 import { Calls } from "./calls.js";
-import { NodeFaults, type FaultsOutput } from "./faults.js";
+import { NodeFaults } from "./faults.js";
 import { DATAGRAM, isBundle, STREAM } from "./interface.js";
 import { restartsMs } from "./mix.js";
 import { Payloads } from "./payloads.js";
-import { ModuleRunner, type Death, type Runner, type RunnerOutput } from "./runner.js";
-import { HEAD_BYTES, ScriptHost, type ScriptOutput } from "./scripts.js";
+import type { Crash, ProgramOutput, SentPacket } from "./output.js";
+import { ModuleRunner, type Runner } from "./runner.js";
+import { HEAD_BYTES, ScriptHost } from "./scripts.js";
 import { Stage } from "./stage.js";
 import type { Tape } from "./tape.js";
 
@@ -47,37 +47,6 @@ const RESTART = 0xffffffff;
 
 /** What a node is: not started yet, running, down by an outage or churn, dead by a fault of its own. */
 const STATE = { waiting: 0, running: 1, down: 2, dead: 3 } as const;
-
-/** A node that stopped by a fault of its own. */
-export interface Crash extends Death {
-  readonly node: number;
-  readonly ms: number;
-}
-
-/** A packet that leaves a node. Only those of TypeScript nodes have a port. */
-export interface SentPacket {
-  readonly body: Uint8Array;
-  readonly port?: number;
-  /** The part that it has in a connection, such as "open". */
-  readonly signal?: string | undefined;
-}
-
-/** The output of the nodes in a trial beside its counts. */
-export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, FaultsOutput {
-  readonly crashes: readonly Crash[];
-  /** The settings that nodes asked for with `setting`, with their defaults. */
-  readonly settings: Readonly<Record<string, number>>;
-  readonly log: readonly string[];
-  readonly usesStreams: boolean;
-  /** When the bytes arrive that TCP held at the end of the last fault, even if the trial ends before. Absent without any. */
-  readonly heldUntilMs?: number;
-  /** Each is set if it happened: a node sent a datagram; read a skewed clock; lost data with its disk. */
-  readonly usesDatagrams?: boolean;
-  readonly sawSkew?: boolean;
-  readonly lostDisk?: boolean;
-  /** Only with a workload. */
-  readonly clients?: ClientsOutput;
-}
 
 export class ProgramHost {
   /** What the engine calls. */

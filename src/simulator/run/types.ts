@@ -1,6 +1,6 @@
 /** The hooks that show the progress of a run. */
 import type { BackendName } from "../scenario/scenario.js";
-import type { ProgramOutput } from "../programs/host.js";
+import type { ProgramOutput } from "../programs/output.js";
 
 /** Progress of one trial, for display. */
 export interface TrialProgress {

@@ -1,6 +1,6 @@
 /** Data that is passed between threads: plain data, shared memory and the compiled module, never a function. */
 import type { PackedResult, TrialResult, TrialTask } from "../engine/trial-run.js";
-import type { ProgramOutput } from "../programs/host.js";
+import type { ProgramOutput } from "../programs/output.js";
 import type { Program } from "../../protocols/program.js";
 import type { Recording } from "../../records/microscope/record.js";
 import type { Breach } from "../../shared/errors.js";

@@ -54,7 +54,7 @@ export const timesOf = ({ times }: Workload): Record<string, WorkloadTime> => ({
 });
 
 /** The endings of the measures of a time. */
-export const QUANTILES = { P50: 0.5, P95: 0.95, P99: 0.99, Max: 1 } as const;
+const QUANTILES = { P50: 0.5, P95: 0.95, P99: 0.99, Max: 1 } as const;
 /** A point of a curve describes the operations that start in this time. */
 export const CURVE_MS = 1000;
 

@@ -1,0 +1,16 @@
+/** The stored form of a flaw. It stands apart, because pages import flaws.ts and must not contain zod. */
+import { z } from "zod";
+
+export const flawSchema = z.strictObject({
+  side: z.enum(["base", "head"]),
+  /**
+   * used-up: the first calls use up the input. slowing: each call is slower than the last. iterator: the task returns an
+   * iterator that nobody reads. open: it leaves promises, callbacks or requests open. foreign: source changed, and no row
+   * loads code of the repository. result: the head returns another value than the base.
+   */
+  kind: z.enum(["used-up", "slowing", "iterator", "open", "foreign", "result"]),
+  /** The evidence, in a few words. */
+  detail: z.string(),
+});
+
+export type StoredFlaw = z.infer<typeof flawSchema>;
