@@ -202,7 +202,6 @@ const peerSampling: Work = {
   whole(backend, bytes) {
     const sampler = new PeerSampler({ nodes: bytes / 4, seed: SEED, backend });
     return {
-      // A view on the kernel's memory: nothing is copied.
       run: (tick: number) => bytesOf(sampler.round(tick)),
       dispose: () => sampler.dispose(),
     };

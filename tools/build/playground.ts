@@ -24,6 +24,7 @@ const WITH_FILES = [
   "src/simulator/network/churn-trace.js",
   "src/simulator/run/suite.js",
   "src/simulator/programs/scripts.js",
+  "src/simulator/programs/clients/clients.js",
 ];
 
 /**
