@@ -143,13 +143,8 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
       if (!pool.signal.aborted) throw error;
       const status = signal.aborted ? "partial" : "complete";
       if (!needsSearch || found !== findings) return { ...found, status };
-      return {
-        ...found,
-        searched: search.ranges(),
-        outcome: "undecided",
-        undecidedBy: "budget",
-        status,
-      };
+      const open = { outcome: "undecided", undecidedBy: "budget" } as const;
+      return { ...found, searched: search.ranges(), ...open, status };
     }
   } catch (error) {
     throw signal.aborted ? new Interrupted("stopped before the answers were complete") : error;

@@ -50,13 +50,8 @@ export function trialRecord(scenario: Scenario, result: FinishedTrial): TrialRec
     ...kindTotals(protocol.kinds, series.measures, startSteps),
     ...viewTotals(series.measures),
     ...clientMetrics(result, traffic),
+    ...outputMetrics(result, nodes),
   };
-  if (result.output !== undefined) metrics["diedNodes"] = result.output.crashes.length;
-  if (result.output?.blocks !== undefined) metrics["workPerNode"] = result.output.blocks / nodes;
-  if (result.output?.sent !== undefined) {
-    metrics["payloadBytesPerNode"] = result.output.sent.payloadBytes / nodes;
-    metrics["writesPerNode"] = result.output.sent.writes / nodes;
-  }
   const machine = workFields(scenario, result);
   const nsPerNodeRound = (elapsedMs * NS_PER_MS) / (nodes * Math.max(ranRounds, 1));
   const time = [0].concat(counts.time);
@@ -275,4 +270,18 @@ function measuredSeries(
   if (entries.length === 0) return {};
   const finite = (value: number): number | null => (Number.isFinite(value) ? value : null);
   return { measures: Object.fromEntries(entries.map(([name, list]) => [name, list.map(finite)])) };
+}
+
+/** The measures that only programs and TypeScript nodes have. */
+function outputMetrics({ output }: FinishedTrial, nodes: number): Metrics {
+  if (output === undefined) return {};
+  const { crashes, blocks, sent } = output;
+  return {
+    diedNodes: crashes.length,
+    ...(blocks === undefined ? {} : { workPerNode: blocks / nodes }),
+    ...(sent && {
+      payloadBytesPerNode: sent.payloadBytes / nodes,
+      writesPerNode: sent.writes / nodes,
+    }),
+  };
 }
