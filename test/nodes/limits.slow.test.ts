@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
+import { runNodes } from "../../bench/nodes/trial.js";
 import { words } from "../cli/examples.js";
 import { emptyFolder, hearsay } from "../cli/hearsay.js";
 import { recordOf } from "./project.js";
@@ -44,6 +45,22 @@ it.each([
   expect(stderr.trim().split("\n")).toEqual([expect.stringMatching(message)]);
   // The first trial, which reads the settings, meets it.
   expect(exit).toBe(2);
+});
+
+it("a loop that waits for a clock is refused, but as many readings at two times are not", async () => {
+  const start = `({ id }) => {
+    const read = [Date.now, () => performance.now(), Date.now][id];
+    const readOften = () => { for (let n = 0; n < 6e6; n++) read(); console.log("done"); };
+    if (id === 2) for (const ms of [1, 2]) setTimeout(readOften, ms);
+    else for (const first = read(); read() === first; );
+  }`;
+  const { crashes, printed } = await runNodes(start, { nodes: 3, seconds: 2 });
+  const cause = expect.stringContaining("polling the clock is not simulated") as unknown;
+  expect(crashes.toSorted((a, b) => a.node - b.node)).toMatchObject([
+    { node: 0, cause },
+    { node: 1, cause },
+  ]);
+  expect(printed(2)).toEqual(["done", "done"]);
 });
 
 it("a seed gives the same bytes in any thread, after any other trial, on both backends", async () => {

@@ -1,5 +1,5 @@
 /** The clocks of a node. They stand still within a turn. Only the wall clock can be skewed. */
-import { refused } from "./errors.js";
+import { refusal, refused } from "./errors.js";
 import { parseDate } from "./locale.js";
 import { perNode, running } from "./loop.js";
 
@@ -9,16 +9,29 @@ const NS_PER_MS = 1e6;
 const NS_PER_S = 1e9;
 /** Monotonic clocks do not begin at 0, which code often takes for "never". */
 const BOOT_MS = 1000;
+/** A node that reads one time so often is waiting for it to change. In a process, these readings take about 0.3 s. */
+const READINGS_MAX = 1e7;
+
+const lastReading = perNode(() => ({ ms: 0, count: 0 }));
+
+/** The time of the trial, for a clock of the running node. @throws a refusal when the node polls it */
+export function readTime(): number {
+  const last = lastReading();
+  const ms = running().world.nowMs();
+  last.count = ms === last.ms ? last.count + 1 : 1;
+  last.ms = ms;
+  if (last.count % READINGS_MAX !== 0) return ms;
+  throw refusal("polling the clock", "no time passes while a node computes, so wait with a timer");
+}
 
 export function wallMs(): number {
   const { world, id } = running();
-  return EPOCH_MS + Math.floor(world.nowMs() + world.skewMs(id));
+  return EPOCH_MS + Math.floor(readTime() + world.skewMs(id));
 }
 
 /** The monotonic clock, which starts again with each life of a node. */
 export function uptimeMs(): number {
-  const { world, startMs } = running();
-  return BOOT_MS + world.nowMs() - startMs;
+  return BOOT_MS + readTime() - running().startMs;
 }
 
 const uptimeNs = (): number => Math.round(uptimeMs() * NS_PER_MS);

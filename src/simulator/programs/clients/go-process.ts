@@ -1,6 +1,7 @@
 /** Runs a Maelstrom program in Go within a node. It is built with GOOS=js, and its system calls reach the node's stdio and files. */
 import { posix } from "node:path";
 import type { NodeBundle } from "../../../protocols/program.js";
+import { readTime } from "../../nodes/clock.js";
 import { running, type Callback } from "../../nodes/loop.js";
 import { need, ownProcess } from "../../nodes/modules.js";
 import { ownStdio } from "../../nodes/stdio.js";
@@ -39,7 +40,7 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
   const clock = {
     /** Computing takes no time, but no two readings of a real clock are equal, and programs make ids of them. */
     now() {
-      const us = micros(loop.world.nowMs() + loop.world.skewMs(loop.id));
+      const us = micros(readTime() + loop.world.skewMs(loop.id));
       readings = us === lastUs ? Math.min(readings + 1, US_PER_MS - 1) : 0;
       lastUs = us;
       return us + readings;
@@ -73,7 +74,7 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
     compiled(bundle, path),
     {
       imports: { [HOST_MODULE]: clock, hearsay_process: direct },
-      steadyNow: () => micros(loop.world.nowMs()),
+      steadyNow: () => micros(readTime()),
       note: (line) => loop.world.print(`${line}\n`),
       system: {
         args: argv.slice(2),
