@@ -1,6 +1,7 @@
 /** The memory of a rumor that is run as bit operations. */
 import { COUNTERS } from "../../../../assembly/runtime/layout/counters.js";
 import { BIT_PADDING, type FieldSpec } from "../../../shared/memory/layout.js";
+import { field, stateField } from "../../../protocols/shared/fields.js";
 import { CONTROL_BYTES } from "../control.js";
 import type { EnvironmentPlan } from "../environment/environment.js";
 
@@ -21,26 +22,15 @@ const BUCKET_HEADER_BYTES = 32;
 const BUCKET_CONTACTS = 33_312;
 
 export function controlField(): FieldSpec {
-  return {
-    name: "control",
-    type: "u8",
-    count: CONTROL_BYTES,
-    meaning: "jobs, progress, digest",
-  };
+  return field("control", "u8", CONTROL_BYTES, "jobs, progress, digest");
 }
 
 /** Who is informed, and who was informed in this round. */
 export function bitFields(nodes: number, workers: number): FieldSpec[] {
-  const informed: FieldSpec = {
-    name: "informed",
-    type: "bits",
-    count: nodes,
-    meaning: "1 once informed",
-    digest: true,
-  };
+  const informed = stateField("informed", "bits", nodes, "1 once informed");
   const padded = 8 * paddedBytes(nodes);
   const meaning = "informed in this round, one field per worker";
-  return [informed, { name: "next", type: "bits", count: padded * workers, meaning }];
+  return [informed, field("next", "bits", padded * workers, meaning)];
 }
 
 /** Scratch bytes of one worker; see callRound in assembly/runtime/rumor/bit-calls.ts. */
@@ -52,30 +42,15 @@ export function bitMachine(nodes: number, workers: number, fanout: number): Fiel
   const scratch = scratchBytes(fanout);
   const fields: FieldSpec[] = [
     controlField(),
-    { name: "scratch", type: "u8", count: scratch * workers, meaning: "blocks of random words" },
-    {
-      name: "results",
-      type: "f64",
-      count: COUNTERS * workers,
-      meaning: "counts of a round",
-    },
+    field("scratch", "u8", scratch * workers, "blocks of random words"),
+    field("results", "f64", COUNTERS * workers, "counts of a round"),
   ];
   if (markShiftOf(nodes) > 0) {
     const count = MARK_HEADER_WORDS + markWords(nodes);
-    fields.push({
-      name: "marks",
-      type: "u32",
-      count,
-      meaning: "groups of nodes that are not alike",
-    });
+    fields.push(field("marks", "u32", count, "groups of nodes that are not alike"));
   }
   if (nodes >= BUCKETED_NODES) {
-    fields.push({
-      name: "buckets",
-      type: "u8",
-      count: bucketBytes(nodes, fanout) * workers,
-      meaning: "sorted contacts",
-    });
+    fields.push(field("buckets", "u8", bucketBytes(nodes, fanout) * workers, "sorted contacts"));
   }
   return fields;
 }
@@ -110,22 +85,14 @@ export const UP_MOMENTS = 3;
 
 /** The memory of bit-lives.ts. @param contextWords of one context */
 export function upFields(nodes: number, plan: EnvironmentPlan, contextWords: number): FieldSpec[] {
-  const bits = (name: string, count: number, meaning: string): FieldSpec => ({
-    name,
-    type: "bits",
-    count: count * 8 * paddedBytes(nodes),
-    meaning,
-  });
+  const bits = 8 * paddedBytes(nodes);
   return [
-    {
-      name: "contexts",
-      type: "u32",
-      count: UP_MOMENTS * contextWords,
-      meaning: "faults of a round",
-    },
-    bits("upBits", UP_MOMENTS, "who is up in a round"),
-    bits("hitBits", plan.outages.length, "whom each outage hits"),
-    ...(plan.churnForgets ? [bits("keptBits", 1, "who keeps its state in a round")] : []),
+    field("contexts", "u32", UP_MOMENTS * contextWords, "faults of a round"),
+    field("upBits", "bits", UP_MOMENTS * bits, "who is up in a round"),
+    field("hitBits", "bits", plan.outages.length * bits, "whom each outage hits"),
+    ...(plan.churnForgets
+      ? [field("keptBits", "bits", bits, "who keeps its state in a round")]
+      : []),
   ];
 }
 

@@ -4,6 +4,7 @@ import * as VIEWS from "../../../../assembly/views/context.js";
 import { InputError } from "../../../shared/errors.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";
 import type { LiveViews } from "../../../library/views/overlay.js";
+import { field } from "../../../protocols/shared/fields.js";
 
 /** What a trial must know beside the views at its start; crosses threads. */
 export type OverlayPlan = Pick<LiveViews, "protocol" | "words" | "rounds" | "wire">;
@@ -38,9 +39,9 @@ export function overlayFields({ rowBytes }: LiveViews, nodes: number): FieldSpec
   const count = (nodes * rowBytes) / 4;
   const state = 4 * VIEWS.CONTEXT_WORDS + VIEWS.SCRATCH_BYTES;
   return [
-    { name: "overlayRows", type: "u32", count, meaning: "views of all nodes" },
-    { name: "overlayStart", type: "u32", count, meaning: "views as a trial begins" },
-    { name: "overlayState", type: "u8", count: state, meaning: "context and scratch of the views" },
-    { name: "overlayAwake", type: "bits", count: nodes, meaning: "nodes that take part" },
+    field("overlayRows", "u32", count, "views of all nodes"),
+    field("overlayStart", "u32", count, "views as a trial begins"),
+    field("overlayState", "u8", state, "context and scratch of the views"),
+    field("overlayAwake", "bits", nodes, "nodes that take part"),
   ];
 }

@@ -5,6 +5,7 @@
 import { FIELDS_MAX, FURTHER_CUTS_MAX } from "../../../../assembly/runtime/layout/context.js";
 import { InputError } from "../../../shared/errors.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";
+import { field } from "../../../protocols/shared/fields.js";
 import type { Duration, Environment, Network, Outage } from "../../network/network.js";
 import { OUTAGES_MAX } from "../../network/batches.js";
 import { amount, inTicks } from "../../network/duration.js";
@@ -225,12 +226,7 @@ export function suitsBits(plan: EnvironmentPlan, { roundTicks }: { roundTicks: n
   return isCalm(plan) || (hasPlainLinks(plan) && areDown && haveNodes && roundTicks <= 2);
 }
 
-export const FIELD_WIDTHS: FieldSpec = {
-  name: "fieldWidths",
-  type: "u32",
-  count: FIELDS_MAX,
-  meaning: "bits of a node in each field",
-};
+export const FIELD_WIDTHS = field("fieldWidths", "u32", FIELDS_MAX, "bits of a node in each field");
 
 /**
  * Memory of the environment, by the parts that it has.
@@ -272,23 +268,17 @@ export function churnFields(
   { environment }: Network,
   nodes: number,
 ): FieldSpec[] {
-  const words = (name: string, count: number, meaning: string): FieldSpec => ({
-    name,
-    type: "u32",
-    count,
-    meaning,
-  });
   if (churn === 0) return [];
-  const lives = words("lives", nodes, "up or down, and until when");
+  const lives = field("lives", "u32", nodes, "up or down, and until when");
   if (environment?.churn?.kind !== "trace") {
     const count = SESSION_TABLES * SESSION_ENTRIES;
-    return [lives, { name: "sessions", type: "f64", count, meaning: "lengths in ticks" }];
+    return [lives, field("sessions", "f64", count, "lengths in ticks")];
   }
   const { offsets, timesMs } = environment.churn;
   return [
     lives,
-    words("traceOffsets", offsets.length, "where a host's changes begin"),
-    words("traceTicks", timesMs.length, "changes, in ticks"),
+    field("traceOffsets", "u32", offsets.length, "where a host's changes begin"),
+    field("traceTicks", "u32", timesMs.length, "changes, in ticks"),
   ];
 }
 
@@ -300,10 +290,10 @@ export function lossFields({ network, observe, nodes }: TrialSettings): FieldSpe
   const { environment } = network;
   if (!observe || environment === undefined) return [];
   const { outages, churn } = environment;
-  const lost: FieldSpec = { name: "lostAt", type: "u32", count: nodes, meaning: "messages lost" };
+  const lost = field("lostAt", "u32", nodes, "messages lost");
   if (outages.length === 0 && churn === undefined) return [lost];
   const meaning = "when each node went down, came back, …";
-  return [lost, { name: "changes", type: "u32", count: CHANGES_MAX * nodes, meaning }];
+  return [lost, field("changes", "u32", CHANGES_MAX * nodes, meaning)];
 }
 
 /** Which outages of an effect last at a tick, bit i for outage i. */
@@ -437,7 +427,7 @@ export function awakeFields(
 ): FieldSpec[] {
   if (!mortal || protocol.mayEnd === true) return [];
   const count = 2 * Math.ceil(nodes / 32);
-  return [{ name: "awakeBits", type: "u32", count, meaning: "who is awake, then who is down" }];
+  return [field("awakeBits", "u32", count, "who is awake, then who is down")];
 }
 
 /** Whether its nodes are marked during a trial; see changing-hits.ts. */

@@ -13,6 +13,7 @@ import { connectedKinds, type Protocol } from "../../../protocols/protocol.js";
 import { checkNumber, shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";
+import { field } from "../../../protocols/shared/fields.js";
 import { inTicks } from "../../network/duration.js";
 import type { Partition } from "../../network/network.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
@@ -188,13 +189,10 @@ export function cutWords(cut: PlannedPartition): number[] {
 
 export function breakFields(plan: CutPlan, nodes: number): FieldSpec[] {
   const { recordsOutages = false } = plan.breaks ?? {};
-  const fields: [string, number, string][] = [
-    ["allCuts", cutTable(plan).length, "partitions that cut connections"],
-    ["downSpans", recordsOutages ? 2 * nodes : 0, "the last outage of each node"],
-  ];
-  return fields
-    .filter(([, count]) => count > 0)
-    .map(([name, count, meaning]) => ({ name, type: "u32", count, meaning }));
+  return [
+    field("allCuts", "u32", cutTable(plan).length, "partitions that cut connections"),
+    field("downSpans", "u32", recordsOutages ? 2 * nodes : 0, "the last outage of each node"),
+  ].filter(({ count }) => count > 0);
 }
 
 /** @param lossBelow the threshold of random words for a lost packet */

@@ -5,6 +5,7 @@ import {
   VERDICT_WORDS,
 } from "../../../../assembly/runtime/layout/measures.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";
+import { field } from "../../../protocols/shared/fields.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 
 export function measureFields({ protocol, clock }: TrialSettings, shards: number): FieldSpec[] {
@@ -12,11 +13,11 @@ export function measureFields({ protocol, clock }: TrialSettings, shards: number
   const fields: FieldSpec[] = [];
   if (histograms > 0) {
     const count = histograms * shards * HISTOGRAM_DOUBLES;
-    fields.push({ name: "histograms", type: "f64", count, meaning: "values for percentiles" });
+    fields.push(field("histograms", "f64", count, "values for percentiles"));
   }
   if (hasVerdicts && clock.kind === "event") {
     const count = shards * VERDICT_ROWS * VERDICT_WORDS;
-    fields.push({ name: "verdictTicks", type: "u32", count, meaning: "when verdicts were made" });
+    fields.push(field("verdictTicks", "u32", count, "when verdicts were made"));
   }
   return fields;
 }

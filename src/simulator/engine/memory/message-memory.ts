@@ -10,6 +10,8 @@ import {
 import type { FieldSpec } from "../../../shared/memory/layout.js";
 import type { Outage } from "../../network/network.js";
 import type { ProtocolSettings, TrafficBounds } from "../../../protocols/protocol.js";
+import { field } from "../../../protocols/shared/fields.js";
+import { sum } from "../../../shared/statistics/sum.js";
 import { firstNodeOf, ownRange, type ShardCut } from "../plan/shards.js";
 import { planResends, plannedHolds } from "../environment/tcp.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
@@ -83,9 +85,9 @@ export function planMessages(
     (capacity) =>
       (Math.ceil(capacity / chunkMessages) + Math.min(capacity, used) + owed) * chunkBytes,
   );
-  const lists = (name: string, count: number, meaning: string): FieldSpec => {
-    return { name, type: "u32", count: (count * LIST_BYTES) / 4, meaning };
-  };
+  const lists = (name: string, count: number, meaning: string): FieldSpec =>
+    field(name, "u32", (count * LIST_BYTES) / 4, meaning);
+  const cursorWords = (workers * workers * CURSOR_BYTES) / 4;
   return {
     nearLists,
     chunkBytes,
@@ -94,25 +96,15 @@ export function planMessages(
       ...(isRound ? [] : [lists("farLists", FAR_LISTS * workers, "lists of later blocks")]),
       ...(wheel.isByStretch ? [stretchPlaces(wheel)] : []),
       lists("wheels", shards * nearLists * workers, "lists by tick and shard"),
-      {
-        name: "cursors",
-        type: "u32",
-        count: (workers * workers * CURSOR_BYTES) / 4,
-        meaning: "places in the lists that are read",
-      },
-      {
-        name: "messagePool",
-        type: "u8",
-        count: poolBytes.reduce((sum, bytes) => sum + bytes),
-        meaning: "chunks",
-      },
+      field("cursors", "u32", cursorWords, "places in the lists that are read"),
+      field("messagePool", "u8", sum(poolBytes), "chunks"),
     ],
   };
 }
 
 function stretchPlaces({ windowTicks, longest }: Wheel): FieldSpec {
   const count = windowTicks + longest;
-  return { name: "stretchPlaces", type: "u8", count, meaning: "place of a tick in its stretch" };
+  return field("stretchPlaces", "u8", count, "place of a tick in its stretch");
 }
 
 /** Messages of a chunk. @param length of a list, in messages */
@@ -209,8 +201,5 @@ function pausedShare(outages: readonly Outage[], count: number): number {
       if (nodes.kind === "range") return (nodes.end - nodes.first) / count / batches;
       return nodes.share ?? 1;
     });
-  return Math.min(
-    1,
-    shares.reduce((sum, share) => sum + share, 0),
-  );
+  return Math.min(1, sum(shares));
 }

@@ -9,6 +9,7 @@ import { OUTBOX_ENTRIES, POST_WORDS } from "../../../../assembly/runtime/layout/
 import { InputError } from "../../../shared/errors.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";
 import { connectedKinds, type Protocol } from "../../../protocols/protocol.js";
+import { field } from "../../../protocols/shared/fields.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { APPLIED } from "../environment/effects.js";
 import { isCalm, suitsBits, type EnvironmentPlan } from "../environment/environment.js";
@@ -100,7 +101,7 @@ export function messageSize(settings: TrialSettings): number {
 export function postFields(settings: TrialSettings): FieldSpec[] {
   const bytes = POST_WORDS + OUTBOX_ENTRIES * messageSize(settings);
   return [
-    { name: "kindFlags", type: "u32", count: KINDS + 1, meaning: "how each kind is sent" },
-    { name: "outboxes", type: "u8", count: bytes * settings.workers, meaning: "posted messages" },
+    field("kindFlags", "u32", KINDS + 1, "how each kind is sent"),
+    field("outboxes", "u8", bytes * settings.workers, "posted messages"),
   ];
 }

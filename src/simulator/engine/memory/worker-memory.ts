@@ -2,6 +2,7 @@
 import { highestRatio } from "../environment/lossy.js";
 import type { ProtocolSettings } from "../../../protocols/protocol.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";
+import { field } from "../../../protocols/shared/fields.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { messageSize } from "./posts.js";
 
@@ -10,17 +11,13 @@ const LINE_BYTES = 64;
 
 export function workerFields(settings: TrialSettings, asked: ProtocolSettings): FieldSpec[] {
   const { protocol, network, workers } = settings;
-  const field = (name: string, bytes: number, meaning: string): FieldSpec[] => {
+  const own = (name: string, bytes: number, meaning: string): FieldSpec[] => {
     const count = workers * LINE_BYTES * Math.ceil(bytes / LINE_BYTES);
-    return count === 0 ? [] : [{ name, type: "u8", count, meaning }];
+    return count === 0 ? [] : [field(name, "u8", count, meaning)];
   };
   const hasDuplicates = highestRatio(network, "duplicate") > 0;
   return [
-    ...field("modelScratch", protocol.scratchBytes?.(asked) ?? 0, "scratch of the model"),
-    ...field(
-      "secondCopies",
-      hasDuplicates ? messageSize(settings) : 0,
-      "a message that comes again",
-    ),
+    ...own("modelScratch", protocol.scratchBytes?.(asked) ?? 0, "scratch of the model"),
+    ...own("secondCopies", hasDuplicates ? messageSize(settings) : 0, "a message that comes again"),
   ];
 }

@@ -19,6 +19,7 @@ import type { Topology } from "../../network/network.js";
 import { zoneSizes, type ZoneSizes } from "../../network/zones.js";
 import type { ProtocolSettings, WireBytes } from "../../../protocols/protocol.js";
 import type { LiveViews } from "../../../library/views/overlay.js";
+import { field } from "../../../protocols/shared/fields.js";
 import {
   bitFields,
   bitMachine,
@@ -228,7 +229,7 @@ function planAnySize(settings: TrialSettings): TrialPlan {
     cells: place.path === "bits" ? 0 : (protocol.measures?.cells.length ?? 0),
     protocolFields: model.map(({ name }) => name),
     digestFields: [
-      ...model.filter((field) => field.digest === true).map(({ name }) => name),
+      ...model.filter(({ digest }) => digest === true).map(({ name }) => name),
       ...(linkWords === 0 ? [] : ["links"]),
       ...(liveViews(network.topology) === undefined ? [] : ["overlayRows"]),
     ],
@@ -331,8 +332,8 @@ function fieldsByName(
   all: readonly PlacedField[],
   protocol: string,
 ): Readonly<Record<string, PlacedField>> {
-  const fields = Object.fromEntries(all.map((field) => [field.name, field]));
-  const twice = all.find((field) => fields[field.name] !== field);
+  const fields = Object.fromEntries(all.map((each) => [each.name, each]));
+  const twice = all.find((each) => fields[each.name] !== each);
   if (twice === undefined) return fields;
   throw new InputError(
     `${protocol}: no field may be called ${shown(twice.name)}: the engine has one`,
@@ -381,7 +382,7 @@ function protocolSettings(
 /** Contacts need only who is informed. */
 function modelFields(fields: readonly FieldSpec[], path: TrialPlan["path"]): readonly FieldSpec[] {
   if (path !== "contacts") return fields;
-  return fields.map((field) => (field.digest === true ? field : { ...field, count: 0 }));
+  return fields.map((each) => (each.digest === true ? each : { ...each, count: 0 }));
 }
 
 /**
@@ -465,27 +466,17 @@ function tickMachine(settings: TrialSettings, machine: TickMachine): FieldSpec[]
   const gains = clock.kind === "round" ? 0 : COUNT_RING * windowTicks * workers;
   return [
     controlField(),
-    {
-      name: "contexts",
-      type: "u32",
-      count: CONTEXT_WORDS * workers,
-      meaning: "settings and position",
-    },
-    { name: "parameters", type: "f64", count: 1.5 * PARAMETERS_MAX, meaning: "as declared" },
-    { name: "rowTable", type: "u32", count: 64, meaning: "fields whose rows are read ahead" },
-    { name: "fanoutTable", type: "u32", count: FANOUT_SAMPLED_MAX, meaning: "thresholds" },
-    { name: "counts", type: "f64", count: COUNT_RING * COUNTERS * workers, meaning: "counters" },
-    { name: "gains", type: "f64", count: gains, meaning: "nodes informed, by tick of a step" },
+    field("contexts", "u32", CONTEXT_WORDS * workers, "settings and position"),
+    field("parameters", "f64", 1.5 * PARAMETERS_MAX, "as declared"),
+    field("rowTable", "u32", 64, "fields whose rows are read ahead"),
+    field("fanoutTable", "u32", FANOUT_SAMPLED_MAX, "thresholds"),
+    field("counts", "f64", COUNT_RING * COUNTERS * workers, "counters"),
+    field("gains", "f64", gains, "nodes informed, by tick of a step"),
     // For each slot the peers, the lost pushes and the lost replies.
-    {
-      name: "scratch",
-      type: "u8",
-      count: 3 * slots * BLOCK_BYTES * workers,
-      meaning: "random words",
-    },
-    { name: "cells", type: "f64", count: 2 * cells * shards, meaning: "two rounds, by shard" },
-    { name: "allCells", type: "f64", count: 2 * cells, meaning: "first and last round" },
-    { name: "lists", type: "u32", count: 128 * workers, meaning: "peers and edges of one action" },
+    field("scratch", "u8", 3 * slots * BLOCK_BYTES * workers, "random words"),
+    field("cells", "f64", 2 * cells * shards, "two rounds, by shard"),
+    field("allCells", "f64", 2 * cells, "first and last round"),
+    field("lists", "u32", 128 * workers, "peers and edges of one action"),
     ...measureFields(settings, shards),
     ...postFields(settings),
     ...messages,
