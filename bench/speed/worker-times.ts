@@ -2,7 +2,6 @@
  * Compares two workers with one, for `npm run bench`. The cores of a shared machine change their
  * speed within a second. So single trials alternate, and each ratio uses two consecutive trials.
  */
-import { compileWasm } from "../../src/shared/kernels/wasm.js";
 import type { ShortScenario } from "../../src/simulator/run/run-protocol.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
@@ -45,10 +44,9 @@ export async function timeWorkers(settings: ShortScenario, turns: number): Promi
 
 function sideOf(scenario: Scenario, workers: number, lanes: number) {
   const pool = new WorkerPool(workers * lanes);
-  const module = compileWasm();
   const executors = Array.from(
     { length: lanes },
-    () => new TrialExecutor(scenario, pool, module, { workers, observe: false }),
+    () => new TrialExecutor(scenario, pool, { workers }),
   );
   return { pool, executors, times: [] as number[] };
 }

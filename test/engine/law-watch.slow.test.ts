@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { compileWasm } from "../../src/shared/kernels/wasm.js";
 import { idleSettings } from "../../src/simulator/run/idle-settings.js";
 import { loadProgram } from "../../src/simulator/run/own-program.js";
 import { loadSteps } from "../../src/simulator/run/own-protocol.js";
@@ -18,7 +17,6 @@ import { WorkerPool } from "../../src/simulator/workers/pool.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-laws-"));
 const pool = new WorkerPool(1);
-const module = compileWasm();
 afterAll(async () => {
   await pool.close();
   rmSync(folder, { recursive: true });
@@ -34,7 +32,7 @@ async function run(given: Partial<ScenarioSettings>, watches: Watched | null = "
   const settings = { nodes: 3, stop: { minRounds: 10, maxRounds: 10 }, ...given };
   const scenario = await resolveScenario([{ settings, label: (field) => field }]).build();
   const options = { workers: 1, observe: false, ...(watches && { watches }) };
-  const executor = new TrialExecutor(scenario, pool, module, options);
+  const executor = new TrialExecutor(scenario, pool, options);
   const trial = await executor.runTrial("ts", 1, () => undefined);
   return { ...trial, scenario, notes: idleSettings(scenario, trial) };
 }

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
-import { compileWasm } from "../../src/shared/kernels/wasm.js";
 import { withIndexChecks } from "../../src/simulator/compile/readable.js";
 import { addModule, loadSteps, smallScenario } from "../../src/simulator/run/own-protocol.js";
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
@@ -56,7 +55,7 @@ afterAll(() => {
 async function differences(steps: Protocol, backend: "ts" | "wasm"): Promise<string[]> {
   const pool = new WorkerPool(1);
   const scenario = smallScenario(steps, bodies.length * INPUTS.length);
-  const executor = new TrialExecutor(scenario, pool, compileWasm(), { workers: 1, observe: false });
+  const executor = new TrialExecutor(scenario, pool);
   await executor.runTrial(backend, 1, () => undefined).finally(() => pool.close());
   const [results, states] = ["result", "state"].map((name) => {
     const { buffer, byteOffset } = executor.field(name);

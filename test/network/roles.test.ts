@@ -338,13 +338,8 @@ it("gives the same digest on both backends and with two workers", async () => {
   const pool = new WorkerPool(2);
   try {
     const digestOf = async (backend: "wasm" | "ts", workers: number) =>
-      (
-        await new TrialExecutor(scenario, pool, module, { workers, observe: false }).runTrial(
-          backend,
-          1,
-          () => undefined,
-        )
-      ).digest;
+      (await new TrialExecutor(scenario, pool, { workers }).runTrial(backend, 1, () => undefined))
+        .digest;
     const alone = await digestOf("wasm", 1);
     expect([await digestOf("wasm", 2), await digestOf("ts", 1)]).toEqual([alone, alone]);
   } finally {

@@ -4,7 +4,6 @@ import { replaceWhole } from "../../records/whole-file.js";
 import { BrokenLaw, inLines, InputError, TrialFailure } from "../../shared/errors.js";
 import type { Recording } from "../../records/microscope/record.js";
 import { isRecordFile, ownName } from "../../records/own-name.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import {
   checkRecordable,
   recordEnd,
@@ -124,8 +123,7 @@ async function recordOnce(scenario: Scenario, command: string): Promise<Recordin
 async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   const pool = new WorkerPool(1);
   try {
-    const module = compileWasm();
-    const executor = new TrialExecutor(scenario, pool, module, { workers: 1, observe: false });
+    const executor = new TrialExecutor(scenario, pool);
     return (await runUntried(executor, "wasm", scenario.seed)).digest;
   } catch (error) {
     if (error instanceof BrokenLaw) return undefined;

@@ -93,7 +93,6 @@ export const unitOf = ({ clock }: Scenario): TimeUnit => (clock.kind === "round"
 /** The threads and the memory on which one case after another runs. */
 export interface Station {
   readonly pool: WorkerPool;
-  readonly module: WebAssembly.Module;
   last?: TrialExecutor;
 }
 
@@ -340,14 +339,14 @@ class CaseTrials {
   #run(
     scenario: Scenario,
     backend: BackendName,
-    options: Partial<ConstructorParameters<typeof TrialExecutor>[3]> = {},
+    options: ConstructorParameters<typeof TrialExecutor>[2] = {},
   ): Promise<FinishedTrial> {
     const protocol = backend === "ts" ? withIndexChecks(scenario.protocol) : scenario.protocol;
-    const { pool, module, last } = this.#station;
+    const { pool, last } = this.#station;
     // TypeScript gets a new memory, so the comparison of a model also finds what an earlier case has left behind.
     const reuses = backend === "wasm" && this.#depth.laws !== "given";
-    const all = { workers: 1, observe: true, after: reuses ? last : undefined, ...options };
-    const executor = new TrialExecutor({ ...scenario, protocol }, pool, module, all);
+    const all = { observe: true, after: reuses ? last : undefined, ...options };
+    const executor = new TrialExecutor({ ...scenario, protocol }, pool, all);
     if (reuses) this.#station.last = executor;
     const runTrial: TrialExecutor["runTrial"] = (name, seed, watch) =>
       executor.runTrial(name, seed, (round, coverage) => {

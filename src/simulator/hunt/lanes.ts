@@ -1,5 +1,4 @@
 /** Examines cases on the cores of this machine. Each lane has threads of its own, so an endless loop stops no other case. */
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { Slots } from "../run/slots.js";
 import { WorkerPool } from "../workers/pool.js";
 import { examine, type Examination, type Outcome, type Station } from "./examine.js";
@@ -22,7 +21,6 @@ interface Lane {
 export class Lanes implements Examiner {
   readonly width: number;
   readonly #threads: number;
-  readonly #module = compileWasm();
   readonly #lanes: Slots<Lane>;
   #isClosed = false;
 
@@ -36,7 +34,7 @@ export class Lanes implements Examiner {
   examine(examination: Examination, order = -1): Promise<Outcome> {
     return this.#lanes.use(async (lane) => {
       if (this.#isClosed) return new Promise<never>(() => undefined);
-      lane.station ??= { pool: new WorkerPool(this.#threads, true), module: this.#module };
+      lane.station ??= { pool: new WorkerPool(this.#threads, true) };
       const outcome = await examine(examination, lane.station);
       if (outcome.findings.some(({ kind }) => kind === "hangs" || kind === "error"))
         await end(lane);

@@ -5,7 +5,6 @@
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case } from "../../records/hunt/record.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { seededStream } from "../../shared/seeded.js";
 import { watchDeliveries } from "../microscope/deliveries.js";
 import { runUntried } from "../run/endless.js";
@@ -50,12 +49,11 @@ export async function checkProtocol(
   { seed, cases }: { readonly seed: number; readonly cases: number },
 ): Promise<ChecksDone> {
   const faulty = await checkCases(protocol, seed, cases);
-  const module = compileWasm();
   const pool = new WorkerPool(1);
   try {
     const runAll: RunAll = async (scenario) => {
       const { observe, seed: first, trials } = scenario;
-      const executor = new TrialExecutor(scenario, pool, module, { workers: 1, observe });
+      const executor = new TrialExecutor(scenario, pool, { observe });
       const results: FinishedTrial[] = [];
       for (let trial = 0; trial < trials; trial++)
         results.push(await runUntried(executor, "wasm", first + trial));

@@ -7,7 +7,6 @@ import type { Case, HuntResult } from "../../records/hunt/record.js";
 import { RECORDED_NODES_MAX, type Recording } from "../../records/microscope/record.js";
 import { isDebugged } from "../../shared/debugged.js";
 import { InputError } from "../../shared/errors.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { withoutBreakpoints } from "../nodes/breakpoints.js";
 import type { SentJob, TrialOutcome } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
@@ -38,7 +37,7 @@ export async function replay(
   { compares, records, ...options }: ReplayOptions,
 ): Promise<Replay> {
   const pool = new ReplayPool(compares ? 2 : 1, records && one.nodes <= RECORDED_NODES_MAX);
-  const station = { pool, module: compileWasm() };
+  const station = { pool };
   const examiner: Examiner = {
     width: 1,
     examine: ({ depth, ...others }) => {

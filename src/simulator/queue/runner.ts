@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { readBuilt } from "../../protocols/built.js";
 import { addProtocol } from "../../protocols/registry.js";
 import { Lanes } from "../hunt/lanes.js";
@@ -133,10 +132,7 @@ class JobExecutor {
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
     if (job.key !== this.#key) {
       const scenario = await this.#scenarioOf(job);
-      this.#executor = new TrialExecutor(scenario, this.#pool, compileWasm(), {
-        workers: 1,
-        observe: false,
-      });
+      this.#executor = new TrialExecutor(scenario, this.#pool);
       this.#scenario = scenario;
       this.#key = job.key;
     }

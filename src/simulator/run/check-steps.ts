@@ -5,7 +5,6 @@
 import type { RunRecord } from "../../records/run/record.js";
 import type { SweptRun } from "../../records/sweep/record.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { StepFault, announceWarnings } from "../../shared/step-findings.js";
 import { formatCount } from "../../shared/units.js";
@@ -131,8 +130,8 @@ async function runTrials(
 ): Promise<void> {
   const checked = { ...scenario, protocol: withIndexChecks(scenario.protocol, TOLERANT) };
   // With bitRounds only a traced trial runs the steps.
-  const options = { workers: 1, observe: scenario.protocol.bitRounds !== undefined };
-  const executor = new TrialExecutor(checked, pool, compileWasm(), options);
+  const options = { observe: scenario.protocol.bitRounds !== undefined };
+  const executor = new TrialExecutor(checked, pool, options);
   for (let trial = 0; trial < trials; trial++) {
     const seed = (scenario.seed + trial) >>> 0;
     try {

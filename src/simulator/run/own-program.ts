@@ -2,7 +2,6 @@
 import { readFileSync } from "node:fs";
 import { basename, extname, resolve } from "node:path";
 import { InputError, TrialFailure } from "../../shared/errors.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { pathLabel, reading } from "../../shared/text/file.js";
 import { withoutBreakpoints } from "../nodes/breakpoints.js";
 import { checkInterface, spreadsRumor } from "../programs/interface.js";
@@ -202,8 +201,7 @@ async function runFirst(program: Program, pool: WorkerPool): Promise<FinishedTri
   const plain = withoutBreakpoints(withoutLaws(program));
   const scenario = smallScenario(programProtocol(plain, "program"), nodes);
   const clock = { ...scenario.clock, periodTicks: PERIOD_TICKS };
-  const options = { workers: 1, observe: false };
-  const executor = new TrialExecutor({ ...scenario, clock }, pool, compileWasm(), options);
+  const executor = new TrialExecutor({ ...scenario, clock }, pool);
   const finished = await executor.runTrial("wasm", 1, () => undefined);
   const crashes = finished.output?.crashes ?? [];
   if (crashes.length < nodes) return finished;

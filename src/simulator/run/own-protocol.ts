@@ -5,7 +5,6 @@ import { packageRoot } from "../../shared/artifacts.js";
 import { compileFolder, compileRest, hasModule } from "../compile/folder.js";
 import { withIndexChecks } from "../compile/readable.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { completeNetwork } from "../network/complete.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { checkAnswer } from "../metrics/answer.js";
@@ -91,10 +90,8 @@ async function tryOut(protocol: Protocol, folder: string): Promise<void> {
   for (const backend of ["ts", ...second, ...(hasFastPath ? [second[0] ?? "ts"] : [])] as const) {
     const scenario = smallScenario(backend === "ts" ? withIndexChecks(protocol) : protocol);
     const pool = new WorkerPool(1);
-    const executor = new TrialExecutor(scenario, pool, compileWasm(), {
-      workers: 1,
-      observe: hasFastPath && digests.length <= second.length,
-    });
+    const observe = hasFastPath && digests.length <= second.length;
+    const executor = new TrialExecutor(scenario, pool, { observe });
     try {
       digests.push((await runUntried(executor, backend, 1)).digest);
     } catch (error) {

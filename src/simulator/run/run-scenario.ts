@@ -20,7 +20,6 @@ import {
   type TrialRecord,
 } from "../../records/run/record.js";
 import { numbersIn } from "../../records/record-text.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { answerOfRun, omittedOf, workloadOf } from "../metrics/answer.js";
 import { recordedMeasures } from "../metrics/measures.js";
 import { summarize } from "../metrics/summary.js";
@@ -47,7 +46,6 @@ const WARM_UP_NODES_MAX = 2_000_000;
 
 /** @throws InputError before anything runs when the scenario does not fit into memory. */
 export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Promise<RunRecord> {
-  const module = compileWasm();
   const slots = slotsOf(scenario);
   const pool = new WorkerPool(scenario.workers * slots);
   const session = new Session(scenario, hooks);
@@ -55,13 +53,13 @@ export async function runScenario(scenario: Scenario, hooks: RunHooks = {}): Pro
     const { workers } = scenario;
     const executors = Array.from(
       { length: slots },
-      () => new TrialExecutor(scenario, pool, module, { workers, observe: false }),
+      () => new TrialExecutor(scenario, pool, { workers }),
     );
     const executor = executors[0]!;
     try {
       await session.runTrials(executors);
       if (scenario.observe && !session.tracesTimedTrial(executor)) {
-        await session.trace(new TrialExecutor(scenario, pool, module, { workers, observe: true }));
+        await session.trace(new TrialExecutor(scenario, pool, { workers, observe: true }));
       }
     } catch (error) {
       if (!isEarlyEnd(error)) throw error;

@@ -5,7 +5,6 @@
 import { availableParallelism } from "node:os";
 import { TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
-import { compileWasm } from "../../shared/kernels/wasm.js";
 import { WorkerPool } from "../workers/pool.js";
 import { Slots } from "./slots.js";
 import { trialRecord } from "./trial-record.js";
@@ -61,7 +60,6 @@ export class TrialPool {
   readonly #workers: number;
   readonly #slots: Slots<Slot>;
   readonly #pool: WorkerPool;
-  readonly #module = compileWasm();
   #isClosed = false;
 
   /** @param workers the threads that share one trial */
@@ -87,8 +85,7 @@ export class TrialPool {
     signal?.throwIfAborted();
     if (this.#isClosed) throw new Error("the trials are closed");
     if (slot.scenario !== scenario) {
-      const options = { workers: this.#workers, observe: false };
-      slot.executor = new TrialExecutor(scenario, this.#pool, this.#module, options);
+      slot.executor = new TrialExecutor(scenario, this.#pool, { workers: this.#workers });
       slot.scenario = scenario;
     }
     const record = await runOneTrial(slot.executor!, scenario, trial, signal);

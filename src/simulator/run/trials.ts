@@ -11,6 +11,7 @@ import {
   type Prepared,
 } from "../engine/plan/prepare.js";
 import { BrokenLaw, Hangs, TrialFailure } from "../../shared/errors.js";
+import { compileWasm } from "../../shared/kernels/wasm.js";
 import { CallWatch } from "../programs/deadline.js";
 import { checkNodes } from "../programs/defaults.js";
 import { isBundle } from "../programs/interface.js";
@@ -24,8 +25,9 @@ import type { BackendName, Scenario, TrialSettings } from "../scenario/scenario.
 const WATCH_MS = 100;
 
 interface ExecutorOptions {
-  readonly workers: number;
-  readonly observe: boolean;
+  /** Default: 1. */
+  readonly workers?: number;
+  readonly observe?: boolean;
   /** With it, each result has `laws`. */
   readonly watches?: Watched | undefined;
   /** An executor that is done. Its memory is used again, because a new one costs more than a small trial. */
@@ -61,7 +63,6 @@ export class TrialExecutor {
   readonly #scenario: Scenario;
   readonly #settings: TrialSettings;
   readonly #pool: WorkerPool;
-  readonly #module: WebAssembly.Module;
   readonly #watches: Watched | undefined;
   #capacity = 1;
   #prepared: Prepared;
@@ -71,8 +72,7 @@ export class TrialExecutor {
   constructor(
     scenario: Scenario,
     pool: WorkerPool,
-    module: WebAssembly.Module,
-    { watches, after, ...options }: ExecutorOptions,
+    { workers = 1, observe = false, watches, after }: ExecutorOptions = {},
   ) {
     const { program } = scenario.protocol;
     if (program !== undefined) checkNodes(program, scenario.nodes, pool.threads);
@@ -82,10 +82,9 @@ export class TrialExecutor {
     const hasFastPath =
       (watches ?? scenario.protocol.always) !== undefined &&
       scenario.protocol.bitRounds !== undefined;
-    const asked = { ...scenario, ...options, observe: options.observe || hasFastPath };
+    const asked = { ...scenario, workers, observe: observe || hasFastPath };
     this.#settings = { ...asked, workers: usefulWorkers(asked) };
     this.#pool = pool;
-    this.#module = module;
     const isAlike = after !== undefined && after.#scenario.protocol === scenario.protocol;
     this.#prepared = isAlike
       ? prepareAfter(after.#prepared, this.#settings)
@@ -142,12 +141,11 @@ export class TrialExecutor {
     }, WATCH_MS);
     try {
       const { origin, reachable } = pickOrigin(settings.network, seed);
-      const module = this.#module;
       const job = {
         backend,
         plan,
         memory,
-        module,
+        module: compileWasm(),
         seed,
         origin,
         reachable,
