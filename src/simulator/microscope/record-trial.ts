@@ -21,6 +21,7 @@ import { contentOf } from "./content.js";
 import { Recorder, RecordingFull, type Clock } from "./recorder.js";
 import { NodeStates } from "./node-states.js";
 import type { TrialSettings } from "../scenario/scenario.js";
+import { namedParameters } from "../engine/memory/node-state.js";
 
 export interface RecordedTrial {
   readonly recording: Recording;
@@ -112,9 +113,7 @@ export async function recordOn<T>(
   const knowledge = new Knowledge(
     onlyMessages ? { ...protocol, knows: () => ({}) } : protocol,
     plan,
-    Object.fromEntries(
-      Object.keys(protocol.parameters).map((name, at) => [name, plan.parameters[at]!]),
-    ),
+    namedParameters(protocol, plan),
     memory,
   );
   const host = onlyMessages ? undefined : backend.host;

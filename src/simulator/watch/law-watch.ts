@@ -11,7 +11,7 @@ import { shown } from "../../shared/check.js";
 import { assertionLines } from "../../shared/assertions.js";
 import { BrokenLaw, type Breach } from "../../shared/errors.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
-import { readersOf, valuesOf } from "../engine/memory/node-state.js";
+import { fieldValues, namedParameters, readersOf } from "../engine/memory/node-state.js";
 import { contextOf } from "../engine/memory/tick-memory.js";
 import { stepTicksOf, type TrialPlan } from "../engine/plan/plan.js";
 import type { TrialRun, TrialTask } from "../engine/trial-run.js";
@@ -76,9 +76,7 @@ export class LawWatch {
   ) {
     this.#plan = plan;
     this.#host = host;
-    this.#parameters = Object.fromEntries(
-      Object.keys(protocol.parameters).map((name, index) => [name, plan.parameters[index]!]),
-    );
+    this.#parameters = namedParameters(protocol, plan);
     this.#laws = declaredLaws(protocol, this.#parameters).filter(
       ({ kind }) => watched !== undefined || kind === "always",
     );
@@ -251,16 +249,14 @@ export function deathOf(
 function memberReader(
   { model }: Protocol,
   plan: TrialPlan,
-  { buffer }: WebAssembly.Memory,
+  memory: WebAssembly.Memory,
 ): Cluster["member"] {
-  const values = new Map(
-    plan.protocolFields.map((name) => [name, valuesOf(plan.fields[name]!, buffer)]),
-  );
+  const values = fieldValues(plan, memory);
   const readers: ReturnType<typeof readersOf>[] = [];
   return (node, name, ...path) => {
     if (!Number.isInteger(node) || node < 0 || node >= plan.nodes)
       throw new Error(`member() needs the number of a node first, got ${shown(node)}`);
-    readers[node] ??= readersOf(model, plan, node, (field) => values.get(field)!);
+    readers[node] ??= readersOf(model, plan, node, values);
     return readers[node].member(name, ...path);
   };
 }

@@ -12,7 +12,7 @@ import type { Outage } from "../../network/network.js";
 import { has } from "./effects.js";
 import { isChanging, NEVER, nextBeginning, outagesAt } from "./environment.js";
 import type { PlannedOutage } from "./planned-faults.js";
-import { readersOf, valuesOf } from "../memory/node-state.js";
+import { fieldValues, namedParameters, readersOf } from "../memory/node-state.js";
 import { OUTAGE_STREAM } from "./outage-hits.js";
 import type { TrialRun } from "../trial-run.js";
 
@@ -186,13 +186,9 @@ export class ChangingHits {
   #holders(role: string, tick: number): number[] {
     const { task, memory } = this.#run;
     const { plan } = task;
-    const { roles, knows, model, parameters: declared } = this.#protocol;
-    const parameters = Object.fromEntries(
-      Object.keys(declared).map((name, index) => [name, plan.parameters[index]!]),
-    );
-    const values = new Map(
-      plan.protocolFields.map((name) => [name, valuesOf(plan.fields[name]!, memory.buffer)]),
-    );
+    const { roles, knows, model } = this.#protocol;
+    const parameters = namedParameters(this.#protocol, plan);
+    const values = fieldValues(plan, memory);
     const all = {
       nodes: plan.nodes,
       parameters,
@@ -200,7 +196,7 @@ export class ChangingHits {
       periods: tick / plan.clock.periodTicks,
     };
     return Array.from({ length: plan.nodes }, (_, node) => node).filter((node) => {
-      const state = { ...all, node, ...readersOf(model, plan, node, (name) => values.get(name)!) };
+      const state = { ...all, node, ...readersOf(model, plan, node, values) };
       return roles![role]!({ ...state, known: () => knows?.(state) ?? {} });
     });
   }

@@ -2,20 +2,20 @@
  * The knowledge of the nodes of a trial, read from its memory. The protocol may declare it (`knows`). Otherwise it is
  * all fields that have one value for each node.
  */
-import { bitAt, readersOf, valuesOf } from "./node-state.js";
+import { bitAt, fieldValues, readersOf } from "./node-state.js";
 import type { TrialPlan } from "../plan/plan.js";
 import { modelKnows } from "../../../protocols/model-values.js";
 import type { Protocol } from "../../../protocols/protocol.js";
 import { RUMOR_FIELDS } from "../../../protocols/shared/rumor.js";
+import { spreadNodes } from "../environment/tracked.js";
 
 type Known = ReturnType<NonNullable<Protocol["knows"]>>;
 type Settings = Readonly<Record<string, number>>;
 
 export class Knowledge {
   readonly #plan: TrialPlan;
-  readonly #model: Protocol["model"];
   readonly #parameters: Settings;
-  readonly #values: ReadonlyMap<string, ArrayLike<number>>;
+  readonly #values: (name: string) => ArrayLike<number>;
   readonly #knows: (node: number) => Known;
   readonly #last: Known[];
   /** Fields that have been read, with their values at the last check. */
@@ -31,15 +31,15 @@ export class Knowledge {
     memory: WebAssembly.Memory,
   ) {
     this.#plan = plan;
-    this.#model = model;
     this.#memory = memory;
     this.#parameters = parameters;
-    const fields = plan.protocolFields.map((name) => plan.fields[name]!);
-    this.#values = new Map(fields.map((field) => [field.name, valuesOf(field, memory.buffer)]));
+    this.#values = fieldValues(plan, memory);
+    const readers = (node: number) => readersOf(model, plan, node, (name) => this.#valuesOf(name));
     this.#knows =
       knows === undefined
         ? (node) => this.#plain(node)
-        : (node) => knows({ node, nodes: plan.nodes, parameters, ...this.#readers(node, memory) });
+        : (node) =>
+            knows({ node, nodes: plan.nodes, parameters, tracked: this.tracked, ...readers(node) });
     this.#last = Array.from({ length: plan.nodes }, () => ({}));
   }
 
@@ -96,15 +96,7 @@ export class Knowledge {
       const now = new Uint8Array(this.#memory.buffer, at, bytes);
       this.#seen.push({ name, now, then: now.slice() });
     }
-    return this.#values.get(name)!;
-  }
-
-  #readers(
-    node: number,
-    memory: WebAssembly.Memory,
-  ): Pick<Parameters<NonNullable<Protocol["knows"]>>[0], "tracked" | "member" | "row" | "value"> {
-    const readers = readersOf(this.#model, this.#plan, node, (name) => this.#valuesOf(name));
-    return { tracked: trackedOf(this.#plan, this.#parameters, memory), ...readers };
+    return this.#values(name);
   }
 }
 
@@ -127,6 +119,5 @@ function trackedOf(
   if (environment.tracked > 0) {
     return [...new Uint32Array(memory.buffer, fields.tracked!.at, subjects)];
   }
-  const stride = Math.floor(nodes / Math.max(1, subjects));
-  return Array.from({ length: subjects }, (_, subject) => subject * stride);
+  return spreadNodes(nodes, subjects);
 }

@@ -1,7 +1,7 @@
 /** The memory of a trial as a declaration reads it: for `knows` and for `roles`. */
 import type { Model } from "../../../protocols/model.js";
 import { NULL, memberNames, readMembers } from "../../../protocols/model-values.js";
-import type { MemberPath, NodeState } from "../../../protocols/protocol.js";
+import type { MemberPath, NodeState, Protocol } from "../../../protocols/protocol.js";
 import { meantName } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import type { PlacedField } from "../../../shared/memory/layout.js";
@@ -66,6 +66,25 @@ export function valuesOf(
 ): ArrayLike<number> {
   if (type === "bits") return new Uint32Array(buffer, at, Math.ceil(count / 32));
   return new VIEWS[type](buffer as ArrayBuffer, at, count);
+}
+
+/** Returns a function that gives the values of one of the protocol's fields. */
+export function fieldValues(
+  { fields, protocolFields }: TrialPlan,
+  { buffer }: WebAssembly.Memory,
+): (name: string) => ArrayLike<number> {
+  const values = new Map(protocolFields.map((name) => [name, valuesOf(fields[name]!, buffer)]));
+  return (name) => values.get(name)!;
+}
+
+/** The parameters of a plan, by their names. */
+export function namedParameters(
+  { parameters }: Pick<Protocol, "parameters">,
+  plan: TrialPlan,
+): Record<string, number> {
+  return Object.fromEntries(
+    Object.keys(parameters).map((name, at) => [name, plan.parameters[at]!]),
+  );
 }
 
 export function bitAt(words: ArrayLike<number>, bit: number): number {
