@@ -1,12 +1,13 @@
 /** The distinct failures of a hunt. It tells slow from stuck, shrinks each new failure, and tests that it repeats. */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
+import { unlessAborted } from "../../shared/aborted.js";
 import { BRIEF, type Depth, type Outcome } from "./examine.js";
 import { settingsOf } from "./faults.js";
 import type { Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
 import { needsComparison, replayArguments } from "./repeat.js";
-import { unlessAborted, type Examined } from "./search.js";
+import type { Examined } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
 import { stagesFor } from "./simpler.js";
 import { isAllowed, type Space } from "./space.js";

@@ -2,6 +2,7 @@
 import { availableParallelism } from "node:os";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult, KeptOutcome } from "../../records/hunt/record.js";
+import { unlessAborted } from "../../shared/aborted.js";
 import { openProtocol } from "../run/suite.js";
 import { CHAIN_LENGTH, isContinued, isWeighted, randomCase, weighted } from "./cases.js";
 import type { Depth, Outcome } from "./examine.js";
@@ -11,7 +12,7 @@ import { Lanes, type Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
 import { Relapses } from "./relapses.js";
 import { replayArguments } from "./repeat.js";
-import { search, unlessAborted, type Examined } from "./search.js";
+import { search, type Examined } from "./search.js";
 import { spaceOf, type Space } from "./space.js";
 import { Tally } from "./tally.js";
 import { watchSources } from "./vitest-watch.js";

@@ -1,5 +1,6 @@
 /** Runs chains of cases side by side, and hands their outcomes over in the order of the cases. */
 import type { Case } from "../../records/hunt/record.js";
+import { unlessAborted } from "../../shared/aborted.js";
 import type { Earlier } from "./cases.js";
 import type { Outcome } from "./examine.js";
 
@@ -44,21 +45,5 @@ export async function* search(plan: Search): AsyncGenerator<Examined> {
     const examined = due && (await unlessAborted(due, signal));
     if (examined === undefined) return;
     yield examined;
-  }
-}
-
-/** @returns undefined as soon as the signal aborts */
-export async function unlessAborted<T>(
-  work: Promise<T>,
-  signal: AbortSignal | undefined,
-): Promise<T | undefined> {
-  const aborted = Promise.withResolvers<undefined>();
-  const end = (): void => aborted.resolve(undefined);
-  if (signal?.aborted === true) end();
-  signal?.addEventListener("abort", end);
-  try {
-    return await Promise.race([aborted.promise, work]);
-  } finally {
-    signal?.removeEventListener("abort", end);
   }
 }

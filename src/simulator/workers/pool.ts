@@ -3,6 +3,7 @@
  * that share its jobs, so the pool holds one thread per worker.
  */
 import { Piscina } from "piscina";
+import { unlessAborted } from "../../shared/aborted.js";
 import { artifact } from "../../shared/artifacts.js";
 import { isDebugged } from "../../shared/debugged.js";
 import { TrialAborted, abortTrial, resetControl } from "../engine/control.js";
@@ -174,30 +175,17 @@ export class WorkerPool {
     signal: AbortSignal | undefined,
   ): Promise<FinishedTrial> {
     const settled = Promise.allSettled(tasks);
-    const ended = new AbortController();
     try {
-      const [first] = await Promise.race([Promise.all(tasks), aborted(signal, ended.signal)]);
+      const results = await unlessAborted(Promise.all(tasks), signal);
+      if (results === undefined) throw new TrialAborted();
+      const [first] = results;
       if (first === undefined) throw new TrialFailure("a trial needs at least one worker");
       return first;
     } catch (error) {
       await Promise.race([settled, new Promise((resolve) => setTimeout(resolve, ABORT_GRACE_MS))]);
       throw asFailure(error);
-    } finally {
-      // Without a reason it would make an exception, with a stack.
-      ended.abort(null);
     }
   }
-}
-
-/** Rejects when the signal aborts. @param ended removes the listener */
-function aborted(signal: AbortSignal | undefined, ended: AbortSignal): Promise<never> {
-  return new Promise((_, reject) => {
-    const end = (): void => {
-      reject(new TrialAborted());
-    };
-    if (signal?.aborted === true) end();
-    signal?.addEventListener("abort", end, { once: true, signal: ended });
-  });
 }
 
 function failureOf({ name, message, broken }: SentFailure): Error {
