@@ -22,7 +22,8 @@ const RESTARTS_MAX = 3;
 /** The depth of a kept case, and of the last run of a failure. */
 export const FULL: Depth = { laws: "waiting", compares: true };
 
-export interface FailuresSetup {
+/** What the parts of one hunt share. */
+export interface HuntSetup {
   /** As the user named it. */
   readonly subject: string;
   readonly protocol: string;
@@ -39,12 +40,12 @@ type Shrunk = Omit<Failure, "found" | "count">;
 const isLate = ({ kind }: Finding): boolean => kind === "slow" || kind === "stuck";
 
 export class Failures {
-  readonly #setup: FailuresSetup;
+  readonly #setup: HuntSetup;
   readonly #all = new Map<string, Failure>();
   readonly #waits = new Map<string, number>();
   readonly #restarts = new Map<string, number>();
 
-  constructor(setup: FailuresSetup) {
+  constructor(setup: HuntSetup) {
     this.#setup = setup;
   }
 

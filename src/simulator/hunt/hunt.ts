@@ -2,16 +2,13 @@
 import { availableParallelism } from "node:os";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult, KeptOutcome } from "../../records/hunt/record.js";
-import { unlessAborted } from "../../shared/aborted.js";
 import { openProtocol } from "../run/suite.js";
 import { CHAIN_LENGTH, isContinued, isWeighted, randomCase, weighted } from "./cases.js";
 import type { Depth, Outcome } from "./examine.js";
 import { Failures, FULL } from "./failures.js";
-import { settingsOf } from "./faults.js";
 import { Lanes, type Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
 import { Relapses } from "./relapses.js";
-import { replayArguments } from "./repeat.js";
 import { search, type Examined } from "./search.js";
 import { spaceOf, type Space } from "./space.js";
 import { Tally } from "./tally.js";
@@ -93,7 +90,7 @@ class Hunt {
     this.#lanes = lanes;
     this.#tally = new Tally(space);
     const [signal, { onEvent }] = [this.#orInterrupt(this.#shrinkEnd), options];
-    this.#failures = new Failures({
+    const setup = {
       subject,
       protocol,
       space,
@@ -101,16 +98,9 @@ class Hunt {
       signal,
       onEvent,
       elapsedMs: this.#elapsedMs,
-    });
-    this.#relapses = new Relapses({
-      within: space.within,
-      run: (one, length) =>
-        unlessAborted(
-          lanes.examine({ protocol, case: one, depth: { laws: "all", length } }),
-          signal,
-        ),
-      repeatOf: (one) => replayArguments(subject, { ...settingsOf(one), protocol }),
-    });
+    };
+    this.#failures = new Failures(setup);
+    this.#relapses = new Relapses(setup);
   }
 
   async run(examiner: Examiner): Promise<HuntResult> {

@@ -3,30 +3,27 @@
  * need not stay true, so that is no failure. But it is the mark of a reconnect loop or of a flapping member, so it is no pass.
  */
 import type { Case, Doubt } from "../../records/hunt/record.js";
+import { unlessAborted } from "../../shared/aborted.js";
 import { BRIEF, type Outcome } from "./examine.js";
+import type { HuntSetup } from "./failures.js";
+import { settingsOf } from "./faults.js";
 import { RELAPSES } from "./lateness.js";
+import { replayArguments } from "./repeat.js";
 
 /** The long trials last this many times the time of the laws, after the last fault. */
 const PATIENCE = 10;
 /** Long trials are dear. A law gets a few at once, and then one for this many cases. */
 const TRIES = { first: 3, cases: 25 } as const;
 
-export interface RelapsesSetup {
-  readonly within: number;
-  /** Runs a case up to a time. undefined: the hunt is over. */
-  readonly run: (one: Case, length: number) => Promise<Outcome | undefined>;
-  readonly repeatOf: (one: Case) => readonly string[];
-}
-
 export class Relapses {
   readonly doubts: Doubt[] = [];
-  readonly #setup: RelapsesSetup;
+  readonly #setup: HuntSetup;
   /** Laws that have a doubt, or that are lost without faults too. */
   readonly #decided = new Set<string>();
   readonly #tries = new Map<string, number>();
   #cases = 0;
 
-  constructor(setup: RelapsesSetup) {
+  constructor(setup: HuntSetup) {
     this.#setup = setup;
   }
 
@@ -35,7 +32,7 @@ export class Relapses {
     if (findings.length > 0 || one.faults.length === 0) return;
     for (const { law, times } of losses) {
       const tries = this.#tries.get(law) ?? 0;
-      const isSuspect = times.some((at) => at > settled + BRIEF * this.#setup.within);
+      const isSuspect = times.some((at) => at > settled + BRIEF * this.#setup.space.within);
       if (!isSuspect || this.#decided.has(law) || tries + 1 > triesMax) continue;
       this.#tries.set(law, tries + 1);
       await this.#test(one, law, settled);
@@ -43,10 +40,14 @@ export class Relapses {
   }
 
   async #test(one: Case, law: string, settled: number): Promise<void> {
-    const { within, run, repeatOf } = this.#setup;
+    const { subject, protocol, space, examiner, signal } = this.#setup;
+    const { within } = space;
     const length = settled + PATIENCE * within;
-    const lossesIn = async (each: Case): Promise<readonly number[] | undefined> =>
-      (await run(each, length))?.losses?.find((lost) => lost.law === law)?.times;
+    const lossesIn = async (each: Case): Promise<readonly number[] | undefined> => {
+      const outcome = examiner.examine({ protocol, case: each, depth: { laws: "all", length } });
+      return (await unlessAborted(outcome, signal))?.losses?.find((lost) => lost.law === law)
+        ?.times;
+    };
     const times = (await lossesIn(one))?.filter((at) => at > settled + within) ?? [];
     const last = times.at(-1) ?? 0;
     if (times.length < RELAPSES || last < (settled + length) / 2) return;
@@ -54,6 +55,7 @@ export class Relapses {
     if (calm === undefined) return;
     this.#decided.add(law);
     if (calm.some((at) => at > within)) return;
-    this.doubts.push({ kind: "lost again", law, case: one, settled, last, repeat: repeatOf(one) });
+    const repeat = replayArguments(subject, { ...settingsOf(one), protocol });
+    this.doubts.push({ kind: "lost again", law, case: one, settled, last, repeat });
   }
 }
