@@ -69,3 +69,8 @@ type Rule = "stopsNodes" | "endsProcess" | "holdsMessages" | "actsOnDeparture";
 export function has({ effect }: { readonly effect: PlannedEffect }, rule: Rule): boolean {
   return effect !== "cut" && EFFECTS[effect][rule] === true;
 }
+
+/** The outages that pass a test: bit i for outage i. */
+export function maskOf<T>(outages: readonly T[], passes: (outage: T) => boolean): number {
+  return outages.reduce((mask, outage, index) => (passes(outage) ? mask | (1 << index) : mask), 0);
+}

@@ -12,7 +12,7 @@ import { amount, inTicks } from "../../network/duration.js";
 import { SESSION_ENTRIES } from "../../network/sessions.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import type { Effect } from "../../settings/faults.js";
-import { APPLIED, has } from "./effects.js";
+import { APPLIED, has, maskOf } from "./effects.js";
 import type { PlannedOutage, PlannedPartition, Span } from "./planned-faults.js";
 import { breakFields, planBreaks, type BreakPlan } from "./tcp.js";
 import { planTransport, transportFields, type TransportPlan } from "./transport.js";
@@ -298,19 +298,15 @@ export function lossFields({ network, observe, nodes }: TrialSettings): FieldSpe
 
 /** Which outages of an effect last at a tick, bit i for outage i. */
 export function outagesAt({ outages }: EnvironmentPlan, effect: Effect, tick: number): number {
-  return outages.reduce(
-    (mask, outage, index) =>
-      outage.effect === effect && ticksLeft(outage, tick) > 0 ? mask | (1 << index) : mask,
-    0,
-  );
+  return maskOf(outages, (outage) => outage.effect === effect && ticksLeft(outage, tick) > 0);
 }
 
 /** Outages that have not begun, but whose nodes have been given notice; bit i for outage i. */
 export function noticedAt({ outages }: EnvironmentPlan, tick: number): number {
-  return outages.reduce((mask, outage, index) => {
-    if (outage.notice === 0 || ticksLeft(outage, tick) > 0) return mask;
-    return nextBeginning(outage, tick) - tick <= outage.notice ? mask | (1 << index) : mask;
-  }, 0);
+  return maskOf(outages, (outage) => {
+    if (outage.notice === 0 || ticksLeft(outage, tick) > 0) return false;
+    return nextBeginning(outage, tick) - tick <= outage.notice;
+  });
 }
 
 /** The first beginning of an outage after this tick; Infinity when there is none. */
@@ -325,11 +321,7 @@ export function nextBeginning(
 
 /** Outages that hinder nodes whose processes go on, such as pauses and slow nodes; bit i for outage i. */
 export function pausingOutages({ outages }: EnvironmentPlan): number {
-  return outages.reduce(
-    (mask, outage, index) =>
-      has(outage, "holdsMessages") || has(outage, "actsOnDeparture") ? mask | (1 << index) : mask,
-    0,
-  );
+  return maskOf(outages, (each) => has(each, "holdsMessages") || has(each, "actsOnDeparture"));
 }
 
 /**
@@ -358,11 +350,7 @@ export function ticksLeft(
 
 /** Outages that begin at a tick and erase the state of their nodes. */
 export function forgettingAt({ outages }: EnvironmentPlan, tick: number): number {
-  return outages.reduce((mask, outage, index) => {
-    return outage.stateLost && nextBeginning(outage, tick - 1) === tick
-      ? mask | (1 << index)
-      : mask;
-  }, 0);
+  return maskOf(outages, (outage) => outage.stateLost && nextBeginning(outage, tick - 1) === tick);
 }
 
 /** The first tick after this one at which an outage, its notice or a partition begins or ends. */

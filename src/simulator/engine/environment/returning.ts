@@ -5,7 +5,7 @@
 import { popcount } from "../../../shared/kernels/memory.js";
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialPlan } from "../plan/plan.js";
-import { has } from "./effects.js";
+import { has, maskOf } from "./effects.js";
 import { NEVER, nextChange, ticksLeft } from "./environment.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
@@ -49,13 +49,10 @@ export class ReturningNodes {
     const tick = clock.kind === "event" ? time - 1 : time * roundTicks;
     if (tick < this.#until) return this.#counted;
     this.#until = nextChange(environment, tick);
-    // Bit i stands for outage i.
-    let [passing, lasting] = [0, 0];
-    for (const [index, outage] of environment.outages.entries()) {
-      if (!has(outage, "endsProcess") || ticksLeft(outage, tick) === 0) continue;
-      if (hasEnd(outage)) passing |= 1 << index;
-      else lasting |= 1 << index;
-    }
+    const isDown = (outage: PlannedOutage): boolean =>
+      has(outage, "endsProcess") && ticksLeft(outage, tick) > 0;
+    const passing = maskOf(environment.outages, (outage) => isDown(outage) && hasEnd(outage));
+    const lasting = maskOf(environment.outages, isDown) & ~passing;
     this.#counted = passing === 0 ? NONE_RETURNING : this.#scan(passing, lasting);
     return this.#counted;
   }

@@ -17,7 +17,7 @@ import { field } from "../../../protocols/shared/fields.js";
 import { inTicks } from "../../network/duration.js";
 import type { Partition } from "../../network/network.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
-import { has } from "./effects.js";
+import { has, maskOf } from "./effects.js";
 import { highestRatio, unackedBelow } from "./lossy.js";
 import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
 
@@ -205,10 +205,7 @@ export function breakContext(
   return [
     [CONTEXT.BREAK_TICKS, ticks],
     [CONTEXT.BREAK_KIND, kind],
-    [
-      CONTEXT.KILLING_OUTAGES,
-      plan.outages.reduce((mask, { isKill }, index) => (isKill ? mask | (1 << index) : mask), 0),
-    ],
+    [CONTEXT.KILLING_OUTAGES, maskOf(plan.outages, ({ isKill }) => isKill === true)],
     [CONTEXT.CHECKS_HELD, Number(checksHeld)],
     [CONTEXT.UNACKED_BELOW, unackedBelow(lossBelow)],
     [CONTEXT.ALL_CUTS, cutTable(plan).length / PLANNED_CUT_WORDS],
