@@ -3,17 +3,13 @@ import type { Backend } from "../../shared/kernels/backend.js";
 import { isOfTrial } from "../network/graphs.js";
 import { resetControl } from "./control.js";
 import { pickOrigin } from "./environment/origin.js";
-import type { TrialPlan } from "./plan/plan.js";
+import type { Prepared } from "./plan/prepare.js";
 import { executeTrial } from "./trial.js";
 import type { TrialResult, TrialTask } from "./trial-run.js";
-import type { TrialSettings } from "../scenario/scenario.js";
 
 /** A trial's memory, laid out by the plan, with the network written into it. */
-export interface Stage {
-  readonly settings: TrialSettings;
-  readonly plan: TrialPlan;
+export interface Stage extends Prepared {
   readonly backend: Backend;
-  readonly memory: WebAssembly.Memory;
 }
 
 /** @param other settings that differ from those of a worker in a pool: the origin, the clock, the digests */

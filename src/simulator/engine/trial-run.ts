@@ -38,7 +38,25 @@ export interface StepCounts {
   readonly crossRackBytes: number;
 }
 
-export interface TrialResult {
+/** See results/incidents.ts. */
+export interface Incidents {
+  /** Messages that full queues of links dropped, if any. */
+  readonly queueDrops?: number;
+  /** Connections that full tables closed while they had messages under way, if any. */
+  readonly busyClosed?: number;
+  /** Bytes of the largest message over a connection with loss, if any was large. */
+  readonly largestUnderLoss?: number;
+  /** What came to the senders' links after the loss of datagrams. Counted only in a trial with cuts, rates or rules of connections. */
+  readonly departures?: Readonly<Record<"datagrams" | "connected" | "bytes", number>>;
+  /** Roles that no node had when their fault began, if any. */
+  readonly vacantRoles?: readonly string[];
+  /** Roles that fewer nodes had than their fault names, if any. */
+  readonly scarceRoles?: readonly string[];
+  /** Roles whose fault hit only nodes that the detector does not track. */
+  readonly untrackedRoles?: readonly string[];
+}
+
+export interface TrialResult extends Incidents {
   readonly seed: number;
   readonly origin: number;
   /** Of the whole trial: the counts of every step and the state at the end. */
@@ -54,20 +72,6 @@ export interface TrialResult {
   readonly warnings?: Readonly<Record<string, string>>;
   /** Second copies that the network made of messages with the rumor, if any. */
   readonly duplicates?: number;
-  /** Messages that full queues of links dropped, if any. */
-  readonly queueDrops?: number;
-  /** Connections that full tables closed while they had messages under way, if any. */
-  readonly busyClosed?: number;
-  /** Bytes of the largest message over a connection with loss, if any was large. */
-  readonly largestUnderLoss?: number;
-  /** What came to the senders' links after the loss of datagrams. Counted only in a trial with cuts, rates or rules of connections. */
-  readonly departures?: Readonly<Record<"datagrams" | "connected" | "bytes", number>>;
-  /** Roles that no node had when their fault began, if any. */
-  readonly vacantRoles?: readonly string[];
-  /** Roles that fewer nodes had than their fault names, if any. */
-  readonly scarceRoles?: readonly string[];
-  /** Roles whose fault hit only nodes that the detector does not track. */
-  readonly untrackedRoles?: readonly string[];
   readonly series: TrialSeries;
   /** Tick at which the last node was informed; 0 on a round clock, and where nobody counts that. */
   readonly lastInformedTick: number;

@@ -4,7 +4,6 @@ import {
   BYTES_LEFT,
   CHECKS_DEPARTURES,
   CONNECTED_LEFT,
-  CONTEXT_WORDS,
   DATAGRAMS_LEFT,
   LARGEST_UNDER_LOSS,
   QUEUE_DROPS,
@@ -12,46 +11,33 @@ import {
   UNTRACKED_ROLES,
   VACANT_ROLES,
 } from "../../../../assembly/runtime/layout/context.js";
-import type { TrialResult, TrialRun } from "../trial-run.js";
+import { sum } from "../../../shared/statistics/sum.js";
+import { contextOf } from "../memory/tick-memory.js";
+import type { Incidents, TrialRun } from "../trial-run.js";
 
 /** Combines the incidents that each worker recorded in its context. */
-export function incidentsOf(
-  run: TrialRun,
-): Pick<
-  TrialResult,
-  | "queueDrops"
-  | "busyClosed"
-  | "largestUnderLoss"
-  | "vacantRoles"
-  | "scarceRoles"
-  | "untrackedRoles"
-  | "departures"
-> {
+export function incidentsOf(run: TrialRun): Incidents {
   const { workers, environment } = run.task.plan;
-  let queueDrops = 0;
-  let busyClosed = 0;
-  let largestUnderLoss = 0;
-  let vacant = 0;
-  let scarce = 0;
-  let untracked = 0;
-  const departures = { datagrams: 0, connected: 0, bytes: 0 };
-  for (let worker = 0; worker < workers; worker++) {
-    const context = run.at("contexts") / 4 + worker * CONTEXT_WORDS;
-    queueDrops += run.words[context + QUEUE_DROPS]!;
-    busyClosed += run.words[context + BUSY_CLOSED]!;
-    largestUnderLoss = Math.max(largestUnderLoss, run.words[context + LARGEST_UNDER_LOSS]!);
-    vacant |= run.words[context + VACANT_ROLES]!;
-    scarce |= run.words[context + SCARCE_ROLES]!;
-    untracked |= run.words[context + UNTRACKED_ROLES]!;
-    departures.datagrams += run.doubles[context / 2 + DATAGRAMS_LEFT]!;
-    departures.connected += run.doubles[context / 2 + CONNECTED_LEFT]!;
-    departures.bytes += run.doubles[context / 2 + BYTES_LEFT]!;
-  }
+  const contexts = Array.from({ length: workers }, (_, worker) => contextOf(run, worker));
+  const words = (word: number): number[] => contexts.map((c) => run.words[c / 4 + word]!);
+  const bitsOf = (word: number): number => words(word).reduce((all, bits) => all | bits);
+  const total = (double: number): number => sum(contexts, (c) => run.doubles[c / 8 + double]!);
+  const queueDrops = sum(words(QUEUE_DROPS));
+  const busyClosed = sum(words(BUSY_CLOSED));
+  const largestUnderLoss = Math.max(...words(LARGEST_UNDER_LOSS));
+  const vacant = bitsOf(VACANT_ROLES);
+  const scarce = bitsOf(SCARCE_ROLES);
+  const untracked = bitsOf(UNTRACKED_ROLES);
+  const departures = {
+    datagrams: total(DATAGRAMS_LEFT),
+    connected: total(CONNECTED_LEFT),
+    bytes: total(BYTES_LEFT),
+  };
   const rolesOf = (bits: number): string[] =>
     environment.outages.flatMap(({ nodes }, index) =>
       nodes.kind === "role" && (bits & (1 << index)) !== 0 ? [nodes.role] : [],
     );
-  const isCounted = run.words[run.at("contexts") / 4 + CHECKS_DEPARTURES] !== 0;
+  const isCounted = words(CHECKS_DEPARTURES)[0] !== 0;
   return {
     ...(isCounted && { departures }),
     ...(queueDrops > 0 && { queueDrops }),
