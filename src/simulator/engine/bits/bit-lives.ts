@@ -95,13 +95,8 @@ export class BitLives {
     const address = (name: string): number => plan.fields[name]?.at ?? 0;
     const values = [
       ...environmentWords(plan, address),
-      [CONTEXT.NODES, plan.nodes],
       [CONTEXT.SEED, seed],
       [CONTEXT.ORIGIN, origin],
-      [CONTEXT.DC_SIZE, plan.zones.dc],
-      [CONTEXT.RACK_SIZE, plan.zones.rack],
-      [CONTEXT.COPY_BYTES, plan.wireBytes.rumor],
-      [CONTEXT.CONTROL_BYTES, plan.wireBytes.control],
       [CONTEXT.AWAKE_AT, this.#field("upBits", moment).byteOffset],
       // Churn clears the bit of a node that comes back. At the last moment the calls still need the old bit.
       [CONTEXT.FIELD_COUNT, 1],

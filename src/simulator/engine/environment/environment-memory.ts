@@ -52,7 +52,7 @@ export function writeEnvironment(
   }
 }
 
-/** Words of the context that hold for a whole trial. */
+/** Words of the context that hold for a whole trial, on every path. */
 export function environmentWords(
   plan: TrialPlan,
   address: (name: string) => number,
@@ -67,6 +67,11 @@ export function environmentWords(
     rest.outages.some((each) => has(each, "actsOnDeparture"));
   const mayLose = plan.lossBelow > 0 || rest.outages.some(({ effect }) => effect === "lossy");
   return [
+    [CONTEXT.NODES, plan.nodes],
+    [CONTEXT.DC_SIZE, plan.zones.dc],
+    [CONTEXT.RACK_SIZE, plan.zones.rack],
+    [CONTEXT.COPY_BYTES, plan.wireBytes.rumor],
+    [CONTEXT.CONTROL_BYTES, plan.wireBytes.control],
     [CONTEXT.MORTAL, Number(mortal)],
     [CONTEXT.CHECKS_ARRIVALS, Number(checksArrivals)],
     [CONTEXT.CHECKS_DEPARTURES, Number(checksDepartures)],

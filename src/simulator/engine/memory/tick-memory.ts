@@ -153,7 +153,6 @@ function plannedWords(run: TrialRun, worker: number): readonly (readonly [number
   };
   const lists = run.at("lists") + worker * 512;
   return [
-    [CONTEXT.NODES, plan.nodes],
     [CONTEXT.SHARDS, plan.shards],
     [CONTEXT.SHARD_SHIFT, plan.shardShift],
     [CONTEXT.SHARD_SCALE, plan.shardScale],
@@ -168,10 +167,6 @@ function plannedWords(run: TrialRun, worker: number): readonly (readonly [number
     [CONTEXT.GRAPH, Number(plan.graph)],
     [CONTEXT.OFFSETS_AT, address("offsets")],
     [CONTEXT.TARGETS_AT, address("targets")],
-    [CONTEXT.DC_SIZE, plan.zones.dc],
-    [CONTEXT.RACK_SIZE, plan.zones.rack],
-    [CONTEXT.COPY_BYTES, plan.wireBytes.rumor],
-    [CONTEXT.CONTROL_BYTES, plan.wireBytes.control],
     [CONTEXT.SELECTION, plan.selection.kind],
     [CONTEXT.SELECTED_UNTIL, plan.selection.untilTick],
     [CONTEXT.SELECTION_AT, address("selection")],
