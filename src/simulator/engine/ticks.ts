@@ -9,7 +9,7 @@ import { COUNTERS, INFORMED, WAITING } from "../../../assembly/runtime/layout/co
 import { BATCH } from "../../../assembly/runtime/layout/outbox.js";
 import { BrokenLaw, MailboxesFull, TrialFailure } from "../../shared/errors.js";
 import type { Steps } from "../../shared/kernels/backend.js";
-import type { MeasureSettings, Protocol } from "../../protocols/protocol.js";
+import type { Protocol } from "../../protocols/protocol.js";
 import { AwakeMarks } from "./environment/awake.js";
 import { Cells } from "./results/cells.js";
 import { ChangingHits, type RoleReader } from "./environment/changing-hits.js";
@@ -96,7 +96,8 @@ export function tickLoop(
   const { measures, never = {} } = protocol;
   const { plan } = run.task;
   const changing = new ChangingHits(run, protocol);
-  const cells = measures && new Cells(run, measures, measuredSettings(run));
+  const { nodes, parameters } = plan;
+  const cells = measures && new Cells(run, measures, { nodes, parameters });
   const stages = Array.from({ length: plan.workers }, (_, worker) =>
     stageOf(run, steps, worker, cells, changing),
   );
@@ -415,11 +416,6 @@ function startShards(stage: Stage): void {
     cells.open(context, shard, START_PARITY);
     steps.measure?.(context);
   });
-}
-
-/** The values of the plan that derived values may use. */
-function measuredSettings({ task: { plan } }: TrialRun): MeasureSettings {
-  return { nodes: plan.nodes, parameters: plan.parameters };
 }
 
 /** @throws TrialFailure when a node of this worker broke a law of the declaration */

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel, reading } from "../../shared/text/file.js";
-import { isProtocolFolder } from "../compile/folder.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol, protocols } from "../../protocols/registry.js";
+import { isFolder } from "../../shared/paths.js";
 import { builtinNames, findSuite, isShipped, suiteOf } from "../scenario/find.js";
 import { isPath, isScript, SCRIPT_IS_NO_NODE, type LoadedSuite } from "../scenario/load.js";
 import type { SettingsLayer } from "../scenario/layer.js";
@@ -38,9 +38,9 @@ export async function openSuite(
     const program = await loadProgram(name, mix).catch((error) => unlessScenario(name, error));
     if (program !== undefined) return suiteOf(program);
   }
-  const isFolder = isOwnFolder(name) && !builtinNames().includes(name);
-  if (isFolder && mix.length === 0) return suiteOf(await load(name));
-  const suite = isFolder ? undefined : await findSuite(name);
+  const isOwn = isOwnFolder(name) && !builtinNames().includes(name);
+  if (isOwn && mix.length === 0) return suiteOf(await load(name));
+  const suite = isOwn ? undefined : await findSuite(name);
   const isMixable = ({ settings }: SettingsLayer): boolean => programsOf(settings).length > 0;
   if (suite === undefined || (mix.length > 0 && !suite.scenarios.some(isMixable)))
     throw new InputError(`--mix needs a program (node.wasm) to mix it with, got ${name}`);
@@ -150,7 +150,7 @@ function contentOf({ program, built }: Protocol): string | undefined {
 
 /** `hearsay run bitcoin --out bitcoin` leaves a folder of results, which is not a protocol. */
 function isOwnFolder(name: string): boolean {
-  if (!isProtocolFolder(name)) return false;
+  if (!isFolder(name)) return false;
   return !isShipped(name) || existsSync(join(name, "protocol.ts"));
 }
 
