@@ -3,7 +3,6 @@
  * as Node resolves them. What cannot be bundled is asked of the host when it is loaded: the modules of Node, native
  * add-ons, and packages that are not installed.
  */
-import { createHash } from "node:crypto";
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, dirname, join, relative, resolve } from "node:path";
@@ -12,6 +11,7 @@ import { testedVersion } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel, readFailure } from "../../shared/text/file.js";
 import type { NodeBundle } from "../../protocols/program.js";
+import { sha256 } from "../../shared/sha256.js";
 import { esbuild } from "./compile.js";
 import { PLACE_NAMES, placeText, preparedSource } from "./node-sources.js";
 
@@ -69,8 +69,7 @@ export async function bundleNode(
   const code = textOf(".js").replace(/^#!.*/, "");
   // Modules load in any order.
   const files = Object.fromEntries([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
-  const hash = createHash("sha256").update(code).update(JSON.stringify(files));
-  const key = hash.digest("hex").slice(0, KEY_LENGTH);
+  const key = sha256(code + JSON.stringify(files), KEY_LENGTH);
   return { key, code, map: fromHere(textOf(".map"), folder), files };
 }
 

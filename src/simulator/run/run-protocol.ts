@@ -2,6 +2,7 @@
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord, ScenarioRecord } from "../../records/run/record.js";
 import { TrialFailure } from "../../shared/errors.js";
+import { isMapping } from "../../shared/json.js";
 import { resolveParameters } from "../scenario/parameters.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
@@ -76,9 +77,9 @@ export async function runProtocol(
 
 async function checkedScenario(id: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
   const { parameters } = given;
-  const isMapping =
-    typeof parameters === "object" && parameters !== null && !Array.isArray(parameters);
-  const settings = defined(isMapping ? { ...given, parameters: defined(parameters) } : given);
+  const settings = defined(
+    isMapping(parameters) ? { ...given, parameters: defined(parameters) } : given,
+  );
   const { parseSettings, pathText } = await import("../scenario/schema.js");
   const { scenarios } = parseSettings({ ...settings, name: "run", protocol: id }, pathText);
   // A scenario file needs a name that is fit for a file. Here it is optional, and any text.

@@ -10,13 +10,12 @@ import {
   isEnumeration,
 } from "./frame.js";
 import { nullOf, shapeOf, shownType, valueOf, type Frame } from "./frame.js";
-import type { Value } from "./values.js";
+import { NULL, type Value } from "./values.js";
 import { after, hold, sequence } from "./order.js";
 import type { Ast } from "./syntax.js";
 import { bitsOf, floatOf, rangeOf, whole } from "./whole.js";
 import type { Range } from "./values.js";
 
-const NULL: Value = { code: "", type: "null" };
 const bool = (code: string, ...from: Value[]): Value => ({
   code,
   type: "bool",

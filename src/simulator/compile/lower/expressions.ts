@@ -24,7 +24,7 @@ import {
   shownType,
 } from "./frame.js";
 import { topOf, valuesOf, type Frame } from "./frame.js";
-import type { Value } from "./values.js";
+import { NULL, type Value } from "./values.js";
 import { hidesContext, resultOf } from "./functions.js";
 import { pick, pushLiteral, withCallback } from "./list-calls.js";
 import { math } from "./math.js";
@@ -53,7 +53,7 @@ export function expression(frame: Frame, node: Ast): Value {
     case "False":
       return { code: node.kind.toLowerCase(), type: "bool" };
     case "Null":
-      return { code: "", type: "null" };
+      return NULL;
     case "FloatLiteral":
     case "IntegerLiteral":
       return literal(Number(node.text), node.kind === "FloatLiteral");

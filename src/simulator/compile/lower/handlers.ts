@@ -1,8 +1,8 @@
 /** Writes the calls of the functions that steps have for the engine: a ping goes to `onPing`. */
 import { dirname, relative } from "node:path";
 import { meantName } from "../../../shared/check.js";
+import { capitalised } from "../../../shared/capital.js";
 import { HOOKS, START_NODE, hasExport, hasHook } from "../hooks.js";
-import { capital } from "../vocabulary/shapes.js";
 import { attempt, convert, fits, shownType, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { hidesContext, resultOf } from "./functions.js";
@@ -75,7 +75,7 @@ export function checkHandlers(frame: Frame): void {
     ...(plainRumor === true ? [] : ["start"]),
     "message",
     ...words.letters.map(({ name }) => name),
-  ].map((name) => `on${capital(name)}`);
+  ].map((name) => `on${capitalised(name)}`);
   for (const node of file.statements.filter(
     (each) => each.kind === "FunctionDeclaration" && file.source(each).startsWith("export"),
   )) {
@@ -164,7 +164,10 @@ export function deliverText(frame: Frame): string {
   const started = startedAt(frame)?.get.replace("%0", "node");
   const cases = frame.words.letters.map(({ name, kind, shape, needsUp, startedAt: then }) => {
     const isAlive = then === undefined ? "" : ` && ${started} == ${then}`;
-    const { code } = engineCall(frame, `on${capital(name)}`, "void", ["node: Node", `m: ${shape}`]);
+    const { code } = engineCall(frame, `on${capitalised(name)}`, "void", [
+      "node: Node",
+      `m: ${shape}`,
+    ]);
     return `if (kind == ${kind}) { ${needsUp ? `if ($isUp(c$, node) == 1${isAlive}) ` : ""}${code}; }`;
   });
   const body = `const kind = $messageKind(m);\n  ${cases.join("\n  else ")}`;

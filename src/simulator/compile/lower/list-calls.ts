@@ -3,7 +3,7 @@ import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
 import { codeAs, everyOne, shapeOf, shownType, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
-import type { Value } from "./values.js";
+import { NULL, type Value } from "./values.js";
 import { callback } from "./functions.js";
 import { fill, getterOf } from "./members.js";
 import { after, hold, sequence } from "./order.js";
@@ -102,9 +102,6 @@ export function pick(frame: Frame, call: Ast, member: Member, self: Value): Valu
   });
   return after(
     before,
-    choose(frame, call, { code: `(${count} != 0)`, type: "bool" }, chosen, {
-      code: "",
-      type: "null",
-    }),
+    choose(frame, call, { code: `(${count} != 0)`, type: "bool" }, chosen, NULL),
   );
 }

@@ -25,6 +25,7 @@ export interface Value {
   /** Of `a / b`: both. */
   readonly quotient?: readonly [Value, Value];
 }
+export const NULL: Value = { code: "", type: "null" };
 /** What is known of a variable, or of the result of a function, that has no declared type. */
 export interface Guess {
   readonly id: number;

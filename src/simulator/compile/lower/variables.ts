@@ -5,7 +5,7 @@
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
 import { commonType, convert, demand, fits, learn, outcome, shapeOf, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
-import type { Guess, Local, Value } from "./values.js";
+import { NULL, type Guess, type Local, type Value } from "./values.js";
 import { hold, sequence, zeroOf } from "./order.js";
 import { StepError } from "./source.js";
 import { contains, type Ast } from "./syntax.js";
@@ -169,7 +169,7 @@ function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed
 }
 
 function firstValue(frame: Frame, node: Ast, type: string): string {
-  return type.endsWith("?") ? convert(frame, node, { code: "", type: "null" }, type) : zeroOf(type);
+  return type.endsWith("?") ? convert(frame, node, NULL, type) : zeroOf(type);
 }
 
 function inferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean): string {

@@ -7,9 +7,10 @@ import {
   type Slot,
 } from "../../../protocols/model-types.js";
 import type { Protocol } from "../../../protocols/protocol.js";
+import { capitalised } from "../../../shared/capital.js";
 import { extentCode, membersOf, nameOf, namedSlots, packed, slotMember } from "./memory.js";
 import type { Draft } from "./memory.js";
-import { addAll, addEnumeration, capital, type Argument, type Sending } from "./shapes.js";
+import { addAll, addEnumeration, type Argument, type Sending } from "./shapes.js";
 
 type Letter = Layout["letters"][number];
 
@@ -27,8 +28,8 @@ export function addLetters(draft: Draft, transport: Transport): void {
   }
   for (const letter of layout.letters) {
     checkLetter(draft, letter);
-    const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capital(letter.name));
-    const own = `${capital(letter.name)}${isTaken ? "Message" : ""}`;
+    const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(letter.name));
+    const own = `${capitalised(letter.name)}${isTaken ? "Message" : ""}`;
     const like = draft.letters.find(({ name, isOverLink }) => {
       return name === letter.like && isOverLink === letter.isOverLink;
     });

@@ -2,8 +2,9 @@
 import type { Layout } from "../../../protocols/model-layout.js";
 import type { Extent, ListType, NumberType } from "../../../protocols/model-types.js";
 import type { RecordType, SetType, Slot, Type } from "../../../protocols/model-types.js";
+import { capitalised } from "../../../shared/capital.js";
 import { listMethods } from "./lists.js";
-import { INDEX, NONE, capital, method } from "./shapes.js";
+import { INDEX, NONE, method } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
 
 /** A vocabulary that is being made, and its model. */
@@ -96,10 +97,10 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
     bound,
   });
   const alone = (name: string, result: string): [string, Member] => {
-    return [name, method(result, `$bits${capital(name)}(%0, ${count})`)];
+    return [name, method(result, `$bits${capitalised(name)}(%0, ${count})`)];
   };
   const paired = (name: string, result: string): [string, Member] => {
-    return [name, method(result, `$bits${capital(name)}(%0, %1, ${count})`, `other ${text}`)];
+    return [name, method(result, `$bits${capitalised(name)}(%0, %1, ${count})`, `other ${text}`)];
   };
   const word = { type: "u32", get: "$getU32(%0, %1)", set: "$setU32(%0, %1, %v)", bound: count };
   draft.shapes[`${text}.words`] = {

@@ -110,7 +110,6 @@ export const PLAIN = ["u32", "i32", "f64", "bool", "void"];
 
 export const portableType = (type: string): string => (PLAIN.includes(type) ? type : "u32");
 export const withoutNull = (type: string): string => type.replace(/\?$/, "");
-export const capital = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
 export const contextWord = (name: string): string => `$getU32(c$, $${name})`;
 export const scope = (members: Shape["members"] = {}): Shape => ({ isScope: true, members });
 

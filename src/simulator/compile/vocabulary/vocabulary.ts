@@ -4,12 +4,13 @@ import { checkModel } from "../../../protocols/model-check.js";
 import { layoutOf } from "../../../protocols/model-layout.js";
 import type { Protocol } from "../../../protocols/protocol.js";
 import { InputError } from "../../../shared/errors.js";
+import { capitalised } from "../../../shared/capital.js";
 import { declaredNames } from "../names.js";
 import { batchShapes, builtInGlobals, builtInShapes, refuseMissing } from "./built-in.js";
 import { addCells } from "./cells.js";
 import { addLetters } from "./letters.js";
 import { extentCode, nameOf, type Draft } from "./memory.js";
-import { addEnumeration, capital, type Vocabulary } from "./shapes.js";
+import { addEnumeration, type Vocabulary } from "./shapes.js";
 import { addState, addTracked } from "./state.js";
 
 export type Declaration = Pick<
@@ -114,8 +115,8 @@ function addSettings(draft: Draft, parameters: Protocol["parameters"]): void {
     else if (choices === undefined) members[name] = { type: "u32", get };
     else if (choices.join() === "off,on") members[name] = { type: "bool", get: `(${get} != 0)` };
     else {
-      const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capital(name));
-      members[name] = { type: `${capital(name)}${isTaken ? "Choice" : ""}`, get };
+      const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(name));
+      members[name] = { type: `${capitalised(name)}${isTaken ? "Choice" : ""}`, get };
       addNames(draft, members[name].type, choices);
     }
   }
