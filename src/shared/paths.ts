@@ -1,5 +1,6 @@
 /** What is at a path. A path that is not valid, or not permitted, counts as missing: whoever reads it names the cause. */
 import { lstatSync, statSync, type Stats } from "node:fs";
+import { relative } from "node:path";
 
 function statsOf(path: string, stat = statSync): Stats | undefined {
   try {
@@ -15,3 +16,7 @@ export const isFolder = (path: string): boolean => statsOf(path)?.isDirectory() 
 
 /** Also true for a broken link, such as one to a disk that is not mounted. */
 export const isThere = (path: string): boolean => statsOf(path, lstatSync) !== undefined;
+
+/** With forward slashes on every system, as imports and messages have them. `from` may be "", the working directory. */
+export const relativePath = (from: string, to: string): string =>
+  relative(from, to).replaceAll("\\", "/");

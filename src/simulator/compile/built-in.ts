@@ -1,7 +1,8 @@
 /** Lowers the steps of the package's own protocols. The build, and tools that change a rule, call it. */
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { dirname, join } from "node:path";
 import type { Protocol } from "../../protocols/protocol.js";
+import { relativePath } from "../../shared/paths.js";
 import { lowering } from "./lower/lower.js";
 import type { Vocabulary } from "./vocabulary/shapes.js";
 import { vocabularyOf, type Declaration } from "./vocabulary/vocabulary.js";
@@ -56,7 +57,6 @@ export function builtInLowering(
   models: ReadonlyMap<string, Vocabulary>,
   change: (file: string, text: string) => string = (_, text) => text,
 ): (file: string, checksIndexes?: boolean) => string {
-  const fromTo = (from: string, to: string): string => relative(from, to).replaceAll("\\", "/");
   const folderOf = (file: string): string => file.split("/")[0]!;
   // A model that calls the engine's own functions computes in words, as they do.
   const isLow = (file: string): boolean =>
@@ -65,14 +65,14 @@ export function builtInLowering(
   const lower = lowering({
     read: (path) =>
       existsSync(path)
-        ? change(fromTo(join(root, FOLDER), path), readFileSync(path, "utf8"))
+        ? change(relativePath(join(root, FOLDER), path), readFileSync(path, "utf8"))
         : undefined,
     vocabularyAt: (path) => models.get(path),
-    wraps: (path) => low.has(folderOf(fromTo(join(root, FOLDER), path))),
+    wraps: (path) => low.has(folderOf(relativePath(join(root, FOLDER), path))),
   });
   return (file, checksIndexes = false) => {
     const path = join(root, FOLDER, file);
-    const steps = fromTo(dirname(path), join(root, "assembly/internal"));
+    const steps = relativePath(dirname(path), join(root, "assembly/internal"));
     return lower(path, { steps, isMain: /^[^/]+\/steps\.ts$/.test(file), checksIndexes });
   };
 }

@@ -12,6 +12,7 @@ import { InputError } from "../../shared/errors.js";
 import { pathLabel, readFailure } from "../../shared/text/file.js";
 import type { NodeBundle } from "../../protocols/program.js";
 import { sha256 } from "../../shared/sha256.js";
+import { relativePath } from "../../shared/paths.js";
 import { esbuild } from "./compile.js";
 import { PLACE_NAMES, placeText, preparedSource } from "./node-sources.js";
 
@@ -37,9 +38,7 @@ export async function bundleNode(
       `a TypeScript node needs esbuild: npm install --save-dev esbuild@${testedVersion("esbuild")}`,
     );
   });
-  const entry = entryOf((each) =>
-    JSON.stringify(`./${relative(folder, existingFile(each)).replaceAll("\\", "/")}`),
-  );
+  const entry = entryOf((each) => JSON.stringify(`./${relativePath(folder, existingFile(each))}`));
   const found = new Map<string, string>();
   const { outputFiles } = await build({
     stdin: { contents: entry, resolveDir: folder },
@@ -85,9 +84,7 @@ function existingFile(file: string): string {
 /** The source map, with the names of its files relative to the working directory. */
 function fromHere(text: string, folder: string): string {
   const map = JSON.parse(text) as { sources: string[] };
-  const sources = map.sources.map((source) =>
-    relative("", resolve(folder, source)).replaceAll("\\", "/"),
-  );
+  const sources = map.sources.map((source) => relativePath("", resolve(folder, source)));
   return JSON.stringify({ ...map, sources });
 }
 

@@ -1,7 +1,8 @@
 /** Writes the calls of the functions that steps have for the engine: a ping goes to `onPing`. */
-import { dirname, relative } from "node:path";
+import { dirname } from "node:path";
 import { meantName } from "../../../shared/check.js";
 import { capitalised } from "../../../shared/capital.js";
+import { relativePath } from "../../../shared/paths.js";
 import { HOOKS, START_NODE, hasExport, hasHook } from "../hooks.js";
 import { attempt, convert, fits, shownType, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
@@ -48,7 +49,7 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
   const result =
     results.split(" ").find((each) => each === "void" || fits(frame, type, each)) ?? wrong();
   const called = found.file === file ? name : `${name}$`;
-  const from = relative(dirname(file.path), found.file.path).replaceAll("\\", "/").slice(0, -3);
+  const from = relativePath(dirname(file.path), found.file.path).slice(0, -3);
   if (called !== name)
     frame.functions.set(
       called,

@@ -1,8 +1,9 @@
 /** A parsed file of steps: its lines, its names, and errors that name a place in it. */
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { packageRoot } from "../../../shared/artifacts.js";
 import { meantName } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
+import { relativePath } from "../../../shared/paths.js";
 import { PLAIN, portableType, type Vocabulary } from "../vocabulary/shapes.js";
 import { FORM_NAMES, FOR_FORMS, advised } from "./advice.js";
 import { parse, type Ast } from "./syntax.js";
@@ -43,12 +44,9 @@ export function splitModel(path: string, text: string, { vocabularyAt, wraps }: 
     found.push(words);
     return whole.replace(/[^\n]/g, " ");
   });
-  if (new Set(found).size > 1) throw new InputError(`${shownPath(path)} imports from two models`);
+  if (new Set(found).size > 1)
+    throw new InputError(`${relativePath("", path)} imports from two models`);
   return { words: found[0], text: rest, wraps: found.length === 0 || wraps?.(path) === true };
-}
-
-function shownPath(path: string): string {
-  return relative("", path).replaceAll("\\", "/");
 }
 
 export interface Declaration {
@@ -100,7 +98,7 @@ export class StepFile {
     return this.#lineEnds.findIndex((end) => end >= at) + 1;
   }
   place(node: { readonly range: Ast["range"] | null } | null): string {
-    return `${shownPath(this.path)}${node?.range ? `:${this.line(node.range.start)}` : ""}`;
+    return `${relativePath("", this.path)}${node?.range ? `:${this.line(node.range.start)}` : ""}`;
   }
   fail(node: { readonly range: Ast["range"] | null } | null, text: string): never {
     const line = node?.range ? this.line(node.range.start) : Infinity;
