@@ -103,20 +103,11 @@ function cleared({ rounds, floor }: Evidence, { looks, clearLevel }: JudgeRule):
   const clear = clearChange(rounds, { floor, level: clearLevel }, counts);
   if (clear === null) return null;
   const { state, estimate } = clear;
-  const p = tailsOf(estimate, floor);
+  const number = 1 + looks.filter((count) => count < estimate.count).length;
+  const values = rounds.slice(0, estimate.count);
   return {
+    ...judgementAt(number, values, estimate, tailsOf(estimate, floor)),
     state,
-    note: null,
-    look: 1 + looks.filter((count) => count < estimate.count).length,
-    estimate,
-    interval: intervalOf(estimate),
-    pRegressed: p.regressed,
-    pImproved: p.improved,
-    pEquivalent: p.equivalent,
-    hodgesLehmann: hodgesLehmann(rounds.slice(0, estimate.count)),
-    signFlip: null,
-    isOpen: false,
-    awaits: false,
     isClear: true,
   };
 }
@@ -132,35 +123,46 @@ function settled({ rounds, floor }: Evidence, { number, count }: Look): Judgemen
   const values = rounds.slice(0, count);
   const estimate = trimmedEstimate(values);
   const p = tailsOf(estimate, floor);
-  if (!(p.equivalent <= SETTLED_P)) return null;
+  if (!(p.pEquivalent <= SETTLED_P)) return null;
   return {
+    ...judgementAt(number, values, estimate, p),
     state: "equivalent",
-    note: null,
-    look: number,
-    estimate,
     // Rows whose spread is small by chance end early. Without a correction, their 95 % intervals contained the true
     // change in only 86 % of the cases.
     interval: intervalOf(estimate, SETTLED_P / 2),
-    pRegressed: p.regressed,
-    pImproved: p.improved,
-    pEquivalent: p.equivalent,
-    hodgesLehmann: hodgesLehmann(values),
-    signFlip: null,
-    isOpen: false,
-    awaits: false,
   };
 }
 
+type Tails = Record<"pRegressed" | "pImproved" | "pEquivalent", number>;
+
 /** One-sided p-values against the floor. */
-function tailsOf(
-  estimate: MeanEstimate,
-  floor: number,
-): Record<"regressed" | "improved" | "equivalent", number> {
+function tailsOf(estimate: MeanEstimate, floor: number): Tails {
   const margin = Math.log1p(floor);
   return {
-    regressed: pAbove(estimate, margin),
-    improved: pBelow(estimate, -margin),
-    equivalent: pWithin(estimate, margin),
+    pRegressed: pAbove(estimate, margin),
+    pImproved: pBelow(estimate, -margin),
+    pEquivalent: pWithin(estimate, margin),
+  };
+}
+
+/** A closed judgement with the figures of these rounds. The caller decides its state. */
+function judgementAt(
+  look: number,
+  rounds: readonly number[],
+  estimate: MeanEstimate,
+  tails: Tails,
+) {
+  return {
+    state: "inconclusive",
+    note: null,
+    look,
+    estimate,
+    interval: intervalOf(estimate),
+    ...tails,
+    hodgesLehmann: hodgesLehmann(rounds),
+    signFlip: null,
+    isOpen: false,
+    awaits: false,
   };
 }
 
@@ -176,23 +178,22 @@ function look(
   });
   const tails = estimates.map((estimate, index) =>
     estimate === null
-      ? { regressed: 1, improved: 1, equivalent: 1 }
+      ? { pRegressed: 1, pImproved: 1, pEquivalent: 1 }
       : tailsOf(estimate, rows[index]!.floor),
   );
   const gated = rows.flatMap(({ floor }, index) => (floor <= FLOOR_MAX ? [index] : []));
-  const passing = (tail: "regressed" | "improved"): Set<number> => {
+  const passing = (tail: keyof Tails): Set<number> => {
     const family = gated.map((index) => tails[index]![tail]);
     const flags = benjaminiHochberg(family, rate);
     return new Set(gated.filter((_, place) => flags[place]));
   };
-  const slower = passing("regressed");
-  const faster = passing("improved");
+  const slower = passing("pRegressed");
+  const faster = passing("pImproved");
   return rows.map((row, index) => {
     const estimate = estimates[index]!;
     if (!before[index]!.isOpen || estimate === null) return before[index]!;
-    const p = tails[index]!;
     const values = row.rounds.slice(0, count);
-    const shift = hodgesLehmann(values);
+    const found = judgementAt(number, values, estimate, tails[index]!);
     const sign = slower.has(index) ? 1 : faster.has(index) ? -1 : 0;
     const margin = Math.log1p(row.floor);
     const random = uniform(childSeed(seed, `${row.id} ${number}`));
@@ -200,24 +201,17 @@ function look(
       sign === 0
         ? null
         : signFlipP(signedRanks(values.map((value) => sign * value - margin)), random);
-    const isSound = flip !== null && flip <= 0.05 && sign * shift > margin;
-    const state = stateOf(row, sign, isSound, p.equivalent);
+    const isSound = flip !== null && flip <= 0.05 && sign * found.hodgesLehmann > margin;
+    const state = stateOf(row, sign, isSound, found.pEquivalent);
     return {
+      ...found,
       state,
       note: sign !== 0 && !isSound ? unsoundNote(count) : null,
-      look: number,
-      estimate,
-      interval: intervalOf(estimate),
-      pRegressed: p.regressed,
-      pImproved: p.improved,
-      pEquivalent: p.equivalent,
-      hodgesLehmann: shift,
       signFlip: flip,
       isOpen:
         state === "inconclusive" &&
         number < looks.length &&
         !(looks[0]! < JUDGED_ROUNDS_MIN && isHopeless(estimate, looks.at(-1)! / count, margin)),
-      awaits: false,
     };
   });
 }
