@@ -15,6 +15,7 @@ import { isFile } from "../../shared/paths.js";
 import { sha256 } from "../../shared/sha256.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { moduleSize } from "../binary/size.js";
+import { emptyRow } from "../timing/row.js";
 
 export const SIZE_PREFIX = "size/";
 
@@ -176,19 +177,11 @@ function sizeRow(
   const isOnBoth = base !== null && head !== null;
   const status = head === null ? "missing-head" : base === null ? "missing-base" : "measured";
   return {
-    id,
+    ...emptyRow({ id, scope: "end-to-end", floor: FLOOR }),
     metric,
     unit: "bytes",
-    scope: "end-to-end",
     kind: "size",
-    size: 0,
     status,
-    note: null,
-    digests: { base: null, head: null },
-    blockCalls: 0,
-    overhead: null,
-    halving: null,
-    rounds: [],
     exact: isOnBoth ? { base, head } : null,
     verdict: {
       ...(isOnBoth ? judged(base, head, limit) : { state: "inconclusive", note: null }),

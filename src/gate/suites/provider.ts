@@ -11,10 +11,10 @@ import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { measureRound, THIS_MACHINE, type Machine } from "../timing/round.js";
-import { addRound, emptyRow, type Target } from "../timing/row.js";
+import { addRound } from "../timing/row.js";
 import { findDifference } from "./difference.js";
 import { benchId, pairId, PASSES_MS_MAX, QUADS, ROUNDS } from "./plan.js";
-import { rowOfPair } from "./quick.js";
+import { emptyTaskRow, rowOfPair } from "./quick.js";
 import { recordOfRows } from "./record.js";
 import { resultOf, type BenchResult } from "./results.js";
 import { withSetup, type SetupOptions, type TaskOptions } from "./task.js";
@@ -126,11 +126,10 @@ async function inProcesses(
   const bench = benchId(suite, pathOf(test));
   const source = (variant: string) => ({ root, suite, bench, variant, smallest: false });
   const [first, ...others] = registrations.map(({ name }) => name);
-  const pairs = others.map((name) => {
-    const target = { id: pairId(bench, first!, name), scope: "end-to-end", floor: 0.02 } as const;
-    const pair: Target = { ...target, base: source(first!), head: source(name) };
-    return { pair, row: emptyRow(pair) };
-  });
+  const pairs = others.map((name) => ({
+    pair: { base: source(first!), head: source(name) },
+    row: emptyTaskRow(pairId(bench, first!, name)),
+  }));
   const signal = host.deadline(ROUNDS_MS_MAX);
   for (let round = 0; round < rounds; round++) {
     for (const each of pairs) {

@@ -1,4 +1,4 @@
-/** Makes rows of tasks that have no round of new processes: they failed, or were timed in one process. */
+/** Makes the rows of tasks: an empty one, and one that was timed in one process. */
 import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import { storedCalls } from "../timing/block-size.js";
 import { deadReason, inspectionOf } from "../timing/round.js";
@@ -6,14 +6,8 @@ import { emptyRow } from "../timing/row.js";
 import { quadsOf } from "./one-process.js";
 import type { TimedTask } from "./timed.js";
 
-function rowOf(id: string): TimingRow {
-  const source = { root: null, bench: id, variant: "", smallest: false };
-  return emptyRow({ id, scope: "end-to-end", floor: 0.02, base: source, head: source });
-}
-
-/** A row without times, because one of its tasks threw an error. */
-export function failedRow(id: string, note: string): TimingRow {
-  return { ...rowOf(id), status: "failed", note };
+export function emptyTaskRow(id: string): TimingRow {
+  return emptyRow({ id, scope: "end-to-end", floor: 0.02 });
 }
 
 /** Makes a row with one round from a pair of tasks. A single task is its own base. */
@@ -27,7 +21,7 @@ export function rowOfPair(
   const dead = deadReason(inspection);
   const warmUp = { base: base.warmUp, head: head.warmUp };
   return {
-    ...rowOf(id),
+    ...emptyTaskRow(id),
     ...(dead !== null && { status: "dead-code", note: dead }),
     digests: { base: base.digests[0] ?? null, head: head.digests[0] ?? null },
     size: 1,

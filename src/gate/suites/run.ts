@@ -5,10 +5,10 @@ import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import type { VariantSource } from "../processes/messages.js";
 import { measureRound, type Machine, type Pair } from "../timing/round.js";
-import { addRound, emptyRow } from "../timing/row.js";
+import { addRound } from "../timing/row.js";
 import type { ListedBench } from "./list.js";
 import { pairId, pairsOfTasks, QUADS } from "./plan.js";
-import { failedRow } from "./quick.js";
+import { emptyTaskRow } from "./quick.js";
 import { viteProjectOf } from "./vite/project.js";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -77,7 +77,7 @@ function failed(
   why: string,
 ): TimingRow {
   const tasks = { base: factsOf(plan, bench, names[0]), head: factsOf(plan, bench, names[1]) };
-  return { ...failedRow(pairId(bench.id, ...names), why), tasks };
+  return { ...emptyTaskRow(pairId(bench.id, ...names)), status: "failed", note: why, tasks };
 }
 
 const reasonOf = (error: unknown): string => (error as Error).message.split("\n")[0]!;
@@ -115,7 +115,7 @@ async function nextRound(
   const pair = pairOfTasks(plan, bench, ...names);
   plan.step(id);
   try {
-    const before = row ?? emptyRow({ id, scope: "end-to-end", floor: 0.02, ...pair });
+    const before = row ?? emptyTaskRow(id);
     const next = { seed: plan.seed, quads: QUADS, machine: plan.machine };
     const added = await addRound(before, next, (round) => measureRound(pair, round));
     if (added.found.tasks === undefined) throw new Error(GONE);
