@@ -11,7 +11,7 @@ import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { measureRound, THIS_MACHINE, type Machine } from "../timing/round.js";
-import { addRound } from "../timing/row.js";
+import { addRound, pairOf } from "../timing/row.js";
 import { findDifference } from "./difference.js";
 import { benchId, pairId, PASSES_MS_MAX, QUADS, ROUNDS } from "./plan.js";
 import { emptyTaskRow, rowOfPair } from "./quick.js";
@@ -124,10 +124,9 @@ async function inProcesses(
   const root = process.cwd();
   const suite = relative(root, test.file.filepath).replaceAll("\\", "/");
   const bench = benchId(suite, pathOf(test));
-  const source = (variant: string) => ({ root, suite, bench, variant, smallest: false });
   const [first, ...others] = registrations.map(({ name }) => name);
   const pairs = others.map((name) => ({
-    pair: { base: source(first!), head: source(name) },
+    pair: pairOf({ root, suite, bench }, first!, name),
     row: emptyTaskRow(pairId(bench, first!, name)),
   }));
   const signal = host.deadline(ROUNDS_MS_MAX);

@@ -4,8 +4,8 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import type { VariantSource } from "../processes/messages.js";
-import { measureRound, type Machine, type Pair } from "../timing/round.js";
-import { addRound } from "../timing/row.js";
+import { measureRound, type Machine } from "../timing/round.js";
+import { addRound, pairOf } from "../timing/row.js";
 import type { ListedBench } from "./list.js";
 import { pairId, pairsOfTasks, QUADS } from "./plan.js";
 import { emptyTaskRow } from "./quick.js";
@@ -43,18 +43,6 @@ export async function timeBenches(
     rows.push(...(await inRounds(bench, plan)));
   }
   return rows;
-}
-
-function pairOfTasks(
-  { root, nodeFlags }: Plan,
-  bench: ListedBench,
-  base: string,
-  head: string,
-): Pair {
-  const source = (variant: string): VariantSource => {
-    return { root, suite: bench.suite, bench: bench.id, variant, smallest: false, nodeFlags };
-  };
-  return { base: source(base), head: source(head) };
 }
 
 function factsOf({ root }: Plan, bench: ListedBench, name: string): TaskFacts {
@@ -112,7 +100,8 @@ async function nextRound(
   plan: Plan,
 ): Promise<TimingRow | undefined> {
   const id = pairId(bench.id, ...names);
-  const pair = pairOfTasks(plan, bench, ...names);
+  const { root, nodeFlags } = plan;
+  const pair = pairOf({ root, suite: bench.suite, bench: bench.id, nodeFlags }, ...names);
   plan.step(id);
   try {
     const before = row ?? emptyTaskRow(id);

@@ -2,6 +2,7 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { slowingFlaws } from "../checks/slowing.js";
+import type { VariantSource } from "../processes/messages.js";
 import { plainVerdict } from "../verdicts/verdicts.js";
 import { callsOfRow } from "./block-size.js";
 import { childSeed } from "./random.js";
@@ -18,6 +19,16 @@ export interface Target extends Pair {
   readonly known?: Partial<
     Pick<TimingRow, "status" | "note" | "digests" | "size" | "work" | "bench" | "flaws">
   >;
+}
+
+/** Two variants of one bench, at its headline size. */
+export function pairOf(
+  source: Omit<VariantSource, "variant" | "smallest">,
+  base: string,
+  head: string,
+): Pair {
+  const side = (variant: string): VariantSource => ({ ...source, variant, smallest: false });
+  return { base: side(base), head: side(head) };
 }
 
 /** The part of a round's plan that does not follow from the row. */

@@ -15,7 +15,7 @@ import type { Block } from "../processes/messages.js";
 import { probePair } from "./probe.js";
 import { childSeed, shuffled, uniform } from "./random.js";
 import { measureRound, type Pair, type RoundPlan, type RoundResult } from "./round.js";
-import { addRound, emptyRow, type NextRound, type Target } from "./row.js";
+import { addRound, emptyRow, pairOf, type NextRound, type Target } from "./row.js";
 import { canariesOf, judgeRows, ratiosOf, withVerdicts } from "../verdicts/verdicts.js";
 
 /** The system services that a session uses. Tests replace them. */
@@ -95,8 +95,8 @@ export async function measureSession(
 /** @param floorOf largest change of a canary as a ratio: 1 %, or more when its past values require it */
 export function canaryTargets(floorOf: (id: string) => number = () => 0.01): readonly Target[] {
   return canaries.map(({ id }) => {
-    const source = { root: null, bench: id, variant: "same", smallest: false };
-    return { id, scope: "canary", floor: floorOf(id), base: source, head: source };
+    const pair = pairOf({ root: null, bench: id }, "same", "same");
+    return { id, scope: "canary", floor: floorOf(id), ...pair };
   });
 }
 

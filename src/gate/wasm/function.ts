@@ -13,7 +13,7 @@ import { withProcesses } from "../timing/round.js";
 import { viteProjectOf } from "../suites/vite/project.js";
 import { untilStopped } from "./child-process.js";
 import type { SurveyReply, SurveyRequest } from "./messages.js";
-import { measureRatio, measureSizes, pairOfSize, pairOfVariants, type InputsFile } from "./rows.js";
+import { measureRatio, measureSizes, pairOfSize, type InputsFile } from "./rows.js";
 import { sampled } from "./sampled.js";
 import { PLAIN_TASK } from "./why/changes.js";
 import { findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
@@ -149,7 +149,7 @@ async function timePlain(
   plan: Plan,
 ): Promise<{ readonly ratio: Ratio | null; readonly notes: readonly string[] }> {
   try {
-    const pair = pairOfVariants(file, sizes.at(-1)!, PLAIN_TASK, "ts");
+    const pair = pairOfSize(file, sizes.at(-1)!, PLAIN_TASK, "ts");
     return { ratio: await measureRatio("the plain port", pair, plan), notes: [] };
   } catch (error) {
     if (!(error instanceof TrialFailure)) throw error;
@@ -187,9 +187,8 @@ async function ask(
 async function compareSize(file: InputsFile, size: number, plan: Plan): Promise<number> {
   plan.onStep(`comparing results at size ${size}`);
   const { seed, machine } = plan;
-  const { base: wasm, head: ts } = pairOfSize(file, size);
   const { mismatch, calls } = await withProcesses({ seed, machine }, (both) =>
-    both.compare({ base: ts, head: wasm }),
+    both.compare(pairOfSize(file, size, "ts", "wasm")),
   ).catch((error: Error) => {
     throw new TrialFailure(error.message.split("\n")[0]);
   });

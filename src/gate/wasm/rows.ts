@@ -7,7 +7,6 @@ import { TrialFailure } from "../../shared/errors.js";
 import { meanInterval } from "../../shared/statistics/interval.js";
 import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { median } from "../../shared/statistics/quantile.js";
-import type { VariantSource } from "../processes/messages.js";
 import { childSeed, shuffled, uniform } from "../timing/random.js";
 import {
   withProcesses,
@@ -17,7 +16,7 @@ import {
   type Processes,
   type RoundPlan,
 } from "../timing/round.js";
-import { addRound, emptyRow } from "../timing/row.js";
+import { addRound, emptyRow, pairOf } from "../timing/row.js";
 import { benchId } from "../suites/plan.js";
 import { fitBoundary } from "./boundary-fit.js";
 import { untilStopped } from "./child-process.js";
@@ -28,7 +27,6 @@ import {
   inputsOfKernel,
   KERNEL_CASES,
 } from "./messages.js";
-import type { TimedBackend } from "./declaration.js";
 import { sampled } from "./sampled.js";
 
 export interface RowsPlan {
@@ -54,24 +52,9 @@ export interface InputsFile {
   readonly suite: string;
 }
 
-/** WASM is the base, so a ratio above 1 means that it is faster. */
-function pairOf(source: Omit<VariantSource, "variant" | "smallest">): Pair {
-  const side = (variant: TimedBackend): VariantSource => ({
-    ...source,
-    variant,
-    smallest: false,
-  });
-  return { base: side("wasm"), head: side("ts") };
-}
-
-export function pairOfSize({ root, suite }: InputsFile, size: number): Pair {
-  return pairOf({ root, suite, bench: benchId(suite, [String(size)]) });
-}
-
 /** Two tasks of a file of inputs. A ratio above 1 means that the base is faster. */
-export function pairOfVariants(file: InputsFile, size: number, base: string, head: string): Pair {
-  const source = pairOfSize(file, size).base;
-  return { base: { ...source, variant: base }, head: { ...source, variant: head } };
+export function pairOfSize(file: InputsFile, size: number, base: string, head: string): Pair {
+  return pairOf({ ...file, bench: benchId(file.suite, [String(size)]) }, base, head);
 }
 
 /**
@@ -101,7 +84,7 @@ export async function measureScopes({ warm: _, ...plan }: RowsPlan): Promise<Sco
   for (const { id, scopes } of KERNEL_CASES) {
     // Each scope has its own code, so each is warmed up separately.
     const pairs = scopes.map((scope) =>
-      pairOf({ root: packageRoot, bench: `scopes/${id}/${scope}` }),
+      pairOf({ root: packageRoot, bench: `scopes/${id}/${scope}` }, "wasm", "ts"),
     );
     const rows = await timePairs(id, pairs, plan);
     found.push(
@@ -135,7 +118,7 @@ export async function measureSizes(
 ): Promise<{ readonly boundary: Boundary | null; readonly rows: readonly TimingRow[] }> {
   const rows = await timePairs(
     id,
-    sizes.map((size) => pairOfSize(file, size)),
+    sizes.map((size) => pairOfSize(file, size, "wasm", "ts")),
     plan,
   );
   if (rows.length === 0) return { boundary: null, rows };

@@ -10,7 +10,7 @@ import type { VariantSource } from "../../processes/messages.js";
 import type { VariantProfile } from "../../profile/side.js";
 import { WARM_UP_MS_MIN, withProcesses } from "../../timing/round.js";
 import type { SurveyReply } from "../messages.js";
-import { measureRatio, pairOfVariants, type InputsFile, type RowsPlan } from "../rows.js";
+import { measureRatio, pairOfSize, type InputsFile, type RowsPlan } from "../rows.js";
 import {
   CHANGES,
   exportLines,
@@ -78,7 +78,7 @@ export async function findWhy(
   const profiles: Why["profiles"] = { wasm: null, ts: null };
   for (const side of ["wasm", "ts"] as const) {
     plan.onStep(`profiling ${side}`);
-    const found = await plan.profile(pairOfVariants(file, size, side, side).base, plan.signal);
+    const found = await plan.profile(pairOfSize(file, size, side, side).base, plan.signal);
     profiles[side] = found && timeParts(found, side, calling);
   }
   const tried: TriedChange[] = [];
@@ -108,7 +108,7 @@ function timed(
   [base, head]: readonly [string, string],
   rounds = plan.rounds,
 ): Promise<Ratio | null> {
-  const pair = pairOfVariants(file, sizes.at(-1)!, base, head);
+  const pair = pairOfSize(file, sizes.at(-1)!, base, head);
   // WebAssembly reaches its top tier sooner than JavaScript.
   const warmUpMs = (plan.cold?.warmUpMs ?? WARM_UP_MS_MIN) / (head === "ts" ? 1 : 2);
   const cold = { ...plan.cold, warmUpMs, inspects: false };
@@ -207,7 +207,7 @@ async function compareSmaller({ file, sizes, plan }: Subject, task: string): Pro
   if (sizes.length === 1 || plan.signal.aborted) return;
   await withProcesses(plan, async (both) => {
     for (const size of sizes.slice(0, -1)) {
-      const { mismatch } = await both.compare(pairOfVariants(file, size, task, "wasm"));
+      const { mismatch } = await both.compare(pairOfSize(file, size, task, "wasm"));
       if (mismatch !== null) throw new Error(mismatch.note!);
     }
   }).catch((error: Error) => {
