@@ -50,8 +50,9 @@ it.each([
   ["rising for a second", 10, 1, 100, "no-steady-state"],
   ["rising for its blocks", 100, 1, 20, "no-steady-state"],
   ["too slow for its blocks", 500, 0, 10, "no-steady-state"],
-])("a warm-up ends when it is %s", (_, ms, rise, blocks, state) => {
-  const found = warmUp(() => 1 + rise * taking(ms)(), { msMin: 100, blocksMin: 20 }, clock.now);
+])("a warm-up ends when it is %s", async (_, ms, rise, blocks, state) => {
+  const block = (): Promise<number> => Promise.resolve(1 + rise * taking(ms)());
+  const found = await warmUp(block, { msMin: 100, blocksMin: 20 }, clock.now);
   expect([found.ns.length, found.state]).toEqual([blocks, state]);
 });
 

@@ -8,7 +8,7 @@ import { DeferredTime } from "./deferred.js";
 import { allocatedBytes, collectGarbage } from "./garbage.js";
 import type { Block, WarmUpPlan } from "../processes/messages.js";
 import { withRareCalls } from "./rare-calls.js";
-import { warmingUp } from "./steady.js";
+import { warmUp } from "./steady.js";
 import { NOTHING, type Loop } from "../suites/task.js";
 import { moment, ranShare, type Moment } from "./waiting.js";
 import type { Inspected } from "../suites/timed.js";
@@ -119,11 +119,7 @@ export class BlockTimer {
 
   async warmUp(calls: number, plan: WarmUpPlan): Promise<WarmUp> {
     await this.#rampUp(calls);
-    const after = warmingUp(plan, this.#clock.now);
-    for (;;) {
-      const warmUp = after((await this.block(calls)).ns);
-      if (warmUp !== null) return warmUp;
-    }
+    return warmUp(async () => (await this.block(calls)).ns, plan, this.#clock.now);
   }
 
   /**

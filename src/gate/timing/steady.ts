@@ -15,32 +15,21 @@ const CHANGE_MAX = 0.005;
 const TREND_P_MIN = 0.1;
 
 /** @param block runs a block and returns the nanoseconds of one call */
-export function warmUp(block: () => number, plan: WarmUpPlan, now?: () => number): WarmUp {
-  const after = warmingUp(plan, now);
-  for (;;) {
-    const warmUp = after(block());
-    if (warmUp !== null) return warmUp;
-  }
-}
-
-/**
- * Begins a warm-up. The returned function receives the nanoseconds of one call after each block, and returns whether it
- * was the last block.
- */
-export function warmingUp(
+export async function warmUp(
+  block: () => Promise<number>,
   { msMin, blocksMin }: WarmUpPlan,
-  now = (): number => performance.now(),
-): (ns: number) => WarmUp | null {
+  now: () => number,
+): Promise<WarmUp> {
   const ns: number[] = [];
   const start = now();
-  return (next) => {
-    ns.push(next);
+  for (;;) {
+    ns.push(await block());
     const ms = now() - start;
     const isLong = ns.length >= blocksMin && ms >= msMin;
     if (isLong && isSteady(ns)) return { state: kindOf(ns), ns };
     const isOver = ms >= MS_LIMIT || (isLong && (ns.length >= BLOCKS_MAX || ms >= MS_MAX));
-    return isOver ? { state: "no-steady-state", ns } : null;
-  };
+    if (isOver) return { state: "no-steady-state", ns };
+  }
 }
 
 /** true: the last 16 times have no trend, and their halves agree within 0.5 % or their error. */
