@@ -52,73 +52,53 @@ export function diagnose(seen: Observed): Finding[] {
 function frequencyFindings({ machine, onBattery }: Observed): Finding[] {
   const { governor, boost, smt } = machine;
   const isSteady = governor === "performance";
-  return [
+  const advice =
     governor === null
-      ? finding("governor", "warn", UNKNOWN, "not visible in a virtual machine: see the canaries")
-      : finding(
-          ...(["governor", isSteady ? "ok" : "warn", governor] as const),
-          isSteady ? "" : "cpupower frequency-set -g performance",
-        ),
-    switchFinding("boost", boost, "warn", "the clock rate varies: switch it off"),
-    switchFinding("SMT", smt, "warn", "two threads share a core: turn it off"),
+      ? "not visible in a virtual machine: see the canaries"
+      : "cpupower frequency-set -g performance";
+  return [
+    finding("governor", isSteady ? "ok" : "warn", governor ?? UNKNOWN, advice),
+    switchFinding("boost", boost, "the clock rate varies: switch it off"),
+    switchFinding("SMT", smt, "two threads share a core: turn it off"),
     onBattery === true
       ? finding("power", "bad", "battery", "plug it in")
-      : finding("power", "ok", onBattery === null ? "no battery" : "mains", ""),
+      : finding("power", "ok", onBattery === null ? "no battery" : "mains"),
   ];
 }
 
 /** A setting that disturbs measurements when it is true. */
-function switchFinding(
-  name: string,
-  value: boolean | null,
-  level: "warn" | "bad",
-  advice: string,
-): Finding {
-  if (value === null) return finding(name, "ok", UNKNOWN, "");
-  return value ? finding(name, level, "on", advice) : finding(name, "ok", "off", "");
+function switchFinding(name: string, value: boolean | null, advice: string): Finding {
+  if (value === null) return finding(name, "ok", UNKNOWN);
+  return value ? finding(name, "warn", "on", advice) : finding(name, "ok", "off");
 }
 
 function shareFindings(seen: Observed): Finding[] {
   const { cores, freeCores, quotaCores, throttledMs, steal, machine, pins } = seen;
-  const load = machine.load;
   const free = freeCores === null ? UNKNOWN : `${freeCores.toFixed(1)} of ${cores} idle`;
   const isTight = freeCores !== null && freeCores < 1.5;
+  const load = machine.load === null ? UNKNOWN : `${machine.load.toFixed(2)} a core`;
+  const quota = quotaCores === null ? "none" : `${quotaCores.toFixed(1)} cores`;
+  const quotaLevel = quotaCores === null ? "ok" : quotaCores < 2 ? "bad" : "warn";
+  const stolen = steal === null ? UNKNOWN : `${(100 * steal).toFixed(1)} %`;
   return [
+    cores < 2
+      ? finding("cores", "bad", free, "use 2: one runs, one compiles")
+      : finding("cores", isTight ? "warn" : "ok", free, "stop other programs"),
+    pins
+      ? finding("pinning", "ok", "both sides on one core")
+      : finding("pinning", "warn", "none", "needs 2 cores or more, and taskset"),
     finding(
-      ...(["cores", cores < 2 ? "bad" : isTight ? "warn" : "ok", free] as const),
-      cores < 2 ? "use 2: one runs, one compiles" : isTight ? "stop other programs" : "",
+      "load",
+      (machine.load ?? 0) > 0.5 ? "warn" : "ok",
+      load,
+      "wait, or stop other programs",
     ),
-    finding(
-      ...(["pinning", pins ? "ok" : "warn"] as const),
-      pins ? "both sides on one core" : "none",
-      pins ? "" : "needs 2 cores or more, and taskset",
-    ),
-    load === null
-      ? finding("load", "ok", UNKNOWN, "")
-      : finding(
-          ...(["load", load > 0.5 ? "warn" : "ok", `${load.toFixed(2)} a core`] as const),
-          load > 0.5 ? "wait, or stop other programs" : "",
-        ),
-    quotaCores === null
-      ? finding("quota", "ok", "none", "")
-      : finding(
-          ...([
-            "quota",
-            quotaCores < 2 ? "bad" : "warn",
-            `${quotaCores.toFixed(1)} cores`,
-          ] as const),
-          "ask for whole cores, no quota",
-        ),
+    finding("quota", quotaLevel, quota, "ask for whole cores, no quota"),
     (throttledMs ?? 0) > 0
       ? finding("throttled", "bad", `${throttledMs!.toFixed(0)} ms so far`, "raise the quota")
-      : finding("throttled", "ok", throttledMs === null ? UNKNOWN : "never", ""),
-    steal === null
-      ? finding("steal", "ok", UNKNOWN, "")
-      : finding(
-          ...(["steal", steal > 0.01 ? "bad" : "ok", `${(100 * steal).toFixed(1)} %`] as const),
-          steal > 0.01 ? "the host is shared: use another" : "",
-        ),
-    finding("container", "ok", machine.container ?? "none detected", ""),
+      : finding("throttled", "ok", throttledMs === null ? UNKNOWN : "never"),
+    finding("steal", (steal ?? 0) > 0.01 ? "bad" : "ok", stolen, "the host is shared: use another"),
+    finding("container", "ok", machine.container ?? "none detected"),
   ];
 }
 
@@ -128,7 +108,7 @@ function memoryFindings({ memory: { availableShare, pressure } }: Observed): Fin
     availableShare === null ? UNKNOWN : `${(100 * availableShare).toFixed(0)} % free`,
     ...(pressure === null ? [] : [`stalls ${pressure.toFixed(1)} %`]),
   ];
-  const advice = isShort ? "free memory: paging adds noise" : "";
+  const advice = "free memory: paging adds noise";
   return [finding("memory", isShort ? "bad" : "ok", values.join(", "), advice)];
 }
 
@@ -137,24 +117,23 @@ function programFindings({ clock, flags, node }: Observed): Finding[] {
   const isCoarse = stepNs > STEP_NS_MAX || costNs > COST_NS_MAX;
   const slow = flags.filter((flag) => SLOW_FLAGS.test(flag));
   const wanted = node.wanted === null || node.version === node.wanted;
+  const times = `step ${stepNs.toFixed(0)}, cost ${costNs.toFixed(0)} ns`;
+  const level = slow.length > 0 ? "bad" : "warn";
   return [
+    finding("clock", isCoarse ? "bad" : "ok", times, "set the clock source to tsc"),
+    flags.length === 0
+      ? finding("flags", "ok", "none")
+      : finding("flags", level, flags.join(" "), "remove them: they change the code"),
     finding(
-      ...(["clock", isCoarse ? "bad" : "ok"] as const),
-      `step ${stepNs.toFixed(0)}, cost ${costNs.toFixed(0)} ns`,
-      isCoarse ? "set the clock source to tsc" : "",
-    ),
-    finding(
-      ...(["flags", slow.length > 0 ? "bad" : flags.length > 0 ? "warn" : "ok"] as const),
-      flags.length === 0 ? "none" : flags.join(" "),
-      flags.length === 0 ? "" : "remove them: they change the code",
-    ),
-    finding(
-      ...(["Node", wanted ? "ok" : "warn", node.version] as const),
-      wanted ? "" : `the project is pinned to ${node.wanted}`,
+      "Node",
+      wanted ? "ok" : "warn",
+      node.version,
+      `the project is pinned to ${node.wanted}`,
     ),
   ];
 }
 
-function finding(name: string, level: Finding["level"], found: string, advice: string): Finding {
-  return { name, level, found, advice };
+/** @param advice is left out where the level is ok */
+function finding(name: string, level: Finding["level"], found: string, advice = ""): Finding {
+  return { name, level, found, advice: level === "ok" ? "" : advice };
 }
