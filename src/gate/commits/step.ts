@@ -1,5 +1,6 @@
 /** Runs one install or build in the folder of a commit. */
 import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 
 export interface StepOptions {
   readonly cwd: string;
@@ -10,47 +11,44 @@ export interface StepOptions {
 }
 
 /** The step runs in a process group of its own, so that its compilers end with it. @throws Error with its output */
-export function runStep(program: string, { cwd, env, args, signal }: StepOptions): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args ?? [], {
-      cwd,
-      env,
-      shell: args === undefined,
-      stdio: ["ignore", "pipe", "pipe"],
-      detached: process.platform !== "win32",
-    });
-    const end = (): void => {
-      try {
-        // Without a process there was nothing to end.
-        if (child.pid === undefined) return;
-        // Windows has no process groups. Ending the shell alone would leave npm and its compilers running.
-        if (process.platform !== "win32") process.kill(-child.pid, "SIGKILL");
-        else execFileSync("taskkill", ["/pid", String(child.pid), "/t", "/f"], { stdio: "ignore" });
-      } catch {
-        child.kill("SIGKILL");
-      }
-    };
-    signal?.addEventListener("abort", end);
-    // The build also ends when this process ends suddenly. Otherwise it would write into a removed folder.
-    process.prependOnceListener("exit", end);
-    let text = "";
-    // Some compilers print errors on stdout.
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding("utf8").on("data", (chunk: string) => {
-        text = (text + chunk).slice(-OUTPUT_CHARS);
-      });
-    }
-    const settle = (done: () => void): void => {
-      signal?.removeEventListener("abort", end);
-      process.off("exit", end);
-      done();
-    };
-    child.once("error", (error) => settle(() => reject(error)));
-    child.once("close", (code) => {
-      settle(() => (code === 0 ? resolve() : reject(new Error(text))));
-    });
-    if (signal?.aborted === true) end();
+export async function runStep(program: string, options: StepOptions): Promise<void> {
+  const { cwd, env, args, signal } = options;
+  const child = spawn(program, args ?? [], {
+    cwd,
+    env,
+    shell: args === undefined,
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: process.platform !== "win32",
   });
+  const end = (): void => {
+    try {
+      // Without a process there was nothing to end.
+      if (child.pid === undefined) return;
+      // Windows has no process groups. Ending the shell alone would leave npm and its compilers running.
+      if (process.platform !== "win32") process.kill(-child.pid, "SIGKILL");
+      else execFileSync("taskkill", ["/pid", String(child.pid), "/t", "/f"], { stdio: "ignore" });
+    } catch {
+      child.kill("SIGKILL");
+    }
+  };
+  signal?.addEventListener("abort", end);
+  // The build also ends when this process ends suddenly. Otherwise it would write into a removed folder.
+  process.prependOnceListener("exit", end);
+  let text = "";
+  // Some compilers print errors on stdout.
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding("utf8").on("data", (chunk: string) => {
+      text = (text + chunk).slice(-OUTPUT_CHARS);
+    });
+  }
+  try {
+    if (signal?.aborted === true) end();
+    const [code] = (await once(child, "close")) as [number | null];
+    if (code !== 0) throw new Error(text);
+  } finally {
+    signal?.removeEventListener("abort", end);
+    process.off("exit", end);
+  }
 }
 
 /** The end of a build's output is the most useful part. */

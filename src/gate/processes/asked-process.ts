@@ -41,7 +41,7 @@ export function forkChild(
 
 export class AskedProcess<Request extends object, Reply extends { readonly failure?: string }> {
   readonly #child: ChildProcess;
-  #waiting: { resolve(reply: Reply): void; reject(error: Error): void } | undefined;
+  #waiting: PromiseWithResolvers<Reply> | undefined;
   #failure: Error | undefined;
 
   constructor(child: ChildProcess) {
@@ -64,21 +64,17 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   }
 
   /** Rejects when the child fails, ends or hangs. One request at a time. */
-  ask(request: Request): Promise<Reply> {
-    if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#end(new Error("it gave no reply")), REPLY_MS_MAX);
-      const settle = (done: () => void): void => {
-        clearTimeout(timer);
-        done();
-      };
-      this.#waiting = {
-        resolve: (reply) => settle(() => resolve(reply)),
-        reject: (error) => settle(() => reject(error)),
-      };
+  async ask(request: Request): Promise<Reply> {
+    if (this.#failure !== undefined) throw this.#failure;
+    const waiting = (this.#waiting = Promise.withResolvers<Reply>());
+    const timer = setTimeout(() => this.#end(new Error("it gave no reply")), REPLY_MS_MAX);
+    try {
       // If sending fails, the child has exited. Its exit event reports the reason.
       this.#child.send(request, () => undefined);
-    });
+      return await waiting.promise;
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   stop(): void {
