@@ -20,7 +20,7 @@ import { SideFolder } from "../count/folder.js";
 import { inOneProcess } from "../count/process.js";
 import { BENCH_PART } from "../count/suspects.js";
 import { tokenDigest } from "../count/tokens.js";
-import { gitList } from "./git.js";
+import { sourceFiles } from "./git.js";
 import { isProgram, type VariantSource } from "../processes/messages.js";
 import type { Target } from "../timing/row.js";
 import { forgetModules } from "../processes/variant-process.js";
@@ -134,8 +134,7 @@ export async function isShareable(root: string, file: string, bytes: Buffer): Pr
   if (text.includes("import.meta.vitest")) return false;
   if (imported.every(([, name]) => isTool.test(name!))) return false;
   // Git ignores what a build makes.
-  const sources = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-  const listed = await gitList(root, [...sources, "--", `:(literal)${file}`]);
+  const listed = await sourceFiles(root, `:(literal)${file}`);
   return listed.length > 0 && !BUILT.test(file);
 }
 

@@ -12,7 +12,7 @@ import { WORKING_TREE } from "../../records/timing/record.js";
 import { forgetModules } from "../processes/variant-process.js";
 import { BENCH_FILE, suiteFiles } from "../suites/list.js";
 import { isWasmInputs } from "../suites/plan.js";
-import { git, gitList } from "./git.js";
+import { git, gitList, sourceFiles } from "./git.js";
 import { ownInstalls } from "./installs.js";
 import { packageFolders, PACKAGES, projectOf } from "./manifests.js";
 import { copyPackages, redirectLinks } from "./packages.js";
@@ -47,14 +47,8 @@ export interface Checkout {
 /** Full hash of a commit that a user named; throws InputError when there is none. */
 export async function resolveCommit(repository: string, reference: string): Promise<string> {
   try {
-    const argument = `${reference}^{commit}`;
-    const { stdout } = await git(repository, [
-      "rev-parse",
-      "--verify",
-      "--end-of-options",
-      argument,
-    ]);
-    return stdout.trim();
+    const asked = ["rev-parse", "--verify", "--end-of-options", `${reference}^{commit}`];
+    return (await git(repository, asked)).trim();
   } catch {
     const hint = await hintFor(repository, reference);
     throw new InputError(
@@ -77,7 +71,7 @@ export const SHALLOW_HINT =
 
 export async function isShallow(repository: string): Promise<boolean> {
   const answer = await git(repository, ["rev-parse", "--is-shallow-repository"]).catch(() => null);
-  return answer?.stdout.trim() === "true";
+  return answer?.trim() === "true";
 }
 
 /**
@@ -85,11 +79,11 @@ export async function isShallow(repository: string): Promise<boolean> {
  * first.
  * @param from this commit and earlier ones are left out
  */
-export async function mainLine(
+export function mainLine(
   repository: string,
   { tip, from, count }: { tip: string; from?: string | undefined; count?: number | undefined },
 ): Promise<readonly string[]> {
-  const { stdout } = await git(repository, [
+  return gitList(repository, [
     "rev-list",
     "--first-parent",
     "--reverse",
@@ -97,28 +91,26 @@ export async function mainLine(
     from === undefined ? tip : `${from}..${tip}`,
     "--",
   ]);
-  return stdout.split("\n").filter((line) => line !== "");
 }
 
 /**
  * Commits that lead to `tip`, oldest first: all of them, or those after `from`.
  * @throws InputError where git does not know one of them
  */
-export async function commitsTo(
+export function commitsTo(
   repository: string,
   tip: string,
   from?: string,
 ): Promise<readonly string[]> {
   const range = from === undefined ? [tip] : ["--ancestry-path", `${from}..${tip}`];
-  const { stdout } = await git(repository, ["rev-list", "--topo-order", "--reverse", ...range]);
-  return stdout.split("\n").filter((line) => line !== "");
+  return gitList(repository, ["rev-list", "--topo-order", "--reverse", ...range]);
 }
 
 /** Files of a commit below the folder whose names follow vitest's convention for benches: "parse.bench.ts". */
 export async function benchFiles(folder: string, commit: string): Promise<readonly string[]> {
   const files =
     commit === WORKING_TREE
-      ? await gitList(folder, ["ls-files", "-z", "--cached", "--others", "--exclude-standard"])
+      ? await sourceFiles(folder)
       : await gitList(folder, ["ls-tree", "-r", "-z", "--name-only", commit]);
   return files
     .filter((file) => BENCH_FILE.test(file) || isWasmInputs(file))
@@ -137,8 +129,7 @@ export async function uncommitted(folder: string, out: string): Promise<readonly
 
 /** "1234abcd the subject", for people. */
 export async function readSubject(repository: string, commit: string): Promise<string> {
-  const { stdout } = await git(repository, ["show", "--no-patch", "--format=%h %s", commit]);
-  return stdout.trim();
+  return (await git(repository, ["show", "--no-patch", "--format=%h %s", commit])).trim();
 }
 
 /** Whether `earlier` is `later` or comes before it; false too where git does not know one of them. */
@@ -311,6 +302,6 @@ async function removePackages(root: string, project: string): Promise<void> {
  */
 async function findPlace(folder: string): Promise<{ readonly top: string; readonly part: string }> {
   const asked = ["rev-parse", "--show-toplevel", "--show-prefix"];
-  const [top = folder, part = ""] = (await git(folder, asked)).stdout.split("\n");
+  const [top = folder, part = ""] = await gitList(folder, asked);
   return { top, part };
 }

@@ -5,15 +5,14 @@
 import { existsSync } from "node:fs";
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { git } from "./git.js";
+import { git, gitList } from "./git.js";
 
 const PARTS = ["objects", "config", "info", "shallow"];
 
 /** @param target an empty folder, or none */
 export async function checkOut(repository: string, target: string, commit: string): Promise<void> {
   const asked = [commit, "--show-object-format", ...PARTS.flatMap((name) => ["--git-path", name])];
-  const { stdout } = await git(repository, ["rev-parse", ...asked]);
-  const [hash = "", format, ...paths] = stdout.trimEnd().split("\n");
+  const [hash = "", format, ...paths] = await gitList(repository, ["rev-parse", ...asked]);
   const [objects = "", config = "", ...copied] = paths.map((path) => resolve(repository, path));
   const own = join(target, ".git");
   await mkdir(join(own, "hooks"), { recursive: true });
@@ -22,7 +21,7 @@ export async function checkOut(repository: string, target: string, commit: strin
   await git(target, ["config", "include.path", config]);
   // A build may take its version from `git describe`.
   const refs = await git(repository, ["for-each-ref", "--format=%(objectname) %(refname)"]);
-  await writeFile(join(own, "packed-refs"), refs.stdout);
+  await writeFile(join(own, "packed-refs"), refs);
   await writeFile(join(own, "objects", "info", "alternates"), `${objects}\n`);
   await writeFile(join(own, "HEAD"), `${hash}\n`);
   for (const [at, path] of copied.entries()) {

@@ -11,19 +11,26 @@ const run = promisify(execFile);
 /** Git before version 2.31 reads no settings from the environment. */
 const NO_HOOKS = ["-c", `core.hooksPath=${devNull}`];
 
-/** @param env more variables */
-export function git(
+/** @param env more variables @returns its output */
+export async function git(
   folder: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
-): Promise<{ stdout: string }> {
+): Promise<string> {
   const options = { cwd: folder, env: { ...envIn(folder), ...env }, maxBuffer: 2 ** 28 };
-  return run("git", [...NO_HOOKS, ...args], options);
+  return (await run("git", [...NO_HOOKS, ...args], options)).stdout;
 }
 
-/** The entries of a command with `-z`. */
+/** The entries of a command with `-z`, or the lines of another one. */
 export async function gitList(folder: string, args: readonly string[]): Promise<string[]> {
-  return (await git(folder, args)).stdout.split("\0").filter((entry) => entry !== "");
+  const separator = args.includes("-z") ? "\0" : "\n";
+  return (await git(folder, args)).split(separator).filter((entry) => entry !== "");
+}
+
+/** The files below a folder that git tracks, or would track. @param paths git's patterns; none: all files */
+export function sourceFiles(folder: string, ...paths: readonly string[]): Promise<string[]> {
+  const listing = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+  return gitList(folder, [...listing, "--", ...paths]);
 }
 
 /** Each folder that hearsay makes has a `.git`. A user's folder without one needs the variables that name its repository. */

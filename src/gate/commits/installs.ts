@@ -222,9 +222,7 @@ async function textAt(repository: string, commit: string, file: string): Promise
   const reading =
     commit === WORKING_TREE
       ? readFile(join(repository, file), "utf8")
-      : git(repository, ["cat-file", "--filters", `${commit}:${file}`]).then(
-          ({ stdout }) => stdout,
-        );
+      : git(repository, ["cat-file", "--filters", `${commit}:${file}`]);
   return reading.then(
     (text) => text.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n"),
     () => null,

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import { mappingIn } from "../../shared/json.js";
 import { readTextFile } from "../../shared/text/file.js";
-import { gitList } from "./git.js";
+import { sourceFiles } from "./git.js";
 
 export const PACKAGES = "node_modules";
 
@@ -54,8 +54,7 @@ export function dependenciesOf(manifest: Manifest): Texts {
 
 /** The top folder as ".", and each folder below it that has a package.json, the outer ones first. */
 export async function packageFolders(top: string): Promise<string[]> {
-  const listed = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-  const folders = (await gitList(top, [...listed, "--", ":(glob)**/package.json"]))
+  const folders = (await sourceFiles(top, ":(glob)**/package.json"))
     .filter((file) => !file.split("/").includes(PACKAGES))
     .map((file) => posix.dirname(file));
   return [...new Set([".", ...folders.sort()])];

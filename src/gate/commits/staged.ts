@@ -5,7 +5,7 @@
 import { copyFile, mkdtemp, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { git } from "./git.js";
+import { git, gitList } from "./git.js";
 
 /** The user may have set no identity. */
 const IDENTITY = {
@@ -27,7 +27,7 @@ export async function stagedCommit(folder: string): Promise<Staged | null> {
   const index = await indexOfHook(folder);
   if (index === null) return null;
   const ask = async (args: readonly string[], env?: NodeJS.ProcessEnv): Promise<string> =>
-    (await git(folder, args, env)).stdout.trim();
+    (await git(folder, args, env)).trim();
   const scratch = await mkdtemp(join(tmpdir(), "hearsay-index-"));
   try {
     // write-tree also writes to the index, so it gets a copy.
@@ -51,8 +51,8 @@ async function indexOfHook(folder: string): Promise<string | null> {
   const named = process.env["GIT_INDEX_FILE"];
   if (!named) return null;
   try {
-    const { stdout } = await git(folder, ["rev-parse", "--show-toplevel", "--absolute-git-dir"]);
-    const [top = "", own = ""] = stdout.split("\n");
+    const asked = ["rev-parse", "--show-toplevel", "--absolute-git-dir"];
+    const [top = "", own = ""] = await gitList(folder, asked);
     const index = await realpath(resolve(top, named));
     return dirname(index) === (await realpath(own)) ? index : null;
   } catch {

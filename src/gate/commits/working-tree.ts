@@ -36,6 +36,6 @@ export async function copyEdits(repository: string, root: string): Promise<void>
 
 async function copyRepository(from: string, to: string): Promise<void> {
   const head = await git(from, ["rev-parse", "--verify", "HEAD"]).catch(() => null);
-  if (head !== null) await cloneAt(from, to, head.stdout.trim());
+  if (head !== null) await cloneAt(from, to, head.trim());
   await copyEdits(from, to);
 }
