@@ -8,6 +8,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { benchRecordSchema, type BenchRecord } from "../../records/bench/record.js";
 import { fromSamples, type ForeignRun } from "../../records/foreign/record.js";
+import { blocksOfSide } from "../../records/timing/estimate.js";
 import { rowName, type TimingRecord } from "../../records/timing/record.js";
 import { RECORD_SCHEMA } from "../../records/head.js";
 import { mappingIn } from "../../shared/json.js";
@@ -62,12 +63,7 @@ function ofMeasure(path: string, { header, rows }: TimingRecord): StoredTimes {
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)
     .map((row) => {
       const rounds = row.rounds.filter(({ confirms }) => !confirms);
-      const samples = rounds.map(({ quads }) =>
-        median(
-          quads.flatMap(({ order, ns }) => (order === "ABBA" ? [ns[1], ns[2]] : [ns[0], ns[3]])),
-        ),
-      );
-      return fromSamples(rowName(row), samples);
+      return fromSamples(rowName(row), blocksOfSide({ ...row, rounds }, "B").map(median));
     });
   return timesOf(path, "paired measuring", { ...header, benches });
 }

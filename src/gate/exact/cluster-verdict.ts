@@ -4,7 +4,7 @@
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
-import { sum } from "../../shared/statistics/sum.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
 
 /** The values of one seed; null: the event that the measure times did not happen. */
 export type Pair = readonly [base: number | null, head: number | null];
@@ -26,10 +26,7 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
     ofBase + ofHead === 0
       ? null
       : `never reached with ${ofHead} of ${pairs.length} seeds in the head, and ${ofBase} in the base`;
-  const [base, head] = [0, 1].map((side) => sum(whole, (pair) => pair[side]!) / whole.length) as [
-    number,
-    number,
-  ];
+  const [base, head] = [mean(whole, (pair) => pair[0]), mean(whole, (pair) => pair[1])];
   const exact = whole.length === 0 ? null : { base, head };
   const bare = { note, delta: null, ci95: null, rounds: pairs.length };
   const byEvents = stateOfEvents(pairs);

@@ -8,7 +8,7 @@ import { leastSquares } from "../../shared/statistics/regression.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
 import type { Stream } from "./open-loop.js";
 import { plainVerdict } from "../verdicts/verdicts.js";
-import { sum } from "../../shared/statistics/sum.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
 
 interface Metric {
   readonly metric: string;
@@ -59,9 +59,9 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
     ],
     request: ({ calls }) => ({ figure: "usage", calls }),
     values: (replies, { calls }) => {
-      const mean = (of: "cpuNs" | "heapBytes"): number =>
-        sum(replies, ({ usage }) => usage![of]) / replies.length;
-      return [mean("cpuNs") || null, Math.max(mean("heapBytes"), HEAP_SEEN_BYTES / calls)];
+      const of = (name: "cpuNs" | "heapBytes"): number =>
+        mean(replies, ({ usage }) => usage![name]);
+      return [of("cpuNs") || null, Math.max(of("heapBytes"), HEAP_SEEN_BYTES / calls)];
     },
   },
   tails: {

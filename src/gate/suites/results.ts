@@ -1,7 +1,7 @@
 /** Times in the format of tinybench, which vitest prints, stores and compares: milliseconds, and calls in a second. */
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { quantile } from "../../shared/statistics/quantile.js";
-import { sum } from "../../shared/statistics/sum.js";
+import { mean as average } from "../../shared/statistics/sum.js";
 
 /** tinybench's `Statistics`; its documentation explains each field. */
 export interface Statistics {
@@ -62,10 +62,9 @@ export function resultOf(name: string, ms: readonly number[], centre?: number): 
 export function statisticsOf(samples: readonly number[]): Statistics {
   const sorted = samples.toSorted((a, b) => a - b);
   const count = sorted.length;
-  const average = (values: readonly number[]): number => sum(values) / values.length;
   const mean = average(sorted);
   const df = count - 1;
-  const variance = df === 0 ? 0 : (average(sorted.map((each) => (each - mean) ** 2)) * count) / df;
+  const variance = df === 0 ? 0 : (average(sorted, (each) => (each - mean) ** 2) * count) / df;
   const sem = Math.sqrt(variance / count);
   const critical = df === 0 ? 0 : studentTQuantile(0.975, df);
   const at = (probability: number): number => quantile(sorted, probability);
@@ -82,7 +81,7 @@ export function statisticsOf(samples: readonly number[]): Statistics {
     min: sorted[0]!,
     max: sorted.at(-1)!,
     mad: quantile(far, 0.5),
-    aad: average(sorted.map((each) => Math.abs(each - mean))),
+    aad: average(sorted, (each) => Math.abs(each - mean)),
     p50: at(0.5),
     p75: at(0.75),
     p99: at(0.99),

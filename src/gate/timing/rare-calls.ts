@@ -4,6 +4,7 @@
  */
 import type { RareCalls } from "../../records/timing/task-facts.js";
 import { median } from "../../shared/statistics/quantile.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
 
 /** The duration of the search, and its limit when long calls were seen. */
 const FIRST_MS = 300;
@@ -58,7 +59,7 @@ export async function withRareCalls(
   if (gaps.length < 2) {
     return { calls, rare: { everyCalls: null, meanNs, medianNs, isIncluded: false } };
   }
-  const everyCalls = evenGap(gaps, step) ?? gaps.reduce((sum, gap) => sum + gap) / gaps.length;
+  const everyCalls = evenGap(gaps, step) ?? mean(gaps);
   const least = evenGap(gaps, step) === null ? UNEVEN_EVENTS : 1;
   // Each block has many of them already.
   if (everyCalls * UNEVEN_EVENTS <= calls) return { calls };
@@ -74,14 +75,12 @@ export async function withRareCalls(
 function evenGap(gaps: readonly number[], step: number): number | null {
   const middle = median(gaps);
   const near = gaps.filter((gap) => Math.abs(gap - middle) <= Math.max(step, UNEVEN_FROM * middle));
-  return near.length < 0.7 * gaps.length
-    ? null
-    : near.reduce((sum, gap) => sum + gap) / near.length;
+  return near.length < 0.7 * gaps.length ? null : mean(near);
 }
 
 function summarize(ns: readonly number[]) {
   const medianNs = ns.length === 0 ? NaN : median(ns);
-  const total = ns.reduce((sum, value) => sum + value, 0);
+  const total = sum(ns);
   const events: LongCall[] = [];
   const isLong = (at: number): boolean => (ns[at] ?? 0) > LONG_FACTOR * medianNs;
   for (const [at, value] of ns.entries()) {
@@ -89,7 +88,7 @@ function summarize(ns: readonly number[]) {
     if (!isLong(at - 1)) events.push({ at, excess: 0 });
     events.at(-1)!.excess += value - medianNs;
   }
-  const excess = events.reduce((sum, event) => sum + event.excess, 0);
+  const excess = sum(events, (event) => event.excess);
   // Half of the excess is in events of at least this size. Much smaller ones are noise.
   let rest = excess / 2;
   const typical = events

@@ -5,6 +5,7 @@
 import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";
 import { workDelta } from "../../records/timing/work.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
 import { callsOfRow, type SideCalls } from "./block-size.js";
 import { canaries } from "./canaries.js";
 import { isSettled } from "../count/rows.js";
@@ -425,8 +426,7 @@ function roundsOf({ rounds }: TimingRow): number {
 /** true when the change so far is larger than the floor. */
 function seemsChanged({ row }: Work): boolean {
   const { rounds } = ratiosOf(row);
-  const sum = rounds.reduce((total, ratio) => total + ratio, 0);
-  return Math.abs(sum) > rounds.length * row.verdict.floor;
+  return Math.abs(sum(rounds)) > rounds.length * row.verdict.floor;
 }
 
 function rowsOf({ row, figures }: Work): readonly TimingRow[] {
@@ -438,6 +438,5 @@ function rowsOf({ row, figures }: Work): readonly TimingRow[] {
  * is no other round.
  */
 function nextCostMs({ rounds }: TimingRow): number {
-  const costs = rounds.slice(rounds.length > 1 ? 1 : 0).map(({ costMs }) => costMs);
-  return costs.reduce((sum, ms) => sum + ms, 0) / costs.length;
+  return mean(rounds.slice(rounds.length > 1 ? 1 : 0), ({ costMs }) => costMs);
 }

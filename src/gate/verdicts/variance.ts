@@ -5,7 +5,7 @@ import { bcaInterval } from "../../shared/statistics/bootstrap.js";
 import type { SideCalls } from "../timing/block-size.js";
 import { childSeed, uniform } from "../timing/random.js";
 import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
-import { sum } from "../../shared/statistics/sum.js";
+import { mean, sum } from "../../shared/statistics/sum.js";
 
 export interface VarianceSplit {
   /** Part of the variance of a round's median that its quads cause: mean over rounds of 1.57 var / N. */
@@ -24,15 +24,15 @@ const RESAMPLES = 2000;
 /** Computed from the judged rounds, at least two. */
 export function varianceSplit(rounds: readonly MeasuredRound[], calls: SideCalls): VarianceSplit {
   const spreads = rounds.map(({ quads }) => varianceOf(quads.map(quadLogRatio)));
-  const quadsMean = meanOf(rounds.map(({ quads }) => quads.length));
-  const within = meanOf(
+  const quadsMean = mean(rounds, ({ quads }) => quads.length);
+  const within = mean(
     rounds.map(({ quads }, index) => (MEDIAN_COST * spreads[index]!) / quads.length),
   );
   const between = Math.max(0, varianceOf(rounds.map(roundLogRatio)) - within);
   // Kalibera and Jones 2013: compares the time of a round without its quads with the time of one more quad.
-  const quadMs = meanOf(rounds.flatMap(({ quads }) => quads.map((quad) => msOf(quad, calls))));
-  const startMs = meanOf(rounds.map(({ costMs }) => costMs)) - quadMs * quadsMean;
-  const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * meanOf(spreads)) / between));
+  const quadMs = mean(rounds.flatMap(({ quads }) => quads.map((quad) => msOf(quad, calls))));
+  const startMs = mean(rounds, ({ costMs }) => costMs) - quadMs * quadsMean;
+  const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * mean(spreads)) / between));
   const isKnown = between > 0 && Number.isFinite(best);
   const bestQuads = isKnown ? Math.round(Math.min(QUADS.max, Math.max(QUADS.min, best))) : null;
   return { within, between, bestQuads };
@@ -80,12 +80,8 @@ function msOf(quad: Quad, { base, head }: SideCalls): number {
   return (2 * (sideNs(quad, "A") * base + sideNs(quad, "B") * head)) / 1e6;
 }
 
-function meanOf(values: readonly number[]): number {
-  return sum(values) / values.length;
-}
-
 function varianceOf(values: readonly number[]): number {
-  const mean = meanOf(values);
-  const squares = sum(values, (value) => (value - mean) ** 2);
+  const centre = mean(values);
+  const squares = sum(values, (value) => (value - centre) ** 2);
   return values.length < 2 ? 0 : squares / (values.length - 1);
 }

@@ -100,9 +100,8 @@ function instabilityOf(rows: readonly TimingRow[]): Instability | null {
   const moves = canariesOf(rows).flatMap(({ stable, delta }) => (stable ? [] : [Math.abs(delta)]));
   const rounds = rows.flatMap((row) => row.rounds);
   const share = (of: (round: MeasuredRound) => number): number => {
-    const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
-    const lost = rounds.reduce((sum, round) => sum + of(round) * round.costMs, 0);
-    return ms === 0 ? 0 : lost / ms;
+    const ms = sum(rounds, ({ costMs }) => costMs);
+    return ms === 0 ? 0 : sum(rounds, (round) => of(round) * round.costMs) / ms;
   };
   const stolen = share(({ evidence }) => evidence?.steal ?? 0);
   const throttled = share(({ evidence }) => evidence?.throttled ?? 0);
