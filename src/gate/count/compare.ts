@@ -1,5 +1,6 @@
 /** Compares the counts of one row on two sides, function by function. */
 import type { FunctionWork, RowWork } from "../../records/timing/work.js";
+import type { Sides } from "../processes/messages.js";
 import {
   functionKey,
   stepsOf,
@@ -12,11 +13,6 @@ import { changedOutside } from "./outside.js";
 /** A record names this many functions of each kind: with more work, with less, and other edited ones. */
 const FUNCTIONS_MAX = 5;
 const FILES_MAX = 10;
-
-export interface Sides<T> {
-  readonly base: T;
-  readonly head: T;
-}
 
 type Match = Sides<FunctionCount | undefined>;
 

@@ -4,9 +4,9 @@
  */
 import { availableParallelism } from "node:os";
 import { workDelta, type RowWork } from "../../records/timing/work.js";
-import { withPortAdvice } from "../processes/messages.js";
+import { withPortAdvice, type Sides } from "../processes/messages.js";
 import type { Target } from "../timing/row.js";
-import { haveEqualCounts, workOf, type Sides } from "./compare.js";
+import { haveEqualCounts, workOf } from "./compare.js";
 import type { CountRequest, RowCounts } from "./messages.js";
 import { inOneProcess, type Outcome } from "./process.js";
 import { Changes } from "./suspects.js";

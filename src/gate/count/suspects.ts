@@ -5,7 +5,7 @@
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { snapshotOf, type Snapshot } from "../commits/snapshot.js";
-import type { Sides } from "./compare.js";
+import type { Sides } from "../processes/messages.js";
 import { AS_ON_DISK, MODULE, PRESENT } from "./files.js";
 import { SideFolder } from "./folder.js";
 import type { Counts } from "./messages.js";

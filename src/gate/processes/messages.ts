@@ -7,6 +7,9 @@ import type { FigureReply, FigureRequest } from "../figures/figure-messages.js";
 import type { ShownResult } from "../suites/difference.js";
 import type { SurveyReply, SurveyRequest } from "../wasm/messages.js";
 
+/** One value for each side of a comparison. */
+export type Sides<T> = Readonly<Record<"base" | "head", T>>;
+
 export interface VariantSource {
   /** Folder of the built checkout with the bench; null: a canary, which is part of this package. */
   readonly root: string | null;

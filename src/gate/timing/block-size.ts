@@ -3,11 +3,9 @@
  * times differ widely.
  */
 import type { TimingRow } from "../../records/timing/record.js";
+import type { Sides } from "../processes/messages.js";
 
-export interface SideCalls {
-  readonly base: number;
-  readonly head: number;
-}
+export type SideCalls = Sides<number>;
 
 /**
  * If one side is this many times as slow, each side has its own number of calls. Otherwise the slow side would take

@@ -25,6 +25,7 @@ import {
   type VariantSource,
   type Block,
   type Reply,
+  type Sides,
   type WarmUpPlan,
 } from "../processes/messages.js";
 import { overlapsOf } from "./order.js";
@@ -34,10 +35,7 @@ import type { Inspected } from "../suites/timed.js";
 import { mayBecomeClear } from "../verdicts/clear.js";
 import { mean } from "../../shared/statistics/sum.js";
 
-export interface Pair {
-  readonly base: VariantSource;
-  readonly head: VariantSource;
-}
+export type Pair = Sides<VariantSource>;
 
 export interface RoundPlan {
   readonly seed: number;
@@ -95,7 +93,7 @@ export const THIS_MACHINE: Machine = {
 export interface RoundResult {
   readonly status: "measured" | "incorrect" | "dead-code" | "missing-base" | "missing-head";
   readonly note: string | null;
-  readonly digests: { readonly base: string | null; readonly head: string | null };
+  readonly digests: Sides<string | null>;
   readonly size: number;
   readonly blockCalls: number;
   readonly blockCallsHead?: number | undefined;
@@ -107,9 +105,7 @@ export interface RoundResult {
   readonly tasks?: TimingRow["tasks"];
 }
 
-interface Sides {
-  readonly a: Child;
-  readonly b: Child;
+interface Children extends Sides<Child> {
   readonly machine: Machine;
 }
 
@@ -169,8 +165,8 @@ export async function withProcesses<T>(
   let start = machine.now();
   const sides = startBoth(random, machine, nodeFlags);
   const stop = (): void => {
-    sides.a.stop();
-    sides.b.stop();
+    sides.base.stop();
+    sides.head.stop();
   };
   signal?.addEventListener("abort", stop, { once: true });
   try {
@@ -183,18 +179,18 @@ export async function withProcesses<T>(
       },
     });
   } finally {
-    await Promise.all([sides.a.close(), sides.b.close()]);
+    await Promise.all([sides.base.close(), sides.head.close()]);
     signal?.removeEventListener("abort", stop);
   }
 }
 
 async function runRound(
-  sides: Sides,
+  sides: Children,
   pair: Pair,
   plan: RoundPlan & { readonly start: number },
   random: () => number,
 ): Promise<RoundResult> {
-  const { a, b, machine } = sides;
+  const { base: a, head: b, machine } = sides;
   const { start, effort = FULL_EFFORT } = plan;
   const before = machine.readDisturbance();
   const isFirst = plan.calls === null;
@@ -254,11 +250,11 @@ interface Compared extends Pick<RoundResult, "digests" | "size" | "tasks"> {
   readonly calls: number;
 }
 
-async function prepareBoth({ a, b }: Sides, pair: Pair, compares: boolean): Promise<Compared> {
+async function prepareBoth(sides: Children, pair: Pair, compares: boolean): Promise<Compared> {
   // Both answer before an error is thrown, so that both can clean up.
   const replies = await Promise.allSettled([
-    a.ask({ ask: "prepare", source: pair.base, compares }),
-    b.ask({ ask: "prepare", source: pair.head, compares }),
+    sides.base.ask({ ask: "prepare", source: pair.base, compares }),
+    sides.head.ask({ ask: "prepare", source: pair.head, compares }),
   ]);
   const [base, head] = replies.map((reply) => {
     if (reply.status === "fulfilled") return reply.value;
@@ -286,8 +282,8 @@ async function prepareBoth({ a, b }: Sides, pair: Pair, compares: boolean): Prom
     show: async (call) => (await side.ask({ ask: "result", call })).result!,
   });
   const difference = await findDifference(
-    resultsOf(a, isSame ? "the base" : pair.base.variant, base),
-    resultsOf(b, isSame ? "the head" : pair.head.variant, head),
+    resultsOf(sides.base, isSame ? "the base" : pair.base.variant, base),
+    resultsOf(sides.head, isSame ? "the head" : pair.head.variant, head),
   );
   if (difference === null) return { ...found, mismatch: null };
   return { ...unlike("incorrect", difference.note), digests: difference.digests };
@@ -315,12 +311,14 @@ function startBoth(
   random: () => number,
   machine: Machine,
   nodeFlags: VariantSource["nodeFlags"],
-): Sides {
+): Children {
   const baseFirst = random() < 0.5;
   const start = (): Child =>
     machine.start({ padding: Math.floor(random() * PADDING_BYTES), nodeFlags });
   const [first, second] = [start(), start()];
-  return baseFirst ? { a: first, b: second, machine } : { a: second, b: first, machine };
+  return baseFirst
+    ? { base: first, head: second, machine }
+    : { base: second, head: first, machine };
 }
 
 /**
@@ -328,14 +326,14 @@ function startBoth(
  * another.
  */
 async function onBoth<T>(
-  { a, b, machine }: Sides,
-  work: (side: Child) => Promise<T>,
+  { base, head, machine }: Children,
+  work: (child: Child, side: keyof Pair) => Promise<T>,
 ): Promise<[T, T]> {
-  if (machine.cores() > 1) return Promise.all([work(a), work(b)]);
-  return [await work(a), await work(b)];
+  if (machine.cores() > 1) return Promise.all([work(base, "base"), work(head, "head")]);
+  return [await work(base, "base"), await work(head, "head")];
 }
 
-function calibrateBoth(sides: Sides, { length }: Effort): Promise<[Reply, Reply]> {
+function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Reply]> {
   return onBoth(sides, (side) => side.ask({ ask: "calibrate", ...(length && { length }) }));
 }
 
@@ -352,7 +350,7 @@ function chooseCalls([base, head]: readonly [Reply, Reply], isSame: boolean): Si
 }
 
 async function warmBoth(
-  sides: Sides,
+  sides: Children,
   calls: SideCalls,
   probedBlocks: number,
   effort: Effort,
@@ -360,8 +358,8 @@ async function warmBoth(
   const probed = Math.ceil(PROBED_SHARE * probedBlocks);
   const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(WARM_UP_BLOCKS_MIN, probed));
   const least: WarmUpPlan = { msMin: effort.warmUpMs, blocksMin };
-  const [base, head] = await onBoth(sides, (side) =>
-    side.ask({ ask: "warm-up", calls: side === sides.a ? calls.base : calls.head, ...least }),
+  const [base, head] = await onBoth(sides, (child, side) =>
+    child.ask({ ask: "warm-up", calls: calls[side], ...least }),
   );
   return { base: base.warmUp!, head: head.warmUp! };
 }
@@ -377,11 +375,10 @@ export function deadReason({
   return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes hardly longer than an empty one" : null;
 }
 
-function inspectBoth(sides: Sides, { base, head }: SideCalls): Promise<Inspected[]> {
-  return onBoth(sides, (side) => {
-    const calls = side === sides.a ? base : head;
-    return inspectSurely(() => side.ask({ ask: "inspect", calls }) as Promise<Inspected>);
-  });
+function inspectBoth(sides: Children, calls: SideCalls): Promise<Inspected[]> {
+  return onBoth(sides, (child, side) =>
+    inspectSurely(() => child.ask({ ask: "inspect", calls: calls[side] }) as Promise<Inspected>),
+  );
 }
 
 /** When one side does no work, the row is worthless. So the larger of both shares counts. */
@@ -410,7 +407,7 @@ export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<
 
 /** These figures come after the quads, which show how long a call takes. */
 function figuresOf(
-  { a, b }: Sides,
+  { base, head }: Children,
   calls: SideCalls,
   { figures = [] }: RoundPlan,
   quads: readonly Quad[],
@@ -421,14 +418,14 @@ function figuresOf(
   const callNs = median(quads.map(({ ns }) => Math.max(ns[0] + ns[3], ns[1] + ns[2]) / 2));
   return measureFigures(
     figures,
-    { base: ask(a), head: ask(b) },
+    { base: ask(base), head: ask(head) },
     { calls: Math.min(calls.base, calls.head), callNs },
     random,
   );
 }
 
 async function runQuads(
-  sides: Sides,
+  sides: Children,
   calls: SideCalls,
   plan: RoundPlan & { readonly msMax: number; readonly collects: boolean },
   random: () => number,
@@ -447,16 +444,11 @@ async function runQuads(
     const order = random() < 0.5 ? "ABBA" : "BAAB";
     const ns: number[] = [];
     for (const [place, letter] of [...order].entries()) {
-      const side = letter === "A" ? "A" : "B";
+      const side = letter === "A" ? "base" : "head";
       // Garbage is collected before a quad, in both processes, never inside a block.
-      const blockCalls = side === "A" ? calls.base : calls.head;
-      const request = {
-        ask: "block",
-        calls: blockCalls,
-        collects: plan.collects && place < 2,
-      } as const;
-      const { block } = await (side === "A" ? sides.a : sides.b).ask(request);
-      plan.onBlock?.(side, block!);
+      const collects = plan.collects && place < 2;
+      const { block } = await sides[side].ask({ ask: "block", calls: calls[side], collects });
+      plan.onBlock?.(letter as "A" | "B", block!);
       log.push(block!);
       ns.push(block!.ns);
     }

@@ -1,7 +1,7 @@
 /** The rule for rows of usage. Each round votes for more, less or no change, and one answer must get a clear lead. */
 import { USAGE_METRICS, type UsageName } from "../../records/timing/usage.js";
 import { sum } from "../../shared/statistics/sum.js";
-import type { Sides } from "../count/compare.js";
+import type { Sides } from "../processes/messages.js";
 import type { Usage } from "./messages.js";
 
 export type UsageRound = Sides<Usage>;
