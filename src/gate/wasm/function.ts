@@ -16,7 +16,7 @@ import type { SurveyReply, SurveyRequest } from "./messages.js";
 import { measureRatio, measureSizes, pairOfSize, type InputsFile } from "./rows.js";
 import { sampled } from "./sampled.js";
 import { PLAIN_TASK } from "./why/changes.js";
-import { findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
+import { attempt, findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
 
 export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {
   /** true: find the cause of the ratio at the largest size. */
@@ -148,13 +148,9 @@ async function timePlain(
   sizes: readonly number[],
   plan: Plan,
 ): Promise<{ readonly ratio: Ratio | null; readonly notes: readonly string[] }> {
-  try {
-    const pair = pairOfSize(file, sizes.at(-1)!, PLAIN_TASK, "ts");
-    return { ratio: await measureRatio("the plain port", pair, plan), notes: [] };
-  } catch (error) {
-    if (!(error instanceof TrialFailure)) throw error;
-    return { ratio: null, notes: [`the plain port was not timed: ${error.message}`] };
-  }
+  const pair = pairOfSize(file, sizes.at(-1)!, PLAIN_TASK, "ts");
+  const { ratio, failure } = await attempt(() => measureRatio("the plain port", pair, plan));
+  return { ratio, notes: failure === null ? [] : [`the plain port was not timed: ${failure}`] };
 }
 
 async function explain(

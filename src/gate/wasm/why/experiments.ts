@@ -116,7 +116,7 @@ function timed(
 }
 
 /** A variant that fails is a result of the experiment. */
-async function attempt(
+export async function attempt(
   work: () => Promise<Ratio | null>,
 ): Promise<{ readonly ratio: Ratio | null; readonly failure: string | null }> {
   try {
