@@ -1,12 +1,12 @@
 /** `hearsay wasm FOLDER`: compares a user's function in WASM with the same in TypeScript. */
 import { existsSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
+import type { SuiteFile } from "../../gate/suites/file.js";
 import { suiteFiles } from "../../gate/suites/list.js";
 import { isWasmInputs, QUADS } from "../../gate/suites/plan.js";
 import { withPinning } from "../../gate/timing/cores.js";
 import { measureFunction } from "../../gate/wasm/function.js";
 import { inputsOfKernel, KERNEL_CASES } from "../../gate/wasm/messages.js";
-import type { InputsFile } from "../../gate/wasm/rows.js";
 import { wasmRecordSchema } from "../../records/wasm/record.js";
 import { taskWarnings } from "../../report/documents/tasks/warnings.js";
 import { wasmContent } from "../../report/documents/wasm/document.js";
@@ -79,7 +79,7 @@ export async function runFunction(
   return recordResult(record, targets, () => wasmContent([record]), context.stdout);
 }
 
-function findInputs(folder: string): InputsFile {
+function findInputs(folder: string): SuiteFile {
   if (KERNEL_CASES.some(({ id }) => id === folder) && !existsSync(folder)) {
     return { root: packageRoot, suite: inputsOfKernel(folder) };
   }

@@ -5,6 +5,7 @@ import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
 import type { BlockLength } from "../timing/block-size.js";
 import type { FigureReply, FigureRequest } from "../figures/figure-messages.js";
 import type { ShownResult } from "../suites/difference.js";
+import type { Inspected } from "../suites/timed.js";
 import type { SurveyReply, SurveyRequest } from "../wasm/messages.js";
 
 /** One value for each side of a comparison. */
@@ -99,7 +100,7 @@ export interface Block {
   readonly to: string;
 }
 
-export interface Reply {
+export interface Reply extends Partial<Inspected> {
   readonly failure?: string;
   readonly missing?: true;
   readonly listing?: Listing;
@@ -114,10 +115,6 @@ export interface Reply {
   readonly size?: number;
   readonly calls?: number;
   readonly warmUp?: WarmUp;
-  readonly halving?: number;
-  readonly overhead?: number;
-  /** Bytes that one call allocates on the heap. */
-  readonly allocated?: number;
   readonly block?: Block;
   readonly collections?: Collections;
   readonly tiers?: VariantTiers;

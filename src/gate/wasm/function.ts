@@ -10,10 +10,11 @@ import { formatBytes } from "../../shared/units.js";
 import { isPinned } from "../../records/timing/round-evidence.js";
 import { childSeed, shuffled, uniform } from "../timing/random.js";
 import { withProcesses } from "../timing/round.js";
+import type { SuiteFile } from "../suites/file.js";
 import { viteProjectOf } from "../suites/vite/project.js";
 import { untilStopped } from "./child-process.js";
 import type { SurveyReply, SurveyRequest } from "./messages.js";
-import { measureRatio, measureSizes, pairOfSize, type InputsFile } from "./rows.js";
+import { measureRatio, measureSizes, pairOfSize } from "./rows.js";
 import { sampled } from "./sampled.js";
 import { PLAIN_TASK } from "./why/changes.js";
 import { attempt, findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
@@ -40,7 +41,7 @@ type Plan = FunctionPlan & WhyPlan;
 
 /** @throws InputError for a file that cannot be loaded, TrialFailure for a trap or different results */
 export async function measureFunction(
-  file: InputsFile,
+  file: SuiteFile,
   given: FunctionPlan,
 ): Promise<MeasuredFunction> {
   const { parts, rounds, samples, signal, asksWhy } = given;
@@ -126,7 +127,7 @@ function notesOf(crossed: SurveyReply["crossed"]): string[] {
 }
 
 function timeSizes(
-  file: InputsFile,
+  file: SuiteFile,
   { name, sizes }: NonNullable<SurveyReply["declaration"]>,
   crossed: SurveyReply["crossed"],
   plan: Plan,
@@ -144,7 +145,7 @@ function timeSizes(
 
 /** The port only stands beside the function, so its failure is a warning. */
 async function timePlain(
-  file: InputsFile,
+  file: SuiteFile,
   sizes: readonly number[],
   plan: Plan,
 ): Promise<{ readonly ratio: Ratio | null; readonly notes: readonly string[] }> {
@@ -154,7 +155,7 @@ async function timePlain(
 }
 
 async function explain(
-  file: InputsFile,
+  file: SuiteFile,
   sizes: readonly number[],
   crossed: SurveyReply["crossed"],
   plan: Plan,
@@ -165,7 +166,7 @@ async function explain(
 }
 
 async function ask(
-  source: InputsFile,
+  source: SuiteFile,
   of: SurveyRequest["of"],
   { machine }: FunctionPlan,
 ): Promise<SurveyReply> {
@@ -180,7 +181,7 @@ async function ask(
 }
 
 /** @returns the number of inputs with equal results */
-async function compareSize(file: InputsFile, size: number, plan: Plan): Promise<number> {
+async function compareSize(file: SuiteFile, size: number, plan: Plan): Promise<number> {
   plan.onStep(`comparing results at size ${size}`);
   const { seed, machine } = plan;
   const { mismatch, calls } = await withProcesses({ seed, machine }, (both) =>
@@ -193,7 +194,7 @@ async function compareSize(file: InputsFile, size: number, plan: Plan): Promise<
 }
 
 async function measureStarts(
-  file: InputsFile,
+  file: SuiteFile,
   samples: number,
   plan: Plan,
 ): Promise<WasmFunction["starts"]> {

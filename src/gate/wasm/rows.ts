@@ -17,6 +17,7 @@ import {
   type RoundPlan,
 } from "../timing/round.js";
 import { addRound, emptyRow, pairOf } from "../timing/row.js";
+import type { SuiteFile } from "../suites/file.js";
 import { benchId } from "../suites/plan.js";
 import { fitBoundary } from "./boundary-fit.js";
 import { untilStopped } from "./child-process.js";
@@ -46,14 +47,8 @@ export interface RowsPlan {
   onStep(name: string): void;
 }
 
-/** A file of inputs, below a folder. */
-export interface InputsFile {
-  readonly root: string;
-  readonly suite: string;
-}
-
 /** Two tasks of a file of inputs. A ratio above 1 means that the base is faster. */
-export function pairOfSize(file: InputsFile, size: number, base: string, head: string): Pair {
+export function pairOfSize(file: SuiteFile, size: number, base: string, head: string): Pair {
   return pairOf({ ...file, bench: benchId(file.suite, [String(size)]) }, base, head);
 }
 
@@ -111,7 +106,7 @@ export async function measureBoundary(plan: RowsPlan): Promise<Boundary[]> {
 
 /** @returns no boundary when the signal aborted before each size had a round */
 export async function measureSizes(
-  file: InputsFile,
+  file: SuiteFile,
   { id, title }: { readonly id: string; readonly title: string },
   sizes: readonly number[],
   plan: RowsPlan,

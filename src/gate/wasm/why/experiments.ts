@@ -8,9 +8,10 @@ import { TrialFailure } from "../../../shared/errors.js";
 import { inOneProcess } from "../../count/process.js";
 import type { VariantSource } from "../../processes/messages.js";
 import type { VariantProfile } from "../../profile/side.js";
+import type { SuiteFile } from "../../suites/file.js";
 import { WARM_UP_MS_MIN, withProcesses } from "../../timing/round.js";
 import type { SurveyReply } from "../messages.js";
-import { measureRatio, pairOfSize, type InputsFile, type RowsPlan } from "../rows.js";
+import { measureRatio, pairOfSize, type RowsPlan } from "../rows.js";
 import {
   CHANGES,
   exportLines,
@@ -54,7 +55,7 @@ export async function profileTask(
 }
 
 interface Subject {
-  readonly file: InputsFile;
+  readonly file: SuiteFile;
   /** Results are compared at all sizes. The last one is timed. */
   readonly sizes: readonly number[];
   readonly written: Settings;
@@ -66,7 +67,7 @@ interface Subject {
  * @param calling the share of entering the module at the last size, by the clock
  */
 export async function findWhy(
-  file: InputsFile,
+  file: SuiteFile,
   sizes: readonly number[],
   { written, built }: NonNullable<SurveyReply["variants"]>,
   calling: number | undefined,
