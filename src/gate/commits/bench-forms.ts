@@ -3,18 +3,11 @@
  * that is twice as slow. So such a file runs in the head's version on both sides if possible.
  * Otherwise its rows are marked.
  */
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
 import type { RowBench } from "../../records/timing/work.js";
 import { InputError } from "../../shared/errors.js";
+import { isFile } from "../../shared/paths.js";
 import { MODULE } from "../count/files.js";
 import { SideFolder } from "../count/folder.js";
 import { inOneProcess } from "../count/process.js";
@@ -155,8 +148,7 @@ export function changedBenchParts({ base, head }: Target, files: Iterable<string
 }
 
 function bytesOf(root: string, file: string): Buffer | null {
-  const isFile = statSync(join(root, file), { throwIfNoEntry: false })?.isFile() === true;
-  return isFile ? readFileSync(join(root, file)) : null;
+  return isFile(join(root, file)) ? readFileSync(join(root, file)) : null;
 }
 
 async function tryAll<T>(

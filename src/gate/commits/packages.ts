@@ -5,7 +5,7 @@
 import fs, { existsSync, realpathSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isThere } from "../../shared/paths.js";
+import { isFolder, isThere } from "../../shared/paths.js";
 import { below } from "../count/folder.js";
 import {
   dependenciesOf,
@@ -140,8 +140,7 @@ function linkCopies(root: string, folder: string): void {
     const place = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
     if (place === undefined) continue;
     const source = resolve(root, folder, place);
-    const isFolder = fs.statSync(source, { throwIfNoEntry: false })?.isDirectory() === true;
-    if (below(root, source) === null || !isFolder) continue;
+    if (below(root, source) === null || !isFolder(source)) continue;
     for (const holder of new Set([folder, projectOf(root, folder)])) {
       const link = join(root, holder, PACKAGES, name);
       // A parent folder may be a link to files outside the repository, which must not be removed.
