@@ -1,7 +1,7 @@
 /**
  * Records the messages of two sides. A message is passed as bytes, so all data that reaches the other side is counted.
  */
-import { MESSAGE_HEADER_BYTES } from "../merkle/exchange.js";
+import { MESSAGE_HEADER_BYTES, type ExchangeCost } from "../merkle/exchange.js";
 import { MessageReader, type MessageWriter } from "./message.js";
 
 export class Exchange {
@@ -23,16 +23,10 @@ export class Exchange {
   }
 
   /** Adds messages that were counted elsewhere; the last of them came from b. */
-  add({ bytes, messages, roundTrips }: ExchangeCounts): void {
+  add({ bytes, messages, roundTrips }: Omit<ExchangeCost, "hashesCompared">): void {
     this.bytes += bytes;
     this.messages += messages;
     this.roundTrips += roundTrips;
     this.#last = "b";
   }
-}
-
-export interface ExchangeCounts {
-  readonly bytes: number;
-  readonly messages: number;
-  readonly roundTrips: number;
 }

@@ -2,12 +2,21 @@
  * GF(2^bits) over addresses of a workspace, for PinSketch: an element is a u64, a polynomial its coefficients from the
  * lowest. Owns the tables that the kernels of kernels/galois.ts need.
  */
+import { InputError } from "../../shared/errors.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 
 /** minisketch supports 2 .. 64 bits. These are multiples of four, because the tables work on four bits at a time. */
 export const FIELD_BITS = [12, 32, 64] as const;
 export type FieldBits = (typeof FIELD_BITS)[number];
+
+export function checkBits(bits: number): FieldBits {
+  const found = FIELD_BITS.find((each) => each === bits);
+  if (found === undefined) {
+    throw new InputError(`bits must be one of ${FIELD_BITS.join(", ")}, got ${String(bits)}`);
+  }
+  return found;
+}
 
 export const ELEMENT_BYTES = 8;
 const TABLE_BYTES = 256 * ELEMENT_BYTES;

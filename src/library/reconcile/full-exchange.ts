@@ -5,7 +5,7 @@ import {
   DIFFERENT,
   EQUAL,
   isSummaryOf,
-  NO_IDS,
+  NO_DIFFERENCE,
   readSummary,
   writeSummary,
   type Sides,
@@ -28,6 +28,6 @@ export function fullExchange(
   if (!isEqual) answer.varint(b.ids.length).words64(b.ids);
 
   const answered = exchange.send("b", answer);
-  if (answered.byte() === EQUAL) return { missing: NO_IDS, extra: NO_IDS };
+  if (answered.byte() === EQUAL) return NO_DIFFERENCE;
   return differenceOf(a.ids, answered.words64(answered.varint()));
 }

@@ -10,7 +10,7 @@ import {
   DIFFERENT,
   EQUAL,
   isSummaryOf,
-  NO_IDS,
+  NO_DIFFERENCE,
   readSummary,
   writeSummary,
   type Sides,
@@ -31,7 +31,7 @@ export function ibltExchange(sides: Sides, settings: IbltSettings): Difference |
     "b",
     firstAnswer(sides, exchange.send("a", request(sides, settings)), settings),
   );
-  if (answer.byte() === EQUAL) return { missing: NO_IDS, extra: NO_IDS };
+  if (answer.byte() === EQUAL) return NO_DIFFERENCE;
   const { checksum } = readSummary(answer);
   let table = answer;
   for (let attempt = 0; ; attempt++) {

@@ -6,7 +6,7 @@ import type { MerkleFanout } from "../merkle/shape.js";
 import { MerkleTree } from "../merkle/merkle-tree.js";
 import { differenceOf, type Difference, type IdSet } from "./id-set.js";
 import { MessageWriter } from "./message.js";
-import { NO_IDS, type Sides } from "./sides.js";
+import { NO_DIFFERENCE, type Sides } from "./sides.js";
 
 export interface MerkleSettings {
   /** undefined: the power of two that gives a leaf four to eight ids of a. */
@@ -26,7 +26,7 @@ export function merkleExchange(sides: Sides, settings: MerkleSettings): Differen
   const diff = own.diff(theirs, { levelsPerMessage: settings.levelsPerMessage });
   exchange.add({ ...diff, bytes: diff.bytes + FORM_BYTES });
   const differing = new Set(diff.leaves);
-  let found: Difference = { missing: NO_IDS, extra: NO_IDS };
+  let found = NO_DIFFERENCE;
   if (differing.size > 0) {
     const listed = idsIn(theirs, b.ids, differing);
     const heard = exchange.send("b", new MessageWriter().varint(listed.length).words64(listed));

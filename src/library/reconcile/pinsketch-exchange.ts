@@ -8,10 +8,9 @@ import { isProved, wordsOf, type Difference, type IdSet } from "./id-set.js";
 import { MessageWriter } from "./message.js";
 import { CAPACITY_MAX, PinSketch, sketchBytes } from "./pinsketch.js";
 import {
+  agreeAtOnce,
   DIFFERENT,
-  EQUAL,
-  isSummaryOf,
-  NO_IDS,
+  NO_DIFFERENCE,
   readSummary,
   writeSummary,
   type Sides,
@@ -43,15 +42,10 @@ export function pinsketchExchange(
   sides: Sides,
   settings: PinSketchSettings,
 ): Difference | undefined {
-  const { a, b, exchange } = sides;
-  const asked = exchange.send("a", writeSummary(new MessageWriter(), a));
-  if (isSummaryOf(readSummary(asked), b)) {
-    exchange.send("b", new MessageWriter().byte(EQUAL));
-    return { missing: NO_IDS, extra: NO_IDS };
-  }
+  if (agreeAtOnce(sides)) return NO_DIFFERENCE;
   const salts = settings.bits === 64 ? 1 : SALTS;
   for (let salt = 0; salt < salts; salt++) {
-    if (salt > 0) exchange.send("a", new MessageWriter().byte(salt));
+    if (salt > 0) sides.exchange.send("a", new MessageWriter().byte(salt));
     const found = underSalt(sides, settings, (settings.seed + salt) >>> 0);
     if (found !== undefined) return found;
   }

@@ -6,7 +6,7 @@ import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
-import { ELEMENT_BYTES, Field, FIELD_BITS, type FieldBits } from "./field.js";
+import { checkBits, ELEMENT_BYTES, Field, type FieldBits } from "./field.js";
 import { idArray, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
 
@@ -160,12 +160,4 @@ export function sketchBytes(bits: number, capacity: number): number {
 /** Bits that CPISync (Minsky, Trachtenberg, Zippel 2003) needs for the same capacity: (bits + 1) * capacity. */
 export function cpisyncBits(bits: number, capacity: number): number {
   return (bits + 1) * capacity;
-}
-
-function checkBits(bits: number): FieldBits {
-  const found = FIELD_BITS.find((each) => each === bits);
-  if (found === undefined) {
-    throw new InputError(`bits must be one of ${FIELD_BITS.join(", ")}, got ${bits}`);
-  }
-  return found;
 }

@@ -7,10 +7,10 @@ import { isProved, type Difference } from "./id-set.js";
 import { MessageWriter } from "./message.js";
 import { CodedSymbols, RatelessDecoder } from "./rateless.js";
 import {
+  agreeAtOnce,
   DIFFERENT,
   EQUAL,
-  isSummaryOf,
-  NO_IDS,
+  NO_DIFFERENCE,
   readSummary,
   writeSummary,
   type Sides,
@@ -29,19 +29,8 @@ function symbolsMax(ids: number): number {
 
 /** @returns undefined when the symbols give no difference that matches the checksums */
 export function ratelessExchange(sides: Sides, settings: RatelessSettings): Difference | undefined {
-  const { a, b, exchange } = sides;
-  const asked = exchange.send("a", writeSummary(new MessageWriter(), a));
-  if (isSummaryOf(readSummary(asked), b)) {
-    exchange.send("b", new MessageWriter().byte(EQUAL));
-    return { missing: NO_IDS, extra: NO_IDS };
-  }
-  return streamed(sides, settings);
-}
-
-function streamed(
-  { space, a, b, exchange }: Sides,
-  settings: RatelessSettings,
-): Difference | undefined {
+  if (agreeAtOnce(sides)) return NO_DIFFERENCE;
+  const { space, a, b, exchange } = sides;
   const { seed } = settings;
   const theirs = new CodedSymbols(space, { at: b.idsAt, count: b.ids.length }, seed);
   const own = new CodedSymbols(space, { at: a.idsAt, count: a.ids.length }, seed);

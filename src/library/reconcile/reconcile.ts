@@ -3,13 +3,12 @@
  * the messages that this takes. The caller handles the payloads of the ids.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
-import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
 import type { MerkleFanout } from "../merkle/shape.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Exchange } from "./exchange.js";
-import { FIELD_BITS, type FieldBits } from "./field.js";
+import { checkBits, type FieldBits } from "./field.js";
 import { fullExchange } from "./full-exchange.js";
 import { ibltExchange } from "./iblt-exchange.js";
 import { placeIds, sortedIds, type Difference, type Ids } from "./id-set.js";
@@ -144,9 +143,7 @@ function checkedSettings(settings: ReconcileSettings): Checked {
     min: number,
     max: number,
   ): number => checkNumber(name, settings[name] ?? byDefault, { min, max, integer: true });
-  if (!FIELD_BITS.includes(bits)) {
-    throw new InputError(`bits must be one of ${FIELD_BITS.join(", ")}, got ${String(bits)}`);
-  }
+  checkBits(bits);
   const buckets = whole("buckets", 16, 2, 256);
   return {
     checksumFirst,

@@ -1,8 +1,8 @@
 /** The two sides of a reconciliation, and the first part of every method's messages. */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { Exchange } from "./exchange.js";
-import type { IdSet } from "./id-set.js";
-import type { MessageReader, MessageWriter } from "./message.js";
+import type { Difference, IdSet } from "./id-set.js";
+import { MessageWriter, type MessageReader } from "./message.js";
 
 /** `a` asks and learns the difference, `b` answers. A method reads the other side's set in messages only. */
 export interface Sides {
@@ -34,4 +34,13 @@ export function isSummaryOf({ count, checksum }: Summary, set: IdSet): boolean {
   return count === set.ids.length && checksum === set.checksum;
 }
 
-export const NO_IDS = new BigUint64Array(0);
+/** a sends its summary. If b has the same set, it answers EQUAL. Otherwise the caller sends the answer of b. */
+export function agreeAtOnce({ a, b, exchange }: Sides): boolean {
+  const asked = exchange.send("a", writeSummary(new MessageWriter(), a));
+  if (!isSummaryOf(readSummary(asked), b)) return false;
+  exchange.send("b", new MessageWriter().byte(EQUAL));
+  return true;
+}
+
+const NO_IDS = new BigUint64Array(0);
+export const NO_DIFFERENCE: Difference = { missing: NO_IDS, extra: NO_IDS };
