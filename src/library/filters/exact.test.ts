@@ -10,7 +10,7 @@ import { CountingBloomFilter } from "./counting-bloom-filter.js";
 import { CuckooFilter } from "./cuckoo-filter.js";
 import type { Filter } from "./filter.js";
 import { FixedFilter } from "./fixed-filter.js";
-import { xxh64Of } from "./hash-of.js";
+import { xxh64Of } from "../hash-of.js";
 import { KeyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { unpack, type PackedKind } from "./packed.js";
 import { RotatingBloomFilter } from "./rotating-bloom-filter.js";

@@ -4,7 +4,7 @@
  *   0 "HSFT" | 4 format | 5 kind | 6 two bytes of 0 | 8 four numbers, f64 | 40 body | XXH64
  */
 import { InputError } from "../../shared/errors.js";
-import { xxh64Of } from "./hash-of.js";
+import { xxh64Of } from "../hash-of.js";
 
 const MAGIC = 0x54465348; // "HSFT", little-endian
 const FORMAT = 1;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Random, grid, span } from "../../../test/random.js";
 import { guarded, refusals, transcript } from "../../../test/models/transcript.js";
 import { workspace } from "../../shared/kernels/workspace.js";
-import { xxh64Of } from "../filters/hash-of.js";
+import { xxh64Of } from "../hash-of.js";
 import { mergeLeaves } from "./exchange.js";
 import { ItemBuffer } from "./items.js";
 import { MerklePopulation } from "./merkle-population.js";

@@ -6,9 +6,10 @@ import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { xxh64Of } from "../hash-of.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { cellsOf, CELL_BYTES, readCells, writeCells } from "./cells.js";
-import { hashOfBytes, idArray, type Difference, type Ids } from "./id-set.js";
+import { idArray, type Difference, type Ids } from "./id-set.js";
 import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
 
 /** Cells of a partition: their indexes are sampled without bias up to this number. */
@@ -105,7 +106,7 @@ export class Iblt {
     writer.word32(MAGIC).byte(VERSION).byte(this.hashes).varint(this.cells).word32(this.seed);
     this.writeCells(writer);
     const body = writer.finish();
-    return writer.word64(hashOfBytes(this.#space, body)).finish();
+    return writer.word64(xxh64Of(body, this.#space)).finish();
   }
 
   /** A table from its bytes. @throws InputError when they are truncated, altered or not of a table */
@@ -116,8 +117,7 @@ export class Iblt {
       throw new InputError(`bytes must begin with the header of an IBLT of version ${VERSION}`);
     }
     if (
-      new MessageReader(bytes.subarray(body.length)).word64() !==
-      hashOfBytes(workspace(backend), body)
+      new MessageReader(bytes.subarray(body.length)).word64() !== xxh64Of(body, workspace(backend))
     ) {
       throw new InputError("bytes must end with the checksum of the table, got another");
     }

@@ -88,17 +88,6 @@ export function checksumOf({ kernels }: Workspace, ids: BigUint64Array): bigint 
   return bigintOf(low, high);
 }
 
-/** XXH64 of bytes. */
-export function hashOfBytes(space: Workspace, bytes: Uint8Array): bigint {
-  const owner = {};
-  const at = space.allocate(owner, bytes.length);
-  space.u8.set(bytes, at);
-  const low = space.kernels.xxh64(at, bytes.length, 0, 0);
-  const high = space.kernels.xxh64High();
-  space.release(owner);
-  return bigintOf(low, high);
-}
-
 /** Whether `difference` leads from a set with checksum `own` to one with checksum `other`. */
 export function isProved(
   space: Workspace,

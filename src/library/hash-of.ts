@@ -1,9 +1,8 @@
-/** XXH64 of bytes that are outside any workspace: checksums of stored filters. */
-import { workspace } from "../../shared/kernels/workspace.js";
+/** XXH64 of bytes that are outside any workspace: checksums of stored filters and tables. */
+import { workspace } from "../shared/kernels/workspace.js";
 
 /** Seed 0, as one 64-bit number. */
-export function xxh64Of(bytes: Uint8Array): bigint {
-  const space = workspace("wasm");
+export function xxh64Of(bytes: Uint8Array, space = workspace("wasm")): bigint {
   const owner = {};
   const at = space.allocate(owner, bytes.length);
   space.u8.set(bytes, at);
