@@ -12,6 +12,7 @@ import { checkBody, pack, unpack } from "./packed.js";
 import {
   cardinalityOf,
   falsePositiveRate,
+  RATE,
   shapeFor,
   shapeOf,
   type BloomKind,
@@ -36,7 +37,6 @@ export interface BloomFilterOptions {
 
 const KINDS = ["split-block", "blocked", "classic"] as const;
 const ITEMS = { min: 1, max: 2 ** 32, integer: true };
-const RATE = { min: 1e-9, max: 0.5 };
 /** 512 MiB: the classic kind addresses bits by 32-bit words. */
 const BITS = { min: 64, max: 2 ** 32 - 512, integer: true };
 const PROBES = { min: 1, max: 32, integer: true };
@@ -160,14 +160,7 @@ export class BloomFilter extends Filter {
     if (this.shape.kind === "split-block") {
       const blocks = this.shape.bits / 256;
       this.space.kernels.splitAddUnseen(this.#at, blocks, hashesAt, count, resultsAt);
-      return;
-    }
-    // One by one, because a batch may contain the same key twice.
-    for (let i = 0; i < count; i++) {
-      this.queryHashes(hashesAt + 8 * i, 1, resultsAt + i);
-      this.space.u8[resultsAt + i]! ^= 1;
-      this.insertHashes(hashesAt + 8 * i, 1);
-    }
+    } else super.addUnseenHashes(hashesAt, count, resultsAt);
   }
 }
 

@@ -8,7 +8,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
-import { falsePositiveRate, shapeFor } from "./sizing.js";
+import { falsePositiveRate, RATE, shapeFor } from "./sizing.js";
 
 export interface BloomPopulationOptions {
   readonly nodes: number;
@@ -25,7 +25,6 @@ export interface BloomPopulationOptions {
 
 const NODES = { min: 1, max: 2 ** 27, integer: true };
 const ITEMS = { min: 1, max: 2 ** 20, integer: true };
-const RATE = { min: 1e-9, max: 0.5 };
 const BITS = { min: 256, max: 2 ** 24, integer: true };
 /** Pairs handled per kernel call. */
 const CHUNK = 8192;

@@ -5,7 +5,7 @@ import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { keyBuffer, type FilterKey, type FilterKeys } from "./keys.js";
 import { checkBody, pack, unpack } from "./packed.js";
-import { falsePositiveRate, shapeFor, type BloomShape } from "./sizing.js";
+import { falsePositiveRate, RATE, shapeFor, type BloomShape } from "./sizing.js";
 
 export interface CountingBloomFilterOptions {
   readonly items: number;
@@ -15,7 +15,6 @@ export interface CountingBloomFilterOptions {
 }
 
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
-const RATE = { min: 1e-9, max: 0.5 };
 
 export class CountingBloomFilter extends Filter {
   readonly items: number;
@@ -91,14 +90,5 @@ export class CountingBloomFilter extends Filter {
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { bits, probes } = this.shape;
     this.space.kernels.countingQuery(this.#at, bits, probes, hashesAt, count, resultsAt);
-  }
-
-  protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
-    // One by one, because a batch may contain the same key twice.
-    for (let i = 0; i < count; i++) {
-      this.queryHashes(hashesAt + 8 * i, 1, resultsAt + i);
-      this.space.u8[resultsAt + i]! ^= 1;
-      this.insertHashes(hashesAt + 8 * i, 1);
-    }
   }
 }

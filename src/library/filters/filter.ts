@@ -34,8 +34,16 @@ export abstract class Filter {
   protected abstract insertHashes(hashesAt: number, count: number): void;
   /** Writes 1 at resultsAt + i where hash i may be in the filter, else 0. */
   protected abstract queryHashes(hashesAt: number, count: number, resultsAt: number): void;
+
   /** Inserts; writes 1 at resultsAt + i where hash i was not in the filter, else 0. */
-  protected abstract addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void;
+  protected addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
+    // One by one, because a batch may contain the same key twice.
+    for (let i = 0; i < count; i++) {
+      this.queryHashes(hashesAt + 8 * i, 1, resultsAt + i);
+      this.space.u8[resultsAt + i]! ^= 1;
+      this.insertHashes(hashesAt + 8 * i, 1);
+    }
+  }
 
   /** @throws InputError for a key of another type or range */
   add(key: FilterKey): void {

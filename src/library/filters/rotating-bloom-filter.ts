@@ -8,7 +8,7 @@ import type { BackendName } from "../../shared/kernels/backend.js";
 import { warnOfUnknown } from "../misuse.js";
 import { Filter } from "./filter.js";
 import { checkBody, pack, unpack } from "./packed.js";
-import { falsePositiveRate, shapeFor } from "./sizing.js";
+import { falsePositiveRate, RATE, shapeFor } from "./sizing.js";
 
 export interface RotatingBloomFilterOptions {
   /** Keys per generation. */
@@ -19,7 +19,6 @@ export interface RotatingBloomFilterOptions {
 }
 
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
-const RATE = { min: 1e-9, max: 0.5 };
 
 export class RotatingBloomFilter extends Filter {
   readonly items: number;

@@ -17,6 +17,9 @@ export interface BloomShape {
   readonly blockBits: number;
 }
 
+/** The rates of false positives for which a filter can be sized. */
+export const RATE = { min: 1e-9, max: 0.5 };
+
 /** The rate of one split block with 0, 1, … keys. With more keys it rounds to 1. */
 const SPLIT_RATES = Float64Array.from({ length: 1280 }, (_, keys) => (1 - (31 / 32) ** keys) ** 8);
 
