@@ -6,6 +6,7 @@ import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { UPDATE_BLOCK } from "../../shared/kernels/merkle.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
+import { GrowingBuffer } from "../growing-buffer.js";
 import { UTF8_BYTES_MAX, writeUtf8 } from "../utf8.js";
 import type { KeyPlacement } from "./shape.js";
 
@@ -34,10 +35,11 @@ export class ItemBuffer {
   /** u32[2 * UPDATE_BLOCK]. */
   readonly scratchAt: number;
   readonly #pieceAt: number;
-  #list: { readonly owner: object; readonly at: number; readonly words: number } | undefined;
+  readonly #list: GrowingBuffer;
 
   constructor(space: Workspace) {
     this.#space = space;
+    this.#list = new GrowingBuffer(space);
     const at = space.allocate(this, ITEMS_MAX * 32 + UPDATE_BLOCK * 8 + PIECE_BYTES);
     this.keysAt = at;
     this.oldAt = at + ITEMS_MAX * 8;
@@ -50,13 +52,7 @@ export class ItemBuffer {
 
   /** Address of u32[words] for the result of a comparison, kept for the next one. */
   list(words: number): number {
-    if (this.#list === undefined || this.#list.words < words) {
-      if (this.#list !== undefined) this.#space.release(this.#list.owner);
-      this.#list = undefined;
-      const owner = {};
-      this.#list = { owner, at: this.#space.allocate(owner, words * 4), words };
-    }
-    return this.#list.at;
+    return this.#list.reserve(words * 4);
   }
 
   /** Writes `count` keys, starting at `keys[from]`, to `keysAt`. */

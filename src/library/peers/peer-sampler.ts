@@ -8,6 +8,7 @@ import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { NO_PEER, SLOTS_MAX, STRIP_NODES } from "../../shared/kernels/peer-sampling.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
+import { GrowingBuffer } from "../growing-buffer.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 import { MEMORY_LIMIT_BYTES } from "../../shared/memory/layout.js";
 import { formatBytes } from "../../shared/units.js";
@@ -56,35 +57,9 @@ const SLOTS = { min: 1, max: SLOTS_MAX, integer: true };
 /** A round is computed in pieces of about this many peers, which are still in the L1 cache when they are copied out. */
 const PIECE_PEERS = 4096;
 
-/** A buffer that grows as needed. It loses its content when it grows. */
-class Buffer {
-  readonly #space: Workspace;
-  #bytes = 0;
-  #at = 0;
-
-  constructor(space: Workspace) {
-    this.#space = space;
-  }
-
-  /** Address of at least `bytes` bytes. */
-  reserve(bytes: number): number {
-    if (bytes > this.#bytes) {
-      this.release();
-      this.#at = this.#space.allocate(this, bytes);
-      this.#bytes = bytes;
-    }
-    return this.#at;
-  }
-
-  release(): void {
-    this.#space.release(this);
-    this.#bytes = 0;
-  }
-}
-
 /** The peers of one node, or of a strip of nodes for calls that ask node after node. */
 interface Strip {
-  readonly buffer: Buffer;
+  readonly buffer: GrowingBuffer;
   /** Its peers are u32[(end - first) * k] from this word of the workspace. */
   cell: number;
   first: number;
@@ -105,9 +80,9 @@ export class PeerSampler {
   #open: Workspace | undefined;
   readonly #distribution: Distribution;
   readonly #graph: GraphAddresses | undefined;
-  readonly #scratch: Buffer;
-  readonly #piece: Buffer;
-  readonly #excluded: Buffer;
+  readonly #scratch: GrowingBuffer;
+  readonly #piece: GrowingBuffer;
+  readonly #excluded: GrowingBuffer;
   readonly #one: Strip;
   readonly #several: Strip;
   /** The last result for many nodes. It lies outside the workspace, where other objects would reuse its memory. */
@@ -134,9 +109,9 @@ export class PeerSampler {
           ? uniformDistribution(place, nodes)
           : weightedDistribution(place, nodes, weights);
     }
-    this.#scratch = new Buffer(this.#space);
-    this.#piece = new Buffer(this.#space);
-    this.#excluded = new Buffer(this.#space);
+    this.#scratch = new GrowingBuffer(this.#space);
+    this.#piece = new GrowingBuffer(this.#space);
+    this.#excluded = new GrowingBuffer(this.#space);
     this.#one = emptyStrip(this.#space);
     this.#several = emptyStrip(this.#space);
   }
@@ -393,6 +368,6 @@ export class PeerSampler {
 const isWord = (value: unknown): boolean => typeof value === "number" && value >>> 0 === value;
 
 function emptyStrip(space: Workspace): Strip {
-  const buffer = new Buffer(space);
+  const buffer = new GrowingBuffer(space);
   return { buffer, cell: 0, first: 0, end: 0, tick: -1, k: 0, distinct: 1 };
 }
