@@ -52,6 +52,20 @@ export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayo
   return { rowBytes: 4 * slots + 2 * roundUp(view, 8), slots, agesOffset: 4 * slots };
 }
 
+export type ContextWords = readonly (readonly [word: number, value: number])[];
+
+/** The words of the context that describe the rows, and the parameters of the protocol. */
+export function rowWords(settings: ViewSettings): ContextWords {
+  const { rowBytes, slots, agesOffset } = rowLayout(settings);
+  return [
+    [ROW_BYTES, rowBytes],
+    [AGES_OFFSET, agesOffset],
+    [VIEW, settings.view],
+    [SLOTS, slots],
+    ...settings.parameters.map((value, index) => [P0 + index, value] as const),
+  ];
+}
+
 export class ViewMemory {
   readonly space: Workspace;
   readonly context: number;
@@ -62,29 +76,24 @@ export class ViewMemory {
   readonly #chunks: Region[] = [];
 
   constructor(space: Workspace, owner: object, settings: ViewSettings) {
-    const { nodesMax, seed, view, parameters } = settings;
+    const { nodesMax, seed } = settings;
     this.space = space;
     this.#owner = owner;
     this.layout = rowLayout(settings);
-    const { rowBytes, slots, agesOffset } = this.layout;
     const aliveBytes = roundUp(nodesMax / 8, 128);
     const contextBytes = 4 * CONTEXT_WORDS;
-    const rowsBytes = nodesMax * rowBytes;
+    const rowsBytes = nodesMax * this.layout.rowBytes;
     this.context = space.allocate(owner, contextBytes + SCRATCH_BYTES + aliveBytes + rowsBytes);
     const scratch = this.context + contextBytes;
     this.#alive = scratch + SCRATCH_BYTES;
     this.rows = { at: this.#alive + aliveBytes, bytes: rowsBytes };
-    const words: readonly (readonly [number, number])[] = [
+    const words: ContextWords = [
       [NODES, nodesMax],
       [SEED, seed],
       [ALIVE_AT, this.#alive],
       [SCRATCH_AT, scratch],
       [ROWS_AT, this.rows.at],
-      [ROW_BYTES, rowBytes],
-      [AGES_OFFSET, agesOffset],
-      [VIEW, view],
-      [SLOTS, slots],
-      ...parameters.map((value, index) => [P0 + index, value] as const),
+      ...rowWords(settings),
     ];
     for (const [word, value] of words) this.setWord(word, value);
   }

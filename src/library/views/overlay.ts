@@ -2,8 +2,7 @@
  * An overlay as the network of a run: the views after its protocol has run for some rounds, and the state that a trial
  * needs to continue from there.
  */
-import { AGES_OFFSET, P0, ROW_BYTES, SLOTS, VIEW } from "../../../assembly/views/context.js";
-import { rowLayout } from "./memory.js";
+import { rowLayout, rowWords, type ContextWords } from "./memory.js";
 import { checkOptions, type PeerSamplingOptions, type ViewProtocol } from "./options.js";
 import { OVERLAYS, type OverlayName } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
@@ -12,7 +11,7 @@ import { PeerSamplingService } from "./service.js";
 export interface LiveViews {
   readonly protocol: Exclude<ViewProtocol, "scamp">;
   /** Words of the context that describe the rows; see assembly/views/context.ts. */
-  readonly words: readonly (readonly [word: number, value: number])[];
+  readonly words: ContextWords;
   readonly rowBytes: number;
   /** The most peers that a node can have. */
   readonly view: number;
@@ -61,18 +60,10 @@ export function buildOverlay(
     const settings = checkOptions(options);
     const { protocol } = settings;
     if (protocol === "scamp") return { offsets, targets, live: undefined };
-    const { rowBytes, slots, agesOffset } = rowLayout(settings);
-    const words: LiveViews["words"] = [
-      [ROW_BYTES, rowBytes],
-      [AGES_OFFSET, agesOffset],
-      [VIEW, settings.view],
-      [SLOTS, slots],
-      ...settings.parameters.map((value, index) => [P0 + index, value] as const),
-    ];
     const live = {
       protocol,
-      words,
-      rowBytes,
+      words: rowWords(settings),
+      rowBytes: rowLayout(settings).rowBytes,
       view: settings.view,
       rounds: ROUNDS,
       wire: protocol === "hyparview" ? CONNECTION : DATAGRAM,
