@@ -5,7 +5,7 @@ import type { Model } from "../model.js";
 import type { Parameters, ParameterSpec, Protocol, ProtocolSettings } from "../protocol.js";
 import { fanout } from "../shared/rumor.js";
 import { measures, tallies } from "./measures.js";
-import { choice, real, whole } from "../shared/parameters.js";
+import { choice, onOff, real, share, whole } from "../shared/parameters.js";
 import { modelField } from "../shared/fields.js";
 import { allAgreeOn } from "../shared/laws.js";
 
@@ -53,19 +53,16 @@ const parameters = {
     "nodes with an initial update: one node, a random share of the nodes, or one of two sides",
     ["node", "share", "sides"],
   ),
-  initialShare: real(
+  initialShare: share(
     "share of the nodes that have an initial update, or that are on the first side",
-    [0.5, 0, 1],
+    0.5,
   ),
   k: whole(
     "a node spreads a new update as a rumor until so many copies were not needed; 0 = no rumors",
     [0, 0, 255],
     "copies",
   ),
-  redistribute: choice("whether a node spreads an update from an exchange as a rumor too", [
-    "off",
-    "on",
-  ]),
+  redistribute: onOff("whether a node spreads an update from an exchange as a rumor too", 0),
   recentRounds: whole(
     "checksum: a node first lists the updates up to this age, and only then all keys",
     [20, 1, 65_535],

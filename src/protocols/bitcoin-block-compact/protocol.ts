@@ -4,7 +4,7 @@ import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
 import { deliveryTimes, itemCells, itemMeasures, lastValues } from "../shared/items.js";
-import { onOff, real, whole } from "../shared/parameters.js";
+import { onOff, share, whole } from "../shared/parameters.js";
 import { modelField } from "../shared/fields.js";
 import { evenWork } from "../shared/work.js";
 
@@ -21,7 +21,7 @@ const parameters = {
   transactions: whole("transactions in a block", [2500, 1, 20_000], ""),
   txBytes: whole("size of a transaction", [600, 60, 400_000], "bytes"),
   coinbaseBytes: whole("size of the miner's own transaction", [250, 60, 100_000], "bytes"),
-  missShare: real("share of compact blocks whose receiver lacks some transactions", [0.1, 0, 1]),
+  missShare: share("share of compact blocks whose receiver lacks some transactions", 0.1),
   missing: whole("transactions that such a receiver lacks", [10, 1, 20_000], ""),
   validationMs: whole("time to check a block", [200, 0, 60_000], "ms"),
 };

@@ -12,7 +12,7 @@ import {
   windowSize,
 } from "../shared/arrivals.js";
 import { believerField, CALM_NODE_ROUNDS, detectorLength, subjects } from "../shared/detector.js";
-import { whole } from "../shared/parameters.js";
+import { choice, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { agreement, AGREEMENT } from "../shared/agreement.js";
@@ -131,10 +131,7 @@ export default defineProtocol({
       distinctPeers: true,
     },
     threshold: { ...threshold, tunable: [5, 6, 8, 10, 12, 16] },
-    start: {
-      ...whole("nodes known at the start: all nodes, or only the seeds", [0, 0, 1], ""),
-      choices: ["joined", "cold"],
-    },
+    start: choice("nodes known at the start: all nodes, or only the seeds", ["joined", "cold"]),
     clientTimeout: whole(
       "silence after which a gossip-only member (a fat client) is removed; 0 = members of the ring, which stay",
       [0, 0, 3600],

@@ -5,7 +5,7 @@ import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { histogramOf } from "../shared/histograms.js";
-import { choice, whole } from "../shared/parameters.js";
+import { onOff, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { systems } from "./systems.js";
 import { decisionsArrive, RECOVERY_MS, underAThird } from "../shared/laws.js";
@@ -25,7 +25,7 @@ const parameters = {
   ),
   heights: whole("blocks in a trial", [20, 1, 10_000], "blocks"),
   blockBytes: whole("size of a block; parts of 64 KiB", [20_000, 0, 2_000_000], "bytes"),
-  partNotices: choice("whether nodes announce their parts, as branch v1.x does", ["off", "on"], 0),
+  partNotices: onOff("whether nodes announce their parts, as branch v1.x does", 0),
   gossipSleep: whole("how long an idle loop of a link sleeps", [100, 1, 60_000], "ms"),
   flushWait: whole(
     "how long a connection buffers messages before it sends them",

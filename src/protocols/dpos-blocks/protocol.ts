@@ -5,7 +5,7 @@ import { defineProtocol } from "../define.js";
 import type { Model, SizeSettings } from "../model.js";
 import type { Measures, Parameters } from "../protocol.js";
 import { lastValues } from "../shared/items.js";
-import { choice, whole } from "../shared/parameters.js";
+import { choice, onOff, whole } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
@@ -24,9 +24,8 @@ const parameters = {
   ),
   blockBytes: whole("size of a block", [50_000, 0, 16_777_216], "bytes"),
   validation: whole("time to check a block before it is passed on", [5, 0, 60_000], "ms"),
-  nacks: choice(
+  nacks: onOff(
     "whether a node reports duplicate blocks, and then gets notices instead of blocks",
-    ["off", "on"],
     1,
   ),
   finality: choice(
@@ -38,9 +37,8 @@ const parameters = {
   electionTime: whole("when the first vote is cast", [30_000, 0, 86_400_000], "ms"),
   electionBlocks: whole("blocks between two counts of the votes", [120, 1, 100_000], "blocks"),
   slots: whole("length of a trial", [1000, 1, 100_000], "slots"),
-  producerLinks: choice(
+  producerLinks: onOff(
     "whether a producer also sends its blocks and votes straight to the other producers, as with p2p-auto-bp-peer",
-    ["off", "on"],
     1,
   ),
   voteRelay: choice(
@@ -48,14 +46,12 @@ const parameters = {
     ["producers", "all"],
     0,
   ),
-  staleProduction: choice(
+  staleProduction: onOff(
     "whether a producer that restarts makes blocks before it has seen a current one, as with enable-stale-production",
-    ["off", "on"],
     0,
   ),
-  spread: choice(
+  spread: onOff(
     "on: producers are spread evenly over the first 1024 ids, and so over the map; off: they are the first nodes",
-    ["off", "on"],
     0,
   ),
 };

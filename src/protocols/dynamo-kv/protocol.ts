@@ -2,7 +2,7 @@
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { fanout } from "../shared/rumor.js";
-import { choice, onOff, real, whole } from "../shared/parameters.js";
+import { choice, onOff, share, whole } from "../shared/parameters.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { TALLIES, model } from "./state.js";
 
@@ -28,7 +28,7 @@ const parameters = {
     [1000, 10, 3_600_000],
     "ms",
   ),
-  writeShare: real("share of the operations that write a new value after the read", [0.5, 0, 1]),
+  writeShare: share("share of the operations that write a new value after the read", 0.5),
   valueBytes: whole("size of a value on the wire", [1000, 0, 16_777_216], "bytes"),
   requestTimeout: whole("silence after which a home is suspected", [100, 1, 3_600_000], "ms"),
   retryInterval: whole("time until suspects are tried again", [10_000, 10, 86_400_000], "ms"),

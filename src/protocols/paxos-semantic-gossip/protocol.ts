@@ -11,7 +11,7 @@ import {
   decisionShared,
   decisionTiming,
 } from "../shared/decisions.js";
-import { choice, whole } from "../shared/parameters.js";
+import { onOff, whole } from "../shared/parameters.js";
 import { measure } from "../shared/measure.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";
 import { decisionsArrive, minority } from "../shared/laws.js";
@@ -27,7 +27,7 @@ const parameters = {
     "nodes",
   ),
   window: whole("most undecided entries at one time", [16, 1, 64], "entries"),
-  filter: choice("whether nodes leave out votes that can change nothing", ["off", "on"], 1),
+  filter: onOff("whether nodes leave out votes that can change nothing", 1),
   mergeWait: whole(
     "how long a node collects equal votes for one message; 0 = one message for each vote",
     [0, 0, 60_000],

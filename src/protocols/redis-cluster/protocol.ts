@@ -238,18 +238,12 @@ const redisCluster = defineProtocol({
       [10, 1, 1000],
       "",
     ),
-    trustPongs: {
-      ...whole(
-        "whether a pong that another node reports counts like a received pong",
-        [1, 0, 1],
-        "",
-      ),
-      choices: ["off", "on"],
-    },
-    reportValidity: {
-      ...whole("node timeouts for which a failure report counts", [2, 1, 100], "timeouts"),
-      integer: false,
-    },
+    trustPongs: onOff("whether a pong that another node reports counts like a received pong", 1),
+    reportValidity: real(
+      "node timeouts for which a failure report counts",
+      [2, 1, 100],
+      "timeouts",
+    ),
     reportMegabytes: real(
       "memory for failure reports; a cluster that needs more gets fewer columns, or only counts of reports",
       [256, 0, 2048],

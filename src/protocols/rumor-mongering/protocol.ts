@@ -3,7 +3,7 @@ import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Protocol, ProtocolSettings } from "../protocol.js";
 import { activeRounds, payloadBytes, rumorFields } from "../shared/rumor.js";
-import { choice, whole } from "../shared/parameters.js";
+import { choice, onOff, whole } from "../shared/parameters.js";
 import { modelField } from "../shared/fields.js";
 import { RUMOR_ANSWERS } from "../shared/answers.js";
 
@@ -97,7 +97,7 @@ export default defineProtocol({
       [2, 1, K_MAX],
       "contacts",
     ),
-    counterReset: choice("whether a useful contact sets the counter to 0", ["off", "on"], 1),
+    counterReset: onOff("whether a useful contact sets the counter to 0", 1),
     judgement: choice(
       "a copy is useful if the receiver lacked the rumor at the start of the round, or at its arrival (always so on an event clock)",
       ["snapshot", "sequential"],

@@ -7,18 +7,18 @@ import { sum } from "../../shared/statistics/sum.js";
 import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import type { MeasureText } from "../measure-text.js";
 import { lastOf, measure, numbered, sums } from "./measure.js";
+import { whole } from "./parameters.js";
 
 const TRACKED_MAX = 64;
 /** False alarms, those of slow nodes, retractions. */
 const TALLIES = 3;
 
 export const subjects: ParameterSpec = {
-  description: "nodes whose state every node tracks; they represent all nodes",
-  default: 32,
-  min: 1,
-  max: TRACKED_MAX,
-  integer: true,
-  unit: "nodes",
+  ...whole(
+    "nodes whose state every node tracks; they represent all nodes",
+    [32, 1, TRACKED_MAX],
+    "nodes",
+  ),
   distinctPeers: true,
   countsSelf: true,
 };
