@@ -9,6 +9,7 @@ import { bitNumbers } from "../shared/knows.js";
 import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { retransmitLimit } from "../shared/swim-model.js";
+import { evenWork } from "../shared/work.js";
 import { systems } from "./systems.js";
 
 /** Each alert is one bit of a word. */
@@ -181,11 +182,7 @@ export default defineProtocol({
       const turnsMs = Math.min(nodes - 1, TURNS_MAX) * given.peerTimeout + given.receiverDelay;
       return (given.alertInterval + given.groupWait + turnsMs) / periodMs + given.settle;
     },
-    work: {
-      count: "alerts",
-      lasts: ({ parameters: given, periodMs }) =>
-        ((given.alerts - 1) * given.alertInterval) / periodMs,
-    },
+    ...evenWork("alerts", "alertInterval"),
   },
   systems,
   outsideDomain: ({ nodes, parameters: given, pauseMs = 0, cutMs = 0, nodesHit = 0, hasChurn }) => {

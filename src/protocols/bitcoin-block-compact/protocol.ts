@@ -3,7 +3,7 @@ import { measure, sums } from "../shared/measure.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
-import { deliveryTimes, itemCells, itemMeasures, lastValues } from "../shared/items.js";
+import { deliveryTimes, itemCells, itemMeasures, itemRelay, lastValues } from "../shared/items.js";
 import { onOff, share, whole } from "../shared/parameters.js";
 import { modelField } from "../shared/fields.js";
 import { evenWork } from "../shared/work.js";
@@ -117,16 +117,10 @@ export default defineProtocol({
   source: "BIP 152; Bitcoin Core: net_processing.cpp",
   follows: "BIP 152 version 2 and Bitcoin Core, August 2026",
   parameters,
-  clocks: ["event"],
-  dies: true,
+  ...itemRelay,
   timing: evenWork("blocks", "interval"),
-  choosesPeers: false,
-  needsLinks: true,
-  redials: true,
-  overTcp: true,
   // Nothing in the model is periodic. This period makes the usual limit of 1000 periods hold ten blocks or more.
   periodMs: ({ interval }) => 1000 * Math.max(1, Math.round(interval / 60_000)),
-  timesInMs: true,
   model,
   kinds: {
     cmpctblock: "compact blocks",

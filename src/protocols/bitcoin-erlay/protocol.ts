@@ -4,7 +4,6 @@ import type { Model } from "../model.js";
 import type { ParameterSpec } from "../protocol.js";
 import { withItems } from "../shared/items.js";
 import {
-  transactionFields,
   transactionKinds,
   transactionMeasures,
   transactionParameters,
@@ -70,6 +69,5 @@ export default defineProtocol({
     reqsketchext: "requests for a longer sketch",
     reconcildiff: "ids that a set lacks",
   },
-  fields: transactionFields,
   measures: transactionMeasures,
 });

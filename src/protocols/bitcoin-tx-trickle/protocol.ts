@@ -4,7 +4,6 @@ import type { Model } from "../model.js";
 import type { Parameters } from "../protocol.js";
 import { whole } from "../shared/parameters.js";
 import {
-  transactionFields,
   transactionKinds,
   transactionMeasures,
   transactionParameters,
@@ -57,6 +56,5 @@ export default defineProtocol({
   parameters,
   model,
   kinds: transactionKinds,
-  fields: transactionFields,
   measures: transactionMeasures,
 });

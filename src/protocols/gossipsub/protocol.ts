@@ -8,17 +8,16 @@ import {
   itemFields,
   itemMeasures,
   itemParameters,
+  itemRelay,
   lastValues,
   itemModel,
   setWords,
   withItems,
   withSource,
 } from "../shared/items.js";
-import { hasItems } from "../shared/knows.js";
 import { choice, onOff, whole, share } from "../shared/parameters.js";
 import { measure, sums } from "../shared/measure.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
-import { evenWork } from "../shared/work.js";
 import { isScored, scoreCaution, scoreParameters } from "./scores.js";
 
 const parameters = {
@@ -292,15 +291,8 @@ export default defineProtocol({
   source: "libp2p/specs: pubsub/gossipsub; libp2p/go-libp2p-pubsub",
   follows: "gossipsub v1.0 to v1.2, go-libp2p-pubsub of mid-2026",
   parameters,
-  clocks: ["event"],
-  dies: true,
-  timing: evenWork("items", "interval"),
-  choosesPeers: false,
-  needsLinks: true,
-  redials: true,
-  overTcp: true,
+  ...itemRelay,
   periodMs: ({ heartbeat }) => heartbeat,
-  timesInMs: true,
   leadMs: ({ settle }, periodMs) => settle * periodMs,
   model,
   kinds: {
@@ -325,7 +317,6 @@ export default defineProtocol({
   // The overhead of an RPC: lengths, topic and signature for a message, and lengths for a control message. Neither
   // includes TCP or Noise.
   wireBytes: () => ({ rumor: 150, control: 30 }),
-  knows: hasItems,
   outsideDomain: ({ parameters: given }) =>
     given.messageBytes > GO_BYTES_MAX
       ? "go-libp2p-pubsub refuses messages above 1 MiB unless WithMaxMessageSize is set, as Ethereum's clients do; the model passes them on"

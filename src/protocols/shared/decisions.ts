@@ -9,6 +9,7 @@ import { histogramOf } from "./histograms.js";
 import { fanout } from "./rumor.js";
 import { real, whole } from "./parameters.js";
 import { measure, sums } from "./measure.js";
+import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */
 export const decisionParameters = {
@@ -31,11 +32,7 @@ const ATTEMPTS = 4;
 export function decisionTiming(timeout: string): Timing<Name> {
   return {
     settles: ({ parameters, periodMs }) => (ATTEMPTS * parameters[timeout]!) / periodMs,
-    work: {
-      count: "entries",
-      lasts: ({ parameters, periodMs }) =>
-        ((parameters.entries - 1) * parameters.entryInterval) / periodMs,
-    },
+    ...evenWork("entries", "entryInterval"),
   };
 }
 

@@ -150,6 +150,7 @@ export const transactionRelay = {
   ...itemRelay,
   // GETDATA_TX_INTERVAL of node/txdownloadman.h.
   returns: { kind: "getdata", ms: 60_000 },
+  fields: transactionFields,
   timerTicks: ({ ticksPerMs }) => 60_000 * ticksPerMs,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
 } satisfies Partial<Protocol<Name>>;
