@@ -8,7 +8,7 @@ import type { ParameterSpec, Parameters, Protocol } from "./protocol.js";
 import { tolerance } from "./shared/aggregation.js";
 import { DETECTOR_ANSWERS, ESTIMATE_ANSWERS, RUMOR_ANSWERS } from "./shared/answers.js";
 import { conditionAnswers, withConditions, type Conditions } from "./shared/conditions.js";
-import { believerField, detectorLength, detectorMeasures, subjects } from "./shared/detector.js";
+import { detectorFields, detectorLength, detectorMeasures, subjects } from "./shared/detector.js";
 import { GATHERED, gathered, isGathered, sampleName } from "./shared/gathered.js";
 import { lastOf, sums } from "./shared/measure.js";
 import { COVERAGE_MEASURES, ELECTION_ANSWERS } from "./shared/offered.js";
@@ -58,7 +58,7 @@ function offered(sort: NonNullable<Model["measuredAs"]>, declared: Declared): Pa
     detector: {
       ...watching(declared),
       parameters: { subjects },
-      fields: (settings) => [believerField(settings)],
+      fields: detectorFields,
       measures: detectorMeasures(),
       answer: DETECTOR_ANSWERS,
     },

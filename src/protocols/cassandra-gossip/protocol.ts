@@ -11,7 +11,7 @@ import {
   threshold,
   windowSize,
 } from "../shared/arrivals.js";
-import { believerField, CALM_NODE_ROUNDS, detectorLength, subjects } from "../shared/detector.js";
+import { CALM_NODE_ROUNDS, detectorFields, detectorLength, subjects } from "../shared/detector.js";
 import { choice, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
@@ -171,7 +171,7 @@ export default defineProtocol({
   periodMs: () => 1000,
   systems,
   model,
-  fields: (settings) => [believerField(settings)],
+  fields: detectorFields,
   measures: arrivalMeasures({
     named,
     cells: [

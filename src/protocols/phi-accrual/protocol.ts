@@ -12,7 +12,7 @@ import {
   threshold,
   windowSize,
 } from "../shared/arrivals.js";
-import { believerField, CALM_NODE_ROUNDS, detectorLength, subjects } from "../shared/detector.js";
+import { CALM_NODE_ROUNDS, detectorFields, detectorLength, subjects } from "../shared/detector.js";
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
@@ -136,7 +136,7 @@ export default defineProtocol({
       ? `in Akka ${AKKA_MONITORS} nodes watch each node, and the others learn of a verdict later, by gossip; here all ${nodes - 1} watch it`
       : undefined,
   model,
-  fields: (settings) => [believerField(settings)],
+  fields: detectorFields,
   traffic,
   timerTicks: (settings) =>
     checkTicks(settings) === settings.periodTicks ? 0 : settings.periodTicks,

@@ -50,6 +50,10 @@ export function believerField({
   };
 }
 
+export const detectorFields = (settings: ProtocolSettings): FieldSpec[] => [
+  believerField(settings),
+];
+
 const perTracked = (name: string) => sums(numbered(name, TRACKED_MAX));
 
 const OWN = [

@@ -7,14 +7,14 @@ import { modelEntries } from "../model-entries.js";
 import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
 import { arrivalMeasures, arrivalModel } from "./arrivals.js";
 import { decisionMeasures, decisionModel, decisionParameters } from "./decisions.js";
-import { believerField, detectorMeasures, subjects } from "./detector.js";
+import { detectorFields, detectorMeasures, subjects } from "./detector.js";
 import { ethModel, ethParameters } from "./eth-relay.js";
 import { itemCells, itemFields, itemModel, itemParameters } from "./items.js";
 import { memberlistParameters, memberlistState } from "./memberlist.js";
 import { pbftMeasures, pbftModel, pbftParameters } from "./pbft.js";
 import { rumorFields } from "./rumor.js";
 import { swimModel } from "./swim-model.js";
-import { swimFields, swimMeasures, swimParameters } from "./swim.js";
+import { swimMeasures, swimParameters } from "./swim.js";
 import {
   transactionCells,
   transactionFields,
@@ -48,17 +48,17 @@ const families: Readonly<Record<string, Family>> = {
   Rumor: { fields: rumorFields },
   Detector: {
     parameters: { subjects },
-    fields: (settings) => [believerField(settings)],
+    fields: detectorFields,
     cells: detectorMeasures().cells,
   },
   Arrival: {
-    fields: (settings) => [believerField(settings)],
+    fields: detectorFields,
     cells: arrivalMeasures(none).cells,
     model: arrivalModel,
   },
   Swim: {
     parameters: swimParameters,
-    fields: swimFields,
+    fields: detectorFields,
     cells: swimMeasures.cells,
     model: swimModel,
   },
@@ -81,5 +81,5 @@ const families: Readonly<Record<string, Family>> = {
     model: transactionModel,
   },
   Eth: { parameters: ethParameters, fields: itemFields, model: ethModel },
-  Memberlist: { parameters: memberlistParameters, fields: swimFields, model: memberlistState },
+  Memberlist: { parameters: memberlistParameters, fields: detectorFields, model: memberlistState },
 };

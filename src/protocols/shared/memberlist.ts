@@ -1,20 +1,17 @@
 /** Shared declarations of the models that run over memberlist: its parameters, and the values that follow from them. */
 import type { Model } from "../model.js";
 import type { Parameters, Protocol, TimedRun } from "../protocol.js";
-import { CALM_NODE_ROUNDS, detectorLength, subjects } from "./detector.js";
+import { subjects } from "./detector.js";
 import {
   backgroundLoad,
-  DATAGRAM_BYTES,
   hastyProbe,
   memberSizes,
   probeInterval,
   probeTimeout,
   refusedState,
-  swimFields,
-  swimTimerTicks,
+  swimShared,
   memberBytes,
   refusedMiB,
-  swimMessages,
 } from "./swim.js";
 import {
   TRANSMITS_MAX,
@@ -24,7 +21,6 @@ import {
   swimModel,
   ticksOf,
 } from "./swim-model.js";
-import { believesStatus } from "./knows.js";
 import { onOff, whole } from "./parameters.js";
 import { ALARM_IS_RAISED, BELIEFS_ARE_TRUE, DEAD_ARE_DOWN, groupsAgree } from "./laws.js";
 
@@ -186,16 +182,9 @@ function staysSplit({
 
 /** The whole declaration of such a model, except its names and measures. */
 export const memberlistModel = {
-  clocks: ["event"],
+  ...swimShared,
   model: memberlistState,
-  fields: swimFields,
-  endless: true,
-  length: detectorLength,
-  timing: { settles: memberlistSettles, calmNodeRounds: CALM_NODE_ROUNDS },
-  // The protocol itself decides which nodes a node probes and gossips with.
-  choosesPeers: false,
-  timerTicks: swimTimerTicks,
-  periodMs: ({ probeInterval: ms }) => ms,
+  timing: { ...swimShared.timing, settles: memberlistSettles },
   outsideDomain: (settings) =>
     hastyProbe(settings) ??
     refusedState(settings) ??
@@ -204,12 +193,9 @@ export const memberlistModel = {
     ((settings.pauseMs ?? 0) > 0
       ? "a real process handles a missed timer after a pause, so it accuses other members more often than here"
       : undefined),
-  wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
-  messages: swimMessages,
   eventually: ({ reconnectInterval, joinInterval = 0 }) =>
     reconnectInterval + joinInterval > 0
       ? BELIEFS_ARE_TRUE
       : { ...groupsAgree("dead"), ...DEAD_ARE_DOWN },
   sometimes: ALARM_IS_RAISED,
-  knows: believesStatus,
 } satisfies Partial<Protocol<Name>>;

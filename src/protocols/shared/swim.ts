@@ -1,7 +1,14 @@
 /** Shared declarations of the SWIM family: parameters, notes and measures. Their state is in swim-model.ts. */
 import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
 import { formatBytes, formatNodes } from "../../shared/units.js";
-import { believerField, detectorMeasures, subjects } from "./detector.js";
+import {
+  CALM_NODE_ROUNDS,
+  detectorFields,
+  detectorLength,
+  detectorMeasures,
+  subjects,
+} from "./detector.js";
+import { believesStatus } from "./knows.js";
 import { onOff, whole } from "./parameters.js";
 import { lastOf, measure, sums } from "./measure.js";
 
@@ -105,14 +112,8 @@ export function refusedState(
   );
 }
 
-export function swimFields(settings: ProtocolSettings): ReturnType<Protocol["fields"]> {
-  return [believerField(settings)];
-}
-
 /** Longest timer: a suspicion that ends within a period, a gossip interval, a timeout. */
-export function swimTimerTicks(
-  settings: Pick<ProtocolSettings, "periodTicks" | "parameters">,
-): number {
+function swimTimerTicks(settings: Pick<ProtocolSettings, "periodTicks" | "parameters">): number {
   const { periodTicks, parameters } = settings;
   const { probeInterval: period = 1, probeTimeout: timeout = 0, gossipInterval = 0 } = parameters;
   const share = Math.max(1, timeout / period, gossipInterval / period);
@@ -185,7 +186,7 @@ export const swimMeasures: Measures = (() => {
 })();
 
 /** Kinds of messages, in the order of swim-model.ts. */
-export const swimMessages = {
+const swimMessages = {
   1: "ping",
   2: "ack",
   3: "request to ping",
@@ -196,3 +197,19 @@ export const swimMessages = {
   8: "exchange",
   9: "answer to an exchange",
 };
+
+/** The entries that all models of the family declare. Each adds `settles` to the timing. */
+export const swimShared = {
+  clocks: ["event"],
+  fields: detectorFields,
+  endless: true,
+  length: detectorLength,
+  timing: { calmNodeRounds: CALM_NODE_ROUNDS },
+  // The protocol itself decides which nodes a node probes and gossips with.
+  choosesPeers: false,
+  timerTicks: swimTimerTicks,
+  periodMs: ({ probeInterval: ms }) => ms,
+  wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
+  messages: swimMessages,
+  knows: believesStatus,
+} satisfies Partial<Protocol<keyof typeof swimParameters>>;

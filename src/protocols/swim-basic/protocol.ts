@@ -1,18 +1,14 @@
 /** SWIM as in its paper; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import { CALM_NODE_ROUNDS, detectorLength } from "../shared/detector.js";
+import { detectorLength } from "../shared/detector.js";
 import {
   backgroundLoad,
-  DATAGRAM_BYTES,
   hastyProbe,
-  swimFields,
   swimMeasures,
-  swimMessages,
-  swimTimerTicks,
+  swimShared,
   swimParameters,
 } from "../shared/swim.js";
 import { choice, whole } from "../shared/parameters.js";
-import { believesStatus } from "../shared/knows.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { swimModel } from "../shared/swim-model.js";
 import { ALARM_IS_RAISED, DEAD_ARE_DOWN } from "../shared/laws.js";
@@ -51,7 +47,7 @@ export default defineProtocol({
     piggybackMax: whole("most pieces of news in one message", [6, 1, 100], "pieces"),
     backgroundLoad,
   },
-  clocks: ["event"],
+  ...swimShared,
   model: {
     extends: swimModel,
     sizes: {
@@ -64,26 +60,16 @@ export default defineProtocol({
       piecesMax: ({ parameters }) => Math.min(parameters.subjects, parameters.piggybackMax),
     },
   },
-  fields: swimFields,
-  endless: true,
-  length: detectorLength,
   timing: {
+    ...swimShared.timing,
     // A probe finds the crash, and pings carry the suspicion and then the verdict.
     settles: ({ nodes, parameters }) => parameters.suspicionPeriods + 20 + 2 * Math.log2(nodes),
-    calmNodeRounds: CALM_NODE_ROUNDS,
   },
-  // The protocol itself decides which nodes a node probes and gossips with.
-  choosesPeers: false,
-  timerTicks: swimTimerTicks,
-  periodMs: ({ probeInterval: ms }) => ms,
   outsideDomain: hastyProbe,
   measures: swimMeasures,
-  wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
-  messages: swimMessages,
   // The paper promises completeness. It removes a member for good, also after a wrong verdict.
   eventually: DEAD_ARE_DOWN,
   // In round-robin order a node probes each other one within 2n - 1 periods.
   within: ({ nodes, parameters }) => detectorLength() + 2 * nodes + parameters.suspicionPeriods,
   sometimes: ALARM_IS_RAISED,
-  knows: believesStatus,
 });
