@@ -10,7 +10,7 @@ import { DETECTOR_ANSWERS, ESTIMATE_ANSWERS, RUMOR_ANSWERS } from "./shared/answ
 import { conditionAnswers, withConditions, type Conditions } from "./shared/conditions.js";
 import { detectorFields, detectorLength, detectorMeasures, subjects } from "./shared/detector.js";
 import { GATHERED, gathered, isGathered, sampleName } from "./shared/gathered.js";
-import { lastOf, sums } from "./shared/measure.js";
+import { f64s, lastOf, sums } from "./shared/measure.js";
 import { COVERAGE_MEASURES, ELECTION_ANSWERS } from "./shared/offered.js";
 import { ELECTION_MEASURES, ESTIMATE_MEASURES } from "./shared/offered.js";
 import { rumorFields } from "./shared/rumor.js";
@@ -89,7 +89,7 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
   // The fast paths of bitRounds know no kinds.
   const isCounted =
     kinds.length <= COUNTED_KINDS && (model.numbers ?? declared.bitRounds) === undefined;
-  const tallies = Object.fromEntries(Object.keys(counts).map((name) => [name, "f64"]));
+  const tallies = f64s(Object.keys(counts));
   // Nodes that only push or pull have nothing to start, and are run in the largest numbers.
   const isStateless =
     declared.bitRounds !== undefined &&

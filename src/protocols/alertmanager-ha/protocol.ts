@@ -6,7 +6,7 @@ import { fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import { lastOf, measure, numbered, sums } from "../shared/measure.js";
+import { lastOf, measure, numbered, sums, sumsAndMaxima } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
@@ -90,7 +90,7 @@ const parameters = {
 
 const CELLS = ["complete", "running", "fired", "ready"] as const;
 /** These counts of alerts depend only on the time, so they are equal at all peers. */
-const TIMES = new Set<string>(["fired", "ready"]);
+const TIMES = ["fired", "ready"];
 
 const named: Measures["named"] = {
   notificationDelay: measure("time", "from an alert until its first notification", "lower", {
@@ -119,10 +119,7 @@ const named: Measures["named"] = {
 
 const measures: Measures = {
   named,
-  cells: [
-    ...CELLS.map((name) => ({ name, combine: TIMES.has(name) ? "max" : "sum" }) as const),
-    ...sums(numbered("notifications", ALERTS_MAX)),
-  ],
+  cells: [...sumsAndMaxima(CELLS, TIMES), ...sums(numbered("notifications", ALERTS_MAX))],
   derive(cells) {
     const [complete = 0, running = 0, alertsFired = 0, alertsReady = 0] = cells;
     const counts = cells.slice(CELLS.length);

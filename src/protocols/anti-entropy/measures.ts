@@ -1,7 +1,7 @@
 /** Figures of anti-entropy: nodes in sync, time of updates, and the cost of comparing and sending. */
 import type { Measures, MeasureSettings, Parameters } from "../protocol.js";
 import { histogramOf } from "../shared/histograms.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { f64s, lastOf, measure, sumsAndMaxima } from "../shared/measure.js";
 
 /** Cells of the state, then sums since the start. */
 const STATE = ["covered", "inSync", "lacking", "liveNodes", "elapsed", "born"] as const;
@@ -20,7 +20,7 @@ const SUMS = [
   "byRumor",
 ] as const;
 /** The counts of each shard. */
-export const tallies = Object.fromEntries(SUMS.map((name) => [name, "f64"]));
+export const tallies = f64s(SUMS);
 
 type Name = (typeof STATE)[number] | (typeof SUMS)[number];
 const INDEX = Object.fromEntries([...STATE, ...SUMS].map((name, index) => [name, index])) as Record<
@@ -97,13 +97,7 @@ const named: Measures["named"] = {
 
 export const measures: Measures = {
   named,
-  cells: [
-    ...STATE.map((name) => ({
-      name,
-      combine: name === "elapsed" || name === "born" ? ("max" as const) : ("sum" as const),
-    })),
-    ...sums(SUMS),
-  ],
+  cells: sumsAndMaxima([...STATE, ...SUMS], ["elapsed", "born"]),
   histograms: 1,
   derive,
   /** Sums over the trial become rates; the last entry of a series covers the whole trial. */

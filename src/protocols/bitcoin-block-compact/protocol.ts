@@ -1,5 +1,5 @@
 /** Relay of Bitcoin blocks by compact blocks (BIP 152); its steps are in steps.ts. */
-import { measure, sums } from "../shared/measure.js";
+import { f64s, measure, sums } from "../shared/measure.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
@@ -26,6 +26,7 @@ const parameters = {
   validationMs: whole("time to check a block", [200, 0, 60_000], "ms"),
 };
 
+const TALLIES = ["deliveries", "delayMs", "minerChecks", "minerDelayMs"];
 const withBlock = { found: "Found @4" };
 const model: Model<keyof typeof parameters> = {
   types: { Blocks: "bits[32]", Found: { number: "u32", height: "u32", born: "u32" } },
@@ -40,13 +41,7 @@ const model: Model<keyof typeof parameters> = {
     },
   },
   shard: {
-    tallies: {
-      covered: "f64",
-      deliveries: "f64",
-      delayMs: "f64",
-      minerChecks: "f64",
-      minerDelayMs: "f64",
-    },
+    tallies: f64s(["covered", ...TALLIES]),
     mining: { blocksFound: "u32", nextBlockAt: "u32" },
   },
   link: { known: "Blocks", wantsAtOnce: "bool" },
@@ -65,7 +60,7 @@ const model: Model<keyof typeof parameters> = {
 };
 
 const own = [
-  ...sums(["deliveries", "delayMs", "minerChecks", "minerDelayMs"]),
+  ...sums(TALLIES),
   { name: "height", combine: LIMIT },
   { name: "found", combine: LIMIT },
 ];

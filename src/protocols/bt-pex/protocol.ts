@@ -6,7 +6,7 @@ import type { Model } from "../model.js";
 import { histogramOf } from "../shared/histograms.js";
 import { lastValues } from "../shared/items.js";
 import { onOff, real, whole } from "../shared/parameters.js";
-import { cellReader, measure, sums } from "../shared/measure.js";
+import { cellReader, f64s, measure, sums } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 
 /** Lost peers in a message, and peers in the first message over a connection. */
@@ -101,9 +101,6 @@ const row = {
   retries: "Retry[candidates]",
   session: "Session @0",
 };
-const tallies = {
-  ...Object.fromEntries(SUMS.map((name) => [name, "f64"])),
-};
 const model: Model<Name> = {
   sizes: {
     linkedCapacity: ({ parameters: given }) => 4 * Math.ceil(given.connections / 4),
@@ -124,7 +121,7 @@ const model: Model<Name> = {
     Session: session,
   },
   node: { rows: row, linked: "Node?[linkedCapacity]", weakness: "u32[connections] scratch" },
-  tallies: { tallies },
+  tallies: { tallies: f64s(SUMS) },
   scratch: { gained: "Node[200]", all: "Node[200]" },
   messages: {
     dial: {},

@@ -16,7 +16,7 @@ import { believerField } from "../shared/detector.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { lastOf, measure, sumsAndMaxima } from "../shared/measure.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
@@ -163,10 +163,7 @@ const named: Measures["named"] = {
 
 const arrivals = arrivalMeasures({
   named,
-  cells: [
-    ...CELLS.map((name) => ({ name, combine: name === "mostBehind" ? "max" : "sum" }) as const),
-    ...sums(TALLIES),
-  ],
+  cells: sumsAndMaxima([...CELLS, ...TALLIES], ["mostBehind"]),
   derive(cells, { nodes, parameters: given }) {
     const [, live = 0, behind = 0, pairsBehind = 0, mostBehind = 0, zombieKeys = 0] = cells;
     const [entries = 0, wasted = 0, full = 0, resets = 0] = cells.slice(CELLS.length);

@@ -6,7 +6,7 @@ import type { Measures } from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { measure, sums } from "../shared/measure.js";
+import { f64s, measure, sums } from "../shared/measure.js";
 import { systems } from "./systems.js";
 import { decisionsArrive, RECOVERY_MS, underAThird } from "../shared/laws.js";
 
@@ -191,9 +191,7 @@ const model: Model<Name> = {
   },
   scratch: { missingParts: "Parts", lastVotes: "VoteSet" },
   firstShard: { heights: "Height[heightCapacity]" },
-  tallies: {
-    tallies: Object.fromEntries(TALLIES.map((name) => [name, "f64"])),
-  },
+  tallies: { tallies: f64s(TALLIES) },
   messages: {
     // `isFirst` on a new connection.
     state: {

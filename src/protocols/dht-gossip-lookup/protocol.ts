@@ -5,7 +5,7 @@ import type { Model, SizeSettings } from "../model.js";
 import { histogramOf } from "../shared/histograms.js";
 import { lastValues } from "../shared/items.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { cellReader, measure, sums } from "../shared/measure.js";
+import { cellReader, f64s, measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -60,7 +60,7 @@ const rowCount = ({ nodes, parameters: given }: SizeSettings<Name>): number =>
 // `heard` and the entries of `members` are the latest tick at which a node was up, plus 1.
 const row = { members: "u32[members]", contacts: "Contact[places]" };
 const tallies = {
-  ...Object.fromEntries(SUMS.map((name) => [name, "f64"])),
+  ...f64s(SUMS),
   hops: `f64[${HOPS}]`,
 };
 const lookup = { target: "Node", asker: "Node", began: "u32:31", wasGone: "bool:1", hops: "u32" };

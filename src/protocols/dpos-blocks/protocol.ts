@@ -6,7 +6,7 @@ import type { Model, SizeSettings } from "../model.js";
 import type { Measures, Parameters } from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
-import { measure, sums } from "../shared/measure.js";
+import { f64s, measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
 /** The size of a header with its signature, and of a notice, a refusal or a request. */
@@ -225,9 +225,7 @@ const model: Model<Name> = {
     ledger: { made: "u32", finalBlocks: "u32[blocks]" },
     confirmations: "u32[1024] scratch",
   },
-  tallies: {
-    tallies: Object.fromEntries([...TALLIES, "leastLag", "mostLag"].map((name) => [name, "f64"])),
-  },
+  tallies: { tallies: f64s([...TALLIES, "leastLag", "mostLag"]) },
   messages: {
     block: { block: "u32" },
     notice: "block",

@@ -1,5 +1,6 @@
 /** The state and the messages of dynamo-kv, and the sizes that follow from its settings. */
 import type { Model, SizeSettings } from "../model.js";
+import { f64s } from "../shared/measure.js";
 
 /** A clock has an entry for each candidate of a range. */
 const CANDIDATES_MAX = 4;
@@ -139,7 +140,7 @@ export const model: Model = {
   // See steps/hash-ring.ts and steps/acknowledged.ts.
   shard: { ring: "u32[50] scratch" },
   world: { acknowledged: "u32[places][activeKeys][width] scratch" },
-  tallies: { tallies: Object.fromEntries(TALLIES.map((name) => [name, "f64"])) },
+  tallies: { tallies: f64s(TALLIES) },
   scratch: { looks: "Look[32]", waiting: "Node[32]", touched: "u32" },
   messages: {
     // `home` is the node that the receiver replaces.

@@ -3,7 +3,7 @@ import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model } from "../model.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { cellReader, measure, sums } from "../shared/measure.js";
+import { cellReader, f64s, measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -44,7 +44,7 @@ const row = {
   received: "bits[broadcasts]",
 };
 const tallies = {
-  ...Object.fromEntries([...JUDGED, "mostHops"].map((name) => [name, "f64"])),
+  ...f64s([...JUDGED, "mostHops"]),
   // For each of the latest four broadcasts.
   copiesOf: "f64[4]",
   hopsOf: "f64[4]",

@@ -9,7 +9,7 @@ import { retransmitLimit } from "../shared/swim-model.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
 import { areaOf } from "../shared/leads.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { lastOf, measure, numbered, sums } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 
 const HUBS_MAX = 7;
@@ -223,9 +223,8 @@ const measures: Measures = {
   cells: sums([
     ...OWN,
     ...TALLIES,
-    ...["happened", "unknown"].flatMap((name) =>
-      Array.from({ length: FOLLOWED }, (_, slot) => `${name}${slot}`),
-    ),
+    ...numbered("happened", FOLLOWED),
+    ...numbered("unknown", FOLLOWED),
   ]),
   derive(cells, _, { nodes, parameters: given }) {
     const [, live = 0, stale = 0, deadRequests = 0, listsWaiting = 0, ...rest] = cells;

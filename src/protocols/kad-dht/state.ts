@@ -1,5 +1,6 @@
 /** The state and the messages of kad-dht. */
 import type { Model, SizeSettings } from "../model.js";
+import { f64s } from "../shared/measure.js";
 import { bucketCapacity } from "./steps/capacities.js";
 
 type Settings = SizeSettings<Name>;
@@ -63,7 +64,7 @@ const rules = {
   _gap: "u32[11]",
 };
 const tallies = {
-  ...Object.fromEntries(SUMS.map((name) => [name, "f64"])),
+  ...f64s(SUMS),
   hops: `f64[${HOPS}]`,
   upkeepBytes: "f64",
 };

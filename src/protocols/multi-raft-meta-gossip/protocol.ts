@@ -6,7 +6,7 @@ import type { Measures, Parameters } from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { measure, sums } from "../shared/measure.js";
+import { f64s, measure, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
 /** The sizes of an info (length, type, key, origin, stamp, expiry), and of a message within a group without a value. */
@@ -163,11 +163,7 @@ const model: Model<Name> = {
     // Only the shard of a write's client touches its entry.
     tries: "u8[writeCapacity]",
   },
-  tallies: {
-    tallies: {
-      ...Object.fromEntries(TALLIES.map((name) => [name, "f64"])),
-    },
-  },
+  tallies: { tallies: f64s(TALLIES) },
   messages: {
     info: { key: "u32", stamp: "u32", content: "u32" },
     write: { write: "u32", place: "u32" },

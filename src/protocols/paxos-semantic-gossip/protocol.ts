@@ -12,7 +12,7 @@ import {
   decisionTiming,
 } from "../shared/decisions.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { measure } from "../shared/measure.js";
+import { f64s, measure } from "../shared/measure.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";
 import { decisionsArrive, minority } from "../shared/laws.js";
 
@@ -101,7 +101,7 @@ const model: Model<Name> = {
     },
   },
   firstShard: { ledger: "Ledger" },
-  tallies: { voteCounts: Object.fromEntries(TALLIES.map((name) => [name, "f64"])) },
+  tallies: { voteCounts: f64s(TALLIES) },
   messages: {
     prepare: { ballot: "u32" },
     promise: { ballot: "u32", voter: "Acceptor" },

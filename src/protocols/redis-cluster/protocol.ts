@@ -14,7 +14,7 @@ import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { areaOf, stepsBetween } from "../shared/leads.js";
 import { lastOf, measure, sums } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
-import { BURST_TOTAL, columnsOf, fields, model, type Name } from "./state.js";
+import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type Name } from "./state.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP } from "../shared/laws.js";
 
@@ -45,14 +45,7 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   };
 }
 
-const OWN = [
-  "suspected",
-  "wrongly",
-  "falsePfails",
-  "elections",
-  "promotions",
-  "adoptions",
-] as const;
+const OWN = ["suspected", "wrongly", ...TALLIES];
 
 const MASTER_CELLS = ["followedGroups", "servedGroups", "followedFirstsDown", "firstsDown"];
 
@@ -141,12 +134,12 @@ const named: Measures["named"] = {
 const measures: Measures = (() => {
   const detector = detectorMeasures({
     named,
-    cells: sums([...OWN, "mentions", ...MASTER_CELLS, "lostGroups", "staleReplicas"]),
+    cells: sums([...OWN, ...MASTER_CELLS, "lostGroups", "staleReplicas"]),
     derive: (cells) => ({
-      ...Object.fromEntries([...OWN, "mentions"].map((name, index) => [name, cells[index] ?? 0])),
-      shardsWithoutMaster: withoutMaster(cells.slice(OWN.length + 1)),
-      shardsLost: withoutMaster(withLost(cells.slice(OWN.length + 1))),
-      staleReplicas: cells[OWN.length + MASTER_CELLS.length + 2] ?? 0,
+      ...Object.fromEntries(OWN.map((name, index) => [name, cells[index] ?? 0])),
+      shardsWithoutMaster: withoutMaster(cells.slice(OWN.length)),
+      shardsLost: withoutMaster(withLost(cells.slice(OWN.length))),
+      staleReplicas: cells[OWN.length + MASTER_CELLS.length + 1] ?? 0,
     }),
   });
   return {

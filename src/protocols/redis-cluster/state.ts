@@ -4,6 +4,7 @@ import { sizeOf } from "../model-layout.js";
 import type { Parameters, Protocol, ProtocolSettings } from "../protocol.js";
 import { believerField } from "../shared/detector.js";
 import { modelField } from "../shared/fields.js";
+import { f64s } from "../shared/measure.js";
 
 export type Name =
   | "subjects"
@@ -27,6 +28,7 @@ const ENTRIES_MIN = 3;
 /** A count of reports has 16 bits. Larger clusters count in units of several reports. */
 const COUNT_MAX = 32_768;
 const REPORT_FORMS = ["times", "marks", "counts"];
+export const TALLIES = ["falsePfails", "elections", "promotions", "adoptions", "mentions"];
 
 /** The number of groups: the initial masters, each with its replicas. */
 export function groupsOf({ nodes, parameters }: Cluster): number {
@@ -157,15 +159,7 @@ export const model: Model<Name> = {
     seats: "u32[seats] scratch",
     seated: "Node[seats] scratch",
   },
-  tallies: {
-    tallies: {
-      falsePfails: "f64",
-      elections: "f64",
-      promotions: "f64",
-      adoptions: "f64",
-      mentions: "f64",
-    },
-  },
+  tallies: { tallies: f64s(TALLIES) },
   scratch: { taken: "Columns" },
   messages: {
     ping: { epoch: "u32", beat: "Beat" },

@@ -1,6 +1,7 @@
 /** The state and the messages of replica-sync, and the lists that its steps pass to the kernels. */
 import { sizeOf } from "../model-layout.js";
 import type { Model, SizeSettings } from "../model.js";
+import { f64s } from "../shared/measure.js";
 
 /** Entries of a batch, as in steps/batch.ts. */
 const BATCH = 512;
@@ -144,7 +145,7 @@ export const model: Model = {
   },
   tallies: {
     tallies: {
-      ...Object.fromEntries(TALLIES.map((name) => [name, "f64"])),
+      ...f64s(TALLIES),
       // Bits in all sets of known updates, and nodes that have written all updates. A shard has one cache line.
       knownPairs: "f64",
       completeNodes: "f64",

@@ -6,7 +6,7 @@ import { fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES, FALSE_BELIEFS_AT_END } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { believes } from "../shared/knows.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { f64s, lastOf, measure, sums } from "../shared/measure.js";
 import { pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { modelField } from "../shared/fields.js";
 import { agreement, AGREEMENT } from "../shared/agreement.js";
@@ -213,7 +213,7 @@ export default defineProtocol({
       entries: "Entry[subjects]",
       splits: "Split[8]",
     },
-    tallies: { tallies: Object.fromEntries(TALLIES.map((name) => [name, "f64"])) },
+    tallies: { tallies: f64s(TALLIES) },
     scratch: { ageless: "bits[64]", unknowing: "u32[subjects]", beats: "Beats" },
     // A heartbeat is 0 where the message has no entry.
     messages: {

@@ -4,7 +4,7 @@ import type { Measures, Parameters, ParameterSpec, ProtocolSettings } from "../p
 import { activeRounds, contactTraffic, fanout, payloadBytes } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import { measure } from "../shared/measure.js";
+import { measure, sumsAndMaxima } from "../shared/measure.js";
 import type { Model } from "../model.js";
 
 const FILTERS = ["exact", "split-block", "classic", "rotating"] as const;
@@ -151,10 +151,7 @@ const named: Measures["named"] = {
 
 const measures: Measures = {
   named,
-  cells: CELLS.map((name) => ({
-    name,
-    combine: name === "missedMost" || name === "finished" ? "max" : "sum",
-  })),
+  cells: sumsAndMaxima(CELLS, ["missedMost", "finished"]),
   derive(cells, _, { parameters }) {
     const at = (name: (typeof CELLS)[number]): number => cells[CELLS.indexOf(name)]!;
     const owed = at("owed");

@@ -7,7 +7,7 @@ import { memberBytes, memberSizes, refusedMiB, refusedState } from "../shared/sw
 import { consul } from "../shared/consul.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import { measure, numbered, sums } from "../shared/measure.js";
+import { f64s, measure, numbered, sums, sumsAndMaxima } from "../shared/measure.js";
 import { TRANSMITS_MAX, periodsOf, pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
 
@@ -57,6 +57,7 @@ const TALLIES = [
 ] as const;
 const LEAVE_TALLIES = ["leavesSent", "leaveWaits", "leaveTimeouts", "leavesEnded", "unaware"];
 const SHARES = ["50", "99", "99_9", "100"] as const;
+const SPREAD_TALLIES = SHARES.flatMap((share) => [`spread${share}`, `reached${share}`]);
 const SPREADS = 2 + TALLIES.length;
 const [OWN, GOSSIP_INTERVAL] = [SPREADS + 2 * SHARES.length, 2];
 
@@ -109,14 +110,8 @@ const named: Measures["named"] = {
 const measures: Measures = {
   named,
   cells: [
-    ...["covered", "live", ...TALLIES].map((name) => ({
-      name,
-      combine: name === "queueDepthMax" ? ("max" as const) : ("sum" as const),
-    })),
-    ...SHARES.flatMap((share) => [
-      { name: `spread${share}`, combine: "sum" as const },
-      { name: `reached${share}`, combine: "sum" as const },
-    ]),
+    ...sumsAndMaxima(["covered", "live", ...TALLIES], ["queueDepthMax"]),
+    ...sums(SPREAD_TALLIES),
     ...sums(numbered("slot", SLOTS_MAX)),
     ...sums(LEAVE_TALLIES),
   ],
@@ -236,8 +231,6 @@ const parameters = {
 type Name = keyof typeof parameters;
 const LEAVES = Object.keys(parameters).indexOf("leaves");
 
-const f64s = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, "f64"]));
-
 /** The latest Lamport time that a member has seen, the length of its queue, and its events. */
 const row = { latestTime: "u32", depth: "u32", cells: "Cell[cells]" };
 
@@ -295,7 +288,7 @@ const model: Model<Name> = {
   tallies: {
     tallies: f64s([
       ...TALLIES.filter((name) => name !== "queueDepthMax"),
-      ...SHARES.flatMap((share) => [`spread${share}`, `reached${share}`]),
+      ...SPREAD_TALLIES,
       ...LEAVE_TALLIES,
     ]),
   },

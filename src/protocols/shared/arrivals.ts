@@ -9,7 +9,7 @@ import { detectorMeasures } from "./detector.js";
 import { histogramOf } from "./histograms.js";
 import { areaOf } from "./leads.js";
 import { whole } from "./parameters.js";
-import { lastOf, measure, sums } from "./measure.js";
+import { f64s, lastOf, measure, sums } from "./measure.js";
 
 type Parameters = ProtocolSettings["parameters"];
 
@@ -45,7 +45,7 @@ export function arrivalTallies(own: readonly string[]): { tallies: Members } {
     tallies: {
       pairsSampled: "f64",
       meanIntervals: "f64",
-      ...Object.fromEntries(own.map((name) => [name, "f64"])),
+      ...f64s(own),
       _unused: `f64[${OWN_TALLIES - own.length}]`,
     },
   };

@@ -8,7 +8,7 @@ import { lastValues } from "./items.js";
 import { histogramOf } from "./histograms.js";
 import { fanout } from "./rumor.js";
 import { real, whole } from "./parameters.js";
-import { measure, sums } from "./measure.js";
+import { f64s, measure, sums } from "./measure.js";
 import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */
@@ -51,12 +51,7 @@ export const decisionModel: Model<Name> = {
   },
   node: { decided: "u32 durable" },
   firstShard: { alarms: { earliestAlarm: "u32", alarm: "u32[committee]" } },
-  tallies: {
-    decisionTallies: {
-      leaderBytes: "f64",
-      allBytes: "f64",
-    },
-  },
+  tallies: { decisionTallies: f64s(TALLIES) },
   // The receiver of news must know `known` entries already.
   messages: { news: { decided: "u32", known: "u32" }, pull: { known: "u32" } },
   numbers: { news: 62, pull: 63 },

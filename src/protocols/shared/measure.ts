@@ -1,4 +1,5 @@
 /** Short ways to declare the measures of a model: their texts, and cells that all nodes add to. */
+import type { Members } from "../model.js";
 import type { Measures } from "../protocol.js";
 import type { MeasureText, MeasureUnit } from "../measure-text.js";
 
@@ -17,6 +18,19 @@ export function sums(
   names: readonly string[],
 ): { readonly name: string; readonly combine: "sum" }[] {
   return names.map((name) => ({ name, combine: "sum" }));
+}
+
+/** Cells that are added, except for the `maxima`, which take the largest value of any node. */
+export function sumsAndMaxima(
+  names: readonly string[],
+  maxima: readonly string[],
+): Measures["cells"] {
+  return names.map((name) => ({ name, combine: maxima.includes(name) ? "max" : "sum" }));
+}
+
+/** The members of a model's tallies: an f64 for each name. */
+export function f64s(names: readonly string[]): Members {
+  return Object.fromEntries(names.map((name) => [name, "f64"]));
 }
 
 /** "bin0", "bin1", … */

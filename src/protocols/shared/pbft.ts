@@ -11,7 +11,7 @@ import {
 } from "./decisions.js";
 import { whole } from "./parameters.js";
 import { roles } from "./pbft-roles.js";
-import { measure } from "./measure.js";
+import { f64s, measure } from "./measure.js";
 import { decisionsArrive, underAThird } from "./laws.js";
 
 /** A vote: kind, view, number, digest, signature. A request has the same overhead. */
@@ -148,7 +148,7 @@ export const pbftModel: Model<Name> = {
     },
   },
   firstShard: { ledger: "Ledger" },
-  tallies: { voteCounts: Object.fromEntries(TALLIES.map((name) => [name, "f64"])) },
+  tallies: { voteCounts: f64s(TALLIES) },
   messages: {
     prePrepare: { content: "u32", view: "u32", entry: "u32" },
     prepare: VOTE,

@@ -1,5 +1,6 @@
 /** State, messages and timers of the SWIM family, and memberlist's formulas. The steps are in steps/swim-*.ts. */
 import type { Model, SizeSettings } from "../model.js";
+import { f64s } from "./measure.js";
 
 /** A member counts the transmits that are left in six bits. */
 export const TRANSMITS_MAX = 63;
@@ -26,6 +27,16 @@ export function ticksOf(
 ): number {
   return Math.max(1, Math.round((ms * periodTicks) / parameters.probeInterval));
 }
+
+export const TALLIES = [
+  "probes",
+  "failedProbes",
+  "falseSuspicions",
+  "refutations",
+  "newsCrowdedOut",
+  "healthyAccused",
+  "exchangesRefused",
+] as const;
 
 /** A model without such a feature leaves its size at 0. */
 const none = (): number => 0;
@@ -122,17 +133,7 @@ export const swimModel: Model<"subjects" | "probeInterval" | "probeTimeout" | "r
     cuts: "Cut[20] scratch",
     cutCount: "u32 scratch",
   },
-  tallies: {
-    tallies: {
-      probes: "f64",
-      failedProbes: "f64",
-      falseSuspicions: "f64",
-      refutations: "f64",
-      newsCrowdedOut: "f64",
-      healthyAccused: "f64",
-      exchangesRefused: "f64",
-    },
-  },
+  tallies: { tallies: f64s(TALLIES) },
   scratch: {
     targets: "Node[32]",
     peers: "Node[32]",

@@ -11,16 +11,8 @@ import {
 import { believesStatus } from "./knows.js";
 import { onOff, whole } from "./parameters.js";
 import { lastOf, measure, sums } from "./measure.js";
+import { TALLIES } from "./swim-model.js";
 
-const TALLIES = [
-  "probes",
-  "failedProbes",
-  "falseSuspicions",
-  "refutations",
-  "newsCrowdedOut",
-  "healthyAccused",
-  "exchangesRefused",
-] as const;
 const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
 /** IPv4 and UDP headers, and a message with only type and sequence number. */
 export const DATAGRAM_BYTES = 28 + 13;

@@ -4,7 +4,7 @@ import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { f64s, lastOf, measure, sumsAndMaxima } from "../shared/measure.js";
 import { evenWork } from "../shared/work.js";
 import { allAgreeOn } from "../shared/laws.js";
 
@@ -64,9 +64,7 @@ const model: Model<Name> = {
   shard: { pending: "u32?[records] scratch" },
   // The peer of each record.
   world: { ends: "Node[records] scratch" },
-  tallies: {
-    tallies: Object.fromEntries(SUMS.map((name) => [name, "f64"])),
-  },
+  tallies: { tallies: f64s(SUMS) },
   scratch: { records: "Records", lost: "Records", versions: "Versions", lastVersions: "Versions" },
   // The messages: a broadcast of changes, the new records from an exchange, and the exchange itself. A record that a
   // message lacks has version 0.
@@ -96,10 +94,7 @@ const named: Measures["named"] = {
 const measures: Measures = {
   reached: "know all changes",
   named,
-  cells: [
-    ...STATE.map((name) => ({ name, combine: name === "seconds" ? "max" : "sum" }) as const),
-    ...sums(SUMS),
-  ],
+  cells: sumsAndMaxima([...STATE, ...SUMS], ["seconds"]),
   histograms: 1,
   derive(cells, _, settings) {
     const { nodes } = settings;
