@@ -10,7 +10,7 @@ import { DETECTOR_ANSWERS, ESTIMATE_ANSWERS, RUMOR_ANSWERS } from "./shared/answ
 import { conditionAnswers, withConditions, type Conditions } from "./shared/conditions.js";
 import { detectorFields, detectorLength, detectorMeasures, subjects } from "./shared/detector.js";
 import { GATHERED, gathered, isGathered, sampleName } from "./shared/gathered.js";
-import { f64s, lastOf, sums } from "./shared/measure.js";
+import { f64s, finiteOrNull, lastOf, sums } from "./shared/measure.js";
 import { COVERAGE_MEASURES, ELECTION_ANSWERS } from "./shared/offered.js";
 import { ELECTION_MEASURES, ESTIMATE_MEASURES } from "./shared/offered.js";
 import { rumorFields } from "./shared/rumor.js";
@@ -214,10 +214,7 @@ function withOwn(base: Measures, { counts = {}, gauges = {} }: Model): Measures 
       return { ...base.derive(cells, first, settings), ...Object.fromEntries(entries) };
     },
     summary(series) {
-      const last = names.map((name) => [name, lastOf(series[name])] as const);
-      const entries = last.map(
-        ([name, value]) => [name, Number.isFinite(value) ? value : null] as const,
-      );
+      const entries = names.map((name) => [name, finiteOrNull(lastOf(series[name]))] as const);
       return { ...base.summary(series), ...Object.fromEntries(entries) };
     },
   };

@@ -2,7 +2,7 @@
 import { sum } from "../../shared/statistics/sum.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
-import type { MeasureSettings, Measures } from "../protocol.js";
+import type { MeasureSettings, Measures, Series } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
@@ -28,7 +28,6 @@ const STEPS_PER_PERIOD = 10;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"];
 
 type Values = readonly number[];
-type Series = Readonly<Record<string, Values>>;
 
 const model: Model = {
   extends: arrivalModel,

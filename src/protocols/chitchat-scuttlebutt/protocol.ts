@@ -16,7 +16,7 @@ import { believerField } from "../shared/detector.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { lastOf, measure, sumsAndMaxima } from "../shared/measure.js";
+import { lastOf, measure, mostOf, sumsAndMaxima } from "../shared/measure.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
@@ -180,18 +180,17 @@ const arrivals = arrivalMeasures({
     };
   },
   summary(series) {
-    const values = (name: string): readonly number[] => series[name] ?? [];
-    const behind = values("versionsBehindMean");
+    const behind = series.versionsBehindMean ?? [];
     return {
       // A rate per hour would need the length of a step, which differs on a round clock.
       falseDownsPerPairHour: null,
       versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / Math.max(1, behind.length),
-      versionsBehindMax: values("versionsBehindMax").reduce((most, v) => Math.max(most, v), 0),
-      entriesPerNode: lastOf(values("entriesPerNode")),
-      wastedPerNode: lastOf(values("wastedPerNode")),
-      fullPacketsPerNode: lastOf(values("fullPacketsPerNode")),
-      zombieKeysPerNode: lastOf(values("zombieKeysPerNode")),
-      resetsPerNode: lastOf(values("resetsPerNode")),
+      versionsBehindMax: mostOf(series.versionsBehindMax),
+      entriesPerNode: lastOf(series.entriesPerNode),
+      wastedPerNode: lastOf(series.wastedPerNode),
+      fullPacketsPerNode: lastOf(series.fullPacketsPerNode),
+      zombieKeysPerNode: lastOf(series.zombieKeysPerNode),
+      resetsPerNode: lastOf(series.resetsPerNode),
     };
   },
 });

@@ -2,7 +2,7 @@
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
-import type { Measures } from "../protocol.js";
+import type { Measures, Series } from "../protocol.js";
 import { lastValues } from "../shared/items.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
@@ -116,10 +116,7 @@ const measures: Measures = {
 };
 
 /** Both series are cumulative. Blocks that are proposed within one step count with their mean. */
-function longestInterval({
-  intervalTicks = [],
-  intervals = [],
-}: Readonly<Record<string, readonly number[]>>): number | null {
+function longestInterval({ intervalTicks = [], intervals = [] }: Series): number | null {
   let longest: number | null = null;
   for (let step = 1; step < intervals.length; step++) {
     const blocks = intervals[step]! - intervals[step - 1]!;

@@ -3,7 +3,7 @@ import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { fanout } from "../shared/rumor.js";
 import { choice, onOff, share, whole } from "../shared/parameters.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { lastOf, measure, mostOf, sums } from "../shared/measure.js";
 import { TALLIES, model } from "./state.js";
 
 /** Removals and joins have a bit each in a node's row. */
@@ -157,7 +157,7 @@ const measures: Measures = {
       readTicks: per(last("readTicks"), reads),
       writeTicks: per(last("writeTicks"), writes),
       slowShare: per(last("slowReads") + last("slowWrites"), reads + writes),
-      hintsHeldMax: (series.hintsHeld ?? []).reduce((most, held) => Math.max(most, held), 0),
+      hintsHeldMax: mostOf(series.hintsHeld),
       hintsDelivered: last("hintsDelivered"),
       hintsLost: last("hintsLost"),
       readRepairs: last("readRepairs"),

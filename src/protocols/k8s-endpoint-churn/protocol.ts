@@ -9,7 +9,7 @@ import { retransmitLimit } from "../shared/swim-model.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
 import { areaOf } from "../shared/leads.js";
-import { lastOf, measure, numbered, sums } from "../shared/measure.js";
+import { lastOf, measure, mostOf, numbered, sums } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 
 const HUBS_MAX = 7;
@@ -251,8 +251,6 @@ const measures: Measures = {
   open: ({ changesHappened = 0, changesKnownByAll = 0, crashes = 0, crashesKnownByAll = 0 }) =>
     changesHappened - changesKnownByAll + crashes - crashesKnownByAll,
   summary(series) {
-    const most = (values: readonly number[] = []): number =>
-      values.reduce((a, b) => Math.max(a, b), 0);
     const steps = (name: string): readonly number[] =>
       (series[name] ?? []).map((value, index, all) => value - (all[index - 1] ?? 0));
     const { changesHappened = [], crashes = [], deadRequestShare = [] } = series;
@@ -267,15 +265,15 @@ const measures: Measures = {
         crashesKnownByAll,
         lead(crashes) - lead(crashesKnownByAll),
       ),
-      staleChangesMax: most(series.staleChanges),
+      staleChangesMax: mostOf(series.staleChanges),
       deadRequestShare:
         deadRequestShare.reduce((a, b) => a + b, 0) / Math.max(1, deadRequestShare.length),
-      deadRequestShareMax: most(deadRequestShare),
+      deadRequestShareMax: mostOf(deadRequestShare),
       hubBytes: last("hubBytes"),
-      hubBytesStepMax: most(steps("hubBytes")),
+      hubBytesStepMax: mostOf(steps("hubBytes")),
       hubMessages: last("hubMessages"),
       listsServed: last("listsServed"),
-      listsWaitingMax: most(series.listsWaiting),
+      listsWaitingMax: mostOf(series.listsWaiting),
     };
   },
 };

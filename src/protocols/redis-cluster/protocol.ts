@@ -3,7 +3,7 @@ import { cause, retryMs } from "./cause.js";
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import { sizeOf } from "../model-layout.js";
-import type { Measures, Parameters, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type { Measures, Parameters, ProtocolSettings, Series, TrafficBounds } from "../protocol.js";
 import {
   CALM_NODE_ROUNDS,
   detectorLength,
@@ -12,7 +12,7 @@ import {
 } from "../shared/detector.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { areaOf, stepsBetween } from "../shared/leads.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
+import { lastOf, measure, mostOf, sums } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type Name } from "./state.js";
 import { systems } from "./systems.js";
@@ -28,8 +28,6 @@ const RUNS = 10;
 const RETRIES = 2;
 /** cluster_legacy.h: the header of every message. */
 const HEADER_BYTES = 2256;
-
-type Series = Readonly<Record<string, readonly number[]>>;
 
 /** A hint: pings come in waves, far above the engine's estimate. Each node may send a burst in a run, and gets answers. */
 function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
@@ -193,7 +191,7 @@ function summary(series: Series): Record<string, number | null> {
     shardsWithoutMaster: last("shardsWithoutMaster"),
     shardsLost: last("shardsLost"),
     staleReplicas: last("staleReplicas"),
-    shardsWithoutMasterMax: (series.shardsWithoutMaster ?? []).reduce((a, b) => Math.max(a, b), 0),
+    shardsWithoutMasterMax: mostOf(series.shardsWithoutMaster),
     falsePfails: last("falsePfails"),
     elections: last("elections"),
     promotions: last("promotions"),

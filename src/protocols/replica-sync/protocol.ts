@@ -10,7 +10,7 @@ import type {
 } from "../protocol.js";
 import { kernelTimesField, modelField } from "../shared/fields.js";
 import { bitNumbers } from "../shared/knows.js";
-import { cellReader, lastOf, measure, sums } from "../shared/measure.js";
+import { cellReader, finiteOrNull, lastOf, measure, sums } from "../shared/measure.js";
 import { real, whole } from "../shared/parameters.js";
 import { fanout, payloadBytes, rumorBytes } from "../shared/rumor.js";
 import { TALLIES, model } from "./state.js";
@@ -138,10 +138,7 @@ const measures: Measures = {
   },
   summary(series) {
     const equalSteps = series["unequalShare"]?.indexOf(0) ?? -1;
-    const last = (name: string): number | null => {
-      const value = lastOf(series[name]);
-      return Number.isFinite(value) ? value : null;
-    };
+    const last = (name: string): number | null => finiteOrNull(lastOf(series[name]));
     return {
       equalSteps: equalSteps < 0 ? null : equalSteps,
       repairedShare: last("repairedShare"),

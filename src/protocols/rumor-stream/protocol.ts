@@ -4,7 +4,7 @@ import type { Measures, Parameters, ParameterSpec, ProtocolSettings } from "../p
 import { activeRounds, contactTraffic, fanout, payloadBytes } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import { measure, sumsAndMaxima } from "../shared/measure.js";
+import { finiteOrNull, measure, sumsAndMaxima } from "../shared/measure.js";
 import type { Model } from "../model.js";
 
 const FILTERS = ["exact", "split-block", "classic", "rotating"] as const;
@@ -175,10 +175,7 @@ const measures: Measures = {
   },
   summary(series) {
     const names = Object.keys(series).filter((name) => name !== "rumorsFinished");
-    const last = (name: string): number | null => {
-      const value = series[name]?.at(-1) ?? NaN;
-      return Number.isFinite(value) ? value : null;
-    };
+    const last = (name: string): number | null => finiteOrNull(series[name]?.at(-1));
     return Object.fromEntries(["rumorsFinished", ...names].map((name) => [name, last(name)]));
   },
 };

@@ -7,7 +7,15 @@ import { memberBytes, memberSizes, refusedMiB, refusedState } from "../shared/sw
 import { consul } from "../shared/consul.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import { f64s, measure, numbered, sums, sumsAndMaxima } from "../shared/measure.js";
+import {
+  f64s,
+  finiteOrNull,
+  measure,
+  mostOf,
+  numbered,
+  sums,
+  sumsAndMaxima,
+} from "../shared/measure.js";
 import { TRANSMITS_MAX, periodsOf, pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
 
@@ -147,12 +155,10 @@ const measures: Measures = {
     };
   },
   summary(series) {
-    const last = Object.entries(series).map(([name, values]) => {
-      const value = values.at(-1) ?? NaN;
-      return [name, Number.isFinite(value) ? value : null] as const;
-    });
-    const depth = (series.queueDepth ?? []).reduce((most, value) => Math.max(most, value), 0);
-    return { ...Object.fromEntries(last), queueDepth: depth };
+    const last = Object.entries(series).map(
+      ([name, all]) => [name, finiteOrNull(all.at(-1))] as const,
+    );
+    return { ...Object.fromEntries(last), queueDepth: mostOf(series.queueDepth) };
   },
 };
 

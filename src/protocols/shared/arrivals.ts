@@ -4,7 +4,13 @@
  */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Members, Model } from "../model.js";
-import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from "../protocol.js";
+import type {
+  Measures,
+  MeasureSettings,
+  ParameterSpec,
+  ProtocolSettings,
+  Series,
+} from "../protocol.js";
 import { detectorMeasures } from "./detector.js";
 import { histogramOf } from "./histograms.js";
 import { areaOf } from "./leads.js";
@@ -80,8 +86,6 @@ export const arrivalModel: Model = {
 };
 
 const TALLY_CELLS: Measures["cells"] = sums(["pairsSampled", "meanIntervals"]);
-
-type Series = Readonly<Record<string, readonly number[]>>;
 
 const ARRIVAL_MEASURES: Measures["named"] = {
   noticedMean: {

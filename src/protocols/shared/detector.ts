@@ -6,7 +6,7 @@ import type { FieldSpec } from "../../shared/memory/layout.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Measures, MeasureSettings, ParameterSpec, ProtocolSettings } from "../protocol.js";
 import type { MeasureText } from "../measure-text.js";
-import { lastOf, measure, numbered, sums } from "./measure.js";
+import { lastOf, measure, mostOf, numbered, sums } from "./measure.js";
 import { whole } from "./parameters.js";
 
 const TRACKED_MAX = 64;
@@ -187,7 +187,7 @@ export function detectorMeasures(more?: {
       firstDetectionSteps: meanDelay(subjectsDown, subjectsNoticed, lastOf(rest.noticedLead)),
       allKnowSteps: meanDelay(subjectsDown, subjectsKnownByAll, lastOf(rest.knownLead)),
       rejoinSteps: rejoinDelay(subjectsDown, rest.subjectsDoubted ?? [], lastOf(rest.doubtedLead)),
-      falseBeliefsMax: (rest.falseBeliefs ?? []).reduce((most, count) => Math.max(most, count), 0),
+      falseBeliefsMax: mostOf(rest.falseBeliefs),
       falseAlarms: lastOf(rest.falseAlarms),
       falseAlarmsOfSlow: lastOf(rest.falseAlarmsOfSlow),
       retractions: lastOf(rest.retractions),

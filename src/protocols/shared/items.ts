@@ -6,7 +6,7 @@ import type { Measures, MeasureSettings, Parameters, Protocol } from "../protoco
 import { histogramOf } from "./histograms.js";
 import { hasItems } from "./knows.js";
 import { whole } from "./parameters.js";
-import { measure, sums } from "./measure.js";
+import { finiteOrNull, measure, sums } from "./measure.js";
 import { evenWork } from "./work.js";
 import { modelField } from "./fields.js";
 
@@ -75,10 +75,7 @@ export const itemMeasures: NonNullable<Measures["named"]> = Object.fromEntries(
 export const lastValues =
   (named: NonNullable<Measures["named"]>): Measures["summary"] =>
   (series) => {
-    const last = (name: string): number | null => {
-      const value = series[name]?.at(-1) ?? NaN;
-      return Number.isFinite(value) ? value : null;
-    };
+    const last = (name: string): number | null => finiteOrNull(series[name]?.at(-1));
     const own = Object.entries(named).map(([name, { from = name }]) => [from, last(from)] as const);
     // With many items, the time until nodes know an item counts from its own creation, not from that of the first.
     const isStream = (last("itemsInAll") ?? 1) > 1;

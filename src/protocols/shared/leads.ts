@@ -6,8 +6,7 @@
  * `leads` has the lead of each step: that of an outage which began or ended in it, else half a step.
  */
 import { sum } from "../../shared/statistics/sum.js";
-
-type Series = Readonly<Record<string, readonly number[]>>;
+import type { Series } from "../protocol.js";
 
 /** The sum of a series over time, in steps. @param values one for each step, from the start */
 export function areaOf(values: readonly number[], { leads }: Series): number {

@@ -51,6 +51,16 @@ export function lastOf(values: readonly number[] = []): number {
   return values.at(-1) ?? 0;
 }
 
+/** The largest value of a series, and at least 0. */
+export function mostOf(values: readonly number[] = []): number {
+  return values.reduce((most, value) => Math.max(most, value), 0);
+}
+
+/** A measure has no value where its number is missing or not finite. */
+export function finiteOrNull(value = NaN): number | null {
+  return Number.isFinite(value) ? value : null;
+}
+
 /** The cause of a failover that cannot come. @param deciders "masters" */
 export function noMajority(up: number, all: number, deciders: string): string {
   if (up === 0) return `none of the ${all} ${deciders} is up`;

@@ -2,11 +2,11 @@
  * The measures that a model gets with `measuredAs`. They have the names and definitions of the built-in models, so that
  * both can be compared. The cells are filled in src/simulator/compile/lower/measuring.ts.
  */
-import type { Measures } from "../protocol.js";
+import type { Measures, Series } from "../protocol.js";
 import type { Answers } from "../measure-text.js";
 import { ESTIMATE_REACHED } from "./answers.js";
 import { areaOf, stepsBetween } from "./leads.js";
-import { lastOf, measure, sums } from "./measure.js";
+import { finiteOrNull, lastOf, measure, sums } from "./measure.js";
 
 /** Only the first cell, which coverage counts. */
 export const COVERAGE_MEASURES: Measures = {
@@ -33,10 +33,7 @@ export const ESTIMATE_MEASURES: Measures = {
   derive: ([, estimates = 0, squares = 0]) => ({
     errorRelativeRms: Math.sqrt(squares / estimates),
   }),
-  summary: ({ errorRelativeRms = [] }) => {
-    const last = errorRelativeRms.at(-1);
-    return { errorRelativeRms: Number.isFinite(last) ? last! : null };
-  },
+  summary: (series) => ({ errorRelativeRms: finiteOrNull(series.errorRelativeRms?.at(-1)) }),
 };
 
 export const ELECTION_ANSWERS: Answers = {
@@ -108,10 +105,7 @@ export const ELECTION_MEASURES: Measures = {
  * The mean length in steps of the gaps in which a series is 0, after its first other value. Null when there is no gap,
  * or the series ends in one.
  */
-export function meanGap(
-  values: readonly number[],
-  series: Parameters<Measures["summary"]>[0] = {},
-): number | null {
+export function meanGap(values: readonly number[], series: Series = {}): number | null {
   const first = values.findIndex((value) => value > 0);
   const later = values.slice(first);
   const gaps = later.filter((value, step) => value === 0 && later[step - 1]! > 0).length;

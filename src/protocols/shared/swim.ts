@@ -10,7 +10,7 @@ import {
 } from "./detector.js";
 import { believesStatus } from "./knows.js";
 import { onOff, whole } from "./parameters.js";
-import { lastOf, measure, sums } from "./measure.js";
+import { lastOf, measure, mostOf, sums } from "./measure.js";
 import { TALLIES } from "./swim-model.js";
 
 const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
@@ -171,7 +171,7 @@ export const swimMeasures: Measures = (() => {
         refutations: last("refutations"),
         healthyAccused: last("healthyAccused"),
         exchangesRefused: last("exchangesRefused"),
-        unhealthyNodesMax: (series.unhealthyNodes ?? []).reduce((a, b) => Math.max(a, b), 0),
+        unhealthyNodesMax: mostOf(series.unhealthyNodes),
       };
     },
   };

@@ -4,7 +4,7 @@ import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { f64s, lastOf, measure, sumsAndMaxima } from "../shared/measure.js";
+import { f64s, lastOf, measure, mostOf, sumsAndMaxima } from "../shared/measure.js";
 import { evenWork } from "../shared/work.js";
 import { allAgreeOn } from "../shared/laws.js";
 
@@ -124,7 +124,7 @@ const measures: Measures = {
       learnMsP99: last("learnMsP99"),
       learnMsMax: last("learnMsMax"),
       outdatedMsMean: learned > 0 ? last("outdatedMsPerPeer") / learned : null,
-      outdatedPeersMax: (series.outdatedPeers ?? []).reduce((a, b) => Math.max(a, b), 0),
+      outdatedPeersMax: mostOf(series.outdatedPeers),
       byGossipShare: learned > 0 ? last("byGossipPerPeer") / learned : null,
       broadcastBytesPerPeerSecond: perSecond("broadcastBytesPerPeer"),
       gossipBytesPerPeerSecond: perSecond("gossipBytesPerPeer"),
