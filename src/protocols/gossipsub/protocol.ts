@@ -16,7 +16,7 @@ import {
   withSource,
 } from "../shared/items.js";
 import { choice, onOff, whole, share } from "../shared/parameters.js";
-import { measure, sums } from "../shared/measure.js";
+import { cellReader, measure, sums } from "../shared/measure.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 import { isScored, scoreCaution, scoreParameters } from "./scores.js";
 
@@ -155,6 +155,7 @@ const own: Measures["cells"] = [
   ]),
 ];
 const OWN = itemCells.length;
+const read = cellReader([...itemCells, ...own]);
 
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
@@ -221,19 +222,7 @@ const measures: Measures = {
     const { nodes } = settings;
     const [copies = 0, firsts = 0, ends = 0, least = 0, most = 0, ...rest] = cells.slice(OWN);
     const hops = rest.slice(0, HOPS);
-    const [
-      honest = 0,
-      honestEnds = 0,
-      hostileEnds = 0,
-      fastEnds = 0,
-      slowEnds = 0,
-      eclipsed = 0,
-      honestCopies = 0,
-      honestMs = 0,
-      listenerCopies = 0,
-      listenerFirsts = 0,
-      listenerAsked = 0,
-    ] = rest.slice(HOPS);
+    const { at } = read(cells);
     // A measure of hostile nodes, slow nodes or listeners has no value in a run without them.
     const given = (name: Name): number =>
       settings.parameters[Object.keys(parameters).indexOf(name)]!;
@@ -241,12 +230,12 @@ const measures: Measures = {
     return {
       ...deliveryTimes(settings),
       copiesPerDelivery: copies / firsts,
-      listenerCopies: withSome("listenerEvery", listenerCopies / listenerFirsts),
-      listenerAsked: withSome("listenerEvery", listenerAsked / listenerFirsts),
-      hostileMeshShare: withSome("hostile", hostileEnds / honestEnds),
-      eclipsedShare: withSome("hostile", eclipsed / honest),
-      honestMsMean: withSome("hostile", honestMs / honestCopies),
-      slowMeshShare: withSome("slow", slowEnds / fastEnds),
+      listenerCopies: withSome("listenerEvery", at("listenerCopies") / at("listenerFirsts")),
+      listenerAsked: withSome("listenerEvery", at("listenerAsked") / at("listenerFirsts")),
+      hostileMeshShare: withSome("hostile", at("hostileEnds") / at("honestEnds")),
+      eclipsedShare: withSome("hostile", at("eclipsed") / at("honest")),
+      honestMsMean: withSome("hostile", at("honestMs") / at("honestCopies")),
+      slowMeshShare: withSome("slow", at("slowEnds") / at("fastEnds")),
       meshDegree: ends / nodes,
       meshDegreeMin: least,
       meshDegreeMax: most,

@@ -1,6 +1,6 @@
 /** A stream of rumors with deduplication; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
-import type { Measures, Parameters, ParameterSpec, ProtocolSettings } from "../protocol.js";
+import type { Measures, Parameters, ParameterSpec } from "../protocol.js";
 import { activeRounds, contactTraffic, fanout, payloadBytes } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
@@ -42,17 +42,14 @@ function slotCount({ rumors, rumorsPerRound, lifetimeRounds }: Parameters<Name>)
   return slots;
 }
 
-const own = (settings: ProtocolSettings): Parameters<Name> =>
-  settings.parameters as Parameters<Name>;
-
-const model: Model = {
+const model: Model<Name> = {
   sizes: {
-    slots: (settings) => slotCount(own(settings)),
-    cellCount: (settings) => slotCount(own(settings)) / 32,
-    digits: (settings) => 32 - Math.clz32(own(settings).activeRounds),
-    filterWords: (settings) => generationBytes(own(settings)) / 4,
-    otherWords: (settings) =>
-      own(settings).filter === ROTATING ? generationBytes(own(settings)) / 4 : 0,
+    slots: ({ parameters: given }) => slotCount(given),
+    cellCount: ({ parameters: given }) => slotCount(given) / 32,
+    digits: ({ parameters: given }) => 32 - Math.clz32(given.activeRounds),
+    filterWords: ({ parameters: given }) => generationBytes(given) / 4,
+    otherWords: ({ parameters: given }) =>
+      given.filter === ROTATING ? generationBytes(given) / 4 : 0,
   },
   types: {
     // A bit for each of 32 rumors: the node has it, its filter refused it, and the digits of its countdown.

@@ -17,7 +17,7 @@ import {
   lastValues,
 } from "./items.js";
 import { whole, share } from "./parameters.js";
-import { measure, sums } from "./measure.js";
+import { cellReader, measure, sums } from "./measure.js";
 import { modelField } from "./fields.js";
 
 /** BIP 324: length 3, header 1, type 1, tag 16. */
@@ -80,13 +80,12 @@ export const transactionModel: Model<Name> = {
 
 const COUNTED = ["messages", "ids", "txs", "sketched"] as const;
 const own: Measures["cells"] = [
-  ...["AtOthers", "AtReachable"].flatMap((where) =>
-    COUNTED.map((what) => ({ name: what + where, combine: "sum" }) as const),
-  ),
+  ...sums(["AtOthers", "AtReachable"].flatMap((where) => COUNTED.map((what) => what + where))),
   ...sums(["reachable", "links"]),
   { name: "firstInvMs", combine: "min" },
 ];
 export const transactionCells: Measures["cells"] = [...itemCells, ...own];
+const read = cellReader(transactionCells);
 
 /** The first fields of such a protocol. */
 export function transactionFields(): FieldSpec[] {
@@ -126,7 +125,7 @@ export const transactionMeasures: Measures = {
       nodes,
       parameters: [items = 1],
     } = settings;
-    const at = (name: string): number => cells[transactionCells.findIndex((c) => c.name === name)]!;
+    const { at } = read(cells);
     const reachable = at("reachable");
     const counted = COUNTED.flatMap((what) => [
       [`${what}PerReachable`, at(`${what}AtReachable`) / reachable],
