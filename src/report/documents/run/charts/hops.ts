@@ -5,7 +5,7 @@ import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { short } from "../lines/curves.js";
-import { focused, focusOf, focusText } from "../lines/focus.js";
+import { focused } from "../lines/focus.js";
 import { quoted, type Run } from "../runs.js";
 
 interface Distribution {
@@ -67,7 +67,6 @@ function chartOf(
     return { run, shares, mean: sum(shares.map((share, value) => share * value)) };
   });
   if (own.length === 0) return undefined;
-  const focus = focusOf(own.map(({ run }) => run));
   // The chart ends one step after the largest value.
   const end = Math.max(...own.map(({ shares }) => shares.findLastIndex(Boolean))) + 2;
   const series = own.map(({ run, shares }): LineSeries => {
@@ -79,7 +78,8 @@ function chartOf(
     ({ run, mean }) => `${trimmed(mean)} (${quoted(run.label)})`,
   );
   const amount = own.length === 1 ? trimmed(own[0]!.mean) : `between ${least} and ${most}`;
-  const summary = `The mean number of ${x} is ${amount}.${focusText(series, focus)}`;
+  const summary = `The mean number of ${x} is ${amount}.`;
   const axes = { x: zeroAxis(x, "count"), y: zeroAxis(y, "percent") };
-  return withTable({ id, title, summary, kind: "lines", ...axes, series: focused(series, focus) });
+  const shown = own.map(({ run }) => run);
+  return withTable(focused({ id, title, summary, kind: "lines", ...axes, series }, shown));
 }

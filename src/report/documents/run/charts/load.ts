@@ -1,6 +1,6 @@
 /** How evenly the load is spread: messages sent and received per node, as share of nodes at or above. */
-import type { ChartWithTable, LineSeries } from "../../../chart.js";
-import { focused, focusOf, focusText } from "../lines/focus.js";
+import type { ChartWithTable, LineSeries, LinesModel } from "../../../chart.js";
+import { focused } from "../lines/focus.js";
 import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
@@ -19,33 +19,31 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
     return load === undefined || load.bins.length === 0 ? [] : [{ run, load }];
   });
   if (own.length === 0) return undefined;
-  const focus = focusOf(own.map(({ run }) => run));
+  // A few hubs with most of the work: only a log axis shows them beside the rest.
+  const isSkewed = own.some(({ load }) => load.max > SKEW * Math.max(1, load.p50));
   const series: LineSeries[] = own.map(({ run, load: { edges, bins } }) => ({
     label: run.label,
     style: run.index,
-    points: atLeast(edges, bins),
+    points: atLeast(edges, bins).filter(([x]) => !isSkewed || x > 0),
   }));
-  // A few hubs with most of the work: only a log axis shows them beside the rest.
-  const isSkewed = own.some(({ load }) => load.max > SKEW * Math.max(1, load.p50));
-  const shown = isSkewed
-    ? series.map((each) => ({ ...each, points: each.points.filter(([x]) => x > 0) }))
-    : series;
   const heaviest = own.reduce((a, b) => (b.load.max > a.load.max ? b : a));
   const count = (value: number): string => formatValue(value, "count");
-  return {
-    model: {
-      id: "load",
-      title: "Load per node",
-      summary: `The busiest node of all is one of ${heaviest.run.label}: it sends and receives ${count(heaviest.load.max)} messages, the median node of that run ${count(heaviest.load.p50)}.${focusText(series, focus)}`,
-      kind: "lines",
-      x: {
-        label: "messages sent and received by a node",
-        format: "count",
-        ...(isSkewed ? { scale: "log" } : { scale: "linear", min: 0 }),
-      },
-      y: { label: "share of nodes with at least that load", format: "percent", scale: "log" },
-      series: focused(shown, focus),
+  const model: LinesModel = {
+    id: "load",
+    title: "Load per node",
+    summary: `The busiest node of all is one of ${heaviest.run.label}: it sends and receives ${count(heaviest.load.max)} messages, the median node of that run ${count(heaviest.load.p50)}.`,
+    kind: "lines",
+    x: {
+      label: "messages sent and received by a node",
+      format: "count",
+      ...(isSkewed ? { scale: "log" } : { scale: "linear", min: 0 }),
     },
+    y: { label: "share of nodes with at least that load", format: "percent", scale: "log" },
+    series,
+  };
+  const shown = own.map(({ run }) => run);
+  return {
+    model: focused(model, shown),
     table: {
       caption: "Messages sent and received per node over one traced trial",
       columns: figureColumns("Run", "Mean", "p50", "p99", "Max"),

@@ -6,7 +6,7 @@ import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { Axis, ChartWithTable, LineSeries } from "../../../chart.js";
 import { eventsIn } from "../lines/events.js";
-import { focused, focusOf, focusText } from "../lines/focus.js";
+import { focused } from "../lines/focus.js";
 import type { Run } from "../runs.js";
 import type { Measured } from "../values.js";
 
@@ -32,16 +32,12 @@ export function timeChart(
   series: readonly LineSeries[],
   { summary, ...texts }: TimeChart,
 ): ChartWithTable {
-  const focus = focusOf(runs);
   const { text, ...shades } = eventsIn(runs);
-  return withTable({
-    ...texts,
-    summary: `${summary}${text}${focusText(series, focus)}`,
-    kind: "lines",
-    x: clock === "round" ? zeroAxis("round", "number") : zeroAxis("simulated time", "duration"),
-    series: focused(series, focus),
-    ...shades,
-  });
+  const x =
+    clock === "round" ? zeroAxis("round", "number") : zeroAxis("simulated time", "duration");
+  return withTable(
+    focused({ ...texts, summary: summary + text, kind: "lines", x, series, ...shades }, runs),
+  );
 }
 
 /** After the last change, an axis continues to this multiple of its time. */

@@ -1,24 +1,29 @@
 import { describe, expect, it } from "vitest";
 import { manyRecords } from "../../../../../test/report/fixture.js";
 import { coverageChart } from "../charts/coverage.js";
-import { focused, focusOf } from "./focus.js";
+import { focused } from "./focus.js";
 import type { LinesModel } from "../../../chart.js";
 import { prepareRuns } from "../runs.js";
 import { meanOf } from "../values.js";
 
 const runs = prepareRuns(manyRecords(40));
 
+function chartOf(own: typeof runs): LinesModel {
+  const axis = { label: "", format: "number", scale: "linear" } as const;
+  const series = own.map(({ label, index }) => ({ label, style: index, points: [] }));
+  return { id: "", title: "", summary: "", kind: "lines", x: axis, y: axis, series };
+}
+
 describe("a crowded chart", () => {
   it("keeps the fastest, the slowest and some between in colour, each with its own look", () => {
-    const focus = focusOf(runs)!;
+    const plotted = focused(chartOf(runs), runs).series;
+    const focus = new Set(plotted.filter(({ isFaint }) => !isFaint).map(({ label }) => label));
     const times = runs.map((run) => meanOf(run, "roundsTo99") ?? Infinity);
     const own = runs.filter(({ label }) => focus.has(label));
     const shown = own.map((run) => meanOf(run, "roundsTo99") ?? Infinity);
     expect(focus.size).toBe(6);
     expect(Math.min(...shown)).toBe(Math.min(...times));
     expect(Math.max(...shown)).toBe(Math.max(...times));
-    const series = runs.map(({ label, index }) => ({ label, style: index, points: [] }));
-    const plotted = focused(series, focus);
     expect(plotted.map(({ label }) => label).sort()).toEqual(runs.map(({ label }) => label).sort());
     expect(plotted.slice(0, 6).map(({ style, isFaint }) => [style, isFaint])).toEqual(
       [0, 1, 2, 3, 4, 5].map((style) => [style, undefined]),
@@ -35,9 +40,8 @@ describe("a crowded chart", () => {
 
   it("is unchanged with few runs", () => {
     const few = runs.slice(0, 8);
-    expect(focusOf(few)).toBeUndefined();
-    const series = few.map(({ label, index }) => ({ label, style: index, points: [] }));
-    expect(focused(series, undefined)).toBe(series);
+    const model = chartOf(few);
+    expect(focused(model, few)).toBe(model);
   });
 });
 

@@ -1,5 +1,5 @@
 /** Chooses the lines of a crowded chart that get a colour. They are few enough to have labels. */
-import type { LineSeries } from "../../../chart.js";
+import type { LinesModel } from "../../../chart.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { meanOf, type Measured } from "../values.js";
 
@@ -8,9 +8,28 @@ const CROWD = 8;
 /** The number of labels that fit beside their lines. */
 const FOCUS = 6;
 
-/** The fastest run, the slowest, and some evenly between them; undefined where all lines can be distinguished. */
-export function focusOf(runs: readonly Measured[]): ReadonlySet<string> | undefined {
-  if (runs.length <= CROWD) return undefined;
+/**
+ * Puts the highlighted lines first, each with its own style. The others are faint, and a note about them follows the
+ * summary.
+ * @param runs those that the lines belong to
+ */
+export function focused(model: LinesModel, runs: readonly Measured[]): LinesModel {
+  if (runs.length <= CROWD) return model;
+  const { series, summary } = model;
+  const focus = focusOf(runs);
+  const chosen = focus.flatMap((label, style) => {
+    const found = series.find((each) => each.label === label);
+    return found === undefined ? [] : [{ ...found, style }];
+  });
+  const others = series
+    .filter(({ label }) => !focus.includes(label))
+    .map(({ band: _, ...each }) => ({ ...each, isFaint: true }));
+  const note = `${others.length} of ${series.length} runs are faint: point at a line for its name.`;
+  return { ...model, summary: `${summary} ${note}`, series: [...chosen, ...others] };
+}
+
+/** The labels of the fastest run, the slowest, and some evenly between them. */
+function focusOf(runs: readonly Measured[]): string[] {
   const ranked = runs
     .map((run) => ({
       label: run.label,
@@ -18,34 +37,6 @@ export function focusOf(runs: readonly Measured[]): ReadonlySet<string> | undefi
     }))
     .sort((a, b) => (a.at === b.at ? 0 : a.at - b.at));
   const step = (ranked.length - 1) / (FOCUS - 1);
-  return new Set(
-    Array.from({ length: FOCUS }, (_, index) => ranked[Math.round(index * step)]!.label),
-  );
-}
-
-/** Puts the highlighted lines first, each with its own style. The others are faint. */
-export function focused(
-  series: readonly LineSeries[],
-  focus: ReadonlySet<string> | undefined,
-): readonly LineSeries[] {
-  if (focus === undefined) return series;
-  const order = [...focus];
-  const chosen = order.flatMap((label, style) => {
-    const found = series.find((each) => each.label === label);
-    return found === undefined ? [] : [{ ...found, style }];
-  });
-  const others = series
-    .filter(({ label }) => !focus.has(label))
-    .map(({ band: _, ...each }) => ({ ...each, isFaint: true }));
-  return [...chosen, ...others];
-}
-
-/** The note about the faint lines, to follow the summary. */
-export function focusText(
-  series: readonly LineSeries[],
-  focus: ReadonlySet<string> | undefined,
-): string {
-  if (focus === undefined) return "";
-  const faint = series.filter(({ label }) => !focus.has(label)).length;
-  return ` ${faint} of ${series.length} runs are faint: point at a line for its name.`;
+  const chosen = Array.from({ length: FOCUS }, (_, index) => ranked[Math.round(index * step)]!);
+  return [...new Set(chosen.map(({ label }) => label))];
 }
