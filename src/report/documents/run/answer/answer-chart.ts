@@ -15,7 +15,7 @@ import { leadingCurve, withNotes, type CourseChart } from "../questions/over-tim
 import { spreadsNothing, type Run } from "../runs.js";
 import { sweepsOf } from "../lines/sweeps.js";
 import { pairsOf } from "./pairs.js";
-import { answerNames, cellText, textOf, valueOf } from "../values.js";
+import { answerNames, cellText, meanOf, textOf, valueOf } from "../values.js";
 import { alternativesOf, comparedNames, isSameMeasure, isSameWork } from "./conditions.js";
 import { axisOf, headOf } from "../../../measure-words.js";
 import { tableOf, type Cell } from "../../../table.js";
@@ -93,7 +93,7 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
     (pair) =>
       answerNames(pair[1])[0] === name &&
       pair.every((run) => isSameMeasure(run, pairs[0]![1], name)) &&
-      pair.some((run) => (valueOf(run, name)?.mean ?? null) !== null),
+      pair.some((run) => meanOf(run, name) !== null),
   );
   if (own.length === 0) return undefined;
   const shown = own.slice(0, CHART_ROWS_MAX);
@@ -103,30 +103,19 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const isNamed =
     protocols.every(({ length }) => length === 1) && protocols[0]![0] !== protocols[1]![0];
   const [before, after] = isNamed ? protocols.map(([id]) => id!) : ["compared with", "this run"];
-  const measure = textOf(shown[0]![1].record, name);
-  const [base] = shown[0]!;
+  const [base, first] = shown[0]!;
   if (shown.length === 1) return curvesOfPair(shown[0]!) ?? rowsChart(shown[0]!);
-  const baseMean = valueOf(base, name)?.mean ?? null;
+  const changed = shown.map(([, run]) => run);
+  const baseMean = meanOf(base, name);
   if (baseMean !== null && shown.every((pair) => pair[0] === base)) {
-    const chart = dotsChart(name, {
-      title: headOf(measure),
-      summary: `The line is ${base.label}.`,
-      runs: shown.map(([, run]) => run),
-      series: [{ label: headOf(measure), style: 0, runs: shown.map(([, run]) => run) }],
-      least: baseMean,
-    });
     const reference = { at: baseMean, label: base.label };
-    return { ...chart, model: { ...chart.model, reference } as DotsModel };
+    return dotsChart(name, `The line is ${base.label}.`, [{ runs: changed }], reference);
   }
-  return dotsChart(name, {
-    title: headOf(measure),
-    summary: `${measure.better === "higher" ? "Further right" : "Further left"} is better. The table below explains missing marks.`,
-    runs: shown.map(([, run]) => run),
-    series: [
-      { label: after!, style: 0, runs: shown.map(([, run]) => run) },
-      { label: before!, style: 1, runs: shown.map(([base]) => base) },
-    ],
-  });
+  const way = textOf(first.record, name).better === "higher" ? "right" : "left";
+  return dotsChart(name, `Further ${way} is better. The table below explains missing marks.`, [
+    { label: after!, runs: changed },
+    { label: before!, runs: shown.map(([base]) => base) },
+  ]);
 }
 
 /** For two runs with a rumor, curves show more than single values do. */
@@ -141,36 +130,24 @@ function rowsChart(
   name = answerNames(runs[0]!)[0]!,
 ): ChartWithTable | undefined {
   const own = runs
-    .filter(
-      (run) => (valueOf(run, name)?.mean ?? null) !== null && isSameMeasure(run, runs[0]!, name),
-    )
+    .filter((run) => meanOf(run, name) !== null && isSameMeasure(run, runs[0]!, name))
     .slice(0, CHART_ROWS_MAX);
   if (own.length === 0) return undefined;
   if (own.length === 1) return trialsChart(own[0]!, name);
-  const measure = textOf(own[0]!.record, name);
-  return dotsChart(name, {
-    title: headOf(measure),
-    summary: "Means over the trials, with their 95 % intervals.",
-    runs: own,
-    series: [{ label: headOf(measure), style: 0, runs: own }],
-  });
+  return dotsChart(name, "Means over the trials, with their 95 % intervals.", [{ runs: own }]);
 }
 
+/** @param series the runs of the first one name the rows; the default label is the name of the measure */
 function dotsChart(
   name: string,
-  given: {
-    readonly title: string;
-    readonly summary: string;
-    readonly runs: readonly Run[];
-    readonly series: readonly { label: string; style: number; runs: readonly Run[] }[];
-    /** A value that the axis shows too. */
-    readonly least?: number;
-  },
+  summary: string,
+  series: readonly { readonly label?: string; readonly runs: readonly Run[] }[],
+  reference?: DotsModel["reference"],
 ): ChartWithTable {
-  const { runs, series, title, summary } = given;
-  const { record } = runs[0]!;
-  const measure = textOf(record, name);
-  const values: DotsModel["series"] = series.map(({ label, style, runs: own }) => ({
+  const { runs } = series[0]!;
+  const measure = textOf(runs[0]!.record, name);
+  const title = headOf(measure);
+  const values: DotsModel["series"] = series.map(({ label = title, runs: own }, style) => ({
     label,
     style,
     values: own.map((run) => {
@@ -182,17 +159,15 @@ function dotsChart(
   }));
   const all = values.flatMap((each) => each.values.flatMap((value) => value ?? []));
   const { label, format } = axisOf(measure);
-  const x = fittingAxis(label, format, [
-    ...all,
-    ...(given.least === undefined ? [] : [given.least]),
-  ]);
+  const x = fittingAxis(label, format, reference ? [...all, reference.at] : all);
   const rows = runs.map((run) => run.label);
+  const model: DotsModel = { id: "answer", title, summary, kind: "dots", rows, x, series: values };
   return {
-    model: { id: "answer", title, summary, kind: "dots", rows, x, series: values },
+    model: reference ? { ...model, reference } : model,
     table: tableOf(title, rows, [
       ["Run", (row) => row],
       ...series.map((each): Cell<string> => [
-        each.label,
+        each.label ?? title,
         (_, at) => cellText(each.runs[at]!, name),
       ]),
     ]),
