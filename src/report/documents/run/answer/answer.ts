@@ -152,9 +152,9 @@ function sweptAnswer(all: readonly Run[]): Answer<Run> | undefined {
     return { name: "Added by each doubling", unit, value: slope, ci95, of: label, note };
   });
   const isAsked = runs.some(({ record }) => record.scenario.answer?.[0] === "residue");
-  for (const { label, nine } of growths.length === 0 && isAsked ? reliabilitiesOf(sweeps) : []) {
+  for (const { label, line } of growths.length === 0 && isAsked ? reliabilitiesOf(sweeps) : []) {
     const fact = { name: "Messages per node for each 9", unit: "number", of: label } as const;
-    if (nine !== null) slopes.push({ ...fact, value: nine.cost, ci95: [nine.low, nine.high] });
+    if (line !== null) slopes.push({ ...fact, value: line.slope, ci95: line.ci95 });
   }
   const [first, second] = slopes;
   if (first === undefined) return undefined;

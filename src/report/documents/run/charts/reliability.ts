@@ -2,7 +2,7 @@
  * The cost of each 9 of reliability: the share of missed nodes against the messages sent, along a
  * parameter.
  */
-import { leastSquares } from "../../../../shared/statistics/regression.js";
+import { leastSquares, type Line } from "../../../../shared/statistics/regression.js";
 import { formatCount, trimmed } from "../../../../shared/units.js";
 import { logAxis, zeroAxis } from "../../../chart-axes.js";
 import type { ChartWithTable, ScatterModel } from "../../../chart.js";
@@ -22,12 +22,8 @@ interface Reliability {
   /** The parameter's name, such as "fanout". */
   readonly parameter: string;
   readonly points: readonly Measured[];
-  /** Messages per node for each 9, with the interval; null if too few runs missed any node. */
-  readonly nine: {
-    readonly cost: number;
-    readonly low: number | null;
-    readonly high: number | null;
-  } | null;
+  /** Its slope is the messages per node for each 9; null if too few runs missed any node. */
+  readonly line: Line | null;
 }
 
 interface Measured {
@@ -73,10 +69,8 @@ function reliability(sweep: Sweep, style: number): Reliability | undefined {
     missed.map(({ residue }) => -Math.log10(residue)),
     missed.map(({ copies }) => copies),
   );
-  const [low, high] = line?.ci95 ?? [null, null];
-  const nine = line === null ? null : { cost: line.slope, low, high };
   const parameter = nameOfField(sweep.field);
-  return { label: sweep.label, style, parameter, points, nine };
+  return { label: sweep.label, style, parameter, points, line };
 }
 
 function picture(
@@ -118,13 +112,12 @@ function picture(
 }
 
 function reliabilitySummary(found: readonly Reliability[]): string {
-  const costs = found.flatMap(({ label, nine }) => (nine === null ? [] : [{ label, ...nine }]));
+  const costs = found.flatMap(({ label, line }) => (line === null ? [] : [{ label, ...line }]));
   const texts = costs
-    .toSorted((a, b) => a.cost - b.cost)
-    .map(({ label, cost, low, high }) => {
-      const interval =
-        low === null || high === null ? "" : ` (${formatRange([low, high], "number")})`;
-      return `${formatValue(cost, "number")}${interval} in ${label}`;
+    .toSorted((a, b) => a.slope - b.slope)
+    .map(({ label, slope, ci95 }) => {
+      const interval = ci95.includes(null) ? "" : ` (${formatRange(ci95, "number")})`;
+      return `${formatValue(slope, "number")}${interval} in ${label}`;
     });
   return `Each further 9 of reliability costs this many rumor messages per node (95 % interval of the fitted line): ${texts.join(", ")}.`;
 }

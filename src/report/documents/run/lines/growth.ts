@@ -3,7 +3,7 @@ import { studentTQuantile } from "../../../../shared/statistics/distributions.js
 import { leastSquares, type Line } from "../../../../shared/statistics/regression.js";
 import { knownRounds, type KnownRounds } from "./known-rounds.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
-import { valueOf } from "../values.js";
+import { meanOf } from "../values.js";
 import { SWEEP_VALUES_MIN, type Sweep } from "./sweeps.js";
 
 export interface GrowthPoint {
@@ -57,26 +57,20 @@ function growth(
   const ys: number[] = [];
   for (const run of sweep.runs) {
     const { nodes } = run.record.scenario;
-    const summary = valueOf(run, name);
+    const mean = meanOf(run, name);
     const values = run.trials.flatMap(({ metrics }) => metrics[name] ?? []);
     // Skip a share that some trials never reached: the mean would lack the slow trials.
-    if (summary?.mean === undefined || summary.mean === null) continue;
-    if (values.length < run.trials.length) continue;
-    means.push({ nodes, mean: summary.mean, trials: values.length });
+    if (mean === null || values.length < run.trials.length) continue;
+    means.push({ nodes, mean, trials: values.length });
     xs.push(...values.map(() => Math.log2(nodes)));
     ys.push(...values);
   }
   const line = leastSquares(xs, ys);
   if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
   const rule = printed.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
-  const through =
-    rule === undefined
-      ? null
-      : leastSquares(
-          xs,
-          xs.map((x) => rule.rounds(2 ** x)),
-        );
-  const known = rule === undefined || through === null ? {} : { known: { ...rule, line: through } };
+  const published = rule && xs.map((x) => rule.rounds(2 ** x));
+  // The sizes differ, so a line fits these values too.
+  const known = published && { known: { ...rule, line: leastSquares(xs, published)! } };
   const points = means.map((each) => ({ ...each, ...intervalOf(each, line) }));
   return { label: sweep.label, ...printed, points, line, ...known };
 }
