@@ -18,13 +18,7 @@ import { speedupChart } from "./charts/speedup.js";
 import { trafficChart } from "./charts/traffic.js";
 import { isWorthDrawing } from "../../chart-worth.js";
 import type { ChartWithTable } from "../../chart.js";
-import {
-  changesOf,
-  differencesOf,
-  IDENTITY,
-  type Difference,
-  type Pair,
-} from "./tables/comparison.js";
+import { changesOf } from "./tables/comparison.js";
 import { charts, folded, section, table, text, type Block, type Section } from "../../content.js";
 import { type Facts } from "../../environment-facts.js";
 import { growthOf } from "./lines/growth.js";
@@ -163,24 +157,31 @@ function changesSection(runs: readonly Run[]): Section[] {
   const [base, other, ...more] = runs;
   if (base === undefined || other === undefined || more.length > 0) return [];
   if (base.record.scenario.clock.kind !== other.record.scenario.clock.kind) return [];
-  const pair: Pair = [base, other];
   const labels = [base.label, other.label] as const;
-  const differences = differencesOf(pair);
+  const scenario = differingRows(runs.map(settingsOf));
+  const environment = differingRows(runs.map(environmentOf));
+  const rows = [...scenario, ...environment];
   return section("changes", "What changed", [
-    text(differencesText(differences, asksForSpeed(runs)), "lead"),
-    ...table({
-      caption: "Differences between the two runs",
-      columns: ["Setting", ...labels].map((title) => ({ title, align: "left" })),
-      rows: differences.map(({ name, values }) => [name, ...values]),
-    }),
-    ...charts("wide", [changesChart(changesOf(pair), labels)]),
+    text(differencesText(scenario, environment, asksForSpeed(runs)), "lead"),
+    ...table(textTable("Differences between the two runs", ["Setting", ...labels], rows)),
+    ...charts("wide", [changesChart(changesOf([base, other]), labels)]),
   ]);
 }
 
-function differencesText(differences: readonly Difference[], isOfSpeed: boolean): string {
-  const names = (where: Difference["where"]): string[] =>
-    differences.filter((each) => each.where === where).map(({ name }) => name);
-  const [scenario, environment] = [names("scenario"), names("environment")];
+/** Fields that only identify a run, and do not describe how it was made. */
+const IDENTITY = new Set(["record", "created", "title"]);
+
+function differingRows(both: readonly Facts[]): FactRow[] {
+  return factRows(both).filter(([name, one, other]) => one !== other && !IDENTITY.has(name));
+}
+
+function differencesText(
+  ofScenario: readonly FactRow[],
+  ofEnvironment: readonly FactRow[],
+  isOfSpeed: boolean,
+): string {
+  const scenario = ofScenario.map(([name]) => name);
+  const environment = ofEnvironment.map(([name]) => name);
   const settings =
     scenario.length === 0
       ? "Both runs have the same settings."
@@ -361,8 +362,8 @@ function dataSection(runs: readonly Run[], isOfSpeed: boolean): Section[] {
         ]
       : []),
     metricsFold(runs, isOfSpeed),
-    folded("Settings", factTables("Settings", runs, runs.map(settingsOf)).flatMap(table)),
-    folded("Machine", factTables("Machine", runs, runs.map(environmentOf)).flatMap(table)),
+    folded("Settings", factTables("Settings", runs, settingsOf)),
+    folded("Machine", factTables("Machine", runs, environmentOf)),
     folded("Method", [
       ...(isOfSpeed ? trust : []),
       ...methodOf(runs, isOfSpeed).map((each) => text(each)),
@@ -373,40 +374,33 @@ function dataSection(runs: readonly Run[], isOfSpeed: boolean): Section[] {
 /** Up to this many runs get a column each. More get a row each. */
 const COLUMNS_MAX = 3;
 
-/** Facts that differ are shown for each run. Shared facts are shown once. */
-function factTables(name: string, runs: readonly Run[], values: readonly Facts[]): Table[] {
+/** The name of a fact, and its value in each run. */
+type FactRow = readonly [name: string, ...values: string[]];
+
+function factRows(values: readonly Facts[]): FactRow[] {
   const keys = [...new Set(values.flatMap((map) => [...map.keys()]))];
-  const isShared = (key: string): boolean => new Set(values.map((map) => map.get(key))).size === 1;
-  const differing = keys.filter((key) => runs.length === 1 || !isShared(key));
-  const labels = runs.map(({ label }) => label);
+  return keys.map((key) => [key, ...values.map((map) => String(map.get(key) ?? "–"))]);
+}
+
+function textTable(caption: string, titles: readonly string[], rows: Table["rows"]): Table {
+  return { caption, columns: titles.map((title) => ({ title, align: "left" })), rows };
+}
+
+/** Facts that differ are shown for each run. Shared facts are shown once. */
+function factTables(name: string, runs: readonly Run[], factsOf: (run: Run) => Facts): Block[] {
+  const values = runs.map(factsOf);
+  const rows = factRows(values);
+  const isShared = ([key]: FactRow): boolean =>
+    runs.length > 1 && new Set(values.map((map) => map.get(key))).size === 1;
+  const differing = rows.filter((row) => !isShared(row));
+  const shared = rows.filter(isShared).map((row) => row.slice(0, 2));
   const own = `${name} of each run`;
   return [
     runs.length > COLUMNS_MAX
       ? rowForEach(own, runs, values, differing)
-      : factTable([own, name], labels, values, differing),
-    factTable(
-      [`${name} of all runs`, name],
-      ["All runs"],
-      values,
-      runs.length === 1 ? [] : keys.filter(isShared),
-    ),
-  ];
-}
-
-function factTable(
-  [caption, name]: readonly [caption: string, name: string],
-  titles: readonly string[],
-  values: readonly Facts[],
-  keys: readonly string[],
-): Table {
-  return {
-    caption,
-    columns: [name, ...titles].map((title) => ({ title, align: "left" })),
-    rows: keys.map((key) => [
-      key,
-      ...values.slice(0, titles.length).map((map) => String(map.get(key) ?? "–")),
-    ]),
-  };
+      : textTable(own, [name, ...runs.map(({ label }) => label)], differing),
+    textTable(`${name} of all runs`, [name, "All runs"], shared),
+  ].flatMap(table);
 }
 
 /** "threshold 8, fanout 1": protocols have different parameters, and each run lists its own. */
@@ -414,18 +408,15 @@ function rowForEach(
   caption: string,
   runs: readonly Run[],
   values: readonly Facts[],
-  keys: readonly string[],
+  differing: readonly FactRow[],
 ): Table {
-  const shown = keys.filter((key) => !IDENTITY.has(key));
+  const shown = differing.map(([key]) => key).filter((key) => !IDENTITY.has(key));
   const grouped = runs.flatMap(({ record }) => groupedSettings(record.scenario));
   const names = new Map(grouped.map(({ label, name }) => [label, name]));
   const textOf = (facts: Facts): string =>
     shown
       .flatMap((key) => (facts.has(key) ? `${names.get(key) ?? key} ${facts.get(key)!}` : []))
       .join(", ");
-  return {
-    caption,
-    columns: ["Run", "Its own settings"].map((title) => ({ title, align: "left" })),
-    rows: shown.length === 0 ? [] : runs.map(({ label }, index) => [label, textOf(values[index]!)]),
-  };
+  const rows = runs.map(({ label }, index) => [label, textOf(values[index]!)]);
+  return textTable(caption, ["Run", "Its own settings"], shown.length === 0 ? [] : rows);
 }

@@ -1,42 +1,15 @@
-/** Two runs side by side: what differs in scenario and environment, and every measure as a ratio. */
+/** Two runs side by side: every measure as a ratio. */
 import { isSameClass } from "../../../../records/classes.js";
 import type { Summary } from "../../../../records/run/record.js";
 import { ratioOfMeans, type Interval } from "../../../../shared/statistics/interval.js";
-import { type Facts } from "../../../environment-facts.js";
 import { headOf } from "../../../measure-words.js";
+import { BACKEND_LOOKS } from "../../../speedups.js";
 import { comparedNames, isSameMeasure } from "../answer/conditions.js";
 import { asksForSpeed } from "../speed.js";
 import { cellText, OF_MACHINE, shownNames, textOf, valueOf, type Measured } from "../values.js";
 import type { Run } from "../runs.js";
-import { environmentOf, settingsOf } from "./facts.js";
 
 export type Pair = readonly [base: Run, other: Run];
-
-/** A setting that is not the same in both. */
-export interface Difference {
-  readonly where: "scenario" | "environment";
-  readonly name: string;
-  readonly values: readonly [string, string];
-}
-
-/** Fields that only identify a run, and do not describe how it was made. */
-export const IDENTITY = new Set(["record", "created", "title"]);
-
-export function differencesOf([base, other]: Pair): Difference[] {
-  return [
-    ...differing("scenario", settingsOf(base), settingsOf(other)),
-    ...differing("environment", environmentOf(base), environmentOf(other)),
-  ];
-}
-
-function differing(where: Difference["where"], base: Facts, other: Facts): Difference[] {
-  const names = [...new Set([...base.keys(), ...other.keys()])];
-  return names.flatMap((name) => {
-    const values = [base, other].map((facts) => String(facts.get(name) ?? "–"));
-    const isSame = values[0] === values[1] || IDENTITY.has(name);
-    return isSame ? [] : [{ where, name, values: [values[0]!, values[1]!] as const }];
-  });
-}
 
 /** One measure of both runs. */
 export interface Change {
@@ -47,10 +20,9 @@ export interface Change {
    * The other run's mean divided by the base's; undefined if a mean is missing or not above zero.
    */
   readonly ratio?: { readonly ratio: number; readonly ci95: Interval };
-  /** false: wall times of two kinds of machine. */
-  readonly isComparable: boolean;
   /** Which direction is better, if any. */
   readonly better?: "lower" | "higher";
+  /** "not compared": wall times of two kinds of machine. */
   readonly verdict: "higher" | "lower" | "same" | "open" | "not compared";
 }
 
@@ -71,7 +43,7 @@ export function changesOf([base, other]: Pair): Change[] {
   const timed = base.record.arms.flatMap((variant) => {
     const match = other.record.arms.find(({ backend }) => backend === variant.backend);
     if (match === undefined) return [];
-    const suffix = variant.backend === "wasm" ? ", WASM" : ", TypeScript";
+    const suffix = `, ${BACKEND_LOOKS[variant.backend].label}`;
     const sides = [
       { ...base, variant },
       { ...other, variant: match },
@@ -95,7 +67,6 @@ function changeOf(
     label: `${headOf(measure)}${suffix}`,
     ...(better === undefined ? {} : { better }),
     values: [cellText(sides[0], name), cellText(sides[1], name)] as const,
-    isComparable,
   };
   if (!isComparable) return { ...shared, verdict: "not compared" };
   if (JSON.stringify(base) === JSON.stringify(other)) return { ...shared, verdict: "same" };

@@ -8,7 +8,7 @@ import { capitalised } from "../../../../shared/capital.js";
 import { formatMean, formatValue, type Format } from "../../../format.js";
 import { formatOf, headOf, unitText } from "../../../measure-words.js";
 import type { Ratio } from "../../../ratio-words.js";
-import { intervalText, speedupText } from "../../../speedups.js";
+import { BACKEND_LOOKS, intervalText, speedupText } from "../../../speedups.js";
 import { isRepetition } from "../questions/holding.js";
 import { reachWords } from "../questions/reach-words.js";
 import { isProgram, speedupOf, variantOf, type Run } from "../runs.js";
@@ -257,7 +257,7 @@ export function metricsTable(run: Run, hasTimes = true): Table {
     ...shownNames(run).flatMap((name) => (OF_MACHINE.includes(name) ? [] : [rowOf(run, name)])),
     ...run.record.arms.flatMap((variant) =>
       OF_MACHINE.filter((name) => hasTimes && name in variant.summary).map((name) =>
-        rowOf({ ...run, variant }, name, `, ${variant.backend === "wasm" ? "WASM" : "TypeScript"}`),
+        rowOf({ ...run, variant }, name, `, ${BACKEND_LOOKS[variant.backend].label}`),
       ),
     ),
   ];
