@@ -22,15 +22,15 @@ import { sweepsOf } from "./lines/sweeps.js";
 import { asSentence } from "../../format.js";
 import { withShort, type Table } from "../../table.js";
 import { asksForSpeed, speedNote, trialTime } from "./speed.js";
-import { backendTable, costTable, detailTable, spreadTable } from "./tables/tables.js";
+import { backendTable, costTable, spreadTable } from "./tables/tables.js";
 import { answerChart } from "./answer/answer-chart.js";
 import { clusterNotes } from "./answer/cluster-notes.js";
 import { answerOf } from "./answer/answer.js";
 import { verdictOf, workloadChart, type Invalid } from "./answer/workload.js";
 import { profileTables } from "./tables/profile.js";
-import { meansCaption, rankingTable } from "./tables/ranking.js";
+import { meansCaption } from "./tables/ranking.js";
 import type { OwnModule } from "../../playground/parts.js";
-import { resultNames, sectionsOf } from "./sections.js";
+import { resultNames, resultTables, sectionsOf } from "./sections.js";
 import { withinPage } from "./series.js";
 import { statusText } from "./answer/status.js";
 import { costCharts } from "./charts/trade-offs.js";
@@ -79,7 +79,7 @@ export function runContent(
     pictures,
     views,
     own,
-    facts.map(({ measure }) => measure),
+    facts,
     [...curves.values()].flat().filter(({ model }) => model.id !== chart?.model.id),
     chart,
   );
@@ -153,11 +153,8 @@ function titleOf(runs: readonly Run[]): string {
 /** The question's table first. Speed and status are before the answer, so that the answer is the last thing on the screen. */
 function terminalBlocks(runs: readonly Run[], facts: readonly Fact[]): Block[] {
   // The facts of one run follow below, so its table has only the other measures.
-  const results = rankingTable(
-    runs,
-    runs.length === 1 ? facts.flatMap(({ measure }) => measure ?? []) : [],
-  );
-  const tables = [...table(results), ...(runs.length === 1 ? table(detailTable(runs[0]!)) : [])];
+  const [results, details] = resultTables(runs, facts);
+  const tables = [...table(results), ...table(details)];
   const caption = results?.caption ?? meansCaption(runs[0]?.trials.length);
   // Where speed is asked for, it is a note of the answer.
   const isNoted = asksForSpeed(runs) && speedNote(runs) !== "";
@@ -186,6 +183,7 @@ function textTables(runs: readonly Run[]): ReportContent["tables"] {
   const sweeps = sweepsOf(rumors);
   const clocks = ["round", "event"] as const;
   const spread = reachWords(rumors).section;
+  const [results, details] = resultTables(runs, []);
   const shown = resultNames(runs);
   const timed = asksForSpeed(runs) ? runs : [];
   const named = (heading: string, tables: readonly (Table | undefined)[]) =>
@@ -193,8 +191,8 @@ function textTables(runs: readonly Run[]): ReportContent["tables"] {
       each === undefined || each.rows.length === 0 ? [] : [[heading, each] as const],
     );
   return [
-    ...named("Results", [rankingTable(runs)]),
-    ...named("Other measures", runs.length === 1 ? [detailTable(runs[0]!)] : []),
+    ...named("Results", [results]),
+    ...named("Other measures", [details]),
     ...named(
       "Growth",
       clocks.map((clock) => slopeTable(growthOf(sweeps, clock))),

@@ -1,8 +1,9 @@
 /**
  * The sections of a page of runs, after its answer. To add one, write a function and list it in
- * SECTIONS.
+ * sectionsOf.
  */
 import type { ViewsRecord } from "../../../records/views/record.js";
+import type { Fact } from "../../facts.js";
 import { backendTimeCharts } from "./charts/backend-time.js";
 import { bytesChart } from "./charts/bytes.js";
 import { changesChart } from "./charts/changes.js";
@@ -75,7 +76,7 @@ function protocolsGone(runs: readonly Run[], own: readonly OwnModule[]): string[
 }
 
 /**
- * @param tiled the measures that the tiles of the answer show
+ * @param tiles the facts of the answer
  * @param curves gauges, counts and conditions over time, without the one that the answer shows
  * @param first the chart of the answer
  */
@@ -84,7 +85,7 @@ export function sectionsOf(
   pictures: Pictures,
   views: readonly ViewsRecord[],
   own: readonly OwnModule[],
-  tiled: readonly (string | undefined)[],
+  tiles: readonly Fact[],
   curves: readonly CourseChart[],
   first: ChartWithTable | undefined,
 ): Section[] {
@@ -101,9 +102,7 @@ export function sectionsOf(
     ...section(
       "ranking",
       ["Results", isOrdered(runs) ? "Results, best first" : "Results"],
-      runs.length === 1
-        ? ownResults(runs[0]!, lead === undefined ? tiled : [])
-        : table(rankingTable(runs)),
+      resultTables(runs, lead === undefined ? tiles : []).flatMap(table),
     ),
     ...courseSection(curves),
     ...changesSection(runs),
@@ -145,11 +144,11 @@ export function resultNames(runs: readonly Run[]): string[] {
   return [...firstNames(runs), ...(runs.length === 1 ? detailNames(runs[0]!) : [])];
 }
 
-/** The measures of one run that no tile shows. */
-function ownResults(run: Run, tiled: readonly (string | undefined)[]): Block[] {
-  const [main, names] = [rankingTable([run]), firstNames([run])];
-  const rows = main?.rows.filter((_, index) => !tiled.includes(names[index])) ?? [];
-  return [...table(main && { ...main, rows }), ...table(detailTable(run))];
+/** The first table. For a single run it has the measures that no tile shows, and a second table has the other ones. */
+export function resultTables(runs: readonly Run[], tiles: readonly Fact[]): (Table | undefined)[] {
+  if (runs.length !== 1) return [rankingTable(runs)];
+  const tiled = tiles.flatMap(({ measure }) => measure ?? []);
+  return [rankingTable(runs, tiled), detailTable(runs[0]!)];
 }
 
 /** Two runs compared: first what is not the same in scenario and environment, then every measure. */

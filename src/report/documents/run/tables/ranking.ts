@@ -44,14 +44,8 @@ export function rankingTable(
   const runs = all.filter(({ trials }) => trials.length > 0);
   const names = firstNames(runs).filter((name) => !without.includes(name));
   if (names.length === 0) return undefined;
-  const [only] = runs;
-  if (only !== undefined && runs.length === 1) {
-    return {
-      caption: meansCaption(only.trials.length),
-      columns: figureColumns("Measure", "Mean"),
-      rows: names.map((name) => [headOf(textOf(only.record, name)), cellText(only, name)]),
-    };
-  }
+  if (runs.length === 1)
+    return meansTable(meansCaption(runs[0]!.trials.length), "Measure", runs[0]!, names);
   const isSized = new Set(runs.map(({ record }) => record.scenario.nodes)).size > 1;
   const measures = measureColumns(runs, names);
 
@@ -66,6 +60,12 @@ export function rankingTable(
     isSized && ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
     count === undefined && ["Trials", ({ trials }) => String(trials.length)],
   ]);
+}
+
+/** A row for each of these measures of one run. @param first the title of their names */
+export function meansTable(caption: string, first: string, run: Run, names: string[]): Table {
+  const rows = names.map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]);
+  return { caption, columns: figureColumns(first, "Mean"), rows };
 }
 
 export function measureCell<T extends Measured>({ name, measure, has }: MeasureColumn<T>): Cell<T> {

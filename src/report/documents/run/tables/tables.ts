@@ -6,23 +6,15 @@ import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { formatCount } from "../../../../shared/units.js";
 import { capitalised } from "../../../../shared/capital.js";
 import { formatMean, formatValue, type Format } from "../../../format.js";
-import { formatOf, headOf, unitText } from "../../../measure-words.js";
+import { formatOf, unitText } from "../../../measure-words.js";
 import type { Ratio } from "../../../ratio-words.js";
 import { BACKEND_LOOKS, intervalText, speedupText } from "../../../speedups.js";
 import { isRepetition } from "../questions/holding.js";
 import { reachWords } from "../questions/reach-words.js";
 import { isProgram, speedupOf, variantOf, type Run } from "../runs.js";
-import {
-  cellText,
-  meanOf,
-  missingText,
-  OF_MACHINE,
-  shownNames,
-  textOf,
-  valueOf,
-} from "../values.js";
+import { meanOf, missingText, OF_MACHINE, shownNames, textOf, valueOf } from "../values.js";
 import { figureColumns, tableOf, type Cell, type Table } from "../../../table.js";
-import { firstNames } from "./ranking.js";
+import { firstNames, meansTable } from "./ranking.js";
 import { hasBothBackends } from "../answer/status.js";
 
 /**
@@ -226,11 +218,9 @@ function isUsers({ record }: Run, name: string): boolean {
 }
 
 export function detailTable(run: Run): Table {
-  return {
-    caption: `Other measures of this run${detailNames(run).some((name) => isUsers(run, name)) ? "" : ", without those that are 0"}`,
-    columns: figureColumns("Other measures", "Mean"),
-    rows: detailNames(run).map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]),
-  };
+  const names = detailNames(run);
+  const zeros = names.some((name) => isUsers(run, name)) ? "" : ", without those that are 0";
+  return meansTable(`Other measures of this run${zeros}`, "Other measures", run, names);
 }
 
 /**
