@@ -11,11 +11,6 @@ export interface Goal extends Omit<GoalResult, "of" | "comparison" | "limit"> {
   readonly at?: string;
 }
 
-/** The goals of a record, if it has any. */
-export function goalsOf(record: object): readonly Goal[] {
-  return (record as { readonly goals?: readonly Goal[] }).goals ?? [];
-}
-
 const SIGNS = { met: "✓", missed: "✕", undecided: "?" } as const;
 
 /** "7.9 s", or why there is no value. */

@@ -2,6 +2,7 @@
 import type { RunRecord } from "../../../records/run/record.js";
 import type { ViewsRecord } from "../../../records/views/record.js";
 import { withDeclarations } from "../../../simulator/metrics/old-records.js";
+import { stateOf } from "./answer/goal-answer.js";
 import { slopeTable } from "./charts/growth.js";
 import { lossCharts } from "./charts/loss.js";
 import { reliabilityChart } from "./charts/reliability.js";
@@ -9,7 +10,7 @@ import { listInWords } from "../../../shared/words.js";
 import { argumentsOf, flagsOf } from "../../command-text.js";
 import { table, text, type Block, type ReportContent } from "../../content.js";
 import type { Fact } from "../../facts.js";
-import { goalsOf, type Goal } from "../../goals.js";
+import type { Goal } from "../../goals.js";
 import { growthOf } from "./lines/growth.js";
 import { kernelAnswer, speedupAnswer } from "./answer/kernel-answer.js";
 import { kernelRun, kernelTable, timesKernels } from "./kernels.js";
@@ -67,9 +68,7 @@ export function runContent(
   const isWrong = runs.some(({ record }) => record.agreement.digestsEqual === false);
   const isPartial = runs.length === 0 || runs.some(({ record }) => record.status === "partial");
   // The page of several runs shows the goals of one, but a miss in any of them makes the exit code 1.
-  const isMissed =
-    runs.length > 1 &&
-    runs.some(({ record }) => goalsOf(record).some(({ state }) => state === "missed"));
+  const isMissed = runs.length > 1 && runs.some((run) => stateOf(run) === "missed");
   const lead = kernelRun(runs);
   const curves = courseCharts(runs);
   const chart = workloadChart(runs, curves) ?? answerChart(runs, best, curves);
@@ -128,18 +127,16 @@ export function recordFacts(record: RunRecord): readonly Fact[] {
 }
 
 /** The goals to show. With several runs, they are those of the run that the answer is about. */
-function judgedGoals(runs: readonly Run[], judged: Run | undefined): Goal[] {
-  if (runs.length === 1) return [...goalsOf(runs[0]!.record)];
-  return judged === undefined
-    ? []
-    : goalsOf(judged.record).map((goal) => ({ ...goal, at: judged.label }));
+function judgedGoals(runs: readonly Run[], judged: Run | undefined): readonly Goal[] {
+  if (runs.length === 1) return runs[0]!.goals;
+  return judged?.goals.map((goal) => ({ ...goal, at: judged.label })) ?? [];
 }
 
 /** A goal on the command line replaces the question of a suite, since the answer then names the cheapest run. */
 function goalQuestion(title: string | undefined, best: Run | undefined): string | undefined {
   if (best === undefined || title?.endsWith("?") !== true) return undefined;
-  const { command, goals = [] } = best.record;
-  if (goals.length === 0 || flagsOf(argumentsOf(command), ["--goal"]).length === 0)
+  const { record, goals } = best;
+  if (goals.length === 0 || flagsOf(argumentsOf(record.command), ["--goal"]).length === 0)
     return undefined;
   return `Which is the cheapest that gives ${listInWords(goals.map((goal) => goal.text))}?`;
 }

@@ -45,7 +45,7 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
       variant,
       trials,
       limit,
-      goals: record.goals,
+      goals: record.goals ?? [],
       isLate: lateEvents(record).length > 0,
       outage: outageOf(trials),
     };

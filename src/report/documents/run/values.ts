@@ -25,7 +25,7 @@ export interface Measured {
   readonly record: Pick<RunRecord, "scenario" | "status" | "measures" | "arms">;
   readonly variant: Pick<RunVariant, "summary"> | undefined;
   readonly trials: { readonly length: number };
-  readonly goals?: readonly GoalRecord[] | undefined;
+  readonly goals: readonly GoalRecord[];
   /** Only a combination of a sweep has them. A run has the series of its trials. */
   readonly curves?: SweptRun["curves"];
   /** true: the trials end before one of the faults. */

@@ -43,7 +43,7 @@ export function answerOf(
     return { ...tuned, notes: [...tuned.notes, ...oneGraph] };
   }
   const cost = names.findLast((name) => isCost(textOf(all[0]!.record, name))) ?? names.at(-1)!;
-  const hasGoals = all.some(({ goals = [] }) => goals.length > 0);
+  const hasGoals = all.some(({ goals }) => goals.length > 0);
   const found = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
     : effectAnswer(ranged, all, names);

@@ -65,11 +65,9 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
       status: "complete",
       arms: [],
     });
+    const { goals = [] } = run;
     // The record leaves out a measure that no trial has.
-    const asked = [
-      ...(record.scenario.answer ?? []),
-      ...(run.goals ?? []).map(({ measure }) => measure),
-    ];
+    const asked = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
     const end = endOf(scenario, run);
     const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
     const each: Combination = {
@@ -80,12 +78,12 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
       trials: { length: run.trials },
       limit: run.atRoundLimit === 0 ? undefined : limitOf(scenario, end),
       run,
-      goals: run.goals,
+      goals,
       curves: run.curves,
       isLate: (scenario.events ?? []).some(
         ({ name, from }) => name !== "" && (run.atRoundLimit > 0 ? from >= end : from > end),
       ),
-      state: worstState(run.goals ?? []),
+      state: worstState(goals),
     };
     const empty = asked
       .filter((name) => valueOf(each, name) === undefined)
@@ -203,7 +201,7 @@ export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
 export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): string[] {
   const first = all[0];
   if (first === undefined) return [];
-  const goals = (first.run.goals ?? []).map(({ measure }) => measure);
+  const goals = first.goals.map(({ measure }) => measure);
   const { endless, clock } = first.record.scenario;
   const traffic =
     endless === true && clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";

@@ -47,9 +47,9 @@ export function sweepContent(
   const names = namesOf(record, all);
   const answer = inSentences(answerOf(record, all, names));
   const { sentence, facts, notes, judged = [], chosen = [] } = answer;
-  const goals = judged.flatMap(({ run }) => {
+  const goals = judged.flatMap(({ run, goals: own }) => {
     const at = all.find((each) => each.run === run)!.label;
-    return (run.goals ?? []).map((goal) => ({ ...goal, at }));
+    return own.map((goal) => ({ ...goal, at }));
   });
   const left = record.status === "partial";
   // The page shows the goals of the choice, but a miss in any combination makes the exit code 1.

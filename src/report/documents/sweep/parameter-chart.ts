@@ -170,9 +170,9 @@ function linesOf(
  * The limits that goals set on the shown measure. A goal on coverage becomes a limit on the
  * residue.
  */
-function goalLines({ run, record }: Combination, name: string): GoalLine[] {
+function goalLines({ goals, record }: Combination, name: string): GoalLine[] {
   const shown = shownFor(name);
-  return (run.goals ?? [])
+  return goals
     .filter(({ measure }) => measure === name)
     .map(({ of, limit }) => {
       const at = shown === name ? limit : 1 - limit;

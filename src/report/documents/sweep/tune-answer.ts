@@ -21,7 +21,7 @@ export function tuneAnswer(
     best === undefined
       ? `${plural(rivals, "setting")} may still succeed`
       : `${plural(rivals, "other setting")} may be better`;
-  const isCut = all.some(({ goals = [] }) => goals.some(({ cutShort }) => cutShort));
+  const isCut = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
   const remedy = isCut ? "a higher --max-rounds" : "more --trials or a longer --budget";
   const open = rivals === 0 ? [] : [`${who}: ${remedy} may decide`];
   if (rivals > 0 && unseen !== undefined) {
@@ -34,11 +34,12 @@ export function tuneAnswer(
     return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: open };
   }
   const [most, more] = superlative(best, least);
-  const meets = best.goals?.length
-    ? ` ${rivals > 0 ? "known to meet" : "that meets"} ${goalWord(all)}`
-    : rivals > 0
-      ? " so far"
-      : "";
+  const meets =
+    best.goals.length > 0
+      ? ` ${rivals > 0 ? "known to meet" : "that meets"} ${goalWord(all)}`
+      : rivals > 0
+        ? " so far"
+        : "";
   const better = all.filter(
     (each) => placeOf(each, least) < placeOf(best, least) && each.state === "missed",
   ).length;

@@ -35,9 +35,9 @@ export function answerChart(
   const runs = all.filter((run) => run.trials.length > 0 && answerNames(run).length > 0);
   if (runs.length === 0) return undefined;
   const own = ownCurve(runs, curves);
-  if (own !== undefined && runs.every(({ goals = [] }) => goals.length === 0)) return own;
+  if (own !== undefined && runs.every(({ goals }) => goals.length === 0)) return own;
   const usual = usualChart(runs, best);
-  const [goal] = runs.flatMap(({ record }) => record.goals ?? []);
+  const [goal] = runs.flatMap(({ goals }) => goals);
   // A goal is the question, so the chart must have its measure on an axis.
   const showsGoal = goal === undefined || (usual && goalLines(usual.model, runs).length > 0);
   const chart = showsGoal === true ? usual : (rowsChart(runs, goal?.measure) ?? usual);

@@ -85,7 +85,7 @@ function oneAnswer(run: Run): Answer<Run> {
 
 /** The verdict on the goals of one run; "" without goals. */
 function goalText(run: Run, names: readonly string[]): string {
-  const { goals = [] } = run;
+  const { goals } = run;
   const state = stateOf(run);
   const some = goals.filter((goal) => goal.state === state);
   if (some.length === 0) return "";
@@ -113,7 +113,7 @@ function goalText(run: Run, names: readonly string[]): string {
 }
 
 function judgedAnswer(runs: readonly Run[]): Answer<Run> | undefined {
-  const all = runs.filter(({ goals = [] }) => goals.length > 0);
+  const all = runs.filter(({ goals }) => goals.length > 0);
   if (all.length === 0) return undefined;
   const [group = [], ...others] = alternativesOf(all);
   const names = comparedNames(group, answerNames(group[0]!));

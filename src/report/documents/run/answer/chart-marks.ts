@@ -27,8 +27,8 @@ export function marked(
 
 /** A line for each goal whose measure is on an axis. */
 export function goalLines(model: ChartModel, runs: readonly Run[]): GoalLine[] {
-  const lines = runs.flatMap(({ record }) =>
-    (record.goals ?? []).flatMap(({ measure: name, of, limit }): GoalLine[] => {
+  const lines = runs.flatMap(({ record, goals }) =>
+    goals.flatMap(({ measure: name, of, limit }): GoalLine[] => {
       const measure = textOf(record, name);
       const { label } = axisOf(measure);
       const axis =

@@ -25,10 +25,7 @@ function deathNote(run: Measured, trials: number): string {
 
 /** An interval without width looks certain. The measures of the headline and of goals get this note. */
 function equalNote(run: Measured, trials: number): string {
-  const asked = [
-    ...(run.goals ?? []).map(({ measure }) => measure),
-    ...answerNames(run).slice(0, 1),
-  ];
+  const asked = [...run.goals.map(({ measure }) => measure), ...answerNames(run).slice(0, 1)];
   const name = asked.find((each) => {
     const { count = 0, ci95: [low, high] = [] } = valueOf(run, each) ?? {};
     // A rate that was not seen has a limit of its own.

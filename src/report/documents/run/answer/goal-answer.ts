@@ -1,6 +1,6 @@
 /** The answer for several runs with goals, in a suite or a sweep: the cheapest that meets them. */
 import { sum } from "../../../../shared/statistics/sum.js";
-import { isBeyondTrials, worstState } from "../../../../simulator/metrics/goals.js";
+import { isBeyondTrials, isUpper, worstState } from "../../../../simulator/metrics/goals.js";
 import { FACTS_MAX, type Fact } from "../../../facts.js";
 import { plural } from "../../../format.js";
 import type { Measured } from "../values.js";
@@ -26,14 +26,14 @@ export interface Judging<T> {
   readonly nameOf: (some: readonly T[]) => string;
 }
 
-export const stateOf = ({ goals = [] }: Measured) => worstState(goals);
+export const stateOf = ({ goals }: Measured) => worstState(goals);
 
 export function goalWord(runs: readonly Measured[]): string {
-  return runs.some(({ goals = [] }) => goals.length > 1) ? "the goals" : "the goal";
+  return runs.some(({ goals }) => goals.length > 1) ? "the goals" : "the goal";
 }
 
 /** The measures that no goal of a run limits. */
-export function freeNames({ goals = [] }: Measured, names: readonly string[]): string[] {
+export function freeNames({ goals }: Measured, names: readonly string[]): string[] {
   return names.filter((name) => goals.every(({ measure }) => measure !== name));
 }
 
@@ -77,7 +77,7 @@ export function goalAnswer<T extends Measured>(
   const found = contests.map((contest) => cheapestOf(contest, judging));
   const isCounted = found.every(({ group }) => group.length === 1);
   const open = (isCounted ? undecided : found.flatMap((each) => each.open)).filter(
-    ({ goals = [] }) => !goals.some(isBeyondTrials),
+    ({ goals }) => !goals.some(isBeyondTrials),
   );
   const notes = [
     ...(missed.length % all.length === 0 ? [] : [`A goal is missed with ${nameOf(missed)}`]),
@@ -144,11 +144,11 @@ export function noneAnswer<T extends Measured>(
 
 /** An undecided run, or else the one that misses the fewest goals by the smallest margin. */
 function closestOf<T extends Measured>(group: readonly T[], names: readonly string[]): T {
-  const missed = ({ goals = [] }: T) => goals.filter(({ state }) => state === "missed");
-  const distance = ({ goals = [] }: T): number =>
-    sum(goals, ({ value, limit, comparison }) => {
-      const excess =
-        value === null ? Infinity : (value - limit) * (comparison.startsWith("<") ? 1 : -1);
+  const missed = ({ goals }: T) => goals.filter(({ state }) => state === "missed");
+  const distance = ({ goals }: T): number =>
+    sum(goals, (goal) => {
+      const { value, limit } = goal;
+      const excess = value === null ? Infinity : (value - limit) * (isUpper(goal) ? 1 : -1);
       return Math.max(0, excess) / (Math.abs(limit) || 1);
     });
   return group.reduce((closest, run) => {

@@ -147,7 +147,7 @@ export function tileNames(runs: readonly Measured[], asked: readonly string[]): 
 /** The facts of a run. Its goals come first, the missed ones before the others. */
 export function factsOf(run: Measured, names: readonly string[], of?: string): Fact[] {
   const order = ["missed", "undecided", "met"];
-  const goals = (run.goals ?? [])
+  const goals = run.goals
     .toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state))
     .map((goal) => goalFact(run, goal));
   const others = tileNames([run], names)

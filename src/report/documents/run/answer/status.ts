@@ -3,6 +3,7 @@ import type { RunRecord } from "../../../../records/run/record.js";
 import { plural } from "../../../format.js";
 import { isOfNodes, type Run } from "../runs.js";
 import { firstInWords } from "./certainty.js";
+import { stateOf } from "./goal-answer.js";
 
 /** "4 runs, all complete; both backends gave equal digests." */
 export function statusText(runs: readonly Run[]): string {
@@ -20,7 +21,7 @@ export function statusText(runs: readonly Run[]): string {
         : "all complete"
       : `${partial.length} interrupted (${names(partial)}): the results are valid, but trials are missing`,
   );
-  const missed = runs.filter(({ record }) => record.goals?.some(({ state }) => state === "missed"));
+  const missed = runs.filter((run) => stateOf(run) === "missed");
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);
   const state =
     differing.length > 0

@@ -49,7 +49,7 @@ export function workloadChart(
   curves: ReadonlyMap<string, readonly CourseChart[]>,
 ): ChartWithTable | undefined {
   if (runs.length === 0 || !runs.every(hasWorkload)) return undefined;
-  if (runs.some(({ goals = [] }) => goals.length > 0)) return undefined;
+  if (runs.some(({ goals }) => goals.length > 0)) return undefined;
   const [traffic, median, longest, ...others] = answerNames(runs[0]!);
   if (traffic !== "messagesPerOperation" || longest === undefined) return undefined;
   if (runs.length > 1)

@@ -1,20 +1,19 @@
 /** Runs as cases of JUnit. */
-import { goalsOf } from "../../../goals.js";
 import type { JunitCase } from "../../../formats/junit.js";
 import type { Run } from "../runs.js";
 import { sum } from "../../../../shared/statistics/sum.js";
 
 /** A case for each run: wrong where the backends disagree or a goal is missed. */
 export function runCases(runs: readonly Run[]): JunitCase[] {
-  return runs.map(({ label, record }) => {
+  return runs.map(({ label, record, goals }) => {
     const { scenario, arms: variants, agreement, status } = record;
     const ms = variants.flatMap(({ trials }) => trials.map(({ elapsedMs }) => elapsedMs));
-    const missed = goalsOf(record).filter(({ state }) => state === "missed");
+    const missed = goals.filter(({ state }) => state === "missed");
     const failure =
       agreement.digestsEqual === false
         ? "the digests of the backends differ"
         : missed.map(({ text }) => `missed: ${text}`).join("; ");
-    const open = goalsOf(record).filter(({ state }) => state === "undecided");
+    const open = goals.filter(({ state }) => state === "undecided");
     const isPartial = status === "partial";
     const [outcome, message] =
       failure !== ""

@@ -1,6 +1,6 @@
 /** The first table: the question's measures in the first columns, and the best run first. */
 import { formatCount } from "../../../../shared/units.js";
-import { goalsOf } from "../../../goals.js";
+import { stateOf } from "../answer/goal-answer.js";
 import type { Run } from "../runs.js";
 import { headOf } from "../../../measure-words.js";
 import { answerOf } from "../answer/answer.js";
@@ -23,7 +23,7 @@ import {
 /** The measures of the first table: those of the answers and of the goals. */
 export function firstNames(runs: readonly Run[]): string[] {
   const own = runs.flatMap(answerNames);
-  const goals = runs.flatMap(({ record }) => goalsOf(record).map(({ measure }) => measure));
+  const goals = runs.flatMap((run) => run.goals.map(({ measure }) => measure));
   return [...new Set([...own, ...comparedNames(runs, own), ...goals])].filter((name) =>
     runs.some((run) => valueOf(run, name) !== undefined),
   );
@@ -51,7 +51,7 @@ export function rankingTable(
 
   const counts = new Set(runs.map(({ trials }) => trials.length));
   const [count] = counts.size === 1 ? counts : [];
-  const isNamed = runs.some(({ record }) => goalsOf(record).length > 0);
+  const isNamed = runs.some(({ goals }) => goals.length > 0);
   return tableOf(meansCaption(count), ordered(runs), [
     ["Run", ({ label }) => label],
     ...measures.map(measureCell),
@@ -72,8 +72,8 @@ export function measureCell<T extends Measured>({ name, measure, has }: MeasureC
   return [headOf(measure), (run) => (has(run) ? cellText(run, name) : "–")];
 }
 
-function goalsText({ record }: Run): string {
-  const missed = goalsOf(record).filter(({ state }) => state !== "met");
+function goalsText({ goals }: Run): string {
+  const missed = goals.filter(({ state }) => state !== "met");
   return missed.length === 0
     ? "met"
     : missed.map(({ text, state }) => `${text}: ${state}`).join("; ");
@@ -91,10 +91,8 @@ export function isOrdered(runs: readonly Run[]): boolean {
 function ordered(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
   const [best] = answerOf(runs).chosen ?? [];
-  const standing = (run: Run): number => {
-    const states = goalsOf(run.record).map(({ state }) => state);
-    return run === best ? -1 : states.includes("missed") ? 2 : Number(states.includes("undecided"));
-  };
+  const standing = (run: Run): number =>
+    run === best ? -1 : ["met", "undecided", "missed"].indexOf(stateOf(run));
   return alternativesOf(runs).flatMap((group) => {
     const [main = ""] = comparedNames(group, answerNames(group[0]!));
     return group.toSorted(
