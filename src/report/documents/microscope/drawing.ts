@@ -4,7 +4,8 @@
  */
 import { countBefore } from "../../../shared/bisect.js";
 import type { SeenEvent } from "../../../records/microscope/record.js";
-import { rangesOf, isNode, toneOfNews, type Trace, type Line, type Tone } from "./trace.js";
+import { roundLog } from "../../chart-axes.js";
+import { isNode, rangesOf, toneOfNews, TONES, type Line, type Tone, type Trace } from "./trace.js";
 import { shortTime } from "./words.js";
 
 /** The part of a canvas context that is used here. */
@@ -66,7 +67,6 @@ const DETAILED = 600;
 const LABELLED = 150;
 /** The size of a label in pixels: its height, and the width of a letter. */
 const LABEL = { height: 12, letter: 7 } as const;
-const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 type Point = readonly [x: number, y: number];
 
@@ -158,7 +158,7 @@ export class Drawing {
     const { isTall, scale, width } = this.#viewport;
     const { unit, nodes } = this.#trace.heading;
     const room = isTall ? 40 : 68;
-    const every = roundStep(room / scale, unit === "rounds" ? 1 : 0.001);
+    const every = roundLog(Math.max(room / scale, unit === "rounds" ? 1 : 0.001), "up");
     const pen = this.#pen;
     pen.font = `12px ${this.#colours.font}`;
     pen.textAlign = "left";
@@ -388,11 +388,4 @@ export function firstFrom<T>(
   isAfter = false,
 ): number {
   return countBefore(list, (each) => (isAfter ? of(each) <= time : of(each) < time));
-}
-
-/** The smallest of 1, 2, 5, 10, … that is no smaller than `least`, nor than `unit`. */
-function roundStep(least: number, unit: number): number {
-  const power = 10 ** Math.floor(Math.log10(Math.max(least, unit)));
-  const found = [1, 2, 5].find((factor) => factor * power >= least && factor * power >= unit);
-  return (found ?? 10) * power;
 }

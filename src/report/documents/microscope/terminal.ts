@@ -15,7 +15,6 @@ export function traceLines(
     return content === "" ? message.kind : content;
   };
   const textOf = (step: SeenEvent): string => {
-    if ("log" in step) return `node ${step.node} prints: ${step.log}`;
     if ("knows" in step) return `node ${step.node} changes: ${knownText(step.knows)}`;
     if (!("message" in step)) return stepText(trace, step).replace(/^Node/, "node");
     return `node ${step.from} sends to ${step.to}${lossText(step)}: ${says(step)}`;

@@ -26,7 +26,8 @@ const WORDS: Readonly<Record<string, Tone>> = {
 };
 /** The values before anything happens. They get a colour only when they arrive as news. */
 const USUAL = new Set(["alive", "up"]);
-const ORDER: readonly Tone[] = ["plain", "good", "doubt", "bad"];
+/** The most important is the last. */
+export const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 export function toneOf(value: Known[string] | undefined): Tone {
   return Object.hasOwn(WORDS, String(value)) ? WORDS[String(value)]! : "plain";
@@ -36,18 +37,14 @@ export function toneOfNews(knows: Known): Tone {
   const tones = Object.values(knows).map((value) =>
     USUAL.has(String(value)) ? "good" : toneOf(value),
   );
-  return tones.reduce(
-    (most, tone) => (ORDER.indexOf(tone) > ORDER.indexOf(most) ? tone : most),
-    "good",
-  );
+  return mostImportant(["good", ...tones]);
 }
 /** The tone of everything that a node knows at a time. */
 function toneOfState(knows: Known): Tone {
-  const tones = Object.values(knows).map(toneOf);
-  return tones.reduce(
-    (most, tone) => (ORDER.indexOf(tone) > ORDER.indexOf(most) ? tone : most),
-    "plain",
-  );
+  return mostImportant(Object.values(knows).map(toneOf));
+}
+function mostImportant(tones: readonly Tone[]): Tone {
+  return TONES.findLast((tone) => tones.includes(tone)) ?? "plain";
 }
 
 /** A message as a line: it ends where it is received, or where it is lost. */
