@@ -4,7 +4,7 @@ import { capitalised } from "../../../shared/capital.js";
 import { FACTS_MAX, type Fact, type Reading } from "../../facts.js";
 import { plural } from "../../format.js";
 import type { Goal } from "../../goals.js";
-import { clearPoint, riskText } from "./risk.js";
+import { clearPoint, riskText, rough } from "./risk.js";
 import { lostText, meanOf } from "./words.js";
 
 type Head = Pick<Fact, "name" | "unit" | "measure" | "note">;
@@ -101,8 +101,6 @@ function factMaker({ answers, change }: AdviceRecord) {
     ];
   };
 }
-
-const rough = (value: number): number => Number(value.toPrecision(2));
 
 /** A difference counts when it is above 1 %, and the intervals do not overlap. */
 function verdictOf(

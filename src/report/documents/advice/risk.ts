@@ -7,13 +7,14 @@ import type {
 } from "../../../records/advice/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { formatCount } from "../../../shared/units.js";
+import { shareAxis, zeroAxis } from "../../chart-axes.js";
 import { withGoals, type ChartWithTable, type ScatterModel } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { sidesOf, timeText, victimText } from "./words.js";
 
 /** Two significant digits. */
-const rough = (value: number): number => Number(value.toPrecision(2));
+export const rough = (value: number): number => Number(value.toPrecision(2));
 /** A share is never rounded to 100 %. */
 const percent = (share: number): string =>
   `${share > 0.99 && share < 1 ? Math.floor(1000 * share) / 10 : rough(100 * share)} %`;
@@ -92,14 +93,8 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
       title: `Risk that a pause of ${victimText(record)} causes ${record.words.alarm}`,
       summary:
         "Lines are the share of the trials with an alarm. Bands are the bounds that the trials support.",
-      x: {
-        label: "length of the pause",
-        format: "duration",
-        scale: "linear",
-        min: 0,
-        max: 1.08 * Math.max(...lengths),
-      },
-      y: { label: "pauses with an alarm", format: "percent", scale: "linear", min: 0, max: 1 },
+      x: { ...zeroAxis("length of the pause", "duration"), max: 1.08 * Math.max(...lengths) },
+      y: shareAxis("pauses with an alarm"),
       series,
       ...(asked && { goals: [{ axis: "x", at: asked, label: "your pause" }] }),
     },
@@ -157,19 +152,14 @@ export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined 
     const axis = axes.get(name);
     return axis === undefined || of !== "mean" ? [] : [{ axis, at: limit, label: "goal" }];
   });
+  const longest = Math.max(...known.map(({ ms }) => ms));
   const model: ScatterModel = {
     kind: "scatter",
     id: "trade-off",
     title: `${capitalised(words.needless!)} against the time after a real crash`,
     summary: `Each mark is a value of ${key}. Lower and further left is better.`,
-    x: {
-      label: `time until ${label}`,
-      format: "duration",
-      scale: "linear",
-      min: 0,
-      max: 1.08 * Math.max(...known.map(({ ms }) => ms)),
-    },
-    y: { label: `${words.needless} a week`, format: "number", scale: "linear", min: 0 },
+    x: { ...zeroAxis(`time until ${label}`, "duration"), max: 1.08 * longest },
+    y: zeroAxis(`${words.needless} a week`, "number"),
     series,
     lines: [
       { label: "", style: 2, points: known.map(({ ms, perWeek }) => [ms, perWeek] as const) },

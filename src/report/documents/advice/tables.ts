@@ -1,7 +1,8 @@
 /** The tables and charts of an advice. */
-import type { AdviceRecord, Answers } from "../../../records/advice/record.js";
+import type { AdviceRecord, Answers, Loss } from "../../../records/advice/record.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
 import { capitalised } from "../../../shared/capital.js";
+import { zeroAxis } from "../../chart-axes.js";
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
@@ -86,12 +87,14 @@ function sidesTable(title: string, rows: readonly Row[], record: AdviceRecord): 
 /** An event that did not come before the end of a trial may still come. Only a known cause makes it "never". */
 function crashCell(side: Answers, index: number, of: "mean" | "max"): string {
   const { ms } = side.times[index]!;
-  if (ms.count === 0) return noFailoverText(side) === undefined ? UNSEEN : "never";
-  return ms.count < side.trials ? leastText(ms[of], ms.count, side.trials) : timeText(ms[of]);
+  return eventText(ms, of, side.trials, noFailoverText(side) === undefined ? UNSEEN : "never");
 }
 
-function leastText(ms: number | null, count: number, trials: number): string {
-  return `at least ${timeText(ms)} (${count} of ${trials})`;
+/** @param missing the text where no trial saw the event */
+function eventText(ms: Loss["ms"], of: "mean" | "max", trials: number, missing: string): string {
+  if (ms.count === 0) return missing;
+  const time = timeText(ms[of]);
+  return ms.count < trials ? `at least ${time} (${ms.count} of ${trials})` : time;
 }
 
 function lossRows({ losses = [] }: Answers): Row[] {
@@ -100,8 +103,7 @@ function lossRows({ losses = [] }: Answers): Row[] {
     (side) => {
       const { ms, trials, causes } = side.losses?.[index] ?? {};
       if (ms === undefined) return "not simulated";
-      if (ms.count === 0) return causes!.length > 0 ? "no failover" : UNSEEN;
-      return ms.count < trials! ? leastText(ms.mean, ms.count, trials!) : timeText(ms.mean);
+      return eventText(ms, "mean", trials!, causes!.length > 0 ? "no failover" : UNSEEN);
     },
   ]);
 }
@@ -179,7 +181,7 @@ export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
       id: "times",
       title: `Time after one ${words.victim} stops`,
       summary: `Marks are means of ${answers.trials} trials. Lines reach from the fastest trial to the slowest.`,
-      x: { label: "time", format: "duration", scale: "linear", min: 0 },
+      x: zeroAxis("time", "duration"),
       rows,
       series,
     },
