@@ -5,7 +5,7 @@ import { printable } from "../escape.js";
 
 export interface Csv {
   readonly columns: readonly string[];
-  readonly rows: Iterable<readonly (string | number | null)[]>;
+  readonly rows: Iterable<readonly (string | number | boolean | null)[]>;
 }
 
 export function csvText({ columns, rows }: Csv): string {
@@ -14,9 +14,9 @@ export function csvText({ columns, rows }: Csv): string {
 }
 
 /** null (never reached) is an empty cell. */
-export function csvCell(value: string | number | null): string {
+export function csvCell(value: string | number | boolean | null): string {
   if (value === null) return "";
-  if (typeof value === "number") return String(value);
+  if (typeof value !== "string") return String(value);
   // Control codes in a name would affect a terminal, and mean nothing in a cell.
   const plain = value.replace(/[^\r\n\t]+/g, printable);
   const text = /^\s*[=+\-@]|^[\t\r]/.test(value) ? `'${plain}` : plain;

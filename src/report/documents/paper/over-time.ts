@@ -183,8 +183,7 @@ export function timeCsv(
   const clocks = [...new Set(groups.flat().map(({ run }) => run.record.scenario.clock.kind))];
   const rows = groups.flat().flatMap((course) => {
     const { run, measure } = course;
-    const given = settings.map(({ field }) => run.settings.get(field) ?? null);
-    const head = given.map((value) => (typeof value === "boolean" ? String(value) : value));
+    const head = settings.map(({ field }) => run.settings.get(field) ?? null);
     return (isTidy ? trialRows(course) : curveRows(course)).map(([time, ...values]) => [
       ...head,
       measure.name,

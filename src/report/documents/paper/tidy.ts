@@ -36,10 +36,7 @@ export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
   );
   const settings = results.settings.filter(({ field }) => field !== "seed");
   const rows = all.flatMap((result) => {
-    const given = settings.map(({ field }) => {
-      const value = result.settings.get(field) ?? null;
-      return typeof value === "boolean" ? String(value) : value;
-    });
+    const given = settings.map(({ field }) => result.settings.get(field) ?? null);
     const values = measures.map((each) => (has(result, each) ? result.valuesOf!(each.name) : []));
     return Array.from({ length: result.trials.length }, (_, trial) => [
       ...given,

@@ -76,7 +76,7 @@ export function sweepCsv(
       ...earlier.map(({ title }) => title),
     ],
     rows: all.map((each) => [
-      ...each.run.values.map((value) => (typeof value === "boolean" ? String(value) : value)),
+      ...each.run.values,
       ...measures.map(({ name, has }) => (has(each) ? cellText(each, name) : "–")),
       ...(hasGoals ? [each.state] : []),
       each.run.trials,
