@@ -5,6 +5,7 @@
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import type { Interval } from "../../shared/statistics/interval.js";
 import { quantityIn, UNITS } from "../../shared/units.js";
 import type { MeasuredRun } from "./common.js";
 import { trialInterval, type Fate } from "./intervals.js";
@@ -165,14 +166,12 @@ function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
   return { ...result, state: stateOf(goal, intervalOf(goal, summary, sample, level)) };
 }
 
-function stateOf(goal: Goal, [low, high]: Ends): GoalResult["state"] {
+function stateOf(goal: Goal, [low, high]: Interval): GoalResult["state"] {
   if (low === null || high === null) return "undecided";
   const [isLowGood, isHighGood] = [holds(goal, low), holds(goal, high)];
   if (isLowGood !== isHighGood) return "undecided";
   return isLowGood ? "met" : "missed";
 }
-
-type Ends = readonly [low: number | null, high: number | null];
 
 /**
  * The interval of the mean. When no event was seen, its rate may still be up to 3 in the simulated hours. These hours
@@ -183,7 +182,7 @@ function intervalOf(
   summary: SampleSummary,
   { values, hours, fates }: GoalSample,
   level: number,
-): Ends {
+): Interval {
   if (unit === "per hour" && summary.max === 0) {
     // When 3 events are expected, the chance to see none is 5 %.
     return [0, hours > 0 ? -Math.log(1 - level) / hours : null];

@@ -189,11 +189,9 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   if (isSpread) return coverageChart(own, clock);
   if (!own.some((run) => answerNames(run)[0] === "allKnow")) return undefined;
   const series = own.flatMap((run) => {
-    const { points, band } = seriesCurve(run.trials, "awareShare");
-    const isSeen = points.some(([, share]) => share > 0);
-    return isSeen
-      ? [{ label: run.label, style: run.index, points, ...(band ? { band } : {}) }]
-      : [];
+    const curve = seriesCurve(run.trials, "awareShare");
+    const isSeen = curve.points.some(([, share]) => share > 0);
+    return isSeen ? [{ label: run.label, style: run.index, ...curve }] : [];
   });
   if (series.length === 0) return undefined;
   return timeChart(own, clock, untilSettled(series, own), {

@@ -6,6 +6,7 @@ import { formatCount } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import type { Fact } from "../../../facts.js";
+import { isSure } from "../../../ratio-words.js";
 import { meanOf, textOf, valueOf, type Measured } from "../values.js";
 
 export interface Answer<T = Measured> {
@@ -61,10 +62,7 @@ function wholeReach(trials: number, others: number): number {
 
 function isApart(a: Known, b: Known): boolean {
   if (a.mean === b.mean) return false;
-  if (a.mean > 0 && b.mean > 0) {
-    const [low, high] = ratioOfMeans(b, a).ci95;
-    return low !== null && high !== null && (low > 1 || high < 1);
-  }
+  if (a.mean > 0 && b.mean > 0) return isSure(ratioOfMeans(b, a));
   const [zero, other] = a.mean === 0 ? [a, b] : [b, a];
   const [low, high] = other.ci95;
   return zero.mean === 0 && low !== null && high !== null && (low > 0 || high < 0);

@@ -6,16 +6,14 @@ import { plural } from "../../../format.js";
 import { axisOf, headOf, unitText } from "../../../measure-words.js";
 import { figureColumns } from "../../../table.js";
 import type { Run } from "../runs.js";
-import { textOf } from "../values.js";
 
 /** More trials get small marks. */
 const LARGE_MAX = 60;
 
 export function trialsChart({ record, trials }: Run, name: string): ChartWithTable | undefined {
-  const declared = measureIn(record, name);
-  if (declared === undefined) return undefined;
-  const measure = textOf(record, name);
-  const points = measureValues(record, declared).flatMap((value, index) => {
+  const measure = measureIn(record, name);
+  if (measure === undefined) return undefined;
+  const points = measureValues(record, measure).flatMap((value, index) => {
     if (value === null) return [];
     const words = [`seed ${trials[index]!.seed}`, unitText(measure, value)];
     return [{ x: index + 1, y: value, words }];

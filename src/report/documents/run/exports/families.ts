@@ -1,7 +1,7 @@
 /** Runs as families of OpenMetrics. */
 import type { Family } from "../../../formats/openmetrics.js";
-import type { RunRecord, TrialRecord } from "../../../../records/run/record.js";
-import { sum } from "../../../../shared/statistics/sum.js";
+import type { RunRecord } from "../../../../records/run/record.js";
+import { mean } from "../../../../shared/statistics/sum.js";
 
 export function runFamilies(records: readonly RunRecord[]): Family[] {
   const variants = records.flatMap(({ id, scenario, arms: all }) =>
@@ -54,24 +54,18 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
       help: "Wall time per node and round, mean over trials.",
       samples: variants.map(({ labels, trials }) => ({
         labels,
-        value: meanSeconds(trials),
+        value: trials.length === 0 ? null : mean(trials, (trial) => trial.nsPerNodeRound / 1e9),
       })),
     },
     {
       name: "hearsay_run_metric",
       help: "Every measure of a run, mean over trials; its unit is part of the metric's name.",
       samples: variants.flatMap(({ labels, summary }) =>
-        Object.entries(summary).map(([metric, { mean }]) => ({
+        Object.entries(summary).map(([metric, { mean: value }]) => ({
           labels: { ...labels, metric },
-          value: mean,
+          value,
         })),
       ),
     },
   ];
-}
-
-function meanSeconds(trials: readonly TrialRecord[]): number | null {
-  return trials.length === 0
-    ? null
-    : sum(trials, (trial) => trial.nsPerNodeRound / 1e9) / trials.length;
 }
