@@ -19,6 +19,7 @@ import { PointWithErrorBar, ScatterWithErrorBarsController } from "chartjs-chart
 import annotationPlugin from "chartjs-plugin-annotation";
 import { COLOURS, panelsOf, type ChartModel, type ChartWithTable } from "../report/chart.js";
 import { renderChart } from "../report/chart-markup.js";
+import { byId } from "./dom.js";
 import { forestConfig } from "./forest.js";
 import { linesConfig } from "./lines.js";
 import { withMarks } from "./marks.js";
@@ -176,7 +177,7 @@ function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartC
     case "scatter":
       return scatterConfig(model, theme, {
         lines: (complete) => (key.hidden = complete),
-        points: (complete) => (document.getElementById(`${model.id}-names`)!.hidden = complete),
+        points: (complete) => (byId(`${model.id}-names`).hidden = complete),
       });
   }
 }
@@ -188,7 +189,7 @@ const FOREST_KEYS: Readonly<Record<string, string>> = {
 
 /** Left and right go along a series, up and down change the series, Escape ends. */
 function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: () => Chart): void {
-  const reading = document.getElementById(`${model.id}-reading`)!;
+  const reading = byId(`${model.id}-reading`);
   const isForest = model.kind === "forest";
   const seriesCount = isForest
     ? 1

@@ -1,6 +1,11 @@
-/** Makes elements. Text becomes text nodes, never markup: much of it comes from a URL. */
+/** Finds and makes elements. Text becomes text nodes, never markup: much of it comes from a URL. */
 
 type Child = Node | string | undefined;
+
+/** An element that the markup of the page is known to have. */
+export function byId<Found extends Element = HTMLElement>(id: string): Found {
+  return document.getElementById(id) as Element as Found;
+}
 
 /** @param spec the tag with its classes: "p.note.small" */
 export function make<Tag extends keyof HTMLElementTagNameMap>(

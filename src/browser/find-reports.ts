@@ -1,8 +1,10 @@
 /** Filters the index of reports by the words and the kind that the reader enters. */
-const form = document.getElementById("find")!;
-const words = document.getElementById("find-words") as HTMLInputElement;
-const kind = document.getElementById("find-kind") as HTMLSelectElement;
-const found = document.getElementById("find-count")!;
+import { byId } from "./dom.js";
+
+const form = byId("find");
+const words = byId<HTMLInputElement>("find-words");
+const kind = byId<HTMLSelectElement>("find-kind");
+const found = byId("find-count");
 const items = [...document.querySelectorAll<HTMLElement>(".index > li")];
 
 function update(): void {

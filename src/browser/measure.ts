@@ -11,11 +11,11 @@ import {
 } from "../report/documents/timing/raw.js";
 import { csvCell } from "../report/formats/csv.js";
 import { mountCharts, showChart } from "./charts.js";
-import { make } from "./dom.js";
+import { byId, make } from "./dom.js";
 import { offerDownload } from "./download.js";
 import { inflate } from "./inflate.js";
 
-const packed = JSON.parse(document.getElementById("measured")!.textContent) as PackedRecords;
+const packed = JSON.parse(byId("measured").textContent) as PackedRecords;
 
 document.documentElement.classList.add("live");
 offerDownload("download-record", "hearsay-measured.jsonl", "application/jsonl", jsonLines);
@@ -27,8 +27,8 @@ void Promise.all([mountCharts(), mountRows()]).finally(() => {
 async function mountRows(): Promise<void> {
   const choice = document.querySelector<HTMLSelectElement>("#row-name");
   if (choice === null) return;
-  const places = document.getElementById("row-charts")!;
-  const note = document.getElementById("row-note")!;
+  const places = byId("row-charts");
+  const note = byId("row-note");
   let shown = 0;
   let remove: (() => void)[] = [];
   const show = async (): Promise<void> => {
@@ -51,8 +51,8 @@ async function mountRows(): Promise<void> {
     void show();
   };
   choice.addEventListener("change", () => void show());
-  document.getElementById("row-before")!.addEventListener("click", () => move(-1));
-  document.getElementById("row-next")!.addEventListener("click", () => move(1));
+  byId("row-before").addEventListener("click", () => move(-1));
+  byId("row-next").addEventListener("click", () => move(1));
   await show();
 }
 

@@ -2,12 +2,13 @@
 import type { RunRecord } from "../records/run/record.js";
 import { mountCharts } from "./charts.js";
 import { keepChoices, restoreSelections } from "./choices.js";
+import { byId } from "./dom.js";
 import { mountDownloads } from "./download.js";
 import { mountPicture } from "./picture.js";
 
 /** Returns the records that are in the page; it is `ready` once its charts and its picture are painted. */
 export function mountPage(): readonly RunRecord[] {
-  const records = JSON.parse(document.getElementById("records")!.textContent) as RunRecord[];
+  const records = JSON.parse(byId("records").textContent) as RunRecord[];
   document.documentElement.classList.add("live");
   restoreSelections();
   const charts = mountCharts();

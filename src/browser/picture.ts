@@ -2,10 +2,9 @@
 import type { RunRecord } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { formatValue } from "../report/format.js";
-import type { Shade } from "../report/chart.js";
 import { faultsOf } from "../report/documents/run/lines/events.js";
 import { stepLength, stepText } from "../report/documents/run/picture/picture-steps.js";
-import { make } from "./dom.js";
+import { byId, make, prefersStillness } from "./dom.js";
 import { saveCanvas } from "./download.js";
 import { faultBands } from "./fault-bands.js";
 import { loadMap } from "./map.js";
@@ -19,176 +18,94 @@ import { capitalised } from "../shared/capital.js";
 const PLAY_MS = 7000;
 const STEP_MS_MAX = 450;
 
-interface Panel {
-  readonly canvas: HTMLCanvasElement;
-  readonly slider: HTMLInputElement;
-  readonly now: HTMLElement;
-  readonly key: SVGElement;
-  readonly faults: HTMLElement;
-  readonly ends: HTMLElement;
-  readonly legend: HTMLElement;
-  readonly play: HTMLButtonElement;
-  readonly save: HTMLButtonElement;
+/** The picture that is visible. */
+interface Shown {
+  readonly record: RunRecord;
+  readonly raster: Raster;
+  layout: CellLayout;
 }
 
-/** The description of the visible picture. */
-interface Caption {
-  /** File name for saving, without the extension. */
-  readonly name: string;
-  /** One sentence for screen readers. */
-  readonly summary: string;
-  /** The id of the element that has the same figures as a table. */
-  readonly details?: string;
-  readonly faults: readonly Shade[];
-}
-
-/** A picture with its slider: the controls that pictureMarkup made. */
-interface PictureDisplay {
-  /** Shows the final state of a run. */
-  show(raster: Raster, caption: Caption): void;
-  /** Changes the layout, and keeps the current moment. */
-  place(layout: CellLayout): void;
-  /** Stops the animation. */
-  stop(): void;
-}
-
-/** Does nothing on a page without pictures. */
+/** Connects the controls that pictureMarkup made. Does nothing on a page without pictures. */
 export async function mountPicture(records: readonly RunRecord[]): Promise<void> {
   const panel = document.getElementById("picture-panel");
   if (panel === null) return;
-  const select = element("picture-run") as HTMLSelectElement;
-  const second = mountSecondPicture("losses", () => nameOf(records[Number(select.value)]));
-  const display = mountPictureDisplay("picture", (layout, step) => second.show(layout, step));
-  const layouts = element("picture-layout") as HTMLSelectElement;
-  let raster: Raster | undefined;
+  const select = byId<HTMLSelectElement>("picture-run");
+  const layouts = byId<HTMLSelectElement>("picture-layout");
+  const slider = byId<HTMLInputElement>("picture-step");
+  const second = mountSecondPicture(() => nameOf(records[Number(select.value)]));
+  let shown: Shown | undefined;
+  const show = (step: number): void => {
+    if (shown === undefined) return;
+    showStep(shown, step);
+    second.show(shown.layout, step);
+  };
+  const range = () => (shown === undefined ? { from: 1, to: 1 } : finishedRange(shown.raster));
+  const stop = mountPlayer(slider, range, show);
+  /** Changes the layout, and keeps the current moment. */
   const place = async (): Promise<void> => {
     const [index, wanted] = [Number(select.value), layouts.value];
-    if (raster === undefined) return;
-    const places = wanted === "map" ? raster.places : undefined;
+    if (shown === undefined) return;
+    const places = wanted === "map" ? shown.raster.places : undefined;
     const isMap = places !== undefined;
-    const layout = isMap ? await loadMap(places, raster) : plainLayout(raster);
+    const layout = isMap ? await loadMap(places, shown.raster) : plainLayout(shown.raster);
     // Another run or layout was chosen while the map was made.
     if (Number(select.value) !== index || layouts.value !== wanted) return;
+    shown.layout = layout;
     panel.classList.toggle("as-map", isMap);
-    display.place(layout);
+    byId("picture-canvas").classList.toggle("smooth", isMap);
+    byId("picture-legend").replaceChildren(...arrivalLegend(shown.raster, layout.waiting));
+    show(Number(slider.value));
   };
+  /** Shows the final state of the selected run. */
   const choose = async (): Promise<void> => {
     const index = Number(select.value);
     const record = records[index];
-    const picture = record?.observed?.picture;
-    if (picture === undefined) return;
-    display.stop();
-    const loaded = await loadRaster(picture);
-    await second.load(loaded, record!.observed!.losses);
+    if (record?.observed?.picture === undefined) return;
+    const { picture, losses } = record.observed;
+    stop();
+    const raster = await loadRaster(picture);
+    await second.load(raster, losses);
     if (Number(select.value) !== index) return; // another run was chosen meanwhile
-    raster = loaded;
-    for (const details of document.querySelectorAll<HTMLElement>(".picture-table")) {
-      details.hidden = details.id !== `picture-table-${index}`;
-    }
-    const nothingLost = record!.observed!.losses === undefined && loaded.counts[0] === 0;
-    panel.classList.toggle("nothing-lost", nothingLost);
+    stop();
+    shown = { record, raster, layout: plainLayout(raster) };
+    panel.classList.toggle("nothing-lost", losses === undefined && raster.counts[0] === 0);
     layouts.parentElement!.hidden = picture.places === undefined;
-    display.show(loaded, {
-      name: nameOf(record),
-      summary: element(`picture-summary-${index}`).textContent,
-      details: `picture-table-${index}`,
-      faults: faultsOf(record!.scenario),
-    });
-    document.getElementById("picture-nodes")?.replaceChildren(formatCount(picture.nodes));
+    showRun(shown, index);
+    show(picture.steps);
     await place();
   };
   select.addEventListener("change", () => void choose());
   layouts.addEventListener("change", () => void place());
+  byId("picture-save").addEventListener("click", () =>
+    saveCanvas(byId("picture-canvas"), nameOf(shown?.record)),
+  );
   await choose();
   // A link that names a moment stops it again: see choices.ts.
-  const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
-  if (panel.hasAttribute("data-plays") && !isStill) element("picture-play").click();
+  if (panel.hasAttribute("data-plays") && !prefersStillness()) byId("picture-play").click();
 }
 
+/** File name for saving, without the extension. */
 function nameOf(record: RunRecord | undefined): string {
   return record?.scenario.name ?? "picture";
 }
 
-/** @param onStep is called with the painted step and its layout */
-function mountPictureDisplay(
-  prefix: string,
-  onStep: (layout: CellLayout, step: number) => void = () => undefined,
-): PictureDisplay {
-  const part = (name: string): HTMLElement => element(`${prefix}-${name}`);
-  const panel: Panel = {
-    canvas: part("canvas") as HTMLCanvasElement,
-    slider: part("step") as HTMLInputElement,
-    now: part("now"),
-    key: part("key") as unknown as SVGElement,
-    faults: part("faults"),
-    ends: part("ends"),
-    legend: part("legend"),
-    play: part("play") as HTMLButtonElement,
-    save: part("save") as HTMLButtonElement,
-  };
-  let shown: { raster: Raster; caption: Caption; layout: CellLayout } | undefined;
-  const show = (step: number): void => {
-    if (shown === undefined) return;
-    showStep(panel, shown.raster, step, shown.layout);
-    onStep(shown.layout, step);
-  };
-  const player = createPlayer(
-    panel,
-    () => (shown === undefined ? { from: 1, to: 1 } : finishedRange(shown.raster)),
-    show,
-  );
-  panel.slider.addEventListener("input", () => {
-    player.stop();
-    show(Number(panel.slider.value));
-  });
-  panel.play.addEventListener("click", () => player.toggle());
-  panel.save.addEventListener("click", () =>
-    saveCanvas(panel.canvas, shown?.caption.name ?? prefix),
-  );
-  return {
-    show(raster, caption) {
-      player.stop();
-      shown = { raster, caption, layout: plainLayout(raster) };
-      showRun(panel, raster, caption);
-      show(raster.picture.steps);
-    },
-    place(layout) {
-      if (shown === undefined) return;
-      shown.layout = layout;
-      panel.canvas.classList.toggle("smooth", layout.background !== undefined);
-      panel.legend.replaceChildren(...arrivalLegend(shown.raster, layout.waiting));
-      show(Number(panel.slider.value));
-    },
-    stop: () => player.stop(),
-  };
-}
-
-function element(id: string): HTMLElement {
-  return document.getElementById(id)!;
-}
-
-interface Player {
-  toggle(): void;
-  stop(): void;
-}
-
-/** With prefers-reduced-motion there is no animation: each press moves one step. */
-function createPlayer(
-  panel: Panel,
+/**
+ * The slider and the button. With prefers-reduced-motion there is no animation: each press moves one step.
+ * @returns a function that stops the animation
+ */
+function mountPlayer(
+  slider: HTMLInputElement,
   range: () => { readonly from: number; readonly to: number },
   show: (step: number) => void,
-): Player {
-  const { slider, play } = panel;
+): () => void {
+  const play = byId("picture-play");
   const reduced = matchMedia("(prefers-reduced-motion: reduce)");
   let frame: number | undefined;
-  const rest = (): void => {
-    play.textContent = reduced.matches ? "Next step" : "Play";
-    play.classList.remove("playing");
-  };
   const stop = (): void => {
     if (frame !== undefined) cancelAnimationFrame(frame);
     frame = undefined;
-    rest();
+    play.textContent = reduced.matches ? "Next step" : "Play";
+    play.classList.remove("playing");
   };
   /** The clock selects the step. A slow picture skips steps instead of taking longer. */
   const start = (first: number, to: number): void => {
@@ -214,9 +131,14 @@ function createPlayer(
     play.classList.add("playing");
     start(first, to);
   };
+  play.addEventListener("click", toggle);
+  slider.addEventListener("input", () => {
+    stop();
+    show(Number(slider.value));
+  });
   reduced.addEventListener("change", stop);
-  rest();
-  return { toggle, stop };
+  stop();
+  return stop;
 }
 
 /** Nothing is visible until this share of the nodes is informed. */
@@ -235,32 +157,39 @@ function finishedRange({ picture, counts }: Raster): {
 }
 
 /** Shows the parts that are fixed for a run: the key, the slider's range and the names. */
-function showRun(panel: Panel, raster: Raster, { summary, details, faults }: Caption): void {
+function showRun({ record, raster }: Shown, index: number): void {
   const { picture } = raster;
-  panel.canvas.setAttribute("aria-label", summary);
-  if (details !== undefined) panel.canvas.setAttribute("aria-details", details);
-  panel.slider.min = "1";
-  panel.slider.max = String(picture.steps);
-  panel.ends.replaceChildren(...momentLabels(picture));
-  drawKey(panel.key, raster);
+  const [canvas, table] = [byId("picture-canvas"), `picture-table-${index}`];
+  for (const details of document.querySelectorAll<HTMLElement>(".picture-table")) {
+    details.hidden = details.id !== table;
+  }
+  // Screen readers get one sentence, and the same figures as a table.
+  canvas.setAttribute("aria-label", byId(`picture-summary-${index}`).textContent);
+  canvas.setAttribute("aria-details", table);
+  document.getElementById("picture-nodes")?.replaceChildren(formatCount(picture.nodes));
+  Object.assign(byId("picture-step"), { min: "1", max: String(picture.steps) });
+  byId("picture-ends").replaceChildren(...momentLabels(picture));
+  drawKey(byId<SVGElement>("picture-key"), raster);
   const end = stepLength(picture.stepUnit).length * Math.max(1, picture.steps - 1);
-  panel.faults.replaceChildren(...faultBands(faults, (time) => time / end));
-  panel.legend.replaceChildren(...arrivalLegend(raster));
+  const bands = faultBands(faultsOf(record.scenario), (time) => time / end);
+  byId("picture-faults").replaceChildren(...bands);
+  byId("picture-legend").replaceChildren(...arrivalLegend(raster));
 }
 
-function showStep(panel: Panel, raster: Raster, step: number, layout: CellLayout): void {
+function showStep({ raster, layout }: Shown, step: number): void {
+  const slider = byId<HTMLInputElement>("picture-step");
   const { picture, counts } = raster;
-  paint(panel.canvas, raster, step, layout);
-  panel.slider.value = String(step);
+  paint(byId("picture-canvas"), raster, step, layout);
+  slider.value = String(step);
   const informed = sum(counts.subarray(1, step + 1));
   const moment = stepText(step, picture.stepUnit);
   const share = formatValue(informed / picture.nodes, "percent");
-  panel.slider.setAttribute("aria-valuetext", `${moment}: ${share} informed`);
-  panel.now.replaceChildren(
+  slider.setAttribute("aria-valuetext", `${moment}: ${share} informed`);
+  byId("picture-now").replaceChildren(
     make("strong", {}, capitalised(moment)),
     ` ${share} informed: ${formatCount(informed)} nodes, ${formatCount(counts[step]!)} of them new`,
   );
-  panel.key.querySelectorAll("rect").forEach((bar, index) => {
+  document.querySelectorAll("#picture-key rect").forEach((bar, index) => {
     bar.setAttribute("opacity", index < step ? "1" : "0.25");
   });
 }

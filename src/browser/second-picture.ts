@@ -1,6 +1,7 @@
 /** The second picture: what was lost at the same moment. It has a legend and two modes. */
 import type { Losses } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
+import { byId } from "./dom.js";
 import { saveCanvas } from "./download.js";
 import { FATES, loadFates, lostColour, paintFates, paintLost, type Fates } from "./fates.js";
 import { legendEntry } from "./picture-key.js";
@@ -13,11 +14,10 @@ export interface SecondPicture {
 }
 
 /** @param name file name for saving, without the extension */
-export function mountSecondPicture(prefix: string, name: () => string): SecondPicture {
-  const element = (part: string): HTMLElement => document.getElementById(`${prefix}-${part}`)!;
-  const canvas = element("canvas") as HTMLCanvasElement;
-  const legend = element("legend");
-  const mode = element("mode") as HTMLSelectElement;
+export function mountSecondPicture(name: () => string): SecondPicture {
+  const canvas = byId<HTMLCanvasElement>("losses-canvas");
+  const legend = byId("losses-legend");
+  const mode = byId<HTMLSelectElement>("losses-mode");
   let fates: Fates | undefined;
   let shown: readonly [CellLayout, number] | undefined;
   const paint = (): void => {
@@ -33,7 +33,7 @@ export function mountSecondPicture(prefix: string, name: () => string): SecondPi
     }
   };
   mode.addEventListener("change", paint);
-  element("save").addEventListener("click", () => saveCanvas(canvas, `${name()}-lost`));
+  byId("losses-save").addEventListener("click", () => saveCanvas(canvas, `${name()}-lost`));
   return {
     async load(raster, losses) {
       fates = await loadFates(raster, losses);

@@ -4,15 +4,12 @@ import { causesOf, traceOf, Knowing, type Trace } from "../../report/documents/m
 import type { Shown } from "../../report/documents/microscope/drawing.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { stepText, timeText } from "../../report/documents/microscope/words.js";
-import { make } from "../dom.js";
+import { byId, make } from "../dom.js";
 import { saveBlob } from "../download.js";
 import { onThemeChange } from "../theme.js";
 import { showLog } from "./log.js";
 import { KnownTable, mountMessages } from "./tables.js";
 import { Timeline } from "./timeline.js";
-
-const byId = <E extends HTMLElement = HTMLElement>(id: string): E =>
-  document.getElementById(id) as E;
 
 /** The real time of one step while the recording plays. */
 const STEP_MS = 350;

@@ -12,7 +12,7 @@ import {
   type Shown,
   type Viewport,
 } from "../../report/documents/microscope/drawing.js";
-import { make } from "../dom.js";
+import { byId, make } from "../dom.js";
 import { saveBlob, saveCanvas } from "../download.js";
 import { SvgContext } from "../../report/svg-context.js";
 
@@ -65,8 +65,8 @@ export class Timeline {
       const place = (isTall ? offsetY - START.tall : offsetX - START.wide) + offset;
       this.onPick(place / scale);
     };
-    document.getElementById("save-png")!.onclick = () => this.#savePng();
-    document.getElementById("save-svg")!.onclick = () => this.#saveSvg();
+    byId("save-png").onclick = () => this.#savePng();
+    byId("save-svg").onclick = () => this.#saveSvg();
   }
 
   get #viewport(): Viewport {

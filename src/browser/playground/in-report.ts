@@ -1,5 +1,6 @@
 /** The browser's part of a report with "Try it here": the functions of every page, and the playground. */
 import { parseAddress } from "../../report/playground/address.js";
+import { byId } from "../dom.js";
 import { mountPage } from "../page.js";
 import { Picker } from "./picker.js";
 import { Playground } from "./playground.js";
@@ -7,7 +8,7 @@ import { Playground } from "./playground.js";
 mountPage();
 
 // Most readers of a report run nothing, so nothing is unpacked before a click.
-const start = document.getElementById("try-run")!;
+const start = byId("try-run");
 start.addEventListener("click", () => {
   const address = parseAddress(start.dataset["address"]!);
   const picker = new Picker((command) => playground.change(command));
@@ -17,7 +18,7 @@ start.addEventListener("click", () => {
     onAddress: () => undefined,
   });
   start.replaceWith(picker.element);
-  document.getElementById("try-result")!.append(playground.element);
+  byId("try-result").append(playground.element);
   picker.opener.focus();
   playground.open(address);
 });

@@ -5,7 +5,7 @@ import {
   parseAddress,
   type Address,
 } from "../../report/playground/address.js";
-import { button } from "../dom.js";
+import { button, byId } from "../dom.js";
 import { CARDS, Cards } from "./cards.js";
 import { Picker } from "./picker.js";
 import { Playground } from "./playground.js";
@@ -13,7 +13,7 @@ import { Playground } from "./playground.js";
 const COPIED_MS = 2000;
 
 const main = document.querySelector("main")!;
-const welcome = document.getElementById("welcome")!;
+const welcome = byId("welcome");
 const cards = new Cards();
 const playground = new Playground({ heading: "h1", version: main.dataset["version"], onAddress });
 const picker = new Picker((command) => {
