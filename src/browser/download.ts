@@ -1,20 +1,5 @@
-/** Files made in the page: records as JSON, trials as CSV. */
-import type { RunRecord } from "../records/run/record.js";
-import { renderJson } from "../report/formats/json.js";
-import { csvText } from "../report/formats/csv.js";
-import { runCsv } from "../report/documents/run/exports/csv.js";
+/** Saves files that are made in the page. */
 import { make } from "./dom.js";
-
-/** @param others records of another kind, which only the JSON holds */
-export function mountDownloads(
-  records: readonly RunRecord[],
-  others: readonly object[] = [],
-): void {
-  offerDownload("download-json", "hearsay-records.json", "application/json", () =>
-    renderJson([...records, ...others]),
-  );
-  offerDownload("download-csv", "hearsay-trials.csv", "text/csv", () => csvText(runCsv(records)));
-}
 
 /** Saves a text when the element with this id is clicked. */
 export function offerDownload(

@@ -9,7 +9,7 @@ import {
   type SlimRow,
   type WarmUpTimes,
 } from "../report/documents/timing/raw.js";
-import { csvCell } from "../report/formats/csv.js";
+import { csvText } from "../report/formats/csv.js";
 import { mountCharts, showChart } from "./charts.js";
 import { byId, make } from "./dom.js";
 import { offerDownload } from "./download.js";
@@ -84,7 +84,8 @@ async function jsonLines(): Promise<string> {
 }
 
 async function csv(): Promise<string> {
-  const lines = ["record,row,metric,round,confirms,quad,order,block,side,ns_per_call"];
+  const columns = "record,row,metric,round,confirms,quad,order,block,side,ns_per_call".split(",");
+  const rows: (string | number)[][] = [];
   for (const source of packed.rows) {
     const row = await unpack(source);
     const id = packed.headers[source.record]!.id;
@@ -93,10 +94,10 @@ async function csv(): Promise<string> {
         ns.forEach((time, block) => {
           const side = order[block] === "A" ? "base" : "head";
           const place = [round + 1, String(confirms), quad + 1, order, block + 1, side, time];
-          lines.push([id, row.id, row.metric, ...place].map(csvCell).join(","));
+          rows.push([id, row.id, row.metric, ...place]);
         }),
       ),
     );
   }
-  return `${lines.join("\r\n")}\r\n`;
+  return csvText({ columns, rows });
 }

@@ -1,23 +1,27 @@
 /** What every page does: draws its charts and pictures and offers its records. */
 import type { RunRecord } from "../records/run/record.js";
+import { runCsv } from "../report/documents/run/exports/csv.js";
+import { csvText } from "../report/formats/csv.js";
+import { renderJson } from "../report/formats/json.js";
 import { mountCharts } from "./charts.js";
 import { keepChoices, restoreSelections } from "./choices.js";
 import { byId } from "./dom.js";
-import { mountDownloads } from "./download.js";
+import { offerDownload } from "./download.js";
 import { mountPicture } from "./picture.js";
 
-/** Returns the records that are in the page; it is `ready` once its charts and its picture are painted. */
-export function mountPage(): readonly RunRecord[] {
+/** The page is `ready` once its charts and its picture are painted. */
+export function mountPage(): void {
   const records = JSON.parse(byId("records").textContent) as RunRecord[];
   document.documentElement.classList.add("live");
   restoreSelections();
   const charts = mountCharts();
   // A page of runs may hold overlays beside them: one download contains all.
   const views = document.getElementById("views-records")?.textContent ?? "[]";
-  mountDownloads(records, JSON.parse(views) as object[]);
+  const json = (): string => renderJson([...records, ...(JSON.parse(views) as object[])]);
+  offerDownload("download-json", "hearsay-records.json", "application/json", json);
+  offerDownload("download-csv", "hearsay-trials.csv", "text/csv", () => csvText(runCsv(records)));
   void Promise.all([charts, mountPicture(records)]).finally(() => {
     keepChoices();
     document.documentElement.classList.add("ready");
   });
-  return records;
 }

@@ -1,5 +1,5 @@
 /** The buttons under each chart: save it as PNG or SVG, or its figures as CSV. */
-import { csvCell } from "../report/formats/csv.js";
+import { csvText } from "../report/formats/csv.js";
 import { button, make } from "./dom.js";
 import { saveBlob, saveCanvas } from "./download.js";
 
@@ -27,8 +27,8 @@ async function savePng(svg: string, id: string): Promise<void> {
 }
 
 function saveCsv(details: HTMLElement, id: string): void {
-  const rows = [...details.querySelectorAll("tr")].map((row) =>
-    [...row.cells].map(({ textContent }) => csvCell(textContent)).join(","),
+  const [columns = [], ...rows] = [...details.querySelectorAll("tr")].map((row) =>
+    [...row.cells].map(({ textContent }) => textContent),
   );
-  saveBlob(new Blob([`${rows.join("\r\n")}\r\n`], { type: "text/csv" }), `${id}.csv`);
+  saveBlob(new Blob([csvText({ columns, rows })], { type: "text/csv" }), `${id}.csv`);
 }
