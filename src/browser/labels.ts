@@ -2,7 +2,7 @@
 import type { Chart, Plugin } from "chart.js";
 import type { BarsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
-import type { Theme } from "./theme.js";
+import { colourOf, type Theme } from "./theme.js";
 import { sum } from "../shared/statistics/sum.js";
 import { capitalised } from "../shared/capital.js";
 
@@ -21,6 +21,18 @@ export interface Point {
 export const LABEL_HEIGHT = 14;
 /** More names than this are unreadable in the plot; the key below lists them. */
 const LINE_LABELS_MAX = 7;
+
+/** Text gets an outline in the colour of the paper, because lines that pass below it would strike it out. */
+export function outlinedWriter(ctx: CanvasRenderingContext2D, theme: Theme) {
+  ctx.lineWidth = 4;
+  ctx.lineJoin = "round";
+  ctx.strokeStyle = theme.paper;
+  return (text: string, x: number, y: number, colour: string): void => {
+    ctx.strokeText(text, x, y);
+    ctx.fillStyle = colour;
+    ctx.fillText(text, x, y);
+  };
+}
 
 /** Title of the y axis, above the plot at its left edge. */
 export function axisTitle(text: string, theme: Theme): Plugin {
@@ -67,15 +79,11 @@ export function lineLabels(
       ctx.save();
       ctx.font = `600 12px ${theme.font}`;
       ctx.textBaseline = "middle";
-      ctx.lineWidth = 4;
-      ctx.lineJoin = "round";
-      ctx.strokeStyle = theme.paper;
+      const write = outlinedWriter(ctx, theme);
       placed?.forEach((box, index) => {
         const { label, style } = lines[index]!;
         const y = (box.top + box.bottom) / 2;
-        ctx.strokeText(label, box.left, y);
-        ctx.fillStyle = theme.series[style % theme.series.length]!;
-        ctx.fillText(label, box.left, y);
+        write(label, box.left, y, colourOf({ style }, theme));
       });
       ctx.restore();
     },
@@ -166,16 +174,19 @@ function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): nu
   let cost = 0;
   lines.forEach((line, index) => {
     let nearest = Infinity;
-    for (const { x, y } of line) {
-      const dx = Math.max(box.left - x, 0, x - box.right);
-      const dy = Math.max(box.top - y, 0, y - box.bottom);
-      const distance = Math.hypot(dx, dy);
-      if (distance < 2) cost += 10;
-      nearest = Math.min(nearest, distance);
+    for (const point of line) {
+      const away = distance(box, point);
+      if (away < 2) cost += 10;
+      nearest = Math.min(nearest, away);
     }
     if (index !== own) cost += 40 / (1 + nearest);
   });
   return cost;
+}
+
+/** 0 for a point within the box. */
+export function distance({ left, top, right, bottom }: Box, { x, y }: Point): number {
+  return Math.hypot(Math.max(left - x, 0, x - right), Math.max(top - y, 0, y - bottom));
 }
 
 export function overlaps(a: Box, b: Box): boolean {
@@ -224,15 +235,7 @@ export function rowLabels(
       ctx.save();
       ctx.font = `${isDense ? 11 : 12}px ${theme.font}`;
       ctx.textBaseline = "middle";
-      // Lines that pass below a name would strike it out.
-      ctx.lineWidth = 4;
-      ctx.lineJoin = "round";
-      ctx.strokeStyle = theme.paper;
-      const write = (text: string, x: number, y: number, colour: string): void => {
-        ctx.strokeText(text, x, y);
-        ctx.fillStyle = colour;
-        ctx.fillText(text, x, y);
-      };
+      const write = outlinedWriter(ctx, theme);
       const roomOf = (figure: string): number => {
         if (isBeside) return chartArea.left - 12;
         if (figure === "") return width - chartArea.left;
@@ -284,12 +287,10 @@ export function rowRules(rows: number, theme: Theme): Plugin {
 
 /** Draws the sum of a row's parts after its bar. */
 export function barTotals(model: BarsModel, theme: Theme): Plugin {
+  const totals = model.rows.map((_, row) => sum(model.parts, ({ values }) => values[row] ?? 0));
   // Shares of a whole always add up to 100 %.
   const isWhole =
-    model.x.format === "percent" &&
-    model.rows.every(
-      (_, row) => Math.abs(sum(model.parts, ({ values }) => values[row] ?? 0) - 1) < 1e-6,
-    );
+    model.x.format === "percent" && totals.every((total) => Math.abs(total - 1) < 1e-6);
   return {
     id: "barTotals",
     afterDatasetsDraw({ ctx, scales }) {
@@ -299,8 +300,7 @@ export function barTotals(model: BarsModel, theme: Theme): Plugin {
       ctx.font = `600 12px ${theme.font}`;
       ctx.fillStyle = theme.ink;
       ctx.textBaseline = "middle";
-      model.rows.forEach((_, row) => {
-        const total = sum(model.parts, ({ values }) => values[row] ?? 0);
+      totals.forEach((total, row) => {
         const text = formatValue(total, model.x.format);
         ctx.fillText(text, x.getPixelForValue(total) + 6, y.getPixelForValue(row));
       });

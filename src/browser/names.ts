@@ -1,7 +1,15 @@
 /** Labels points with their names if all fit, else with numbers that the key explains. */
 import type { Chart, Plugin } from "chart.js";
 import type { ScatterModel } from "../report/chart.js";
-import { LABEL_HEIGHT, linePixels, overlaps, type Box, type Point } from "./labels.js";
+import {
+  distance,
+  LABEL_HEIGHT,
+  linePixels,
+  outlinedWriter,
+  overlaps,
+  type Box,
+  type Point,
+} from "./labels.js";
 import { CIRCLE_RADIUS } from "./marks.js";
 import type { Theme } from "./theme.js";
 import { sum } from "../shared/statistics/sum.js";
@@ -122,7 +130,7 @@ function placeInOrder(
     const free = boxesAround(marks[index]!, width).filter(
       (candidate) =>
         isInside(candidate, chart) &&
-        !marks.some((mark) => touches(candidate, mark)) &&
+        !marks.some((mark) => distance(candidate, mark) < mark.radius + 2) &&
         !placed.some((other) => other !== undefined && overlaps(candidate, other)),
     );
     const box =
@@ -157,15 +165,6 @@ function isInside({ left, right, top, bottom }: Box, { chartArea, width }: Chart
   );
 }
 
-function touches(box: Box, { x, y, radius }: Mark): boolean {
-  return distance(box, { x, y }) < radius + 2;
-}
-
-function distance(box: Box, { x, y }: Point): number {
-  const nearest = nearestPoint(box, { x, y });
-  return Math.hypot(nearest.x - x, nearest.y - y);
-}
-
 function nearestPoint(box: Box, { x, y }: Point): Point {
   return {
     x: Math.min(box.right, Math.max(box.left, x)),
@@ -189,11 +188,5 @@ function drawName(
     ctx.strokeStyle = theme.muted;
     ctx.stroke();
   }
-  const y = (box.top + box.bottom) / 2;
-  ctx.lineWidth = 4;
-  ctx.lineJoin = "round";
-  ctx.strokeStyle = theme.paper;
-  ctx.strokeText(text, box.left, y);
-  ctx.fillStyle = theme.ink;
-  ctx.fillText(text, box.left, y);
+  outlinedWriter(ctx, theme)(text, box.left, (box.top + box.bottom) / 2, theme.ink);
 }
