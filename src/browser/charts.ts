@@ -17,7 +17,7 @@ import {
 } from "chart.js";
 import { PointWithErrorBar, ScatterWithErrorBarsController } from "chartjs-chart-error-bars";
 import annotationPlugin from "chartjs-plugin-annotation";
-import { COLOURS, panelsOf, type ChartModel, type ChartWithTable } from "../report/chart.js";
+import { panelsOf, type ChartModel, type ChartWithTable } from "../report/chart.js";
 import { renderChart } from "../report/chart-markup.js";
 import { byId } from "./dom.js";
 import { forestConfig } from "./forest.js";
@@ -97,7 +97,7 @@ function mountChart(figure: HTMLElement): Mounted {
   const canvases = [...figure.querySelectorAll("canvas")];
   const plots = plotsOf(model);
   const draw = (): Chart[] =>
-    canvases.map((canvas, at) => new Chart(canvas, configOf(plots[at]!, readTheme(COLOURS), key)));
+    canvases.map((canvas, at) => new Chart(canvas, configOf(plots[at]!, readTheme(), key)));
   let charts = draw();
   for (const [at, canvas] of canvases.entries()) {
     walkByKeyboard(canvas, plots[at]!, () => charts[at]!);
@@ -137,7 +137,7 @@ const BARS_SAVED = { left: 0, top: 0, width: 720, height: 300 };
 
 /** The current chart as SVG. */
 function svgOf(model: ChartModel, canvases: readonly HTMLCanvasElement[]): string {
-  const theme = readTheme(COLOURS);
+  const theme = readTheme();
   const key = document.createElement("ul");
   const boxes = canvases.map((canvas) => canvas.getBoundingClientRect());
   const plots = plotsOf(model).map((plot, at): Plot => {
@@ -161,13 +161,8 @@ function configOf(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfi
 
 function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfiguration {
   switch (model.kind) {
-    case "lines": {
-      // Not every type checker accepts the configuration of a line chart as a general one.
-      const config: unknown = linesConfig(model, theme, (complete) => {
-        key.hidden = complete;
-      });
-      return config as ChartConfiguration;
-    }
+    case "lines":
+      return linesConfig(model, theme, (complete) => (key.hidden = complete));
     case "bars":
       return barsConfig(model, theme);
     case "dots":

@@ -1,5 +1,5 @@
 /** The current colours of the style sheet: light, dark or print. */
-import { LEVELS, type Look } from "../report/chart.js";
+import { COLOURS, LEVELS, type Look } from "../report/chart.js";
 
 export interface Theme {
   readonly ink: string;
@@ -16,7 +16,7 @@ export interface Theme {
   readonly font: string;
 }
 
-export function readTheme(colours: number): Theme {
+export function readTheme(): Theme {
   const style = getComputedStyle(document.documentElement);
   const value = (name: string): string => style.getPropertyValue(`--${name}`).trim();
   return {
@@ -26,7 +26,7 @@ export function readTheme(colours: number): Theme {
     paper: value("paper"),
     accent: value("accent"),
     tint: value("tint"),
-    series: Array.from({ length: colours }, (_, index) => value(`series-${index}`)),
+    series: Array.from({ length: COLOURS }, (_, index) => value(`series-${index}`)),
     levels: Array.from({ length: LEVELS }, (_, index) => value(`level-${index}`)),
     wrong: value("wrong"),
     font: getComputedStyle(document.body).fontFamily,

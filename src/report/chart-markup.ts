@@ -2,7 +2,6 @@
 import { heightClass } from "./chart-heights.js";
 import {
   type ScatterModel,
-  type ScatterLine,
   type ForestModel,
   FOREST_LOOKS,
   type ChartModel,
@@ -27,16 +26,8 @@ const REFERENCE_SWATCH =
 const MARKER_BOX = 'viewBox="9 0 12 12" width="12"';
 const HOLLOW = 'fill="none" stroke="currentColor" stroke-width="1.5"';
 
-export function renderChart(chart: ChartWithTable): string {
-  return chartMarkup(chart, "h3");
-}
-
-/** The chart at the top of a page, whose heading follows the page's own. */
-export function renderFirstChart(chart: ChartWithTable): string {
-  return chartMarkup(chart, "h2");
-}
-
-function chartMarkup({ model, table }: ChartWithTable, heading: "h2" | "h3"): string {
+/** @param heading "h2" for the chart at the top of a page, whose heading follows the page's own */
+export function renderChart({ model, table }: ChartWithTable, heading: "h2" | "h3" = "h3"): string {
   const { title, summary } = model;
   const id = escape(model.id);
   const top = `<${heading} id="${id}-title">${escape(title)}</${heading}>
@@ -113,9 +104,8 @@ function forestKey({ rows }: ForestModel): string {
 }
 
 function scatterKey({ series, lines }: ScatterModel): string {
-  const isReference = ({ isReference: faint }: ScatterLine): boolean => faint === true;
-  const named = lines.filter((line) => line.label !== "" && !isReference(line));
-  const reference = lines.find(isReference);
+  const named = lines.filter(({ label, isReference }) => label !== "" && isReference !== true);
+  const reference = lines.find(({ isReference }) => isReference === true);
   const swatches = [
     ...series
       .filter(({ label }) => label !== "")

@@ -72,12 +72,10 @@ export interface Section {
   readonly blocks: readonly Block[];
 }
 
+export type TextLook = "lead" | "note" | "wrong" | "command" | "patch";
+
 export type Block =
-  | {
-      readonly kind: "text";
-      readonly text: string;
-      readonly look?: "lead" | "note" | "wrong" | "command" | "patch";
-    }
+  | { readonly kind: "text"; readonly text: string; readonly look?: TextLook }
   | { readonly kind: "table"; readonly table: Table }
   | { readonly kind: "facts"; readonly facts: readonly Fact[] }
   | { readonly kind: "diff"; readonly lines: readonly DiffLine[] }
@@ -93,10 +91,7 @@ export type Block =
   /** Raw markup, for parts that the page's scripts fill. */
   | { readonly kind: "html"; readonly html: string };
 
-export function text(
-  content: string,
-  look?: "lead" | "note" | "wrong" | "command" | "patch",
-): Block {
+export function text(content: string, look?: TextLook): Block {
   return { kind: "text", text: content, ...(look === undefined ? {} : { look }) };
 }
 

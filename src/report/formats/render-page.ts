@@ -1,7 +1,7 @@
 /** A report as one offline HTML page: question, answer, goals and first chart, then everything else. */
-import { renderChart, renderFirstChart } from "../chart-markup.js";
+import { renderChart } from "../chart-markup.js";
 import { isWorthDrawing } from "../chart-worth.js";
-import type { Block, PageContent, Section } from "../content.js";
+import type { Block, PageContent, Section, TextLook } from "../content.js";
 import { diffMarkup } from "../diff.js";
 import { clientScript, renderDocument, type PageAbout } from "../document.js";
 import { escape, escapeJson } from "../escape.js";
@@ -83,7 +83,7 @@ function renderFirst(content: PageContent): string {
   const goals = content.goals.filter((goal) => factOfGoal(goal, facts) === undefined);
   const chart = isWorthDrawing(content.chart) ? content.chart : undefined;
   const isStage = picture !== "" || isRace(chart);
-  const why = `${chart === undefined ? "" : renderFirstChart(chart)}${picture}`;
+  const why = `${chart === undefined ? "" : renderChart(chart, "h2")}${picture}`;
   const beside = [...notes.slice(NOTES_ABOVE), ...aside].map((note) => `<li>${escape(note)}</li>`);
   return `<div class="first${why === "" ? " alone" : isStage ? " staged" : ""}">
 ${goals.length === 0 ? "" : `<ul class="goals">${goalItems(goals)}</ul>`}
@@ -116,7 +116,7 @@ function renderBlock(block: Block, shown: string | undefined): string {
     case "charts": {
       const left = block.charts.filter(({ model }) => model.id !== shown);
       if (left.length === 0) return "";
-      return `<div class="charts ${block.layout}">${left.map(renderChart).join("\n")}</div>`;
+      return `<div class="charts ${block.layout}">${left.map((chart) => renderChart(chart)).join("\n")}</div>`;
     }
     case "folded": {
       const inner = block.blocks.map((each) => renderBlock(each, shown)).join("\n");
@@ -129,10 +129,7 @@ function renderBlock(block: Block, shown: string | undefined): string {
   }
 }
 
-function renderText(
-  words: string,
-  look: "lead" | "note" | "wrong" | "command" | "patch" | undefined,
-): string {
+function renderText(words: string, look: TextLook | undefined): string {
   if (look === undefined) return `<p>${escape(words)}</p>`;
   if (look === "command") return commandMarkup(words);
   if (look !== "wrong") return `<p class="${look}">${escape(words)}</p>`;
