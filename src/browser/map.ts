@@ -5,7 +5,7 @@
 import { COAST } from "./coast.js";
 import { inflate } from "./inflate.js";
 import type { Places } from "./places.js";
-import type { CellLayout, Raster, Rgb } from "./raster.js";
+import { cssColour, type CellLayout, type Raster, type Rgb } from "./raster.js";
 
 /** Ratio of the projection's width and height. */
 export const ASPECT = 2.0546;
@@ -31,14 +31,7 @@ const WAITING: Rgb = [72, 80, 98];
 
 /** @param places of the raster */
 export async function loadMap(places: Places, { steps, order }: Raster): Promise<CellLayout> {
-  return { ...mapLayout(places, steps.length, await coastLines()), order };
-}
-
-function mapLayout(
-  places: Places,
-  nodes: number,
-  coast: readonly Line[],
-): Omit<CellLayout, "order"> {
+  const nodes = steps.length;
   const share = Math.max(1, Math.ceil(nodes / CELLS_FILLED_MAX));
   const wanted = Math.round(Math.sqrt(nodes / share) * COLUMNS_PER_ROOT);
   const width = Math.min(COLUMNS_MAX, Math.max(COLUMNS_MIN, wanted));
@@ -46,13 +39,14 @@ function mapLayout(
   return {
     width,
     height,
+    order,
     waiting: WAITING,
     cells: fillCells(places, nodes, share, { width, height }),
-    background: drawBackground({ width, height }, coast),
+    background: drawBackground({ width, height }, await coastLines()),
   };
 }
 
-interface Size {
+export interface Size {
   readonly width: number;
   readonly height: number;
 }
@@ -154,13 +148,12 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
       else ctx.lineTo(atX, atY);
     }
   };
-  const colour = (rgb: Rgb): string => `rgb(${rgb.join(" ")})`;
   const along = Array.from({ length: 91 }, (_, index) => -90 + 2 * index);
   const meridian = (lon: number): Line => along.map((lat) => [lat, lon]);
   ctx.lineWidth = width / 1300;
   ctx.beginPath();
   trace([...meridian(-180), ...meridian(180).toReversed()]);
-  ctx.fillStyle = colour(OCEAN);
+  ctx.fillStyle = cssColour(OCEAN);
   ctx.fill();
   ctx.clip();
   ctx.beginPath();
@@ -171,14 +164,14 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
       [lat, 180],
     ]);
   }
-  ctx.strokeStyle = colour(LINES);
+  ctx.strokeStyle = cssColour(LINES);
   ctx.stroke();
   ctx.beginPath();
   for (const ring of coast) trace(ring);
-  ctx.fillStyle = colour(LAND);
+  ctx.fillStyle = cssColour(LAND);
   // A lake is a ring within a ring.
   ctx.fill("evenodd");
-  ctx.strokeStyle = colour(COAST_LINE);
+  ctx.strokeStyle = cssColour(COAST_LINE);
   ctx.stroke();
   return new Uint32Array(ctx.getImageData(0, 0, width, height).data.buffer);
 }

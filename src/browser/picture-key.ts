@@ -2,7 +2,14 @@
 import { formatValue } from "../report/format.js";
 import { stepText } from "../report/documents/run/picture/picture-steps.js";
 import { make, svg } from "./dom.js";
-import { BACKGROUND, stepColour, type PictureShape, type Raster, type Rgb } from "./raster.js";
+import {
+  BACKGROUND,
+  cssColour,
+  stepColour,
+  type PictureShape,
+  type Raster,
+  type Rgb,
+} from "./raster.js";
 
 /** Height of the key's drawing, in its own units. */
 const KEY_HEIGHT = 40;
@@ -42,7 +49,7 @@ export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLEl
     ...[...texts].map(([step, text]) => legendEntry(stepColour(raster, step), text)),
     legendEntry(stepColour(raster, 255), "last"),
     legendEntry(
-      `rgb(${waiting.join(" ")})`,
+      cssColour(waiting),
       counts[0]! > 0 ? "not informed, or not yet" : "not yet informed",
     ),
   ];

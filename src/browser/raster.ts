@@ -100,6 +100,8 @@ export function rampColour(share: number): Rgb {
   return [mix(0), mix(1), mix(2)];
 }
 
+export const cssColour = (colour: Rgb): string => `rgb(${colour.join(" ")})`;
+
 /** RGBA in the byte order of ImageData on a little-endian machine, the only kind browsers run on. */
 export function pixel([red, green, blue]: Rgb): number {
   return (0xff000000 | (blue << 16) | (green << 8) | red) >>> 0;

@@ -5,7 +5,7 @@ import { byId } from "./dom.js";
 import { saveCanvas } from "./download.js";
 import { FATES, loadFates, lostColour, paintFates, paintLost, type Fates } from "./fates.js";
 import { legendEntry } from "./picture-key.js";
-import type { CellLayout, Raster, Rgb } from "./raster.js";
+import { cssColour, type CellLayout, type Raster, type Rgb } from "./raster.js";
 
 export interface SecondPicture {
   load(raster: Raster, losses: Losses | undefined): Promise<void>;
@@ -68,5 +68,5 @@ function lostLegend(fates: Fates): Node[] {
 }
 
 function entry(colour: Rgb, text: string): HTMLElement {
-  return legendEntry(`rgb(${colour.join(" ")})`, text, "li");
+  return legendEntry(cssColour(colour), text, "li");
 }

@@ -1,6 +1,6 @@
 /** Paints one moment of a film on a canvas: the map, the messages under way, and the nodes. */
 import { coastLines, type Line } from "../map.js";
-import { BACKGROUND, pixel, rampColour, type Rgb } from "../raster.js";
+import { BACKGROUND, cssColour, pixel, rampColour, type Rgb } from "../raster.js";
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
 import { mapPoint, positionsOf, type Positions } from "./positions.js";
 
@@ -33,7 +33,7 @@ const FADE = 1.5;
 const CHORDS_DOTS_MAX = 12;
 
 export function colourOf(state: number): string {
-  return `rgb(${COLOURS[state]!.join(" ")})`;
+  return cssColour(COLOURS[state]!);
 }
 
 export function kindColour(kind: number): string {
@@ -238,7 +238,7 @@ export class Painter {
           addShape(glows, STATE.good, x, y, radius + Math.min(9, radius * 0.6));
       }
       ctx.fillStyle = ctx.strokeStyle = state === STATE.down ? "#fff" : colourOf(state);
-      if (state === STATE.down && dots.length >= 9) ctx.strokeStyle = `rgb(${DOWN_AREA.join(" ")})`;
+      if (state === STATE.down && dots.length >= 9) ctx.strokeStyle = cssColour(DOWN_AREA);
       ctx.globalAlpha = 0.22;
       ctx.fill(glows);
       ctx.globalAlpha = 1;

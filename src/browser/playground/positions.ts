@@ -1,11 +1,6 @@
 /** Where the dots of a film are on a canvas, in CSS pixels. */
-import { ASPECT, project } from "../map.js";
+import { ASPECT, project, type Size } from "../map.js";
 import type { Film } from "./jobs.js";
-
-export interface Size {
-  readonly width: number;
-  readonly height: number;
-}
 
 export interface Positions {
   /** f32[2 * dots]: x and y. */

@@ -1,7 +1,7 @@
 /** The picture with its caption and its key. A click on a node, or Enter on the marked one, picks it. */
 import { formatCount, trimmed } from "../../shared/units.js";
 import { make } from "../dom.js";
-import { RAMP } from "../raster.js";
+import { cssColour, RAMP } from "../raster.js";
 import { STATE, type Film, type Messages } from "./jobs.js";
 import { colourOf, kindColour, Painter, TIMER_COLOUR } from "./painter.js";
 
@@ -157,8 +157,7 @@ export class Stage {
 
 function ramp(): HTMLElement {
   const element = make("i.pg-ramp");
-  const colours = RAMP.map((colour) => `rgb(${colour.join(" ")})`);
-  element.style.background = `linear-gradient(90deg, ${colours.join()})`;
+  element.style.background = `linear-gradient(90deg, ${RAMP.map(cssColour).join()})`;
   return element;
 }
 
