@@ -44,17 +44,10 @@ class Microscope {
     const { steps } = this.#trace;
     const named = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
     if (named in steps) return named;
-    const broken = steps.findIndex((step) => "broken" in step);
-    if (broken >= 0) return broken;
-    const death = steps.findIndex((step) => "cause" in step);
-    if (death >= 0) return death;
-    const crash = steps.findIndex((step) => "is" in step);
-    return crash >= 0
-      ? crash
-      : Math.max(
-          0,
-          steps.findIndex((step) => "knows" in step),
-        );
+    const firsts = ["broken", "cause", "is", "knows"].map((key) =>
+      steps.findIndex((step) => key in step),
+    );
+    return firsts.find((index) => index >= 0) ?? 0;
   }
 
   #mount(): void {
