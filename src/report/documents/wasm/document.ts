@@ -29,6 +29,7 @@ import {
   boundaryTable,
   functionsTable,
   memoryTable,
+  moduleBlocks,
   moversTable,
   phasesTable,
   scopesTable,
@@ -147,106 +148,73 @@ function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
   return { answer: alone ? `${boundaryFinding(alone)}.` : "Nothing was timed." };
 }
 
-type Part = readonly [id: string, name: string, blocks: Block[]];
-
 function sectionsOf(parts: WasmParts): Section[] {
-  const { samples, rounds } = parts;
   return [
-    ...batchParts(parts),
-    ...startParts(parts),
-    ...spaceParts(parts),
-    ["method", "Data and method", methodOf(samples, rounds)] as const,
-  ].flatMap(([id, name, blocks]) => section(id, name, blocks));
-}
-
-function batchParts({ scopes, boundary }: WasmParts): Part[] {
-  return [
-    [
-      "scopes",
-      "Scopes",
-      [
-        text(
-          "The same batch is timed in three ways: with its data already in linear memory; with its data copied in and out; and through the class that a user calls, with its checks. The headline uses the last one.",
-          "lead",
-        ),
-        ...charts("wide", [scopesChart(scopes)]),
-        ...table(scopesTable(scopes)),
-      ],
-    ],
-    [
-      "boundary",
-      "The boundary",
-      [
-        text(
-          "The fixed cost of a call, the cost per byte, and the batch size from which WASM is faster.",
-          "lead",
-        ),
-        ...charts("", boundaryCharts(boundary)),
-        ...table(boundaryTable(boundary)),
-        ...boundary.map(({ kernel, title }) => text(`${kernel}: ${title}.`)),
-      ],
-    ],
+    ...batchSections(parts),
+    ...startSections(parts),
+    ...spaceSections(parts),
+    ...section("method", "Data and method", methodOf(parts)),
   ];
 }
 
-function startParts({ starts, variants, samples }: WasmParts): Part[] {
+function batchSections({ scopes, boundary }: WasmParts): Section[] {
   return [
-    [
-      "phases",
-      "Phases of a start",
-      [
-        text(
-          `${samples} fresh ${samples === 1 ? "process" : "processes"} for every start. Cold and warm times are shown beside each other and are never averaged.`,
-          "lead",
-        ),
-        ...charts("", startCharts(starts)),
-        ...table(phasesTable(starts)),
-        text(
-          "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, compile means to load and run the bundle (which reads it once more), and instantiate means to bind a memory. By default V8 compiles a function of WASM at its first call, so that the first call pays for it; lazy-off pays for all functions at once.",
-        ),
-      ],
-    ],
-    [
-      "tiers",
-      "Tiers",
-      [
-        ...table(tiersTable(starts, variants)),
-        ...variants.map(({ name, note }) => text(`${name}: ${note}.`)),
-        text(
-          "Flags that change the tiers of WASM do not affect JavaScript, and nobody uses them in production. So starts with such flags have no ratio to TypeScript. The tier was read in a separate process, with V8's natives on.",
-        ),
-      ],
-    ],
+    ...section("scopes", "Scopes", [
+      text(
+        "The same batch is timed in three ways: with its data already in linear memory; with its data copied in and out; and through the class that a user calls, with its checks. The headline uses the last one.",
+        "lead",
+      ),
+      ...charts("wide", [scopesChart(scopes)]),
+      ...table(scopesTable(scopes)),
+    ]),
+    ...section("boundary", "The boundary", [
+      text(
+        "The fixed cost of a call, the cost per byte, and the batch size from which WASM is faster.",
+        "lead",
+      ),
+      ...charts("", boundaryCharts(boundary)),
+      ...table(boundaryTable(boundary)),
+      ...boundary.map(({ kernel, title }) => text(`${kernel}: ${title}.`)),
+    ]),
   ];
 }
 
-function spaceParts({ memory, size, against }: WasmParts): Part[] {
+function startSections({ starts, variants, samples }: WasmParts): Section[] {
   return [
-    [
-      "memory",
-      "Memory",
-      [
-        ...table(memoryTable(memory)),
-        text(
-          "Both backends work on a shared WebAssembly memory, which grows in place and detaches no view; V8 does not count it as external. It grows by half at least, and never shrinks. After dispose the allocator keeps the buffers that all objects share.",
-        ),
-      ],
-    ],
-    [
-      "size",
-      "Size of the module",
-      size === null
-        ? []
-        : [
-            ...table(sizeTable(size, against)),
-            ...(against === null ? [] : table(moversTable(against, size))),
-            ...table(functionsTable(size)),
-          ],
-    ],
+    ...section("phases", "Phases of a start", [
+      text(
+        `${samples} fresh ${samples === 1 ? "process" : "processes"} for every start. Cold and warm times are shown beside each other and are never averaged.`,
+        "lead",
+      ),
+      ...charts("", startCharts(starts)),
+      ...table(phasesTable(starts)),
+      text(
+        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, compile means to load and run the bundle (which reads it once more), and instantiate means to bind a memory. By default V8 compiles a function of WASM at its first call, so that the first call pays for it; lazy-off pays for all functions at once.",
+      ),
+    ]),
+    ...section("tiers", "Tiers", [
+      ...table(tiersTable(starts, variants)),
+      ...variants.map(({ name, note }) => text(`${name}: ${note}.`)),
+      text(
+        "Flags that change the tiers of WASM do not affect JavaScript, and nobody uses them in production. So starts with such flags have no ratio to TypeScript. The tier was read in a separate process, with V8's natives on.",
+      ),
+    ]),
   ];
 }
 
-function methodOf(samples: number, rounds: number): Block[] {
+function spaceSections({ memory, size, against }: WasmParts): Section[] {
+  return [
+    ...section("memory", "Memory", [
+      ...table(memoryTable(memory)),
+      text(
+        "Both backends work on a shared WebAssembly memory, which grows in place and detaches no view; V8 does not count it as external. It grows by half at least, and never shrinks. After dispose the allocator keeps the buffers that all objects share.",
+      ),
+    ]),
+    ...section("size", "Size of the module", size === null ? [] : moduleBlocks(size, against)),
+  ];
+}
+
+function methodOf({ samples, rounds }: WasmParts): Block[] {
   return [
     { kind: "downloads" },
     ...(samples === 0

@@ -31,7 +31,7 @@ import {
   rangeFacts,
   sizeText,
 } from "./function-answer.js";
-import { functionsTable, moversTable, sizeTable } from "./tables.js";
+import { moduleBlocks } from "./tables.js";
 import { adviceBlocks, advisedSteps, percent, profileBlocks, whyAnswer, whyFacts } from "./why.js";
 
 type Own = Pick<
@@ -146,9 +146,7 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
     ...part("start", "Start", [...table(startsTable(record)), text(START)]),
     ...part("space", "Memory and module", [
       ...table(spaceTable(record)),
-      ...(size === null ? [] : table(sizeTable(size.module, size.against))),
-      ...(size?.against ? table(moversTable(size.against, size.module)) : []),
-      ...(size === null ? [] : table(functionsTable(size.module))),
+      ...(size === null ? [] : moduleBlocks(size.module, size.against)),
     ]),
   ];
 }

@@ -17,6 +17,7 @@ import { formatBytes, formatCount, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
 import { tableOf, type Cell, type MarkedText, type Table } from "../../table.js";
 import { sum } from "../../../shared/statistics/sum.js";
+import { table, type Block } from "../../content.js";
 import { ratioCells } from "../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../speedups.js";
 
@@ -236,4 +237,10 @@ export function moversTable(before: ModuleSize, after: ModuleSize): Table {
     ["After", (row) => formatCount(row.after), "figure", "after"],
     ["Change", (row) => signed(row.after - row.before), "figure", "change"],
   ]);
+}
+
+/** The tables of a module's size, for a page. */
+export function moduleBlocks(size: ModuleSize, against: ModuleSize | null): Block[] {
+  const movers = against === null ? undefined : moversTable(against, size);
+  return [sizeTable(size, against), movers, functionsTable(size)].flatMap(table);
 }
