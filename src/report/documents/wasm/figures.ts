@@ -1,7 +1,7 @@
 /** The figures of WASM beside TypeScript for machines: one row per sample, and medians as metrics. */
 import type { Csv } from "../../formats/csv.js";
 import type { Family } from "../../formats/openmetrics.js";
-import type { Sampled, WasmRecord } from "../../../records/wasm/record.js";
+import type { WasmRecord } from "../../../records/wasm/record.js";
 
 interface Value {
   readonly part: string;
@@ -15,9 +15,19 @@ interface Value {
   readonly samples: readonly number[];
 }
 
+/** Each backend of each timed batch: those of the scopes, then those of the boundary. */
+function batchesOf({ scopes, boundary }: WasmRecord) {
+  const points = boundary.flatMap(({ kernel, points: all }) =>
+    all.map((point) => ({ part: "boundary", kernel, scope: "", ...point })),
+  );
+  return [...scopes.map((row) => ({ part: "scopes", ...row })), ...points].flatMap(
+    ({ arms: variants, ...batch }) => variants.map((variant) => ({ ...batch, ...variant })),
+  );
+}
+
 /** Everything that was measured, one value per quantity. */
-function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value[] {
-  const time = { measure: "time", unit: "ns" } as const;
+function valuesOf(record: WasmRecord): Value[] {
+  const { starts, memory, size } = record;
   return [
     ...starts.flatMap(({ kernel, arm: backend, variant, phases }) =>
       phases.map(({ phase, ns }): Value => ({
@@ -31,30 +41,16 @@ function valuesOf({ starts, scopes, boundary, memory, size }: WasmRecord): Value
         samples: ns,
       })),
     ),
-    ...scopes.flatMap(({ kernel, scope, bytes, arms: variants }) =>
-      variants.map(({ name, ns }): Value => ({
-        part: "scopes",
-        kernel,
-        arm: name,
-        of: scope,
-        bytes,
-        samples: ns,
-        ...time,
-      })),
-    ),
-    ...boundary.flatMap(({ kernel, points }) =>
-      points.flatMap(({ bytes, arms: variants }) =>
-        variants.map(({ name, ns }): Value => ({
-          part: "boundary",
-          kernel,
-          arm: name,
-          of: "",
-          bytes,
-          samples: ns,
-          ...time,
-        })),
-      ),
-    ),
+    ...batchesOf(record).map(({ part, kernel, name, scope, bytes, ns }): Value => ({
+      part,
+      kernel,
+      arm: name,
+      of: scope,
+      bytes,
+      measure: "time",
+      unit: "ns",
+      samples: ns,
+    })),
     ...memory.flatMap(({ kernel, backend, grow, ...counts }) => {
       const shared = { part: "memory", kernel, arm: backend, of: "", bytes: counts.workBytes };
       const bytes = ["liveBytes", "liveBytesEnd", "externalBefore", "externalAfter"] as const;
@@ -121,20 +117,17 @@ export function csvOf(records: readonly WasmRecord[]): Csv {
 
 /** Medians and sizes. */
 export function familiesOf(records: readonly WasmRecord[]): Family[] {
-  const timed = records.flatMap(({ id, starts, scopes, boundary }) => [
-    ...starts.flatMap(({ kernel, arm: backend, variant, phases }) =>
+  const timed = records.flatMap((record) => [
+    ...record.starts.flatMap(({ kernel, arm: backend, variant, phases }) =>
       phases.map(({ phase, median }) => ({
-        labels: { record: id, part: "phases", kernel, arm: backend, variant, phase },
+        labels: { record: record.id, part: "phases", kernel, arm: backend, variant, phase },
         ns: median,
       })),
     ),
-    ...[...scopes.map((row) => ({ part: "scopes", ...row })), ...boundary.flatMap(rowsOf)].flatMap(
-      ({ part, kernel, scope, bytes, arms: variants }) =>
-        variants.map(({ name, median }: Sampled & { name: string }) => ({
-          labels: { record: id, part, kernel, arm: name, scope, bytes: String(bytes) },
-          ns: median,
-        })),
-    ),
+    ...batchesOf(record).map(({ part, kernel, name, scope, bytes, median }) => ({
+      labels: { record: record.id, part, kernel, arm: name, scope, bytes: String(bytes) },
+      ns: median,
+    })),
   ]);
   return [
     {
@@ -165,8 +158,4 @@ export function familiesOf(records: readonly WasmRecord[]): Family[] {
       ),
     },
   ];
-}
-
-function rowsOf({ kernel, points }: WasmRecord["boundary"][number]) {
-  return points.map((point) => ({ part: "boundary", kernel, scope: "", ...point }));
 }
