@@ -130,6 +130,9 @@ export function asSentence(text: string): string {
   return unbroken(first + text.slice(1));
 }
 
+/** A time in ISO 8601, to the minute: "2026-03-14 09:20". */
+export const minuteText = (iso: string): string => iso.slice(0, 16).replace("T", " ");
+
 /** "1 run", "4 runs". */
 export function plural(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;

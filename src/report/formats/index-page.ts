@@ -1,7 +1,7 @@
 /** reports/index.html: every report with its question, its answer and its state, newest first. */
 import { clientScript, renderDocument, type PageAbout } from "../document.js";
 import { escape } from "../escape.js";
-import { plural } from "../format.js";
+import { minuteText, plural } from "../format.js";
 
 export const INDEX_TITLE = "Reports · hearsay";
 
@@ -33,7 +33,7 @@ export function renderIndex(entries: readonly IndexEntry[]): string {
 <span class="sign" role="img" aria-label="${SIGNS[state][1]}">${SIGNS[state][0]}</span>
 <div><p>${escape(question)}</p>
 <h2><a href="./${encodeURIComponent(file)}">${escape(answer)}</a></h2></div>
-<p class="brand">${escape(kind)} · <time datetime="${escape(createdAt)}">${escape(createdAt.slice(0, 16).replace("T", " "))}</time> · ${escape(file)}</p>
+<p class="brand">${escape(kind)} · <time datetime="${escape(createdAt)}">${escape(minuteText(createdAt))}</time> · ${escape(file)}</p>
 </li>`,
   );
   const count = (state: PageAbout["state"]): number =>

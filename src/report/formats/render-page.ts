@@ -6,6 +6,7 @@ import { diffMarkup } from "../diff.js";
 import { clientScript, renderDocument, type PageAbout } from "../document.js";
 import { escape, escapeJson } from "../escape.js";
 import { factTiles } from "../facts.js";
+import { minuteText } from "../format.js";
 import { factOfGoal, goalItems } from "../goals.js";
 import { commandMarkup, machineLines, MARKS, renderCommands } from "../heading.js";
 import { htmlTable } from "../table.js";
@@ -69,7 +70,7 @@ function renderTop(content: PageContent, generatedAt: string): string {
       ? ""
       : `<p class="status ${state}"><span aria-hidden="true">${MARKS[state]}</span> ${escape(status)}</p>`;
   return `<header>
-<p class="brand">hearsay <span><time datetime="${escape(generatedAt)}">${escape(generatedAt.slice(0, 16).replace("T", " "))}</time></span></p>
+<p class="brand">hearsay <span><time datetime="${escape(generatedAt)}">${escape(minuteText(generatedAt))}</time></span></p>
 <p class="ask">${escape(question)}</p>
 <h1 class="answer${answer.length > LONG_ANSWER ? " long" : ""}">${escape(answer)}</h1>
 ${factTiles(facts)}${warning}

@@ -3,9 +3,9 @@
  * and the breaks.
  */
 import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
-import { quantile } from "../../../shared/statistics/quantile.js";
-import type { ChartWithTable, ScatterLine } from "../../chart.js";
-import { formatValue, plural } from "../../format.js";
+import { median } from "../../../shared/statistics/quantile.js";
+import type { Axis, ChartWithTable, ScatterLine } from "../../chart.js";
+import { formatValue, minuteText, plural } from "../../format.js";
 import { tableOf, wholeText, type CellText, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import type { TrendPoint, TrendSeries } from "./trend.js";
@@ -24,14 +24,7 @@ export function trendChart(series: TrendSeries, id: string, name: string): Chart
       summary: trendSummary(series),
       kind: "scatter",
       isFine,
-      x: {
-        label: "measured commits, oldest first",
-        format: "count",
-        scale: "linear",
-        names: points.map(({ commit }) => shortCommit(commit).slice(0, 7)),
-        min: 0,
-        max: points.length + 1,
-      },
+      x: { ...commitAxis(points), min: 0, max: points.length + 1 },
       y: { label: "time against the reference", format: "change", scale: "linear" },
       series: [
         {
@@ -52,6 +45,12 @@ export function trendChart(series: TrendSeries, id: string, name: string): Chart
     },
     table: pointsTable(series, name),
   };
+}
+
+/** The points are at 1, 2, 3 and so on. */
+export function commitAxis(points: readonly { readonly commit: string }[]): Axis {
+  const names = points.map(({ commit }) => shortCommit(commit).slice(0, 7));
+  return { label: "measured commits, oldest first", format: "count", scale: "linear", names };
 }
 
 /** Levels between breaks, each named by its change from the level before. */
@@ -80,10 +79,7 @@ export function presentLevel({ points, breaks }: Pick<TrendSeries, "points" | "b
 }
 
 function levelOf(points: readonly TrendPoint[]): number {
-  return quantile(
-    points.map(({ value }) => value).sort((a, b) => a - b),
-    0.5,
-  );
+  return median(points.map(({ value }) => value));
 }
 
 function trendSummary({ points, breaks, floor }: TrendSeries): string {
@@ -117,7 +113,7 @@ function pointsTable({ points, breaks }: TrendSeries, name: string): Table {
   const starts = new Set(breaks.map(({ index }) => index));
   return tableOf(`${name}: time against the reference, by commit`, points, [
     ["Commit", ({ commit }) => shortCommit(commit)],
-    ["Measured", ({ createdAt }) => createdAt.slice(0, 16).replace("T", " ")],
+    ["Measured", ({ createdAt }) => minuteText(createdAt)],
     ["Change", ({ value }) => changeText(value)],
     ["95 % from", ({ low }) => changeText(low)],
     ["95 % to", ({ high }) => changeText(high)],

@@ -13,13 +13,13 @@ import {
   type Section,
 } from "../../content.js";
 import { FACTS_MAX, type Fact } from "../../facts.js";
-import { formatValue, plural } from "../../format.js";
+import { formatValue, minuteText, plural } from "../../format.js";
 import { tableOf, withShort } from "../../table.js";
 import { POINTS_MIN } from "../../../shared/statistics/change-points.js";
 import { changeText } from "../timing/rows.js";
 import { rangeCell, rangeText, shortCommit, trendChart } from "./chart.js";
 import { figureChart, isDigest } from "./figure-chart.js";
-import { figuresTable, RECORD_CELLS, rowsTable, timeText } from "./tables.js";
+import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./trend.js";
 import { isWork, workAnswer, workCharts, workTable, type TimingOf } from "./work.js";
 import { COUNT_LIMITS } from "../timing/work.js";
@@ -239,7 +239,7 @@ function referenceBlocks({ references }: Trend): readonly Block[] {
   return table(
     tableOf("Pinned reference builds; the last one is in use", references, [
       ["Commit", ({ commit }) => shortCommit(commit)],
-      ["Since", ({ since }) => timeText(since)],
+      ["Since", ({ since }) => minuteText(since)],
     ]),
   );
 }

@@ -4,9 +4,9 @@
  */
 import type { ChartWithTable } from "../../chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
-import { formatValue, plural } from "../../format.js";
+import { formatValue, minuteText, plural } from "../../format.js";
 import { tableOf } from "../../table.js";
-import { rangeText, shortCommit } from "./chart.js";
+import { commitAxis, rangeText, shortCommit } from "./chart.js";
 
 /** First bits of a trial's digest: a change matters, but its size does not. */
 export function isDigest({ row }: FigureSeries): boolean {
@@ -27,12 +27,7 @@ export function figureChart(series: FigureSeries, id: string): ChartWithTable {
       title: row,
       summary: figureSummary(series),
       kind: "lines",
-      x: {
-        label: "measured commits, oldest first",
-        format: "count",
-        scale: "linear",
-        names: points.map(({ commit }) => shortCommit(commit).slice(0, 7)),
-      },
+      x: commitAxis(points),
       y: { label: unit, format: "count", scale: "linear" },
       series: [
         { label: "", style: 0, points: points.map(({ value }, index) => [index + 1, value]) },
@@ -40,7 +35,7 @@ export function figureChart(series: FigureSeries, id: string): ChartWithTable {
     },
     table: tableOf(`${row}, by commit`, points, [
       ["Commit", ({ commit }) => shortCommit(commit)],
-      ["Since", ({ createdAt }) => createdAt.slice(0, 16).replace("T", " ")],
+      ["Since", ({ createdAt }) => minuteText(createdAt)],
       [unit, (point) => figureText(series, point)],
       ["Changed", (_, index) => (starts.has(index) ? "yes" : "")],
     ]),

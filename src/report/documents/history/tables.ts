@@ -1,6 +1,6 @@
 /** The tables of a history, for its page and for the terminal. */
 import type { HistoryEntry } from "../../../records/history/findings.js";
-import { formatValue } from "../../format.js";
+import { formatValue, minuteText } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import { presentLevel, shortCommit } from "./chart.js";
@@ -8,17 +8,12 @@ import { figureText } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
 import type { NamedSeries } from "./trend.js";
 
-/** Formats a time to the minute. */
-export function timeText(iso: string): string {
-  return iso.slice(0, 16).replace("T", " ");
-}
-
 const commitText = (commit: string | null): string =>
   commit === null ? "–" : shortCommit(commit).slice(0, 12);
 
 export const RECORD_CELLS: readonly Cell<HistoryEntry>[] = [
   ["Record", ({ key }) => key],
-  ["When", ({ createdAt }) => timeText(createdAt)],
+  ["When", ({ createdAt }) => minuteText(createdAt)],
   ["Purpose", ({ purpose }) => purpose, "text"],
   ["Base", ({ base }) => commitText(base), "text"],
   ["Head", ({ head }) => commitText(head), "text"],
