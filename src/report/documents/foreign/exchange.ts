@@ -4,6 +4,7 @@
  * github-action-benchmark's customSmallerIsBetter: a list of name, unit, value and, where there is
  * one, range and extra (benchmark-action/github-action-benchmark README).
  */
+import { blocksOfSide } from "../../../records/timing/estimate.js";
 import { InputError } from "../../../shared/errors.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { WORK_METRIC, WORK_UNIT } from "../../../records/timing/work.js";
@@ -87,13 +88,8 @@ function figureOf(row: TimingRow): Figure | null {
     return row.exact === null ? null : { row, value: row.exact.head, ci95: null };
   }
   if (row.status !== "measured") return null;
-  const medians = row.rounds
-    .filter(({ confirms }) => !confirms)
-    .map(({ quads }) =>
-      median(
-        quads.flatMap(({ order, ns }) => (order === "ABBA" ? [ns[1], ns[2]] : [ns[0], ns[3]])),
-      ),
-    );
+  const rounds = row.rounds.filter(({ confirms }) => !confirms);
+  const medians = blocksOfSide({ ...row, rounds }, "B").map(median);
   if (medians.length === 0) return null;
   const ci95 =
     medians.length < 2

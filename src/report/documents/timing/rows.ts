@@ -6,6 +6,7 @@ import type {
   VerdictState,
 } from "../../../records/timing/record.js";
 import type { Accepted } from "../../../records/timing/accept.js";
+import { blocksOfSide } from "../../../records/timing/estimate.js";
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import { intervalOf, trimmedEstimate } from "../../../shared/statistics/margin.js";
 import { roundLogRatio } from "../../../shared/statistics/quads.js";
@@ -136,14 +137,8 @@ export function byWeight(rows: readonly Measured[]): readonly Measured[] {
 }
 
 /** Median over all blocks of a side, in the row's unit: mostly ns of a call; null where nothing was timed. */
-export function sideTime(
-  { rounds }: Pick<TimingRow, "rounds">,
-  side: "base" | "head",
-): number | null {
-  const letter = side === "base" ? "A" : "B";
-  const times = rounds.flatMap(({ quads }) =>
-    quads.flatMap(({ order, ns }) => ns.filter((_, place) => order[place] === letter)),
-  );
+export function sideTime(row: TimingRow, side: "base" | "head"): number | null {
+  const times = blocksOfSide(row, side === "base" ? "A" : "B").flat();
   return times.length === 0 ? null : median(times);
 }
 

@@ -148,7 +148,7 @@ function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
 
 function mediansTable(row: TimingRow): Table {
   const medianOf = (round: MeasuredRound, side: Block["side"]): string =>
-    formatValue(sideTime({ rounds: [round] }, side), formatOf(row));
+    formatValue(sideTime({ ...row, rounds: [round] }, side), formatOf(row));
   return tableOf("Median of the blocks by round", row.rounds, [
     ["Round", (_, index) => String(index + 1)],
     ["Warm-up blocks, base", ({ warmUp }) => String(warmUp.base.ns.length)],
