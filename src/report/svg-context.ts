@@ -8,20 +8,8 @@ import { escape } from "./escape.js";
 type Matrix = readonly [number, number, number, number, number, number];
 
 const IDENTITY: Matrix = [1, 0, 0, 1, 0, 0];
-/** The properties that save() stores, besides the inner state. */
-interface Kept {
-  fillStyle: unknown;
-  strokeStyle: unknown;
-  lineWidth: number;
-  lineCap: string;
-  lineJoin: string;
-  font: string;
-  textAlign: string;
-  textBaseline: string;
-  globalAlpha: number;
-}
 
-export class SvgContext implements Kept {
+export class SvgContext {
   /** A fill style that is not a string is a pattern: hatching. */
   fillStyle: unknown = "#000";
   strokeStyle: unknown = "#000";
@@ -38,7 +26,7 @@ export class SvgContext implements Kept {
   readonly #parts: string[] = [];
   readonly #definitions: string[] = [];
   readonly #prefix: string;
-  readonly #stack: { kept: Kept; matrix: Matrix; dash: readonly number[]; clip: number }[] = [];
+  readonly #stack: { kept: object; matrix: Matrix; dash: readonly number[]; clip: number }[] = [];
   #matrix: Matrix = IDENTITY;
   #dash: readonly number[] = [];
   /** The id of the current clipping path; 0 = none. */
@@ -63,10 +51,8 @@ export class SvgContext implements Kept {
   }
 
   save(): void {
-    const { fillStyle, strokeStyle, lineWidth, lineCap, lineJoin } = this;
-    const { font, textAlign, textBaseline, globalAlpha } = this;
-    const lines = { fillStyle, strokeStyle, lineWidth, lineCap, lineJoin };
-    const kept: Kept = { ...lines, font, textAlign, textBaseline, globalAlpha };
+    // The copy has the public properties, and none of the inner state.
+    const kept = Object.assign({}, this);
     this.#stack.push({ kept, matrix: this.#matrix, dash: this.#dash, clip: this.#clip });
   }
 
