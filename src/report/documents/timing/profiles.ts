@@ -153,7 +153,8 @@ export function profileContent(profiles: readonly ShownProfile[]): PageContent {
     chart,
     sections: profileSection(profiles, 1),
     terminal: () => profileBlocks(profiles),
-    data: {},
+    // The script of the page reads this list.
+    data: { records: [] },
     client: "client",
   };
 }
