@@ -6,7 +6,7 @@ import { InputError } from "../../../shared/errors.js";
 import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
 import { endsByWord, noLatency } from "./columns.js";
 import { EdgeStore, type FoundEdges } from "./edge-store.js";
-import { LineDecoder, LineSplitter, LONG_LINE_BYTES } from "./lines.js";
+import { LineSplitter, LONG_LINE_BYTES } from "./lines.js";
 import { isComment } from "./table.js";
 
 /** list: the name of the file or the colons show it. ragged: only the lengths of its lines do. */
@@ -136,7 +136,6 @@ export class AdjacencyParser {
   readonly #kind: AdjacencyKind;
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
-  readonly #decoder = new LineDecoder();
   readonly #check: Check | undefined;
   readonly #wantsLatency: boolean;
   /** The number of nodes whose line has been read. */
@@ -154,7 +153,7 @@ export class AdjacencyParser {
     this.#store = new EdgeStore(label, false);
     this.#lines = new LineSplitter(label, LONG_LINE_BYTES, (text, start, end) => {
       if (start === end && kind !== "metis") return;
-      const line = this.#decoder.decode(text.subarray(start, end), label, this.#lines.line);
+      const line = this.#lines.decode(text.subarray(start, end));
       this.#fits &&= this.#check?.takes(line) ?? true;
       if (this.#fits) this.#readLine(line);
     });

@@ -7,7 +7,7 @@ import { InputError } from "../../../shared/errors.js";
 import { LATENCY_MS_MAX } from "../../settings/table.js";
 import { latencyMs } from "./columns.js";
 import { EdgeStore, NODE_ID_MAX, type FoundEdges } from "./edge-store.js";
-import { LineDecoder, LineSplitter } from "./lines.js";
+import { LineSplitter } from "./lines.js";
 import type { Counts, TableLayout } from "./table-layout.js";
 import { repeats, rowCells } from "./table.js";
 import { nodeName } from "./values.js";
@@ -31,7 +31,6 @@ export class EdgeLineParser {
   readonly #layout: TableLayout;
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
-  readonly #decoder = new LineDecoder();
   /** true: ends and latency are in the columns that the fast method expects. */
   readonly #isUsual: boolean;
   /** Place in the line being read. */
@@ -111,8 +110,7 @@ export class EdgeLineParser {
     const title = text.toString("latin1", start, end);
     this.#isOpen = /^\*(edges|arcs)\b/i.test(title);
     if (this.#isOpen || /^\*(vertices|network|partition|vector)\b/i.test(title)) return false;
-    const place = `${this.#label}:${this.#lines.line}`;
-    throw new InputError(`${place}: expected *Edges or *Arcs, got ${shown(title)}`);
+    throw new InputError(`${this.#lines.place()}: expected *Edges or *Arcs, got ${shown(title)}`);
   }
 
   /** Reads a line by the fast method. false when the line has another form; then nothing was stored. */
@@ -161,9 +159,9 @@ export class EdgeLineParser {
   }
 
   #readCells(bytes: Buffer): void {
-    const line = this.#decoder.decode(bytes, this.#label, this.#lines.line);
+    const line = this.#lines.decode(bytes);
     const { separator, columns, ends, latency, sections, header, hasIds = false } = this.#layout;
-    const place = (): string => `${this.#label}:${this.#lines.line}`;
+    const { place } = this.#lines;
     const cells = rowCells(line, separator, place);
     if (cells === undefined || repeats(header, cells)) return;
     const nameIn = (column: number): string =>
@@ -186,9 +184,7 @@ export class EdgeLineParser {
   #fail(line: string): never {
     const { columns } = this.#layout;
     const expected = columns > 2 ? `${columns} columns as in the first edge` : '"from to"';
-    throw new InputError(
-      `${this.#label}:${this.#lines.line}: expected ${expected}, got ${shown(line)}`,
-    );
+    throw new InputError(`${this.#lines.place()}: expected ${expected}, got ${shown(line)}`);
   }
 }
 

@@ -18,6 +18,9 @@ export class LineSplitter {
   #pending: Buffer = Buffer.alloc(0);
   /** Number of the line that is being read, from 1. */
   line = 0;
+  /** The first line in UTF-8 and the first in another encoding; 0 while there is none. */
+  #utf8Line = 0;
+  #otherLine = 0;
 
   /** @param bytesMax a longer line is refused, because such a file is not a table */
   constructor(label: string, bytesMax: number, read: LineReader) {
@@ -46,6 +49,23 @@ export class LineSplitter {
     if (text.length > 0) this.#take(text, 0, text.length);
   }
 
+  /** "FILE:LINE" of the line that is being read. */
+  readonly place = (): string => `${this.#label}:${this.line}`;
+
+  /** Decodes lines, all with the same encoding. Otherwise one name could become two names. */
+  decode(bytes: Buffer): string {
+    const text = bytes.toString("utf8");
+    // Letters of ASCII are one byte each, and the same in both.
+    if (text.length === bytes.length && !text.includes("\ufffd")) return text;
+    if (isUtf8(bytes)) this.#utf8Line ||= this.line;
+    else this.#otherLine ||= this.line;
+    if (this.#utf8Line > 0 && this.#otherLine > 0) {
+      const lines = `line ${this.#utf8Line} is UTF-8 and line ${this.#otherLine} is not`;
+      throw new InputError(`${this.#label}: ${lines}; save the file in one encoding`);
+    }
+    return lineText(bytes);
+  }
+
   #take(text: Buffer, start: number, end: number): void {
     this.line++;
     if (end - start > this.#bytesMax) this.#failTooLong(this.line);
@@ -56,24 +76,5 @@ export class LineSplitter {
     throw new InputError(
       `${this.#label}:${line}: a line is longer than ${this.#bytesMax} bytes; not a table`,
     );
-  }
-}
-
-/** Decodes lines, all with the same encoding. Otherwise one name could become two names. */
-export class LineDecoder {
-  #utf8Line = 0;
-  #otherLine = 0;
-
-  decode(bytes: Buffer, label: string, line: number): string {
-    const text = bytes.toString("utf8");
-    // Letters of ASCII are one byte each, and the same in both.
-    if (text.length === bytes.length && !text.includes("\ufffd")) return text;
-    if (isUtf8(bytes)) this.#utf8Line ||= line;
-    else this.#otherLine ||= line;
-    if (this.#utf8Line > 0 && this.#otherLine > 0) {
-      const lines = `line ${this.#utf8Line} is UTF-8 and line ${this.#otherLine} is not`;
-      throw new InputError(`${label}: ${lines}; save the file in one encoding`);
-    }
-    return lineText(bytes);
   }
 }

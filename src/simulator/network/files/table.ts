@@ -5,7 +5,7 @@
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { cellsOf, separatorOf, type Separator } from "../../../shared/text/cells.js";
-import { LineDecoder, LineSplitter } from "./lines.js";
+import { LineSplitter } from "./lines.js";
 import { decimalsOf, type Decimals } from "./values.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
@@ -129,17 +129,10 @@ export function rowReader(
   { label, separator, firstLine, lineBytesMax }: RowOptions,
   read: (row: Row) => void,
 ): LineSplitter {
-  const decoder = new LineDecoder();
-  const place = (): string => `${label}:${lines.line}`;
   const lines: LineSplitter = new LineSplitter(label, lineBytesMax, (bytes, start, end) => {
     const { line } = lines;
     if (line < firstLine || start === end) return;
-    const cells = rowCells(
-      decoder.decode(bytes.subarray(start, end), label, line),
-      separator,
-      place,
-      true,
-    );
+    const cells = rowCells(lines.decode(bytes.subarray(start, end)), separator, lines.place, true);
     if (cells !== undefined) read({ cells, line });
   });
   return lines;
