@@ -169,7 +169,6 @@ export class AdjacencyParser {
     if (!this.#fits || this.#check?.isComplete === false) return undefined;
     if (this.#check?.mayBeEdges === true) throw ambiguous(this.#label);
     if (this.#wantsLatency) throw noLatency(this.#label, ["names of neighbours"]);
-    if (this.#store.size === 0) throw new InputError(`${this.#label} has no edge`);
     const kind = this.#kind === "metis" ? "a graph of METIS" : "an adjacency list";
     const way = 'put a header "from to" above it if its lines are edges';
     return this.#store.finish([`taken as ${kind} of ${this.#nodes} nodes; ${way}`], this.#nodes);

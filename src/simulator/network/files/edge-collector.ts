@@ -35,7 +35,6 @@ export class EdgeCollector {
   }
 
   finish(): FoundEdges {
-    if (this.#store.size === 0) throw this.failure("has no edge");
     const notes: string[] = [];
     if (this.#latency?.isExact === false) {
       notes.push(`attribute ${this.#latency.name} is taken as latencies: ${this.#latency.unit}`);

@@ -32,10 +32,9 @@ const WHOLE = /^(0|[1-9]\d{0,9})$/;
 
 export class EdgeStore {
   readonly #label: string;
-  readonly #hasLatency: boolean;
   #sources = new Uint32Array(1024);
   #targets = new Uint32Array(1024);
-  #latencies = new Float32Array(0);
+  #latencies: Float32Array | undefined;
   #numbers: Map<string, number> | undefined;
   size = 0;
   /** Line of the first name; 0 where the reader does not know it. */
@@ -44,7 +43,7 @@ export class EdgeStore {
   /** @param label the file's name in messages */
   constructor(label: string, hasLatency: boolean) {
     this.#label = label;
-    this.#hasLatency = hasLatency;
+    if (hasLatency) this.#latencies = new Float32Array(this.#sources.length);
   }
 
   get isNamed(): boolean {
@@ -57,12 +56,7 @@ export class EdgeStore {
     if (edge === this.#sources.length) this.#grow();
     this.#sources[edge] = source;
     this.#targets[edge] = target;
-    if (this.#hasLatency) {
-      if (this.#latencies.length <= edge) {
-        this.#latencies = grown(this.#latencies, new Float32Array(this.#sources.length));
-      }
-      this.#latencies[edge] = latencyMs;
-    }
+    if (this.#latencies !== undefined) this.#latencies[edge] = latencyMs;
     this.size++;
   }
 
@@ -82,11 +76,13 @@ export class EdgeStore {
     this.add(this.#numberOf(source), this.#numberOf(target), latencyMs);
   }
 
+  /** @throws InputError when there is no edge */
   finish(notes: readonly string[], nodes?: number): FoundEdges {
+    if (this.size === 0) throw new InputError(`${this.#label} has no edge`);
     return {
       sources: this.#sources.slice(0, this.size),
       targets: this.#targets.slice(0, this.size),
-      latencyMs: this.#hasLatency ? this.#latencies.slice(0, this.size) : undefined,
+      latencyMs: this.#latencies?.slice(0, this.size),
       names: this.#numbers === undefined ? undefined : [...this.#numbers.keys()],
       nodes,
       notes: [...notes, ...this.#oddNames()],
@@ -124,6 +120,7 @@ export class EdgeStore {
     }
     this.#sources = grown(this.#sources, new Uint32Array(size * 2));
     this.#targets = grown(this.#targets, new Uint32Array(size * 2));
+    this.#latencies &&= grown(this.#latencies, new Float32Array(size * 2));
   }
 }
 

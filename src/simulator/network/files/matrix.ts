@@ -245,7 +245,6 @@ export class MatrixParser {
         `${this.#label} is neither an edge list nor a square matrix: ${got}; node ${shown(missing)} has no row`,
       );
     }
-    if (this.#store.size === 0) throw new InputError(`${this.#label} has no edge`);
     const latencies = this.#latency === undefined ? "" : ", its cells as latencies in ms";
     const note = `taken as a matrix of ${nodes} nodes${latencies}`;
     const way = 'put a header "from to" above it if its lines are edges';
