@@ -11,6 +11,7 @@ import type { GoalRecord, TrialRecord } from "../records/run/record.js";
 import { formatDuration } from "../shared/units.js";
 import { causesOf } from "../simulator/metrics/causes.js";
 import { summarize } from "../simulator/metrics/summary.js";
+import { OUTAGES_MAX } from "../simulator/network/batches.js";
 import { hostRange } from "../simulator/network/zones.js";
 import { goalResults, hoursOf, measured } from "../simulator/run/goals.js";
 import { effortOf, type Effort, type Purpose } from "./effort.js";
@@ -52,8 +53,6 @@ const LOSS_COST = 6;
 /** Up to this size each zone is tried, because one master more can cost the majority. */
 const UNEVEN_NODES_MAX = 24;
 
-/** A scenario has at most this many outages. */
-const OUTAGES_MAX = 31;
 /** Processor time to start a trial and to read its result. */
 const TRIAL_MS = 3;
 

@@ -2,7 +2,7 @@
 import { InputError } from "../../shared/errors.js";
 import type { Field } from "../settings/read.js";
 import { amount, inUnitOf } from "./duration.js";
-import type { Duration, Outage } from "./network.js";
+import type { Duration, Ids, Outage } from "./network.js";
 
 export type Span = Pick<Outage, "from" | "until">;
 
@@ -33,12 +33,11 @@ export function withBatches(
 /** One outage for each batch. Each begins when the batch before it ends. */
 function inBatches(whole: Outage): Outage[] {
   const { batches, ...outage } = whole;
-  const { from, until, nodes } = outage;
+  const { until, nodes } = outage;
   if (batches === undefined || nodes.kind !== "range" || until === null) return [whole];
   return Array.from({ length: batches }, (_, batch) => ({
     ...outage,
-    from: later(from, from, until, batch),
-    until: later(until, from, until, batch),
+    ...spanOfBatch(outage, batch),
     nodes: batchOf(nodes, batches, batch),
     partOf: whole,
   }));
@@ -46,7 +45,7 @@ function inBatches(whole: Outage): Outage[] {
 
 /** The ids of one batch. */
 export function batchOf(
-  { first, end }: { readonly first: number; readonly end: number },
+  { first, end }: Ids,
   batches: number,
   batch: number,
 ): Outage["nodes"] & { kind: "range" } {
@@ -55,15 +54,14 @@ export function batchOf(
 }
 
 /** When the last batch of an event begins and ends. Most events have only one. */
-export function lastSpan({ from, until, batches = 1 }: Span & { readonly batches?: number }): Span {
-  if (until === null) return { from, until };
-  return {
-    from: later(from, from, until, batches - 1),
-    until: later(until, from, until, batches - 1),
-  };
+export function lastSpan(event: Span & { readonly batches?: number }): Span {
+  return spanOfBatch(event, (event.batches ?? 1) - 1);
 }
 
-/** A time plus a multiple of a span. Both have the same unit. */
-function later(time: Duration, from: Duration, until: Duration, lengths: number): Duration {
-  return inUnitOf(time, amount(time) + lengths * (amount(until) - amount(from)));
+/** The span of the first batch, moved by a multiple of its length. Both ends have the same unit. */
+function spanOfBatch({ from, until }: Span, batch: number): Span {
+  if (until === null) return { from, until };
+  const later = (time: Duration): Duration =>
+    inUnitOf(time, amount(time) + batch * (amount(until) - amount(from)));
+  return { from: later(from), until: later(until) };
 }

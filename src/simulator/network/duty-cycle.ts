@@ -2,6 +2,7 @@
  * Nodes that sleep most of the time and wake in turns. Ten groups of neighbouring ids have outages one after another.
  * Messages to a sleeping node wait, as if a parent stored them (IEEE 802.15.4, indirect transmission).
  */
+import { batchOf } from "./batches.js";
 import { amount, inUnitOf } from "./duration.js";
 import type { Duration, Outage } from "./network.js";
 
@@ -16,8 +17,7 @@ export function dutyCycle(nodes: number, awakeShare: number, every: Duration): O
   const at = (periods: number): Duration => inUnitOf(every, periods * amount(every));
   const sleep = { effect: "pause", notice: null, stateLost: false } as const;
   return Array.from({ length: GROUPS }, (_, group) => {
-    const [first, end] = [group, group + 1].map((part) => Math.round((part * nodes) / GROUPS));
-    const ids = { kind: "range", first: first!, end: end! } as const;
+    const ids = batchOf({ first: 0, end: nodes }, GROUPS, group);
     // Sleep begins when the time awake ends, at this share of each period.
     const from = (group / GROUPS + awakeShare) % 1;
     const until = from + 1 - awakeShare;

@@ -14,6 +14,7 @@ import {
   type Effect,
   type EFFECT_SETTINGS,
 } from "../settings/faults.js";
+import { LATENCY_MS_MAX } from "../settings/table.js";
 import type { Span } from "./batches.js";
 import { amount, durationText, isLater, parseDuration, type DurationText } from "./duration.js";
 import type { Duration, Ids, Outage, Partition, Zones } from "./network.js";
@@ -87,9 +88,8 @@ function othersOf(
     if (otherCount === undefined) return {};
     throw new InputError(`${field("otherCount")} has no effect without otherFirst: leave it out`);
   }
-  const first = firstId({ first: otherFirst }, field, place, "otherFirst");
-  const range = { min: 1, max: place.nodes - first, integer: true };
-  const end = first + checkNumber(field("otherCount"), otherCount ?? 1, range);
+  const names = ["otherFirst", "otherCount"] as const;
+  const { first, end } = idsInARow({ first: otherFirst, count: otherCount }, field, place, names);
   const shared = Math.max(first, own.first ?? 0);
   if (shared >= Math.min(end, own.end ?? 0)) return { others: { first, end } };
   throw new InputError(
@@ -115,11 +115,7 @@ function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surro
 }
 
 /** The ids that a share or a data centre means. */
-function rangeOf(
-  { share, dc }: PartitionSpec,
-  field: Field,
-  { nodes, zones }: Surroundings,
-): { first: number; end: number } {
+function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: Surroundings): Ids {
   if (share !== undefined) {
     const end = Math.round(checkNumber(field("share"), share, PARTITION.share.range) * nodes);
     // Each side has a node, however few there are.
@@ -235,14 +231,11 @@ function noNodes(spec: OutageSpec, effect: Effect, field: Field): Outage["nodes"
   );
 }
 
-/** The same as the longest latency. */
-const DELAY_MS_MAX = 60_000;
-
 function delayOf({ delay, effect }: OutageSpec, field: Field): Duration {
   if (delay === undefined)
     throw new InputError(`${field("delay")} must be set for effect ${effect}`);
   const time = parseDuration(field("delay"), delay, "event");
-  if ("ms" in time && time.ms > 0 && time.ms <= DELAY_MS_MAX) return time;
+  if ("ms" in time && time.ms > 0 && time.ms <= LATENCY_MS_MAX) return time;
   throw new InputError(
     `${field("delay")} must be a time above 0 and up to 1 min, such as 500ms, got ${shown(delay)}`,
   );
@@ -295,7 +288,7 @@ function failing(spec: OutageSpec, field: Field, place: Surroundings): Outage["n
     throw new InputError(`${field("of")} has no effect without share: leave it out`);
   }
   if (dc !== undefined) return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, place) };
-  if (first !== undefined) return idsInARow(spec, field, place);
+  if (first !== undefined) return { kind: "range", ...idsInARow(spec, field, place) };
   const reader = new SettingsReader(OUTAGE, spec, field);
   const of = reader.choice("of");
   if (of !== "nodes" && place.zones === undefined) {
@@ -360,20 +353,16 @@ function firstId(
   return checkNumber(field(name), first, { min: 0, max: nodes - 1, integer: true });
 }
 
+/** @param names the fields that messages name */
 function idsInARow(
   spec: Pick<OutageSpec, "first" | "count">,
   field: Field,
   place: Surroundings,
-): Outage["nodes"] & { kind: "range" } {
-  const { nodes } = place;
-  const whole = { integer: true } as const;
-  const first = firstId(spec, field, place);
-  const range = { min: 1, max: nodes - first, ...whole };
-  return {
-    kind: "range",
-    first,
-    end: first + checkNumber(field("count"), spec.count ?? 1, range),
-  };
+  names: readonly [first: string, count: string] = ["first", "count"],
+): Ids {
+  const first = firstId(spec, field, place, names[0]);
+  const range = { min: 1, max: place.nodes - first, integer: true };
+  return { first, end: first + checkNumber(field(names[1]), spec.count ?? 1, range) };
 }
 
 function spanText({ from, until }: Span): string {
