@@ -27,9 +27,10 @@ import {
   logNormalLatency,
   paretoLatency,
   uniformLatency,
+  type Unbounded,
 } from "./latency.js";
 import type { Csr, Graph, Graphs, Latency, Network, Topology, Zones } from "./network.js";
-import { selectionOf } from "./selection.js";
+import { selectionOf, type Described, type Reader } from "./selection.js";
 import {
   grid,
   kOut,
@@ -56,16 +57,6 @@ export interface NetworkSpec extends Omit<NetworkValues, "topology" | "latency" 
 
 /** Node ids are u32, and 2^32 - 1 is kept free. */
 const NODES_RANGE = RUN.nodes.range;
-
-type Reader = SettingsReader<typeof NETWORK>;
-type Description = Record<string, number | string | boolean>;
-/** A part of a network, and its description for the record. */
-interface Described<T> {
-  readonly part: T;
-  readonly description: Description;
-  /** Only for a file; see Network. */
-  readonly given?: Pick<Network, "names" | "notes">;
-}
 
 /**
  * Builds the network of `spec`; the same arguments give the same bytes. It is plain data, and all trials share its graph.
@@ -241,7 +232,7 @@ async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Descri
 /** A graph with notes for the reader: the number of neighbours, and whether all nodes can be reached. */
 function graphOf(
   csr: Csr,
-  description: Description,
+  description: Network["description"],
   { parts, largestComponent }: Components,
 ): Described<Topology> {
   const nodes = csr.offsets.length - 1;
@@ -331,7 +322,7 @@ function latencyOf(
     case "uniform":
       return uniformOf(reader);
     case "lognormal":
-      return logNormalOf(reader);
+      return logNormalOf(reader, reader.number("latencyMs"));
     case "pareto": {
       const latencyMs = reader.number("latencyMs", { min: PARETO_MS_MIN });
       return { part: paretoLatency(latencyMs), description: { latencyMs } };
@@ -372,12 +363,6 @@ function uniformOf(reader: Reader): Described<Latency> {
   };
 }
 
-function logNormalOf(reader: Reader): Described<Latency> {
-  const latencyMs = reader.number("latencyMs");
-  const { part, sigma } = logNormalPart(reader, latencyMs);
-  return { part, description: { latencyMs, latencySigma: sigma } };
-}
-
 /** Two distributions with the same sigma. Only the median differs between data centres. */
 function zonesLatencyOf(reader: Reader): Described<Latency> {
   const latencyMs = reader.number("latencyMs");
@@ -388,8 +373,8 @@ function zonesLatencyOf(reader: Reader): Described<Latency> {
       `${reader.field("latency")} zones needs ${reader.field("dcs")} of 2 or more, got ${dcs}`,
     );
   }
-  const within = logNormalPart(reader, latencyMs);
-  const across = logNormalPart(reader, latencyMsAcross);
+  const within = logNormalOf(reader, latencyMs);
+  const across = logNormalOf(reader, latencyMsAcross);
   return {
     part: {
       kind: "zones",
@@ -397,14 +382,11 @@ function zonesLatencyOf(reader: Reader): Described<Latency> {
       acrossMs: across.part.quantilesMs,
       tailsMs: [within.part.tailMs, across.part.tailMs],
     },
-    description: { latencyMs, latencyMsAcross, latencySigma: within.sigma },
+    description: { latencyMs, latencyMsAcross, latencySigma: reader.number("latencySigma") },
   };
 }
 
-function logNormalPart(
-  reader: Reader,
-  latencyMs: number,
-): { part: ReturnType<typeof logNormalLatency>; sigma: number } {
+function logNormalOf(reader: Reader, latencyMs: number): Described<Unbounded> {
   const sigma = reader.number("latencySigma");
   const part = logNormalLatency({ medianMs: latencyMs, sigma });
   const longest = part.quantilesMs.at(-1)!;
@@ -414,7 +396,7 @@ function logNormalPart(
         `got ${Math.round(longest)} ms from median ${latencyMs} ms and sigma ${sigma}`,
     );
   }
-  return { part, sigma };
+  return { part, description: { latencyMs, latencySigma: sigma } };
 }
 
 /** Zones, when a setting asks for them. A rack has at least one node. Hosts replace the racks, also those of a preset. */

@@ -5,7 +5,7 @@
 import type { Latency } from "./network.js";
 
 type Quantiles = Extract<Latency, { kind: "quantiles" }>;
-type Unbounded = Required<Quantiles>;
+export type Unbounded = Required<Quantiles>;
 
 /** Steps of a quantile table: the p99.9 still has its own entry. */
 export const QUANTILES_LENGTH = 1024;

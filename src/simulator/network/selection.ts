@@ -9,13 +9,28 @@ import { choicesOf } from "../settings/setting.js";
 import { NETWORK, type NetworkValues } from "../settings/table.js";
 import { AliasRows } from "./alias-rows.js";
 import { betweenness, coreness, degrees, pagerank } from "./centrality.js";
-import type { Csr, Latency, Selection, SelectionRule, Topology, Zones } from "./network.js";
+import type {
+  Csr,
+  Latency,
+  Network,
+  Selection,
+  SelectionRule,
+  Topology,
+  Zones,
+} from "./network.js";
 
 export const SELECTION_NAMES = choicesOf(NETWORK.selection);
 type SelectionName = (typeof SELECTION_NAMES)[number];
 
-type Reader = SettingsReader<typeof NETWORK>;
-type Description = Record<string, number | string>;
+export type Reader = SettingsReader<typeof NETWORK>;
+
+/** A part of a network, and its description for the record. */
+export interface Described<T> {
+  readonly part: T;
+  readonly description: Network["description"];
+  /** Only for a file; see Network. */
+  readonly given?: Pick<Network, "names" | "notes">;
+}
 
 /** When a torus has no given width, it has at most this many times as many rows as nodes in a row. */
 const ASPECT_MAX = 16;
@@ -25,11 +40,6 @@ export interface SelectionInput {
   readonly topology: Topology;
   readonly latency: Latency;
   readonly zones: Zones | undefined;
-}
-
-interface DescribedRule {
-  readonly rule: SelectionRule;
-  readonly description: Description;
 }
 
 /**
@@ -42,13 +52,13 @@ export function selectionOf(
   input: SelectionInput,
   seed: number,
   field = fieldIn("network"),
-): { readonly part: Selection; readonly description: Description } | undefined {
+): Described<Selection> | undefined {
   const reader = new SettingsReader(NETWORK, spec, field);
   reader.refuseUnused();
   const name = reader.choice("selection");
   if (name === "uniform") return undefined;
   const rounds = reader.number("directedRounds");
-  const { rule, description } = ruleOf(reader, spec, name, input, seed);
+  const { part: rule, description } = ruleOf(reader, spec, name, input, seed);
   const phase = rounds === 0 ? {} : { directedRounds: rounds };
   return {
     part: { rule, directedRounds: rounds },
@@ -62,12 +72,12 @@ function ruleOf(
   name: Exclude<SelectionName, "uniform">,
   { topology, latency, zones }: SelectionInput,
   seed: number,
-): DescribedRule {
+): Described<SelectionRule> {
   switch (name) {
     case "degree": {
       const { csr } = graphFor(reader, name, topology);
       const alpha = reader.number("alpha");
-      return { rule: weighted(csr, degrees(csr), alpha), description: { alpha } };
+      return { part: weighted(csr, degrees(csr), alpha), description: { alpha } };
     }
     case "centrality":
       return byCentrality(reader, graphFor(reader, name, topology).csr, seed);
@@ -81,7 +91,7 @@ function ruleOf(
         );
       }
       const candidates = reader.number("candidates");
-      return { rule: { kind: "nearest", candidates }, description: { candidates } };
+      return { part: { kind: "nearest", candidates }, description: { candidates } };
     }
     case "spatial":
       return byDistance(reader, spec, completeFor(reader, name, topology));
@@ -110,16 +120,16 @@ function completeFor(reader: Reader, name: SelectionName, topology: Topology): n
   throw new InputError(`${reader.field("selection")} ${name} needs topology complete, got a graph`);
 }
 
-function byCentrality(reader: Reader, csr: Csr, seed: number): DescribedRule {
+function byCentrality(reader: Reader, csr: Csr, seed: number): Described<SelectionRule> {
   const score = reader.choice("score");
   const alpha = reader.number("alpha");
   if (score !== "betweenness") {
     const scores = score === "coreness" ? coreness(csr) : pagerank(csr);
-    return { rule: weighted(csr, scores, alpha), description: { score, alpha } };
+    return { part: weighted(csr, scores, alpha), description: { score, alpha } };
   }
   const sources = reader.number("sources");
   const rule = weighted(csr, betweenness(csr, sources, seed), alpha);
-  return { rule, description: { score, sources, alpha } };
+  return { part: rule, description: { score, sources, alpha } };
 }
 
 /** Alias tables of all rows: a neighbour's weight is its score to the power alpha. */
@@ -144,7 +154,7 @@ function byZones(
   spec: NetworkValues,
   nodes: number,
   zones: Zones | undefined,
-): DescribedRule {
+): Described<SelectionRule> {
   if (zones === undefined) {
     throw new InputError(
       `${reader.field("selection")} zones needs ${reader.field("dcs")} or ${reader.field("racks")} above 1`,
@@ -165,10 +175,10 @@ function byZones(
     ...(zones.dcs === 1 ? {} : { outsideDc }),
     ...(zones.racks === 1 ? {} : { outsideRack }),
   };
-  return { rule, description };
+  return { part: rule, description };
 }
 
-function byDistance(reader: Reader, spec: NetworkValues, nodes: number): DescribedRule {
+function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Described<SelectionRule> {
   const space = reader.choice("space");
   const rho = reader.number("rho");
   const rowNodes = space === "ring" ? nodes : rowOf(reader, spec, nodes);
@@ -182,7 +192,7 @@ function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Describ
     return weights[Math.min(right, rowNodes - right) + Math.min(down, columns - down)]!;
   });
   const rule = { kind: "spatial", table: rows.table, rowNodes } as const;
-  return { rule, description: { space, rho, ...(space === "ring" ? {} : { rowNodes }) } };
+  return { part: rule, description: { space, rho, ...(space === "ring" ? {} : { rowNodes }) } };
 }
 
 /** d^-rho by distance, up to the farthest on a ring. */
