@@ -5,10 +5,10 @@ import { InputError } from "../../shared/errors.js";
 import type { NetworkSpec } from "../network/build.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { CLOCK } from "../settings/table.js";
+import type { Label } from "./layer.js";
 import type { PlainSettings } from "./schema.js";
 import type { ClockSettings, Scenario } from "./scenario.js";
 
-type Label = (field: string) => string;
 type Parameters = Readonly<Record<string, number>>;
 
 interface Given {

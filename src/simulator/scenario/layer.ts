@@ -1,11 +1,13 @@
 /** Settings from one source: a preset, a file, or the flags. */
 import type { ScenarioSettings } from "./schema.js";
 
+/** How messages name a field. @param field dotted path, such as "nodes", "network.degree", "parameters.fanout" */
+export type Label = (field: string) => string;
+
 /** Settings from one place, and how messages name a field of that place ("--nodes", "a.yaml:3: nodes"). */
 export interface SettingsLayer {
   readonly settings: Readonly<Partial<ScenarioSettings>>;
-  /** @param field dotted path, such as "nodes", "network.degree", "parameters.fanout" */
-  readonly label: (field: string) => string;
+  readonly label: Label;
   /** true: a preset or a built-in scenario, whose values the user did not choose. */
   readonly isShipped?: boolean;
 }

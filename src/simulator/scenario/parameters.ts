@@ -7,8 +7,13 @@ import { InputError } from "../../shared/errors.js";
 import type { ParameterSpec, Protocol } from "../../protocols/protocol.js";
 import { quantityIn } from "../../shared/units.js";
 import type { OrList } from "../settings/setting.js";
+import type { Label } from "./layer.js";
 
-type Label = (field: string) => string;
+/** All parameters, which may still be changed, and those that the settings have. */
+interface Resolving {
+  readonly parameters: Record<string, number>;
+  readonly asked: Readonly<Record<string, unknown>>;
+}
 
 export function resolveParameters(
   protocol: Protocol,
@@ -69,13 +74,7 @@ export function plainValue(
 /** When a large group crashes, more nodes are tracked than by default. */
 export function trackingNotes(
   { parameters: { subjects } }: Protocol,
-  {
-    parameters,
-    asked,
-  }: {
-    readonly parameters: Record<string, number>;
-    readonly asked: Readonly<Record<string, unknown>>;
-  },
+  { parameters, asked }: Resolving,
   crashes: readonly string[],
   nodes: number,
 ): string[] {
@@ -123,13 +122,7 @@ export function mostFor(spec: ParameterSpec, nodes: number): number {
  */
 export function fitToNodes(
   protocol: Protocol,
-  {
-    parameters,
-    asked,
-  }: {
-    readonly parameters: Record<string, number>;
-    readonly asked: Readonly<Record<string, unknown>>;
-  },
+  { parameters, asked }: Resolving,
   nodes: number,
   label: Label,
 ): string[] {

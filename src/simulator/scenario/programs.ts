@@ -4,6 +4,7 @@ import { FAULTS } from "../../shared/fault-kinds.js";
 import type { EnvironmentSpec } from "../network/environment.js";
 import type { Protocol } from "../../protocols/protocol.js";
 import { fieldIn, type FieldNames } from "../settings/read.js";
+import type { Label } from "./layer.js";
 import type { PlainSettings } from "./schema.js";
 import { effectOf, EFFECTS } from "../settings/faults.js";
 
@@ -11,7 +12,7 @@ import { effectOf, EFFECTS } from "../settings/faults.js";
 export function programNotes(
   { id, program }: Protocol,
   { workers = 1, clock }: PlainSettings,
-  label: (field: string) => string,
+  label: Label,
 ): string[] {
   if (program === undefined) return [];
   if (clock?.timer !== undefined && clock.timer !== "periodic") {

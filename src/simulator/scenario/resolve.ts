@@ -33,7 +33,7 @@ import { PRESET_NAMES, PRESETS } from "./presets.js";
 import { checkFaultsFit, programNotes, withRestarts } from "./programs.js";
 import { checkVariants, rangesOf, variantsOf, type Range, type Value } from "./ranges.js";
 import type { NetworkSettings, PlainSettings, ScenarioSettings } from "./schema.js";
-import type { SettingsLayer } from "./layer.js";
+import type { Label, SettingsLayer } from "./layer.js";
 import { implied, systemRefusal, withoutKeys } from "./system-keys.js";
 import { withFineTick, withTickForRates } from "./tick.js";
 import type { Scenario } from "./scenario.js";
@@ -66,7 +66,6 @@ const SLOW_OVERLAY_NODES = 200_000;
 const CHOOSERS = ["topology", "latency", "selection"] as const;
 
 type Settings = Partial<ScenarioSettings>;
-type Label = (field: string) => string;
 
 /** A scenario for each combination of the values that ranges give. */
 export interface ResolvedVariants {
@@ -119,7 +118,7 @@ function overPresets(
 /** The scenario of settings from one source. @param label names a field in messages */
 export function scenarioOf(
   settings: SettingsLayer["settings"] | PlainSettings,
-  label: SettingsLayer["label"] = (field) => field,
+  label: Label = (field) => field,
 ): Promise<Scenario> {
   return resolveScenario([{ settings: settings as SettingsLayer["settings"], label }]).build();
 }

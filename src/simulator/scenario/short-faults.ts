@@ -15,10 +15,10 @@ import {
   type FaultFlag,
   type ShortFaults,
 } from "../settings/faults.js";
+import type { Label } from "./layer.js";
 
 type Who = Pick<OutageSpec, "first" | "count" | "share" | "dc" | "role">;
 type Place = Pick<Surroundings, "nodes" | "names" | "roles"> & Partial<Pick<Surroundings, "zones">>;
-type Label = (field: string) => string;
 
 export interface WithFaults {
   readonly spec: EnvironmentSpec;

@@ -3,6 +3,7 @@ import { InputError } from "../../shared/errors.js";
 import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Network } from "../network/network.js";
 import type { Protocol } from "../../protocols/protocol.js";
+import type { Label } from "./layer.js";
 import type { ClockSettings, Scenario } from "./scenario.js";
 
 /** Possible ticks in ms, the longest first. Shorter ticks are more exact, and take more time. */
@@ -78,7 +79,7 @@ export function withFineTick(
   clock: ClockSettings,
   { endless }: Protocol,
   network: Network,
-  label: (field: string) => string,
+  label: Label,
 ): ClockSettings {
   if (clock.kind === "round" || endless === true) return clock;
   const periodMs = clock.periodTicks * clock.tickMs;
@@ -92,7 +93,7 @@ export function withFineTick(
  * @param label how the user names a field
  * @throws InputError when a constant latency is shorter than all ticks
  */
-function tickFor(network: Network, periodMs: number, label: (field: string) => string): number {
+function tickFor(network: Network, periodMs: number, label: Label): number {
   const usable = usableTicks(network, periodMs);
   // Some links of a user's network may take no time at all. No tick is as short as that.
   const above = network.latency.kind === "constant" ? -1 : 0;
