@@ -123,7 +123,7 @@ export function parseSettings(content: unknown, where: (path: FieldPath) => stri
   const isSuite = typeof content === "object" && content !== null && "scenarios" in content;
   const schema = isSuite ? suiteSettingsSchema : scenarioSettingsSchema;
   const result = schema.safeParse(withLatencyFields(content), { reportInput: true });
-  if (!result.success) throw problem(result.error.issues[0]!, schema, where);
+  if (!result.success) refuse(result.error.issues[0]!, schema, where);
   return "scenarios" in result.data ? result.data : { scenarios: [result.data] };
 }
 
@@ -215,11 +215,11 @@ const KINDS: Readonly<Record<string, string>> = {
   array: "must be a list",
 };
 
-function problem(
+function refuse(
   issue: z.core.$ZodIssue,
   schema: z.ZodType,
   where: (path: FieldPath) => string,
-): InputError {
+): never {
   if (
     issue.code === "invalid_union" &&
     issue.errors.length > 0 &&
@@ -227,20 +227,15 @@ function problem(
   ) {
     // A value or a list of values. The error is about the form that the user has chosen.
     const [inner] = issue.errors[Array.isArray(issue.input) ? 1 : 0]!;
-    return problem({ ...inner!, path: [...issue.path, ...inner!.path] }, schema, where);
+    refuse({ ...inner!, path: [...issue.path, ...inner!.path] }, schema, where);
   }
   const path = issue.path as FieldPath;
-  if (issue.code === "unrecognized_keys") return unknownField(issue.keys[0]!, path, schema, where);
-  if (issue.input === undefined) return new InputError(`${where(path)} is missing`);
+  if (issue.code === "unrecognized_keys") throw unknownField(issue.keys[0]!, path, schema, where);
+  if (issue.input === undefined) throw new InputError(`${where(path)} is missing`);
   if (issue.code === "invalid_value" && typeof issue.input === "string") {
-    try {
-      checkChoice(where(path), issue.input, issue.values as string[]);
-    } catch (error) {
-      if (error instanceof InputError) return error;
-      throw error;
-    }
+    checkChoice(where(path), issue.input, issue.values as string[]);
   }
-  return new InputError(`${where(path)} ${rule(issue)}, got ${got(issue.input)}`);
+  throw new InputError(`${where(path)} ${rule(issue)}, got ${got(issue.input)}`);
 }
 
 /** The allowed values, in words that are clearer than those of zod. */
