@@ -47,14 +47,9 @@ export function packFolder(folder: string): Parcel {
   return packFiles(readdirSync(folder).map((name) => join(folder, name)));
 }
 
-/** Folder of the files of this parcel. */
-function parcelFolder(id: string): string {
-  return cacheFolder("queue", id);
-}
-
 /** @returns the folder with the files @throws InputError when the content does not match its id */
 export function unpack({ id, files }: Parcel): string {
-  const folder = parcelFolder(id);
+  const folder = cacheFolder("queue", id);
   if (existsSync(folder)) return folder;
   if (hashOf(files) !== id) throw new InputError(`files of a run are damaged in the queue (${id})`);
   const target = `${folder}.${process.pid}`;

@@ -11,8 +11,7 @@ import { Lanes } from "../hunt/lanes.js";
 import { loadProgram } from "../run/own-program.js";
 import { runOneTrial } from "../run/side-by-side.js";
 import { TrialExecutor } from "../run/trials.js";
-import type { SettingsLayer } from "../scenario/layer.js";
-import { resolveScenario } from "../scenario/resolve.js";
+import { scenarioOf } from "../scenario/resolve.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { WorkerPool } from "../workers/pool.js";
 import { Claims, type Claim } from "./claims.js";
@@ -131,18 +130,12 @@ class JobExecutor {
 
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
     if (job.key !== this.#key) {
-      const scenario = await this.#scenarioOf(job);
+      const scenario = { ...(await scenarioOf(await this.#placed(job))), workers: 1 };
       this.#executor = new TrialExecutor(scenario, this.#pool);
       this.#scenario = scenario;
       this.#key = job.key;
     }
     return runOneTrial(this.#executor!, this.#scenario!, job.trial, signal);
-  }
-
-  async #scenarioOf(job: TrialJob): Promise<Scenario> {
-    const settings = (await this.#placed(job)) as SettingsLayer["settings"];
-    const resolved = resolveScenario([{ settings, label: (field) => field }]);
-    return { ...(await resolved.build()), workers: 1 };
   }
 
   /** The settings of a job, with its files and its protocol on this machine. */

@@ -1,7 +1,6 @@
 /** The schema of the queue. pg-boss migrates tables and deletes old jobs in it, so it must be hearsay's own. */
 import type { Client } from "pg";
 import { InputError } from "../../shared/errors.js";
-import { statementFailure } from "../../shared/postgres/failure.js";
 import { PARCEL_QUEUE, SIZES_MIB } from "./jobs.js";
 
 export const SCHEMA = "hearsay_queue";
@@ -15,13 +14,8 @@ const MARKS = ["version.cron_on", "queue.policy", "job.singleton_key"];
  * @throws InputError when the schema has tables or queues that hearsay did not make
  */
 export async function hasQueue(client: Client): Promise<boolean> {
-  const names = async (sql: string): Promise<string[]> => {
-    try {
-      return (await client.query<{ name: string }>(sql)).rows.map(({ name }) => name);
-    } catch (error) {
-      throw new InputError(`--queue: ${statementFailure(error)}`);
-    }
-  };
+  const names = async (sql: string): Promise<string[]> =>
+    (await client.query<{ name: string }>(sql)).rows.map(({ name }) => name);
   const columns = await names(
     `SELECT relname || '.' || attname AS name FROM pg_attribute
      JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = '${SCHEMA}'`,
