@@ -5,7 +5,7 @@ import { shellWord } from "../shared/shell.js";
 import { PRESETS } from "../simulator/scenario/presets.js";
 import { resolveScenario } from "../simulator/scenario/resolve.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
-import type { TrialPool } from "../simulator/run/side-by-side.js";
+import { withoutSeries, type TrialPool } from "../simulator/run/side-by-side.js";
 import { profileOf, type Cluster } from "./profiles.js";
 import { defaultsOf, parametersOf, type Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
@@ -84,13 +84,9 @@ export class Trials {
 
   /** Only the measures of a trial are kept, and its last time. @param trial counts from 0 */
   one(setup: Setup, trial: number): Promise<TrialRecord> {
-    return this.#once.of(`${trial} ${JSON.stringify(setup)}`, async () => {
-      const record = await this.#pool.run(await this.scenario(setup), trial);
-      return {
-        ...record,
-        series: { time: record.series.time.slice(-1), coverage: [], messages: [] },
-      };
-    });
+    return this.#once.of(`${trial} ${JSON.stringify(setup)}`, async () =>
+      withoutSeries(await this.#pool.run(await this.scenario(setup), trial)),
+    );
   }
 
   first(setup: Setup, count: number): Promise<TrialRecord[]> {

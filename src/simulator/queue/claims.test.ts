@@ -1,6 +1,7 @@
 /** Jobs, claims and the sender, with a database that only answers from lists. test/queue/queue.slow.test.ts uses a real database. */
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { TrialRecord } from "../../records/run/record.js";
+import { withoutSeries } from "../run/side-by-side.js";
 import { Claims } from "./claims.js";
 import type { QueueDatabase } from "./database.js";
 import * as jobs from "./jobs.js";
@@ -45,7 +46,7 @@ describe("a job", () => {
       seed: 1,
       series: { time: [0, 4, 9], coverage: [1], messages: [1] },
     } as TrialRecord;
-    expect(jobs.withoutSeries(trial)).toEqual({
+    expect(withoutSeries(trial)).toEqual({
       seed: 1,
       series: { time: [9], coverage: [], messages: [] },
     });

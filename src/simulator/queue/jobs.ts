@@ -104,9 +104,3 @@ export function uuidOf(hex: string): string {
     .map((from, index) => hex.slice(from, [8, 12, 16, 20, 32][index]))
     .join("-");
 }
-
-/** Summary of a trial without its series, which summaries do not need. The simulated length is kept. */
-export function withoutSeries(trial: TrialRecord): TrialRecord {
-  const last = trial.series.time.slice(-1);
-  return { ...trial, series: { time: last, coverage: [], messages: [] } };
-}

@@ -9,7 +9,7 @@ import { addProtocol } from "../../protocols/registry.js";
 import { unlessAborted } from "../../shared/aborted.js";
 import { Lanes } from "../hunt/lanes.js";
 import { loadProgram } from "../run/own-program.js";
-import { runOneTrial } from "../run/side-by-side.js";
+import { runOneTrial, withoutSeries } from "../run/side-by-side.js";
 import { TrialExecutor } from "../run/trials.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { PlainSettings } from "../scenario/schema.js";
@@ -20,7 +20,6 @@ import {
   FILES_MISSING,
   PARCEL_QUEUE,
   uuidOf,
-  withoutSeries,
   type Parcels,
   type TrialJob,
   type TrialOutcome,

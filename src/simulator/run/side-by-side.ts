@@ -129,3 +129,9 @@ export async function runOneTrial(
   }
   return first!;
 }
+
+/** Summary of a trial without its series, which summaries do not need. The simulated length is kept. */
+export function withoutSeries(trial: TrialRecord): TrialRecord {
+  const last = trial.series.time.slice(-1);
+  return { ...trial, series: { time: last, coverage: [], messages: [] } };
+}
