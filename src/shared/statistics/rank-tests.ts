@@ -4,6 +4,7 @@
  */
 import { normalCdf } from "./distributions.js";
 import { median } from "./quantile.js";
+import { sum } from "./sum.js";
 
 /** Up to this many values all 2^n sign patterns are tried: 16384 sums. */
 const EXACT_FLIPS_MAX = 14;
@@ -24,12 +25,12 @@ export function hodgesLehmann(values: readonly number[]): number {
  * @param random uniform in [0, 1)
  */
 export function signFlipP(values: readonly number[], random: () => number): number {
-  const seen = values.reduce((sum, value) => sum + value, 0);
+  const seen = sum(values);
   // Sums in another order differ in their last bits; equal patterns must count as equal.
-  const slack = values.reduce((sum, value) => sum + Math.abs(value), 0) * 1e-12;
+  const slack = sum(values, Math.abs) * 1e-12;
   const reaches = (isFlipped: (index: number) => boolean): boolean => {
-    const sum = values.reduce((acc, value, index) => acc + (isFlipped(index) ? -value : value), 0);
-    return sum >= seen - slack;
+    const all = values.reduce((acc, value, index) => acc + (isFlipped(index) ? -value : value), 0);
+    return all >= seen - slack;
   };
   let hits = 0;
   if (values.length <= EXACT_FLIPS_MAX) {
@@ -92,22 +93,10 @@ export function mannKendall(values: readonly number[]): MannKendall {
   for (let i = 0; i < n; i++) {
     for (let j = i + 1; j < n; j++) s += Math.sign(values[j]! - values[i]!);
   }
-  const sorted = values.toSorted((a, b) => a - b);
-  const ties = tieSum(sorted, (t) => t * (t - 1) * (2 * t + 5));
+  const groups = Map.groupBy(values, (value) => value).values();
+  const ties = sum(groups, ({ length: t }) => t * (t - 1) * (2 * t + 5));
   const variance = (n * (n - 1) * (2 * n + 5) - ties) / 18;
   if (!(variance > 0)) return { s, p: 1 };
   const z = Math.max(0, Math.abs(s) - 1) / Math.sqrt(variance);
   return { s, p: Math.min(1, 2 * normalCdf(-z)) };
-}
-
-/** Sum of `weight` over the lengths of runs of equal values. */
-function tieSum(sorted: readonly number[], weight: (length: number) => number): number {
-  let sum = 0;
-  for (let from = 0; from < sorted.length;) {
-    let to = from + 1;
-    while (to < sorted.length && sorted[to] === sorted[from]) to++;
-    sum += weight(to - from);
-    from = to;
-  }
-  return sum;
 }
