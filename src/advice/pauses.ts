@@ -3,7 +3,7 @@
  * when the timers prove it. For all other lengths the trials give bounds.
  */
 import type { PauseCurve, PausePoint } from "../records/advice/record.js";
-import { regularizedBeta } from "../shared/statistics/distributions.js";
+import { highestChance } from "../shared/statistics/interval.js";
 
 /** Each bound fails in one of 20 cases. So 300 pauses without an alarm give a risk below 1 %. */
 const DOUBT = 0.05;
@@ -25,16 +25,8 @@ export interface PauseTrials {
 
 /** The bounds of Clopper and Pearson 1934, each one-sided. */
 export function pointOf(ms: number, alarms: number, trials: number): PausePoint {
-  const highest = (seen: number): number => {
-    if (seen === trials) return 1;
-    let [low, high] = [seen / trials, 1];
-    while (high - low > 1e-7) {
-      const middle = (low + high) / 2;
-      if (regularizedBeta(middle, seen + 1, trials - seen) < 1 - DOUBT) low = middle;
-      else high = middle;
-    }
-    return Number(high.toPrecision(4));
-  };
+  const highest = (seen: number): number =>
+    Number(highestChance(seen, trials, 1 - DOUBT, 1e-7).toPrecision(4));
   return {
     ms,
     alarms,

@@ -31,17 +31,20 @@ export function meanInterval(values: readonly number[]): MeanInterval {
 
 /** The exact two-sided interval of the chance of an event that `seen` of `count` trials had (Clopper and Pearson 1934). */
 export function binomialInterval(seen: number, count: number, level = 0.95): [number, number] {
-  const highest = (events: number): number => {
-    if (events === count) return 1;
-    let [low, high] = [events / count, 1];
-    while (high - low > 1e-12) {
-      const middle = (low + high) / 2;
-      if (regularizedBeta(middle, events + 1, count - events) < (1 + level) / 2) low = middle;
-      else high = middle;
-    }
-    return high;
-  };
+  const highest = (events: number): number => highestChance(events, count, (1 + level) / 2, 1e-12);
   return [1 - highest(count - seen), highest(seen)];
+}
+
+/** The upper end alone, as a one-sided bound. It is found by bisection, and is too high by at most `error`. */
+export function highestChance(seen: number, count: number, level: number, error: number): number {
+  if (seen === count) return 1;
+  let [low, high] = [seen / count, 1];
+  while (high - low > error) {
+    const middle = (low + high) / 2;
+    if (regularizedBeta(middle, seen + 1, count - seen) < level) low = middle;
+    else high = middle;
+  }
+  return high;
 }
 
 export interface PairedRatio {
