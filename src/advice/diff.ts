@@ -39,23 +39,17 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
     );
   if (own.length > 0 && changed.every(isPasted)) {
     const added = changed.map((setting) => `CONFIG SET ${setting.key} ${textOf(setting)}`);
-    return [{ kind: "command", file: null, line: null, removed: [], added }];
+    return [unplaced("command", [], added)];
   }
   const replaced = changed.flatMap((setting) =>
     setting.sources.map((source) => replacement(setting, source, textOf(setting, source.text))),
   );
   const stated = changed
     .filter(({ isStated }) => isStated)
-    .map((each): Hunk => {
+    .map((each) => {
       const [old, fresh] = [valueText(each.spec.form ?? "whole", each.value), textOf(each)];
       const name = shortName(each.key);
-      return {
-        kind: "variable",
-        file: null,
-        line: null,
-        removed: [`${name} ${old}`],
-        added: [`${name} ${fresh}`],
-      };
+      return unplaced("variable", [`${name} ${old}`], [`${name} ${fresh}`]);
     });
   const missing = changed.filter(({ sources, isStated }) => sources.length === 0 && !isStated);
   const items = missing.map((each): Item => [
@@ -73,6 +67,11 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
     (a, b) => (a.file ?? 0) - (b.file ?? 0) || (a.line ?? 0) - (b.line ?? 0),
   );
   return asStored(sorted, configuration);
+}
+
+/** A hunk that belongs to no line of the input. */
+function unplaced(kind: Hunk["kind"], removed: string[], added: string[]): Hunk {
+  return { kind, file: null, line: null, removed, added };
 }
 
 function variableForm(name: string): RegExp {
@@ -128,7 +127,7 @@ function additions(
   if (configuration.isEmbedded) {
     const added = items.map(([name, text]) => `${name}=${text}`);
     const target = "etcd-arg of each server";
-    return [{ kind: "value", file: null, line: null, removed: [], added, target }];
+    return [{ ...unplaced("value", [], added), target }];
   }
   const servers = new Servers(configuration.family, configuration.entries);
   // A key within a branch may have no effect.
@@ -163,23 +162,14 @@ function additions(
     const added = blockLines("directive", undefined, items);
     const product = configuration.system.name.toLowerCase();
     const target = `a file that each container mounts at /opt/bitnami/${product}/mounted-etc/overrides.conf`;
-    return [{ kind: "value", file: null, line: null, removed: [], added, target }];
+    return [{ ...unplaced("value", [], added), target }];
   }
   if (anchors.length === 0) {
     const syntax = ({ consul: "hcl", redis: "directive" } as const)[
       configuration.family as "consul"
     ];
     const added = blockLines(syntax ?? "yaml", newBlock, items);
-    return [
-      {
-        kind: "value",
-        file: null,
-        line: null,
-        removed: [],
-        added,
-        target: OWN_FILES[configuration.family],
-      },
-    ];
+    return [{ ...unplaced("value", [], added), target: OWN_FILES[configuration.family] }];
   }
   return anchors.map((anchor) => {
     const hasEmptyBlock =
