@@ -1,6 +1,6 @@
 /** One command: its variables, flags and program, and the files that it names. */
 import { isStatement } from "./templates.js";
-import { Path, type Sink, type Text } from "./text.js";
+import { Path, type Found, type Sink, type Text } from "./text.js";
 
 /** Names of the entries for the first word of a container's command, and for the file that a server of Redis is given. */
 export const START = "first word";
@@ -36,6 +36,11 @@ const MANY = /opts|args|flags|options|extra/i;
 function programOf({ text }: Text): string {
   if (!/[/:@]/.test(text)) return text;
   return text.slice(text.lastIndexOf("/") + 1).split(/[:@]/, 1)[0]!;
+}
+
+/** An entry about a program. The word is both its key and its value. */
+function programEntry(name: string, word: Text): Found {
+  return { path: Path.of(name), origin: "program", syntax: "word", key: word, value: word };
 }
 
 /**
@@ -98,8 +103,7 @@ function readMembers(words: readonly Text[], sink: Sink): void {
   const isOpen = ({ text }: Text): boolean => /[${`\ue000]/.test(text) && !ADDRESS.test(text);
   // Redis needs three masters. With fewer addresses, a substitution was taken apart.
   if (members.length < 3 || rest.some(isOpen)) return;
-  for (const key of members)
-    sink.add({ path: Path.of(MEMBER), origin: "program", syntax: "word", key, value: key });
+  for (const key of members) sink.add(programEntry(MEMBER, key));
 }
 
 /**
@@ -107,10 +111,7 @@ function readMembers(words: readonly Text[], sink: Sink): void {
  * @param list the name of a list that replaces all others; undefined for one that is appended
  */
 export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sink: Sink): void {
-  if (list !== undefined) {
-    const entry = { path: Path.of(EMBEDDED), origin: "program", syntax: "word" } as const;
-    sink.add({ ...entry, key: list, value: list, holds: "command" });
-  }
+  if (list !== undefined) sink.add({ ...programEntry(EMBEDDED, list), holds: "command" });
   for (const item of items) {
     const match = /^-*([\w-]+)=/d.exec(item.text);
     if (match !== null) {
@@ -122,7 +123,7 @@ export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sin
 
 /** The first argument of a server of Redis. "-" is stdin. */
 function readFile(file: Text, sink: Sink): void {
-  sink.add({ path: Path.of(FILE), origin: "program", syntax: "word", key: file, value: file });
+  sink.add(programEntry(FILE, file));
   if (!/^(?:\d?[<>]|\$[@*]|-$)/.test(file.text) && !MANY.test(file.plain)) {
     sink.refer({ kind: "config", name: file });
   }
@@ -132,7 +133,7 @@ function readFile(file: Text, sink: Sink): void {
 export function readStart(words: readonly Text[], sink: Sink): void {
   const [first] = words;
   if (first === undefined) return;
-  sink.add({ path: Path.of(START), origin: "program", syntax: "word", key: first, value: first });
+  sink.add(programEntry(START, first));
   // The images of Redis put the server before a first argument that ends in .conf.
   const file = /^\S+\.conf(?!\S)/.exec(first.text)?.[0];
   if (file !== undefined) readFile(first.slice(0, file.length), sink);
@@ -159,21 +160,13 @@ function mayBeFlags(word: Text, before: string): boolean {
 
 function readWord(word: Text, isServer: boolean, sink: Sink): void {
   const name = programOf(word);
-  if (KNOWN.test(name)) {
-    const [path, holds] = [Path.of(name), isServer ? "command" : undefined] as const;
-    sink.add({ path, origin: "program", syntax: "word", key: word, value: word, holds });
-  }
+  const holds = isServer ? "command" : undefined;
+  if (KNOWN.test(name)) sink.add({ ...programEntry(name, word), holds });
   if (name.endsWith(".sh")) sink.refer({ kind: "script", name: word, isOptional: true });
 }
 
 export function readImage(image: Text, sink: Sink): void {
-  sink.add({
-    path: Path.of(programOf(image)),
-    origin: "program",
-    syntax: "yaml",
-    key: image,
-    value: image,
-  });
+  sink.add({ ...programEntry(programOf(image), image), syntax: "yaml" });
 }
 
 /** @param word NAME=VALUE */
