@@ -19,7 +19,7 @@ import { profileOf } from "./profiles.js";
 import { defaultsOf, parametersOf, valuesOf } from "./read/configuration.js";
 import type { Configuration, Setting } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
-import { placeOf, type Text } from "./read/text.js";
+import { placeOf, Text } from "./read/text.js";
 import { valueText } from "./read/values.js";
 import { Search } from "./search.js";
 import { isNeedlessGoal, NEEDLESS, needlessLimit, USUAL_GOAL, weekly } from "./stalls/needless.js";
@@ -236,7 +236,7 @@ function nodesOf(configuration: Configuration): number {
   if (size === undefined) {
     const first = settings.flatMap(({ sources }) => sources)[0]?.at ?? entries[0]?.key;
     const problem = `hearsay cannot tell the size of the cluster from this configuration of ${system.name}; add --nodes`;
-    throw first?.wholeFile.failure(problem) ?? new InputError(problem);
+    throw first ? Text.of(first.file).failure(problem) : new InputError(problem);
   }
   const [min, max] = profileOf(configuration).nodes;
   if (size.nodes >= min && size.nodes <= max) return size.nodes;

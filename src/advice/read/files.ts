@@ -147,9 +147,7 @@ export class Reading {
       const items: Item[] = [];
       const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
       readStart(words, new Collector({ items, template, fresh }, scope));
-      this.#open.push(template.source.file);
       this.#take(items, template);
-      this.#open.pop();
     }
   }
 
@@ -218,9 +216,7 @@ export class Reading {
         "origin" in item ? [{ ...item, ...(item.origin === "env" && LOCAL) }] : [],
       );
     }
-    this.#open.push(file);
     this.#take(items, template);
-    this.#open.pop();
   }
 
   /** An empty setting in a drop-in removes that of its unit. */
@@ -239,6 +235,7 @@ export class Reading {
 
   /** A reference may need a variable or a mount from further down, so these come first. */
   #take(items: readonly Item[], template: Template): void {
+    this.#open.push(template.source.file);
     const implied: (readonly [Reference, Scope])[] = [];
     for (const item of items) if ("origin" in item) this.#variables.add(item);
     for (const item of items) {
@@ -262,6 +259,7 @@ export class Reading {
     // Consul reads its folder in alphabetical order, not in that of the mounts.
     implied.sort(([a], [b]) => Number(a.path! > b.path!) - Number(a.path! < b.path!));
     for (const [reference, scope] of implied) this.#follow(reference, scope);
+    this.#open.pop();
   }
 
   #fresh(name?: string): number {

@@ -99,10 +99,6 @@ export class Text {
     return `${pathLabel(this.file.path)}:${this.line}:${this.lineHead.length + 1}`;
   }
 
-  get wholeFile(): Text {
-    return Text.of(this.file);
-  }
-
   /** The same part with other characters. @param text of the same length */
   masked(text: string): Text {
     return new Text(this.file, text, this.#from, this.#offsets);
