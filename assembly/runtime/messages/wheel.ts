@@ -25,7 +25,7 @@ export const SENT_TOO_LATE: u32 = 3;
  * Memory for a message to `to`.
  * @param ticks from now until it is due, 1 or more
  * @returns its address; 0 when the pool is full
- */
+ * @inline */
 export function place(c: u32, to: u32, ticks: u32): u32 {
   const due = getU32(c, TICK) + ticks;
   if (due >= getU32(c, NEAR_END)) return placeFar(c, due);

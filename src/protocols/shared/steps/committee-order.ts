@@ -5,18 +5,11 @@
 import { permute } from "../../../../assembly/kernels/permutation";
 import { FIRST_KEY, SECOND_KEY, div32, getU32, mul32 } from "../../../../assembly/internal";
 
-/**
- * The node at a place of `node`'s order; behind the last place another order begins.
- * @param without a node of the committee that is left out too; `node` itself when there is none
- */
-export function inOrder(c: u32, node: u32, without: u32, place: u32, size: u32): u32 {
-  const others = size - (without == node ? 1 : 2);
+/** The node at a place of `node`'s order; behind the last place another order begins. */
+export function inOrder(c: u32, node: u32, place: u32, size: u32): u32 {
+  const others = size - 1;
   const pass = div32(place, others);
   const key = getU32(c, FIRST_KEY) ^ mul32(node + 1, 0x9e3779b1);
-  const low = node < without ? node : without;
-  const high = node < without ? without : node;
-  let other = permute(place - mul32(pass, others), others, key, getU32(c, SECOND_KEY) + pass);
-  if (other >= low) other++;
-  if (high != low && other >= high) other++;
-  return other;
+  const other = permute(place - mul32(pass, others), others, key, getU32(c, SECOND_KEY) + pass);
+  return other >= node ? other + 1 : other;
 }

@@ -21,11 +21,14 @@ export function isMerging(): bool {
 function receivers(): u32 {
   return isGossip() ? Math.min(sizes.relayFanout, validators.length - 1) : validators.length - 1;
 }
+function otherValidator(replica: Validator, index: u32): Validator {
+  return validators[index >= replica ? index + 1 : index];
+}
 /** With gossip each validator goes through the others in an order of its own. */
 function nextReceiver(replica: Validator, index: u32): Validator {
-  if (!isGossip()) return validators[index >= replica ? index + 1 : index];
+  if (!isGossip()) return otherValidator(replica, index);
   replica.cursor++;
-  return validators[inOrder(c, replica, replica, replica.cursor - 1, validators.length)];
+  return validators[inOrder(c, replica, replica.cursor - 1, validators.length)];
 }
 
 export function sendProposal(replica: Validator, to: Validator, content: u32, view: u32, entry: u32): void {
@@ -57,7 +60,8 @@ export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content
   const entry = slot.entry!;
   const all = receivers();
   for (let i = 0; i < all; i++) {
-    const to = nextReceiver(replica, i);
+    // nextReceiver is too large to be inlined, and most messages are votes.
+    const to = isGossip() ? nextReceiver(replica, i) : otherValidator(replica, i);
     if (phase == Phase.prepare) replica.send.prepare(to, { content, view, entry, voter });
     else replica.send.commit(to, { content, view, entry, voter });
   }
