@@ -37,7 +37,7 @@ it.each([
 ])("passes the longest partition to the protocol, case %#", (partitions, ms) => {
   const scenario = {
     ...PUSH,
-    clock: { ...PUSH.clock, tickMs: 50, periodTicks: 7 },
+    clock: { ...PUSH.clock, kind: "event", tickMs: 50, periodTicks: 7 },
     network: { ...PUSH.network, environment: { partitions } },
     protocol: {
       ...PUSH.protocol,
@@ -47,6 +47,20 @@ it.each([
   expect(scenarioNotes(scenario as unknown as Scenario)).toEqual([
     `push: outside the domain: cut for ${ms}`,
   ]);
+});
+
+it.each([
+  [undefined, 600],
+  [() => 1000, 3000],
+])("a round of a round clock lasts the period of the protocol", (periodMs, ms) => {
+  const partitions = [{ from: { rounds: 2 }, until: { rounds: 5 } }];
+  const outsideDomain = ({ cutMs }: { cutMs: number }) => `cut for ${cutMs}`;
+  const notes = scenarioNotes({
+    ...PUSH,
+    network: { ...PUSH.network, environment: { partitions } },
+    protocol: { ...PUSH.protocol, periodMs, outsideDomain },
+  } as unknown as Scenario);
+  expect([PUSH.clock.kind, notes]).toEqual(["round", [`push: outside the domain: cut for ${ms}`]]);
 });
 
 it("passes crashes, restarts and pauses to the protocol", () => {

@@ -1,6 +1,7 @@
 /** Whether a scenario hits something that its model leaves out. */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Duration, Outage } from "../network/network.js";
+import { CLOCK } from "../settings/table.js";
 import type { Scenario } from "./scenario.js";
 
 /** What the real system would do differently in this scenario, if the model knows of a difference. */
@@ -9,10 +10,14 @@ export function outsideDomain(scenario: Scenario): string | undefined {
 }
 
 /** The duration of a fault that the scenario lacks is 0. */
-function faultsOf({ network, clock, nodes }: Scenario) {
+function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
   const { partitions = [], outages = [], churn } = network.environment ?? {};
-  const ms = (time: Duration): number =>
-    "ms" in time ? time.ms : time.rounds * clock.tickMs * clock.periodTicks;
+  // A round clock has no milliseconds. Its round stands for the period that an event clock would have.
+  const roundMs =
+    clock.kind === "round"
+      ? (protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default)
+      : clock.tickMs * clock.periodTicks;
+  const ms = (time: Duration): number => ("ms" in time ? time.ms : time.rounds * roundMs);
   const longest = (spans: readonly Pick<Outage, "from" | "until">[]): number =>
     Math.max(
       0,
