@@ -133,6 +133,10 @@ export function asSentence(text: string): string {
 /** A time in ISO 8601, to the minute: "2026-03-14 09:20". */
 export const minuteText = (iso: string): string => iso.slice(0, 16).replace("T", " ");
 
+export function shortCommit(name: string): string {
+  return /^[0-9a-f]{40,64}$/.test(name) ? name.slice(0, 12) : name;
+}
+
 /** "1 run", "4 runs". */
 export function plural(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;

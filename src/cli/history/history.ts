@@ -9,9 +9,8 @@ import { renderTimingRecord, rowName, type TimingRecord } from "../../records/ti
 import { openStore } from "../../records/history/open.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { ownName, readHead } from "../../records/own-name.js";
-import { shortCommit } from "../../report/documents/history/chart.js";
 import { argumentsOf, flagsOf } from "../../report/command-text.js";
-import { plural } from "../../report/format.js";
+import { plural, shortCommit } from "../../report/format.js";
 import { readHeading } from "../../report/read-heading.js";
 import { tableOf } from "../../report/table.js";
 import { trendContent } from "../../report/documents/history/document.js";

@@ -5,7 +5,7 @@
 import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import type { Axis, ChartWithTable, ScatterLine } from "../../chart.js";
-import { formatValue, minuteText, plural } from "../../format.js";
+import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf, wholeText, type CellText, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import type { TrendPoint, TrendSeries } from "./trend.js";
@@ -103,10 +103,6 @@ export function rangeCell(lastGood: string, firstBad: string): CellText {
         detail: ": the machine or its packages, not the code",
       }
     : `since ${shortCommit(firstBad)} (unchanged until ${shortCommit(lastGood)})`;
-}
-
-export function shortCommit(name: string): string {
-  return /^[0-9a-f]{40,64}$/.test(name) ? name.slice(0, 12) : name;
 }
 
 function pointsTable({ points, breaks }: TrendSeries, name: string): Table {

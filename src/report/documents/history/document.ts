@@ -13,11 +13,11 @@ import {
   type Section,
 } from "../../content.js";
 import { FACTS_MAX, type Fact } from "../../facts.js";
-import { formatValue, minuteText, plural } from "../../format.js";
+import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf, withShort } from "../../table.js";
 import { POINTS_MIN } from "../../../shared/statistics/change-points.js";
 import { changeText } from "../timing/rows.js";
-import { rangeCell, rangeText, shortCommit, trendChart } from "./chart.js";
+import { rangeCell, rangeText, trendChart } from "./chart.js";
 import { figureChart, isDigest } from "./figure-chart.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./trend.js";

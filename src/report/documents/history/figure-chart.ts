@@ -4,9 +4,9 @@
  */
 import type { ChartWithTable } from "../../chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
-import { formatValue, minuteText, plural } from "../../format.js";
+import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf } from "../../table.js";
-import { commitAxis, rangeText, shortCommit } from "./chart.js";
+import { commitAxis, rangeText } from "./chart.js";
 
 /** First bits of a trial's digest: a change matters, but its size does not. */
 export function isDigest({ row }: FigureSeries): boolean {

@@ -1,9 +1,9 @@
 /** The tables of a history, for its page and for the terminal. */
 import type { HistoryEntry } from "../../../records/history/findings.js";
-import { formatValue, minuteText } from "../../format.js";
+import { formatValue, minuteText, shortCommit } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { presentLevel, shortCommit } from "./chart.js";
+import { presentLevel } from "./chart.js";
 import { figureText } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
 import type { NamedSeries } from "./trend.js";

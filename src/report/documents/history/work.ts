@@ -3,10 +3,9 @@ import { WORK_METRIC, WORK_UNIT } from "../../../records/timing/work.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import type { PageContent } from "../../content.js";
 import { changeWords, FACTS_MAX, type Fact } from "../../facts.js";
-import { formatValue, plural } from "../../format.js";
+import { formatValue, plural, shortCommit } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
-import { shortCommit } from "./chart.js";
 import { figureChart } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
 

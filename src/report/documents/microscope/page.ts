@@ -7,6 +7,7 @@ import { formatCount } from "../../../shared/units.js";
 import { clientScript, renderDocument } from "../../document.js";
 import { escape, escapeJson } from "../../escape.js";
 import { factTiles } from "../../facts.js";
+import { minuteText } from "../../format.js";
 import { commandMarkup, MARKS } from "../../heading.js";
 import { SvgContext } from "../../svg-context.js";
 import { isNode, traceOf, type Trace } from "./trace.js";
@@ -32,7 +33,7 @@ export function renderMicroscope(recording: Recording, generatedAt: string): str
   const isCompact =
     heading.nodes <= COMPACT_NODES && trace.lines.some(({ seen }) => seen.bytes !== undefined);
   const body = `<header>
-<p class="brand">hearsay <span>microscope · <time datetime="${escape(generatedAt)}">${escape(generatedAt.slice(0, 16).replace("T", " "))}</time></span></p>
+<p class="brand">hearsay <span>microscope · <time datetime="${escape(generatedAt)}">${escape(minuteText(generatedAt))}</time></span></p>
 <p class="ask">${escape(question)}</p>
 <h1 class="answer">${isBroken ? `<span class="broken" aria-hidden="true">${MARKS.wrong}</span> ` : ""}${escape(answer)}</h1>
 ${isCompact && isBroken ? "" : factTiles(facts)}${notes.map((note) => `<p class="but">${escape(note)}</p>`).join("")}

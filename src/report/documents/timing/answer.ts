@@ -3,7 +3,7 @@ import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingHeader, TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import type { PageContent } from "../../content.js";
-import { asSentence, plural } from "../../format.js";
+import { asSentence, plural, shortCommit } from "../../format.js";
 import { clusterWords, failedClusters } from "./clusters.js";
 import { decidingWords } from "./deciding.js";
 import { growthWords, listingsOf } from "./listings.js";
@@ -72,7 +72,7 @@ function questionOf(headers: readonly TimingHeader[]): string {
   if (others.length > 0) return plural(headers.length, "measurement");
   const [head, base] = (["head", "base"] as const).map((side) => {
     const title = first.titles?.[side];
-    return `${shortName(first.commits[side])}${title ? ` "${shortTitle(title)}"` : ""}`;
+    return `${shortCommit(first.commits[side] ?? "nothing")}${title ? ` "${shortTitle(title)}"` : ""}`;
   });
   return `${asSentence(first.purpose)}: ${head} against ${base}`;
 }
@@ -85,11 +85,6 @@ function shortTitle(title: string): string {
   return letters.length > TITLE_CHARS_MAX
     ? `${letters.slice(0, TITLE_CHARS_MAX - 1).join("")}…`
     : title;
-}
-
-function shortName(name: string | null): string {
-  if (name === null) return "nothing";
-  return /^[0-9a-f]{40}$/.test(name) ? name.slice(0, 12) : name;
 }
 
 /** One fact each, the most serious first. The first is the headline. */
