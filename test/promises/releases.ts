@@ -7,11 +7,16 @@ import { join } from "node:path";
 
 const FOLDER = join(import.meta.dirname, "releases");
 
+/** TypeScript names a member such as [Symbol.hasInstance] "__@hasInstance@217". The number changes with the program. */
+export const withoutSymbolIds = (text: string): string => text.replace(/(__@\w+)@\d+/g, "$1");
+
 /** The lines of all releases. */
 export function promisedLines(): Set<string> {
   return new Set(
     readdirSync(FOLDER).flatMap((name) =>
-      readFileSync(join(FOLDER, name), "utf8").trimEnd().split("\n"),
+      withoutSymbolIds(readFileSync(join(FOLDER, name), "utf8"))
+        .trimEnd()
+        .split("\n"),
     ),
   );
 }

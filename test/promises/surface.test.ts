@@ -1,12 +1,12 @@
 /** What users rely on stays: releases/ lists all that the releases offered. Adding is allowed, removing fails. */
 import { expect, it } from "vitest";
-import { isOutputLine, promisedLines, recordRelease } from "./releases.js";
+import { isOutputLine, promisedLines, recordRelease, withoutSymbolIds } from "./releases.js";
 import { surface } from "./surface.js";
 
 const isDemand = (line: string): boolean => line.includes(" needs ");
 
 it("offers all that the releases offered, and requires no more arguments or fields", async () => {
-  const offered = new Set(await surface());
+  const offered = new Set((await surface()).map(withoutSymbolIds));
   const promised = promisedLines();
   expect(promised.size).toBeGreaterThan(2000);
   const gone = [...promised].filter(
