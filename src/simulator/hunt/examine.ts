@@ -10,7 +10,7 @@ import { callSeconds } from "../programs/deadline.js";
 import { runUntried } from "../run/endless.js";
 import { idleSpans, untestedIn } from "../run/idle-settings.js";
 import { FALSE_BIT_ROUNDS } from "../run/metamorphic/fast-path.js";
-import { TrialExecutor } from "../run/trials.js";
+import { TrialExecutor, type ExecutorOptions } from "../run/trials.js";
 import { lawsOf } from "../scenario/laws.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import type { BackendName, Scenario } from "../scenario/scenario.js";
@@ -339,7 +339,7 @@ class CaseTrials {
   #run(
     scenario: Scenario,
     backend: BackendName,
-    options: ConstructorParameters<typeof TrialExecutor>[2] = {},
+    options: ExecutorOptions = {},
   ): Promise<FinishedTrial> {
     const protocol = backend === "ts" ? withIndexChecks(scenario.protocol) : scenario.protocol;
     const { pool, last } = this.#station;

@@ -24,7 +24,7 @@ import type { BackendName, Scenario, TrialSettings } from "../scenario/scenario.
 /** Progress is read from shared memory this often. */
 const WATCH_MS = 100;
 
-interface ExecutorOptions {
+export interface ExecutorOptions {
   /** Default: 1. */
   readonly workers?: number;
   readonly observe?: boolean;

@@ -145,7 +145,10 @@ export function resultNames(runs: readonly Run[]): string[] {
 }
 
 /** The first table. For a single run it has the measures that no tile shows, and a second table has the other ones. */
-export function resultTables(runs: readonly Run[], tiles: readonly Fact[]): (Table | undefined)[] {
+export function resultTables(
+  runs: readonly Run[],
+  tiles: readonly Fact[],
+): [first: Table | undefined, detail?: Table | undefined] {
   if (runs.length !== 1) return [rankingTable(runs)];
   const tiled = tiles.flatMap(({ measure }) => measure ?? []);
   return [rankingTable(runs, tiled), detailTable(runs[0]!)];
