@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Protocol } from "../../src/protocols/protocol.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { withIndexChecks } from "../../src/simulator/compile/readable.js";
@@ -11,17 +11,21 @@ import { addModule, loadSteps, smallScenario } from "../../src/simulator/run/own
 import { TrialExecutor } from "../../src/simulator/run/trials.js";
 import { WorkerPool } from "../../src/simulator/workers/pool.js";
 import { Random } from "../random.js";
+import { isFull, testSeed } from "../sample.js";
 import { INPUTS, LISTED, MODEL, OWN, SHARED, generated, inJavaScript } from "./snippets.js";
 
-const random = new Random(Number(process.env["HEARSAY_TEST_SEED"]));
-const plain = [
-  ...LISTED,
-  ...Array.from({ length: process.env["HEARSAY_FULL"] ? 1500 : 120 }, () => generated(random)),
-];
-const bodies = [...plain, ...Object.keys(OWN)];
+const random = new Random(testSeed);
+const someBodies = (): string[] => Array.from({ length: 125 }, () => generated(random));
+/** Each batch is a protocol. Its bodies are inlined into one function, and the optimiser takes minutes for 1,500 of them. */
+const batches = Array.from({ length: isFull ? 12 : 1 }, (_, index) => ({
+  name: `everyday-${index}`,
+  plain: [...(index === 0 ? LISTED : []), ...someBodies()],
+}));
+const bodiesOf = (plain: readonly string[]): string[] => [...plain, ...Object.keys(OWN)];
 
+const IMPORTS = 'import { type Entry, type Node, Role, nodes } from "./model.js";';
 // Each node runs one body with one input.
-const STEPS = `import { type Entry, type Node, Role, nodes } from "./model.js";
+const stepsOf = (bodies: readonly string[]): string => `${IMPORTS}
 ${SHARED}
 ${bodies.map((body, k) => `function body${k}(node: Node): f64 { ${body} }`).join("\n")}
 export function onTurn(node: Node) {
@@ -33,17 +37,10 @@ export function onTurn(node: Node) {
 }`;
 
 let folder = "";
-let protocol: Protocol;
 
-beforeAll(async () => {
+beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "hearsay-everyday-"));
   process.env["XDG_CACHE_HOME"] = join(folder, "cache");
-  const own = join(folder, "everyday");
-  mkdirSync(own);
-  const declaration = JSON.stringify({ summary: "a test", parameters: {}, model: MODEL });
-  writeFileSync(join(own, "protocol.ts"), `export default ${declaration};`);
-  writeFileSync(join(own, "steps.ts"), STEPS);
-  protocol = await loadSteps(own);
 });
 
 afterAll(() => {
@@ -52,7 +49,12 @@ afterAll(() => {
 });
 
 /** The bodies whose numbers differ. */
-async function differences(steps: Protocol, backend: "ts" | "wasm"): Promise<string[]> {
+async function differences(
+  steps: Protocol,
+  plain: readonly string[],
+  backend: "ts" | "wasm",
+): Promise<string[]> {
+  const bodies = bodiesOf(plain);
   const pool = new WorkerPool(1);
   const scenario = smallScenario(steps, bodies.length * INPUTS.length);
   const executor = new TrialExecutor(scenario, pool);
@@ -74,24 +76,34 @@ async function differences(steps: Protocol, backend: "ts" | "wasm"): Promise<str
   );
 }
 
-it("gives the numbers of JavaScript in TypeScript, also with checks", async () => {
-  expect(await differences(protocol, "ts")).toEqual([]);
-  expect(await differences(withIndexChecks(protocol), "ts")).toEqual([]);
-});
+describe.each(batches)("$name", ({ name, plain }) => {
+  let protocol: Protocol;
 
-it("gives the numbers of JavaScript in WebAssembly", async () => {
-  await addModule(protocol);
-  expect(await differences(protocol, "wasm")).toEqual([]);
+  beforeAll(async () => {
+    const own = join(folder, name);
+    mkdirSync(own);
+    const declaration = JSON.stringify({ summary: "a test", parameters: {}, model: MODEL });
+    writeFileSync(join(own, "protocol.ts"), `export default ${declaration};`);
+    writeFileSync(join(own, "steps.ts"), stepsOf(bodiesOf(plain)));
+    protocol = await loadSteps(own);
+  });
+
+  it("gives the numbers of JavaScript in TypeScript, also with checks", async () => {
+    expect(await differences(protocol, plain, "ts")).toEqual([]);
+    expect(await differences(withIndexChecks(protocol), plain, "ts")).toEqual([]);
+  });
+
+  it("gives the numbers of JavaScript in WebAssembly", async () => {
+    await addModule(protocol);
+    expect(await differences(protocol, plain, "wasm")).toEqual([]);
+  });
 });
 
 it("has types with which an editor accepts the listed bodies", () => {
-  const listed = [...LISTED, ...Object.keys(OWN)].map(
+  const listed = bodiesOf(LISTED).map(
     (body, k) => `function body${k}(node: Node): f64 { ${body} }`,
   );
-  writeFileSync(
-    join(folder, "everyday", "listed.ts"),
-    [STEPS.split("\n")[0], SHARED, ...listed].join("\n"),
-  );
+  writeFileSync(join(folder, "everyday-0", "listed.ts"), [IMPORTS, SHARED, ...listed].join("\n"));
   const paths = { "hearsay/steps": [join(packageRoot, "dist", "steps.d.ts")] };
   const compilerOptions = {
     strict: true,
@@ -103,7 +115,7 @@ it("has types with which an editor accepts the listed bodies", () => {
   };
   writeFileSync(
     join(folder, "tsconfig.json"),
-    JSON.stringify({ compilerOptions, files: ["everyday/listed.ts"] }),
+    JSON.stringify({ compilerOptions, files: ["everyday-0/listed.ts"] }),
   );
   const compiler = join(packageRoot, "node_modules", "typescript-7", "bin", "tsc");
   const { stdout, status } = spawnSync(process.execPath, [compiler, "-p", "."], {
