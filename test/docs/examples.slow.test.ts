@@ -102,7 +102,8 @@ it.each(sample(["docs/advise.md"], 0))("prints the lines that %s shows", async (
   const [writing, command] = example.trim().split("npx hearsay ");
   execFileSync("sh", ["-c", writing!], { cwd: folder });
   const { stdout } = await hearsayHere(words(command!), folder);
-  const shown = codeBlocks(page, "text")[0]!;
+  // The first block lists commands, and the second has the output.
+  const shown = codeBlocks(page, "text")[1]!;
   expect(stdout.split("\n")).toEqual(expect.arrayContaining(shown.split("\n")));
 });
 
