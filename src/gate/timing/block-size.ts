@@ -3,9 +3,8 @@
  * times differ widely.
  */
 import type { TimingRow } from "../../records/timing/record.js";
-import type { Sides } from "../processes/messages.js";
 
-export type SideCalls = Sides<number>;
+export type SideCalls = Readonly<Record<"base" | "head", number>>;
 
 /**
  * If one side is this many times as slow, each side has its own number of calls. Otherwise the slow side would take
