@@ -4,7 +4,7 @@ import { runExactly, type ExactSettings } from "../../src/protocols/serf-event/e
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
 import { sum } from "../../src/shared/statistics/sum.js";
 
-/** The model takes spread times ten times in a period, at the end of a step. */
+/** The model takes spread times ten times in a period, in the last tick of a step. */
 const STEPS_PER_PERIOD = 10;
 
 /**
@@ -23,7 +23,7 @@ export function eventsExactly(
   return {
     spreadMsTo100: outcomes.map(({ spreadMs }) => {
       const mean = sum(spreadMs) / spreadMs.length;
-      return Math.ceil(mean / stepMs) * stepMs;
+      return (Math.floor(mean / stepMs) + 1) * stepMs - scenario.clock.tickMs;
     }),
     deliveredShare: outcomes.map(({ deliveredShare }) => deliveredShare),
     tooOld: outcomes.map(({ tooOld }) => tooOld),
