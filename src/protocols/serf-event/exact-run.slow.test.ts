@@ -6,6 +6,7 @@
 import { describe, expect, it } from "vitest";
 import { completeGraph, inlineExecutor } from "../../../bench/inline-trial.js";
 import { ksDistance, ksDistanceMax } from "../../shared/statistics/rank-tests.js";
+import { mean } from "../../shared/statistics/sum.js";
 import { runExactly, type ExactOutcome, type ExactSettings } from "./exact-run.js";
 
 const RUNS = 60;
@@ -29,7 +30,7 @@ const base: ExactSettings = {
 };
 
 /** The same settings in the model: 8 transmits are 4 ceil(log10 61). */
-async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome[]> {
+async function modelRuns(settings: ExactSettings, runs: number): Promise<readonly ExactOutcome[]> {
   const { nodes, lossRatio, latencyMs } = settings;
   const { runTrial } = await inlineExecutor("wasm", {
     protocol: "serf-event",
@@ -53,7 +54,7 @@ async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome
       pushPullInterval: settings.pushPullMs / 2,
     },
   });
-  return Array.from({ length: RUNS }, (_, index) => {
+  return Array.from({ length: runs }, (_, index) => {
     const { measures } = runTrial(index + 1).series;
     const last = (name: string): number => measures[name]!.at(-1)!;
     const isWhole = last("eventsToAll") === settings.events;
@@ -66,8 +67,8 @@ async function modelRuns(settings: ExactSettings): Promise<readonly ExactOutcome
     };
   });
 }
-function exactRuns(settings: ExactSettings): readonly ExactOutcome[] {
-  return Array.from({ length: RUNS }, (_, index) => runExactly(settings, 5000 + index));
+function exactRuns(settings: ExactSettings, runs: number): readonly ExactOutcome[] {
+  return Array.from({ length: runs }, (_, index) => runExactly(settings, 5000 + index));
 }
 const meanSpread = ({ spreadMs }: ExactOutcome): number =>
   spreadMs.reduce((sum, ms) => sum + ms, 0) / spreadMs.length;
@@ -79,16 +80,17 @@ interface Pair {
   readonly model: readonly ExactOutcome[];
   readonly exact: readonly ExactOutcome[];
 }
-async function both(settings: ExactSettings): Promise<Pair> {
-  return { model: await modelRuns(settings), exact: exactRuns(settings) };
+async function both(settings: ExactSettings, runs = RUNS): Promise<Pair> {
+  return { model: await modelRuns(settings, runs), exact: exactRuns(settings, runs) };
 }
 function expectAgreement({ model, exact }: Pair, figure: (run: ExactOutcome) => number): void {
   const [ours, theirs] = [model.map(figure), exact.map(figure)];
   const sides = `${String(ours)} against ${String(theirs)}`;
   expect(ksDistance(ours, theirs), sides).toBeLessThan(DISTANCE_MAX);
 }
-/** Rounded up to the end of a step, as the model measures it. */
-const inSteps = (run: ExactOutcome): number => Math.ceil(meanSpread(run) / STEP_MS) * STEP_MS;
+/** Rounded up to the last tick of a step, as the model measures it. */
+const inSteps = (run: ExactOutcome): number =>
+  (Math.floor(meanSpread(run) / STEP_MS) + 1) * STEP_MS - 1;
 
 describe("serf-event and an exact run agree in", () => {
   it("the time in which an event reaches all", async () => {
@@ -112,6 +114,13 @@ describe("serf-event and an exact run agree in", () => {
     const pair = await both({ ...base, events: 40, eventIntervalMs: 25, bufferTimes: 4 });
     expectAgreement(pair, ({ tooOld }) => tooOld);
     expectAgreement(pair, ({ deliveredShare }) => deliveredShare);
+  });
+  it("the mean number of copies that are too old, which depends on the order within a packet", async () => {
+    const settings = { ...base, events: 40, eventIntervalMs: 25, bufferTimes: 4, untilMs: 3000 };
+    const { model, exact } = await both(settings, 600);
+    // Each mean has a standard error of 5 %. Reading the oldest event first gives 0.7.
+    const ratio = mean(model, ({ tooOld }) => tooOld) / mean(exact, ({ tooOld }) => tooOld);
+    expect(Math.abs(ratio - 1)).toBeLessThan(0.2);
   });
   it("the time in which exchanges repair what gossip missed", async () => {
     const pair = await both({ ...base, lossRatio: 0.6, transmitLimit: 2, pushPullMs: 1000 });

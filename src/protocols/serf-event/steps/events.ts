@@ -4,7 +4,7 @@
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
 import {
-  Events, Node, Source, c, count, lowestBit, nodes, now, origin, popcount, seeded, settings, shard, sizes,
+  Events, Node, Source, c, count, nodes, now, origin, popcount, seeded, settings, shard, sizes,
 } from "../model";
 import { enqueue, holds, hold, isQueued, release } from "./queue";
 import { bornBefore, eventInSlot, setTime, slotOf, timeOf } from "./spread";
@@ -38,20 +38,26 @@ function isTooOld(node: Node, event: u32): bool {
 }
 
 /**
- * Reads the events of a message.
+ * Reads the events of a message, the newest first, as a packet has them. A newer one can make an older one too old.
  * @param first the oldest event that had a slot when it was sent
  * @returns true when one was new
  */
 export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
   let isNew = false;
-  for (let word = 0; word < sizes.cells; word++) {
-    const slots = events.words[word];
+  // The slots are a ring. The word of the oldest event is read twice, because the newest events are in its lower bits.
+  const oldest = slotOf(first);
+  const newest = (1 << (oldest & 31)) - 1;
+  for (let step = 0; step <= sizes.cells; step++) {
+    const word = ((oldest >>> 5) + sizes.cells - step) & (sizes.cells - 1);
+    const slots = events.words[word] & (step == 0 ? newest : step == sizes.cells ? ~newest : 0xffffffff);
     if (slots == 0) continue;
     if (!isExchange) count.copies += popcount(slots);
     // Known events are skipped at once, unless slots were reused since the message was sent.
-    const unknown = first == shard.over ? slots & ~node.cells[word].held : slots;
-    for (let left = unknown; left != 0; left &= left - 1) {
-      const event = eventInSlot((word << 5) + lowestBit(left), first);
+    let left = first == shard.over ? slots & ~node.cells[word].held : slots;
+    while (left != 0) {
+      const bit = 31 - Math.clz32(left);
+      left ^= 1 << bit;
+      const event = eventInSlot((word << 5) + bit, first);
       if (event < shard.over) count.expired++;
       else if (!holds(node, slotOf(event)) && takeEvent(node, event, isExchange)) isNew = true;
     }
