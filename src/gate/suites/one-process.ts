@@ -9,14 +9,10 @@ import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";
 import { BlockTimer, PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
+import { mirrored } from "../timing/paired.js";
 import { shuffled, uniform } from "../timing/random.js";
-import {
-  ERROR_MAX,
-  inspectSurely,
-  QUADS_MIN,
-  WARM_UP_BLOCKS_MIN,
-  WARM_UP_MS_MIN,
-} from "../timing/round.js";
+import { ERROR_MAX, inspectSurely, QUADS_MIN } from "../timing/round.js";
+import { USUAL_WARM_UP } from "../timing/steady.js";
 import type { SideResults } from "./difference.js";
 import type { OneProcessPlan } from "./plan.js";
 import { hasTurns, prepareTask, type SuiteTask, type TaskVariant } from "./task.js";
@@ -33,8 +29,7 @@ interface Timer {
 async function warmTimer(variant: TaskVariant, clock: Clock): Promise<Timer> {
   const timer = new BlockTimer(variant, clock);
   const { calls, rare = null } = await timer.calibrate();
-  const least = { msMin: WARM_UP_MS_MIN, blocksMin: WARM_UP_BLOCKS_MIN };
-  const warmUp = await timer.warmUp(calls, least);
+  const warmUp = await timer.warmUp(calls, USUAL_WARM_UP);
   const inspected = await inspectSurely(() => timer.inspect(calls));
   const { name, returnsNothing, results } = variant;
   const blocks: Timer["blocks"] = [];
@@ -137,14 +132,11 @@ async function blocksInPasses(
   for (let pass = 0; pass < quads; pass++) {
     const isOver = clock.now() - start > msMax;
     if (pass >= QUADS_MIN && (isOver || isKnown())) break;
-    const order = shuffled(timers, random);
     const there = new Map<Timer, Placed>();
-    for (const [place, timer] of order.entries()) {
-      there.set(timer, { place, ns: await timer.block() });
-    }
-    for (const [place, timer] of order.toReversed().entries()) {
-      const back = { place: order.length + place, ns: await timer.block() };
-      timer.blocks.push([there.get(timer)!, back]);
+    for (const [place, timer] of mirrored(timers, random).entries()) {
+      const block = { place, ns: await timer.block() };
+      if (there.has(timer)) timer.blocks.push([there.get(timer)!, block]);
+      else there.set(timer, block);
     }
   }
   for (const { variant } of timers) await variant.dispose();

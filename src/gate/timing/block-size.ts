@@ -72,6 +72,8 @@ export interface BlockLength {
   readonly settledNs: number;
 }
 
+export const USUAL_LENGTH: BlockLength = { blockNs: BLOCK_NS_MIN, settledNs: SETTLED_NS };
+
 /**
  * The smallest power of two of calls whose block is long enough and stays long enough.
  * @param block runs this number of calls and returns the nanoseconds of one call
@@ -79,7 +81,7 @@ export interface BlockLength {
 export async function callsOfBlock(
   block: (calls: number) => Promise<number>,
   hasHooks: boolean,
-  { blockNs, settledNs }: BlockLength = { blockNs: BLOCK_NS_MIN, settledNs: SETTLED_NS },
+  { blockNs, settledNs }: BlockLength = USUAL_LENGTH,
   now = (): number => performance.now(),
 ): Promise<number> {
   let spentNs = 0;

@@ -29,7 +29,9 @@ import {
   type WarmUpPlan,
 } from "../processes/messages.js";
 import { overlapsOf } from "./order.js";
+import { mirrored } from "./paired.js";
 import { uniform } from "./random.js";
+import { USUAL_WARM_UP } from "./steady.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
 import type { Inspected } from "../suites/timed.js";
 import { mayBecomeClear } from "../verdicts/clear.js";
@@ -116,9 +118,7 @@ const OVERHEAD_MAX = 0.5;
 const ATTEMPTS = 3;
 /** A longer environment would move the stack by whole pages. */
 const PADDING_BYTES = 4096;
-/** bench/harness/warm-up.ts measures the effect of this time. */
-export const WARM_UP_MS_MIN = 100;
-export const WARM_UP_BLOCKS_MIN = 16;
+export const WARM_UP_MS_MIN = USUAL_WARM_UP.msMin;
 const WARM_UP_BLOCKS_MAX = 200;
 const FULL_EFFORT: Effort = { warmUpMs: WARM_UP_MS_MIN, inspects: true };
 /** V8 compiles on other threads, so a process may need some blocks more than the probe. */
@@ -356,7 +356,7 @@ async function warmBoth(
   effort: Effort,
 ): Promise<MeasuredRound["warmUp"]> {
   const probed = Math.ceil(PROBED_SHARE * probedBlocks);
-  const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(WARM_UP_BLOCKS_MIN, probed));
+  const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(USUAL_WARM_UP.blocksMin, probed));
   const least: WarmUpPlan = { msMin: effort.warmUpMs, blocksMin };
   const [base, head] = await onBoth(sides, (child, side) =>
     child.ask({ ask: "warm-up", calls: calls[side], ...least }),
@@ -441,7 +441,7 @@ async function runQuads(
   };
   // Unless every quad shows a large change, only spread and time decide to stop. So it does not favour a result.
   while (quads.length < plan.quads && !isOver()) {
-    const order = random() < 0.5 ? "ABBA" : "BAAB";
+    const order = mirrored(["B", "A"], random).join("") as Quad["order"];
     const ns: number[] = [];
     for (const [place, letter] of [...order].entries()) {
       const side = letter === "A" ? "base" : "head";

@@ -4,6 +4,9 @@ import { median, medianError } from "../../shared/statistics/quantile.js";
 import { mannKendall } from "../../shared/statistics/rank-tests.js";
 import type { WarmUpPlan } from "../processes/messages.js";
 
+/** The shortest warm-up of a new process. bench/harness/warm-up.ts measures the effect of its time. */
+export const USUAL_WARM_UP: WarmUpPlan = { msMin: 100, blocksMin: 16 };
+
 /** A warm-up that does not become steady ends at one of these limits, because more of it would not help. */
 const BLOCKS_MAX = 200;
 const MS_MAX = 1000;

@@ -42,6 +42,11 @@ export function moment(readWaitedNs = waitedNs): Moment {
   }
 }
 
+/** The clock of benchmarks, in milliseconds. It stands still while the main thread waits for a processor. */
+export function runningMs({ ms, waitedNs: waited } = moment()): number {
+  return ms - waited / 1e6;
+}
+
 /** Share of the time between two moments in which the thread could run. */
 export function ranShare(from: Moment, to: Moment): number {
   const share = 1 - (to.waitedNs - from.waitedNs) / ((to.ms - from.ms) * 1e6);

@@ -1,0 +1,99 @@
+/**
+ * Times several sides in one thread, with the block size, warm-up rule and mirrored order of the gate.
+ * It imports no Node module and takes its clock as an argument, so it also runs in browsers.
+ */
+import { median } from "../../shared/statistics/quantile.js";
+import { callsOfBlock, USUAL_LENGTH } from "./block-size.js";
+import { shuffled, uniform } from "./random.js";
+import { USUAL_WARM_UP, warmUp } from "./steady.js";
+
+/** Makes this many calls, and returns the nanoseconds per call. */
+export type TimeBlock = (calls: number) => number | Promise<number>;
+
+export interface PairedPlan {
+  readonly rounds: number;
+  /** Mirrored passes per round. Each side runs two blocks in a pass. */
+  readonly passes: number;
+  /** The minimum length of a block; by default the gate's. A coarse clock needs longer blocks. */
+  readonly blockMs?: number;
+  readonly seed: number;
+  /** The clock, in milliseconds. In Node it is `runningMs`. */
+  readonly now: () => number;
+  /** Ends the timing after the current warm-up or round. */
+  readonly signal?: AbortSignal;
+  /** Called after each warm-up and round, for example to let the event loop run. */
+  readonly pause?: (after: "warm-up" | "round") => unknown;
+}
+
+export interface PairedTimes {
+  /** Nanoseconds per call in each round: its median block. `pairedRatio` compares two sides. */
+  readonly ns: readonly number[];
+  /** false: the side was still getting faster, so its times prove nothing. */
+  readonly isSettled: boolean;
+}
+
+/** A side whose first round is this much slower than its last was probably optimised in between. */
+const SPEED_UP_MAX = 1.25;
+/** At most this many times the planned rounds are run. */
+const ROUNDS_FACTOR_MAX = 3;
+
+/** The items in random order and then in reverse, so that linear drift cancels for every pair: ABBA or BAAB. */
+export function mirrored<T>(items: readonly T[], random: () => number): T[] {
+  const order = shuffled(items, random);
+  return [...order, ...order.toReversed()];
+}
+
+/** Times calls in a plain loop. `run` should take a microsecond or more, and have an effect. */
+export function loopTimer(run: () => unknown, now: () => number): TimeBlock {
+  return (calls) => {
+    const start = now();
+    for (let call = 0; call < calls; call++) run();
+    return Math.max(1, (now() - start) * 1e6) / calls;
+  };
+}
+
+/**
+ * Warms up each side, then times all of them in rounds. A slow compiler thread can leave a side on a plateau that
+ * looks steady. So while a side is still getting faster, a new round replaces the oldest one.
+ * @returns the last rounds of each side
+ */
+export async function timePaired(
+  blocks: readonly TimeBlock[],
+  plan: PairedPlan,
+): Promise<PairedTimes[]> {
+  const sides = blocks.map((block) => ({ block, calls: 1, ns: [] as number[] }));
+  for (const side of sides) {
+    if (plan.signal?.aborted) break;
+    side.calls = await warmCalls(side.block, plan);
+    await plan.pause?.("warm-up");
+  }
+  const random = uniform(plan.seed);
+  for (let round = 0; round < ROUNDS_FACTOR_MAX * plan.rounds; round++) {
+    const isDone = round >= plan.rounds && !sides.some(({ ns }) => isSpeedingUp(ns));
+    if (isDone || plan.signal?.aborted) break;
+    const times = new Map(sides.map((side) => [side, [] as number[]]));
+    for (let pass = 0; pass < plan.passes; pass++) {
+      for (const side of mirrored(sides, random)) {
+        times.get(side)!.push(await side.block(side.calls));
+      }
+    }
+    for (const [side, ns] of times) side.ns = [...side.ns, median(ns)].slice(-plan.rounds);
+    await plan.pause?.("round");
+  }
+  return sides.map(({ ns }) => ({ ns, isSettled: !isSpeedingUp(ns) }));
+}
+
+function isSpeedingUp(ns: readonly number[]): boolean {
+  return ns.length > 1 && ns[0]! > SPEED_UP_MAX * ns.at(-1)!;
+}
+
+/** Warms a side up, and returns its calls per block at the speed that it has reached. */
+async function warmCalls(block: TimeBlock, { blockMs, now }: PairedPlan): Promise<number> {
+  const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
+  const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
+  const calls = await callsOfBlock(timed, false, { ...USUAL_LENGTH, blockNs }, now);
+  const { ns } = await warmUp(() => timed(calls), USUAL_WARM_UP, now);
+  if (ns.at(-1)! * calls >= blockNs / 2) return Math.ceil(blockNs / median(ns.slice(-3)));
+  // The blocks have become too short for the clock.
+  return callsOfBlock(timed, false, { blockNs, settledNs: 0 }, now);
+}
