@@ -22,7 +22,7 @@ import {
 import { compareForeign } from "./verdicts/foreign-verdicts.js";
 import { overlapsOf } from "./timing/order.js";
 import { pastTimes, shardOf } from "./timing/shards.js";
-import { isSteady, kindOf } from "./timing/steady.js";
+import { isSteady, kindOf } from "../shared/statistics/steady.js";
 import { resultOf, statisticsOf } from "./suites/results.js";
 import { ranShare } from "./timing/waiting.js";
 

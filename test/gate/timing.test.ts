@@ -7,7 +7,7 @@ import { callsOfBlock } from "../../src/gate/timing/block-size.js";
 import { FigureSide } from "../../src/gate/figures/figure-side.js";
 import type { Reply, Request } from "../../src/gate/processes/messages.js";
 import { serveStream } from "../../src/gate/figures/open-loop.js";
-import { warmUp } from "../../src/gate/timing/steady.js";
+import { warmUp } from "../../src/shared/statistics/steady.js";
 import { LatencyHistogram } from "../../src/shared/statistics/latency-histogram.js";
 import { lineOf } from "../outcomes.js";
 

@@ -16,7 +16,7 @@ import { VariantProcess } from "./variant-process.js";
 import { inspectionOf, measureRound, type RoundResult } from "../timing/round.js";
 import type { Target } from "../timing/row.js";
 import { canaryTargets, measureSession, plannedRounds } from "../timing/session.js";
-import { isSteady, kindOf } from "../timing/steady.js";
+import { isSteady, kindOf } from "../../shared/statistics/steady.js";
 import { judgeRows, withVerdicts } from "../verdicts/verdicts.js";
 
 const noop = (): void => undefined;

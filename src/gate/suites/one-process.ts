@@ -12,7 +12,7 @@ import { BlockTimer, PROCESS_CLOCK, type Clock } from "../timing/block-timer.js"
 import { mirrored } from "../timing/paired.js";
 import { shuffled, uniform } from "../timing/random.js";
 import { ERROR_MAX, inspectSurely, QUADS_MIN } from "../timing/round.js";
-import { USUAL_WARM_UP } from "../timing/steady.js";
+import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
 import type { SideResults } from "./difference.js";
 import type { OneProcessPlan } from "./plan.js";
 import { hasTurns, prepareTask, type SuiteTask, type TaskVariant } from "./task.js";

@@ -5,7 +5,7 @@
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfBlock, USUAL_LENGTH } from "./block-size.js";
 import { shuffled, uniform } from "./random.js";
-import { USUAL_WARM_UP, warmUp } from "./steady.js";
+import { USUAL_WARM_UP, warmUp } from "../../shared/statistics/steady.js";
 
 /** Makes this many calls, and returns the nanoseconds per call. */
 export type TimeBlock = (calls: number) => number | Promise<number>;

@@ -31,7 +31,7 @@ import {
 import { overlapsOf } from "./order.js";
 import { mirrored } from "./paired.js";
 import { uniform } from "./random.js";
-import { USUAL_WARM_UP } from "./steady.js";
+import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
 import type { Inspected } from "../suites/timed.js";
 import { mayBecomeClear } from "../verdicts/clear.js";
