@@ -1,4 +1,5 @@
-/** The control block of a trial: the words through which its threads share work, and by which the host ends it early. */
+/** The control block of a trial: the words through which its threads share work, and by which the host pauses or ends it. */
+import type { Pacing } from "../../shared/lockstep.js";
 
 /** Words of the control block, an Int32Array over the start of the layout. See team.ts. */
 export const CONTROL_WORDS = {
@@ -21,6 +22,11 @@ export const CONTROL_WORDS = {
   job: 52,
   /** A bit for each worker whose part no thread has taken; 2 words. */
   open: 56,
+  /** Count the pauses that thread 0 has begun, and those that the host has ended. All threads sleep while they differ. */
+  pauses: 58,
+  resumes: 59,
+  /** 1 if the work after the current pause is timed. */
+  nextIsTimed: 60,
   /** For each part of a job that workers share: the count of jobs when a worker last took it. */
   taken: 64,
 } as const;
@@ -45,11 +51,44 @@ export class TrialAborted extends Error {
 export function abortTrial(buffer: ArrayBufferLike, controlAt: number): void {
   const control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
   Atomics.store(control, CONTROL_WORDS.abort, 1);
-  for (const word of [CONTROL_WORDS.offers, CONTROL_WORDS.pending, CONTROL_WORDS.arrived]) {
+  const { offers, pending, arrived, resumes } = CONTROL_WORDS;
+  for (const word of [offers, pending, arrived, resumes]) {
     // Adds more than all workers together can subtract.
     Atomics.add(control, word, PARTS_MAX);
     Atomics.notify(control, word);
   }
+}
+
+/**
+ * The host's side of `Team.pause`: reports each pause of a trial, and ends it when `onPause` resolves.
+ * @returns a function to call when the trial is over
+ */
+export function servePauses(
+  buffer: ArrayBufferLike,
+  controlAt: number,
+  onPause: Pacing["onPause"],
+): () => void {
+  const control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
+  const { pauses, resumes, nextIsTimed } = CONTROL_WORDS;
+  let isOver = false;
+  const serve = async (): Promise<void> => {
+    for (let served = 0; ;) {
+      await Atomics.waitAsync(control, pauses, served).value;
+      if (isOver) return;
+      // The notification of the previous pause may arrive late.
+      if (Atomics.load(control, pauses) === served) continue;
+      await onPause(control[nextIsTimed] === 1 ? "timed" : "untimed");
+      if (isOver) return;
+      served++;
+      Atomics.add(control, resumes, 1);
+      Atomics.notify(control, resumes);
+    }
+  };
+  void serve();
+  return () => {
+    isOver = true;
+    Atomics.notify(control, pauses);
+  };
 }
 
 /** Prepares the control block for a new trial. */

@@ -291,3 +291,6 @@ export const STORED_TIMES: readonly (Measure & { readonly standsFor: string })[]
     return { ...measure, name: timeToName(clock, percent), unit, standsFor };
   }),
 );
+
+/** The measures of how long the machine took. Only these differ between backends and between numbers of workers. */
+export const MACHINE_TIMES: readonly string[] = ["elapsedMs", "nsPerNodeRound"];

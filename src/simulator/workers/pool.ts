@@ -6,9 +6,10 @@ import { Piscina } from "piscina";
 import { unlessAborted } from "../../shared/aborted.js";
 import { artifact } from "../../shared/artifacts.js";
 import { isDebugged } from "../../shared/debugged.js";
-import { TrialAborted, abortTrial, resetControl } from "../engine/control.js";
+import { TrialAborted, abortTrial, resetControl, servePauses } from "../engine/control.js";
 import { withSeries } from "../engine/trial-run.js";
 import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
+import type { Pacing } from "../../shared/lockstep.js";
 import { StepFault } from "../../shared/step-findings.js";
 import type {
   SharedSetup,
@@ -88,7 +89,11 @@ export class WorkerPool {
    * Runs one trial with `plan.workers` threads, which share the job's memory.
    * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that are still in a long step are left alone until the pool is closed.
    */
-  async runTrial(job: Omit<TrialJob, "worker">, signal?: AbortSignal): Promise<FinishedTrial> {
+  async runTrial(
+    job: Omit<TrialJob, "worker">,
+    signal?: AbortSignal,
+    pacing?: Pacing,
+  ): Promise<FinishedTrial> {
     if (this.#isPassedOn) throw new TrialAborted();
     this.#unclean++;
     const { memory, module, built, program, ...rest } = job;
@@ -99,11 +104,13 @@ export class WorkerPool {
       abortTrial(memory.buffer, controlAt);
     };
     signal?.addEventListener("abort", abort, { once: true });
+    const stopServing = pacing && servePauses(memory.buffer, controlAt, pacing.onPause);
+    const roundsPerTurn = pacing?.roundsPerTurn;
     const setup = { memory, module, built, program };
     const setupId = this.#idOf(setup);
     const tasks = Array.from({ length: plan.workers }, async (_, worker) => {
       try {
-        return await this.#run({ ...rest, setupId, worker }, setup);
+        return await this.#run({ ...rest, roundsPerTurn, setupId, worker }, setup);
       } catch (error) {
         abort();
         throw error;
@@ -114,6 +121,7 @@ export class WorkerPool {
       if (program === undefined) this.#unclean--;
       return result;
     } finally {
+      stopServing?.();
       signal?.removeEventListener("abort", abort);
     }
   }
