@@ -7,7 +7,7 @@ import type { GoalRecord } from "../records/run/record.js";
 import { InputError, Interrupted } from "../shared/errors.js";
 import { sum } from "../shared/statistics/sum.js";
 import { formatCount } from "../shared/units.js";
-import { worstState } from "../simulator/metrics/goals.js";
+import { lacksOnlyTrials, worstState } from "../simulator/metrics/goals.js";
 import { PRESETS } from "../simulator/scenario/presets.js";
 import { diffOf } from "./diff.js";
 import { CRASHES_MAX, type Purpose } from "./effort.js";
@@ -172,6 +172,12 @@ async function searched(
   if (answers.goals.some(({ measure, limit }) => measure === NEEDLESS && unknown > limit)) {
     return [{ ...findings, outcome: "undecided", undecidedBy: "stalls" }];
   }
+  // Other settings would lack the same trials.
+  if (
+    outcome === "undecided" &&
+    answers.goals.every((goal) => goal.state === "met" || lacksOnlyTrials(goal))
+  )
+    return [findings];
   const best = await search.best();
   const found = { ...findings, searched: search.ranges() };
   if (best === undefined)

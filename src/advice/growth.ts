@@ -1,7 +1,7 @@
 /** The results at 2, 4 and 10 times the size, and the limits that each size crosses. */
 import type { Growth } from "../records/advice/record.js";
 import { formatDuration } from "../shared/units.js";
-import { judgeGoal } from "../simulator/metrics/goals.js";
+import { holds } from "../simulator/metrics/goal-statistics.js";
 import { profileOf } from "./profiles.js";
 import type { Question, Study } from "./study.js";
 
@@ -64,8 +64,7 @@ async function figuresOf(study: Study, nodes: number, grown = SAME): Promise<Fig
     if (grown === SAME || goal.value === null) return goal.state === "missed";
     const isTime = times.some(({ measure }) => measure === goal.measure);
     const factor = goal.measure === "bytesPerNodeSecond" ? grown.bytes : 1;
-    const values = [goal.value * factor + (isTime ? grown.ms : 0)];
-    return judgeGoal({ ...goal, of: "max" }, { values, hours: 0 }).state === "missed";
+    return !holds(goal, goal.value * factor + (isTime ? grown.ms : 0));
   });
   const { mean, count } = times[0]!.ms;
   return {

@@ -4,6 +4,7 @@
  * and then again on seeds that the search has not seen.
  */
 import type { GoalRecord } from "../records/run/record.js";
+import { lacksOnlyTrials } from "../simulator/metrics/goals.js";
 import { profileOf, type Dial } from "./profiles.js";
 import { refusal } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
@@ -212,10 +213,11 @@ export class Search {
     const own = async (count?: number): Promise<GoalRecord[]> =>
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
     const quick = await own(QUICK_TRIALS);
-    // A quantile of few trials is not reliable.
-    if (quick.some(({ state, of }) => state === "missed" && (of === "mean" || of === "max")))
-      return true;
-    return (await own()).some((goal) => goal.state !== "met" || isTight(goal, margin));
+    if (quick.some(({ state }) => state === "missed")) return true;
+    // No value could meet a goal that needs more trials than fit. The change is then reported as undecided.
+    const isPromising = (goal: GoalRecord): boolean =>
+      goal.state === "met" || lacksOnlyTrials(goal);
+    return (await own()).some((goal) => !isPromising(goal) || isTight(goal, margin));
   }
 
   /** Whether the pause and the stalls are survived, when they are longer by the margin. */

@@ -3,10 +3,14 @@ import type { Measure } from "../simulator/metrics/common.js";
 import type { GoalResult } from "../simulator/metrics/goals.js";
 import { escape } from "./escape.js";
 import { readingText, type Fact } from "./facts.js";
+import { plural } from "./format.js";
 import { meanWords, unitText } from "./measure-words.js";
 
 /** A goal in the form that a record stores. */
-export interface Goal extends Omit<GoalResult, "of" | "comparison" | "limit"> {
+export interface Goal
+  extends
+    Omit<GoalResult, "of" | "comparison" | "limit">,
+    Partial<Pick<GoalResult, "of" | "limit">> {
   /** With several runs, the one that is judged: "fanout 11". */
   readonly at?: string;
 }
@@ -33,17 +37,32 @@ export function goalText(goal: Goal, fact?: Fact): string {
   const place = at === "" ? "" : ` (${at})`;
   const lone =
     state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
-  const remedy = goal.cutShort === true ? "a higher --max-rounds" : "more trials";
-  const reason = goal.unsure === true ? "the model cannot tell it" : `${remedy} would decide it`;
-  const advice = state === "undecided" ? `; ${reason}` : "";
+  const advice = state === "undecided" ? `; ${whyUndecided(goal)}` : "";
   const value = fact === undefined ? valueOf(goal) + rangeOf(goal) : readingText(fact.unit, fact);
   return `${SIGNS[state]} ${text}${place}: ${state}, ${value}${lone}${advice}`;
 }
 
+/** What would decide a goal, or why nothing can. */
+export function whyUndecided({
+  unsure,
+  lowerBound,
+  cutShort,
+  trialsNeeded,
+  value,
+  limit,
+}: Goal): string {
+  if (unsure === true) return "the model cannot tell it";
+  if (lowerBound === true) return "the value is only a lower bound";
+  if (cutShort === true) return "a higher --max-rounds would decide it";
+  if (trialsNeeded !== undefined) return `about ${plural(trialsNeeded, "trial")} would decide it`;
+  return value === limit ? "the value is exactly at the limit" : "more trials would decide it";
+}
+
 /** The interval that leaves a goal undecided: " (16.2 s to 20.4 s)". */
-function rangeOf({ state, cutShort, ci95: [low, high], unit }: Goal): string {
+function rangeOf({ state, of = "mean", cutShort, ci95: [low, high], unit }: Goal): string {
   if (cutShort === true) return " (cut short)";
   if (state !== "undecided" || low === null || high === null) return "";
+  if (of !== "mean" || low === high) return "";
   return ` (${[low, high].map((end) => unitText({ unit: unit as Measure["unit"] }, end)).join(" to ")})`;
 }
 
@@ -56,7 +75,8 @@ export function goalItems(goals: readonly Goal[]): string {
         state === "met" && trialsMissed > 0
           ? ` <span>${trialsMissed} of ${trials} trials miss it</span>`
           : "";
-      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
+      const advice = goal.trialsNeeded === undefined ? "" : ` <span>${whyUndecided(goal)}</span>`;
+      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}${advice}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
     })
     .join("");
 }

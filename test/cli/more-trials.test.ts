@@ -3,6 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { recordSchema } from "../../src/records/run/record.js";
+import { sweepRecordSchema } from "../../src/records/sweep/record.js";
 import { runScenario, type ShortScenario } from "../../src/simulator/run/run-protocol.js";
 import { hearsayHere } from "./in-process.js";
 
@@ -60,4 +62,15 @@ it.each([
   expect(text).toContain(
     "Share of nodes that know: all 5 trials have the same value, but up to 45 % of further ones may differ",
   );
+});
+
+it("gives a setting the same trials and verdict alone and in a sweep", async () => {
+  const recordOf = async (fanout: string): Promise<unknown> => {
+    const flags = `push --nodes 100 --set fanout=${fanout} --set activeRounds=1 --seed 6 --backend wasm --no-report --json`;
+    return JSON.parse((await run(flags, "coverage >= 100%")).text);
+  };
+  // A node is missed with probability (1 - 6/99)^99, so about one trial in five misses a node.
+  const { goals } = recordSchema.parse(await recordOf("6"));
+  expect(goals).toMatchObject([{ state: "missed" }]);
+  expect(sweepRecordSchema.parse(await recordOf("6,7")).runs[0]!.goals).toEqual(goals);
 });

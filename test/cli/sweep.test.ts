@@ -103,7 +103,7 @@ describe("run with ranges", () => {
 describe("goals", () => {
   const run = async (...more: string[]): Promise<{ code: number | null; states: string[] }> => {
     const cwd = emptyFolder();
-    const args = "run push --nodes 200 --trials 5 --backend wasm --no-report --json".split(" ");
+    const args = "run push --nodes 200 --trials 30 --backend wasm --no-report --json".split(" ");
     const { code, stdout, stderr } = await hearsayHere([...args, "--quiet", ...more], cwd);
     const { goals = [] } = stdout === "" ? {} : recordSchema.parse(JSON.parse(stdout));
     expect(stderr).toBe("");

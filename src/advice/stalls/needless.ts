@@ -1,6 +1,7 @@
 /** Needless failovers in a week that has the measured stalls, and goals for them. */
 import type { Needless, PauseCurve } from "../../records/advice/record.js";
 import type { GoalRecord } from "../../records/run/record.js";
+import { stateWithin } from "../../simulator/metrics/goal-statistics.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
@@ -72,8 +73,7 @@ export function judgeNeedless(
   trials: number,
 ): GoalRecord {
   const { comparison, limit } = needlessLimit(text);
-  const holds = (value: number): boolean => (comparison === "<" ? value < limit : value <= limit);
-  const state = holds(high) ? "met" : holds(low) ? "undecided" : "missed";
+  const state = stateWithin({ comparison, limit }, [low, high]);
   const goal = { text, measure: NEEDLESS, of: "mean", comparison, limit, unit: "number" } as const;
   return { ...goal, state, value: perWeek, ci95: [low, high], trials, trialsMissed: 0 };
 }

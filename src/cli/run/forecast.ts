@@ -49,6 +49,8 @@ export async function forecast(
           `from ${samples.some(({ ms, simulatedMs }) => simulatedMs < ms) ? "the first rounds of " : ""}` +
           `${plural(samples.length, "trial")} that took ${formatDuration(finished)}`,
   );
+  if (tasks.some(({ scenario }) => scenario.spareMs !== undefined))
+    lines.push("without --trials, a run may add up to a second of further trials");
   return lines.join("\n");
 }
 

@@ -9,7 +9,7 @@ import { comparable } from "../../simulator/metrics/rates.js";
 import { commandText } from "../../report/command-text.js";
 import { plural } from "../../report/format.js";
 import type { Submission } from "../../simulator/queue/submit.js";
-import type { Race } from "../../simulator/run/sweeps/race.js";
+import { LOOK_LEVEL, type Race } from "../../simulator/run/sweeps/race.js";
 import { sweepId, sweepRecord } from "../../simulator/run/sweeps/sweep-record.js";
 import type { SweepTask } from "../../simulator/run/sweeps/sweep.js";
 import { runSearch, type TuneOptions } from "../../simulator/run/sweeps/tune.js";
@@ -31,6 +31,7 @@ import {
   tunableSweep,
   type Sweep,
 } from "../run/sweep/tasks.js";
+import { fewestTrials } from "../../simulator/metrics/goal-statistics.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { sweepResult } from "../run/sweep/result.js";
@@ -62,8 +63,14 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     );
   }
   noteAll(suite, sweep.variants, tasks, context);
+  const { goals = [] } = tasks[0]!.scenario;
+  const trialsMax = Math.max(
+    TRIALS_MAX,
+    trialsMin,
+    ...goals.map((goal) => fewestTrials(goal, LOOK_LEVEL)),
+  );
   const { race, runs, interrupted } = await context.watch((watched) =>
-    search({ tasks, least, trialsMin, trialsMax: Math.max(TRIALS_MAX, trialsMin) }, flags, {
+    search({ tasks, least, trialsMin, trialsMax }, flags, {
       ...watched,
       wasmHash: environment.wasmHash,
       titleOf: ({ values }) => combinationText(sweep, values),

@@ -51,7 +51,9 @@ describe("a goal", () => {
     [">=", "missed met met"],
     [">", "missed missed met"],
   ] as const)("with %s judges values below, at and above its limit", (comparison, states) => {
-    const each = [9, 10, 11].map((value) => judged({ comparison, of: "max" }, [value]).state);
+    const each = [9, 10, 11].map(
+      (value) => judged({ comparison, of: "max" }, Array<number>(30).fill(value)).state,
+    );
     expect(each.join(" ")).toBe(states);
   });
 

@@ -73,3 +73,53 @@ describe("judgeGoal", () => {
     });
   });
 });
+
+describe("the evidence that a goal needs", () => {
+  const times = (count: number, value: number): number[] => Array<number>(count).fill(value);
+
+  it.each<[string, string, number[]]>([
+    ["coverage >= 100%", "undecided 30", times(29, 1)],
+    ["coverage >= 100%", "met", times(30, 1)],
+    ["coverage >= 100%", "missed", [...times(99, 1), 0.999]],
+    ["residue <= 0", "missed", [...times(99, 0), 0.001]],
+    // Up to 45 % of further trials may differ from five equal ones, and their coverage is at least 0.
+    ["coverage >= 54%", "met", times(5, 1)],
+    ["coverage >= 56%", "undecided 6", times(5, 1)],
+    ["messages <= 1000", "undecided 30", times(5, 1)],
+    ["messages <= 1000", "missed", times(5, 2000)],
+    // 0.9^29 and 0.99^299 are the first powers below 5 %.
+    ["p90(timeTo100) <= 11", "undecided 29", times(28, 10)],
+    ["p90(timeTo100) <= 11", "met", times(29, 10)],
+    ["p99(timeTo100) <= 11", "undecided 299", times(5, 10)],
+    ["p50(timeTo100) >= 9", "met", times(5, 10)],
+    ["p90(timeTo100) >= 9", "met", times(2, 10)],
+    // At a probability of 10 %, five trials have three misses or more in 0.9 % of all runs, and two in 8.1 %.
+    ["p90(timeTo100) <= 11", "missed", [10, 10, 12, 12, 12]],
+    ["p90(timeTo100) <= 11", "undecided 7", [10, 10, 10, 12, 12]],
+    ["p50(timeTo100) <= 11", "undecided", [10, 12]],
+    ["max(timeTo100) <= 11", "undecided 30", [9, 10, 11]],
+    ["min(timeTo100) <= 9", "met", [9, 10, 11]],
+    // The deviation is 1, and t / sqrt(n) is 1.05 for 6 trials and 0.92 for 7.
+    ["messages <= 11", "undecided 7", [9, 10, 11]],
+  ])("%s is %s (case %#)", (text, expected, values) => {
+    const { state, trialsNeeded = "" } = judgeGoal(goal(text, push), { values, hours: 0 });
+    expect(`${state} ${trialsNeeded}`.trim()).toBe(expected);
+  });
+
+  it("lets a lower bound prove only that a value is high", () => {
+    const sample = { values: [9, 10, 11], hours: 0, isLowerBound: true };
+    const states = ["<= 20", "<= 5", ">= 20", ">= 5"].map(
+      (limit) => judgeGoal(goal(`messages ${limit}`, push), sample).state,
+    );
+    expect(states).toEqual(["undecided", "missed", "undecided", "met"]);
+  });
+
+  it("bounds a rare exception exactly: 1 of 30 allows 17.2 %, where Student's t says 10.2 %", () => {
+    const result = judgeGoal(goal("lost <= 0.12", push), {
+      values: [1, ...times(29, 0)],
+      hours: 0,
+    });
+    expect(result.state).toBe("undecided");
+    expect(result.ci95[1]).toBeCloseTo(0.172, 3);
+  });
+});

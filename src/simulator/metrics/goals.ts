@@ -1,32 +1,30 @@
 /**
  * Goals, such as "coverage >= 99.99%" or "p90(allKnow) <= 10 s": reads them, and judges them by the trials of a run. A
- * goal without a function applies to the mean, and the 95 % interval of the mean decides. Goals with min, p50, p90, p99
- * or max are decided by the values of the trials.
+ * goal without a function applies to the mean. Runs, sweeps, `tune` and `advise` all get their verdicts from
+ * `judgeGoals`. It handles missing and unreliable values; goal-statistics.ts has the statistical tests.
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
-import type { Interval } from "../../shared/statistics/interval.js";
+import { sum } from "../../shared/statistics/sum.js";
 import { quantityIn, UNITS } from "../../shared/units.js";
 import type { MeasuredRun } from "./common.js";
-import { trialInterval, type Fate } from "./intervals.js";
+import {
+  decide,
+  holds,
+  intervalOfMean,
+  isUpper,
+  stateWithin,
+  STATISTICS,
+  type Decision,
+  type Goal,
+} from "./goal-statistics.js";
+import type { Fate } from "./intervals.js";
 import { measuresOf, whyAbsent } from "./measures.js";
-import { possibleInterval, summarize, type SampleSummary } from "./summary.js";
+import { summarize } from "./summary.js";
 
-const STATISTICS = ["mean", "min", "p50", "p90", "p99", "max"] as const;
+export { isUpper, type Goal };
 
-export interface Goal {
-  /** The goal as the user wrote it: "allKnow <= 10 s". */
-  readonly text: string;
-  readonly measure: string;
-  readonly of: (typeof STATISTICS)[number];
-  readonly comparison: "<=" | ">=" | "<" | ">";
-  /** In the unit of the measure, as a record stores it. */
-  readonly limit: number;
-  readonly unit: string;
-}
-
-export interface GoalResult extends Goal {
-  readonly state: "met" | "missed" | "undecided";
+export interface GoalResult extends Goal, Decision {
   /** null where a trial has no value: when not all nodes noticed a crash, there is no time. */
   readonly value: number | null;
   /** Interval of the mean. An end is null when the trials do not limit it. */
@@ -38,6 +36,8 @@ export interface GoalResult extends Goal {
   readonly cutShort?: true | undefined;
   /** true: undecided, because the model cannot tell the measure with these settings. */
   readonly unsure?: true | undefined;
+  /** true: undecided, because the value is only a lower bound. */
+  readonly lowerBound?: true | undefined;
 }
 
 /** A value without a unit could be misread: 10 is not a time. */
@@ -114,28 +114,62 @@ export interface GoalSample {
   readonly isUnfinished?: boolean;
   /** true: the model cannot tell the measure for some trial. */
   readonly isUnsure?: boolean;
+  /** true: in some trial the true value may be higher than the measured one. */
+  readonly isLowerBound?: boolean;
   /** For each trial that the round limit kept from having a value: the least value that it could have had. */
   readonly atLeast?: readonly (number | undefined)[];
 }
 
-/** @param level the confidence level of the deciding interval; repeated tests of the same data need more than 0.95 */
+/** What one trial contributes to the verdicts. Each list has an entry per goal; see `GoalSample` for the meanings. */
+export interface TrialEvidence {
+  readonly values: readonly (number | null)[];
+  readonly hours: number;
+  readonly fate?: Fate | undefined;
+  readonly unfinished?: readonly boolean[];
+  readonly unsure?: readonly boolean[];
+  readonly lowerBound?: readonly boolean[];
+  readonly atLeast?: readonly (number | undefined)[];
+}
+
+/** @param level the confidence level; repeated tests of the same data need more than 0.95 */
+export function judgeGoals(
+  goals: readonly Goal[],
+  trials: readonly TrialEvidence[],
+  level = 0.95,
+): GoalResult[] {
+  return goals.map((goal, index) => {
+    const sample: GoalSample = {
+      values: trials.map(({ values }) => values[index] ?? null),
+      hours: sum(trials, ({ hours }) => hours),
+      fates: trials.flatMap(({ fate }) => fate ?? []),
+      isUnfinished: trials.some(({ unfinished }) => unfinished?.[index] === true),
+      isUnsure: trials.some(({ unsure }) => unsure?.[index] === true),
+      isLowerBound: trials.some(({ lowerBound }) => lowerBound?.[index] === true),
+      atLeast: trials.map(({ atLeast }) => atLeast?.[index]),
+    };
+    return judgeGoal(goal, sample, level);
+  });
+}
+
 export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalResult {
-  const result = byValues(goal, sample, level);
+  const statistical = byValues(goal, sample, level);
+  // More trials do not help in any of the following cases.
+  const { trialsNeeded: _, ...result } = statistical;
   if (sample.isUnsure === true) return { ...result, state: "undecided", unsure: true };
+  // A lower bound can only prove that the true value is high.
+  const isProvenHigh = result.state === (isUpper(goal) ? "missed" : "met");
+  if (sample.isLowerBound === true && result.value !== null && !isProvenHigh)
+    return { ...result, state: "undecided", lowerBound: true };
   const isOpen =
     result.value === null
       ? result.state === "missed" && !isSurelyMissed(goal, sample, level)
       : sample.isUnfinished === true && result.state !== "missed";
-  if (!isOpen) return result;
+  if (!isOpen) return statistical;
   const known = sample.values.map((value, trial) => value ?? sample.atLeast?.[trial] ?? null);
   const trialsMissed = known.filter(
     (value, trial) => !holds(goal, value!) && (sample.values[trial] !== null || isUpper(goal)),
   ).length;
   return { ...result, trialsMissed, state: "undecided", cutShort: true };
-}
-
-export function isUpper({ comparison }: Pick<Goal, "comparison">): boolean {
-  return comparison.startsWith("<");
 }
 
 /** Whether trials without a value miss the goal however they would have gone on. */
@@ -152,61 +186,31 @@ function isSurelyMissed(
 }
 
 function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
-  const { values } = sample;
-  const summary = summarize(values);
-  // When the event never happened, its time is longer than any limit.
-  const isWhole = summary.count === values.length && values.length > 0;
-  const value = isWhole ? summary[goal.of] : null;
-  const ci95 = isWhole ? intervalOf(goal, summary, sample, 0.95) : ([null, null] as const);
-  const trialsMissed = values.filter((each) => each === null || !holds(goal, each)).length;
-  const result = { ...goal, value, ci95, trials: values.length, trialsMissed };
-  if (values.length === 0) return { ...result, state: "undecided" };
-  if (value === null) return { ...result, state: "missed" };
-  if (goal.of !== "mean") return { ...result, state: holds(goal, value) ? "met" : "missed" };
-  return { ...result, state: stateOf(goal, intervalOf(goal, summary, sample, level)) };
-}
-
-function stateOf(goal: Goal, [low, high]: Interval): GoalResult["state"] {
-  if (low === null || high === null) return "undecided";
-  const [isLowGood, isHighGood] = [holds(goal, low), holds(goal, high)];
-  if (isLowGood !== isHighGood) return "undecided";
-  return isLowGood ? "met" : "missed";
-}
-
-/**
- * The interval of the mean. When no event was seen, its rate may still be up to 3 in the simulated hours. These hours
- * are not multiplied by the number of nodes, because one wrong verdict can reach every node.
- */
-function intervalOf(
-  { measure, unit }: Goal,
-  summary: SampleSummary,
-  { values, hours, fates }: GoalSample,
-  level: number,
-): Interval {
-  if (unit === "per hour" && summary.max === 0) {
-    // When 3 events are expected, the chance to see none is 5 %.
-    return [0, hours > 0 ? -Math.log(1 - level) / hours : null];
+  const trials = sample.values.length;
+  const values = sample.values.filter((value) => value !== null);
+  const trialsMissed = trials - values.filter((value) => holds(goal, value)).length;
+  if (trials === 0 || values.length < trials) {
+    // When the event never happened, its time is longer than any limit.
+    const state = trials === 0 ? "undecided" : "missed";
+    return { ...goal, value: null, ci95: [null, null], trials, trialsMissed, state };
   }
-  const ci95 = trialInterval({ name: measure, unit }, values, fates, level);
-  return possibleInterval({ ...summary, ci95 }, unit === "share");
+  const observed = { ...sample, values };
+  const value = summarize(values)[goal.of];
+  const ci95 = intervalOfMean(goal, observed, 0.95);
+  return { ...goal, value, ci95, trials, trialsMissed, ...decide(goal, observed, level) };
 }
 
-function holds({ comparison, limit }: Goal, value: number): boolean {
-  switch (comparison) {
-    case "<=":
-      return value <= limit;
-    case ">=":
-      return value >= limit;
-    case "<":
-      return value < limit;
-    case ">":
-      return value > limit;
-  }
+/** true when nothing speaks against an undecided goal, but the trials are too few to rule out a rare miss. */
+export function lacksOnlyTrials(goal: GoalResult): boolean {
+  if (goal.trialsNeeded === undefined || goal.trialsMissed > 0) return false;
+  return goal.of !== "mean" || stateWithin(goal, goal.ci95) === "met";
 }
 
 /** true when no number of further trials decides the goal. */
-export function isBeyondTrials(goal: Pick<GoalResult, "cutShort" | "unsure">): boolean {
-  return goal.cutShort === true || goal.unsure === true;
+export function isBeyondTrials(
+  goal: Pick<GoalResult, "cutShort" | "unsure" | "lowerBound">,
+): boolean {
+  return goal.cutShort === true || goal.unsure === true || goal.lowerBound === true;
 }
 
 /** "met", "missed" or "undecided" for all goals of a run together. */

@@ -1,11 +1,16 @@
 /** Judges goals by the trials of a run. */
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
-import { isUpper, judgeGoal, type Goal, type GoalResult } from "../metrics/goals.js";
+import {
+  isUpper,
+  judgeGoals,
+  type Goal,
+  type GoalResult,
+  type TrialEvidence,
+} from "../metrics/goals.js";
 import { fatesOf } from "../metrics/intervals.js";
 import { measuresOf } from "../metrics/measures.js";
 import { fullRounds } from "../scenario/length.js";
 import type { Scenario } from "../scenario/scenario.js";
-import { sum } from "../../shared/statistics/sum.js";
 import { eventsOf } from "./events.js";
 
 const MS_PER_HOUR = 3_600_000;
@@ -22,7 +27,7 @@ export function hoursOf({ clock }: Pick<Scenario, "clock">, { series }: TrialRec
 }
 
 /** true when the model cannot tell the measure of a goal for this trial. */
-export function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
+function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
   return unsure?.measures.includes(measure) === true;
 }
 
@@ -30,7 +35,7 @@ export function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean 
 const GROWING = ["rounds", "redundancy", "elapsedMs"];
 
 /** Whether the round limit ended a trial before it could break a goal: before a fault, or while the measure still grew. */
-export function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boolean {
+function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boolean {
   if (trial.stopped !== "round-limit") return false;
   const { protocol, stop } = scenario;
   const events = eventsOf(scenario);
@@ -49,7 +54,7 @@ export function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal)
  * The least value of a measure that the round limit kept a trial from having. Undefined where the lack is a result: the
  * trial had its usual length, and has watched the event for longer than the goal allows.
  */
-export function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
+function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
   if (trial.stopped !== "round-limit" || measured(trial, goal.measure) !== null) return undefined;
   const { protocol, parameters, clock } = scenario;
   const end = trial.series.time.at(-1) ?? 0;
@@ -66,26 +71,36 @@ export function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): 
 }
 
 /**
- * @param trials the trials of one backend; both give the same values
+ * Everything that the judge needs to know about a trial.
  * @param isLongEnough true: the caller has chosen the length of the trials for these goals
  */
+export function evidenceOf(
+  scenario: Scenario,
+  trial: TrialRecord,
+  { isLongEnough = false } = {},
+): TrialEvidence {
+  const { goals = [] } = scenario;
+  return {
+    values: goals.map((goal) => measured(trial, goal.measure)),
+    hours: hoursOf(scenario, trial),
+    fate: fatesOf([trial])?.[0],
+    unsure: goals.map((goal) => cannotTell(trial, goal)),
+    lowerBound: goals.map(({ measure }) => trial.lowerBounds?.includes(measure) === true),
+    ...(!isLongEnough && {
+      unfinished: goals.map((goal) => isUnfinished(scenario, trial, goal)),
+      atLeast: goals.map((goal) => leastValue(scenario, trial, goal)),
+    }),
+  };
+}
+
+/** @param trials the trials of one backend; both give the same values */
 export function goalResults(
   scenario: Scenario,
   trials: readonly TrialRecord[],
   { isLongEnough = false } = {},
 ): GoalRecord[] {
-  const { goals = [] } = scenario;
-  const hours = sum(trials, (trial) => hoursOf(scenario, trial));
-  const fates = fatesOf(trials);
-  return goals.map((goal) => {
-    const values = trials.map((trial) => measured(trial, goal.measure));
-    const isCut = !isLongEnough && trials.some((trial) => isUnfinished(scenario, trial, goal));
-    const atLeast = isLongEnough ? [] : trials.map((trial) => leastValue(scenario, trial, goal));
-    const isUnsure = trials.some((trial) => cannotTell(trial, goal));
-    return goalRecord(
-      judgeGoal(goal, { values, hours, fates, isUnfinished: isCut, isUnsure, atLeast }),
-    );
-  });
+  const evidence = trials.map((trial) => evidenceOf(scenario, trial, { isLongEnough }));
+  return judgeGoals(scenario.goals ?? [], evidence).map(goalRecord);
 }
 
 export function goalRecord({ ci95, ...result }: GoalResult): GoalRecord {

@@ -6,6 +6,7 @@
 import type { TrialRecord } from "../../records/run/record.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { planTrial, type TrialPlan } from "../engine/plan/plan.js";
+import { fewestTrials } from "../metrics/goal-statistics.js";
 import { isOverlay, type TopologyName } from "../network/build.js";
 import type { Scenario } from "../scenario/scenario.js";
 
@@ -41,8 +42,21 @@ export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): 
   const mayDie =
     first[0]!.metrics["diedOut"] !== undefined &&
     first.some(({ stopped }) => plan.dies || stopped === "quiescent");
-  const wanted = [...(mayDie ? [TRIALS_IF_DYING] : []), ...TRIALS];
+  const wanted = wantedCounts(scenario, mayDie);
   return wanted.find((count) => count > trials && (count - trials) * eachMs <= spareMs) ?? trials;
+}
+
+/** An upper bound on `trialsInAll`, known before any trial has run. */
+export function trialsAtMost(scenario: Scenario): number {
+  const { spareMs = 0, trials, protocol } = scenario;
+  if (spareMs === 0) return trials;
+  return Math.max(trials, ...wantedCounts(scenario, protocol.measures === undefined));
+}
+
+/** In descending order. They do not depend on a verdict: stopping at the first good one would bias it. */
+function wantedCounts({ goals = [] }: Scenario, mayDie: boolean): number[] {
+  const forGoals = goals.map((goal) => fewestTrials(goal));
+  return [...forGoals, ...(mayDie ? [TRIALS_IF_DYING] : []), ...TRIALS].sort((a, b) => b - a);
 }
 
 function costMs(

@@ -32,7 +32,9 @@ export async function runSweep(
   context: Context,
 ): Promise<Result> {
   const { ranges, variants } = sweep;
-  context.note(rangesText(sweep, ` of ${plural(variants[0]!.scenario.trials, "trial")}`));
+  const { trials } = variants[0]!.scenario;
+  const atLeast = variants[0]!.settings.trials === undefined ? "at least " : "";
+  context.note(rangesText(sweep, ` of ${atLeast}${plural(trials, "trial")}`));
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = await buildTasks(variants, environment.wasmHash);

@@ -52,13 +52,13 @@ describe("a race", () => {
     });
     const trials = histories.reduce((sum, history) => sum + history.trials, 0);
     expect(`${trials} trials, ${hashOf(histories)}`).toMatchInlineSnapshot(
-      `"1189 trials, f43187cf58"`,
+      `"1683 trials, e70e72981a"`,
     );
   });
 
   it("has a rival within two standard errors of its choice", () => {
     const rivalsAt = (costs: readonly number[], choice: readonly number[]): number => {
-      const race = raceOf({ goals: [goalOf("max", "<=", 1)], trialsMin: choice.length });
+      const race = raceOf({ goals: [goalOf("min", "<=", 1)], trialsMin: choice.length });
       for (const cost of choice) race.keep(0, { cost, values: [0], hours: 0 });
       for (const cost of costs) race.keep(1, { cost, values: [0], hours: 0 });
       return race.rivals().length;
@@ -147,7 +147,7 @@ it.each([
   ["lower", "a", "a0 b0 b1 a1 a2 a3"],
   ["higher", "b", "a0 b0 b1 b2 b3"],
 ] as const)("a search finds the setting whose measure is %s", async (better, key, order) => {
-  const goals = [goalOf("max", "<", 50)];
+  const goals = [goalOf("min", "<", 50)];
   const tasks = [taskOf("a", 10, 1, goals), taskOf("b", 30, 1, goals)];
   const log: string[] = [];
   let reported = 0;

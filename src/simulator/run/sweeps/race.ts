@@ -5,26 +5,18 @@
  */
 import {
   isBeyondTrials,
-  judgeGoal,
+  judgeGoals,
   worstState,
   type Goal,
   type GoalResult,
+  type TrialEvidence,
 } from "../../metrics/goals.js";
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/** Results of a trial: the cost, the measure of each goal in their order, and the simulated hours. */
-export interface RaceTrial {
+export interface RaceTrial extends TrialEvidence {
   /** null where the event did not happen. Such a setting cannot be chosen. */
   readonly cost: number | null;
-  readonly values: readonly (number | null)[];
-  readonly hours: number;
-  /** For each goal: whether the trial ended before it could break it. */
-  readonly unfinished?: readonly boolean[];
-  /** For each goal: whether the model cannot tell its measure. */
-  readonly unsure?: readonly boolean[];
-  /** For each goal: the least value, where the round limit kept the trial from having one. */
-  readonly atLeast?: readonly (number | undefined)[];
 }
 
 export interface RaceOptions {
@@ -58,7 +50,7 @@ const REACH = 2;
 /** Assumed relative error of a cost until a setting has two trials. */
 const SPREAD_AT_FIRST = 0.05;
 /** The confidence level of each decision. It is high because settings are judged many times. */
-const LOOK_LEVEL = 0.99;
+export const LOOK_LEVEL = 0.99;
 
 export class Race {
   readonly #options: RaceOptions;
@@ -177,15 +169,9 @@ export class Race {
     const costs = trials.map(({ cost }) => cost);
     const known = costs.filter((cost) => cost !== null);
     const isWhole = known.length === trials.length && trials.length > 0;
-    const hours = sum(trials, (each) => each.hours);
-    const goals = this.#options.goals.map((goal, index) => {
-      const values = trials.map((trial) => trial.values[index] ?? null);
-      const isUnfinished = trials.some(({ unfinished }) => unfinished?.[index] === true);
-      const atLeast = trials.map((trial) => trial.atLeast?.[index]);
-      const isUnsure = trials.some(({ unsure }) => unsure?.[index] === true);
-      const sample = { values, hours, isUnfinished, isUnsure, atLeast };
-      return this.#atLook(judgeGoal(goal, sample, LOOK_LEVEL));
-    });
+    const goals = judgeGoals(this.#options.goals, trials, LOOK_LEVEL).map((result) =>
+      this.#atLook(result),
+    );
     return {
       setting,
       trials: trials.length,
@@ -200,6 +186,9 @@ export class Race {
     // More trials cannot change this: the worst trial stays, and the interval is beyond the limit.
     const worst = result.comparison.startsWith("<") ? "max" : "min";
     const isLasting = result.of === "mean" || result.of === worst;
-    return result.state === "missed" && isLasting ? result : { ...result, state: "undecided" };
+    if ((result.state === "missed" && isLasting) || isBeyondTrials(result)) return result;
+    if (result.state === "undecided" && result.trialsNeeded === undefined) return result;
+    const trialsNeeded = Math.max(this.#options.trialsMin, result.trialsNeeded ?? 0);
+    return { ...result, state: "undecided", trialsNeeded };
   }
 }

@@ -5,6 +5,7 @@ import { timeCurve } from "../../../records/curves.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { summariesOf } from "../trial-record.js";
 import { goalResults } from "../goals.js";
+import { trialsAtMost, trialsInAll } from "../more-trials.js";
 import { runSideBySide, type RunTrials } from "../side-by-side.js";
 import type { PlainSettings } from "../../scenario/schema.js";
 import type { Scenario } from "../../scenario/scenario.js";
@@ -26,7 +27,13 @@ export async function runSweepTasks(
   signal?: AbortSignal,
   runTrials: RunTrials = runSideBySide,
 ): Promise<void> {
-  const open = tasks.map((task) => ({ task, begun: 0, finished: 0, trials: [] as TrialRecord[] }));
+  const open = tasks.map((task) => ({
+    task,
+    planned: task.scenario.trials,
+    begun: 0,
+    finished: 0,
+    trials: [] as TrialRecord[],
+  }));
   type Open = (typeof open)[number];
   interface Wanted {
     readonly scenario: Scenario;
@@ -34,8 +41,9 @@ export async function runSweepTasks(
     readonly of: Open;
   }
   const trialCount = sum(tasks, ({ scenario }) => scenario.trials);
+  const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
   let fresh = 0;
-  const isLeft = (each: Open): boolean => each.begun < each.task.scenario.trials;
+  const isLeft = (each: Open): boolean => each.begun < each.planned;
   const next = (last: Wanted | undefined): Wanted | undefined => {
     // A slot continues with the same scenario, which needs no new memory. Then it takes one that no other slot runs.
     // At the end all slots help.
@@ -48,19 +56,26 @@ export async function runSweepTasks(
     next,
     keep({ trial, of }, record) {
       of.trials[trial] = record;
-      if (++of.finished < of.task.scenario.trials) return;
-      keep(sweptRun(of.task, of.trials, trialCount));
+      const { scenario } = of.task;
+      // A combination gets the same trials as it would alone, and so the same verdict.
+      if (++of.finished === scenario.trials) of.planned = trialsInAll(scenario, of.trials);
+      if (of.finished < of.planned) return;
+      keep(sweptRun(of.task, of.trials, trialCount, trialCountMax));
       of.trials.length = 0;
     },
     signal,
   });
 }
 
-/** @param trialCount the number of trials of all combinations */
+/**
+ * @param trialCount the number of trials of all combinations
+ * @param trialCountMax the same, including all cheap trials that may be added
+ */
 export function sweptRun(
   { key, values, scenario }: SweepTask,
   trials: readonly TrialRecord[],
   trialCount: number,
+  trialCountMax = trialCount,
 ): SweptRun {
   const all = trials.map((trial) => ({
     ...trial.metrics,
@@ -82,7 +97,7 @@ export function sweptRun(
     atRoundLimit: trials.filter(({ stopped }) => stopped === "round-limit").length,
     digest: digestOf(trials),
     summary: Object.fromEntries(columns.map(([name, column]) => [name, summaryOf(name, column)])),
-    ...(trialCount > TRIALS_KEPT_MAX ? {} : { trialValues: Object.fromEntries(columns) }),
+    ...(trialCountMax > TRIALS_KEPT_MAX ? {} : { trialValues: Object.fromEntries(columns) }),
     ...(trialCount > CURVE_TRIALS_MAX ? {} : curvesOf(scenario, trials)),
     ...(scenario.goals === undefined ? {} : { goals: goalResults(scenario, trials) }),
   };

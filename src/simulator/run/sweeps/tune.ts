@@ -3,7 +3,7 @@ import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import type { Measure } from "../../metrics/common.js";
 import { withRate } from "../../metrics/rates.js";
-import { cannotTell, goalRecord, hoursOf, isUnfinished, leastValue, measured } from "../goals.js";
+import { evidenceOf, goalRecord, measured } from "../goals.js";
 import { RaceAhead } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
 import { runSideBySide, type RunTrials, type WantedTrial } from "../side-by-side.js";
@@ -84,13 +84,5 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
 }
 
 export function raceTrial(scenario: Scenario, least: string, trial: TrialRecord): RaceTrial {
-  const { goals = [] } = scenario;
-  return {
-    cost: measured(trial, least),
-    values: goals.map((goal) => measured(trial, goal.measure)),
-    hours: hoursOf(scenario, trial),
-    unfinished: goals.map((goal) => isUnfinished(scenario, trial, goal)),
-    unsure: goals.map((goal) => cannotTell(trial, goal)),
-    atLeast: goals.map((goal) => leastValue(scenario, trial, goal)),
-  };
+  return { cost: measured(trial, least), ...evidenceOf(scenario, trial) };
 }

@@ -1,11 +1,9 @@
 /** Notes on what the trials of one run may have missed: a rumor that dies out, and a rare other value. */
+import { UNANIMOUS_TRIALS_MIN } from "../../../../simulator/metrics/goal-statistics.js";
 import { unseenChance } from "../../../../simulator/metrics/intervals.js";
 import { formatValue } from "../../../format.js";
 import { headOf } from "../../../measure-words.js";
 import { answerNames, cellText, textOf, valueOf, type Measured } from "../values.js";
-
-/** From here on, equal values leave a chance below 10 % for another one. */
-const EQUAL_TRIALS_MIN = 30;
 
 export function fewTrialsNotes(run: Measured): string[] {
   const trials = run.trials.length;
@@ -31,7 +29,7 @@ function equalNote(run: Measured, trials: number): string {
     // A rate that was not seen has a limit of its own.
     return count === trials && low === high && textOf(run.record, each).unit !== "per hour";
   });
-  if (name === undefined || trials >= EQUAL_TRIALS_MIN) return "";
+  if (name === undefined || trials >= UNANIMOUS_TRIALS_MIN) return "";
   const head = headOf(textOf(run.record, name));
   return `${head}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further ones may differ`;
 }

@@ -66,6 +66,13 @@ function cheapestOf<T extends Measured>(
   return { condition, group, best, open, claim, notes };
 }
 
+/** "About 299 trials", or "More trials" if there is no estimate for some goal. */
+function trialsToDecide(runs: readonly Measured[]): string {
+  const open = runs.flatMap(({ goals }) => goals.filter(({ state }) => state === "undecided"));
+  const most = Math.max(...open.map(({ trialsNeeded = Infinity }) => trialsNeeded));
+  return Number.isFinite(most) ? `About ${plural(most, "trial")}` : "More trials";
+}
+
 /** @param contests none, if the runs are only counted */
 export function goalAnswer<T extends Measured>(
   contests: readonly Contest<T>[],
@@ -81,7 +88,9 @@ export function goalAnswer<T extends Measured>(
   );
   const notes = [
     ...(missed.length % all.length === 0 ? [] : [`A goal is missed with ${nameOf(missed)}`]),
-    ...(open.length === 0 ? [] : [`More trials (--trials) would decide ${nameOf(open)}`]),
+    ...(open.length === 0
+      ? []
+      : [`${trialsToDecide(open)} (--trials) would decide ${nameOf(open)}`]),
   ];
   if (met.length === 0) return { ...noneAnswer(judging), notes };
   const judged = found.map(({ best, group }) => best ?? closestOf(group, names));

@@ -4,6 +4,7 @@ import { sum } from "../../../../shared/statistics/sum.js";
 import { simulatedHours } from "../../../../simulator/metrics/measures.js";
 import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { FACTS_MAX, type Fact, type Reading, type Verdict } from "../../../facts.js";
+import { whyUndecided } from "../../../goals.js";
 import { headOf } from "../../../measure-words.js";
 import {
   absenceOf,
@@ -159,13 +160,16 @@ export function factsOf(run: Measured, names: readonly string[], of?: string): F
 function goalFact(run: Measured, goal: GoalRecord): Fact {
   const { of, value, state, trials, trialsMissed } = goal;
   const fact = factOf(run, goal.measure);
+  const advice = goal.trialsNeeded === undefined ? undefined : whyUndecided(goal);
   const isLone = state === "met" && trialsMissed > 0;
   return {
     ...fact,
+    // The interval that left the goal undecided can be wider than that of the summary.
+    ...(advice !== undefined && fact.ci95 !== undefined && { ci95: goal.ci95 }),
     ...(of === "mean" ? {} : { name: `${fact.name}, ${of} of the trials`, value, ci95: undefined }),
     verdict: state,
     goal: goal.text,
-    note: isLone ? `${trialsMissed} of ${trials} trials miss it` : undefined,
+    note: isLone ? `${trialsMissed} of ${trials} trials miss it` : advice,
   };
 }
 

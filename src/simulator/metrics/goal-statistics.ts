@@ -1,0 +1,193 @@
+/**
+ * The statistical test behind each kind of goal, for trials that all have a value. When a test cannot decide, it
+ * estimates how many trials would, assuming that further trials resemble these.
+ */
+import { regularizedBeta, studentTQuantile } from "../../shared/statistics/distributions.js";
+import { binomialInterval, type Interval } from "../../shared/statistics/interval.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { trialInterval, unseenChance, type Fate } from "./intervals.js";
+import { possibleInterval, summarize } from "./summary.js";
+
+export const STATISTICS = ["mean", "min", "p50", "p90", "p99", "max"] as const;
+
+export interface Goal {
+  /** The goal as the user wrote it: "allKnow <= 10 s". */
+  readonly text: string;
+  readonly measure: string;
+  readonly of: (typeof STATISTICS)[number];
+  readonly comparison: "<=" | ">=" | "<" | ">";
+  /** In the unit of the measure, as a record stores it. */
+  readonly limit: number;
+  readonly unit: string;
+}
+
+export interface Decision {
+  readonly state: "met" | "missed" | "undecided";
+  /** The estimated total number of trials that would decide an undecided goal. Absent if no number is likely to. */
+  readonly trialsNeeded?: number | undefined;
+}
+
+interface Observations {
+  readonly values: readonly number[];
+  readonly hours: number;
+  readonly fates?: readonly Fate[] | undefined;
+}
+
+/** An outcome that none of this many trials had has a probability below 10 %, with 95 % confidence. */
+export const UNANIMOUS_TRIALS_MIN = 30;
+/** A larger estimate only means that the value is at the limit. */
+const TRIALS_NEEDED_MAX = 1_000_000;
+
+const PROBABILITIES = { min: 0, p50: 0.5, p90: 0.9, p99: 0.99, max: 1 } as const;
+
+export function isUpper({ comparison }: Pick<Goal, "comparison">): boolean {
+  return comparison.startsWith("<");
+}
+
+export function holds(
+  { comparison, limit }: Pick<Goal, "comparison" | "limit">,
+  value: number,
+): boolean {
+  switch (comparison) {
+    case "<=":
+      return value <= limit;
+    case ">=":
+      return value >= limit;
+    case "<":
+      return value < limit;
+    case ">":
+      return value > limit;
+  }
+}
+
+/** Met if the goal holds in the whole interval, and missed if it holds nowhere in it. */
+export function stateWithin(
+  goal: Pick<Goal, "comparison" | "limit">,
+  [low, high]: Readonly<Interval>,
+): Decision["state"] {
+  if (low === null || high === null || holds(goal, low) !== holds(goal, high)) return "undecided";
+  return holds(goal, low) ? "met" : "missed";
+}
+
+/** @param observed at least one trial */
+export function decide(goal: Goal, observed: Observations, level: number): Decision {
+  if (goal.of === "mean") return decideMean(goal, observed, level);
+  const trials = observed.values.length;
+  const misses = observed.values.filter((value) => !holds(goal, value)).length;
+  const allowed = isUpper(goal) ? 1 - PROBABILITIES[goal.of] : PROBABILITIES[goal.of];
+  const stateAfter = (count: number) =>
+    binomialTest({ trials: count, misses: (misses * count) / trials, allowed }, level);
+  const state = stateAfter(trials);
+  if (state !== "undecided") return { state };
+  return undecided(trials, (count) => stateAfter(count) !== "undecided");
+}
+
+/** The fewest trials that can meet a goal on a quantile: 29 for p90 and 299 for p99, at 95 %. 0 for a mean. */
+export function fewestTrials(goal: Goal, level = 0.95): number {
+  if (goal.of === "mean") return 0;
+  const values = [isUpper(goal) ? -Infinity : Infinity];
+  return decide(goal, { values, hours: 0 }, level).trialsNeeded ?? 1;
+}
+
+/** A goal on a quantile holds if a trial misses its limit with at most the `allowed` probability. One-sided and exact. */
+function binomialTest(
+  { trials, misses, allowed }: Readonly<Record<"trials" | "misses" | "allowed", number>>,
+  level: number,
+): Decision["state"] {
+  const hits = trials - misses;
+  // One trial can settle a minimum or a maximum. No number of trials proves the opposite, so a fixed number must do.
+  const isEnough = trials >= UNANIMOUS_TRIALS_MIN;
+  if (allowed === 0) return misses > 0 ? "missed" : isEnough ? "met" : "undecided";
+  if (allowed === 1) return hits > 0 ? "met" : isEnough ? "missed" : "undecided";
+  if (hits > 0 && regularizedBeta(allowed, misses + 1, hits) >= level) return "met";
+  if (misses > 0 && regularizedBeta(1 - allowed, hits + 1, misses) >= level) return "missed";
+  return "undecided";
+}
+
+function decideMean(goal: Goal, observed: Observations, level: number): Decision {
+  const { values } = observed;
+  const trials = values.length;
+  const interval = intervalOfMean(goal, observed, level);
+  const [low, high] = interval;
+  const state = stateWithin(goal, interval);
+  const mean = summarize(values).mean!;
+  if (low === high && state !== "missed") {
+    const isProven = (count: number): boolean =>
+      count >= UNANIMOUS_TRIALS_MIN || holdsDespiteOutliers(goal, mean, unseenChance(count, level));
+    return state === "met" && isProven(trials) ? { state } : undecided(trials, isProven);
+  }
+  if (state !== "undecided" || low === null || high === null) return { state };
+  // A limit such as "at least 100 %" or "at most 0" allows no exception, so one trial disproves it.
+  const best = isUpper(goal) ? low : high;
+  const isPerfect = isUpper(goal) ? best === 0 : best === 1 && goal.unit === "share";
+  if (isPerfect && goal.limit === best && !holds(goal, mean)) return { state: "missed" };
+
+  const reach = goal.limit > mean ? high - mean : mean - low;
+  // The bound on an outcome that was never seen shrinks with the trials; a standard error only with their root.
+  const isConstant = values.every((value) => value === mean);
+  const width = (count: number): number =>
+    isConstant ? 1 / count : studentTQuantile((1 + level) / 2, count - 1) / Math.sqrt(count);
+  // The interval may have been cut off at the end of the possible values.
+  const scale = Math.max(reach / width(trials), summarize(values).stddev ?? 0);
+  return undecided(trials, (count) => scale * width(count) < Math.abs(goal.limit - mean));
+}
+
+/** Whether the mean meets the goal even if a share of the trials has the worst possible value instead of `usual`. */
+function holdsDespiteOutliers(goal: Goal, usual: number, share: number): boolean {
+  const [least, most] = possibleInterval(
+    { ci95: [-Infinity, Infinity], min: usual, max: usual },
+    goal.unit === "share",
+  );
+  return holds(goal, (1 - share) * usual + share * (isUpper(goal) ? most! : least!));
+}
+
+/**
+ * The interval of the mean. When no event was seen, its rate may still be up to 3 in the simulated hours. These hours
+ * are not multiplied by the number of nodes, because one wrong verdict can reach every node.
+ */
+export function intervalOfMean(
+  { measure, unit }: Goal,
+  { values, hours, fates }: Observations,
+  level: number,
+): Interval {
+  const summary = summarize(values);
+  if (unit === "per hour" && summary.max === 0) {
+    // When 3 events are expected, the chance to see none is 5 %.
+    return [0, hours > 0 ? -Math.log(1 - level) / hours : null];
+  }
+  const [low, high] = trialInterval({ name: measure, unit }, values, fates, level);
+  if (low === null || high === null) return [null, null];
+  const ends = [low, high, ...meansByExceptions(values, summary.p50!, level)];
+  return possibleInterval(
+    { ...summary, ci95: [Math.min(...ends), Math.max(...ends)] },
+    unit === "share",
+  );
+}
+
+/**
+ * Student's t is too narrow when most trials have one value and a few differ. The probability of such an exception has
+ * an exact interval, and these are the means at its ends.
+ */
+function meansByExceptions(values: readonly number[], median: number, level: number): number[] {
+  const exceptions = values.filter((value) => value !== median);
+  if (exceptions.length === 0 || 2 * exceptions.length >= values.length) return [];
+  const gap = sum(exceptions) / exceptions.length - median;
+  return binomialInterval(exceptions.length, values.length, level).map(
+    (chance) => median + chance * gap,
+  );
+}
+
+/** Finds the smallest sufficient number of trials by bisection. */
+function undecided(trials: number, isEnough: (count: number) => boolean): Decision {
+  let tooFew = trials;
+  let enough = 2 * trials;
+  for (; !isEnough(enough); enough *= 2) {
+    if (enough > TRIALS_NEEDED_MAX) return { state: "undecided" };
+  }
+  while (enough - tooFew > 1) {
+    const middle = Math.floor((tooFew + enough) / 2);
+    if (isEnough(middle)) enough = middle;
+    else tooFew = middle;
+  }
+  return { state: "undecided", trialsNeeded: enough };
+}
