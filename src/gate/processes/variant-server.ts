@@ -5,6 +5,7 @@ import { CollectionLog } from "../timing/collections.js";
 import { FigureSide } from "../figures/figure-side.js";
 import type { VariantSource, Reply, Request, SuiteLoader } from "./messages.js";
 import { probeTiers } from "../timing/tiers.js";
+import { TrialSide } from "./trial-side.js";
 
 interface Held extends OpenVariant {
   readonly timer: BlockTimer;
@@ -15,6 +16,7 @@ export class VariantServer {
   readonly #clock: Clock;
   readonly #open: typeof openVariant;
   readonly #log = new CollectionLog();
+  readonly #trials = new TrialSide();
   #held: Held | undefined;
 
   constructor(clock = PROCESS_CLOCK, open = openVariant) {
@@ -28,6 +30,9 @@ export class VariantServer {
     }
     if (request.ask === "survey") {
       return { survey: await (await import("../wasm/survey.js")).survey(request, request) };
+    }
+    if (request.ask === "open-trial" || request.ask === "step-trial") {
+      return this.#trials.answer(request);
     }
     if (request.ask === "prepare") return this.#prepare(request.source, request, request.compares);
     if (request.ask === "close") return this.close();

@@ -28,6 +28,8 @@ async function probe(
   calls: number,
   machine: Machine,
 ): Promise<VariantTiers | null> {
+  // The code of a trial runs in other threads.
+  if (source.isTrial === true) return null;
   let side: Child | undefined;
   try {
     side = machine.start({ isProbe: true, nodeFlags: source.nodeFlags });

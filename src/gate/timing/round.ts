@@ -32,6 +32,7 @@ import { overlapsOf } from "./order.js";
 import { mirrored } from "./paired.js";
 import { uniform } from "./random.js";
 import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
+import { timeTrials } from "./trial-round.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
 import type { Inspected } from "../suites/timed.js";
 import { mayBecomeClear } from "../verdicts/clear.js";
@@ -173,7 +174,8 @@ export async function withProcesses<T>(
     return await work({
       compare: (pair) => prepareBoth(sides, pair, true),
       async round(pair, plan) {
-        const result = await runRound(sides, pair, { ...plan, start }, random);
+        const run = pair.head.isTrial === true ? runTrialRound : runRound;
+        const result = await run(sides, pair, { ...plan, start }, random);
         start = machine.now();
         return result;
       },
@@ -242,6 +244,23 @@ async function runRound(
     },
   };
 }
+
+/** Trials need no block size and no inspection, and their threads must not be pinned to one core. */
+const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
+  const now = (): number => sides.machine.now();
+  const { digests, ...timed } = await timeTrials(sides, pair, {
+    quadsMax: plan.quads,
+    random,
+    now,
+  });
+  const found = { digests, size: pair.head.scenario!.nodes, blockCalls: 1, ...inspectionOf() };
+  if (digests.base !== digests.head) {
+    const note = `results differ: ${digests.base} and ${digests.head}`;
+    return { ...found, status: "incorrect", note, round: null };
+  }
+  const round = { seed: plan.seed, confirms: plan.confirms, ...timed, costMs: now() - plan.start };
+  return { ...found, status: "measured", note: null, round };
+};
 
 interface Compared extends Pick<RoundResult, "digests" | "size" | "tasks"> {
   /** Reason why the times of the two sides cannot be compared; null: they can. */

@@ -71,7 +71,9 @@ function takeThreads(count: number): Threads {
   return { piscina, bytes: 0 };
 }
 
+/** The gate calls `runTrial` in builds of other commits (src/gate/processes/trial-side.ts), so its signature must stay. */
 export class WorkerPool {
+  static readonly supportsPacing = true;
   readonly threads: number;
   readonly #pool: Threads;
   readonly #setups = new WeakMap<WebAssembly.Memory, SharedSetup & { readonly id: number }>();

@@ -1,0 +1,72 @@
+/**
+ * One round of a benchmark whose call is a whole trial on worker threads. A block is one trial, and a quad is two pairs
+ * of trials. The trials of a pair run in lockstep if they are long and both builds can pause them.
+ */
+import type { Quad } from "../../records/timing/record.js";
+import { runInLockstep, turnLength, type Step } from "../../shared/lockstep.js";
+import type { Sides, TimedTrial, VariantSource } from "../processes/messages.js";
+import type { VariantProcess } from "../processes/variant-process.js";
+
+type Processes = Sides<Pick<VariantProcess, "ask">>;
+type SideName = keyof Processes;
+
+interface TrialRoundPlan {
+  readonly quadsMax: number;
+  readonly random: () => number;
+  readonly now: () => number;
+}
+
+/** No further quad begins after this time. */
+const QUADS_MS = 1000;
+/** Pairs of whole trials vary about twice as much as pairs in lockstep. */
+const WHOLE_QUADS_MIN = 2;
+const NS_PER_MS = 1e6;
+
+/** @returns no quads when the digests of the sides differ */
+export async function timeTrials(
+  processes: Processes,
+  sources: Sides<VariantSource>,
+  { quadsMax, random, now }: TrialRoundPlan,
+) {
+  const open = (side: SideName) =>
+    processes[side].ask({ ask: "open-trial", source: sources[side] });
+  const [base, head] = await Promise.all([open("base"), open("head")]);
+  const digests = { base: base.trial!.digest, head: head.trial!.digest };
+  const warmUp = { base: base.warmUp!, head: head.warmUp! };
+  const quads: Quad[] = [];
+  if (digests.base !== digests.head) return { digests, warmUp, quads };
+
+  const canPause = base.supportsPacing === true && head.supportsPacing === true;
+  const roundsPerTurn = canPause ? turnLength(base.trial!) : undefined;
+  const quadsMin = roundsPerTurn === undefined ? WHOLE_QUADS_MIN : 1;
+  const start = now();
+  while (quads.length < quadsMax && (quads.length < quadsMin || now() - start < QUADS_MS)) {
+    const order = random() < 0.5 ? "ABBA" : "BAAB";
+    const sides: SideName[] = order === "ABBA" ? ["base", "head"] : ["head", "base"];
+    const trials = [
+      ...(await runPair(processes, sides, roundsPerTurn)),
+      ...(await runPair(processes, sides.toReversed(), roundsPerTurn)),
+    ];
+    if (trials.some(({ digest }) => digest !== digests.base))
+      throw new Error("a repeated trial gave a different digest");
+    quads.push({ order, ns: trials.map(({ elapsedMs }) => elapsedMs * NS_PER_MS) as Quad["ns"] });
+  }
+  return { digests, warmUp, quads };
+}
+
+/** @param roundsPerTurn undefined: one whole trial after the other */
+async function runPair(
+  processes: Processes,
+  order: readonly SideName[],
+  roundsPerTurn: number | undefined,
+): Promise<TimedTrial[]> {
+  const trials: TimedTrial[] = [];
+  const steps = order.map((side, index): Step => async () => {
+    const { next, trial } = await processes[side].ask({ ask: "step-trial", roundsPerTurn });
+    if (trial !== undefined) trials[index] = trial;
+    return next!;
+  });
+  if (roundsPerTurn === undefined) for (const step of steps) await step();
+  else await runInLockstep(steps);
+  return trials;
+}

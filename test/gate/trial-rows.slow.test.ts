@@ -1,0 +1,28 @@
+/** The gate's trials in real processes and worker pools, with fewer nodes. */
+import { expect, it, onTestFinished } from "vitest";
+import { trialBenches } from "../../bench/kernels/rounds.js";
+import { listTargets } from "../../src/cli/gate/sides.js";
+import { VariantProcess } from "../../src/gate/processes/variant-process.js";
+import { packageRoot } from "../../src/shared/artifacts.js";
+import { runScenario } from "../../src/simulator/run/run-protocol.js";
+
+const side = { root: packageRoot, variant: null, commit: "HEAD" };
+
+it.each(trialBenches)("$id gives the result of `run`, one round at a time", async (bench) => {
+  const targets = await listTargets({ base: side, head: side }, { only: bench.id, floor: 2 }, null);
+  expect(targets).toMatchObject([{ id: `${bench.id}/wasm`, floor: 0.05, head: { isTrial: true } }]);
+  const scenario = { ...bench.scenario, nodes: 2000 };
+  const { arms } = await runScenario({ ...scenario, trials: 1, backend: "wasm", observe: false });
+  const { digest, rounds } = arms[0]!.trials[0]!;
+
+  const child = new VariantProcess();
+  onTestFinished(() => child.stop());
+  let reply = await child.ask({ ask: "open-trial", source: { ...targets[0]!.head, scenario } });
+  expect(reply).toMatchObject({ supportsPacing: true, trial: { digest } });
+  let turns = 0;
+  while (reply.next !== "done") {
+    reply = await child.ask({ ask: "step-trial", roundsPerTurn: 1 });
+    if (reply.next === "timed") turns++;
+  }
+  expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
+});
