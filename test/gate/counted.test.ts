@@ -3,13 +3,15 @@ import { expect, it } from "vitest";
 import { countRow } from "../../src/cli/gate/counting.js";
 import { judgedAgain } from "../../src/gate/verdicts/merged.js";
 import { withVerdicts } from "../../src/gate/verdicts/verdicts.js";
+import { excuseAllocations } from "../../src/gate/usage/verdict.js";
 import { endingOf } from "../../src/records/timing/ending.js";
+import type { TimingRow } from "../../src/records/timing/record.js";
 import type { RowWork } from "../../src/records/timing/work.js";
 import { renderTimingComment } from "../../src/report/documents/timing/comment.js";
 import { pairedContent } from "../../src/report/documents/timing/document.js";
 import { terminalText } from "../terminal.js";
 import { randomRecord } from "../cli/measured.js";
-import { rowOf, workOf } from "./random-rows.js";
+import { randomRound, rowOf, workOf } from "./random-rows.js";
 
 const source = { root: "", bench: "b", variant: "ts", smallest: true };
 const mix = { name: "mix", file: "src/hash.ts", line: 12, isEdited: true, hasIdleCode: false };
@@ -103,4 +105,54 @@ it("shows the estimate so far of a row with too few rounds, and the budget that 
   expect(terminalText(pairedContent([{ header: timed, rows: disturbed }]))).toContain(
     "To decide 1 row: --budget 3m.",
   );
+});
+
+const RULE = { looks: [4, 8, 14, 20], seed: 1 };
+const UNEDITED = { ...edited, isUnedited: true } as const;
+
+/** A row with one round for each change of time. */
+function timedRow(changes: readonly number[], work: Partial<RowWork>): TimingRow {
+  const rounds = changes.map((change, seed) => randomRound(seed, false, { change, quads: 8 }));
+  return { ...rowOf("a", 0), rounds, work: workOf(work) };
+}
+
+it.each<[number[], Partial<RowWork>, string]>([
+  [[], UNEDITED, "inconclusive"],
+  [[0.01], UNEDITED, "equivalent"],
+  [[0.01], edited, "inconclusive"],
+  [[0.03], UNEDITED, "inconclusive"],
+  [[0.03, 0], UNEDITED, "equivalent"],
+  [[0.1, 0], UNEDITED, "inconclusive"],
+  [[0.3, -0.2, 0.2, -0.1, 0.3, -0.2, 0.2, -0.1], UNEDITED, "inconclusive"],
+])("judges a short timing of %j, even in an unstable run (%#)", (changes, work, state) => {
+  const canary = rowOf("canary/a", 4, { change: 0.05 });
+  expect(withVerdicts([timedRow(changes, work), canary], RULE)[0]!.verdict.state).toBe(state);
+});
+
+it.each<[number[], Partial<RowWork>, boolean]>([
+  [[0.4], UNEDITED, false],
+  [[0.2, -0.03, 0.1], UNEDITED, false],
+  [[0.1, 0.11, 0.12], UNEDITED, true],
+  [[0.4, 0.9], UNEDITED, true],
+  [[1.5], UNEDITED, true],
+  [[0.1], changed(1100), true],
+])('says "may be slower" of %j only with evidence', (changes, work, isSuspect) => {
+  const rows = withVerdicts([timedRow(changes, work)], RULE);
+  const { answer } = pairedContent([{ header: recordOf({}).header, rows }]);
+  expect(answer.includes("may be slower")).toBe(isSuspect);
+});
+
+it.each([
+  [500, "allocated", "advisory"],
+  [500, "retained", "regressed"],
+  [1000, "allocated", "regressed"],
+])("with %d of 1000 steps, a rise of %s is %s", (steps, metric, state) => {
+  const task = recordOf({ a: changed(steps) }).rows[0]!;
+  const rise: TimingRow = {
+    ...task,
+    kind: "usage",
+    metric,
+    verdict: { ...task.verdict, state: "regressed" },
+  };
+  expect(excuseAllocations([task, rise])[1]!.verdict.state).toBe(state);
 });

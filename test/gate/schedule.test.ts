@@ -15,6 +15,7 @@ import { randomRound, rowOf, workOf, type Distribution } from "./random-rows.js"
 const world = {
   ms: 0,
   order: "",
+  canaryChange: 0,
   log: [] as unknown[],
   after: (_name: string): void => undefined,
 };
@@ -32,13 +33,19 @@ const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   u: { ms: 60, change: 0.02, drift: 0.02 },
   v: { ms: 40, change: 0.02, drift: 0.08 },
   x: { ms: 5000 },
+  t: { ms: 5000 },
+  y: { ms: 30_000 },
+  z: { ms: 30_000 },
+  l: { ms: 50, change: 0.035 },
   d: { ms: 100, change: 1, drift: 0.1 },
   h: { ms: 100, change: 47, drift: 2 },
   w: { ms: 45, change: -0.02, drift: 0.04 },
 };
 
+const UNEDITED = { changedFileCount: 1, changedFiles: ["a.js"], isUnedited: true } as const;
+
 function measured(name: string, plan: RoundPlan): RoundResult {
-  const { ms, ...distribution } = ROWS[name] ?? { ms: 30 };
+  const { ms, ...distribution } = ROWS[name] ?? { ms: 30, change: world.canaryChange };
   const costMs = ms * (plan.calls === null ? 2 : 1);
   world.ms += costMs;
   world.order += name in ROWS ? (plan.confirms ? name.toUpperCase() : name) : ".";
@@ -85,7 +92,7 @@ async function session(
 ): Promise<string> {
   Object.assign(world, { ms: 1e6, order: "", log: [] });
   const targets = [...names].map((id): Target => {
-    const source = { root: "", bench: id, variant: "ts", smallest: false };
+    const source = { root: "", bench: id, variant: "ts", smallest: false, isTrial: id === "t" };
     const known = id in counts ? { known: { work: workOf(counts[id]) } } : {};
     return { id, scope: "call", floor: 0.02, base: source, head: source, ...known };
   });
@@ -172,14 +179,14 @@ it("after a count, more work is confirmed first, the same work is not timed, and
   const edited = { changedFileCount: 1, changedFiles: ["a.js"] };
   const counts = {
     e: {},
-    q: edited,
+    q: UNEDITED,
     f: { ...edited, head: 900, isEqual: false },
     s: { ...edited, head: 1100, isEqual: false },
   };
   const [order = "", states] = (await session("eqfs", {}, counts)).split("\n");
   const rows = order.replace(/<.>|\./g, "");
-  expect(rows).toBe("s".repeat(8) + "S".repeat(8) + "f".repeat(8) + "q".repeat(4));
-  expect(order.slice(0, order.lastIndexOf("q"))).not.toContain(".");
+  expect(rows).toBe("s".repeat(8) + "S".repeat(8) + "fq" + "f".repeat(7));
+  expect(order.slice(0, order.lastIndexOf("f"))).not.toContain(".");
   expect(states).toContain("equ equ imp reg");
   expect(await session("eqfs", { budgetMs: 2800 }, counts)).toMatch(/equ \w+ \w+ reg/);
   // The budget is too small for a verdict, but the changed row still comes before any canary.
@@ -199,4 +206,28 @@ it("a large change gets its rounds at once, ends when it is clear, and needs no 
   expect((await session("h", { ...plan, looks: [4] })).replace(/<.>|\./g, "")).toMatch(
     /^h{4}\n.* reg /,
   );
+});
+
+it("an unedited row gets one round, and the full timing only if that disagrees", async () => {
+  expect(await session("e", {}, { e: UNEDITED })).toMatch(/^e\n.* equ /);
+  expect(await session("s", {}, { s: UNEDITED })).toMatch(/^s{3}<s>s{5}S{8}\.+\n.* reg /);
+  // This change is within the tolerance of a short timing, but every round shows it.
+  expect(await session("l", {}, { l: UNEDITED })).toMatch(/ reg /);
+  expect(await session("e", { budgetMs: -1 }, { e: UNEDITED })).toMatch(/^\n.* inc /);
+  expect(await session("e", { looks: [6] }, { e: UNEDITED })).toMatch(/^e{3}<e>e{3}\./);
+});
+
+it("only a run that fails fast skips trials and late unedited rows, and only after a regression", async () => {
+  const plan = { clearLevel: clearLevelOf(4), failsFast: true };
+  const counts = { d: { head: 2000, isEqual: false }, y: UNEDITED, z: UNEDITED };
+  expect(await session("dtyz", plan, counts)).toMatch(/^d{5}[yz]\n.* reg inc (equ inc|inc equ) /);
+  expect(await session("tyz", plan, counts)).toMatch(/ equ equ equ /);
+  expect(await session("dtyz", { ...plan, failsFast: false }, counts)).toMatch(/ reg equ equ equ /);
+});
+
+it("times the skipped rows after all when the canaries void the regression", async () => {
+  world.canaryChange = 0.08;
+  const text = await session("st", { failsFast: true }, { s: { head: 1100, isEqual: false } });
+  world.canaryChange = 0;
+  expect(text).toMatch(/S\.+t/);
 });

@@ -10,6 +10,7 @@ import type { TimingRow } from "../../records/timing/record.js";
 import { packageRoot } from "../../shared/artifacts.js";
 import { exactRows, type ExactFlags } from "./exact.js";
 import { listTargets, type Side } from "./sides.js";
+import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
 
 /** Two folders with an a.js of 100 and of `bytes` bytes, and no command line. */
@@ -27,10 +28,7 @@ function asked(
     "gate",
     { base: base!, head: head! },
     { floor: 2, seed: 1, ...flags },
-    {
-      ...SYSTEM,
-      note: () => undefined,
-    },
+    createContext(SYSTEM, [], true),
   );
 }
 

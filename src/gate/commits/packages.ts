@@ -76,6 +76,15 @@ export async function copyPackages(
   for (const folder of own) linkCopies(root, folder);
 }
 
+/**
+ * Lets a commit of this package use the checkout's compiled modules (tools/build/cache.ts). Their key is a hash of the
+ * sources and the compiler, so an entry cannot be stale. Nothing like that is known about the caches of a user's build.
+ */
+export function shareBuildCache({ repository, root }: Folders): void {
+  const cache = join(PACKAGES, ".cache", "hearsay-build");
+  if (isFolder(join(repository, cache))) linkTo(join(repository, cache), join(root, cache));
+}
+
 /** A link among the commit's own files may name the checkout by its absolute path. */
 export function redirectLinks({ repository, root }: Folders, folder = root): void {
   // The option `recursive` would follow the links.

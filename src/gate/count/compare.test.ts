@@ -70,3 +70,17 @@ it.each<[Partial<RowCounts>, string[], boolean]>([
 ])("equal counts with %j and suspects %j are the same work: %s", (changes, suspects, isSame) => {
   expect(isSameWork(workOf({ base, head: { ...base, ...changes } }, null, suspects))).toBe(isSame);
 });
+
+it("calls a row unedited only if its code is equal, and every count that repeats", () => {
+  const one = (code: string, steps: number, changes = {}) => side([["f", 1, code, steps]], changes);
+  const old = one("F", 100);
+  const isUnedited = (head: RowCounts, again = head, file = "a.js") =>
+    workOf({ base: old, head }, { base: old, head: again }, [file]).isUnedited === true;
+  expect(isUnedited(old)).toBe(true);
+  expect(isUnedited(one("F", 101), one("F", 99))).toBe(true);
+  expect(isUnedited(one("F", 101))).toBe(false);
+  expect(isUnedited(one("G", 100))).toBe(false);
+  expect(isUnedited(one("G", 101), one("G", 99))).toBe(false);
+  expect(isUnedited(one("F", 100, { uncounted: "starts another process" }))).toBe(false);
+  expect(isUnedited(old, old, "addon.node")).toBe(false);
+});

@@ -40,21 +40,31 @@ export function workOf(
   );
   const isSteady = (one: FunctionCount | undefined): boolean =>
     one === undefined || !unsteady.has(functionKey(one));
-  const functions = matches(first)
+  const matched = matches(first);
+  const functions = matched
     .filter((match) => isSteady(match.base) && isSteady(match.head))
     .map((match) => functionWork(match, head.calls));
   const outside = changedOutside(base, head);
+  const uncounted = head.uncounted ?? base.uncounted;
+  // Edits in another process or in a native add-on cannot be seen.
+  const isUnedited =
+    uncounted === null &&
+    !changedFiles.some((file) => file.endsWith(".node")) &&
+    outside.length === 0 &&
+    matched.every((match) => match.base?.code === match.head?.code) &&
+    functions.every((one) => one.base === one.head);
   return {
     size: head.size,
     calls: head.calls,
     base: stepsOf(base) / base.calls,
     head: stepsOf(head) / head.calls,
     isEqual: haveEqualCounts(first),
+    ...(isUnedited && { isUnedited }),
     isRepeatable: unsteady.size === 0,
     changedFileCount: changedFiles.length,
     changedFiles: changedFiles.slice(0, FILES_MAX),
     unseen: head.unseen ?? base.unseen,
-    uncounted: head.uncounted ?? base.uncounted,
+    uncounted,
     functions: mostChanged(functions),
     ...(outside.length === 0 ? {} : { outside }),
   };

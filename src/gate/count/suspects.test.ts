@@ -97,3 +97,13 @@ it("suspects a changed link or permission of any file", async (context) => {
   const changes = await Changes.between(base, head);
   expect(changes.suspectsOf({ base: log, head: log })).toEqual(["link.js", "run.js"]);
 });
+
+it("passes a new version number, unless the row reads it or more has changed", async () => {
+  const side = (version: string, main = "a.js"): Files => ({
+    "package.json": JSON.stringify({ version, main }),
+    "package-lock.json": JSON.stringify({ version, packages: { "": { version } } }),
+  });
+  expect(await suspects([side("1"), side("2")])).toEqual([]);
+  expect(await suspects([side("1"), side("2")], ["package.json"])).toEqual(["package.json"]);
+  expect(await suspects([side("1"), side("2", "b.js")])).toEqual(["package.json"]);
+});

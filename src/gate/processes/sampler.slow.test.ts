@@ -15,7 +15,7 @@ import { probePair } from "../timing/probe.js";
 import { VariantProcess } from "./variant-process.js";
 import { inspectionOf, measureRound, type RoundResult } from "../timing/round.js";
 import type { Target } from "../timing/row.js";
-import { canaryTargets, measureSession, plannedRounds } from "../timing/session.js";
+import { canaryTargets, measureSession } from "../timing/session.js";
 import { isSteady, kindOf } from "../../shared/statistics/steady.js";
 import { judgeRows, withVerdicts } from "../verdicts/verdicts.js";
 
@@ -197,16 +197,8 @@ describe("a session", () => {
     expect(rows.every(({ rounds }) => rounds.length === 0)).toBe(true);
     expect(rows.at(-1)!.verdict).toMatchObject({
       state: "inconclusive",
-      note: "0 rounds are too few",
+      note: "not timed before the run ended",
     });
-  });
-
-  it("plans all rounds, or as many as its budget has time for", () => {
-    const spent = (spentMs: number, budgetMs: number | null) => ({ spentMs, budgetMs });
-    expect(plannedRounds(40, 10, spent(1000, null))).toBe(40);
-    expect(plannedRounds(40, 0, spent(0, 2000))).toBe(40);
-    expect(plannedRounds(40, 10, spent(1000, 2000))).toBe(20);
-    expect(plannedRounds(40, 10, spent(1000, 9000))).toBe(40);
   });
 
   it("reads the tiers of WASM exports in a separate process", async () => {

@@ -2,18 +2,21 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import { needsClock } from "../verdicts/clock.js";
 import { checkedCount } from "../verdicts/verdicts.js";
-import { QUADS_MIN, WARM_UP_MS_MIN } from "./round.js";
+import { QUADS_MIN } from "./round.js";
 import { addRound, type Target } from "./row.js";
-import { MACHINE, type SessionHooks, type SessionPlan, type SessionWorld } from "./session.js";
+import {
+  MACHINE,
+  SHORT_EFFORT,
+  type SessionHooks,
+  type SessionPlan,
+  type SessionWorld,
+} from "./session.js";
 
 export interface ShortPlan extends Pick<SessionPlan, "targets" | "seed" | "budgetMs" | "signal"> {
   /** The rows of the targets, with their counts. Rows of other kinds stay as they are. */
   readonly rows: readonly TimingRow[];
   readonly clearLevel: number;
 }
-
-/** The counts show that the row does work, so nothing looks for removed work. */
-const EFFORT = { warmUpMs: WARM_UP_MS_MIN, inspects: false } as const;
 
 /** @returns the rows in their order, with their rounds and verdicts */
 export async function timeCounted(
@@ -30,7 +33,7 @@ export async function timeCounted(
     const { id } = counted;
     let row = counted;
     while (!signal.aborted && row.note === null && checkedCount(row, plan).isOpen) {
-      hooks.onRound(id, at, waiting.length);
+      hooks.onRound(`timing ${id}`, at, waiting.length);
       const before = row.rounds.length;
       row = await withNextRound(row, targets.get(id)!, { seed: plan.seed, signal }, world);
       hooks.onRow?.({ ...row, rounds: row.rounds.slice(before) });
@@ -54,7 +57,7 @@ async function withNextRound(
   world: SessionWorld,
 ): Promise<TimingRow> {
   try {
-    const next = { seed, signal, quads: QUADS_MIN, effort: EFFORT };
+    const next = { seed, signal, quads: QUADS_MIN, effort: SHORT_EFFORT };
     const added = await addRound(row, next, (plan) => world.measureRound(target, plan));
     // The counts belong to the smallest size of the bench.
     return { ...added.row, size: row.size };

@@ -1,5 +1,5 @@
 /**
- * The rule of `--count`: a verdict from counts stands only if a short timing does not contradict it. Steps do not show
+ * Short timings, for `--count` and for unedited rows: a verdict from counts needs the clock's support. Steps do not show
  * the work of built-in functions, bulk instructions, the collector or deoptimised code.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
@@ -62,6 +62,18 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
   return { verdict, isOpen: finding === "open" || mayDouble };
 }
 
+/** true when the rounds so far support the equal counts of an unedited row. Noise alone never passes it. */
+export function passesShortTiming(row: TimingRow): boolean {
+  if (row.work?.isUnedited !== true || row.metric !== "wall" || row.rounds.length === 0)
+    return false;
+  const margin = Math.log1p(row.verdict.floor);
+  const rounds = row.rounds.map(roundLogRatio);
+  // The tolerance is for noise, not for a change that every round shows.
+  if (Math.min(...rounds) > margin || Math.max(...rounds) < -margin) return false;
+  const equal: Verdict = { ...row.verdict, state: "equivalent" };
+  return agreement(row, agreeingTimes(equal)!, equal, Infinity) === "agrees";
+}
+
 /** The changes of time that agree with a verdict, as logarithms; null: the counts give none. */
 function agreeingTimes({ state, delta, floor }: Verdict): Range | null {
   const least = Math.min(Math.abs(delta ?? 0) / 2, SHOWN_MAX) - CLOCK_TOLERANCE;
@@ -71,10 +83,12 @@ function agreeingTimes({ state, delta, floor }: Verdict): Range | null {
   return state === "equivalent" ? [-most, most] : null;
 }
 
+/** @param roundsMax after this many rounds, the counts stand unless the clock contradicts them */
 function agreement(
   row: TimingRow,
   [low, high]: Range,
   { state, floor }: Verdict,
+  roundsMax = CLEAR_ROUNDS_MAX,
 ): "agrees" | "disagrees" | "open" {
   const rounds = row.rounds.map(roundLogRatio);
   const isInside = (value: number, reach = 0): boolean =>
@@ -95,7 +109,7 @@ function agreement(
   }
   const outside = Math.max(low - mean, mean - high);
   if (outside > reachAt(EARLY_LEVEL)) return "disagrees";
-  if (rounds.length < CLEAR_ROUNDS_MAX) return "open";
+  if (rounds.length < roundsMax) return "open";
   return outside > standardError ? "disagrees" : "agrees";
 }
 

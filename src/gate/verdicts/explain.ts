@@ -1,6 +1,7 @@
 /** Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. */
 import { rowName, type TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
+import { CLOCK_TOLERANCE } from "../../records/timing/work.js";
 import { intervalOf, trimmedEstimate } from "../../shared/statistics/margin.js";
 import { callsOfRow } from "../timing/block-size.js";
 import { growthLines, valuesOf } from "../../records/timing/figure-values.js";
@@ -49,6 +50,10 @@ export function explainLines(
     ...(row.metric === "growth" ? growthLines(row) : []),
     `floor ${percent(Math.log1p(floor))}: ln(1 + floor) = ${digits(Math.log1p(floor))}`,
   ];
+  if (judgement.isShort) {
+    const tolerance = percent(Math.log1p(floor) + CLOCK_TOLERANCE);
+    return [...lines, `a short timing can miss a change of up to about ${tolerance}`];
+  }
   return [
     ...lines,
     ...(judgement.isClear

@@ -22,6 +22,8 @@ export const rowWorkSchema = z.strictObject({
   head: amount,
   /** true: each function has the same count on both sides. */
   isEqual: z.boolean(),
+  /** Set when the row ran no edited function, and all counts that repeat are equal. A short timing can pass it. */
+  isUnedited: z.literal(true).optional(),
   /** false: two processes of one side gave different counts. */
   isRepeatable: z.boolean(),
   /** Changed files that may reach the row: their number, and the first ones. */

@@ -29,8 +29,11 @@ export function wordsOf(
   all: readonly Measured[],
   title?: string,
 ): Pick<PageContent, "question" | "answer" | "notes"> & { readonly findings: readonly string[] } {
-  const [answer, ...findings] = findingsOf(records, all).map((each) => asSentence(`${each}.`));
   const headers = records.map(({ header }) => header);
+  const ahead = new Set(headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords));
+  const [answer, ...findings] = [...ahead, ...findingsOf(records, all)].map((each) =>
+    asSentence(`${each}.`),
+  );
   const judged = judgedRows(all);
   const isTimed = ({ row }: Measured): boolean => row.rounds.length > 0;
   const canaries = headers.flatMap((header) => header.canaries);
@@ -43,6 +46,7 @@ export function wordsOf(
     timedRows(all).some(
       (one) =>
         isTimed(one) &&
+        one.row.verdict.reason !== "counts" &&
         one.row.verdict.state !== "regressed" &&
         one.row.verdict.state !== "improved",
     );
@@ -64,6 +68,11 @@ export function wordsOf(
         : []),
     ],
   };
+}
+
+/** A speed-up in the base's own commits looks like a regression of the head, and a slowdown there can hide one. */
+export function baseAheadWords({ name, commits }: NonNullable<TimingHeader["baseAhead"]>): string {
+  return `the base has moved on: ${name} has ${plural(commits, "commit")} that the head lacks. Use --base ${name}... to measure only your own changes`;
 }
 
 function questionOf(headers: readonly TimingHeader[]): string {
@@ -214,13 +223,13 @@ export function statusOf(all: readonly Measured[], isPartial: boolean): string {
 /** States whether the machine was steady, from the canaries. */
 export function canaryWords(canaries: TimingHeader["canaries"]): string {
   if (canaries.length === 0)
-    return "No canary has two rounds: the noise of the machine is unknown.";
+    return "Noise check: too few rounds to show whether the machine was steady.";
   const moved = canaries.filter(({ stable }) => !stable);
   if (moved.length > 0) {
     const changes = moved.map(({ id, delta }) => `${id} ${changeText(delta)}`);
-    return `Canaries: ${moved.length} of ${canaries.length} moved (${changes.join(", ")}).`;
+    return `Noise check: identical code differed in ${moved.length} of ${canaries.length} comparisons (${changes.join(", ")}).`;
   }
   return isSteady(canaries)
-    ? `Canaries: ${canaries.length} of ${canaries.length} held.`
-    : "Canaries: too noisy to show whether the machine was steady.";
+    ? `Noise check: identical code was equally fast in ${canaries.length} of ${canaries.length} comparisons.`
+    : "Noise check: too much scatter to show whether the machine was steady.";
 }

@@ -10,6 +10,8 @@ import type { Measured } from "./rows.js";
 
 /** A change needs this many rounds, and a slowdown as many again for its confirmation. */
 const ROUNDS_MIN = 8;
+/** Most unedited rows pass within this many. */
+const SHORT_ROUNDS = 2;
 /** Beyond this many rounds, a quieter machine is the better advice. */
 const ROUNDS_WORTH = 60;
 /** Four rounds of each of the four canaries. */
@@ -50,7 +52,13 @@ function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
 /** More rounds do not show work that a call leaves for later, and do not mend a bench. */
 function isOpen(row: TimingRow): boolean {
   const isHopeless = isDeferring(row.work) || voidingFlaw(row) !== undefined;
-  return row.status === "measured" && row.verdict.state === "inconclusive" && !isHopeless;
+  // The note of a skipped row has its own advice.
+  return (
+    row.status === "measured" &&
+    row.note === null &&
+    row.verdict.state === "inconclusive" &&
+    !isHopeless
+  );
 }
 
 function ratiosOf({ rounds }: TimingRow): number[] {
@@ -61,6 +69,7 @@ function ratiosOf({ rounds }: TimingRow): number[] {
 function roundsFor(row: TimingRow): number {
   const { delta, standardError, floor, rounds, obstacle } = row.verdict;
   const ratios = ratiosOf(row);
+  if (row.work?.isUnedited === true && ratios.length < SHORT_ROUNDS) return SHORT_ROUNDS;
   const early = ratios.length < 2 ? null : trimmedEstimate(ratios);
   const [mean, error] = [delta ?? early?.mean, standardError ?? early?.standardError];
   if (mean === undefined || error === undefined) return ROUNDS_MIN;
@@ -73,7 +82,7 @@ function roundsFor(row: TimingRow): number {
 
 /** The flags of a new run. It starts from nothing, so it also pays for the builds and the other rows again. */
 function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): string {
-  const most = Math.max(...open.map(roundsFor));
+  const most = Math.max(ROUNDS_MIN, ...open.map(roundsFor));
   const hadBudget = flagsOf(argumentsOf(header.command), ["--budget"]).length > 0;
   const fixesRounds = most > header.looks.at(-1)! || !hadBudget;
   const timed = rows.filter(
@@ -88,6 +97,7 @@ function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): s
   const usualMs = meanMs(rows) ?? USUAL_ROUND_MS;
   const rowMs = (row: TimingRow): number => {
     const wanted = open.includes(row) ? roundsFor(row) : ratiosOf(row).length;
+    if (!fixesRounds && wanted <= SHORT_ROUNDS) return wanted * (meanMs([row]) ?? usualMs);
     const rounds = fixesRounds ? most : (header.looks.find((look) => look >= wanted) ?? wanted);
     const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
     return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * (meanMs([row]) ?? usualMs);

@@ -84,7 +84,7 @@ export function pairedContent(
         ]),
         ...rowSection(records, timed, raw()),
         ...exactSections(all),
-        ...section("canaries", "Canaries", table(canaryTable(records))),
+        ...section("canaries", "Noise check", table(canaryTable(records))),
         ...environmentSection(records, counted.length > 0),
         ...section(
           "data",
@@ -214,7 +214,7 @@ function dataBlocks(
     downloads,
     text(`${extent}, ${precision}.`),
     text(
-      "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. A quad's change is half the difference of the logarithms of its blocks; the median of a round's quads is one sample, and the mean of the rounds with Student's interval is the change of the row. A row regresses when it is slower than its floor at a false discovery rate of 5 % over all rows, and again in new rounds. A large change that each round shows needs fewer rounds.",
+      "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. A quad's change is half the difference of the logarithms of its blocks; the median of a round's quads is one sample, and the mean of the rounds with Student's interval is the change of the row. A row regresses when it is slower than its floor at a false discovery rate of 5 % over all rows, and again in new rounds. A large change that each round shows needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
     ),
   ];
 }

@@ -84,17 +84,21 @@ describe("the comment", () => {
       /^\| a\/slow\/ts \| [\d.]+ ns \| [\d.]+ ns \| \+[45]\.\d+.% \| \+\S+.% to \+\S+.% \| [\d.]+.% \| ▲ regressed \|$/,
     );
     expect(text).toContain("Node 26.0.0 (V8 14) · Linux x64");
-    expect(text).toContain("\nCanaries: 1 of 1 held.");
+    expect(text).toContain("\nNoise check: identical code was equally fast in 1 of 1 comparisons.");
     expect(text).toMatch(/Repeat it:\n\n```sh\nhearsay compare a b\n```\n$/);
     expect(text).not.toContain("<details>");
     const canaries = [{ id: "canary/x", delta: 0.05, stable: false }];
     const moved = { ...record, header: { ...record.header, canaries } };
-    expect(renderTimingComment([moved])).toContain("Canaries: 1 of 1 moved (canary/x +5.13");
+    expect(renderTimingComment([moved])).toContain(
+      "differed in 1 of 1 comparisons (canary/x +5.13",
+    );
     // The canary is off by a fifth, in rounds that scatter as widely. That is not a steady machine.
     const noisy = { ...record.header, canaries: [{ id: "canary/x", delta: -0.2, stable: true }] };
     const unsure = renderTimingComment([{ ...record, header: noisy }]);
     expect(unsure).not.toContain("held");
-    expect(unsure).toContain("Canaries: too noisy to show whether the machine was steady.");
+    expect(unsure).toContain(
+      "Noise check: too much scatter to show whether the machine was steady.",
+    );
   });
 
   it("reports the result of a run by the rule of the exit codes", () => {

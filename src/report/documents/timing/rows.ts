@@ -88,10 +88,13 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall" || row.kind === "count");
 }
 
-/** false for a row in which counting found nothing, and which has no time. Short tables leave it out. */
+/** false for a row in which counting found nothing, and whose time adds nothing. Short tables leave it out. */
 export function isNotable({ row }: Measured): boolean {
   const { kind, rounds, verdict, work, bench, flaws } = row;
-  const isTimed = kind === "count" ? verdict.state !== "equivalent" : rounds.length > 0;
+  const isTimed =
+    kind === "count" || verdict.reason === "counts"
+      ? verdict.state !== "equivalent"
+      : rounds.length > 0;
   return work?.isEqual !== true || isTimed || bench !== undefined || flaws !== undefined;
 }
 
@@ -142,10 +145,22 @@ export function sideTime(row: TimingRow, side: "base" | "head"): number | null {
   return times.length === 0 ? null : median(times);
 }
 
+/**
+ * The time to show next to a change. The head's is the base's median times the paired ratio: when the machine's speed
+ * varies between rounds, two separate medians can contradict that ratio.
+ */
+export function pairedTime(row: TimingRow, side: "base" | "head"): number | null {
+  const base = sideTime(row, "base");
+  const { delta } = estimateOf(row);
+  if (side === "base" || base === null || delta === null || isOfSteps(row))
+    return sideTime(row, side);
+  return base * Math.exp(delta);
+}
+
 /** "1.2 µs → 3.1 µs"; null: the row is not judged by its times. */
 export function sidesText(row: TimingRow): string | null {
   const [base, head] = (["base", "head"] as const).map((side) =>
-    isOfSteps(row) ? null : sideTime(row, side),
+    isOfSteps(row) ? null : pairedTime(row, side),
   );
   if (base === null || head === null) return null;
   // The unit of a counted row is that of its steps.

@@ -1,7 +1,9 @@
 /** Undecided rows that look slower. A run passes with them, so every format names them first. */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
-import type { Verdict } from "../../../records/timing/record.js";
+import type { TimingRow, Verdict } from "../../../records/timing/record.js";
 import { CLOCK_TOLERANCE, workDelta } from "../../../records/timing/work.js";
+import { intervalOf, trimmedEstimate } from "../../../shared/statistics/margin.js";
+import { roundLogRatio } from "../../../shared/statistics/quads.js";
 import { plural } from "../../format.js";
 import {
   changeText,
@@ -19,7 +21,7 @@ export interface Suspect extends Measured {
   readonly isTime: boolean;
 }
 
-/** Rows without a verdict whose estimate is above their floor, the slowest first. */
+/** Rows without a verdict whose estimate is above their floor, with evidence for it; the slowest first. */
 export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
   return judgedRows(all)
     .flatMap((measured): Suspect[] => {
@@ -34,9 +36,24 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
       // A row without any round has only its counts.
       const change = delta ?? (row.work?.isRepeatable === true ? workDelta(row.work) : null);
       const isTime = row.rounds.length > 0;
-      return change !== null && change > margin ? [{ ...measured, change, ci95, isTime }] : [];
+      return change !== null && change > margin && hasEvidence(row)
+        ? [{ ...measured, change, ci95, isTime }]
+        : [];
     })
     .sort((a, b) => b.change - a.change);
+}
+
+/** Factors that noise rarely reaches: in a single round, and in each of several. */
+const LARGE = { once: 2, always: 1.3 };
+
+/** More steps, a large change, or an interval above zero. Noise alone often puts an estimate above the floor. */
+function hasEvidence({ work, rounds, verdict }: TimingRow): boolean {
+  const steps = work?.isRepeatable === true ? (workDelta(work) ?? 0) : 0;
+  if (steps > Math.log1p(verdict.floor)) return true;
+  const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
+  if (ratios.length < 2) return ratios.some((ratio) => ratio > Math.log(LARGE.once));
+  const [low] = intervalOf(trimmedEstimate(ratios));
+  return low > 0 || ratios.every((ratio) => ratio > Math.log(LARGE.always));
 }
 
 /** "row a may be slower (+40 % time, undecided)"; null: no undecided row looks slower. */

@@ -21,7 +21,7 @@ import {
   formatOf,
   intervalText,
   isSteady,
-  sideTime,
+  pairedTime,
   STATE_WORDS,
   stateOf,
   type Measured,
@@ -30,7 +30,7 @@ import {
 import { workText } from "./work.js";
 
 const timeText = ({ row }: Measured, side: "base" | "head"): string =>
-  formatValue(sideTime(row, side), formatOf(row));
+  formatValue(pairedTime(row, side), formatOf(row));
 
 /** All columns of a row that was timed. Each format takes the columns that it has room for. */
 const CELLS: readonly Cell<Measured>[] = [
@@ -163,17 +163,25 @@ export function canaryTable(records: readonly TimingRecord[]): Table {
   const canaries = records.flatMap(({ header }) =>
     header.canaries.map((canary) => ({ ...canary, record: header.id })),
   );
-  return tableOf("Canaries: kernels measured against themselves", canaries, [
-    ["Canary", ({ id }) => id],
-    ["Record", ({ record }) => record, "text"],
-    ["Moved by", ({ delta }) => changeText(delta)],
+  return tableOf(
+    "Noise check: each canary is a small kernel that is compared with itself",
+    canaries,
     [
-      "State",
-      (canary) =>
-        !canary.stable ? "✗ moved: times decide nothing" : isSteady([canary]) ? "= held" : "? open",
-      "text",
+      ["Canary", ({ id }) => id],
+      ["Record", ({ record }) => record, "text"],
+      ["Moved by", ({ delta }) => changeText(delta)],
+      [
+        "State",
+        (canary) =>
+          !canary.stable
+            ? "✗ moved: times decide nothing"
+            : isSteady([canary])
+              ? "= held"
+              : "? open",
+        "text",
+      ],
     ],
-  ]);
+  );
 }
 
 /** Base, head and machine of each record: one row per fact, one column per record. */

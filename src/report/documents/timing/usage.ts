@@ -47,7 +47,9 @@ export function usageListing(all: readonly TimingRow[]): Listing[] {
       [count - rows.length, "did not change"],
     ] as const
   ).flatMap(([some, words]) => (some === 0 ? [] : [`${plural(some, "figure")} ${words}`]));
-  const isAdvice = rows.some(({ verdict }) => verdict.state === "advisory");
+  const isAdvice = rows.some(
+    ({ verdict }) => verdict.state === "advisory" && verdict.note === null,
+  );
   const changes = rows.map((row) => {
     const { state, note } = row.verdict;
     const sign = STATE_WORDS[state === "advisory" ? "regressed" : state].slice(0, 1);

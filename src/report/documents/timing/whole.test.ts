@@ -177,7 +177,7 @@ describe("a report", () => {
         comments,
       ),
     ).toMatchSnapshot();
-    expect(canaryWords(moved.slice(0, 1))).toMatch(/too noisy/);
+    expect(canaryWords(moved.slice(0, 1))).toMatch(/too much scatter/);
   });
 
   it("names an undecided slower row first when the other slowdown is accepted", () => {

@@ -3,7 +3,12 @@
  * changed benches.
  */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
-import { isSameWork, workDelta, type FunctionWork } from "../../../records/timing/work.js";
+import {
+  isSameWork,
+  workDelta,
+  type FunctionWork,
+  type RowWork,
+} from "../../../records/timing/work.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
@@ -184,6 +189,13 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
 function countRemarks(measured: Measured): string[] {
   const { work, kind, verdict, rounds } = measured.row;
   if (work === undefined || isSameWork(work) || voidingFlaw(measured.row) !== undefined) return [];
+  if (kind === "wall" && work.isUnedited === true && directionOf(measured) === 0) {
+    if (rounds.length === 0) return [];
+    if (verdict.reason === "counts")
+      return [
+        `${reasonToTime(work)}, but no edited function ran, and a short timing found no change`,
+      ];
+  }
   if (!work.isRepeatable) return [UNSTEADY];
   if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
   const isPassed = kind === "count" && verdict.state === "equivalent";
@@ -198,9 +210,13 @@ function countRemarks(measured: Measured): string[] {
   }
   // The lines below a changed row name its files already.
   if (!work.isEqual || directionOf(measured) !== 0) return [];
-  const cause = work.changedFileCount === 0 ? `it ${work.unseen}` : `${filesText(work)} changed`;
   const ending = isTimed ? ", so the time was measured" : ", which counts cannot judge";
-  return [`equal counts, but ${cause}${ending}`];
+  return [`equal counts, but ${reasonToTime(work)}${ending}`];
+}
+
+function reasonToTime(work: RowWork): string {
+  if (work.changedFileCount > 0) return `${filesText(work)} changed`;
+  return work.unseen === null ? "the counts vary" : `it ${work.unseen}`;
 }
 
 function functionsTable(rows: readonly Measured[]): Table {
