@@ -55,6 +55,11 @@ export class Hangs extends TrialFailure {
   override readonly name = "Hangs";
 }
 
+/** hearsay ran out of memory, or of time in a built-in checker. That is no verdict on the user's code: exit code 3. */
+export class LimitReached extends TrialFailure {
+  override readonly name = "LimitReached";
+}
+
 /** A trial has more messages in flight than fit into its memory. */
 export class MailboxesFull extends TrialFailure {
   override readonly name = "MailboxesFull";

@@ -23,19 +23,19 @@ it.each([
     "a leak",
     "setInterval(() => kept.push(new Array(1e5).fill(0.5)), 1);",
     SMALL_HEAP,
-    /6 nodes hold more than [\d.]+ Mi?B of memory; use fewer nodes, or raise the limit/,
+    /out of memory: the trial and its 6 nodes hold more than [\d.]+ Mi?B; use fewer nodes/,
   ],
   [
     "a call that fills buffers",
     "for (;;) kept.push(Buffer.alloc(1e6, 1));",
     SMALL_HEAP,
-    /node 5 went past the limit of [\d.]+ Mi?B of memory/,
+    /out of memory: the trial exceeded [\d.]+ Mi?B during a call to node 5/,
   ],
   [
     "a call that fills the heap",
     "for (;;) kept.push(new Array(1e4).fill(0.5));",
     SMALL_HEAP,
-    /node 5 went past the limit/,
+    /out of memory: .* during a call to node 5/,
   ],
 ])("%s stops the trial with one line", (_, code, env, message) => {
   const cwd = folderWith(`const kept = [];
@@ -44,7 +44,7 @@ it.each([
   const { code: exit, stderr } = hearsay(words(line), { cwd, env });
   expect(stderr.trim().split("\n")).toEqual([expect.stringMatching(message)]);
   // The first trial, which reads the settings, meets it.
-  expect(exit).toBe(2);
+  expect(exit).toBe(env === SMALL_HEAP ? 3 : 2);
 });
 
 it("a loop that waits for a clock is refused, but as many readings at two times are not", async () => {

@@ -107,6 +107,8 @@ function progressOf({ progress }: Watched, { clock }: Context): HuntOptions["onE
       // A hunt that is killed prints no result.
       progress.note(wrapped(`shrunk: ${failureTitle(event.failure)}`));
       progress.note(`  ${printable(commandText(event.failure.repeat))}`);
+    } else if (event.kind === "warning") {
+      progress.note(wrapped(printable(event.message)));
     } else if (clock() - shownAt > SHOW_MS) {
       shownAt = clock();
       progress.status(`${plural(event.cases, "case")}, ${plural(failures, "failure")}`);

@@ -1,8 +1,7 @@
 /** `--dry-run`: how many trials a run has, the memory of the largest one, and about how long all of them take. */
-import { planTrial } from "../../simulator/engine/plan/plan.js";
-import { memoryOfNodes } from "../../simulator/programs/instances.js";
 import { plural } from "../../report/format.js";
 import { runSideBySide } from "../../simulator/run/side-by-side.js";
+import { trialBytes } from "../../simulator/run/threads.js";
 import { formatBytes, formatCount, formatDuration } from "../../shared/units.js";
 import { withLength } from "../../simulator/scenario/length.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
@@ -29,7 +28,7 @@ export async function forecast(
   slots: number,
 ): Promise<string> {
   const sized = tasks
-    .map(({ scenario }) => ({ scenario, bytes: memoryOf(scenario) }))
+    .map(({ scenario }) => ({ scenario, bytes: trialBytes(scenario) }))
     .sort((a, b) => a.bytes - b.bytes);
   const trials = sum(sized, ({ scenario }) => scenario.trials);
   const largest = sized.at(-1)!;
@@ -52,11 +51,6 @@ export async function forecast(
   if (tasks.some(({ scenario }) => scenario.spareMs !== undefined))
     lines.push("without --trials, a run may add up to a second of further trials");
   return lines.join("\n");
-}
-
-function memoryOf(scenario: Scenario): number {
-  const { protocol, nodes } = scenario;
-  return planTrial(scenario).memoryBytes + memoryOfNodes(protocol.program, nodes);
 }
 
 /** The smallest, the largest, and some between. */

@@ -1,7 +1,7 @@
 /** Exit codes and the one line an error prints: the only place that maps failures to numbers. */
 import { getSystemErrorMap } from "node:util";
 import { CommanderError } from "commander";
-import { InputError, Interrupted, TrialFailure } from "../../shared/errors.js";
+import { InputError, Interrupted, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { printable } from "../../report/escape.js";
 
@@ -12,7 +12,7 @@ export const EXIT = {
   /** A bug in hearsay: HEARSAY_DEBUG=1 prints where. */
   bug: 70,
   input: 2,
-  /** With --strict: canaries moved, or a row could not be decided. */
+  /** With --strict: canaries moved, or a row could not be decided. Also when hearsay reaches one of its own limits. */
   undecided: 3,
   /** Wrong output or none: digests differ, a worker died, a user's task threw. */
   wrong: 4,
@@ -25,6 +25,7 @@ export const EXIT = {
 export function exitCodeOf(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.fine : EXIT.input;
   if (error instanceof InputError || systemText(error) !== undefined) return EXIT.input;
+  if (error instanceof LimitReached) return EXIT.undecided;
   if (error instanceof TrialFailure) return EXIT.wrong;
   if (error instanceof Interrupted) return EXIT.interrupted;
   return EXIT.bug;

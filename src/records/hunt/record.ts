@@ -104,6 +104,8 @@ export interface HuntResult {
   /** The file of kept failures, also if there is none yet, and the number that this hunt added. A replay has it only with --keep. */
   readonly keptIn?: {
     readonly file: string;
+    /** The file beside the project's folder, whose cases ran after those of `file`. */
+    readonly olderFile?: string;
     readonly added: number;
     readonly isReplay?: true;
     /** Why failures could not be added. */

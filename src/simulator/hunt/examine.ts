@@ -1,6 +1,6 @@
 /** Runs the trials of one case, and says what went wrong. It takes and returns plain data, so a runner of the queue can do it. */
 import type { Case, Finding, FindingKind, TimeUnit } from "../../records/hunt/record.js";
-import { BrokenLaw, Hangs, InputError, TrialFailure } from "../../shared/errors.js";
+import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { withIndexChecks } from "../compile/readable.js";
 import { lastSpan } from "../network/batches.js";
@@ -55,6 +55,8 @@ export interface Outcome {
   readonly findings: readonly Finding[];
   /** Why the subject cannot run this case. */
   readonly refused?: string;
+  /** The limit of hearsay that ended the case, which has then neither passed nor failed. */
+  readonly limit?: string;
   /** The length of the trial that shows the findings, for a case without its own. */
   readonly stop?: PlainSettings["stop"];
   readonly changes: readonly Change[];
@@ -72,7 +74,7 @@ export interface Outcome {
   /** The kinds of faults that did nothing to the nodes. */
   readonly idle?: ReturnType<typeof idleSpans>;
   /** Only with a workload. */
-  readonly clients?: Pick<ClientsOutput, "undecided" | "successes">;
+  readonly clients?: Pick<ClientsOutput, "undecided" | "successes" | "warning">;
 }
 
 /** A law that is late gets this many times its time, to tell slow from stuck. A model may refuse the longest trial. */
@@ -96,7 +98,7 @@ export interface Station {
   last?: TrialExecutor;
 }
 
-/** After a finding of the kind `hangs` or `error`, the station may have threads that do not answer. */
+/** After a `limit`, or a finding of the kind `hangs` or `error`, the station may have threads that do not answer. */
 export async function examine(examination: Examination, station: Station): Promise<Outcome> {
   const trials = new CaseTrials(examination, station);
   try {
@@ -104,10 +106,17 @@ export async function examine(examination: Examination, station: Station): Promi
   } catch (error) {
     if (error instanceof InputError)
       return { ...trials.seen, findings: [], refused: error.message };
+    if (error instanceof LimitReached)
+      return { ...trials.seen, findings: [], limit: error.message };
     if (!(error instanceof TrialFailure)) throw error;
     const finding = findingOf(error, trials.reached);
     return { ...trials.seen, findings: [finding], simulated: finding.at ?? trials.reached };
   }
+}
+
+/** @throws LimitReached for a case that hearsay could not finish */
+export function checkWithinLimits({ limit }: Outcome): void {
+  if (limit !== undefined) throw new LimitReached(limit);
 }
 
 function findingOf(error: TrialFailure, reached: number): Finding {
@@ -229,6 +238,7 @@ class CaseTrials {
         clients: {
           undecided: trial.output.clients.undecided,
           successes: trial.output.clients.successes,
+          warning: trial.output.clients.warning,
         },
       }),
     };
@@ -349,9 +359,9 @@ class CaseTrials {
     const executor = new TrialExecutor({ ...scenario, protocol }, pool, all);
     if (reuses) this.#station.last = executor;
     const runTrial: TrialExecutor["runTrial"] = (name, seed, watch) =>
-      executor.runTrial(name, seed, (round, coverage) => {
+      executor.runTrial(name, seed, (round, coverage, isChecking) => {
         this.reached = Math.round(round * roundLength(scenario.clock));
-        watch(round, coverage);
+        watch(round, coverage, isChecking);
       });
     const usual = protocol.program && ROUND_CALLS * 1000 * callSeconds();
     const endlessMs =

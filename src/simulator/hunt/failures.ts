@@ -54,7 +54,7 @@ export class Failures {
   }
 
   /** Takes a kept case, which ran at full depth. @returns the index of its first failure */
-  addKept({ index, case: one, outcome }: Examined): number {
+  addKept({ index, case: one, outcome }: Examined, protocol: string): number {
     const found = {
       case: one,
       number: index + 1,
@@ -66,7 +66,10 @@ export class Failures {
       if (this.#count(key)) continue;
       this.#setup.onEvent?.({ kind: "found", finding, number: found.number });
       const facts = { found, count: 1, isSmallest: true, repeats: true };
-      this.#all.set(key, { ...this.#described({ case: one, finding }, outcome), ...facts });
+      this.#all.set(key, {
+        ...this.#described({ case: one, finding }, outcome, protocol),
+        ...facts,
+      });
     }
     return [...this.#all.keys()].indexOf(keyOf(outcome.findings[0]!));
   }
@@ -158,7 +161,8 @@ export class Failures {
       // A slow law looks stuck in a cheap trial.
       if (simplest.finding.kind === finding.kind) last = simplest;
       const again = await this.#examine(simplest.case, FULL);
-      if (again === undefined) break;
+      if (again === undefined || again.limit !== undefined)
+        return { ...this.#described(last, outcome), isSmallest: false, repeats: true };
       const same = again.findings.find((each) => keyOf(each) === key);
       if (same === undefined) continue;
       const { isSmallest } = simplest;
@@ -203,8 +207,8 @@ export class Failures {
     return unlessAborted(examiner.examine({ protocol, case: one, depth }), signal);
   }
 
-  #described({ case: one, finding }: Broken, { stop }: Outcome) {
-    const { subject, protocol } = this.#setup;
+  #described({ case: one, finding }: Broken, { stop }: Outcome, protocol = this.#setup.protocol) {
+    const { subject } = this.#setup;
     const settings = { ...settingsOf(one), protocol, stop };
     const { excludedFaults } = this.#setup.space.laws;
     const excluded = [...new Set(one.faults.map(({ kind }) => kind))].filter((kind) =>

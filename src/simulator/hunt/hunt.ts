@@ -1,10 +1,12 @@
 /** A hunt: random schedules of faults against the laws of a model, a protocol, a program or a TypeScript node. It prints nothing. */
-import { availableParallelism } from "node:os";
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult, KeptOutcome } from "../../records/hunt/record.js";
+import { LimitReached } from "../../shared/errors.js";
+import { memoryOfNodes } from "../programs/instances.js";
 import { openProtocol } from "../run/suite.js";
+import { trialsAtOnce } from "../run/threads.js";
 import { CHAIN_LENGTH, isContinued, isWeighted, randomCase, weighted } from "./cases.js";
-import type { Depth, Outcome } from "./examine.js";
+import { checkWithinLimits, type Depth, type Outcome } from "./examine.js";
 import { Failures, FULL } from "./failures.js";
 import { Lanes, type Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
@@ -41,7 +43,8 @@ export async function huntIn(
   remote?: Examiner,
 ): Promise<HuntResult> {
   const space = await spaceOf(protocol, options);
-  const lanes = options.examiner ?? new Lanes(options.workers ?? availableParallelism());
+  const bytes = memoryOfNodes(protocol.program, Math.max(...space.sizes));
+  const lanes = options.examiner ?? new Lanes(options.workers ?? trialsAtOnce({ bytes }));
   try {
     return await new Hunt(subject, protocol.id, space, options, lanes).run(remote ?? lanes);
   } finally {
@@ -71,6 +74,8 @@ class Hunt {
   readonly #tally: Tally;
   readonly #failures: Failures;
   readonly #relapses: Relapses;
+  readonly #kept: KeptOutcome[] = [];
+  #hasWarned = false;
   readonly #start = realMs();
   readonly #elapsedMs = (): number => Math.round(realMs() - this.#start);
   readonly #searchEnd = new AbortController();
@@ -104,10 +109,8 @@ class Hunt {
   }
 
   async run(examiner: Examiner): Promise<HuntResult> {
-    const { seed, cases, signal, failFast } = this.#options;
-    const kept = await this.#runKept();
-    const hasFailed = failFast === true && this.#failures.all.length > 0;
-    const reason = hasFailed ? "failure" : await this.#inBudget(() => this.#search(examiner));
+    const { seed, cases, signal } = this.#options;
+    const reason = await this.#runAll(examiner);
     const failures = this.#failures.all;
     const doubts =
       failures.length > 0 ? [] : [...this.#tally.doubts(cases !== 0), ...this.#relapses.doubts];
@@ -117,7 +120,7 @@ class Hunt {
       verdict: failures.length > 0 ? "failed" : doubts.length > 0 ? "undecided" : "passed",
       failures,
       doubts,
-      kept,
+      kept: this.#kept,
       laws: this.#tally.laws,
       tried: this.#tally.tried,
       ended: signal?.aborted === true ? "interrupt" : reason,
@@ -125,48 +128,75 @@ class Hunt {
     };
   }
 
-  async #runKept(): Promise<KeptOutcome[]> {
-    const { first = [], signal } = this.#options;
-    const protocol = this.#protocol;
-    const kept: KeptOutcome[] = [];
+  /** @throws LimitReached, unless there is already a failure to report */
+  async #runAll(examiner: Examiner): Promise<HuntResult["ended"]> {
+    try {
+      await this.#runKept();
+      if (this.#options.failFast === true && this.#failures.all.length > 0) return "failure";
+      return await this.#inBudget(() => this.#search(examiner));
+    } catch (error) {
+      if (!(error instanceof LimitReached) || this.#failures.all.length === 0) throw error;
+      this.#options.onEvent?.({ kind: "warning", message: error.message });
+      return "failure";
+    }
+  }
+
+  /** @throws LimitReached */
+  #count({ case: one, outcome }: Examined, isKept: boolean): void {
+    checkWithinLimits(outcome);
+    this.#tally.add(one, outcome, isKept);
+    const message = outcome.clients?.warning;
+    if (message === undefined || this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#options.onEvent?.({ kind: "warning", message });
+  }
+
+  async #runKept(): Promise<void> {
+    const { first = [], firstProtocols = [], signal } = this.#options;
+    const protocolAt = (index: number): string => firstProtocols[index] ?? this.#protocol;
+    const kept = this.#kept;
     for await (const each of search({
       cases: first.length,
       chainLength: 1,
       ahead: 2 * this.#lanes.width,
       caseAt: (index) => first[index]!,
-      examine: (one, index) => this.#lanes.examine({ protocol, case: one, depth: FULL }, index),
+      examine: (one, index) =>
+        this.#lanes.examine({ protocol: protocolAt(index), case: one, depth: FULL }, index),
       signal,
     })) {
       const { refused, findings } = each.outcome;
-      this.#tally.add(each.case, each.outcome, true);
+      this.#count(each, true);
       if (refused !== undefined) {
         kept.push({ outcome: "refused", reason: refused });
         continue;
       }
-      const failing = findings.length > 0 ? each : await this.#withOtherSeeds(each);
-      if (failing === undefined) await this.#relapses.add(each.case, each.outcome);
+      const protocol = protocolAt(each.index);
+      const failing = findings.length > 0 ? each : await this.#withOtherSeeds(each, protocol);
+      if (failing === undefined && protocol === this.#protocol)
+        await this.#relapses.add(each.case, each.outcome);
       kept.push(
         failing === undefined
           ? { outcome: "passes" }
-          : { outcome: "fails", failure: this.#failures.addKept(failing) },
+          : { outcome: "fails", failure: this.#failures.addKept(failing, protocol) },
       );
     }
-    return kept;
   }
 
   /** A harmless edit moves the random latencies, and may hide a bug from one seed. @returns the first case that fails */
-  async #withOtherSeeds({ index, case: kept }: Examined): Promise<Examined | undefined> {
+  async #withOtherSeeds(
+    { index, case: kept }: Examined,
+    protocol: string,
+  ): Promise<Examined | undefined> {
     const { otherSeeds = 0, signal } = this.#options;
     for await (const each of search({
       cases: otherSeeds,
       chainLength: 1,
       ahead: this.#lanes.width,
       caseAt: (later) => ({ ...kept, seed: (kept.seed + 1 + later) % 2 ** 32 }),
-      examine: (one) =>
-        this.#lanes.examine({ protocol: this.#protocol, case: one, depth: { laws: "waiting" } }),
+      examine: (one) => this.#lanes.examine({ protocol, case: one, depth: { laws: "waiting" } }),
       signal,
     })) {
-      this.#tally.add(each.case, each.outcome, true);
+      this.#count(each, true);
       if (each.outcome.findings.length > 0) return { ...each, index };
     }
     return undefined;
@@ -211,7 +241,7 @@ class Hunt {
       },
       signal: this.#orInterrupt(this.#searchEnd),
     })) {
-      this.#tally.add(each.case, each.outcome, false);
+      this.#count(each, false);
       onEvent?.({ kind: "case", cases: ++done });
       if (failures.all.length === 0) await this.#relapses.add(each.case, each.outcome);
       for (const finding of each.outcome.findings) {

@@ -3,6 +3,7 @@ import { caseOf, keepFailures, readKept } from "../../records/hunt/kept.js";
 import type { Case, Doubt, Failure, HuntResult } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
 import { parseSettings, pathText } from "../scenario/schema.js";
+import { openKeptWorkloads, workloadToKeep } from "./kept-workloads.js";
 import type { HuntOptions } from "./options.js";
 
 /** A case has its own size and seed, and the hunt sets its subject and length. */
@@ -18,16 +19,25 @@ const OTHER_SEEDS = 4;
 export async function withKeptFirst(
   subject: string,
   keeps: boolean,
-  hunt: (options: Pick<HuntOptions, "first" | "otherSeeds" | "onEvent">) => Promise<HuntResult>,
+  hunt: (
+    options: Pick<HuntOptions, "first" | "firstProtocols" | "otherSeeds" | "onEvent">,
+  ) => Promise<HuntResult>,
   onEvent?: HuntOptions["onEvent"],
 ): Promise<HuntResult> {
-  const { file, failures } = readKept(subject);
-  failures.forEach(({ settings }, index) =>
-    checkSettings(settings, `${file}: failures[${index}].settings`),
-  );
-  const keeper = new Keeper(file);
+  const current = readKept(subject);
+  const { older } = current;
+  const files = older === undefined ? [current] : [current, older];
+  const firstProtocols: (string | undefined)[] = [];
+  for (const kept of files) {
+    for (const [index, { settings }] of kept.failures.entries())
+      checkSettings(settings, `${kept.file}: failures[${index}].settings`);
+    firstProtocols.push(...(await openKeptWorkloads(subject, kept)));
+  }
+  const failures = files.flatMap((kept) => kept.failures);
+  const keeper = new Keeper(current.file);
   const result = await hunt({
     first: failures.map(caseOf),
+    firstProtocols,
     otherSeeds: OTHER_SEEDS,
     onEvent(event) {
       onEvent?.(event);
@@ -46,7 +56,7 @@ export async function withKeptFirst(
     ...result,
     verdict: result.verdict === "passed" && refused.length > 0 ? "undecided" : result.verdict,
     doubts: [...refused, ...result.doubts],
-    keptIn: keeper.state,
+    keptIn: { ...keeper.state, ...(older && { olderFile: older.file }) },
   };
 }
 
@@ -77,7 +87,10 @@ class Keeper {
       for (const [failure, replaces] of this.#waiting) {
         // Only a case of this hunt may go.
         const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
-        if (keepFailures(this.#file, [failure], outdated) > 0) this.#added.add(failure.case);
+        const workload = workloadToKeep(failure, this.#file);
+        const replaced = outdated && { ...outdated, ...workload };
+        if (keepFailures(this.#file, [{ ...failure, ...workload }], replaced) > 0)
+          this.#added.add(failure.case);
         if (outdated !== undefined) this.#added.delete(outdated);
         this.#waiting.delete(failure);
       }

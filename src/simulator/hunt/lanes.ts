@@ -36,8 +36,8 @@ export class Lanes implements Examiner {
       if (this.#isClosed) return new Promise<never>(() => undefined);
       lane.station ??= { pool: new WorkerPool(this.#threads, true) };
       const outcome = await examine(examination, lane.station);
-      if (outcome.findings.some(({ kind }) => kind === "hangs" || kind === "error"))
-        await end(lane);
+      const isStuck = outcome.findings.some(({ kind }) => kind === "hangs" || kind === "error");
+      if (isStuck || outcome.limit !== undefined) await end(lane);
       return outcome;
     }, order);
   }

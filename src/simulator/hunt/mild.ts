@@ -19,6 +19,7 @@ import type { ScenarioSettings } from "../scenario/schema.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
 import { settingsOf } from "./faults.js";
+import { checkWithinLimits } from "./examine.js";
 import { Lanes } from "./lanes.js";
 import { fewerSettings, randomSettings } from "./mild-cases.js";
 import { needsComparison, replayArguments, trialArguments } from "./repeat.js";
@@ -102,6 +103,7 @@ async function checkCases(protocol: Protocol, seed: number, cases: number): Prom
     for await (const each of search({ cases, chainLength: 1, ahead: 1, caseAt, examine })) {
       const { environment, network } = settingsOf(each.case);
       if (environment !== undefined || network?.lossRatio !== undefined) faulty++;
+      checkWithinLimits(each.outcome);
       const { findings, refused } = each.outcome;
       if (refused !== undefined) throw new InputError(refused);
       const [finding] = findings;

@@ -20,11 +20,13 @@ export interface HuntOptions {
   readonly label?: ((field: string) => string) | undefined;
   /** Cases that run before the random ones, as they are. One that fails is not shrunk. */
   readonly first?: readonly Case[] | undefined;
+  /** For each case of `first` that has its own workload, the id of the subject under that workload. */
+  readonly firstProtocols?: readonly (string | undefined)[] | undefined;
   /** A case of `first` that passes also runs with this many other seeds. Default: 0. */
   readonly otherSeeds?: number | undefined;
   /** true: the hunt ends with its first failure. */
   readonly failFast?: boolean | undefined;
-  /** Trials at a time. Default: all cores. It changes no case. */
+  /** Trials at a time. Default: all cores, as far as memory allows. It changes no case. */
   readonly workers?: number | undefined;
   /** Only for a replay: runs its one case, in place of the cores of this machine. The hunt closes it. */
   readonly examiner?: Examiner | undefined;
@@ -36,6 +38,7 @@ export interface HuntOptions {
 /** At `found`, a law that is late counts as stuck. `shrunk` tells whether it is only slow. */
 type HuntEvent =
   | { readonly kind: "case"; readonly cases: number }
+  | { readonly kind: "warning"; readonly message: string }
   | { readonly kind: "found"; readonly finding: Finding; readonly number: number }
   | {
       readonly kind: "shrunk";

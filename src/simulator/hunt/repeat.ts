@@ -4,6 +4,7 @@ import type { Finding } from "../../records/hunt/record.js";
 import { isOneRandomGraph } from "../../shared/random-graphs.js";
 import { roundLength } from "../network/duration.js";
 import { subjectOf } from "../run/own-protocol.js";
+import { flagsOf } from "../run/own-workload.js";
 import { lawsOf } from "../scenario/laws.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
@@ -30,10 +31,11 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
   const left = Object.entries({ environment, network: networkLeft, clock: clockLeft }).filter(
     ([, value]) => !isEmpty(value),
   );
+  const choice = findProtocol(String(all.protocol))?.program?.choice;
   return [
     "replay",
     subject.startsWith("-") ? `./${subject}` : subject,
-    ...(findProtocol(String(all.protocol))?.program?.flags ?? []),
+    ...(choice === undefined ? [] : flagsOf(choice)),
     ...Object.entries({ "--nodes": nodes, "--seed": seed }).flat().map(String),
     ...faultFlags(all),
     ...(preset === undefined ? [] : ["--preset", preset]),

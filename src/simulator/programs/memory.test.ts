@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { Program } from "../../protocols/program.js";
 import { bytesOf, copy } from "./bytes.js";
-import { CallWatch } from "./deadline.js";
+import { CALL, CallWatch } from "./deadline.js";
 import {
   checkMemory,
   INSTANCES_MAX,
@@ -118,9 +118,17 @@ it("a call is overdue after ten seconds, counted from the first look at it", () 
   const watch = new CallWatch(memory, 16);
   const at = (ms: number, count: number, runs: number): string | undefined => {
     new Uint32Array(memory.buffer, 16).set([5, 3, count, runs]);
-    return watch.overdue(ms);
+    return watch.overdue(ms)?.message;
   };
   const early = [at(2e4, 1, 1), at(4e4, 2, 1), at(6e4, 2, 0), at(69_999, 2, 1)];
   expect(early).toEqual([undefined, undefined, undefined, undefined]);
   expect(at(7e4, 2, 1)).toBe("node 5 did not return from timer() within 10 s (call 2)");
+});
+
+it("a built-in checker gets more time than a call, and running out of it is hearsay's limit", () => {
+  const memory = new WebAssembly.Memory({ initial: 1 });
+  const watch = new CallWatch(memory, 0);
+  new Uint32Array(memory.buffer).set([0, CALL.checker, 1, 1]);
+  const names = [0, 299_999, 300_000].map((ms) => watch.overdue(ms)?.name);
+  expect(names).toEqual([undefined, undefined, "LimitReached"]);
 });

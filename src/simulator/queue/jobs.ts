@@ -41,7 +41,7 @@ export interface TrialJob {
 export type TrialOutcome =
   | { readonly trial: TrialRecord }
   | { readonly seed: number; readonly examined: string }
-  | { readonly failure: string };
+  | { readonly failure: string; readonly isLimit?: true };
 
 /** The failure of a trial whose files are not in the queue. A sender that waits for it adds the trial and its files again. */
 export const FILES_MISSING =

@@ -2,7 +2,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { InputError, TrialFailure } from "../../shared/errors.js";
+import { InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { readBuilt } from "../../protocols/built.js";
 import { addProtocol } from "../../protocols/registry.js";
@@ -102,7 +102,7 @@ class JobExecutor {
       this.#pool = new WorkerPool(1);
       this.#key = "";
       if (!(error instanceof InputError || error instanceof TrialFailure)) throw error;
-      return { failure: error.message };
+      return { failure: error.message, ...(error instanceof LimitReached && { isLimit: true }) };
     }
   }
 

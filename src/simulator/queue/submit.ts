@@ -1,7 +1,7 @@
 /** Runs the trials of a sweep or a search on runners: adds them to the queue and collects the results. */
 import { setTimeout as delay } from "node:timers/promises";
 import { planTrial } from "../engine/plan/plan.js";
-import { InputError, Interrupted, TrialFailure } from "../../shared/errors.js";
+import { InputError, Interrupted, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { trialSchema, type TrialRecord } from "../../records/run/record.js";
 import { memoryOfNodes } from "../programs/instances.js";
 import type { RunTrials } from "../run/side-by-side.js";
@@ -133,7 +133,8 @@ export function checkFinished({ state, output }: Finished, name: string): void {
   if (state === "failed") {
     throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while they ran it`);
   }
-  if (output?.failure !== undefined) throw new TrialFailure(output.failure);
+  if (output?.failure === undefined) return;
+  throw "isLimit" in output ? new LimitReached(output.failure) : new TrialFailure(output.failure);
 }
 
 function trialOf(finished: Finished, name: string): TrialRecord {

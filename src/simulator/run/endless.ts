@@ -26,9 +26,9 @@ export async function runUntried(
   const workMs = workClock(1);
   let last = -1;
   let since = { cpu: 0, clock: 0 };
-  const watch = (round: number): void => {
+  const watch = (round: number, _coverage: number, isChecking = false): void => {
     const now = { cpu: workMs(), clock: performance.now() };
-    if (round !== last || isDebugged()) [last, since] = [round, now];
+    if (round !== last || isChecking || isDebugged()) [last, since] = [round, now];
     else if (now.cpu - since.cpu > endlessMs) {
       const seconds = endlessMs / 1000;
       endless.reject(new Hangs(`a loop does not end: a round took over ${seconds} s`));

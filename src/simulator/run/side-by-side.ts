@@ -2,11 +2,11 @@
  * Runs trials of many scenarios in parallel. Each slot has its own thread and memory, and takes the next requested
  * trial as soon as it is free. All slots share one pool and the compiled module.
  */
-import { availableParallelism } from "node:os";
 import { TrialFailure } from "../../shared/errors.js";
 import type { TrialRecord } from "../../records/run/record.js";
 import { WorkerPool } from "../workers/pool.js";
 import { Slots } from "./slots.js";
+import { trialsAtOnce } from "./threads.js";
 import { trialRecord } from "./trial-record.js";
 import { TrialExecutor } from "./trials.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -46,7 +46,7 @@ export const SLOT_NODES_MAX = 10_000_000;
  */
 export function slotsFor(workers: number, nodesMax: number): number {
   if (nodesMax > SLOT_NODES_MAX) return 1;
-  return Math.max(1, Math.floor(availableParallelism() / workers));
+  return trialsAtOnce({ workers });
 }
 
 type Slot = { scenario?: Scenario; executor?: TrialExecutor };

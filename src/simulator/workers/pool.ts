@@ -8,8 +8,14 @@ import { artifact } from "../../shared/artifacts.js";
 import { isDebugged } from "../../shared/debugged.js";
 import { TrialAborted, abortTrial, resetControl, servePauses } from "../engine/control.js";
 import { withSeries } from "../engine/trial-run.js";
-import { BrokenLaw, InputError, MailboxesFull, TrialFailure } from "../../shared/errors.js";
 import type { Pacing } from "../../shared/lockstep.js";
+import {
+  BrokenLaw,
+  InputError,
+  LimitReached,
+  MailboxesFull,
+  TrialFailure,
+} from "../../shared/errors.js";
 import { StepFault } from "../../shared/step-findings.js";
 import type {
   SharedSetup,
@@ -201,6 +207,7 @@ export class WorkerPool {
 function failureOf({ name, message, broken }: SentFailure): Error {
   if (name === "TrialAborted") return new TrialAborted();
   if (name === "InputError") return new InputError(message);
+  if (name === "LimitReached") return new LimitReached(message);
   if (name === "StepFault") return new StepFault(message);
   if (broken !== undefined) return new BrokenLaw(message, broken);
   return new (name === "MailboxesFull" ? MailboxesFull : TrialFailure)(message);

@@ -207,7 +207,7 @@ function noteLines({ idle, untested = [] }: HuntResult["tried"]): string[] {
 /** What became of the kept cases, and of the new failures. */
 export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   if (keptIn === undefined) return [];
-  const { file, added, isReplay, error } = keptIn;
+  const { file, olderFile, added, isReplay, error } = keptIn;
   if (isReplay && added > 0) return [`Added the case to ${file}. Commit this file.`];
   if (isReplay)
     return [
@@ -218,9 +218,10 @@ export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   const failing = kept.flatMap((each, index) =>
     each.outcome === "fails" ? [`Kept case ${index + 1} has failure ${each.failure + 1}.`] : [],
   );
+  const place = olderFile === undefined ? file : `${olderFile}, and newer ones go into ${file}`;
   const hasNew = failures.some(({ found, repeats }) => repeats && !found.isKept);
   return [
-    ...(kept.length === 0 ? [] : [[`The kept cases are in ${file}.`, ...failing].join(" ")]),
+    ...(kept.length === 0 ? [] : [[`The kept cases are in ${place}.`, ...failing].join(" ")]),
     ...(added > 0 ? [`Added ${plural(added, "case")} to ${file}. Commit this file.`] : []),
     ...(error === undefined ? [] : [`Not all failures were kept: ${error}.`]),
     ...(added === 0 && hasNew && error === undefined

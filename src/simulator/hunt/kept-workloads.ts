@@ -1,0 +1,48 @@
+/** Stores the workload of a failure with its case, and opens the subject under that workload again. */
+import { dirname, relative, resolve, sep } from "node:path";
+import { findProtocol } from "../../protocols/registry.js";
+import type { Kept, KeptWorkload } from "../../records/hunt/kept.js";
+import type { Failure } from "../../records/hunt/record.js";
+import { InputError } from "../../shared/errors.js";
+import { isWorkloadFile } from "../run/own-workload.js";
+import { openProtocol } from "../run/suite.js";
+
+/** @param file the file of kept failures */
+export function workloadToKeep({ settings }: Failure, file: string): KeptWorkload {
+  const { choice, declared } = findProtocol(String(settings["protocol"]))?.program ?? {};
+  if (choice === undefined) return declared?.workload ? { workload: null } : {};
+  const { name, args = [] } = choice;
+  return { workload: rebased(name, "", dirname(file)), ...(args.length > 0 && { args }) };
+}
+
+/**
+ * @returns for each case, the id of the subject under its workload; undefined where none is stored
+ * @throws InputError for a workload that cannot be opened
+ */
+export async function openKeptWorkloads(
+  subject: string,
+  { file, failures }: Kept,
+): Promise<(string | undefined)[]> {
+  const keyOf = ({ workload, args }: KeptWorkload): string => JSON.stringify({ workload, args });
+  const ids = new Map<string, string>();
+  for (const [index, failure] of failures.entries()) {
+    const { workload, args } = failure;
+    if (workload === undefined || ids.has(keyOf(failure))) continue;
+    const choice =
+      workload === null ? undefined : { name: rebased(workload, dirname(file), ""), args };
+    try {
+      ids.set(keyOf(failure), (await openProtocol(subject, undefined, choice)).id);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      throw new InputError(`${file}: failures[${index}]: ${error.message}`);
+    }
+  }
+  return failures.map((failure) => ids.get(keyOf(failure)));
+}
+
+/** Makes the path of a workload relative to another folder. The name of a built-in one stays. */
+function rebased(name: string, from: string, to: string): string {
+  if (!isWorkloadFile(name)) return name;
+  const path = relative(to, resolve(from, name)).replaceAll(sep, "/");
+  return path.includes("/") ? path : `./${path}`;
+}
