@@ -2,7 +2,7 @@
  * The shared setup of filter benches: keys, their hashes, a filter and room for answers in the
  * memory of a backend. The C versions make the same inputs (bench/native/bench.h).
  */
-import type { Kernels } from "../../src/shared/kernels/functions.js";
+import type { LibraryKernels } from "../../src/shared/kernels/functions.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 import {
   digestOf,
@@ -18,7 +18,7 @@ const SIZES = [4_000, 100_000, 1_000_000, 4_000_000];
 
 export interface Batch {
   readonly space: Workspace;
-  readonly kernels: Kernels;
+  readonly kernels: LibraryKernels;
   readonly owner: object;
   readonly size: number;
   readonly blocks: number;

@@ -2,11 +2,12 @@
  * The same work in three scopes: the kernel with data that is already in its memory; the kernel with its data copied in
  * and out; and the class that a user calls. The size is the bytes of the batch, see KERNEL_CASES.
  */
-import { hash } from "node:crypto";
 import { BloomFilter } from "../../src/library/filters/bloom-filter.js";
 import type { WasmScope } from "../../src/records/wasm/record.js";
+import { toHex } from "../../src/shared/bytes.js";
+import { sha256Bytes } from "../../src/shared/sha256-bytes.js";
 import type { BackendName } from "../../src/shared/kernels/backend.js";
-import type { Kernels } from "../../src/shared/kernels/functions.js";
+import type { LibraryKernels } from "../../src/shared/kernels/functions.js";
 import { bindMemory } from "../../src/shared/kernels/memory.js";
 import { merkleHashLevels } from "../../src/shared/kernels/merkle.js";
 import { STRIP_NODES } from "../../src/shared/kernels/peer-sampling.js";
@@ -20,7 +21,7 @@ import type { KernelVariant, KernelBench } from "./bench.js";
 
 /** Kernels and a memory that they work on; a Workspace is one. */
 export interface KernelMemory {
-  readonly kernels: Kernels;
+  readonly kernels: LibraryKernels;
   readonly u8: Uint8Array;
   readonly u32: Uint32Array;
   allocate(owner: object, bytes: number): number;
@@ -253,7 +254,7 @@ export function wholeOf(kernel: string, backend: BackendName, bytes: number) {
 
 /** 16 hex digits over a result, without a kernel. */
 export function resultDigest(result: Uint8Array): string {
-  return hash("sha256", result, "hex").slice(0, 16);
+  return toHex(sha256Bytes(result)).slice(0, 16);
 }
 
 /** One variant in one scope, over the workspace of its backend; its result is the same in all scopes. */

@@ -1,6 +1,7 @@
 /** Relay of Bitcoin transactions and blocks: what simulators of the same rules published, closed forms, measurements. */
 import type { TrialResult } from "../../src/simulator/engine/trial-run.js";
-import { workspace } from "../../src/shared/kernels/workspace.js";
+import { compileWasm, wasmBackend } from "../../src/shared/kernels/wasm.js";
+import { createMemory } from "../../src/shared/memory/memory.js";
 import { buildNetwork, type NetworkSpec } from "../../src/simulator/network/build.js";
 import { buildEnvironment } from "../../src/simulator/network/environment.js";
 import { paretoLatency } from "../../src/simulator/network/latency.js";
@@ -276,7 +277,7 @@ function runPaperRule(relay: "flood" | "erlay", degree: number): Promise<number>
 
 async function naumenko(given: Parameters): Promise<Outcome> {
   if (given.a !== undefined) {
-    const { kernels } = workspace("wasm");
+    const { kernels } = wasmBackend(compileWasm(), createMemory(0));
     const [a, b] = [Number(given.a), Number(given.b)];
     const q = kernels.nextShare(a, b, Number(given.actual_difference));
     return {

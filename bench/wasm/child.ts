@@ -65,7 +65,7 @@ async function startOf(
   { kernel, backend: name, bytes }: RowSource,
   warmUpMs: number,
 ): Promise<StartReply> {
-  const file = artifact(name === "wasm" ? "hearsay.wasm" : "library-ts.js");
+  const file = artifact(name === "wasm" ? "hearsay.wasm" : "backend-ts.js");
   const require = createRequire(import.meta.url);
   const memory = createMemory(START_MEMORY_BYTES);
   const ns: number[] = [];

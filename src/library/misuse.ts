@@ -15,7 +15,7 @@ type Complete<T, Names extends readonly unknown[]> = [keyof T] extends [Names[nu
 const warned = new Set<string>();
 
 /**
- * Emits a process warning, once, for each option that the callee does not have. It is no error, because earlier
+ * Warns, once, for each option that the callee does not have. It is no error, because earlier
  * releases accepted such options.
  * @param callee "BloomFilter", "PeerSampler.round"
  */
@@ -29,7 +29,13 @@ export function warnOfUnknown<T extends object, const Names extends readonly (ke
     if (names.includes(name) || options[name] === undefined) continue;
     const hint = meantName(name, names) || `; its options are ${names.join(", ")}`;
     const message = `${callee} ignores the unknown option ${shown(name)}${hint}`;
-    if (!warned.has(message)) process.emitWarning(message, { code: "HEARSAY_UNKNOWN_OPTION" });
+    if (!warned.has(message)) warn(message);
     warned.add(message);
   }
+}
+
+function warn(message: string): void {
+  // oxlint-disable-next-line no-console -- A browser has no process warnings.
+  if (globalThis.process?.emitWarning === undefined) console.warn(message);
+  else process.emitWarning(message, { code: "HEARSAY_UNKNOWN_OPTION" });
 }

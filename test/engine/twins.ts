@@ -5,7 +5,7 @@
 import { crc32 } from "node:zlib";
 import { expect } from "vitest";
 import type { Kernels } from "../../src/shared/kernels/functions.js";
-import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
+import { workspace, type Workspace } from "./workspace.js";
 import { Random } from "../random.js";
 
 const ARENA_BYTES = 2 ** 19;

@@ -35,6 +35,7 @@ beforeAll(() => {
     "src",
     "tools",
     "dist/hearsay.wasm",
+    "dist/library-wasm.js",
     ...files,
     ...tests,
   ]) {

@@ -50,13 +50,16 @@ export function refusals(...actions: (() => unknown)[]): string {
 }
 
 /** The notes of `script`, and the memory that it asked for. The script must release all this memory. */
-export function transcript(script: (note: Note, backend: BackendName) => void): string {
+export function transcript(
+  script: (note: Note, backend: BackendName) => void,
+  spaceOf = workspace,
+): string {
   const runTrial = (backend: BackendName): { lines: string[]; sizes: number[] } => {
     const lines: string[] = [];
     const note: Note = (label, ...values) =>
       lines.push(`${label}: ${values.map(brief).join(", ")}`);
     // The buffers that all objects share are allocated at their first use, maybe by another test.
-    const space = workspace(backend);
+    const space = spaceOf(backend);
     keyBuffer(space);
     itemBuffer(space).list(LEAVES_MAX);
     for (const bits of FIELD_BITS) Field.of(bits, backend);

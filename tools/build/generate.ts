@@ -11,6 +11,7 @@ import type * as All from "../../src/protocols/all.js";
 import type * as Families from "../../src/protocols/shared/families.js";
 import type * as Entry from "../../src/simulator/compile/entry.js";
 import type * as Names from "../../src/simulator/compile/names.js";
+import { libraryExports } from "./library.ts";
 import { writeLowered, type Lowering } from "./lower.ts";
 import { BuildError, write } from "./part.ts";
 
@@ -152,6 +153,7 @@ function writeKernelTypes(): void {
   write(
     "src/shared/kernels/functions.ts",
     "/** Written by the build: the functions of assembly/index.ts, where their comments are; do not edit. */\n" +
-      `export interface Kernels {\n${functions.join("")}}\n`,
+      `export interface Kernels {\n${functions.join("")}}\n` +
+      `export type LibraryKernels = Pick<Kernels, "${libraryExports().join('" | "')}">;\n`,
   );
 }

@@ -14,12 +14,13 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { moduleScript } from "../build/library.ts";
 
 const ASC = "node_modules/assemblyscript/bin/asc.js";
 const TSC = "node_modules/typescript-7/bin/tsc";
 /** Between the names of suites and tests, where vitest compares them with a pattern. */
 const BETWEEN = " > ";
-/** Every process of Node loads this file before it makes an instance. */
+/** Every command and every test loads this file before it makes an instance. */
 const ARTIFACTS = "src/shared/artifacts.ts";
 /** Runs before each file of tests. */
 const SETUP = "test/seed.ts";
@@ -56,6 +57,7 @@ if (existsSync(${JSON.stringify(flag)}) && !("isForBoth" in WebAssembly)) {
 /** Writes a line at once when a test begins or ends: a process in an endless loop reports nothing later. */
 const noting = (log: string): string => `
 import { appendFileSync } from "node:fs";
+import "../${ARTIFACTS}";
 import { afterEach, beforeEach, expect, vi } from "vitest";
 const note = (state, task) => {
   const names = task ? [task.name] : [];
@@ -161,6 +163,9 @@ export class Sandbox {
         "--optimizeLevel",
         "0",
       );
+    // The whole module stands in for the library's, which is a subset of it.
+    const script = moduleScript(readFileSync(join(this.#root, "dist/hearsay.wasm")));
+    writeFileSync(join(this.#root, "dist/library-wasm.js"), script);
     await this.#node("tools/build/build.mjs", "--quick");
   }
 

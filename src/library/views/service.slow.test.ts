@@ -3,7 +3,7 @@ import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { CONTEXT_WORDS, NODES, ROUND, SEED } from "../../../assembly/views/context.js";
 import { InputError } from "../../shared/errors.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 import type { PeerSamplingOptions, ViewProtocol } from "./options.js";
 import { PeerSamplingService } from "./service.js";
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { inlineExecutor } from "../../../bench/inline-trial.js";
 import { buildNetwork } from "../../simulator/network/build.js";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 import type { TrialResult } from "../../simulator/engine/trial-run.js";
 
 const NODES = 1100;

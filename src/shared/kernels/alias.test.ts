@@ -4,7 +4,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { chiSquareZ, Z_MAX } from "../../../test/chi-square.js";
-import { workspace, type Workspace } from "./workspace.js";
+import { workspace, type Workspace } from "../../../test/engine/workspace.js";
 
 function tableOf(space: Workspace, weights: readonly number[]): Uint32Array {
   const owner = {};

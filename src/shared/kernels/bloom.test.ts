@@ -1,7 +1,7 @@
 /** The filter kernels: both backends write the same bytes, and split blocks are those of Parquet. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { workspace, type Workspace } from "./workspace.js";
+import { workspace, type Workspace } from "../../../test/engine/workspace.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
 const SALTS = [

@@ -2,7 +2,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { uniformZ, Z_MAX } from "../../../test/chi-square.js";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const word = fc.integer({ min: 0, max: 0xffffffff });
 

@@ -7,7 +7,7 @@
 import { describe, expect, it } from "vitest";
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { binomialZ, chiSquareZ, uniformZ } from "../../../test/chi-square.js";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const SEED = 20260501;
 const Z_LIMIT = 5.6;

@@ -5,7 +5,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
 import { binomialZ, uniformZ, Z_MAX } from "../../../test/chi-square.js";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 /**
  * Known answers of Random123 (tests/kat_vectors, threefry2x32 with 13 rounds): counter, key, words.

@@ -1,6 +1,6 @@
 /** Every line of every row is read, and nothing else: both backends return the same hash of the lines' first words. */
 import { afterAll, describe, expect, it } from "vitest";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const LINE_WORDS = 16;
 const NODES = 12;

@@ -1,6 +1,6 @@
 /** Unit tests of a trial's kernels, for cases that whole trials are too small to reach or cannot detect. */
 import { describe, expect, it } from "vitest";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const BLOCK_BYTES = 4096;
 

@@ -2,7 +2,7 @@
 import { fc, test } from "@fast-check/vitest";
 import { afterAll, describe, expect, it } from "vitest";
 import { sum } from "../statistics/sum.js";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const UNTOUCHED = 0x7777;
 

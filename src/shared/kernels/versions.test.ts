@@ -1,7 +1,7 @@
 /** Rows of versions on both backends, against plain arrays. */
 import { fc, test } from "@fast-check/vitest";
 import { afterAll, describe, expect } from "vitest";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const MASK = 0x3ffffff;
 const GENERATION = 0x3fc0000;

@@ -1,7 +1,7 @@
 /** Rows of view entries on both backends, against plain arrays. */
 import { fc, test } from "@fast-check/vitest";
 import { afterAll, describe, expect, it } from "vitest";
-import { workspace } from "./workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 const NO_PEER = 0xffffffff;
 

@@ -1,12 +1,13 @@
 /** A workspace: zeroed memory, growth, release, and its limit. */
 import { expect, it } from "vitest";
 import { findSteps } from "./backend.js";
+import { loadLibrary } from "./load-library.js";
 import { Workspace } from "./workspace.js";
 
 const KIB = 1024;
 
 it("grows by 1 MiB, by half, or by the missing pages", () => {
-  const space = new Workspace("wasm");
+  const space = new Workspace("wasm", loadLibrary);
   const owner = {};
   const sizes = [64 * KIB, 1, 1024 * KIB, 1024 * KIB, 9000 * KIB].map((bytes) => {
     space.allocate(owner, bytes);
@@ -20,7 +21,7 @@ it("grows by 1 MiB, by half, or by the missing pages", () => {
 });
 
 it("zeroes reused memory, and releases all memory of one owner", () => {
-  const space = new Workspace("wasm");
+  const space = new Workspace("wasm", loadLibrary);
   const [owner, other] = [{}, {}];
   const at = space.allocate(owner, 200);
   space.allocate(other, 1);
@@ -34,7 +35,7 @@ it("zeroes reused memory, and releases all memory of one owner", () => {
 });
 
 it.each([2 ** 32 - 64 * KIB + 1, NaN])("refuses %d bytes", (bytes) => {
-  expect(() => new Workspace("wasm").allocate({}, bytes)).toThrow(
+  expect(() => new Workspace("wasm", loadLibrary).allocate({}, bytes)).toThrow(
     /is the limit of WebAssembly memory$/,
   );
 });

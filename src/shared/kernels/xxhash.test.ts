@@ -1,7 +1,7 @@
 /** XXH64 on both backends against the vectors of xxHash's own sanity test and against xxhash-wasm. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { workspace, type Workspace } from "./workspace.js";
+import { workspace, type Workspace } from "../../../test/engine/workspace.js";
 
 const PRIME32 = 2_654_435_761n;
 const PRIME64 = 11_400_714_785_074_694_797n;

@@ -7,8 +7,20 @@ export function createMemory(bytes: number): WebAssembly.Memory {
   return new WebAssembly.Memory({ initial: pages, maximum: pages, shared: true });
 }
 
-/** A memory that grows up to the limit: shared, so that growth moves and detaches nothing. */
+/** 256 MiB. */
+const RESERVED_PAGES_MIN = 2 ** 12;
+
+/**
+ * A memory that grows up to the limit: shared, so that growth moves and detaches nothing. A page needs cross-origin
+ * isolation only to send such a memory to another thread.
+ */
 export function createGrowableMemory(): WebAssembly.Memory {
-  const maximum = MEMORY_LIMIT_BYTES / PAGE_BYTES;
-  return new WebAssembly.Memory({ initial: 2, maximum, shared: true });
+  for (let maximum = MEMORY_LIMIT_BYTES / PAGE_BYTES; ; maximum /= 2) {
+    try {
+      return new WebAssembly.Memory({ initial: 2, maximum, shared: true });
+    } catch (error) {
+      // The address range is reserved at once, and phones refuse 4 GiB.
+      if (maximum <= RESERVED_PAGES_MIN) throw error;
+    }
+  }
 }

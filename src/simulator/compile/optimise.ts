@@ -42,12 +42,8 @@ export function optimise(
   binaryen: typeof Binaryen,
   bytes: Uint8Array,
 ): { small: Uint8Array; fast: Uint8Array } {
-  const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = binaryen.Features;
-  const { SignExt, NontrappingFPToInt, MutableGlobals } = binaryen.Features;
   const module = binaryen.readBinary(bytes);
-  module.setFeatures(
-    SIMD128 | Atomics | BulkMemory | BulkMemoryOpt | SignExt | NontrappingFPToInt | MutableGlobals,
-  );
+  module.setFeatures(featuresOf(binaryen));
   // Settings are global, and asc has left its own.
   binaryen.setFastMath(false);
   binaryen.setZeroFilledMemory(false);
@@ -66,4 +62,13 @@ export function optimise(
   binaryen.setTrapsNeverHappen(false);
   module.dispose();
   return { small: small!, fast: fast! };
+}
+
+/** The WebAssembly proposals that the modules may use. */
+export function featuresOf({ Features }: typeof Binaryen): number {
+  const { SIMD128, Atomics, BulkMemory, BulkMemoryOpt } = Features;
+  const { SignExt, NontrappingFPToInt, MutableGlobals } = Features;
+  return (
+    SIMD128 | Atomics | BulkMemory | BulkMemoryOpt | SignExt | NontrappingFPToInt | MutableGlobals
+  );
 }

@@ -1,6 +1,6 @@
 /** Portable code that only protocols of users call. */
 import { expect, it } from "vitest";
-import { workspace } from "../../shared/kernels/workspace.js";
+import { workspace } from "../../../test/engine/workspace.js";
 
 it.each(["wasm", "ts"] as const)("a field of bits is set by any value but 0, on %s", (backend) => {
   const space = workspace(backend);

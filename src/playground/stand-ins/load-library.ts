@@ -1,0 +1,8 @@
+/** Replaces src/shared/kernels/load-library.ts: the page's module already has the library's kernels. */
+import type { BackendName } from "../../shared/kernels/backend.js";
+import type { Kernels } from "../../shared/kernels/functions.js";
+import { compileWasm, wasmBackend } from "./wasm.js";
+
+export function loadLibrary(_: BackendName, memory: WebAssembly.Memory): Kernels {
+  return wasmBackend(compileWasm(), memory).kernels;
+}
