@@ -2,9 +2,10 @@
 import { join } from "node:path";
 import { replaceWhole } from "../../records/whole-file.js";
 import type { RowProfile } from "../../records/timing/work.js";
-import { inOneProcess } from "../count/process.js";
+import { sum } from "../../shared/statistics/sum.js";
+import { inOneProcess, type Outcome } from "../count/process.js";
 import type { VariantSource } from "../processes/messages.js";
-import type { VariantProfile } from "./side.js";
+import { HARNESS, type VariantProfile } from "./side.js";
 
 export interface Profiled {
   readonly file: string;
@@ -21,6 +22,9 @@ export interface ProfilePlan {
 /** A record names this many functions of a row. One more entry has the time of all others. */
 const FUNCTIONS_MAX = 12;
 const NAME_CHARS_MAX = 120;
+/** The loop itself takes about a nanosecond per call, so a larger share usually hides inlined functions. */
+const HARNESS_SHARE_MAX = 0.15;
+const NO_INLINING = ["--no-turbo-inlining", "--no-maglev-inlining"];
 
 /** One after another, so that they do not disturb each other. @returns for each variant its profile, or why it has none */
 export async function profileVariants(
@@ -31,8 +35,7 @@ export async function profileVariants(
   const taken = new Set<string>();
   for (const { name, source } of variants) {
     onVariant(name, found.length);
-    const request = { ask: "profile", source, repository: process.cwd() } as const;
-    const outcome = await inOneProcess<VariantProfile>([request], signal)[0]!;
+    const outcome = await profileSource(source, signal);
     if (outcome.status !== "done") {
       found.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
@@ -49,6 +52,37 @@ export async function profileVariants(
     found.push({ file, functions: outcome.value.functions });
   }
   return found;
+}
+
+/**
+ * Before Node 26, V8 often charges an inlined function to its caller, which is the harness's loop. Such a profile is
+ * taken again without inlining. That run is slower, so its shares are scaled to the time of the first.
+ */
+async function profileSource(
+  source: VariantSource,
+  signal: AbortSignal,
+): Promise<Outcome<VariantProfile>> {
+  const profileWith = (flags: readonly string[]) => {
+    const flagged = { ...source, nodeFlags: [...(source.nodeFlags ?? []), ...flags] };
+    const request = { ask: "profile", source: flagged, repository: process.cwd() } as const;
+    return inOneProcess<VariantProfile>([request], signal)[0]!;
+  };
+  const first = await profileWith([]);
+  if (first.status !== "done" || harnessShare(first.value) <= HARNESS_SHARE_MAX) return first;
+  const second = await profileWith(NO_INLINING);
+  if (second.status !== "done" || harnessShare(second.value) >= harnessShare(first.value))
+    return first;
+  const scale = callNs(first.value) / callNs(second.value);
+  const functions = second.value.functions.map((each) => ({ ...each, ns: each.ns * scale }));
+  return { status: "done", value: { ...second.value, functions } };
+}
+
+function callNs({ functions }: VariantProfile): number {
+  return sum(functions, ({ ns }) => ns);
+}
+
+function harnessShare(profile: VariantProfile): number {
+  return (profile.functions.find(({ name }) => name === HARNESS.name)?.ns ?? 0) / callNs(profile);
 }
 
 /** Puts the functions of two profiles side by side. Lines move between commits, so file and name identify a function. */

@@ -29,7 +29,7 @@ const BLOCK_MS = 5;
 
 /** V8's names for samples in which no function ran. */
 const IDLE = new Set(["(root)", "(idle)"]);
-const HARNESS: Place = { name: "(harness)", file: "", line: null };
+export const HARNESS: Place = { name: "(harness)", file: "", line: null };
 
 export interface ProfileSide {
   readonly root: string;
