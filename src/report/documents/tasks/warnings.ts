@@ -67,9 +67,12 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
       ({ counted }) => counted === null,
       "the steps could not be counted, so work that the optimiser has removed would not be noticed.",
     ),
-    ...named(
-      ({ returnsNothing }) => returnsNothing,
-      "no result is returned, so the optimiser may remove work. Return a result.",
+    ...withNames(
+      byTask
+        .map((all) => all.at(-1)!)
+        .filter(mayHaveLostWork)
+        .map(nameOf),
+      "no result is returned, and the time suggests that the optimiser removed work. Return the result, or in Vitest assign it to a variable outside the task.",
     ),
     ...byTask.flatMap((all) => {
       const rare = all.findLast((task) => task.rare !== null)?.rare;
@@ -78,6 +81,17 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     }),
     ...new Set(notes),
   ];
+}
+
+/** A task without a result is suspect even if it takes this many times the least possible time of its steps. */
+const VOID_TASK_MARGIN = 2;
+
+function mayHaveLostWork(
+  task: TaskFacts & { readonly blocks: readonly (readonly number[])[] },
+): boolean {
+  if (!task.returnsNothing || task.blocks.length === 0) return false;
+  if (task.isEmpty) return task.isTimedAlone !== true;
+  return isTooFast(task, median(task.blocks.flat()) / VOID_TASK_MARGIN);
 }
 
 function withNames(names: readonly string[], line: string): string[] {
