@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { VariantProcess } from "../../src/gate/processes/variant-process.js";
 import { listedBenches, type ListedBench } from "../../src/gate/suites/list.js";
+import { emptyFolder } from "../cli/hearsay.js";
 import { hearsayHere } from "../cli/in-process.js";
 import { projectWith } from "./project.js";
 
@@ -149,15 +150,16 @@ it("names an earlier task that delays each round of the later ones", async () =>
 });
 
 it("names the second process as the cause of a port in use", async () => {
+  const portFile = JSON.stringify(join(emptyFolder(), "port"));
   const cwd = projectWith(["tinybench"], {
     // The first process to find no file chooses the port, and all others take the same.
     "a.bench.js": `import { Bench } from "tinybench";
       import fs from "node:fs";
       import { createServer } from "node:net";
-      const port = fs.existsSync("port") ? Number(fs.readFileSync("port")) : 0;
+      const port = fs.existsSync(${portFile}) ? Number(fs.readFileSync(${portFile})) : 0;
       const server = createServer();
       await new Promise((done) => server.listen(port, "127.0.0.1", done));
-      if (port === 0) fs.writeFileSync("port", String(server.address().port));
+      if (port === 0) fs.writeFileSync(${portFile}, String(server.address().port));
       await new Bench().add("one", () => 1).run();
       server.close();`,
   });

@@ -81,3 +81,12 @@ export class Simulation {
     return { pid: ++this.running, ask, stop, close: () => Promise.resolve(stop()) };
   }
 }
+
+/** Replaces `withWorkingCopies`, because simulated processes write no files. */
+export function inPlace<T>(
+  roots: readonly string[],
+  _: unknown,
+  work: (roots: readonly string[]) => T,
+): T {
+  return work(roots);
+}

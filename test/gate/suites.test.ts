@@ -17,7 +17,7 @@ import type { TaskFacts } from "../../src/records/timing/task-facts.js";
 import { parseTimingRecord } from "../../src/records/timing/record.js";
 import { tasksContent } from "../../src/report/documents/tasks/document.js";
 import { terminalText } from "../terminal.js";
-import { Simulation } from "./simulated.js";
+import { inPlace, Simulation } from "./simulated.js";
 import type { TimedTask } from "../../src/gate/suites/timed.js";
 
 const root = mkdtempSync(join(tmpdir(), "hearsay-suites-"));
@@ -190,6 +190,12 @@ describe("the document of tasks", () => {
     expect(text.includes("g > b: 1 µs is too short")).toBe(warns);
     expect(text.includes("1 of 2 tasks ran too fast")).toBe(warns);
   });
+
+  it("warns of a missing result only if the time is short for the steps", async () => {
+    const voidTask = (steps: number) => ({ returnsNothing: true, counted: { steps, builtIns: 0 } });
+    const text = await textOf({ a: voidTask(10_000), b: voidTask(100_000) });
+    expect(text).toContain("Warning: g > b: no result is returned");
+  });
 });
 
 describe("the provider", () => {
@@ -213,6 +219,7 @@ describe("the provider", () => {
     const host = {
       machine: { ...world.machine, start },
       clock: world.clock,
+      withWorkingCopies: inPlace,
       deadline: () => timer.signal,
     };
     const results = await providerOn(host, options).run({ test, registrations });

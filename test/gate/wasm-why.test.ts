@@ -14,7 +14,7 @@ import type { SurveyReply } from "../../src/gate/wasm/messages.js";
 import { wasmRecordSchema } from "../../src/records/wasm/record.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { terminalText } from "../terminal.js";
-import { Simulation } from "./simulated.js";
+import { inPlace, Simulation } from "./simulated.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hearsay-why-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -84,7 +84,7 @@ async function explained({ gains, wrong, copying = 0.1, asksWhy, hasPlain = fals
     own,
     { ...flags, ...(asksWhy ?? { why: true }) },
     createContext(SYSTEM, ["wasm"], true),
-    { ...SAMPLER, machine, profile: () => Promise.resolve(null) },
+    { ...SAMPLER, machine, withWorkingCopies: inPlace, profile: () => Promise.resolve(null) },
   );
   const record = wasmRecordSchema.parse(JSON.parse([...(await json!())].join("")));
   const kept = record.function!.why?.steps.filter(({ isKept }) => isKept) ?? [];

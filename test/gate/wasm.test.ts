@@ -16,7 +16,7 @@ import { sharesOf } from "../../src/gate/wasm/survey.js";
 import { variantsOf } from "../../src/gate/wasm/variants.js";
 import { functionAnswer, rangeFacts } from "../../src/report/documents/wasm/function-answer.js";
 import { TrialFailure } from "../../src/shared/errors.js";
-import { Simulation } from "./simulated.js";
+import { inPlace, Simulation } from "./simulated.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { boundaryCharts } from "../../src/report/documents/wasm/charts.js";
 import { boundaryTable } from "../../src/report/documents/wasm/tables.js";
@@ -103,6 +103,7 @@ function simulated(
   return {
     machine: { ...new Simulation().machine, start },
     readVariants: () => variantsOf("  --wasm-tier-up\n  --wasm-dynamic-tiering\n  --no-liftoff"),
+    withWorkingCopies: inPlace,
     profile: () => Promise.resolve(null),
     moduleSize: (file) => sizeOf(file, Number(!file.startsWith("--"))),
     ask(_, flags, { source }) {

@@ -10,14 +10,14 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
-import { wantedBenches, type Wanted, type WantedFiles } from "./wanted.js";
+import { wantedBenches, type Wanted, type CopiedFiles } from "./wanted.js";
 
 /**
  * @returns the result of the timing, with the profiles
  */
 export async function withProfiles(
   timed: Result,
-  wanted: Wanted,
+  wanted: Wanted<CopiedFiles>,
   flags: BenchFlags,
   context: Context,
 ): Promise<Result> {
@@ -61,8 +61,8 @@ export async function withProfiles(
   };
 }
 
-async function tasksOf(wanted: WantedFiles, flags: BenchFlags): Promise<VariantSource[]> {
-  const common = { root: process.cwd(), smallest: false, nodeFlags: flags.nodeFlag };
+async function tasksOf(wanted: CopiedFiles, flags: BenchFlags): Promise<VariantSource[]> {
+  const common = { root: wanted.root, smallest: false, nodeFlags: flags.nodeFlag };
   return (await wantedBenches(wanted, flags, () => undefined)).flatMap(({ id, suite, batches }) =>
     batches.flat().map((variant) => ({ ...common, suite, bench: id, variant })),
   );

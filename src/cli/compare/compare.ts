@@ -1,6 +1,7 @@
 /** The work of `hearsay compare`: two built folders, two variants, or two tasks of a suite. */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { withWorkingCopies } from "../../gate/copies/working-copies.js";
 import { checkExports } from "../gate/exports.js";
 import { loadAccept } from "../gate/outcome.js";
 import { sideOf, suiteSides } from "../gate/sides.js";
@@ -23,5 +24,13 @@ export async function runCompare(
       `compare takes two built folders or two variants, got one of each: ${shown(a)} and ${shown(b)}`,
     );
   }
-  return reportOutcome(await measureSides("compare", sides, flags, context), accept, flags);
+  const { base, head } = sides;
+  const measure = (roots: readonly string[]) => {
+    const placed = { base: { ...base, root: roots[0]! }, head: { ...head, root: roots[1]! } };
+    return measureSides("compare", placed, flags, context);
+  };
+  const roots = [base.root, head.root];
+  const kept =
+    flags.suite === undefined ? measure(roots) : withWorkingCopies(roots, flags.suite, measure);
+  return reportOutcome(await kept, accept, flags);
 }

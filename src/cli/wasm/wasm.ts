@@ -11,6 +11,7 @@ import {
   type WasmPart,
   type WasmRecord,
 } from "../../records/wasm/record.js";
+import { withWorkingCopies } from "../../gate/copies/working-copies.js";
 import { withPinning } from "../../gate/timing/cores.js";
 import { THIS_MACHINE } from "../../gate/timing/round.js";
 import { askOnce } from "../../gate/wasm/child-process.js";
@@ -53,6 +54,7 @@ export const SAMPLER = {
   readVariants,
   moduleSize,
   profile: profileTask,
+  withWorkingCopies,
 };
 export type Sampler = typeof SAMPLER;
 

@@ -11,6 +11,22 @@ const PARTS = ["objects", "config", "info", "shallow"];
 
 /** @param target an empty folder, or none */
 export async function checkOut(repository: string, target: string, commit: string): Promise<void> {
+  const hash = await borrowRepository(repository, target, commit);
+  // The user's repository writes the files, because it has the content of Git LFS, and can fetch what it lacks.
+  const readTree = ["read-tree", "-u", "--reset", "--no-recurse-submodules", hash];
+  const places = { GIT_WORK_TREE: target, GIT_INDEX_FILE: join(target, ".git", "index") };
+  await git(repository, ["-c", "core.splitIndex=false", ...readTree], places);
+}
+
+/**
+ * Creates only `target/.git`, with the commit as its HEAD.
+ * @returns the hash of the commit
+ */
+export async function borrowRepository(
+  repository: string,
+  target: string,
+  commit: string,
+): Promise<string> {
   const asked = [commit, "--show-object-format", ...PARTS.flatMap((name) => ["--git-path", name])];
   const [hash = "", format, ...paths] = await gitList(repository, ["rev-parse", ...asked]);
   const [objects = "", config = "", ...copied] = paths.map((path) => resolve(repository, path));
@@ -28,8 +44,5 @@ export async function checkOut(repository: string, target: string, commit: strin
     if (existsSync(path))
       await cp(path, join(own, PARTS[at + 2]!), { recursive: true, dereference: true });
   }
-  // The user's repository writes the files, because it has the content of Git LFS, and can fetch what it lacks.
-  const readTree = ["read-tree", "-u", "--reset", "--no-recurse-submodules", hash];
-  const places = { GIT_WORK_TREE: target, GIT_INDEX_FILE: join(own, "index") };
-  await git(repository, ["-c", "core.splitIndex=false", ...readTree], places);
+  return hash;
 }

@@ -107,7 +107,7 @@ function mapped(path: string, mappings: readonly Mapping[]): string {
   return join(to, below(from, path)!);
 }
 
-function linkedPath(link: string): string {
+export function linkedPath(link: string): string {
   return existsSync(link) ? realpathSync(link) : resolve(dirname(link), fs.readlinkSync(link));
 }
 

@@ -5,6 +5,7 @@ import { fork, type ChildProcess, type ForkOptions } from "node:child_process";
 import { artifact } from "../../shared/artifacts.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { isolatedEnv } from "../../shared/git-env.js";
+import { withOriginalPaths } from "../copies/origins.js";
 
 /**
  * A request that takes longer counts as a hang. Even loading a thousand modules on a busy machine
@@ -50,7 +51,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
       const waiting = this.#waiting;
       this.#waiting = undefined;
       if (reply.failure === undefined) waiting?.resolve(reply);
-      else waiting?.reject(new Error(reply.failure));
+      else waiting?.reject(new Error(withOriginalPaths(reply.failure)));
     });
     child.on("error", (error) => this.#end(error));
     child.on("exit", (code, signal) => {

@@ -2,6 +2,7 @@
 import { openVariant, type OpenVariant } from "./variants.js";
 import { BlockTimer, generatedLoop, PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { CollectionLog } from "../timing/collections.js";
+import { writes } from "../copies/writes.js";
 import { FigureSide } from "../figures/figure-side.js";
 import type { VariantSource, Reply, Request, SuiteLoader } from "./messages.js";
 import { probeTiers } from "../timing/tiers.js";
@@ -91,13 +92,16 @@ export class VariantServer {
       this.#clock,
     );
     this.#held = { ...open, figures, timer: new BlockTimer(variant, this.#clock) };
-    const ofTask = task && { task: task.facts, digests: task.results.digests };
+    writes.isPaused = true;
+    const written = [...writes.outside];
+    const ofTask = task && { task: task.facts, digests: task.results.digests, written };
     return { digest: variant.digest?.() ?? null, size, ...ofTask };
   }
 
   async close(): Promise<Reply> {
     const open = this.#held;
     this.#held = undefined;
+    writes.isPaused = false;
     await open?.close();
     return {};
   }

@@ -9,10 +9,12 @@ import { blocksOfSide, pairEstimate } from "../../records/timing/estimate.js";
 import { renderTimingRecord, type TimingRow } from "../../records/timing/record.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { median } from "../../shared/statistics/quantile.js";
+import { withWorkingCopies } from "../copies/working-copies.js";
 import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { measureRound, THIS_MACHINE, type Machine } from "../timing/round.js";
 import { addRound, pairOf } from "../timing/row.js";
 import { findDifference } from "./difference.js";
+import type { SuiteFile } from "./file.js";
 import { benchId, pairId, PASSES_MS_MAX, QUADS, ROUNDS } from "./plan.js";
 import { emptyTaskRow, rowOfPair } from "./quick.js";
 import { recordOfRows } from "./record.js";
@@ -63,6 +65,7 @@ export interface Group {
 export interface ProviderHost {
   readonly machine: Machine;
   readonly clock: Clock;
+  readonly withWorkingCopies: typeof withWorkingCopies;
   /** Aborts when the time for rounds is over. */
   deadline(ms: number): AbortSignal;
 }
@@ -75,7 +78,10 @@ export function benchmarkProvider(options: ProviderOptions = {}): {
   run(group: Group): Promise<PairedResult[]>;
 } {
   const deadline = (ms: number): AbortSignal => AbortSignal.timeout(ms);
-  return providerOn({ machine: THIS_MACHINE, clock: PROCESS_CLOCK, deadline }, options);
+  return providerOn(
+    { machine: THIS_MACHINE, clock: PROCESS_CLOCK, withWorkingCopies, deadline },
+    options,
+  );
 }
 
 export function providerOn(
@@ -97,7 +103,7 @@ export function providerOn(
     async run(group) {
       const { registrations } = group;
       const apart = registrations.length > 1 && rounds > 0;
-      const rows = (apart ? await inProcesses(group, rounds, seed, host) : null) ?? [];
+      const rows = (apart ? await inCopies(group, rounds, seed, host) : null) ?? [];
       if (rows.length === 0) {
         const { alone, pairs } = await inThisOne(group, seed, host.clock);
         if (alone !== null) return [alone];
@@ -114,19 +120,33 @@ export function providerOn(
   };
 }
 
-/** Compares each task with the first. null: Node cannot run the file by itself, or finds other tasks in it. */
-async function inProcesses(
-  { test, registrations }: Group,
+function inCopies(
+  group: Group,
   rounds: number,
   seed: number,
   host: ProviderHost,
 ): Promise<TimingRow[] | null> {
-  const root = process.cwd();
-  const suite = relative(root, test.file.filepath).replaceAll("\\", "/");
+  const cwd = process.cwd();
+  const suite = relative(cwd, group.test.file.filepath).replaceAll("\\", "/");
+  return host
+    .withWorkingCopies([cwd, cwd], [suite], ([root, headRoot]) =>
+      inProcesses(group, { root: root!, headRoot, suite }, rounds, seed, host),
+    )
+    .catch((error: Error) => warnNotIsolated(suite, error.message));
+}
+
+/** Compares each task with the first. null: Node cannot run the file by itself, or finds other tasks in it. */
+async function inProcesses(
+  { test, registrations }: Group,
+  { root, headRoot, suite }: SuiteFile,
+  rounds: number,
+  seed: number,
+  host: ProviderHost,
+): Promise<TimingRow[] | null> {
   const bench = benchId(suite, pathOf(test));
   const [first, ...others] = registrations.map(({ name }) => name);
   const pairs = others.map((name) => ({
-    pair: pairOf({ root, suite, bench }, first!, name),
+    pair: pairOf({ root, headRoot, suite, bench }, first!, name),
     row: emptyTaskRow(pairId(bench, first!, name)),
   }));
   const signal = host.deadline(ROUNDS_MS_MAX);

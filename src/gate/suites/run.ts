@@ -14,6 +14,8 @@ import { sum } from "../../shared/statistics/sum.js";
 
 export interface BenchesPlan {
   readonly root: string;
+  /** The working copy of the second task of each pair. */
+  readonly headRoot?: string | undefined;
   /** The number of rounds. Each task has a new process in each, so tasks do not change each other's compiled code. */
   readonly rounds: number;
   readonly seed: number;
@@ -100,8 +102,8 @@ async function nextRound(
   plan: Plan,
 ): Promise<TimingRow | undefined> {
   const id = pairId(bench.id, ...names);
-  const { root, nodeFlags } = plan;
-  const pair = pairOf({ root, suite: bench.suite, bench: bench.id, nodeFlags }, ...names);
+  const { root, headRoot, nodeFlags } = plan;
+  const pair = pairOf({ root, headRoot, suite: bench.suite, bench: bench.id, nodeFlags }, ...names);
   plan.step(id);
   try {
     const before = row ?? emptyTaskRow(id);

@@ -21,6 +21,7 @@ import { disturbedShares, readDisturbance, shareCore } from "./cores.js";
 import type { FigureRequest } from "../figures/figure-messages.js";
 import { measureFigures, type FigureName, type FigureValues } from "../figures/figures.js";
 import {
+  preparedTasks,
   withPortAdvice,
   type VariantSource,
   type Block,
@@ -281,7 +282,7 @@ async function prepareBoth(sides: Children, pair: Pair, compares: boolean): Prom
     throw Object.assign(error, { message: withPortAdvice(error.message) });
   }) as [Reply, Reply];
   const digests = { base: base.digest ?? null, head: head.digest ?? null };
-  const tasks = base.task && head.task && { base: base.task, head: head.task };
+  const tasks = preparedTasks(base, head);
   const calls = Math.min(base.digests?.length ?? 0, head.digests?.length ?? 0);
   const found = { digests, tasks, calls, size: head.size ?? base.size ?? 0 };
   const unlike = (status: RoundResult["status"], note: string): Compared => {

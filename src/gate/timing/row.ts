@@ -21,14 +21,17 @@ export interface Target extends Pair {
   >;
 }
 
-/** Two variants of one bench, at its headline size. */
+/** Two variants of one bench, at its headline size. For a user's file, `headRoot` is the head's own working copy. */
 export function pairOf(
-  source: Omit<VariantSource, "variant" | "smallest">,
+  {
+    headRoot,
+    ...source
+  }: Omit<VariantSource, "variant" | "smallest"> & { readonly headRoot?: string | undefined },
   base: string,
   head: string,
 ): Pair {
   const side = (variant: string): VariantSource => ({ ...source, variant, smallest: false });
-  return { base: side(base), head: side(head) };
+  return { base: side(base), head: { ...side(head), root: headRoot ?? source.root } };
 }
 
 /** The part of a round's plan that does not follow from the row. */

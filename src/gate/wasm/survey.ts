@@ -14,6 +14,7 @@ import { crossings, watchCrossings, wrapExport } from "./crossings.js";
 import { argumentsOf, readInputs, taskOf, twice } from "./inputs.js";
 import type { TimedBackend } from "./declaration.js";
 import type { SurveyReply, SurveyRequest } from "./messages.js";
+import { enterSide } from "../copies/writes.js";
 import { findSide } from "./side.js";
 import { buildChanges } from "./why/builds.js";
 import { growthOf } from "./growth.js";
@@ -21,7 +22,7 @@ import { nameOf, residentOf, type WasmInputs } from "./declaration.js";
 
 export async function survey(request: SurveyRequest, loader: SuiteLoader): Promise<SurveyReply> {
   const { root, suite } = request.source;
-  process.chdir(root);
+  enterSide(root, loader.trees);
   const { urlOf } = await startLoader(suite, loader);
   if (request.of === "shares") watchCrossings();
   const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));

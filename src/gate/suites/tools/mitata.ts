@@ -3,6 +3,7 @@ import { inspection } from "../../processes/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { standIn } from "../modules.js";
 import type { SuiteTask } from "../task.js";
+import { mitataResult, type ReportedTrial } from "./mitata-result.js";
 
 type Arguments = Readonly<Record<string, unknown>>;
 type Work = (...parameters: unknown[]) => unknown;
@@ -13,6 +14,7 @@ interface Trial {
   readonly _name: string;
   readonly _args: Readonly<Record<string, readonly unknown[]>>;
   readonly _gc: unknown;
+  readonly flags?: number;
 }
 interface Mitata {
   /** Versions before 1 return nothing. */
@@ -52,14 +54,10 @@ export function collectMitata(collector: Collector): () => Batch[] {
     const result = (args.at(-1) as Work)();
     return result instanceof Promise ? result.then(leave) : leave();
   };
-  const take = (filter = /(?:)/): Batch[] =>
-    batchesOf(
-      declared.splice(0).filter(({ trial }) => filter.test(trial._name)),
-      collector,
-    );
-  const run = async ({ filter }: { readonly filter?: RegExp } = {}): Promise<object> => {
-    for (const batch of take(filter)) await collector.visit(batch);
-    return { layout: [], context: { cpu: {} }, benchmarks: [] };
+  const run = async ({ filter = /(?:)/ }: { readonly filter?: RegExp } = {}): Promise<object> => {
+    const chosen = declared.splice(0).filter(({ trial }) => filter.test(trial._name));
+    for (const batch of batchesOf(chosen, collector)) await collector.visit(batch);
+    return mitataResult(chosen.map(reportedTrial));
   };
   standIn("mitata", ["bench", "baseline", "run", ...GROUPS], (real: Mitata) => {
     const bench = (...args: unknown[]): Trial => {
@@ -82,7 +80,20 @@ export function collectMitata(collector: Collector): () => Batch[] {
       baseline: bench,
     };
   });
-  return () => take();
+  return () => batchesOf(declared.splice(0), collector);
+}
+
+function reportedTrial({ path, trial }: Declared): ReportedTrial {
+  const runs = combinations(trial._args).map((args) => ({ name: runName(trial, args), args }));
+  const groupName = path.at(-1) ?? null;
+  return { alias: trial._name, groupName, args: trial._args, flags: trial.flags, runs };
+}
+
+function runName(trial: Trial, args: Arguments): string {
+  return Object.entries(args).reduce(
+    (name, [key, value]) => name.replaceAll(`$${key}`, String(value)),
+    trial._name,
+  );
 }
 
 /** Each combination of arguments is a group of its own, so that only tasks of the same size are compared. */
@@ -91,15 +102,12 @@ function batchesOf(declared: readonly Declared[], collector: Collector): Batch[]
     if (trial._gc === "inner")
       collector.note("not used: gc (V8 decides when garbage is collected)");
     return combinations(trial._args).map((args) => {
-      const entries = Object.entries(args).map(([key, value]) => [key, String(value)] as const);
-      const name = entries.reduce(
-        (all, [key, text]) => all.replaceAll(`$${key}`, text),
-        trial._name,
-      );
-      const label = entries.map((entry) => entry.join("=")).join(" ");
+      const label = Object.entries(args)
+        .map(([key, value]) => `${key}=${String(value)}`)
+        .join(" ");
       return {
         path: label === "" ? path : [...path, label],
-        task: taskOf(name, trial.f, args, collector),
+        task: taskOf(runName(trial, args), trial.f, args, collector),
       };
     });
   });

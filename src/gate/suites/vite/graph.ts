@@ -2,8 +2,15 @@
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Link, Linked, TestSettings, ViteModule } from "./messages.js";
-import { configIn, type ViteProject } from "./project.js";
+import type {
+  BenchSearch,
+  FoundBenches,
+  Link,
+  Linked,
+  TestSettings,
+  ViteModule,
+} from "./messages.js";
+import { configIn, WORKSPACE_FILES, type ViteProject } from "./project.js";
 import {
   commonNamesImport,
   exportsOf,
@@ -11,7 +18,7 @@ import {
   withoutMissingImports,
   type SyntaxNode,
 } from "./syntax.js";
-import { projectsOf, type TestProject } from "./test-projects.js";
+import { benchFilesOf, projectsOf, type TestProject } from "./test-projects.js";
 
 /** The part of vite that is used here. */
 interface Vite {
@@ -46,8 +53,18 @@ interface TestConfig extends Partial<Pick<TestSettings, "env" | "environmentOpti
 }
 
 const IGNORED = ["globalSetup", "workspace", "execArgv", "provide", "runner"];
-/** vitest up to version 3 also reads its projects from these files. */
-const WORKSPACE_FILES = ["vitest.workspace", "vitest.projects"];
+
+async function importVite(folder: string): Promise<Vite> {
+  return (await import(pathToFileURL(join(folder, "dist/node/index.js")).href)) as Vite;
+}
+
+/** Reads only the configuration files, and starts none of their plugins. */
+export async function searchBenches({ project, scripts }: BenchSearch): Promise<FoundBenches> {
+  const vite = await importVite(project.vite);
+  const env = { command: "serve", mode: project.mode };
+  const load = async (file: string) => (await vite.loadConfigFromFile(env, file))?.config;
+  return benchFilesOf(scripts, project, load);
+}
 
 export class ModuleGraph {
   readonly settings: TestSettings;
@@ -80,7 +97,7 @@ export class ModuleGraph {
   static async start(parent: ViteProject, own?: TestProject): Promise<ModuleGraph> {
     const { vite: folder, mode } = parent;
     const options = own ?? { root: parent.root, configFile: parent.config ?? false };
-    const vite = (await import(pathToFileURL(join(folder, "dist/node/index.js")).href)) as Vite;
+    const vite = await importVite(folder);
     const asVitest = {
       name: "hearsay",
       config: ({ test }: { test?: TestConfig }) => ({

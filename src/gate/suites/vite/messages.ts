@@ -1,4 +1,18 @@
-/** Requests of a timed process to the process that runs vite. */
+/** Requests to the process that runs vite. */
+import type { ViteProject } from "./project.js";
+
+/** The parent asks which of these files `vitest bench` would run. All paths are absolute. */
+export interface BenchSearch {
+  readonly project: ViteProject;
+  readonly scripts: readonly string[];
+}
+
+export interface FoundBenches {
+  readonly files: readonly string[];
+  /** Settings that may name further benchmarks. */
+  readonly ignored: readonly string[];
+}
+
 export interface ViteRequest {
   /** Path below the common folder. It decides which configuration applies. */
   readonly suite: string;

@@ -4,12 +4,15 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AskedProcess, forkChild } from "../../processes/asked-process.js";
+import type { BenchSearch, FoundBenches } from "./messages.js";
 import { viteProjectOf } from "./project.js";
 
 interface Listen {
   readonly listen: string;
 }
 class ViteProcess extends AskedProcess<Listen, { readonly failure?: string }> {}
+
+const SERVER = { file: ["measure", "vite-server.js"], flags: [] };
 
 const servers = new Map<string, { readonly socket: Promise<string>; stop(): void }>();
 let count = 0;
@@ -19,6 +22,13 @@ export async function viteSocket(root: string, suite: string): Promise<string | 
   if (viteProjectOf(root, suite) === null) return null;
   if (!servers.has(root)) start(root, count++);
   return servers.get(root)!.socket;
+}
+
+/** A configuration is the user's code, so it is loaded in a separate process. */
+export async function askForBenchFiles(search: BenchSearch): Promise<FoundBenches> {
+  const child = forkChild({ ...SERVER, cwd: search.project.root });
+  const server = new AskedProcess<BenchSearch, FoundBenches & { failure?: string }>(child);
+  return server.ask(search).finally(() => server.stop());
 }
 
 /** Ends the vite of a folder, so that files are read again. */
@@ -31,7 +41,7 @@ function start(root: string, index: number): void {
   const name = `hearsay-vite-${process.pid}-${index}`;
   const listen =
     process.platform === "win32" ? `\\\\.\\pipe\\${name}` : join(tmpdir(), `${name}.sock`);
-  const child = forkChild({ file: ["measure", "vite-server.js"], flags: [], cwd: root });
+  const child = forkChild({ ...SERVER, cwd: root });
   // The child ends with this process, and must not keep it alive.
   child.unref();
   child.channel?.unref();

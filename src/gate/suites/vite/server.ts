@@ -5,8 +5,8 @@
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { ModuleGraph } from "./graph.js";
-import type { Linked, LoadedSettings, ViteReply, ViteRequest } from "./messages.js";
+import { ModuleGraph, searchBenches } from "./graph.js";
+import type { BenchSearch, Linked, LoadedSettings, ViteReply, ViteRequest } from "./messages.js";
 import { viteProjectOf } from "./project.js";
 
 // vitest sets these variables before it reads a configuration.
@@ -68,8 +68,11 @@ const listener = createServer((socket) => {
   });
 });
 
-process.on("message", ({ listen }: { listen: string }) => {
-  listener.once("error", (error) => process.send!({ failure: error.message }));
-  listener.listen(listen, () => process.send!({}));
+process.on("message", (request: { readonly listen: string } | BenchSearch) => {
+  const fail = (error: Error) =>
+    process.send!({ failure: stripVTControlCharacters(String(error.message)) });
+  if ("listen" in request)
+    listener.once("error", fail).listen(request.listen, () => process.send!({}));
+  else searchBenches(request).then((found) => process.send!(found), fail);
 });
 process.on("disconnect", () => listener.close(() => process.exit(0)));

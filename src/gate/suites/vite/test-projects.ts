@@ -1,8 +1,9 @@
-/** Finds the project of vitest's `test.projects` that runs a bench file. */
+/** Finds the bench files that a vitest configuration runs, and the entry of `test.projects` that runs each. */
 import { existsSync, globSync, statSync } from "node:fs";
 import { dirname, matchesGlob, relative, resolve } from "node:path";
 import { below } from "../../count/folder.js";
-import { configIn, type ViteProject } from "./project.js";
+import type { FoundBenches } from "./messages.js";
+import { BENCH_FILE, configIn, WORKSPACE_FILES, type ViteProject } from "./project.js";
 
 /** The options of a project that decide whether it runs a file. */
 interface Options {
@@ -11,9 +12,11 @@ interface Options {
   readonly test?: {
     readonly root?: string;
     readonly dir?: string;
+    readonly projects?: readonly unknown[];
     readonly browser?: { readonly enabled?: boolean };
     readonly benchmark?: {
       readonly include?: readonly string[];
+      readonly includeSource?: readonly string[];
       readonly exclude?: readonly string[];
     };
   };
@@ -32,6 +35,49 @@ export async function projectsOf(
   parent: ViteProject,
   load: Load,
 ): Promise<{ readonly index: number; readonly project: TestProject }[]> {
+  const projects = await listProjects(entries, parent);
+  const found = [];
+  for (const [index, project] of projects.entries()) {
+    if (below(project.root, file) === null) continue;
+    const { configFile } = project;
+    const inFile = configFile === false ? undefined : await load(configFile);
+    if (runs(file, project.root, mergedSettings(inFile, project))) found.push({ index, project });
+  }
+  return found;
+}
+
+/** The files among `scripts` that the configuration, or one of its projects, runs in Node. */
+export async function benchFilesOf(
+  scripts: readonly string[],
+  parent: ViteProject,
+  load: Load,
+): Promise<FoundBenches> {
+  const top = await load(parent.config!);
+  const root = resolve(parent.root, top?.test?.root ?? top?.root ?? "");
+  const entries = top?.test?.projects;
+  const projects =
+    entries === undefined
+      ? [{ root, configFile: parent.config! }]
+      : await listProjects(entries, parent);
+  const files: string[] = [];
+  const ignored = new Set<string>();
+  if (configIn(parent.root, WORKSPACE_FILES) !== undefined) ignored.add("vitest.workspace");
+  for (const project of projects) {
+    const { configFile } = project;
+    const inFile = configFile === parent.config ? top : configFile && (await load(configFile));
+    const settings = mergedSettings(inFile || undefined, project);
+    const { include, includeSource = [] } = settings.benchmark ?? {};
+    if (includeSource.length > 0) ignored.add("benchmark.includeSource");
+    const candidates = scripts.filter((file) => include !== undefined || BENCH_FILE.test(file));
+    files.push(...candidates.filter((file) => runs(file, project.root, settings)));
+  }
+  return { files, ignored: [...ignored] };
+}
+
+async function listProjects(
+  entries: readonly unknown[],
+  parent: ViteProject,
+): Promise<TestProject[]> {
   const exclude = entries.flatMap((one) =>
     typeof one === "string" && one[0] === "!" ? one.slice(1) : [],
   );
@@ -40,15 +86,21 @@ export async function projectsOf(
     if (typeof entry !== "string") projects.push(await inlineProject(entry, parent));
     else if (entry[0] !== "!") projects.push(...projectsAt(entry, exclude, parent.root));
   }
-  const found = [];
-  for (const [index, project] of projects.entries()) {
-    if (below(project.root, file) === null) continue;
-    const { configFile } = project;
-    const inFile = configFile === false ? undefined : await load(configFile);
-    if (runs(file, project.root, { ...inFile?.test, ...project.test }))
-      found.push({ index, project });
+  return projects;
+}
+
+/** As in vite, the lists of a project are appended to those of the file that it extends. */
+function mergedSettings(
+  inFile: Options | undefined,
+  { test }: Options,
+): NonNullable<Options["test"]> {
+  const inherited = inFile?.test?.benchmark;
+  const benchmark = { ...inherited, ...test?.benchmark };
+  for (const name of ["include", "exclude"] as const) {
+    if (inherited?.[name])
+      benchmark[name] = [...inherited[name], ...(test?.benchmark?.[name] ?? [])];
   }
-  return found;
+  return { ...inFile?.test, ...test, benchmark };
 }
 
 function runs(
@@ -61,7 +113,13 @@ function runs(
     matchesGlob(relative(folder, file), relative(folder, resolve(folder, pattern)));
   const { include, exclude = [] } = benchmark;
   const isIncluded = include?.some(matches) ?? below(folder, file) !== null;
-  return isIncluded && !exclude.some(matches) && browser?.enabled !== true;
+  const negated = (include ?? []).flatMap((pattern) =>
+    pattern[0] === "!" ? pattern.slice(1) : [],
+  );
+  const isExcluded = [...exclude, ...negated].some(
+    (pattern) => matches(pattern) || matches(`${pattern}/**`),
+  );
+  return isIncluded && !isExcluded && browser?.enabled !== true;
 }
 
 async function inlineProject(

@@ -1,0 +1,30 @@
+/** Relates the temporary folder in which a side runs to the user's folders that it was made from. */
+import { pathToFileURL } from "node:url";
+import { topOf } from "../count/folder.js";
+
+/** One of the user's projects, and the folder that replaces it for one side. */
+export interface CopiedTree {
+  readonly original: string;
+  readonly copy: string;
+}
+
+/** The open working copies, by the folder in which their processes run. */
+export const openCopies = new Map<string, readonly CopiedTree[]>();
+
+/** A side that is not a working copy is a commit of the current repository. */
+export function copiedTrees(root: string): readonly CopiedTree[] {
+  const original = topOf(process.cwd());
+  const copy = topOf(root);
+  const isCommit = original !== null && copy !== null && original !== copy;
+  return openCopies.get(root) ?? (isCommit ? [{ original, copy }] : []);
+}
+
+/** Makes a message name the user's files instead of their working copies. */
+export function withOriginalPaths(message: string): string {
+  let text = message;
+  for (const { original, copy } of [...openCopies.values()].flat()) {
+    text = text.replaceAll(pathToFileURL(copy).href, () => pathToFileURL(original).href);
+    text = text.replaceAll(copy, () => original);
+  }
+  return text;
+}

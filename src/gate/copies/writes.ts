@@ -1,0 +1,128 @@
+/**
+ * Keeps a benchmark's process inside its copy of the project. A write to the original, through an absolute path or a
+ * link, throws. Writes elsewhere are recorded. Only this thread's calls of node:fs are seen, so this is not a sandbox.
+ */
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import { tmpdir } from "node:os";
+import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { cacheFolder } from "../../shared/cache-folder.js";
+import { below } from "../count/folder.js";
+import { inspection } from "../processes/inspection.js";
+import type { CopiedTree } from "./origins.js";
+
+/** The functions of node:fs that change files, with the positions of those arguments. Streams call `open`. */
+const WRITERS = {
+  open: [0],
+  writeFile: [0],
+  appendFile: [0],
+  truncate: [0],
+  copyFile: [1],
+  cp: [1],
+  mkdir: [0],
+  link: [1],
+  symlink: [1],
+  rename: [0, 1],
+  rm: [0],
+  rmdir: [0],
+  unlink: [0],
+};
+/** These act on a symbolic link itself, not on its target. */
+const ON_LINKS = ["rename", "rm", "rmdir", "unlink"];
+/** These variables name the system's folders, even if they are inside the project. */
+const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+)$/i;
+/** A task may write a new file in every call. */
+const RECORDED_MAX = 1000;
+
+export const writes = {
+  /** true while a task is timed, because resolving a path takes microseconds. */
+  isPaused: false,
+  /** The paths outside the project that were written. */
+  outside: new Set<string>(),
+};
+
+let isGuarding = false;
+
+/** Makes `root` the working directory, before any of the user's code is loaded. */
+export function enterSide(root: string, trees: readonly CopiedTree[] = []): void {
+  process.chdir(root);
+  if (isGuarding || trees.length === 0) return;
+  isGuarding = true;
+  inspection.unnoted(() => redirectVariables(trees));
+  process.env["PWD"] = root;
+  const check = writeChecker(trees);
+  for (const [name, positions] of Object.entries(WRITERS)) {
+    const checkCall = (args: readonly unknown[]): void => {
+      if (writes.isPaused || (name === "open" && !isWriteMode(args[1]))) return;
+      for (const position of positions) inspection.unnoted(() => check(name, args[position]));
+    };
+    intercept(fs, name, checkCall);
+    intercept(fs, `${name}Sync`, checkCall);
+    intercept(fs.promises, name, checkCall);
+  }
+  syncBuiltinESMExports();
+}
+
+/** Variables such as INIT_CWD and GITHUB_WORKSPACE lead to the copy, unless it lacks what they name. */
+function redirectVariables(trees: readonly CopiedTree[]): void {
+  for (const [name, value = ""] of Object.entries(process.env)) {
+    if (!isAbsolute(value) || SYSTEM_VARIABLE.test(name)) continue;
+    const tree = trees.find(({ original }) => value.startsWith(original) && isIn(original, value));
+    if (tree === undefined) continue;
+    const moved = tree.copy + value.slice(tree.original.length);
+    if (fs.existsSync(moved) || !fs.existsSync(value)) process.env[name] = moved;
+  }
+}
+
+function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unknown) => void {
+  const writable = [...trees.map(({ copy }) => copy), cacheFolder("wasm", "")].map(realPath);
+  const temporary = realPath(tmpdir());
+  return (call, target) => {
+    // A descriptor was checked when it was opened.
+    if (typeof target !== "string" && !Buffer.isBuffer(target) && !(target instanceof URL)) return;
+    const given = target instanceof URL ? fileURLToPath(target) : resolve(String(target));
+    if (/^\/dev\/(?!shm\/)/.test(given) || (call === "mkdir" && fs.existsSync(given))) return;
+    const path = ON_LINKS.includes(call) ? inRealFolder(given) : realPath(given);
+    if (writable.some((folder) => isIn(folder, path))) return;
+    const tree = trees.find(({ original }) => isIn(original, path));
+    // The folder for temporary files may be a subfolder of the project.
+    if (tree !== undefined && !(below(tree.original, temporary) && isIn(temporary, path))) {
+      throw new Error(
+        `hearsay blocked a write to ${path}: benchmarks run in a copy of your project, so use a relative path outside installed packages and build caches`,
+      );
+    }
+    if (call !== "mkdir" && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
+  };
+}
+
+function isIn(folder: string, path: string): boolean {
+  return below(folder, path) !== null;
+}
+
+function isWriteMode(flags: unknown): boolean {
+  const { O_WRONLY, O_RDWR } = fs.constants;
+  if (typeof flags === "number") return (flags & (O_WRONLY | O_RDWR)) !== 0;
+  return typeof flags === "string" && /[wa+]/.test(flags);
+}
+
+/** Resolves the symbolic links in a path whose last parts may not exist yet. */
+function realPath(path: string): string {
+  try {
+    return fs.realpathSync.native(path);
+  } catch {
+    return dirname(path) === path ? path : inRealFolder(path);
+  }
+}
+
+function inRealFolder(path: string): string {
+  return join(realPath(dirname(path)), basename(path));
+}
+
+function intercept(owner: object, name: string, check: (args: readonly unknown[]) => void): void {
+  const original = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
+  Reflect.set(owner, name, (...args: unknown[]): unknown => {
+    check(args);
+    return original.apply(owner, args);
+  });
+}

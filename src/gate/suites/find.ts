@@ -1,0 +1,70 @@
+/** Finds the benchmark files of a project: by their names, and by the `benchmark` settings of its Vitest configurations. */
+import { existsSync, globSync, readFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { shown } from "../../shared/check.js";
+import { isFile, relativePath } from "../../shared/paths.js";
+import { below } from "../count/folder.js";
+import { isWasmInputs } from "./plan.js";
+import { askForBenchFiles } from "./vite/process.js";
+import { BENCH_FILE, configIn, folderOf, isForVitest, viteProjectAt } from "./vite/project.js";
+
+const SCRIPT = /\.[cm]?[jt]sx?$/;
+const CONFIG = /(^|[\\/])vite(st)?\.config\.[cm]?[jt]s$/;
+
+/** The scripts below a folder, relative to `root`. As in Vitest 3, built copies are left out. */
+export function scriptsIn(root: string, folder = "."): string[] {
+  const cwd = resolve(root, folder);
+  return globSync("**/*.*[jt]s*", { cwd, exclude: ["**/node_modules/**", "**/dist/**"] })
+    .map((file) => relativePath(root, join(cwd, file)))
+    .filter((file) => SCRIPT.test(file) && isFile(resolve(root, file)))
+    .sort();
+}
+
+/**
+ * A file for Vitest counts if `vitest bench` would run it. Files for other tools count by their names.
+ * @param files the candidates, relative to `root`
+ * @param warn gets a line for each reason why benchmarks may be missing
+ */
+export async function selectBenchFiles(
+  root: string,
+  files: readonly string[],
+  warn: (line: string) => void,
+): Promise<string[]> {
+  const scripts = files.filter((file) => SCRIPT.test(file)).map((file) => resolve(root, file));
+  const included = new Set<string>();
+  const configured: string[] = [];
+  for (const config of vitestConfigs(root, scripts)) {
+    const name = shown(relativePath(root, config));
+    try {
+      const project = viteProjectAt(dirname(config), config);
+      if (project === null) throw new Error("hearsay needs Vite 6 or newer");
+      const found = await askForBenchFiles({ project, scripts });
+      for (const file of found.files) included.add(file);
+      for (const setting of found.ignored)
+        warn(`${name}: ignoring ${setting}, so benchmarks may be missing`);
+      configured.push(project.root);
+    } catch (error) {
+      const reason = (error as Error).message.split("\n")[0]!;
+      warn(`${name} cannot be loaded, so benchmarks are found only by their file names: ${reason}`);
+    }
+  }
+  return files.filter((file) => {
+    const path = resolve(root, file);
+    if (included.has(path) || isWasmInputs(file)) return true;
+    if (!BENCH_FILE.test(file)) return false;
+    const isConfigured = configured.some((folder) => below(folder, path) !== null);
+    if (!isConfigured || !existsSync(path) || !isForVitest(path)) return true;
+    warn(`left out: ${shown(file)}, which your Vitest configuration does not run in Node`);
+    return false;
+  });
+}
+
+/** The configuration of `root`, and those of subfolders that mention benchmarks. Others often belong to examples. */
+function vitestConfigs(root: string, scripts: readonly string[]): string[] {
+  const nested = scripts
+    .filter((file) => CONFIG.test(file) && existsSync(file))
+    .filter((file) => readFileSync(file, "utf8").includes("benchmark"));
+  return [...new Set([resolve(root), ...nested.map((file) => dirname(file))])]
+    .flatMap((folder) => configIn(folder) ?? [])
+    .filter((config) => folderOf("vitest", config) !== null);
+}

@@ -1,0 +1,57 @@
+/** The value that mitata's `run()` returns to a suite file. It has mitata's fields, but every time is a placeholder. */
+import { cpus } from "node:os";
+
+const PLACEHOLDER_NS = 1;
+const TIMES = ["min", "max", "avg", "p25", "p50", "p75", "p99", "p995", "p999"];
+/** The bits of mitata's export `flags`. */
+const FLAGS = { compact: 1, baseline: 2 };
+/** By the number of a trial's arguments. */
+const KINDS = ["static", "args"];
+
+export interface ReportedTrial {
+  readonly alias: string;
+  readonly groupName: string | null;
+  readonly args: object;
+  /** undefined before version 1. */
+  readonly flags: number | undefined;
+  readonly runs: readonly { readonly name: string; readonly args: object }[];
+}
+
+function placeholderStats(): object {
+  const nothing = { min: 0, max: 0, avg: 0, total: 0 };
+  return {
+    ...Object.fromEntries(TIMES.map((name) => [name, PLACEHOLDER_NS])),
+    kind: "fn",
+    debug: "",
+    ticks: 1,
+    samples: [PLACEHOLDER_NS],
+    heap: { ...nothing },
+    gc: { ...nothing },
+  };
+}
+
+export function mitataResult(trials: readonly ReportedTrial[]): object {
+  const groupNames = [...new Set([null, ...trials.map(({ groupName }) => groupName)])];
+  const benchmarks = trials.map(({ alias, groupName, args, flags, runs }) => {
+    if (flags === undefined) return { name: alias, group: groupName, stats: placeholderStats() };
+    return {
+      alias,
+      args,
+      kind: KINDS[Object.keys(args).length] ?? "multi-args",
+      group: groupNames.indexOf(groupName),
+      baseline: (flags & FLAGS.baseline) !== 0,
+      style: { highlight: false, compact: (flags & FLAGS.compact) !== 0 },
+      runs: runs.map((run) => ({ ...run, stats: placeholderStats(), error: undefined })),
+    };
+  });
+  const context = {
+    now: Date.now(),
+    arch: `${process.arch}-${process.platform}`,
+    runtime: "node",
+    version: process.versions.node,
+    cpu: { name: cpus()[0]?.model ?? null, freq: 1 / PLACEHOLDER_NS },
+    noop: { fn: placeholderStats(), iter: placeholderStats(), fn_gc: placeholderStats() },
+  };
+  const layout = groupNames.map((name) => ({ name, types: name === null ? [] : ["g"] }));
+  return { layout, context, benchmarks };
+}

@@ -1,0 +1,113 @@
+/** Measuring a user's file leaves the user's folder unchanged, and gives each side its own. */
+import fs from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { listTree } from "../../src/gate/copies/tree.js";
+import { withWorkingCopies } from "../../src/gate/copies/working-copies.js";
+import { scriptsIn, selectBenchFiles } from "../../src/gate/suites/find.js";
+import { listedBenches } from "../../src/gate/suites/list.js";
+import { emptyFolder } from "../cli/hearsay.js";
+import { hearsayHere } from "../cli/in-process.js";
+import { projectWith } from "./project.js";
+
+const IMPORTS = 'import fs from "node:fs"; import { Bench } from "tinybench";';
+const RUN = 'await new Bench().add("a", () => 1).run();';
+
+async function notesOf(cwd: string, file: string): Promise<string> {
+  const [bench] = await withWorkingCopies([cwd], [file], ([root]) => listedBenches(root!, [file]));
+  return bench!.notes.join("\n");
+}
+
+it.each(["bench a.bench.js --quick", "compare a b --suite a.bench.js --rounds 2 --quads 1"])(
+  "%s changes no file, and its sides share no folder",
+  async (line) => {
+    const outside = join(emptyFolder(), "folders");
+    const cwd = projectWith(["tinybench"], {
+      "results.json": "mine",
+      "a.bench.js": `${IMPORTS}
+        const bench = new Bench();
+        for (const name of ["a", "b"]) bench.add(name, () => fs.readFileSync("fixture"), {
+          beforeAll() {
+            fs.writeFileSync("fixture", name);
+            fs.appendFileSync(${JSON.stringify(outside)}, process.cwd() + "\\n");
+          },
+        });
+        await bench.run();
+        for (const folder of [".", import.meta.dirname, process.env.INIT_CWD]) fs.writeFileSync(folder + "/results.json", "[]");`,
+    });
+    const before = fs.readdirSync(cwd);
+    const args = [...line.split(" "), "--json", "--no-report", "--out", emptyFolder()];
+    const { stdout, stderr } = await hearsayHere(args, cwd, { INIT_CWD: cwd });
+    expect(fs.readFileSync(join(cwd, "results.json"), "utf8")).toBe("mine");
+    expect(fs.readdirSync(cwd)).toEqual(before);
+    expect(stdout + stderr).not.toContain("blocked");
+    const folders = new Set(fs.readFileSync(outside, "utf8").trim().split("\n"));
+    expect([...folders].map((folder) => fs.existsSync(folder))).toEqual([false, false]);
+    expect(stdout + stderr).toContain(`it writes ${outside}, outside the project`);
+    if (args[0] === "bench") expect(stdout).toContain(`both sides write ${outside}`);
+  },
+);
+
+it("a write to the original is blocked, and links lead into the copy", async () => {
+  const cwd = projectWith(["tinybench"], { "data/saved": "mine" });
+  const saved = join(cwd, "data", "saved");
+  fs.symlinkSync(join(cwd, "data"), join(cwd, "link"));
+  const write = `await fs.promises.writeFile(${JSON.stringify(saved)}, "");`;
+  fs.writeFileSync(join(cwd, "late.js"), `${IMPORTS} fs.rmSync("link/saved"); ${RUN} ${write}`);
+  fs.writeFileSync(join(cwd, "early.js"), `${IMPORTS} ${write} ${RUN}`);
+  expect(await notesOf(cwd, "late.js")).toContain(`blocked a write to ${saved}`);
+  await expect(notesOf(cwd, "early.js")).rejects.toThrow(`blocked a write to ${saved}`);
+  expect(fs.readFileSync(saved, "utf8")).toBe("mine");
+});
+
+it("a copy can read the project's neighbours, and errors name the original", async () => {
+  const parent = projectWith(["tinybench"], {
+    "neighbour.js": "",
+    "project/.git/HEAD": "",
+    "project/a.js": `${IMPORTS} import "../neighbour.js"; await import("./gone.js");`,
+  });
+  const cwd = join(parent, "project");
+  await expect(notesOf(cwd, "a.js")).rejects.toThrow(`module '${join(cwd, "gone.js")}'`);
+  expect(() => listTree(parent, { files: 2, gibibytes: 1 })).toThrow("exceeds 1 GiB or 2 files");
+});
+
+it("a failure is a note only after the last task, and mitata's result has its fields", async () => {
+  const cwd = projectWith(["tinybench", "mitata"], {
+    "limit.js": `${IMPORTS} ${RUN} process.exit(1);`,
+    "between.js": `${IMPORTS} ${RUN} new Bench().add("b", () => 1); throw new Error("broken");`,
+    "mitata.js": `import { bench, group, run } from "mitata";
+      group("g", () => { bench("of $n", function* () { yield () => 1; }).args("n", [1, 2]).baseline(); });
+      const { layout, benchmarks: [{ alias, kind, baseline, runs, group: at }] } = await run();
+      throw new Error([layout[at].name, alias, kind, baseline, runs[1].name, runs[1].args.n, runs[1].stats.avg > 0].join());`,
+  });
+  expect(await notesOf(cwd, "limit.js")).toContain("its tasks (it called process.exit(1))");
+  await expect(notesOf(cwd, "between.js")).rejects.toThrow("cannot be loaded: broken");
+  expect(await notesOf(cwd, "mitata.js")).toContain("(g,of $n,args,true,of 2,2,true)");
+});
+
+it.each([
+  [
+    '{ benchmark: { include: ["**/*.{bench,perf}.js"], exclude: ["old"] } }',
+    "a.bench.js lib/b.perf.js",
+    /^left out: "old/,
+  ],
+  [
+    '{ projects: [{ root: "lib", test: { benchmark: { include: ["*.perf.js"] } } }] }',
+    "lib/b.perf.js",
+    /^left out: "a/,
+  ],
+  ["broken", "a.bench.js old/c.bench.js", /cannot be loaded.*broken is not defined/],
+])("benchmarks are found as with Vitest's settings %s", async (settings, files, warning) => {
+  const forVitest = 'import { bench } from "vitest";';
+  const cwd = projectWith(["vitest@4"], {
+    "vitest.config.js": `export default { test: ${settings} };`,
+    "a.bench.js": forVitest,
+    "lib/b.perf.js": forVitest,
+    "old/c.bench.js": forVitest,
+    "tiny.bench.js": IMPORTS,
+  });
+  const warnings: string[] = [];
+  const found = await selectBenchFiles(cwd, scriptsIn(cwd), (line) => warnings.push(line));
+  expect(found.join(" ")).toBe(`${files} tiny.bench.js`);
+  expect(warnings[0]).toMatch(warning);
+});
