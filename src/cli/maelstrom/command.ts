@@ -1,9 +1,7 @@
 /** `hearsay maelstrom test`: Maelstrom's own flags. translate.ts turns them into those of `run`. */
-import { Command, Option } from "commander";
+import { Option, type Command } from "commander";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { appendFlag } from "../frame/flags.js";
-import { runCommand } from "../run/command.js";
-import type { RunFlags } from "../run/options.js";
 import type { MaelstromFlags } from "./translate.js";
 
 const HELP = `
@@ -53,18 +51,8 @@ const test: CommandDefinition = {
   flags: addFlags,
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, programArgs: string[], flags: MaelstromFlags) => {
-    const { translate } = await import("./translate.js");
-    const { commandText } = await import("../../report/command-text.js");
-    const { args, notes } = translate(flags, programArgs);
-    for (const line of [commandText(args), ...notes]) context.note(line);
-    const run = runCommand.flags!(new Command().exitOverride()).parse(args.slice(1), {
-      from: "user",
-    });
-    const { out, report, json, quiet } = flags;
-    const all = { ...run.opts(), out, report, json, quiet } as RunFlags;
-    return (await import("../run/suite.js")).runSuite(run.args[0]!, all, { ...context, args });
-  },
+  run: async (context, programArgs: string[], flags: MaelstromFlags) =>
+    (await import("./run-tests.js")).runTests(flags, programArgs, context),
 };
 
 export const maelstromCommand: CommandDefinition = {

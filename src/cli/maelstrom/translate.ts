@@ -34,11 +34,37 @@ const LOAD_FROM_MS = 2000;
 const COUNT = { min: 1, max: 1e6, integer: true };
 const SECONDS = { min: 0.1, max: 86_400 };
 
+/** The trials of one run share their faults. So with a nemesis, each test is a run with the next seed. */
+export function separateTests(flags: MaelstromFlags): MaelstromFlags[] {
+  if (flags.nemesis === undefined) return [flags];
+  const length = checkNumber("--test-count", flags.testCount, RUN.trials.range);
+  const first = checkNumber("--seed", flags.seed, RUN.seed.range);
+  return Array.from({ length }, (_, test) => ({
+    ...flags,
+    testCount: "1",
+    seed: String((first + test) >>> 0),
+  }));
+}
+
+/** Maelstrom counts from n0 with --node-count. Otherwise it takes the given names, or n1 to n5. */
+function nodesOf({ nodeCount, node = [], nodes }: MaelstromFlags) {
+  if (nodeCount !== undefined)
+    return { nodes: checkNumber("--node-count", nodeCount, COUNT), first: 0, notes: [] };
+  const names = [...node, ...(nodes?.split(/,\s*/) ?? [])];
+  const count = names.length || NODES;
+  const first = Number(/^n(\d{1,6})$/.exec(names[0] ?? "")?.[1] ?? 1);
+  const isAsGiven = names.every((name, index) => name === `n${first + index}`);
+  const notes = [
+    ...(isAsGiven ? [] : [`Names are consecutive here: n${first} to n${first + count - 1}.`]),
+    ...(first === 0 ? [] : [`hearsay counts nodes from 0, so "node 0" is n${first}.`]),
+  ];
+  return { nodes: count, first, notes };
+}
+
 /** @throws InputError that names Maelstrom's flag */
 export function translate(flags: MaelstromFlags, programArgs: readonly string[]) {
   const { bin, workload, rate, topology, concurrency, availability, seed } = flags;
-  const named = [...(flags.node ?? []), ...(flags.nodes?.split(",") ?? [])].length;
-  const nodes = checkNumber("--node-count", flags.nodeCount ?? (named || NODES), COUNT);
+  const { nodes, first, notes } = nodesOf(flags);
   const seconds = checkNumber("--time-limit", flags.timeLimit, SECONDS);
   const latency = checkNumber("--latency", flags.latency, { min: 0, max: 30_000 });
   // A script may follow its interpreter.
@@ -52,6 +78,8 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
       concurrency !== undefined &&
       checkNumber("--concurrency", clients, COUNT) * (perNode ? nodes : 1),
     clientTimeout: workload === "lin-kv" && Math.max(1, latency / 100),
+    firstNodeName: first,
+    strictReplies: "on",
   };
   const least =
     availability === "total"
@@ -81,7 +109,10 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
       ...args.map((each) => `--arg=${each}`),
       ...(flags.logStderr ? ["--log"] : []),
     ],
-    notes: logsNet ? ["Messages are not logged. The line above with --microscope shows them."] : [],
+    notes: [
+      ...notes,
+      ...(logsNet ? ["Messages are not logged. The line above with --microscope shows them."] : []),
+    ],
   };
 }
 

@@ -36,8 +36,9 @@ const COSTS = [
   "workPerNode",
 ];
 const OF_WORKLOAD = ["messagesPerOperation", "bytesPerOperation"];
-/** The exit code of a run whose workload has no verdict. It still prints its record. */
+/** The exit code of a run whose workload has no verdict. It prints its record, unless hearsay reached a limit. */
 const UNDECIDED = 3;
+const WITHOUT_PROBES = "only a lower bound on the time of spreading: probe reads were not possible";
 const UNITS: Readonly<Record<string, string>> = {
   messagesPerOperation: "messages",
   bytesPerOperation: "bytes",
@@ -176,7 +177,8 @@ async function runFile(
     return JSON.parse(stdout) as RunRecord;
   } catch (error) {
     const { stderr = "", stdout, message, code } = error as Error & Record<string, string>;
-    if (Number(code) === UNDECIDED) return JSON.parse(stdout!) as RunRecord;
+    if (Number(code) === UNDECIDED && stdout?.startsWith("{"))
+      return JSON.parse(stdout) as RunRecord;
     const lines = (stderr.trim() || message).split("\n");
     const line = lines.findLast((each) => each.startsWith("hearsay: ")) ?? lines.at(-1)!;
     throw new Error(line.replace(/^hearsay: /, ""), { cause: error });
@@ -197,7 +199,12 @@ function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): st
 }
 
 function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterPlan): TimingRow[] {
-  const [old, newer] = [measuresIn(base[0]!), measuresIn(head[0]!)];
+  // A lower bound must not be compared with a true time. Stable latency means the same on both sides.
+  const lacksProbes = valuesOf([...base, ...head], "withoutProbes").includes(1);
+  const namesIn = (record: RunRecord): string[] =>
+    measuresIn(record).map((name) => (lacksProbes ? name.replace(/^spreadMs/, "stableMs") : name));
+  const old = namesIn(base[0]!);
+  const newer = namesIn(head[0]!);
   return [...new Set([...newer, ...old])].map((metric) => {
     const [before, after] = [valuesOf(base, metric), valuesOf(head, metric)];
     const own = { metric, unit: UNITS[metric] ?? "ms", size: head[0]!.scenario.nodes };
@@ -206,7 +213,8 @@ function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterP
     if (before.includes(undefined))
       return { ...rowWithout(plan, "missing-base", "only the head has it"), ...own };
     const pairs = before.map((value, seed): Pair => [value ?? null, after[seed] ?? null]);
-    const row = rowWithout(plan, "measured", null);
+    const isBound = lacksProbes && metric.startsWith("stableMs");
+    const row = rowWithout(plan, "measured", isBound ? WITHOUT_PROBES : null);
     const { exact, verdict } = compareSeeds(pairs, row.verdict.floor);
     return { ...row, ...own, exact, verdict: { ...row.verdict, ...verdict } };
   });

@@ -2,6 +2,7 @@
 import { isMapping } from "../../shared/json.js";
 import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import type { BuiltInWorkload } from "./built-in.js";
 import { gCounter, pnCounter } from "./counters.js";
 import { echo } from "./echo.js";
 import { linKv } from "./lin-kv.js";
@@ -9,23 +10,23 @@ import { broadcast, gSet } from "./sets.js";
 import { uniqueIds } from "./unique-ids.js";
 import { FIELD_TYPES, type Workload } from "./workload.js";
 
-const WORKLOADS: Readonly<Record<string, Workload>> = {
+const WORKLOADS: Readonly<Record<string, () => BuiltInWorkload>> = {
   broadcast,
   "g-set": gSet,
-  "g-counter": gCounter,
-  "pn-counter": pnCounter,
-  "lin-kv": linKv,
-  echo,
-  "unique-ids": uniqueIds,
+  "g-counter": () => gCounter,
+  "pn-counter": () => pnCounter,
+  "lin-kv": () => linKv,
+  echo: () => echo,
+  "unique-ids": () => uniqueIds,
 };
 /** Maelstrom has these too. */
 const LEFT_OUT = ["kafka", "txn-list-append", "txn-rw-register"];
 
 /** @throws InputError for an unknown name, and for an object that is no workload */
-export function workloadOf(given: unknown, field = "workload"): Workload {
+export function workloadOf(given: unknown, field = "workload"): BuiltInWorkload {
   if (typeof given !== "string") return checked(given);
   const names = Object.keys(WORKLOADS);
-  if (!LEFT_OUT.includes(given)) return WORKLOADS[checkChoice(field, given, names)]!;
+  if (!LEFT_OUT.includes(given)) return WORKLOADS[checkChoice(field, given, names)]!();
   throw new InputError(`hearsay lacks Maelstrom's workload ${given}; it has ${names.join(", ")}`);
 }
 

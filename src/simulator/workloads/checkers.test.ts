@@ -31,6 +31,22 @@ const worlds = (history: readonly Operation[]): Operation[][] =>
     history.filter((each) => each.outcome === "ok" || some.includes(each)),
   );
 
+/** The workload after it has followed this history, as it does during a trial. */
+function after(name: string, history: readonly Operation[]) {
+  const workload = workloadOf(name);
+  const events = [
+    ...history.map((each) => ({ at: each.start, call: () => workload.setLog?.started(each) })),
+    ...history
+      .filter(({ outcome }) => outcome === "ok")
+      .map((each) => ({ at: each.end, call: () => workload.setLog?.succeeded(each, each.reply!) })),
+  ];
+  for (const { call } of events.sort((a, b) => a.at - b.at)) call();
+  return workload;
+}
+
+const judged = (name: string, history: readonly Operation[], isHealed: boolean) =>
+  judge(after(name, history), history, isHealed);
+
 /** @returns nothing, but checks that both verdicts were common */
 function compare(
   name: string,
@@ -41,7 +57,7 @@ function compare(
   let right = 0;
   for (let count = 0; count < CASES; count++) {
     const history = inOrder(make(random));
-    const found = judge(workloadOf(name), history, true);
+    const found = judged(name, history, true);
     const expected = isRight(history);
     if (expected !== (found === undefined) || found?.isUndecided)
       expect.fail(`${JSON.stringify(found?.message)} for ${JSON.stringify(history)}`);
@@ -218,24 +234,30 @@ describe.each([
       read([0, 1], [600, 600]),
       read([0, 1, 2], [2000, 2000], { isFinal: true }),
     ]);
-    expect(measure(workloadOf(name), history).metrics).toMatchObject({
+    expect(measure(after(name, history), history).metrics).toMatchObject({
       stableMsP50: 80,
       stableMsMax: 100,
       operations: 7,
     });
   });
 
+  test("the history does not keep whole reads", () => {
+    const long = read(
+      times(5000, (value) => value),
+      [0, 0],
+    );
+    expect(workloadOf(name).setLog!.succeeded(long, long.reply!)[elements]).toHaveLength(24);
+  });
+
   test("the text of a number is not that number", () => {
-    const found = judge(workloadOf(name), [add(0, [0, 0]), read(["0"], [1, 1])], true);
+    const found = judged(name, [add(0, [0, 0]), read(["0"], [1, 1])], true);
     expect(found?.message).toBe('node 0 has the value "0", which nobody had written');
   });
 
   test("a lost value is undecided while a fault lasts, but an invented one is not", () => {
-    const [last, workload] = [{ isFinal: true }, workloadOf(name)];
-    expect(judge(workload, [add(0, [0, 0]), read([], [9, 9], last)], false)?.isUndecided).toBe(
-      true,
-    );
-    expect(judge(workload, [read([5], [9, 9], last)], false)?.isUndecided).toBeUndefined();
+    const last = { isFinal: true };
+    expect(judged(name, [add(0, [0, 0]), read([], [9, 9], last)], false)?.isUndecided).toBe(true);
+    expect(judged(name, [read([5], [9, 9], last)], false)?.isUndecided).toBeUndefined();
   });
 });
 

@@ -31,10 +31,13 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
       op.request.type === "add" && op.outcome === outcome ? (op.request["delta"] as number) : [],
     );
   const [certain, unknown] = [deltas("ok"), deltas("unknown")];
-  const sums = new Set([sum(certain)]);
-  for (const delta of unknown) for (const each of Array.from(sums)) sums.add(each + delta);
+  // Bit k is set if some of the unknown additions raise the lowest possible sum by k.
+  const lowest = sum(certain) + sum(unknown, (delta) => Math.min(0, delta));
+  const sums = unknown.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);
+  const isPossible = (value: number): boolean =>
+    value >= lowest && ((sums >> BigInt(value - lowest)) & 1n) === 1n;
   const read = history.find(
-    (op) => op.isFinal && op.outcome === "ok" && !sums.has(op.reply!["value"] as number),
+    (op) => op.isFinal && op.outcome === "ok" && !isPossible(op.reply!["value"] as number),
   );
   if (read === undefined) return undefined;
   const doubt =

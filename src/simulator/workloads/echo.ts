@@ -1,8 +1,9 @@
 /** `echo`: a node returns what it is sent. */
+import type { BuiltInWorkload } from "./built-in.js";
 import { canonical } from "./json.js";
-import type { Workload } from "./workload.js";
 
-export const echo: Workload = {
+export const echo: BuiltInWorkload = {
+  mustSucceed: true,
   replies: { echo: { echo: "any" } },
   generator:
     ({ random }) =>

@@ -1,6 +1,6 @@
 /** `lin-kv`: reads, writes and compare-and-sets of a store whose history must be linearizable. Keys are independent. */
 import { canonical } from "./json.js";
-import { ABSENT, findAnomaly, type Access } from "./linearizable.js";
+import { ABSENT, checkRegister, type Access } from "./linearizable.js";
 import { ERROR } from "./replies.js";
 import type { Operation, Violation, Workload } from "./workload.js";
 
@@ -41,17 +41,17 @@ export function checkKeys(
     // One hard key must leave steps for the others.
     const share = { steps: Math.ceil(budget.steps / 2) };
     budget.steps -= share.steps;
-    const found = findAnomaly(operations.flatMap(accessOf), share);
+    const found = checkRegister(operations.flatMap(accessOf), share);
     budget.steps += Math.max(0, share.steps);
     const name = `key ${canonical(key)}`;
-    if (Array.isArray(found)) {
-      const proof = found.map(({ operation }) => operation);
+    if (found.verdict === "violated") {
+      const proof = found.proof.map(({ operation }) => operation);
       const hasRefusal = proof.some(({ outcome }) => outcome === "failed");
       const note = hasRefusal ? "; unlike Maelstrom, hearsay checks the errors 20 and 22" : "";
       const message = `no order of the operations on ${name} explains the last of these${note}`;
       return { message, proof };
     }
-    if (found === undefined) continue;
+    if (found.verdict === "linearizable") continue;
     const message = `the search for an order of the operations on ${name} got too long; lower the rate, or the number of clients`;
     undecided ??= { message, proof: [], isUndecided: true };
   }

@@ -22,25 +22,30 @@ interface Budget {
   steps: number;
 }
 
+type Result<Evidence> =
+  | { readonly verdict: "linearizable" | "undecided" }
+  | ({ readonly verdict: "violated" } & Evidence);
+
 /**
  * @param history in the order of the starts
  * @param budget is reduced by the steps that were taken
- * @returns undefined if it is linearizable; otherwise a few accesses, the last of which no order explains
+ * @returns with a violation, a few accesses, the last of which no order explains
  */
-export function findAnomaly<T extends Access>(
+export function checkRegister<T extends Access>(
   history: readonly T[],
   budget: Budget,
-): T[] | "undecided" | undefined {
-  const stuck = search(history, ABSENT, budget);
-  return typeof stuck === "object" ? proofOf(history, stuck, budget) : stuck;
+): Result<{ readonly proof: T[] }> {
+  const result = search(history, ABSENT, budget);
+  if (result.verdict !== "violated") return result;
+  return { verdict: "violated", proof: proofOf(history, result.stuck, budget) };
 }
 
-/** @returns the latest access that no order gets past; undefined when an order has all */
+/** @returns with a violation, the latest access that no order gets past */
 function search<T extends Access>(
   history: readonly T[],
   initial: string,
   budget: Budget,
-): T | "undecided" | undefined {
+): Result<{ readonly stuck: T }> {
   const entries = history.map((access, index) => ({ access, bit: 1n << BigInt(index) }));
   const certain = entries.filter(({ access }) => access.end < Infinity);
   const unknown = entries.filter(({ access }) => access.end === Infinity);
@@ -53,7 +58,7 @@ function search<T extends Access>(
     const key = `${done.toString(32)} ${value}`;
     const earlier = seen.get(key) ?? [];
     budget.steps -= 1 + (earlier.length >> 4);
-    // With fewer unknown accesses used up, all is possible that is possible now.
+    // An earlier visit that had used only a subset of these unknown accesses has tried every order left here.
     if (budget.steps < 0 || earlier.some((other) => (other & used) === other)) return false;
     earlier.push(used);
     seen.set(key, earlier);
@@ -83,8 +88,8 @@ function search<T extends Access>(
     return false;
   };
 
-  if (completes(certain, 0n, 0n, initial)) return undefined;
-  return budget.steps < 0 ? "undecided" : stuck;
+  if (completes(certain, 0n, 0n, initial)) return { verdict: "linearizable" };
+  return budget.steps < 0 ? { verdict: "undecided" } : { verdict: "violated", stuck: stuck! };
 }
 
 /**
@@ -100,7 +105,7 @@ function proofOf<T extends Access>(history: readonly T[], last: T, budget: Budge
       const mayAct = access.sets !== undefined && access.end >= from && access.start <= last.end;
       return mayAct ? [{ ...access, end: Infinity }] : [];
     });
-    return typeof search(window, from === -Infinity ? ABSENT : ANY, budget) === "object";
+    return search(window, from === -Infinity ? ABSENT : ANY, budget).verdict === "violated";
   };
   const starts = history.map(({ start }) => start).filter((start) => start <= last.start);
   const from = starts.findLast((start) => fails(history, start)) ?? -Infinity;

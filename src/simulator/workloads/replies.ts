@@ -11,6 +11,8 @@ export const ERROR = {
 /** The codes after which an operation has certainly had no effect. After any other it may have. */
 const DEFINITE = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
+const HEADER_FIELDS = ["type", "msg_id", "in_reply_to"];
+
 const TYPES = {
   any: ["a value", (value: unknown) => value !== undefined],
   integer: ["an integer", Number.isInteger],
@@ -32,6 +34,19 @@ export function mistakeIn(
     if (!fits(reply[name])) return `${type}_ok needs ${words} as "${name}"`;
   }
   return undefined;
+}
+
+/** Maelstrom's schemas allow no other fields in a reply, except in an error. */
+export function extraFieldIn(
+  reply: Body,
+  fields: Workload["replies"][string] = {},
+): string | undefined {
+  if (reply["type"] === "error") return undefined;
+  const extra = Object.keys(reply).find(
+    (name) => !HEADER_FIELDS.includes(name) && !Object.hasOwn(fields, name),
+  );
+  if (extra === undefined) return undefined;
+  return `${String(reply["type"])} must not have the field ${shortened(JSON.stringify(extra))}`;
 }
 
 /** The reply as checkers get it: where an array is due, null is an empty one. */
@@ -58,7 +73,7 @@ export const secondsText = (ms: number): string => `${Number((ms / 1000).toFixed
 export function operationText({ node, request, start, end, outcome, reply }: Operation): string {
   const fields = (body: Body): string =>
     Object.entries(body)
-      .filter(([name]) => !["type", "msg_id", "in_reply_to"].includes(name))
+      .filter(([name]) => !HEADER_FIELDS.includes(name))
       .map(([name, value]) => ` ${name}=${shortened(JSON.stringify(value), CHARS_MAX / 3)}`)
       .join("");
   const span = [...new Set([start, end])].map(secondsText).join(" to ");

@@ -73,9 +73,12 @@ test("lww-kv may miss a write, and converges", () => {
 
 test("topologies are those of Maelstrom", () => {
   const of = (name: string, nodes: number) =>
-    Object.values(topologyOf(TOPOLOGIES.indexOf(name), nodes)).map((names) =>
-      names.join("").replaceAll("n", ""),
-    );
+    Object.values(
+      topologyOf(
+        TOPOLOGIES.indexOf(name),
+        Array.from({ length: nodes }, (_, node) => `n${node}`),
+      ),
+    ).map((names) => names.join("").replaceAll("n", ""));
   expect(of("grid", 5)).toEqual(["31", "420", "1", "04", "13"]);
   expect(of("line", 3)).toEqual(["1", "02", "1"]);
   expect(of("total", 3)).toEqual(["12", "02", "01"]);

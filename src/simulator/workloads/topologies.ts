@@ -31,10 +31,10 @@ const SHAPES: Readonly<Record<string, Neighbours>> = {
 
 export const TOPOLOGIES = Object.keys(SHAPES);
 
-export const nameOf = (node: number): string => `n${node}`;
-
 /** @param shape an index of TOPOLOGIES */
-export function topologyOf(shape: number, nodes: number): Record<string, string[]> {
+export function topologyOf(shape: number, names: readonly string[]): Record<string, string[]> {
+  const nodes = names.length;
+  const nameOf = (node: number): string => names[node]!;
   const neighbours = SHAPES[TOPOLOGIES[shape]!]!;
   const exists = (node: number): boolean => node >= 0 && node < nodes;
   return Object.fromEntries(

@@ -199,8 +199,14 @@ export function valueText(run: Measured, name: string): string {
     : meanWords(measure, value)[0];
 }
 
+/** Whether a time of spreading is a lower bound, because a trial had no probe reads. */
+export function isUnprobed(run: Measured, name: string): boolean {
+  return name.startsWith("spreadMs") && (meanOf(run, "withoutProbes") ?? 0) > 0;
+}
+
 /** Whether a mean is too low, because the round limit ended the slowest trials, or ended trials whose total still grew. */
 export function isLeast(run: Measured, name: string): boolean {
+  if (isUnprobed(run, name)) return meanOf(run, name) !== null;
   if (run.limit === undefined || meanOf(run, name) === null) return false;
   const { unit, total } = textOf(run.record, name);
   if (lacks(run, name)) return unit === "ms" || unit === "rounds";

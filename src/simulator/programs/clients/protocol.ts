@@ -3,10 +3,13 @@ import type { MeasureText } from "../../../protocols/measure-text.js";
 import type { DeclaredWorkload } from "../../../protocols/program.js";
 import type { Measures, Parameters, ParameterSpec, Protocol } from "../../../protocols/protocol.js";
 import { measure, sums } from "../../../protocols/shared/measure.js";
+import { choice, onOff, real, whole } from "../../../protocols/shared/parameters.js";
 import { TOPOLOGIES } from "../../workloads/topologies.js";
 
 /** The history of a trial stays in memory. */
 const OPERATIONS_MAX = 1e6;
+/** Each read of a set returns all values, so the work of the nodes is quadratic: about 1e9 values at this limit. */
+const SET_OPERATIONS_MAX = 100_000;
 /** Maelstrom waits this long for the reply to `init`. */
 export const SETUP_MS = 10_000;
 /** A final request can fail by chance, because random loss never ends. */
@@ -14,45 +17,43 @@ export const FINAL_TRIES = 10;
 /** Linux's longest wait before it resends (TCP_RTO_MAX), and as much again for the resend of an acknowledgement. */
 const BACKOFF_SECONDS = 240;
 
-const spec = (
-  description: string,
-  [min, usual, max]: readonly [min: number, usual: number, max: number],
-  unit = "",
-): ParameterSpec => ({ description, min, default: usual, max, unit, integer: false });
-const whole = (given: ParameterSpec): ParameterSpec => ({ ...given, integer: true });
-
 const LOAD = {
-  rate: spec("operations a second, of all clients together", [0.01, 20, 1e5]),
-  timeLimit: spec("how long the load lasts", [0.1, 20, 86_400], "s"),
-  concurrency: whole(spec("clients; 0: one or two for each node, by workload", [0, 0, 1e6])),
-  clientTimeout: spec("how long a client waits for its reply", [0.001, 5, 3600], "s"),
-  warmup: spec("when the load begins", [2, 2, 3600], "s"),
-  recovery: spec(
+  rate: real("operations a second, of all clients together", [20, 0.01, 1e5]),
+  timeLimit: real("how long the load lasts", [20, 0.1, 86_400], "s"),
+  concurrency: whole("clients; 0: one or two for each node, by workload", [0, 0, 1e6]),
+  clientTimeout: real("how long a client waits for its reply", [5, 0.001, 3600], "s"),
+  warmup: real("when the load begins", [2, 2, 3600], "s"),
+  recovery: real(
     "the time from the last fault, or the load, to the final reads",
-    [0, 10, 3600],
+    [10, 0, 3600],
     "s",
   ),
-  servers: whole(spec("the nodes that get requests, from node 0; 0: all", [0, 0, 1e6])),
+  servers: whole("the nodes that get requests, from node 0; 0: all", [0, 0, 1e6]),
+  firstNodeName: whole("the number in the name of node 0; 1 gives n1, n2, …", [0, 0, 1e6]),
+  strictReplies: onOff("fail on an extra field or a missing echo, as Maelstrom does", 0),
 };
-const TOPOLOGY: ParameterSpec = {
-  ...whole(spec("the neighbours that nodes are offered", [0, 0, TOPOLOGIES.length - 1])),
-  choices: TOPOLOGIES,
-};
+const topology = choice("the neighbours that nodes are offered", TOPOLOGIES);
+const probeReads = onOff("repeat each trial with probe reads, to measure spreading", 1);
 
 export type Load = Parameters<keyof typeof LOAD>;
 
-export function loadParameters({ hasTopology }: DeclaredWorkload): Record<string, ParameterSpec> {
-  return { ...LOAD, ...(hasTopology && { topology: TOPOLOGY }) };
+export function loadParameters({
+  hasTopology,
+  isSet,
+}: DeclaredWorkload): Record<string, ParameterSpec> {
+  return { ...LOAD, ...(hasTopology && { topology }), ...(isSet && { probeReads }) };
 }
 
 /** The cells that the clients fill. The count of successes makes the replies a part of the digest. */
 export const CELLS = ["covered", "unjudged", "successes"];
 
-export function workloadMeasures({ times }: DeclaredWorkload): Measures {
+export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   const ofTimes = Object.entries(times).flatMap(([name, meaning]) => {
     const time = (ending: string, words: string, more?: Partial<MeasureText>) => {
-      const label = `${words} time ${meaning}`;
-      const text = { label, says: `a ${words} time of # ${meaning}`, ...more };
+      const isStable = isSet && name === "stable";
+      const label = isStable ? `${words} stable latency` : `${words} time ${meaning}`;
+      const says = isStable ? `a ${label} of #` : `a ${words} time of # ${meaning}`;
+      const text = { label, says, ...more };
       return [`${name}Ms${ending}`, measure("ms", `${meaning}, ${words}`, "lower", text)] as const;
     };
     return [
@@ -68,6 +69,15 @@ export function workloadMeasures({ times }: DeclaredWorkload): Measures {
         label: "messages per operation",
         says: "# messages per operation",
       }),
+      allMessagesPerOperation: measure(
+        "number",
+        "messages per operation, including those of clients",
+        "lower",
+        {
+          label: "node and client messages per operation",
+          says: "# node and client messages per operation",
+        },
+      ),
       bytesPerOperation: measure("bytes", "between nodes for an operation", "lower", {
         label: "bytes per operation",
         says: "# per operation",
@@ -82,6 +92,16 @@ export function workloadMeasures({ times }: DeclaredWorkload): Measures {
         label: "trials without a verdict",
         says: "# of the trials have no verdict",
         none: "with a verdict in every trial",
+      }),
+      ...(isSet && {
+        withoutProbes: measure(
+          "share",
+          "trials whose spreading times are lower bounds",
+          undefined,
+          {
+            label: "trials without probe reads",
+          },
+        ),
       }),
       operations: measure("number", "requests of all clients", undefined, { label: "operations" }),
     },
@@ -107,9 +127,12 @@ export function workloadSeconds(load: Parameters): number {
   return warmup + timeLimit + waits + recovery + SETUP_MS / 1000 + BACKOFF_SECONDS;
 }
 
-export const refusesLoad: NonNullable<Protocol["refuses"]> = ({ nodes, parameters }) => {
-  const { rate, timeLimit, servers } = parameters as Load;
-  if (servers > nodes) return `servers must be at most the ${nodes} nodes, got ${servers}`;
-  if (rate * timeLimit <= OPERATIONS_MAX) return undefined;
-  return `rate times timeLimit must be at most ${OPERATIONS_MAX} operations, got ${rate * timeLimit}`;
-};
+export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["refuses"]> {
+  const most = isSet ? SET_OPERATIONS_MAX : OPERATIONS_MAX;
+  return ({ nodes, parameters }) => {
+    const { rate, timeLimit, servers } = parameters as Load;
+    if (servers > nodes) return `servers must be at most the ${nodes} nodes, got ${servers}`;
+    if (rate * timeLimit <= most) return undefined;
+    return `rate times timeLimit must be at most ${most} operations, got ${rate * timeLimit}`;
+  };
+}

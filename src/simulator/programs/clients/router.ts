@@ -70,7 +70,8 @@ export class Router {
       const name = message[field];
       if (typeof name !== "string") return `prints a message without a name as "${field}"`;
       if (this.#nodes.has(name) || this.#services.has(name) || CLIENT.test(name)) continue;
-      const known = `n0 to n${this.#nodes.size - 1}, a client, or ${[...this.#services.keys()].join(", ")}`;
+      const nodes = [...this.#nodes.keys()];
+      const known = `${nodes[0]} to ${nodes.at(-1)}, a client, or ${[...this.#services.keys()].join(", ")}`;
       return `prints a message whose "${field}" is unknown; it must be ${known}`;
     }
     return message as unknown as Message;

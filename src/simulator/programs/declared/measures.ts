@@ -51,7 +51,7 @@ export function declaredProtocol(
     ...(declared.workload && {
       length: (load) => Math.ceil(Math.max(withinMs, 1000 * workloadSeconds(load)) / periodMs),
       workload: ["rate", "timeLimit"],
-      refuses: refusesLoad,
+      refuses: refusesLoad(declared.workload),
     }),
   };
 }

@@ -12,6 +12,7 @@ import {
   isFault,
   isFlawless,
   isLeast,
+  isUnprobed,
   lacks,
   meanOf,
   missingText,
@@ -102,6 +103,9 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   if (a !== undefined && b !== undefined) return undefined;
   // The mean of the trials that have a value looks too good.
   if (lacks(base, name) || lacks(run, name)) return "undecided";
+  // A lower bound can only prove that its time is the longer one.
+  if ((was <= is && isUnprobed(base, name)) || (is <= was && isUnprobed(run, name)))
+    return "undecided";
   // The cost of an unfinished trial does not tell which run is cheaper.
   if (!isFault(run, name) && [base, run].some((each) => isCutShort(each, name))) return undefined;
   if (was === is)

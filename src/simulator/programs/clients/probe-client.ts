@@ -1,0 +1,44 @@
+/** The client that sends probe reads. A TrialFailure from here ends only the probed copy of a trial. */
+import { TrialFailure } from "../../../shared/errors.js";
+import type { Body } from "../../workloads/replies.js";
+import type { SetLog } from "../../workloads/set-log.js";
+import { Probes, TOO_COSTLY } from "./probes.js";
+import type { ClientHost, Message } from "./server.js";
+import type { Servers } from "./servers.js";
+
+/** Above the number of any client of the load. */
+const NAME = "c9999999";
+export const NOT_LOCAL = "a node did not answer a probe read at once";
+
+export class ProbeClient {
+  readonly #log: SetLog;
+  readonly #servers: Servers;
+  readonly #probes: Probes;
+  #sent = 0;
+  #reply: Body | undefined;
+
+  constructor({ stage, scripts, lives }: ClientHost, servers: Servers, log: SetLog) {
+    this.#log = log;
+    this.#servers = servers;
+    this.#probes = new Probes(log, stage.program.probedNodes!, (node) => this.#read(node));
+    scripts.watchStates((_, node) => this.#probes.noteTurn(node, lives[node]!));
+  }
+
+  step(nowMs: number, isLast?: boolean): void {
+    this.#probes.step(nowMs, isLast);
+    if (this.#probes.isOverBudget) throw new TrialFailure(TOO_COSTLY);
+  }
+
+  /** @returns true for a message to this client */
+  takesReply({ dest, body }: Message): boolean {
+    if (dest === NAME && body["in_reply_to"] === this.#sent) this.#reply = body;
+    return dest === NAME;
+  }
+
+  #read(node: number): readonly unknown[] | undefined {
+    if (!this.#servers.sendNow(node, NAME, { type: "read", msg_id: ++this.#sent }))
+      return undefined;
+    if (this.#reply?.["in_reply_to"] !== this.#sent) throw new TrialFailure(NOT_LOCAL);
+    return this.#reply["type"] === "read_ok" ? this.#log.valuesIn(this.#reply) : undefined;
+  }
+}

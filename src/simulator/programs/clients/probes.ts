@@ -1,0 +1,127 @@
+/**
+ * Probe reads find the moment at which every node returns a value. One node that lacks the value proves that it is not
+ * everywhere, so only that node is read again until it has it. Probes are not operations, and only the last result of
+ * each node is kept. run/probed-trial.ts makes sure that they do not change what they measure.
+ */
+import type { SetLog } from "../../workloads/set-log.js";
+
+/**
+ * A node is read again after this share of the value's age, which bounds the error. A node that has not run since its
+ * last probe can only answer differently if its reads depend on the clock, so it is read less often.
+ */
+const STEP = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
+/** Cost is counted in values returned, so that it does not depend on the machine. */
+const COST = { perProbe: 100, max: 1e8 } as const;
+export const TOO_COSTLY = "probe reads would cost too much with this many nodes and values";
+
+/** Each value takes about one probe per node, and this many of the nodes that it waits for. */
+const REPEATS = 20;
+
+export function canAffordProbes(nodes: number, values: number): boolean {
+  return (nodes + REPEATS) * values * (COST.perProbe + values / 2) <= COST.max;
+}
+
+/** Reads a node at once; undefined while it is down, paused or starting. */
+type ReadNode = (node: number) => readonly unknown[] | undefined;
+
+interface ProbedNode {
+  readonly id: number;
+  /** 1 for each value that its last reply had. */
+  has: Uint8Array;
+  probedMs: number;
+  hasRun: boolean;
+  life: number;
+}
+
+export class Probes {
+  readonly #log: SetLog;
+  readonly #read: ReadNode;
+  readonly #nodes: readonly ProbedNode[];
+  readonly #byId: ReadonlyMap<number, ProbedNode>;
+  /** For each value that is not everywhere, the index of the first node that may lack it. */
+  readonly #spreading = new Map<number, number>();
+  /** These nodes may have lost values. */
+  readonly #restarted = new Set<ProbedNode>();
+  #cost = 0;
+
+  constructor(log: SetLog, nodes: readonly number[], read: ReadNode) {
+    this.#log = log;
+    this.#read = read;
+    this.#nodes = nodes.map((id) => ({
+      id,
+      has: new Uint8Array(),
+      probedMs: 0,
+      hasRun: true,
+      life: 0,
+    }));
+    this.#byId = new Map(this.#nodes.map((node) => [node.id, node]));
+  }
+
+  get isOverBudget(): boolean {
+    return this.#cost > COST.max;
+  }
+
+  /** @param life changes with each restart */
+  noteTurn(id: number, life: number): void {
+    const node = this.#byId.get(id);
+    if (node === undefined) return;
+    if (life !== node.life && node.has.length > 0) this.#restarted.add(node);
+    node.hasRun = true;
+    node.life = life;
+  }
+
+  /**
+   * Call it at the end of each tick. It fills `everywhereMs` of the log.
+   * @param isLast true: no read is put off
+   */
+  step(nowMs: number, isLast = false): void {
+    const { values, everywhereMs } = this.#log;
+    while (everywhereMs.length < values.length) this.#follow(everywhereMs.length);
+    for (const node of this.#restarted) this.#probe(node, nowMs);
+    for (const [value, index] of this.#spreading) {
+      const { outcome, start } = values[value]!.add;
+      if (outcome === "failed") this.#spreading.delete(value);
+      else if (isLast || isDue(this.#nodes[index]!, value, start, nowMs))
+        this.#advance(value, index, nowMs);
+    }
+  }
+
+  #follow(value: number): void {
+    this.#log.everywhereMs[value] = Infinity;
+    this.#spreading.set(value, 0);
+  }
+
+  #advance(value: number, from: number, nowMs: number): void {
+    for (let index = from; index < this.#nodes.length; index++) {
+      const node = this.#nodes[index]!;
+      if (node.has[value] !== 1 && (node.probedMs < nowMs || node.hasRun)) this.#probe(node, nowMs);
+      if (node.has[value] === 1) continue;
+      this.#spreading.set(value, index);
+      return;
+    }
+    this.#spreading.delete(value);
+    this.#log.everywhereMs[value] = nowMs;
+  }
+
+  #probe(node: ProbedNode, nowMs: number): void {
+    const values = this.#read(node.id);
+    node.probedMs = nowMs;
+    // Trying again costs nothing while a node cannot be read.
+    node.hasRun = values === undefined;
+    if (values === undefined) return;
+    const has = new Uint8Array(this.#log.values.length);
+    for (const value of values) if (typeof value === "number") has[value] = 1;
+    for (let value = 0; value < node.has.length; value++)
+      if (node.has[value]! > has[value]!) this.#follow(value);
+    node.has = has;
+    this.#restarted.delete(node);
+    this.#cost += COST.perProbe + has.length;
+  }
+}
+
+function isDue(node: ProbedNode, value: number, startMs: number, nowMs: number): boolean {
+  const ageMs = node.probedMs - startMs;
+  if (node.has[value] === 1 || ageMs < 0) return true;
+  const stepMs = node.hasRun ? STEP.active * ageMs : Math.max(STEP.idleMsMin, STEP.idle * ageMs);
+  return nowMs >= node.probedMs + stepMs;
+}

@@ -1,0 +1,78 @@
+/**
+ * Measures the time of spreading. A read can have side effects, so probe reads go to a second copy of the trial. Verdict,
+ * digest, traffic, log and counted work are those of the first. The copy's times are used only if it behaved the same.
+ */
+import { isDeepStrictEqual } from "node:util";
+import type { Program } from "../../protocols/program.js";
+import { Hangs, LimitReached, TrialFailure } from "../../shared/errors.js";
+import type { ClientsOutput } from "../programs/clients/clients.js";
+import { NOT_LOCAL } from "../programs/clients/probe-client.js";
+import { canAffordProbes, TOO_COSTLY } from "../programs/clients/probes.js";
+import type { Scenario } from "../scenario/scenario.js";
+import type { FinishedTrial } from "../workers/jobs.js";
+import { measuresOfTime } from "../workloads/verdict.js";
+
+const SIDE_EFFECTS = "probe reads changed the behaviour of the program";
+
+/** Runs the same trial again, with this variant of its program. */
+type Repeat = (program: Program) => Promise<FinishedTrial>;
+
+/** Returns any trial without a set workload unchanged. */
+export async function withSpreadTimes(
+  scenario: Scenario,
+  trial: FinishedTrial,
+  repeat: Repeat,
+): Promise<FinishedTrial> {
+  const clients = trial.output?.clients;
+  if (clients?.set === undefined) return trial;
+  const withClients = (changes: Partial<ClientsOutput>): FinishedTrial => ({
+    ...trial,
+    output: { ...trial.output!, clients: { ...clients, ...changes } },
+  });
+  const probed = await probedCopy(scenario, trial, repeat);
+  if ("reason" in probed) {
+    const why = `the times until a value is everywhere are lower bounds from the clients' reads, because ${probed.reason}`;
+    // `lowerBounds` already names the measures, and a bound can still miss a goal.
+    return withClients({ unsure: { measures: [], why } });
+  }
+  const { metrics, curves } = probed.output!.clients!;
+  return withClients({
+    metrics: { ...metrics, withoutProbes: 0 },
+    curves,
+    lowerBounds: measuresOfTime("stable"),
+  });
+}
+
+async function probedCopy(
+  { protocol, parameters }: Scenario,
+  trial: FinishedTrial,
+  repeat: Repeat,
+): Promise<FinishedTrial | { readonly reason: string }> {
+  const { liveNodes, values } = trial.output!.clients!.set!;
+  if (parameters["probeReads"] === 0) return { reason: "probeReads is off" };
+  if (liveNodes.length === 0) return { reason: "no node is up at the end" };
+  if (!canAffordProbes(liveNodes.length, values)) return { reason: TOO_COSTLY };
+  const { watch: _, ...program } = protocol.program!;
+  try {
+    const copy = await repeat({ ...program, probedNodes: liveNodes });
+    const isSame = isDeepStrictEqual(behaviourOf(trial), behaviourOf(copy));
+    return isSame ? copy : { reason: SIDE_EFFECTS };
+  } catch (error) {
+    if (!(error instanceof TrialFailure)) throw error;
+    // The thread may still be running, so no other trial can follow.
+    if (error instanceof Hangs || error instanceof LimitReached)
+      throw new LimitReached(
+        `${error.message}; this was during probe reads, which --set probeReads=off skips`,
+      );
+    return {
+      reason: [TOO_COSTLY, NOT_LOCAL].includes(error.message) ? error.message : SIDE_EFFECTS,
+    };
+  }
+}
+
+/** The messages of each step, and what the clients saw. Bytes may differ, because replies use up message ids. */
+function behaviourOf({ series, output }: FinishedTrial) {
+  const { metrics, set } = output!.clients!;
+  const names = ["operations", "availability", ...["stable", "answer"].flatMap(measuresOfTime)];
+  return { sent: series.sent, set, seen: names.map((name) => metrics[name]) };
+}

@@ -1,0 +1,136 @@
+/**
+ * What the clients of a set have seen of each value. Reads are folded in as they end, so memory grows with the
+ * operations and not with the replies. Lost values and stable latency are defined as in Jepsen's checker `set-full`.
+ */
+import { canonical } from "./json.js";
+import type { Body } from "./replies.js";
+import type { Operation, Violation } from "./workload.js";
+
+export interface SetNames {
+  /** The type of the request that adds, its field with the value, and the field of a read's reply. */
+  readonly add: string;
+  readonly element: string;
+  readonly elements: string;
+}
+
+interface ValueLog {
+  readonly value: number;
+  readonly add: Operation;
+  /** The first operation to end that shows that the value was added: its acknowledgement, or a read. */
+  known: Operation | undefined;
+  /** The last read to start that missed it. */
+  lastMiss: Operation | undefined;
+  /** A final read that missed it although it was already known. */
+  finalMiss: Operation | undefined;
+}
+
+/** The history keeps this many values of each read, which is more than a proof prints. */
+const VALUES_KEPT = 24;
+
+export class SetLog {
+  /** Indexed by value: the generator counts from 0. */
+  readonly values: ValueLog[] = [];
+  /** For each value, when probes found it on all nodes; Infinity if they never did. Empty without probes. */
+  readonly everywhereMs: number[] = [];
+  /** The total length of all reads. */
+  valuesRead = 0;
+  readonly #names: SetNames;
+  #invented: Violation | undefined;
+
+  constructor(names: SetNames) {
+    this.#names = names;
+  }
+
+  valuesIn(reply: Body): readonly unknown[] {
+    return (reply[this.#names.elements] ?? []) as unknown[];
+  }
+
+  started(operation: Operation): void {
+    if (operation.request.type !== this.#names.add) return;
+    const value = operation.request[this.#names.element] as number;
+    this.values[value] = {
+      value,
+      add: operation,
+      known: undefined,
+      lastMiss: undefined,
+      finalMiss: undefined,
+    };
+  }
+
+  /**
+   * Call it in the order in which operations end.
+   * @returns the part of the reply that the history needs to keep
+   */
+  succeeded(operation: Operation, reply: Body): Body {
+    const { add, element, elements } = this.#names;
+    if (operation.request.type === add) {
+      this.values[operation.request[element] as number]!.known ??= operation;
+      return reply;
+    }
+    const values = this.valuesIn(reply);
+    this.valuesRead += values.length;
+    this.#fold(operation, values);
+    return { ...reply, [elements]: values.slice(0, VALUES_KEPT) };
+  }
+
+  #fold(read: Operation, values: readonly unknown[]): void {
+    const present = new Uint8Array(this.values.length);
+    for (const value of values) {
+      if (typeof value === "number" && this.values[value] !== undefined) present[value] = 1;
+      else this.#invented ??= unexpected(read, value, "which nobody had written");
+    }
+    for (let value = 0; value < present.length; value++) {
+      const log = this.values[value];
+      if (log === undefined) continue;
+      if (present[value] === 1) {
+        log.known ??= read;
+        continue;
+      }
+      if (read.start >= (log.lastMiss?.start ?? 0)) log.lastMiss = read;
+      if (read.isFinal && log.known && log.known.end < read.start) log.finalMiss ??= read;
+    }
+  }
+
+  unwritten(): Violation | undefined {
+    const failed = this.#known().find(({ add }) => add.outcome === "failed");
+    if (failed === undefined) return this.#invented;
+    const { value, add, known } = failed;
+    return { ...unexpected(known!, value, "whose write failed"), proof: [add, known!] };
+  }
+
+  lost(): Violation | undefined {
+    const all = this.#known();
+    const missing = all.filter(({ finalMiss }) => finalMiss !== undefined);
+    if (missing.length === 0) return undefined;
+    const { value, add, known, finalMiss } = missing[0]!;
+    const count = missing.length === 1 ? "" : ` (${missing.length} of ${all.length} are missing)`;
+    return {
+      message: `node ${finalMiss!.node} lacks the value ${value} in the end${count}`,
+      proof: add.outcome === "ok" ? [add, finalMiss!] : [add, known!, finalMiss!],
+    };
+  }
+
+  /** From the acknowledgement, or an earlier read, to the last read that missed the value. */
+  stableLatencies() {
+    return this.#known().flatMap(({ known, lastMiss }) => {
+      const at = known!.end;
+      return lastMiss?.isFinal ? [] : { at, ms: Math.max(0, (lastMiss?.start ?? 0) - at) };
+    });
+  }
+
+  /** From the request until all nodes have the value. Without probes, each is only a lower bound. */
+  spreadTimes() {
+    return this.#known().map(({ value, add: { start }, lastMiss }) => {
+      const endMs = Math.max(start, lastMiss?.start ?? 0, this.everywhereMs[value] ?? 0);
+      return { at: start, ms: lastMiss?.isFinal ? Infinity : endMs - start };
+    });
+  }
+
+  #known(): ValueLog[] {
+    return this.values.filter(({ known }) => known !== undefined);
+  }
+}
+
+function unexpected(read: Operation, value: unknown, why: string): Violation {
+  return { message: `node ${read.node} has the value ${canonical(value)}, ${why}`, proof: [read] };
+}
