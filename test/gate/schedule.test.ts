@@ -217,7 +217,7 @@ it("an unedited row gets one round, and the full timing only if that disagrees",
   expect(await session("e", { looks: [6] }, { e: UNEDITED })).toMatch(/^e{3}<e>e{3}\./);
 });
 
-it("only a run that fails fast skips trials and late unedited rows, and only after a regression", async () => {
+it("only a run that fails fast skips trials and late rows, and only after a regression", async () => {
   const plan = { clearLevel: clearLevelOf(4), failsFast: true };
   const counts = { d: { head: 2000, isEqual: false }, y: UNEDITED, z: UNEDITED };
   expect(await session("dtyz", plan, counts)).toMatch(/^d{5}[yz]\n.* reg inc (equ inc|inc equ) /);

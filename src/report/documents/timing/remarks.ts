@@ -63,7 +63,7 @@ export function remarkBlocks(judged: readonly Measured[], accepted: readonly Acc
     ...taskWarnings(judged.map(({ row }) => row)),
     ...digestLines(rows.map(({ row }) => row)),
     ...accepted.map(acceptedText),
-    ...(rows.every(({ row }) => row.rounds.length === 0)
+    ...(rows.every(({ row }) => row.overhead === null)
       ? []
       : [`A block's empty loop took at most ${(100 * overhead).toFixed(2)} % of it.`]),
   ].map((line) => text(line));
