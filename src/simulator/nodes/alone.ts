@@ -5,7 +5,7 @@ import { threefry } from "../../shared/kernels/random.js";
 import type { NodeDefinition } from "./definition.js";
 import { Disk } from "./disk.js";
 import { inSimulation } from "./globals.js";
-import { Life } from "./life.js";
+import { NodeProcess } from "./node-process.js";
 import { describeThrown } from "./stack.js";
 import type { World } from "./world.js";
 
@@ -45,22 +45,22 @@ export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): Wo
  * Call it within `inSimulation`.
  * @throws InputError when the modules throw, or export no node
  */
-export function loadAlone(bundle: NodeBundle, nodes: number): Life {
+export function loadAlone(bundle: NodeBundle, nodes: number): NodeProcess {
   let [nowMs, alarm] = [0, 0];
   let nextMs: number | undefined;
-  const life = new Life(bundle, 0, {
+  const nodeProcess = new NodeProcess(bundle, 0, {
     ...idleWorld({ nodes, nowMs: () => nowMs, skewMs: () => 0 }),
     setAlarm: (id, atMs) => void ([alarm, nextMs] = [id, atMs]),
   });
-  life.load();
-  for (let count = 0; count < ALARMS_MAX && !life.definition && nextMs !== undefined; count++) {
+  nodeProcess.load();
+  for (let count = 0; count < ALARMS_MAX && !nodeProcess.definition && nextMs !== undefined; count++) {
     [nowMs, nextMs] = [nextMs, undefined];
-    life.loop.ring(alarm);
+    nodeProcess.loop.fireTimers(alarm);
   }
-  const { failure } = life.loop;
+  const { failure } = nodeProcess.loop;
   if (failure?.error instanceof InputError) throw failure.error;
   if (failure !== undefined) throw new InputError(describeThrown(bundle, failure.error).cause);
-  if (life.definition !== undefined) return life;
+  if (nodeProcess.definition !== undefined) return nodeProcess;
   throw new InputError("a module waits without end as it loads; wait in start() instead");
 }
 

@@ -3,7 +3,7 @@
  * the bytes of other nodes and of earlier trials, at places that depend on the real heap. So each node has a cleared one.
  */
 import { types } from "node:util";
-import type { Kept } from "./kept.js";
+import type { PatchSet } from "./patch-set.js";
 import { perNode, runningOrNone } from "./loop.js";
 
 const POOL_BYTES = 8192;
@@ -13,7 +13,7 @@ const ALIGNMENT = 8;
 
 const ownPool = perNode(() => ({ memory: new ArrayBuffer(FIRST_POOL_BYTES), used: 0 }));
 
-export function replaceBuffers(kept: Kept): void {
+export function replaceBuffers(patches: PatchSet): void {
   const from = Buffer.from.bind(Buffer) as (...values: unknown[]) => Buffer;
   const concat = Buffer.concat.bind(Buffer);
   function allocUnsafe(size: number): Buffer {
@@ -33,7 +33,7 @@ export function replaceBuffers(kept: Kept): void {
     return own;
   };
   // None is an arrow or a method, because cbor-x and msgpackr call them with `new`.
-  kept.replace(Buffer, {
+  patches.replace(Buffer, {
     allocUnsafe,
     allocUnsafeSlow: function (size: number) {
       return Buffer.alloc(size);

@@ -5,7 +5,7 @@
 import assert from "node:assert";
 import { isDeepStrictEqual } from "node:util";
 import type { Callback } from "./loop.js";
-import { need } from "./modules.js";
+import { requireModule } from "./modules.js";
 
 const STRICT = new Set<unknown>([
   assert.deepStrictEqual,
@@ -14,13 +14,13 @@ const STRICT = new Set<unknown>([
 ]);
 
 /** The `require` of the copy of the modules that runs the laws. */
-export function needOfLaws(name: string): unknown {
-  const module = need(name);
+export function requireInConditions(name: string): unknown {
+  const module = requireModule(name);
   return /^(node:)?(assert|assert\/strict|util)$/.test(name)
     ? acrossNodes(module as object)
     : module;
 }
-needOfLaws.resolve = need.resolve;
+requireInConditions.resolve = requireModule.resolve;
 
 function acrossNodes(module: object): object {
   return new Proxy(module, {

@@ -13,10 +13,10 @@ import { webcrypto } from "./crypto/web.js";
 import { checkFunction, INSTEAD, refused } from "./errors.js";
 import { loadMemfs } from "./files/volume.js";
 import { checkInternals, replaceZlibWork } from "./internals.js";
-import { Kept } from "./kept.js";
+import { PatchSet } from "./patch-set.js";
 import { replaceLocale } from "./locale.js";
 import { guarded, perNode, running, runningOrNone, type Callback } from "./loop.js";
-import { keepModules, need, ownProcess } from "./modules.js";
+import { trackModules, requireModule, ownProcess } from "./modules.js";
 import { emitWarning, ownConsole, SHARED_BY_NODES } from "./process.js";
 import { checkQueues, outsideMicrotask } from "./queues.js";
 import { randomUnit } from "./random.js";
@@ -109,9 +109,9 @@ const plain = (value: unknown): PropertyDescriptor => ({
   configurable: true,
 });
 
-function replaceGlobals(kept: Kept): void {
+function replaceGlobals(patches: PatchSet): void {
   const { queueMicrotask, console } = globalThis;
-  kept.replace(realm, {
+  patches.replace(realm, {
     ...refusedAll("MessageChannel Worker", INSTEAD.threads),
     ...refusedAll("PerformanceObserver PerformanceMark", "use performance.now()"),
     Date: SimulatedDate,
@@ -137,11 +137,11 @@ function replaceGlobals(kept: Kept): void {
       queueMicrotask(() => guarded(callback));
     },
   };
-  kept.keep([standIns, ...SHARED_BY_NODES], 3);
+  patches.snapshot([standIns, ...SHARED_BY_NODES], 3);
   for (const [name, value] of Object.entries(standIns))
     defineForEachNode(name, () => ownCopy(name, value));
   for (const name of WEB_NAMES.filter((each) => each in realm))
-    defineForEachNode(name, () => ofUndici(name, need, ownGlobal()));
+    defineForEachNode(name, () => ofUndici(name, requireModule, ownGlobal()));
   Object.defineProperties(realm, {
     process: { get: () => (runningOrNone() ? ownProcess() : process), configurable: true },
     console: { get: () => (runningOrNone() ? ownConsole() : console), configurable: true },
@@ -149,41 +149,41 @@ function replaceGlobals(kept: Kept): void {
 }
 
 /** Clocks and chance that built-in objects have. */
-function replaceMembers(kept: Kept): void {
+function replaceMembers(patches: PatchSet): void {
   const { defineProperty } = Object;
   // A polyfill that cannot be removed would stay for the next trial.
-  kept.replace(Object, {
+  patches.replace(Object, {
     defineProperty: (object: object, key: PropertyKey, given: PropertyDescriptor) => {
-      const isAdded = kept.has(object) && !Object.hasOwn(object, key);
+      const isAdded = patches.has(object) && !Object.hasOwn(object, key);
       return defineProperty(object, key, isAdded ? { ...given, configurable: true } : given);
     },
   });
-  kept.replace(Math, { random: randomUnit });
-  kept.replace(Date, { now: wallMs });
-  kept.replace(Date.prototype, { constructor: SimulatedDate });
-  kept.replace(AbortSignal, { timeout: timeoutSignal });
-  kept.replace(Event.prototype, {
+  patches.replace(Math, { random: randomUnit });
+  patches.replace(Date, { now: wallMs });
+  patches.replace(Date.prototype, { constructor: SimulatedDate });
+  patches.replace(AbortSignal, { timeout: timeoutSignal });
+  patches.replace(Event.prototype, {
     get timeStamp() {
       return uptimeMs();
     },
   });
-  replaceBuffers(kept);
-  kept.replace(Atomics, {
+  replaceBuffers(patches);
+  patches.replace(Atomics, {
     wait: refused("Atomics.wait", "use a timer"),
     waitAsync: refused("Atomics.waitAsync", "use a timer"),
   });
-  kept.replace(WebAssembly, {
+  patches.replace(WebAssembly, {
     compile: compileAtOnce,
     instantiate: instantiateAtOnce,
     compileStreaming: undefined,
     instantiateStreaming: undefined,
   });
-  kept.replace(URL, { createObjectURL: refused("URL.createObjectURL", "pass the blob itself") });
-  kept.replace(Blob.prototype, { stream: streamOfBlob });
-  replaceZlibWork(kept, (answer) => running().onInput(answer));
-  kept.replace(process.getBuiltinModule("node:buffer"), { File: datedFile() });
-  replaceCalendars(kept);
-  replaceLocale(kept);
+  patches.replace(URL, { createObjectURL: refused("URL.createObjectURL", "pass the blob itself") });
+  patches.replace(Blob.prototype, { stream: streamOfBlob });
+  replaceZlibWork(patches, (answer) => running().onInput(answer));
+  patches.replace(process.getBuiltinModule("node:buffer"), { File: datedFile() });
+  replaceCalendars(patches);
+  replaceLocale(patches);
 }
 
 /** Node's own waits for the real event loop. */
@@ -196,11 +196,11 @@ function streamOfBlob(this: Blob): ReadableStream {
 }
 
 /** Settings of Node's modules that are no properties. */
-function keepSettings(kept: Kept): void {
+function snapshotSettings(patches: PatchSet): void {
   const { defaultMaxListeners, captureRejections } = EventEmitter;
   const [bytes, objects] = [getDefaultHighWaterMark(false), getDefaultHighWaterMark(true)];
-  kept.keep(inspect.defaultOptions);
-  kept.atRestore(() => {
+  patches.snapshot(inspect.defaultOptions);
+  patches.atRestore(() => {
     Object.assign(EventEmitter, { defaultMaxListeners, captureRejections });
     setDefaultHighWaterMark(false, bytes);
     setDefaultHighWaterMark(true, objects);
@@ -208,10 +208,10 @@ function keepSettings(kept: Kept): void {
 }
 
 /** Intl and Temporal read the real clock themselves. */
-function replaceCalendars(kept: Kept): void {
+function replaceCalendars(patches: PatchSet): void {
   const { prototype } = Intl.DateTimeFormat;
   const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);
-  kept.replace(prototype, {
+  patches.replace(prototype, {
     get format() {
       const bound = format.get!.call(this) as (date: unknown) => string;
       return (date: unknown = wallMs()) => bound(date);
@@ -224,7 +224,7 @@ function replaceCalendars(kept: Kept): void {
   if (now === undefined) return;
   const instead = "use Temporal.Instant.fromEpochMilliseconds(Date.now())";
   const names = Object.getOwnPropertyNames(now);
-  kept.replace(
+  patches.replace(
     now,
     Object.fromEntries(names.map((name) => [name, refused(`Temporal.Now.${name}`, instead)])),
   );
@@ -295,30 +295,30 @@ const realWork = (): string[] =>
  */
 export async function inSimulation<T>(run: () => T): Promise<T> {
   await loadMemfs();
-  checkInternals(new Kept());
+  checkInternals(new PatchSet());
   return outsideMicrotask(() => {
     const before = realWork();
-    const kept = new Kept();
+    const patches = new PatchSet();
     const giveBack = takeProcess(before);
     try {
       checkQueues();
       process.on("unhandledRejection", (error, promise) =>
         runningOrNone()?.uncaught(error, promise),
       );
-      for (const name of PATCHED) kept.keep(realm[name]);
-      for (const prototype of UNNAMED) kept.keep(prototype);
-      keepSettings(kept);
-      keepModules(kept, ownGlobal);
-      replaceMembers(kept);
-      replaceGlobals(kept);
+      for (const name of PATCHED) patches.snapshot(realm[name]);
+      for (const prototype of UNNAMED) patches.snapshot(prototype);
+      snapshotSettings(patches);
+      trackModules(patches, ownGlobal);
+      replaceMembers(patches);
+      replaceGlobals(patches);
       const result = run();
       checkNoRealWork(before);
-      if (!kept.restore())
+      if (!patches.restore())
         throw new TrialFailure("a node froze a built-in object, which all nodes and trials share");
       return result;
     } finally {
-      kept.restore();
-      keepModules(undefined);
+      patches.restore();
+      trackModules(undefined);
       forwarded.clear();
       giveBack();
     }

@@ -7,7 +7,7 @@ import type * as Http from "node:http";
 import process from "node:process";
 import { Duplex, type Readable } from "node:stream";
 import { InputError } from "../../shared/errors.js";
-import type { Kept } from "./kept.js";
+import type { PatchSet } from "./patch-set.js";
 
 type Method<This> = (this: This, ...values: unknown[]) => unknown;
 
@@ -109,18 +109,18 @@ function dated(storeHeader: Method<Response>, date: () => string): Method<Respon
 }
 
 /** For one trial. A parser that was not freed would hold its socket, and so its whole node, for good. */
-export function replaceHttpInternals(kept: Kept, date: () => string): void {
+export function replaceHttpInternals(patches: PatchSet, date: () => string): void {
   const responses = http().ServerResponse.prototype as Response;
   const { initialize } = parsers!;
   const used = new Set<Parser>();
-  kept.replace(responses, { _storeHeader: dated(responses._storeHeader, date) });
-  kept.replace(parsers!, {
+  patches.replace(responses, { _storeHeader: dated(responses._storeHeader, date) });
+  patches.replace(parsers!, {
     initialize(this: Parser, ...values: unknown[]) {
       used.add(this);
       return initialize.apply(this, values);
     },
   });
-  kept.atRestore(() => used.forEach((parser) => parser.socket && parser.close()));
+  patches.atRestore(() => used.forEach((parser) => parser.socket && parser.close()));
 }
 
 let zlibHandles: ZlibHandle[] | undefined;
@@ -135,11 +135,11 @@ function handles(): ZlibHandle[] {
 }
 
 /** The step that zlib's streams do in the thread pool is done at once. @param later calls their answer */
-export function replaceZlibWork(kept: Kept, later: (answer: () => void) => void): void {
+export function replaceZlibWork(patches: PatchSet, later: (answer: () => void) => void): void {
   const answers = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
   for (const handle of handles()) {
     const { init, writeSync } = handle;
-    kept.replace(handle, {
+    patches.replace(handle, {
       init(this: ZlibHandle, ...values: unknown[]) {
         answers.set(this, values.find((each) => typeof each === "function") as Method<ZlibHandle>);
         return init.apply(this, values);
@@ -186,10 +186,10 @@ function servesHttp(): boolean {
 }
 
 /** Each kind of stream answers a write without the thread pool. */
-function compressesAtOnce(kept: Kept): boolean {
+function compressesAtOnce(patches: PatchSet): boolean {
   const zlib = process.getBuiltinModule("node:zlib");
   const answers: (() => void)[] = [];
-  replaceZlibWork(kept, (answer) => answers.push(answer));
+  replaceZlibWork(patches, (answer) => answers.push(answer));
   const streams = [zlib.createGunzip(), zlib.createBrotliDecompress(), zlib.createInflate()];
   streams[0]!.write(zlib.gzipSync("a"));
   streams[1]!.write(zlib.brotliCompressSync("b"));
@@ -198,23 +198,23 @@ function compressesAtOnce(kept: Kept): boolean {
   return streams.map((each) => String(each.errored ? "error" : each.read())).join() === "a,b,error";
 }
 
-export const CHECKS: Readonly<Record<string, (kept: Kept) => boolean>> = {
+export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = {
   "the parser of node:http": servesHttp,
   "the handles of node:zlib": compressesAtOnce,
   "its copy of undici": () => /\bexports\.fetch = /.test(undiciSource()),
 };
 let isChecked = false;
 
-/** Call it before a trial. @param kept is restored afterwards @throws InputError */
-export function checkInternals(kept: Kept, checks = isChecked ? {} : CHECKS): void {
+/** Call it before a trial. @param patches is restored afterwards @throws InputError */
+export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHECKS): void {
   for (const [part, works] of Object.entries(checks)) {
     let cause: unknown;
     try {
-      if (works(kept)) continue;
+      if (works(patches)) continue;
     } catch (error) {
       cause = error;
     } finally {
-      kept.restore();
+      patches.restore();
     }
     const problem = `Node ${process.versions.node} cannot run TypeScript nodes`;
     const advice = "use Node 22, 24 or 26";

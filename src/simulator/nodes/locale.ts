@@ -2,7 +2,7 @@
  * The time zone and the locale of a node: UTC and en-US, on every machine. A thread cannot have its own in Node, so the
  * functions that read them are replaced during a trial.
  */
-import type { Kept } from "./kept.js";
+import type { PatchSet } from "./patch-set.js";
 
 type Method = (this: unknown, ...values: unknown[]) => unknown;
 
@@ -38,12 +38,12 @@ function withDefaults([locales, options]: unknown[], hasZone: boolean): unknown[
   return [isOpen ? LOCALE : locales, hasZone ? { ...(options as object), timeZone } : options];
 }
 
-export function replaceLocale(kept: Kept): void {
+export function replaceLocale(patches: PatchSet): void {
   /** @param at the place of `locales` among the arguments */
   const wrap = (prototype: object, names: string, at = 0): void => {
     for (const name of names.split(" ")) {
       const real = Reflect.get(prototype, name) as Method;
-      kept.replace(prototype, {
+      patches.replace(prototype, {
         [name](...values: unknown[]) {
           const rest = withDefaults(values.slice(at), prototype === Date.prototype);
           return at === 0 ? real.apply(this, rest) : real.call(this, values[0], ...rest);
@@ -62,19 +62,19 @@ export function replaceLocale(kept: Kept): void {
       apply: (real, self, values) => real.apply(self, given(values)),
       construct: (real, values, target) => Reflect.construct(real, given(values), target) as object,
     });
-    kept.replace(Intl, { [name]: formatter });
+    patches.replace(Intl, { [name]: formatter });
   }
-  replaceZone(kept);
+  replaceZone(patches);
 }
 
-function replaceZone(kept: Kept): void {
+function replaceZone(patches: PatchSet): void {
   const local = ["getDay", ...FIELDS.flatMap((field) => [`get${field}`, `set${field}`])];
   for (const name of local) {
     const inUtc: unknown = Reflect.get(Date.prototype, name.replace(/^.../, "$&UTC"));
-    kept.replace(Date.prototype, { [name]: inUtc });
+    patches.replace(Date.prototype, { [name]: inUtc });
   }
-  kept.replace(Date, { parse: parseDate });
-  kept.replace(Date.prototype, {
+  patches.replace(Date, { parse: parseDate });
+  patches.replace(Date.prototype, {
     getTimezoneOffset(this: Date) {
       return Number.isNaN(this.getTime()) ? NaN : 0;
     },

@@ -116,7 +116,7 @@ export class Loop {
   }
 
   /** The engine's alarm: runs the timers that are due. */
-  ring(alarm: number): void {
+  fireTimers(alarm: number): void {
     if (alarm !== this.#alarm) return;
     // The engine's tick may be a rounding error short of this time.
     const nowMs = Math.max(this.world.nowMs(), this.#alarmMs);

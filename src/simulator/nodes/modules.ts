@@ -11,7 +11,7 @@ import { crypto, privateKeys } from "./crypto/module.js";
 import { dgram } from "./dgram.js";
 import { coded, INSTEAD, refusal, refused } from "./errors.js";
 import { fs, fsPromises } from "./files/module.js";
-import type { Kept } from "./kept.js";
+import type { PatchSet } from "./patch-set.js";
 import { perNode, running, withCallback, type Callback } from "./loop.js";
 import { net } from "./net/module.js";
 import { newProcess, os, ownConsole } from "./process.js";
@@ -55,15 +55,15 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
   dgram: () => dgram,
   net: () => net,
   os: () => os,
-  timers: () => ({ ...timers, promises: need("timers/promises") }),
+  timers: () => ({ ...timers, promises: requireModule("timers/promises") }),
   "timers/promises": () => timerPromises,
   perf_hooks: () => ({ performance }),
-  dns: () => ({ lookup, promises: need("dns/promises") }),
+  dns: () => ({ lookup, promises: requireModule("dns/promises") }),
   "dns/promises": () => ({ lookup: promisedLookup }),
-  fs: () => ({ ...fs(), promises: need("fs/promises") }),
+  fs: () => ({ ...fs(), promises: requireModule("fs/promises") }),
   "fs/promises": fsPromises,
-  http: () => httpModule("http", () => need("http")),
-  https: () => httpModule("https", () => need("https")),
+  http: () => httpModule("http", () => requireModule("http")),
+  https: () => httpModule("https", () => requireModule("https")),
   tls: () => tls,
   tty: () => ({ isatty: () => false }),
   cluster: () => ({ isPrimary: true, isMaster: true, isWorker: false, on: nothing }),
@@ -74,7 +74,7 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
     workerData: null,
     markAsUncloneable: nothing,
   }),
-  module: () => ({ createRequire: () => ownCopy("require", need), isBuiltin, builtinModules }),
+  module: () => ({ createRequire: () => ownCopy("require", requireModule), isBuiltin, builtinModules }),
   v8: () => pick("v8", /^(de)?serialize$/),
   zlib: () => pick("zlib", /^(?![A-Z_\d]+$)/),
   async_hooks: () => ({
@@ -90,7 +90,7 @@ class Storage<T> extends AsyncLocalStorage<T> {
     super(...values);
     running().keepsContext = true;
     // Before Node 24, a storage that stays enabled slows down each later promise of the thread.
-    kept?.atRestore(() => this.disable());
+    patches?.atRestore(() => this.disable());
   }
 }
 
@@ -160,18 +160,18 @@ function refusedModule(name: string): Members {
   return members;
 }
 
-let kept: Kept | undefined;
+let patches: PatchSet | undefined;
 let ownGlobal: (() => object) | undefined;
 
 /** Modules that nodes load from now on are restored with the trial's other objects. @param global of the running node */
-export function keepModules(ofTrial: Kept | undefined, global?: () => object): void {
-  [kept, ownGlobal] = [ofTrial, global];
+export function trackModules(ofTrial: PatchSet | undefined, global?: () => object): void {
+  [patches, ownGlobal] = [ofTrial, global];
 }
 
 /** node:http also exports some classes of undici, such as WebSocket. They load when a node first reads one. */
 function withWebClasses(module: object): object {
   for (const name of WEB_NAMES.filter((each) => each in module)) {
-    const get = (): unknown => ofUndici(name, need, ownGlobal!());
+    const get = (): unknown => ofUndici(name, requireModule, ownGlobal!());
     Object.defineProperty(module, name, { get, enumerable: true, configurable: true });
   }
   return module;
@@ -193,18 +193,18 @@ function load(name: string): unknown {
   if (name === "process") return ownProcess();
   if (name === "console") return ownConsole();
   if (name === "path") return load("path/posix");
-  if (name === "crypto" && kept?.has(crypto) === false) kept.replace(...privateKeys());
-  if (kept !== undefined && (name === "http" || name === "https")) replaceHttp(kept, name);
+  if (name === "crypto" && patches?.has(crypto) === false) patches.replace(...privateKeys());
+  if (patches !== undefined && (name === "http" || name === "https")) replaceHttp(patches, name);
   if (PURE.test(name)) {
-    kept?.keep(real(name), 1);
-    if (name.startsWith("readline")) kept?.replace(...timelessLines());
+    patches?.snapshot(real(name), 1);
+    if (name.startsWith("readline")) patches?.replace(...timelessLines());
     return real(name);
   }
   const refusals =
     refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
   // Nodes share the prototypes of classes. The first load in a trial notes them.
-  if (kept?.has(refusals) === false) kept.keep([refusals, simulated], 2);
+  if (patches?.has(refusals) === false) patches.snapshot([refusals, simulated], 2);
   const module = withOwnCopies(simulated, refusals);
   return name === "http" ? withWebClasses(module) : module;
 }
@@ -212,7 +212,7 @@ function load(name: string): unknown {
 const loaded = perNode(() => new Map<string, unknown>());
 
 /** The `require` of all nodes. */
-export function need(asked: string): unknown {
+export function requireModule(asked: string): unknown {
   const name = asked.replace(/^node:/, "");
   if (name.endsWith(".node"))
     throw refusal(`the native add-on ${asked}`, "use a package in JavaScript or WebAssembly");
@@ -225,9 +225,9 @@ export function need(asked: string): unknown {
   return modules.get(name);
 }
 
-need.resolve = refused("require.resolve", "import the file");
+requireModule.resolve = refused("require.resolve", "import the file");
 
 /** The `process` of the running node. */
 export const ownProcess = perNode(() =>
-  newProcess((name) => (isBuiltin(name) ? need(name) : undefined)),
+  newProcess((name) => (isBuiltin(name) ? requireModule(name) : undefined)),
 );

@@ -53,7 +53,7 @@ export interface World {
   random(): number;
   /** Copies the packet. */
   send(packet: Packet): void;
-  /** Asks for a call of `ring(id)`, not before this time. */
+  /** Asks for a call of `fireTimers(id)`, not before this time. */
   setAlarm(id: number, atMs: number): void;
   /** A number for the first end of a connection. It is even, and no earlier life of any node had it. */
   newConnection(): number;

@@ -7,7 +7,7 @@ import { idleWorld, loadAlone } from "../nodes/alone.js";
 import type { NodeDefinition } from "../nodes/definition.js";
 import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
-import { Life } from "../nodes/life.js";
+import { NodeProcess } from "../nodes/node-process.js";
 import { running } from "../nodes/loop.js";
 import { describeThrown, withSources } from "../nodes/stack.js";
 import { PACKET, type Packet, type World } from "../nodes/world.js";
@@ -72,7 +72,7 @@ export class ScriptHost implements Runner {
   readonly #world: World;
   /** The world of a node while the host reads its view. */
   readonly #idle: World;
-  readonly #lives: (Life | undefined)[];
+  readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
   readonly #early = new Map<number, Packet[]>();
   readonly #killed = new Set<number>();
@@ -82,7 +82,7 @@ export class ScriptHost implements Runner {
   /** All laws of a step get the same views, unless a node runs or ends between them. */
   #seen: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
   #checkedMs = 0;
-  #alone: Life | undefined;
+  #alone: NodeProcess | undefined;
   #listener: StateListener | undefined;
   #connections = 0;
   #work: ScriptWork | undefined;
@@ -93,7 +93,7 @@ export class ScriptHost implements Runner {
     const { nodes } = parts.stage.plan;
     this.#parts = parts;
     this.streams = new Streams(parts.stage, parts.calls.held);
-    this.#lives = new Array<Life | undefined>(nodes).fill(undefined);
+    this.#processes = new Array<NodeProcess | undefined>(nodes).fill(undefined);
     this.#world = this.#newWorld();
     this.#idle = {
       ...idleWorld(this.#world),
@@ -113,7 +113,7 @@ export class ScriptHost implements Runner {
         return trial();
       } finally {
         this.#work = { cpuMs: threadMs() - cpuMs };
-        this.#lives.fill(undefined);
+        this.#processes.fill(undefined);
         this.#seen = undefined;
       }
     });
@@ -128,20 +128,20 @@ export class ScriptHost implements Runner {
   views(): readonly unknown[] {
     const { tick } = this.#parts.stage;
     if (this.#seen?.tick === tick) return this.#seen.views;
-    const views = this.#lives.map((_, node) => this.readState(node, orNull));
+    const views = this.#processes.map((_, node) => this.readState(node, orNull));
     this.#seen = { tick, views };
     return views;
   }
 
   /** true while a node is up, and its `start` has not returned. */
   isAnyStarting(): boolean {
-    return this.#lives.some((life) => life !== undefined && life.view === undefined);
+    return this.#processes.some((nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined);
   }
 
   /** The same as text; null for a node that is down. */
   stateTexts(): (string | null)[] {
-    return this.#lives.map((life, node) => {
-      if (life !== undefined) return this.readState(node, stateText) ?? "(still in start)";
+    return this.#processes.map((nodeProcess, node) => {
+      if (nodeProcess !== undefined) return this.readState(node, stateText) ?? "(still in start)";
       return this.#started.has(node) ? null : "(not started yet)";
     });
   }
@@ -164,7 +164,7 @@ export class ScriptHost implements Runner {
   /** Whether a running node has no socket for a datagram. One that is held may still bind it before it reads. */
   isPortClosed(node: number, place: number): boolean {
     const { toPort } = this.#packetAt(place, 0, 0);
-    return !this.held.has(node) && !this.#lives[node]!.takesDatagrams(toPort);
+    return !this.held.has(node) && !this.#processes[node]!.takesDatagrams(toPort);
   }
 
   /** A call to a node has returned. */
@@ -174,9 +174,9 @@ export class ScriptHost implements Runner {
 
   /** Passes the view of a node to `read`, which has no effect on the trial. undefined while the node is down or still starts. */
   readState<T>(node: number, read: (view: unknown) => T): T | undefined {
-    const life = this.#lives[node];
-    const view = life?.view;
-    return view === undefined ? undefined : this.#look(life!, () => read(atOnce(view())), node);
+    const nodeProcess = this.#processes[node];
+    const view = nodeProcess?.view;
+    return view === undefined ? undefined : this.#look(nodeProcess!, () => read(atOnce(view())), node);
   }
 
   /** Runs code of the definition, such as a law. It sees the simulated time, and has no effect on the trial. */
@@ -192,25 +192,25 @@ export class ScriptHost implements Runner {
   start(node: number): void {
     const { program, seed, now } = this.#parts.stage;
     const bundle = moduleOf(program, seed, node, now / US_PER_MS) as NodeBundle;
-    const life = new Life(bundle, node, this.#world);
-    this.#lives[node] = life;
+    const nodeProcess = new NodeProcess(bundle, node, this.#world);
+    this.#processes[node] = nodeProcess;
     this.#started.add(node);
     this.#killed.delete(node);
-    life.start();
-    for (const packet of this.#early.get(node) ?? []) life.buffer(packet);
-    if (this.#early.has(node)) life.wake();
+    nodeProcess.start();
+    for (const packet of this.#early.get(node) ?? []) nodeProcess.buffer(packet);
+    if (this.#early.has(node)) nodeProcess.wake();
     this.#early.delete(node);
-    this.#close(life);
+    this.#finishTurn(nodeProcess);
   }
 
   message(node: number, from: number, place: number, length: number): void {
-    const life = this.#lives[node]!;
+    const nodeProcess = this.#processes[node]!;
     const packet = this.#packetAt(place, length, from);
     if (this.held.has(node)) {
-      life.loop.onInput(() => (this.#parts.stage.from = from));
-      life.buffer(packet);
-    } else life.receive(packet);
-    this.#close(life);
+      nodeProcess.loop.onInput(() => (this.#parts.stage.from = from));
+      nodeProcess.buffer(packet);
+    } else nodeProcess.receive(packet);
+    this.#finishTurn(nodeProcess);
   }
 
   /** The packets and alarms of a running node in this tick have waited together, so it gets one turn for all of them. */
@@ -219,10 +219,10 @@ export class ScriptHost implements Runner {
   }
 
   wake(node: number): void {
-    const [life, alarms] = [this.#lives[node]!, this.held.get(node)];
+    const [nodeProcess, alarms] = [this.#processes[node]!, this.held.get(node)];
     this.held.delete(node);
-    life.wake(alarms);
-    this.#close(life);
+    nodeProcess.wake(alarms);
+    this.#finishTurn(nodeProcess);
   }
 
   /**
@@ -233,7 +233,7 @@ export class ScriptHost implements Runner {
   reset(node: number, isPeer: (peer: number) => boolean): number {
     const { calls } = this.#parts;
     calls.open(node, node);
-    const count = this.#lives[node]?.sever(isPeer) ?? 0;
+    const count = this.#processes[node]?.sever(isPeer) ?? 0;
     // The timer waits for a node that is paused.
     if (count > 0) calls.setTimer(WAKE, 1);
     return count;
@@ -248,7 +248,7 @@ export class ScriptHost implements Runner {
   kill(node: number): void {
     this.#parts.calls.open(node, node);
     this.#killed.add(node);
-    this.#lives[node]?.resetConnections();
+    this.#processes[node]?.resetConnections();
     if (this.#interrupted !== undefined) throw this.#interrupted.error;
   }
 
@@ -261,44 +261,44 @@ export class ScriptHost implements Runner {
 
   returned(node: number, place: number, length: number, isEarly: boolean): void {
     const { payloads, lives, stage } = this.#parts;
-    const life = this.#lives[node]!;
+    const nodeProcess = this.#processes[node]!;
     const peer = payloads.kept.words[(place >>> 2) + HEAD.to]!;
     // A peer that is back starts later in this tick.
-    const isNew = this.#lives[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
+    const isNew = this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
     const isBack = isNew && stage.kernels.isUp(stage.context, peer) === 1;
     const silence = isEarly ? "down" : "silent";
     const fate = isBack ? "restarted" : this.#killed.has(peer) ? "killed" : silence;
-    life.takeBack(this.#packetAt(place, 0, peer), fate);
-    if (!this.held.has(node)) life.wake();
-    this.#close(life);
+    nodeProcess.takeBack(this.#packetAt(place, 0, peer), fate);
+    if (!this.held.has(node)) nodeProcess.wake();
+    this.#finishTurn(nodeProcess);
   }
 
   timer(node: number, id: number): void {
-    const life = this.#lives[node]!;
+    const nodeProcess = this.#processes[node]!;
     const alarms = this.held.get(node);
     if (alarms !== undefined) alarms.push(id);
-    else if (id === WAKE) life.wake();
-    else life.loop.ring(id);
-    this.#close(life);
+    else if (id === WAKE) nodeProcess.wake();
+    else nodeProcess.loop.fireTimers(id);
+    this.#finishTurn(nodeProcess);
   }
 
   inform(node: number): void {
-    const life = this.#lives[node]!;
-    life.inform();
-    this.#close(life);
+    const nodeProcess = this.#processes[node]!;
+    nodeProcess.inform();
+    this.#finishTurn(nodeProcess);
   }
 
   /** Runs `event` as a turn of the node. */
   turn(node: number, event: () => void): void {
-    const life = this.#lives[node]!;
-    life.loop.turn(event);
-    this.#close(life);
+    const nodeProcess = this.#processes[node]!;
+    nodeProcess.loop.turn(event);
+    this.#finishTurn(nodeProcess);
   }
 
   /** @param isKilled only the process ends, so what it wrote to files stays, also without fsync */
   end(node: number, isKilled = this.#killed.has(node)): void {
     if (!isKilled) this.#disks[node]?.volume?.losePower(this.#world.nowMs());
-    this.#lives[node] = this.#seen = undefined;
+    this.#processes[node] = this.#seen = undefined;
     this.held.delete(node);
   }
 
@@ -325,7 +325,7 @@ export class ScriptHost implements Runner {
   }
 
   /** A turn is over. @throws what ended the node, or the trial */
-  #close({ loop, bundle }: Life): void {
+  #finishTurn({ loop, bundle }: NodeProcess): void {
     const endMs = realMs();
     this.#seen = undefined;
     if (endMs - this.#checkedMs > CHECK_MS) this.#checkMemory(endMs);
@@ -346,7 +346,7 @@ export class ScriptHost implements Runner {
     throw new TrialFailure(`after ${now / US_PER_MS} ms (seed ${seed}), ${excess}`);
   }
 
-  #loadedAlone(): Life {
+  #loadedAlone(): NodeProcess {
     const { stage } = this.#parts;
     if (this.#alone !== undefined) return this.#alone;
     stage.openCall(0, CALL.law);
@@ -356,7 +356,7 @@ export class ScriptHost implements Runner {
   }
 
   /** @throws TrialFailure when `read` throws */
-  #look<T>({ loop, bundle }: Life, read: () => T, node: number | undefined, law?: () => string): T {
+  #look<T>({ loop, bundle }: NodeProcess, read: () => T, node: number | undefined, law?: () => string): T {
     const { stage, calls } = this.#parts;
     calls.open(loop.id, loop.id);
     stage.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
@@ -411,14 +411,14 @@ export class ScriptHost implements Runner {
   }
 
   #print(text: string): void {
-    const life = this.#lives[running().id];
-    const { bundle } = life?.loop === running() ? life : this.#alone!;
+    const nodeProcess = this.#processes[running().id];
+    const { bundle } = nodeProcess?.loop === running() ? nodeProcess : this.#alone!;
     this.#parts.calls.print(withSources(bundle, text));
   }
 
   #report(event: number, about: number): void {
     const { stage, calls } = this.#parts;
-    const { loop } = this.#lives[stage.self]!;
+    const { loop } = this.#processes[stage.self]!;
     if (loop.failure !== undefined) return;
     try {
       calls.report(event, about);

@@ -15,7 +15,7 @@ import {
   serverFields,
   type Progress,
 } from "../internals.js";
-import type { Kept } from "../kept.js";
+import type { PatchSet } from "../patch-set.js";
 import type { Callback } from "../loop.js";
 import { net } from "../net/module.js";
 import type { Socket } from "../net/socket.js";
@@ -115,22 +115,22 @@ type Name = "http" | "https";
 const realOf = (name: Name) => process.getBuiltinModule(`node:${name}`) as typeof Http;
 
 /** For one trial. Node's agents ask the real node:net and node:tls for each connection, so none can reach the machine. */
-export function replaceHttp(kept: Kept, name: Name): void {
+export function replaceHttp(patches: PatchSet, name: Name): void {
   const real = realOf(name);
-  if (kept.has(real)) return;
-  kept.keep(real, 1);
+  if (patches.has(real)) return;
+  patches.snapshot(real, 1);
   if (name === "https") {
-    kept.replace(process.getBuiltinModule("node:tls"), { connect: tls.connect });
-    return replaceHttp(kept, "http");
+    patches.replace(process.getBuiltinModule("node:tls"), { connect: tls.connect });
+    return replaceHttp(patches, "http");
   }
   const { connect } = net;
-  kept.replace(process.getBuiltinModule("node:net"), { connect, createConnection: connect });
+  patches.replace(process.getBuiltinModule("node:net"), { connect, createConnection: connect });
   // Early versions of Node 22 have the real function here.
   if (Reflect.get(real.Agent.prototype, "createConnection").name === "connect")
-    kept.replace(real.Agent.prototype, { createConnection: connect });
-  replaceHttpInternals(kept, () => new Date(wallMs()).toUTCString());
+    patches.replace(real.Agent.prototype, { createConnection: connect });
+  replaceHttpInternals(patches, () => new Date(wallMs()).toUTCString());
   real.setMaxIdleHTTPParsers(Number.MAX_SAFE_INTEGER);
-  kept.atRestore(() => real.setMaxIdleHTTPParsers(IDLE_PARSERS));
+  patches.atRestore(() => real.setMaxIdleHTTPParsers(IDLE_PARSERS));
 }
 
 /** The members for one node. @param own its finished module, whose `globalAgent` it may replace */

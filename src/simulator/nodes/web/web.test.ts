@@ -3,7 +3,7 @@ import { createHook } from "node:async_hooks";
 import { describe, expect, it } from "vitest";
 import { runNodes, type Need, type Start } from "../../../../bench/nodes/trial.js";
 import { checkInternals, CHECKS } from "../internals.js";
-import { Kept } from "../kept.js";
+import { PatchSet } from "../patch-set.js";
 
 /** A server and its clients in one process. */
 async function useHttp(need: Need, log: (line: string) => void): Promise<void> {
@@ -187,10 +187,10 @@ describe("between nodes", () => {
 
 it("refuses a Node whose private members have changed", () => {
   const http = process.getBuiltinModule("node:http") as { _connectionListener?: unknown };
-  const kept = new Kept();
-  kept.replace(http, { _connectionListener: () => undefined });
-  expect(() => checkInternals(kept, CHECKS)).toThrow(
+  const patches = new PatchSet();
+  patches.replace(http, { _connectionListener: () => undefined });
+  expect(() => checkInternals(patches, CHECKS)).toThrow(
     /^Node .* cannot run TypeScript nodes: it has changed the parser of node:http; use Node 22, 24 or 26$/,
   );
-  expect(() => checkInternals(kept, CHECKS)).not.toThrow();
+  expect(() => checkInternals(patches, CHECKS)).not.toThrow();
 });

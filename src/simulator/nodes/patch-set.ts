@@ -11,7 +11,7 @@ const NODES_OWN = /^Symbol\((undici|nodejs)\./;
 const isObject = (value: unknown): value is object =>
   typeof value === "function" || (typeof value === "object" && value !== null);
 
-/** What each object had when a trial first kept it. undefined in a thread whose other code may change them between trials. */
+/** What each object had when a trial first took its snapshot. undefined in a thread whose other code may change them between trials. */
 let originals: WeakMap<object, Descriptors> | undefined;
 
 /** From now on only trials change objects in this thread. Each trial restores them, so they are read only once. */
@@ -29,7 +29,7 @@ function descriptorsOf(object: object): Descriptors {
   return descriptors;
 }
 
-export class Kept {
+export class PatchSet {
   readonly #objects = new Map<object, Descriptors>();
   readonly #undos: (() => void)[] = [];
 
@@ -37,13 +37,13 @@ export class Kept {
    * Notes the properties of an object as they are now, and those that it inherits.
    * @param depth also those of its members, this many levels down
    */
-  keep(object: unknown, depth = 0): void {
+  snapshot(object: unknown, depth = 0): void {
     if (!isObject(object) || this.#objects.has(object)) return;
     const descriptors = descriptorsOf(object);
     this.#objects.set(object, descriptors);
-    this.keep(Object.getPrototypeOf(object));
-    if (depth === 0) return this.keep(descriptors.get("prototype")?.value);
-    descriptors.forEach(({ value }, key) => this.keep(value, key === "prototype" ? 0 : depth - 1));
+    this.snapshot(Object.getPrototypeOf(object));
+    if (depth === 0) return this.snapshot(descriptors.get("prototype")?.value);
+    descriptors.forEach(({ value }, key) => this.snapshot(value, key === "prototype" ? 0 : depth - 1));
   }
 
   /** For state that is no property. */
@@ -57,7 +57,7 @@ export class Kept {
 
   /** Replaces properties until `restore`. */
   replace(object: object, values: object): void {
-    this.keep(object);
+    this.snapshot(object);
     for (const [key, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(values))) {
       const enumerable = Object.prototype.propertyIsEnumerable.call(object, key);
       Object.defineProperty(object, key, { ...descriptor, enumerable });

@@ -3,13 +3,13 @@ import { Script } from "node:vm";
 import type { NodeBundle } from "../../protocols/program.js";
 import { addressOf, nodeOf } from "./addresses.js";
 import { checkDefinition, checkedArgv, checkedEnv } from "./check-definition.js";
-import { needOfLaws } from "./comparisons.js";
+import { requireInConditions } from "./comparisons.js";
 import type { NodeContext, NodeDefinition } from "./definition.js";
 import { isBound, receiveDatagram } from "./dgram.js";
 import { attachDisk } from "./files/module.js";
 import { ownGlobal } from "./globals.js";
 import { Loop, running } from "./loop.js";
-import { need, ownProcess } from "./modules.js";
+import { requireModule, ownProcess } from "./modules.js";
 import {
   receiveSegment,
   remoteConnections,
@@ -55,7 +55,7 @@ function setArguments({ argv = [], env = {} }: NodeDefinition, context: NodeCont
   }
 }
 
-export class Life {
+export class NodeProcess {
   readonly bundle: NodeBundle;
   readonly loop: Loop;
   /** undefined until the modules are loaded. */
@@ -72,12 +72,12 @@ export class Life {
 
   /** Evaluates the modules, without a start, for the laws. */
   load(): void {
-    this.#begin(() => this.#load(needOfLaws));
+    this.#begin(() => this.#load(requireInConditions));
   }
 
   start(): void {
     this.#begin(async () => {
-      await this.#load(need);
+      await this.#load(requireModule);
       const context = this.#context();
       setArguments(this.definition!, context);
       const view: unknown = await this.definition!.start(context);
@@ -113,7 +113,7 @@ export class Life {
 
   /** One pass of the event loop, in Node's order: the timers that are due, all input, and only then the immediates. */
   wake(alarms: readonly number[] = []): void {
-    for (const alarm of alarms) this.loop.ring(alarm);
+    for (const alarm of alarms) this.loop.fireTimers(alarm);
     this.loop.turn(() => undefined);
   }
 
@@ -143,7 +143,7 @@ export class Life {
     this.loop.turn(() => run().catch((error: unknown) => this.loop.fail(error)));
   }
 
-  async #load(require: typeof need): Promise<void> {
+  async #load(require: typeof requireModule): Promise<void> {
     let exported: unknown;
     const loaded = (value: unknown): unknown => (exported = value);
     attachDisk(this.loop.world.diskOf(this.loop.id), this.bundle);
