@@ -51,7 +51,7 @@ describe("the faults of sockets and files", () => {
     ["--reset 0@3s", ["ECONNRESET", "ECONNRESET"]],
     ["--reset 2/0@3s", ["", "ECONNRESET"]],
     ["--reset 1/2@3s", ["", ""]],
-    ["--kill 0@3s..3500ms", ["ECONNRESET ECONNREFUSED", "ECONNRESET ECONNREFUSED"]],
+    ["--kill 0@3s..3500ms", ["ECONNREFUSED", "ECONNREFUSED"]],
     ["--crash 0@3s..3500ms", ["ECONNRESET", "ECONNRESET"]],
   ];
   it.each(sample(errorsByFault, 3))("%s gives the clients %j", async (fault, errors) => {

@@ -16,9 +16,7 @@ const DIFFERENCES = [
   "dgram: a burst above the buffer, server: all arrive true",
   "net: one port on two addresses, client: ERR_NOT_SIMULATED",
   "net: reusePort, client: listening; ERR_NOT_SIMULATED",
-  "dgram: reuseAddr, client: bound; ERR_NOT_SIMULATED",
   "dgram: connected, closed port, client:",
-  "clock: two reads differ, client: false",
   "readline: CR and a late LF, client: [a]; [b]",
   "crypto: work in the pool ends after later input, client: hash; timer",
 ];

@@ -63,7 +63,7 @@ const messageSchema = z.strictObject({
   to: node,
   /** When it arrives. */
   arrives: time.optional(),
-  /** Where the message was lost. A receiver loses it when it is down or full, and a datagram when no socket has its port. */
+  /** Where the message was lost. A receiver loses it when it is down or full, or has no open socket for it. */
   lost: z.enum(["on its way", "at its receiver", "at a closed port"]).optional(),
   /** Of a datagram: its receiver gets a duplicate right after it. */
   twice: z.literal(true).optional(),
@@ -72,6 +72,8 @@ const messageSchema = z.strictObject({
   /** Of a packet: the port of its receiver, and the size of its payload. */
   port: z.int().min(0).optional(),
   bytes: z.int().min(0).optional(),
+  /** Of a TCP packet: the number of its connection, which is the same in both directions. */
+  connection: z.int().min(0).optional(),
   /** Its first bytes: binary ones, then those that are JSON or other text. */
   hex: z
     .string()

@@ -176,3 +176,80 @@ it.each([
 ])("names the place of the error in %s", async (text, message) => {
   await expect(bundleNode(project({ "a.node.ts": text }))).rejects.toThrow(message);
 });
+
+it("keeps the names of classes and functions, also in code that is rebuilt from its text", async () => {
+  const file = project({
+    "other.js": "export class Ping {}",
+    "a.node.ts": `import { Ping as Other } from "./other.js";
+      class Ping { static make() { return new Ping(); } }
+      function outer() { const inner = () => 1; return inner.name; }
+      export default { start() { console.log(Ping.make().constructor.name, Other.name, Function("return " + outer)()()); } };`,
+  });
+  expect((await runNodes(await bundleNode(file))).printed(0)).toEqual(["Ping Ping inner"]);
+});
+
+it.each([
+  ["main", "require.main === module"],
+  ["MAIN.JS", "require.main === module"],
+  [
+    "main #1.mjs",
+    'import.meta.url === process.getBuiltinModule("url").pathToFileURL(process.argv[1], { windows: false }).href',
+  ],
+])("lets the entry file %s find that it is the program", async (name, test) => {
+  const file = project({
+    [name]: `console.log(${test});`,
+    "a.node.ts": `export default { async start() { await import("./${name}"); } };`,
+  });
+  expect((await runNodes(await bundleNode(file))).printed(0)).toEqual(["true"]);
+});
+
+it("gives a node the listed files of its project, already while its modules load", async () => {
+  const root = dirname(
+    project({
+      "package.json": "{}",
+      ".env": "PORT=80",
+      "config/a/b.ini": "",
+      "unlisted.ini": "",
+      "src/key.pem": "key",
+      "src/key.js": 'module.exports = require("fs").readFileSync(__dirname + "/key.pem", "utf8");',
+      "test/a.node.ts": `import fs from "node:fs"; import key from "../src/key.js"; import { defineNode } from "hearsay/node";
+      process.loadEnvFile();
+      const options = { files: ["no list of the node"] };
+      export default defineNode({ files: [".env", "config", "src/key.pem"] as const, start() {
+        console.log(key, process.env.PORT, ...fs.readdirSync("config/a"), fs.existsSync("unlisted.ini"));
+      } });`,
+    }),
+  );
+  const { printed, refusals } = await runNodes(await bundleNode(join(root, "test/a.node.ts")));
+  expect(printed(1)).toEqual(["key 80 b.ini false"]);
+  expect(refusals).toEqual([
+    expect.stringMatching(/^reading \/unlisted.ini.*`files`.*a\.node\.ts:5\)$/),
+  ]);
+});
+
+it.each([
+  ["gone.pem", /gone\.pem/],
+  ["../other", /\.\.\/other is outside the project/],
+])("refuses %s in the list of files", async (name, message) => {
+  const file = project({
+    "package.json": "{}",
+    "a.node.ts": `export default { files: ["${name}"], start() {} };`,
+  });
+  await expect(bundleNode(file)).rejects.toThrow(message);
+});
+
+it("notes ignored decorator metadata, and the package and line of a refused call", async () => {
+  const file = project({
+    "tsconfig.json":
+      '{ "compilerOptions": { "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+    "node_modules/@acme/find/index.js":
+      'Error.stackTraceLimit = 0;\ntry { require("dns").resolve4("a"); } catch {}',
+    "a.node.ts": `import "@acme/find"; const injectable = () => {};
+      @injectable class Service {}
+      export default { start() {} };`,
+  });
+  expect((await runNodes(await bundleNode(file))).refusals).toEqual([
+    expect.stringMatching(/^emitDecoratorMetadata .* import its output$/),
+    "resolve4 of node:dns is not simulated; use dns.lookup (called by package @acme/find, index.js:2)",
+  ]);
+});

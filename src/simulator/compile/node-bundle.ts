@@ -11,16 +11,22 @@ import { testedVersion } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel, readFailure } from "../../shared/text/file.js";
 import type { NodeBundle } from "../../protocols/program.js";
+import { withFewerRenames } from "../../shared/function-names.js";
 import { sha256 } from "../../shared/sha256.js";
 import { relativePath } from "../../shared/paths.js";
 import { esbuild } from "./compile.js";
-import { PLACE_NAMES, placeText, preparedSource } from "./node-sources.js";
+import { nearestFile, projectFiles } from "./node-files.js";
+import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sources.js";
 
 /** Namespaces of esbuild, for modules whose code is written here. */
 const SPACE = { host: "host", native: "native", own: "hearsay" } as const;
 /** Marks a call of `resolve` by the plugin itself. */
 const INNER = { isInner: true };
 const KEY_LENGTH = 32;
+/** JavaScript or TypeScript in either case, or a file without an extension. */
+const SCRIPT = /(\.[cmCM]?[jtJT][sS]|[/\\][^./\\]+)$/;
+const NO_METADATA =
+  "emitDecoratorMetadata is not supported, so decorators get no types; compile with tsc, and import its output";
 
 /**
  * @param entryOf writes the code that passes the definition to `__loaded`. It gets a function that gives a file's specifier
@@ -39,7 +45,13 @@ export async function bundleNode(
     );
   });
   const entry = entryOf((each) => JSON.stringify(`./${relativePath(folder, existingFile(each))}`));
-  const found = new Map<string, string>();
+  const project = await projectFiles(path);
+  const layout: Layout = {
+    folder: project?.root ?? folder,
+    isProject: project !== undefined,
+    files: new Map(),
+  };
+  const refusals = new Set<string>();
   const { outputFiles } = await build({
     stdin: { contents: entry, resolveDir: folder },
     // The code names its files relative to this folder. So it is the same in each copy of a project.
@@ -53,23 +65,32 @@ export async function bundleNode(
     // Without a list, esbuild adds the condition "module", which Node does not have.
     conditions: ["module-sync"],
     supported: { "dynamic-import": false, hashbang: false },
+    keepNames: true,
     define: PLACE_NAMES,
     banner: { js: placeText("/node.js") },
     sourcemap: "external",
     sourcesContent: false,
     legalComments: "none",
-    plugins: [{ name: "node", setup: (bundler) => setup(bundler, path, found) }],
+    plugins: [{ name: "node", setup: (bundler) => setup(bundler, path, layout, refusals) }],
     logLevel: "silent",
   }).catch((error: unknown) => {
     throw bundleFailure(error, file, folder);
   });
   const textOf = (ending: string): string =>
     outputFiles.find((each) => each.path.endsWith(ending))!.text;
-  const code = textOf(".js").replace(/^#!.*/, "");
+  const code = withFewerRenames(textOf(".js").replace(/^#!.*/, ""));
+  const found = new Map([...layout.files, ...(project?.contents ?? [])]);
   // Modules load in any order.
   const files = Object.fromEntries([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
   const key = sha256(code + JSON.stringify(files), KEY_LENGTH);
-  return { key, code, map: fromHere(textOf(".map"), folder), files };
+  return {
+    key,
+    code,
+    map: fromHere(textOf(".map"), folder),
+    files,
+    ...(project && { listedFiles: project.listed }),
+    ...(refusals.size > 0 && { refusals: [...refusals] }),
+  };
 }
 
 function existingFile(file: string): string {
@@ -88,7 +109,12 @@ function fromHere(text: string, folder: string): string {
   return JSON.stringify({ ...map, sources });
 }
 
-function setup(bundler: Esbuild.PluginBuild, file: string, files: Map<string, string>): void {
+function setup(
+  bundler: Esbuild.PluginBuild,
+  file: string,
+  layout: Layout,
+  refusals: Set<string>,
+): void {
   // A file of the user that the node's file loads with import() is an application's entry.
   const entries = new Set<string>();
   bundler.onResolve(
@@ -100,9 +126,11 @@ function setup(bundler: Esbuild.PluginBuild, file: string, files: Map<string, st
       return undefined;
     },
   );
-  bundler.onLoad({ filter: /\.[cm]?[jt]s$/, namespace: "file" }, ({ path }) => {
-    const contents = preparedSource(path, dirname(file), files, entries.has(path));
-    return contents === undefined ? undefined : { contents, loader: "default" };
+  bundler.onLoad({ filter: SCRIPT, namespace: "file" }, ({ path }) => {
+    const source = readFileSync(path, "utf8");
+    const loader = /\.[cm]?ts$/i.test(path) ? "ts" : "js";
+    if (loader === "ts" && needsDecoratorMetadata(path, source)) refusals.add(NO_METADATA);
+    return { contents: preparedSource(path, source, layout, entries.has(path)) ?? source, loader };
   });
   bundler.onResolve({ filter: /^hearsay\/node$/ }, ({ path }) => ({ path, namespace: SPACE.own }));
   bundler.onResolve({ filter: /./ }, (asked) =>
@@ -119,6 +147,15 @@ function setup(bundler: Esbuild.PluginBuild, file: string, files: Map<string, st
     resolveDir: (pluginData as NativePackage).folder,
     pluginData: INNER,
   }));
+}
+
+/** esbuild knows no types, so it ignores this option. */
+function needsDecoratorMetadata(path: string, source: string): boolean {
+  const config = /^\s*@\w/m.test(source) ? nearestFile(dirname(path), "tsconfig.json") : undefined;
+  return (
+    config !== undefined &&
+    /^[^/\n]*"emitDecoratorMetadata"\s*:\s*true/m.test(readFileSync(config, "utf8"))
+  );
 }
 
 interface NativePackage {
@@ -214,7 +251,11 @@ function nativeText(path: string, { name, missing }: NativePackage): string {
   return `try {
   module.exports = require(${JSON.stringify(path)});
 } catch {
-  const refusing = new Proxy(function () { throw new Error(${JSON.stringify(refusal)}); }, {
+  const refusing = new Proxy(function () {
+    const message = ${JSON.stringify(refusal)};
+    __need.noteRefusal?.(message);
+    throw Object.assign(new Error(message), { code: "ERR_NOT_SIMULATED" });
+  }, {
     get: (target, key) =>
       typeof key === "symbol" || key in target || key === "then" || key === "__esModule" ? target[key] : refusing,
   });

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { dirname, join, posix, relative } from "node:path";
+import { pathToFileURL } from "node:url";
 import { isFile } from "../../shared/paths.js";
 
 /** The variable that replaces `import.meta`, and that `__dirname` and `__filename` are read from. */
@@ -32,24 +33,32 @@ const PROLOGUE =
 
 /** A statement that gives a module its place. */
 export function placeText(filename: string, isMain = false): string {
-  const meta = { url: `file://${encodeURI(filename)}`, filename, dirname: posix.dirname(filename) };
+  const url = pathToFileURL(filename, { windows: false }).href;
+  const meta = { url, filename, dirname: posix.dirname(filename) };
   const text = `;var ${META} = ${JSON.stringify(isMain ? { ...meta, main: true } : meta)};`;
   return isMain ? `${text}globalThis.process.argv[1] = ${META}.filename;` : text;
 }
 
+/** Where the modules of a bundle appear on a node's volume. */
+export interface Layout {
+  /** The root of the project if the node lists its files, or else the folder of the node's file. */
+  readonly folder: string;
+  /** true: the folder is "/", and each module that asks finds its true place, so that relative paths lead to the listed files. */
+  readonly isProject: boolean;
+  /** Gets the data files of the modules; see NodeBundle. */
+  readonly files: Map<string, string>;
+}
+
 /**
- * @param folder that of the node's file
- * @param files gets the module's data files; see NodeBundle
  * @param isMain the module is to find that it is the program, as with `node FILE`
  * @returns the new text of the module, with the same lines; undefined if it needs no change
  */
 export function preparedSource(
   file: string,
-  folder: string,
-  files: Map<string, string>,
-  isMain = false,
+  source: string,
+  { folder, isProject, files }: Layout,
+  isMain: boolean,
 ): string | undefined {
-  const source = readFileSync(file, "utf8");
   if (!MAY_CHANGE.test(source) && !(isMain && source.includes("require.main"))) return undefined;
   const answer = (test: string): string => padded(String(!test.includes("!")))(test);
   const text = (isMain ? source.replace(IS_MAIN, answer) : source)
@@ -58,14 +67,17 @@ export function preparedSource(
     .replace(RAW_REQUIRE, padded(""));
   // The place is the same in each copy of a project.
   const steps = relative(folder, file).split(/[/\\]/);
-  const place = posix.join("/project", ...steps.map((step) => (step === ".." ? "_" : step)));
+  const place = posix.join(
+    isProject ? "/" : "/project",
+    ...steps.map((step) => (step === ".." ? "_" : step)),
+  );
   const names = namedFiles(text).filter((name) => isFile(join(dirname(file), name)));
   for (const name of names) {
     const bytes = readFileSync(join(dirname(file), name), "base64");
     files.set(posix.join(posix.dirname(place), name), bytes);
   }
   // Its folder must exist, and so must the file for `realpath`.
-  if (isMain) files.set(place, "");
+  if (isMain || isProject) files.set(place, "");
   else if (names.length === 0) return text === source ? undefined : text;
   return text.replace(PROLOGUE, (start) => start + placeText(place, isMain));
 }

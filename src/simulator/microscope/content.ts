@@ -1,9 +1,13 @@
 /** What a packet of a program or a TypeScript node says: a short name for its arrow, its port, its size and its first bytes. */
 import { CONTENT_BYTES_MAX, type SeenMessage } from "../../records/microscope/record.js";
 import { jsonIn } from "../../shared/json.js";
-import type { SentPacket } from "../programs/output.js";
+import type { SentPacket } from "../programs/runner.js";
+import type { Frames } from "./websocket.js";
 
-export type Content = Pick<SeenMessage, "kind" | "port" | "bytes" | "json" | "text" | "hex">;
+export type Content = Pick<
+  SeenMessage,
+  "kind" | "port" | "connection" | "bytes" | "json" | "text" | "hex"
+>;
 
 /** The name of a packet whose bytes give no better one. */
 export const UNNAMED = "message";
@@ -16,14 +20,24 @@ const HEAD_BYTES_MAX = 8;
 const NAME_FIELDS = ["type", "kind", "method", "op", "cmd", "command", "action", "event", "t"];
 const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]+)"`);
 
-export function contentOf({ body, port, signal }: SentPacket): Content {
-  const facts = { ...(port !== undefined && { port }), bytes: body.length };
+/** @param frames of a packet on a WebSocket. Their headers are shown first, and then their payloads */
+export function contentOf({ body, port, signal, end }: SentPacket, frames?: Frames): Content {
+  const facts = {
+    ...(port !== undefined && { port }),
+    ...(end !== undefined && { connection: (end >>> 1) + 1 }),
+    bytes: body.length,
+  };
   if (body.length === 0)
     return { kind: signal === undefined ? UNNAMED : `TCP ${signal}`, ...facts };
-  const start = textStart(body);
-  if (start === undefined)
-    return { kind: UNNAMED, ...facts, hex: hexOf(body.subarray(0, CONTENT_BYTES_MAX.hex)) };
-  const rest = body.subarray(start);
+  const payload = frames?.payload ?? body;
+  const start = textStart(payload);
+  const binary = [
+    ...(frames?.headers ?? []),
+    ...payload.subarray(0, start ?? CONTENT_BYTES_MAX.hex),
+  ];
+  const hex = hexOf(binary.slice(0, CONTENT_BYTES_MAX.hex));
+  if (start === undefined) return { kind: UNNAMED, ...facts, hex };
+  const rest = payload.subarray(start);
   const kind = nameOf(decoded(rest, SEARCHED_BYTES, false)!);
   const text = decoded(rest, CONTENT_BYTES_MAX.text, false)!;
   const json = rest.length <= CONTENT_BYTES_MAX.text ? parsed(text) : undefined;
@@ -32,12 +46,12 @@ export function contentOf({ body, port, signal }: SentPacket): Content {
   return {
     kind: kind.length > NAME_CHARS_MAX ? `${kind.slice(0, NAME_CHARS_MAX - 1)}…` : kind,
     ...facts,
-    ...(start > 0 && { hex: hexOf(body.subarray(0, start)) }),
+    ...(hex !== "" && { hex }),
     ...(isJson ? { json } : { text }),
   };
 }
 
-const hexOf = (bytes: Uint8Array): string =>
+const hexOf = (bytes: readonly number[]): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
 /** @returns undefined for bytes that are not text */

@@ -19,6 +19,7 @@ import type { Protocol } from "../../protocols/protocol.js";
 import { Knowledge } from "../engine/memory/knowledge.js";
 import { contentOf } from "./content.js";
 import { Recorder, RecordingFull, type Clock } from "./recorder.js";
+import { WebSockets } from "./websocket.js";
 import { NodeStates } from "./node-states.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 import { namedParameters } from "../engine/memory/node-state.js";
@@ -120,8 +121,11 @@ export async function recordOn<T>(
   const states = host?.scripts && new NodeStates(host.scripts, knowledge, nodes);
   const recorder = new Recorder(memory, bundle, states ?? knowledge, clock, endAt !== undefined);
   host?.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
-  host?.watchPackets((packet) => recorder.posted(contentOf(packet), packet.signal !== undefined));
-  host?.watchDatagrams((isRead) => recorder.delivered(isRead));
+  const webSockets = new WebSockets();
+  host?.watchPackets((packet) =>
+    recorder.posted(contentOf(packet, webSockets.read(packet)), packet.signal !== undefined),
+  );
+  host?.watchArrivals((isRead) => recorder.delivered(isRead));
   const look = (c: number, tick: number): void => {
     recorder.look(c, tick);
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();

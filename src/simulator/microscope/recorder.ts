@@ -175,11 +175,11 @@ export class Recorder implements Witness {
     this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
   }
 
-  /** The last arrival is a datagram. The engine does not know whether the node has a socket for it. */
+  /** The engine does not know whether the node has a socket for the last arrival. */
   delivered(isRead: boolean): void {
     const { seen, isSecond } = this.#arrival!;
     if (seen === undefined) return;
-    if (isSecond && isRead) seen.twice = true;
+    if (isSecond && isRead && seen.connection === undefined) seen.twice = true;
     if (!isSecond && !isRead) seen.lost = "at a closed port";
   }
 

@@ -1,6 +1,6 @@
 /** The addresses and names of nodes. They come from 198.18.0.0/15, which RFC 2544 reserves for benchmarks. */
 import { isIP } from "node:net";
-import { coded, refusal } from "./errors.js";
+import { coded, INSTEAD, refusal } from "./errors.js";
 import { running } from "./loop.js";
 
 const FIRST = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
@@ -39,7 +39,12 @@ export function nodeOf(address: string): number | undefined {
 function parse(address: string): number {
   const plain = address.replace(/^::ffff:/, "");
   if (isIP(plain) !== 4) return -1;
-  return plain.split(".").reduce((word, part) => 256 * word + Number(part), 0) - FIRST;
+  return addressWord(plain) - FIRST;
+}
+
+/** An IPv4 address as an unsigned number. */
+export function addressWord(address: string): number {
+  return address.split(".").reduce((word, part) => 256 * word + Number(part), 0);
 }
 
 /** true for an address that means the machine itself. */
@@ -76,6 +81,12 @@ export function lookUp(
       : found;
     done(error ?? (typeof first === "string" ? first : notFound(host)));
   });
+}
+
+export function noteUnreachable(address: string): void {
+  running().world.noteRefusal(
+    `${address} is not a node, so it cannot be reached; ${INSTEAD.names}`,
+  );
 }
 
 export function blocked(address: string): Error {

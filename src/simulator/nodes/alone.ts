@@ -53,7 +53,11 @@ export function loadAlone(bundle: NodeBundle, nodes: number): NodeProcess {
     setAlarm: (id, atMs) => void ([alarm, nextMs] = [id, atMs]),
   });
   nodeProcess.load();
-  for (let count = 0; count < ALARMS_MAX && !nodeProcess.definition && nextMs !== undefined; count++) {
+  for (
+    let count = 0;
+    count < ALARMS_MAX && !nodeProcess.definition && nextMs !== undefined;
+    count++
+  ) {
     [nowMs, nextMs] = [nextMs, undefined];
     nodeProcess.loop.fireTimers(alarm);
   }

@@ -1,4 +1,4 @@
-/** The clocks of a node. They stand still within a turn. Only the wall clock can be skewed. */
+/** The clocks of a node. Apart from `hrtime`, they stand still within a turn. Only the wall clock can be skewed. */
 import { refusal, refused } from "./errors.js";
 import { parseDate } from "./locale.js";
 import { perNode, running } from "./loop.js";
@@ -34,7 +34,14 @@ export function uptimeMs(): number {
   return BOOT_MS + readTime() - running().startMs;
 }
 
-const uptimeNs = (): number => Math.round(uptimeMs() * NS_PER_MS);
+const hrtimeReadings = perNode(() => ({ count: 0 }));
+
+/** Each reading adds a nanosecond for good, so readings are unique, and no interval is shorter than its timer. */
+function uptimeNs(): number {
+  const readings = hrtimeReadings();
+  const extraNs = running().isObserved ? readings.count : readings.count++;
+  return Math.round(uptimeMs() * NS_PER_MS) + extraNs;
+}
 
 export const hrtime = Object.assign(
   ([seconds, ns]: readonly [number, number] = [0, 0]): [number, number] => {

@@ -20,6 +20,7 @@ export function requireInConditions(name: string): unknown {
     ? acrossNodes(module as object)
     : module;
 }
+requireInConditions.noteRefusal = requireModule.noteRefusal;
 requireInConditions.resolve = requireModule.resolve;
 
 function acrossNodes(module: object): object {

@@ -67,6 +67,10 @@ export interface NodeDefinition<View = unknown> {
   readonly argv?: ForEachNode<readonly (string | number)[]>;
   /** The variables in `process.env`. They are set just before `start`. */
   readonly env?: ForEachNode<Readonly<Record<string, string | number | undefined>>>;
+  /** Files and folders of the project that each node gets, relative to the nearest package.json. Use string literals. */
+  readonly files?: readonly string[];
+  /** A supervisor restarts the node this long after `process.exit` or an uncaught error. A number counts seconds. */
+  readonly restartAfter?: number | string;
   /** Conditions that must hold at all times. */
   readonly always?: NodeLaws<View>;
   /** Conditions that should hold in the end. Each is measured as the time until it holds. */

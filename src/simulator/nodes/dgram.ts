@@ -1,33 +1,46 @@
-/** node:dgram on the engine's datagrams. A datagram to the node itself does not enter the network. */
+/** The sockets of node:dgram. udp.ts routes their datagrams. */
 import { EventEmitter } from "node:events";
 import type { BlockList } from "node:net";
 import process from "node:process";
 import {
   addressOf,
+  addressWord,
   ANY,
   areApart,
   blocked,
   checkPort,
   freePort,
   isLocal,
-  isReachable,
   LOOPBACK,
   nodeOf,
+  noteUnreachable,
   notFound,
   resolveHost,
   sharedPort,
 } from "./addresses.js";
-import { coded, INSTEAD, refusal, systemError } from "./errors.js";
-import { inContext, perNode, running, type Callback } from "./loop.js";
+import { coded, INSTEAD, refusal, refused, systemError } from "./errors.js";
+import { inContext, running, type Callback } from "./loop.js";
 import { inheritable } from "./stand-ins.js";
-import { PACKET, type Packet } from "./world.js";
+import {
+  addBinding,
+  bindings,
+  isBroadcast,
+  isGroup,
+  isLoopback,
+  isMulticast,
+  membership,
+  removeBinding,
+  sendToOthers,
+  sendToSelf,
+  type Binding,
+} from "./udp.js";
+import { DATAGRAM_FLAG, PACKET, type Packet } from "./world.js";
 
 /** UDP over IPv4. */
 const BYTES_MAX = 65_507;
 /** Linux's default, net.core.rmem_default. Buffers never fill here. */
 const BUFFER_BYTES = 212_992;
-const BROADCASTS = ["255.255.255.255", "198.19.255.255"];
-const EACH_NODE = "send to each node, with the addresses of addressOf()";
+const MULTICAST_DEFAULTS = { ttl: 1, loopsBack: true, interfaceAddress: ANY };
 
 interface Place {
   readonly address: string;
@@ -42,8 +55,6 @@ interface Options {
   readonly receiveBlockList?: BlockList;
   readonly sendBlockList?: BlockList;
 }
-
-const bound = perNode(() => new Map<number, { address: string; hear: (packet: Packet) => void }>());
 
 export function takeCallback(values: unknown[]): Callback | undefined {
   while (values.length > 0 && values.at(-1) === undefined) values.pop();
@@ -64,15 +75,16 @@ function partOf(whole: Buffer, offset: number, length: number): Buffer {
   throw coded("ERR_BUFFER_OUT_OF_BOUNDS", `"${name}" is outside of buffer bounds`, RangeError);
 }
 
-const isMulticast = (address: string): boolean => /^(22[4-9]|23\d)\.|^ff/i.test(address);
-
 class Socket extends inheritable(EventEmitter) {
   readonly type: "udp4" | "udp6";
   readonly #options: Options;
   #state: "unbound" | "binding" | "bound" | "closed" = "unbound";
-  #local: Place | undefined;
+  #local: Binding | undefined;
   #remote: Place | undefined;
   #isConnecting = false;
+  #mayBroadcast = false;
+  readonly #multicast = { ...MULTICAST_DEFAULTS };
+  readonly #memberships = new Set<string>();
   /** Calls that wait until the socket is bound. */
   readonly #waiting: (() => void)[] = [];
 
@@ -124,25 +136,28 @@ class Socket extends inheritable(EventEmitter) {
   #bindTo(host: string, asked: number): Error | undefined {
     const address = resolveHost(host);
     if (address === undefined) return notFound(host);
-    if (isMulticast(address)) return refusal("multicast", EACH_NODE);
-    const port = asked || freePort(bound());
-    if (nodeOf(address) !== running().id)
+    const port = asked || freePort(bindings());
+    if (nodeOf(address) !== running().id && !isGroup(address))
       return systemError("bind", "EADDRNOTAVAIL", { address, port: asked });
-    const [other, { reuseAddr, reusePort }] = [bound().get(asked), this.#options];
-    if (other !== undefined && (reuseAddr || reusePort || areApart(address, other.address)))
+    const { reuseAddr = false, reusePort } = this.#options;
+    const rival = bindings()
+      .get(asked)
+      ?.find((other) => !(reuseAddr && other.reuseAddr));
+    if (rival !== undefined && (reusePort || areApart(address, rival.address)))
       return sharedPort(asked);
-    if (port === undefined || bound().has(port))
+    if (port === undefined || rival !== undefined)
       return systemError("bind", "EADDRINUSE", { address, port: asked });
-    this.#local = { address, port };
-    bound().set(port, { address, hear: inContext((packet: Packet) => this.#hear(packet)) });
+    const hear = inContext((packet: Packet) => this.#hear(packet));
+    this.#local = { address, port, reuseAddr, memberships: this.#memberships, hear };
+    addBinding(this.#local);
     return undefined;
   }
 
   #hear({ peer, fromPort: port, body, end }: Packet): void {
     const remote = this.#remote;
-    if (!isReachable(this.#local!.address, peer)) return;
+    if (this.#state === "closed") return;
     if (remote !== undefined && (remote.port !== port || nodeOf(remote.address) !== peer)) return;
-    const address = end === OVER_LOOPBACK ? LOOPBACK : addressOf(peer);
+    const address = end === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(peer);
     if (this.#options.receiveBlockList?.check(address) === true) return;
     this.emit("message", body, { address, family: "IPv4", port, size: body.length });
   }
@@ -171,8 +186,7 @@ class Socket extends inheritable(EventEmitter) {
     this.#checkOpen();
     const address = resolveHost(host);
     const peer = address === undefined ? undefined : nodeOf(address);
-    if (peer === undefined && (isMulticast(host) || BROADCASTS.includes(host)))
-      throw refusal(`a datagram to all (${host})`, EACH_NODE);
+    if (address !== undefined && peer === undefined && !isGroup(address)) noteUnreachable(address);
     // Node looks up the address first, which takes a tick. It reads the bytes only then.
     const transmit = (): void => {
       if (this.#state !== "bound") return;
@@ -188,29 +202,80 @@ class Socket extends inheritable(EventEmitter) {
     if (this.#options.sendBlockList?.check(address) === true) return blocked(address);
     if (body.length > BYTES_MAX) return systemError("send", "EMSGSIZE", { address, port });
     const loop = running();
-    if (peer === undefined) {
-      loop.world.noteRefusal(`${address} is no node, so datagrams to it are lost; ${EACH_NODE}`);
-      return undefined;
-    }
     const packet = {
       kind: PACKET.datagram,
-      peer,
+      peer: peer ?? loop.id,
       fromPort: this.#local!.port,
       toPort: port,
       end: 0,
       number: 0,
       body,
     };
-    if (peer !== loop.id) loop.send(packet);
-    else {
-      const copy = {
-        ...packet,
-        end: isLocal(address) ? OVER_LOOPBACK : 0,
-        body: Buffer.from(body),
-      };
-      loop.onInput(() => receiveDatagram(copy));
-    }
+    if (packet.peer !== loop.id) loop.send(packet);
+    else if (isGroup(address))
+      return this.#postToGroup({ ...packet, number: addressWord(address) }, address);
+    else if (peer !== undefined) sendToSelf(packet, isLocal(address));
     return undefined;
+  }
+
+  #postToGroup(packet: Packet, address: string): Error | undefined {
+    if (isBroadcast(address) && !this.#mayBroadcast)
+      return systemError("send", "EACCES", { address, port: packet.toPort });
+    const { ttl, loopsBack, interfaceAddress } = isMulticast(address)
+      ? this.#multicast
+      : MULTICAST_DEFAULTS;
+    const overLoopback = [address, interfaceAddress, this.#local!.address].some(isLoopback);
+    if (loopsBack || overLoopback) sendToSelf(packet, overLoopback);
+    if (ttl > 0 && !overLoopback) sendToOthers(packet);
+    return undefined;
+  }
+
+  setBroadcast(isOn: unknown): void {
+    this.#checkBound("setBroadcast");
+    this.#mayBroadcast = Boolean(isOn);
+  }
+
+  setMulticastLoopback(isOn: unknown): unknown {
+    this.#checkBound("setMulticastLoopback");
+    this.#multicast.loopsBack = Boolean(isOn);
+    return isOn;
+  }
+
+  setMulticastTTL(ttl: number): number {
+    this.#checkBound("setMulticastTTL");
+    if (!(ttl >= 0 && ttl < 256)) throw systemError("setMulticastTTL", "EINVAL");
+    return (this.#multicast.ttl = ttl);
+  }
+
+  setMulticastInterface(address: string): void {
+    this.#checkBound("setMulticastInterface");
+    if (nodeOf(address) !== running().id)
+      throw systemError("setMulticastInterface", "EADDRNOTAVAIL");
+    this.#multicast.interfaceAddress = address;
+  }
+
+  addMembership(group: string, interfaceAddress?: string): void {
+    const key = this.#membership("addMembership", group, interfaceAddress || ANY);
+    if (this.#memberships.has(key)) throw systemError("addMembership", "EADDRINUSE");
+    this.#memberships.add(key);
+  }
+
+  dropMembership(group: string, interfaceAddress?: string): void {
+    const key = this.#membership("dropMembership", group, interfaceAddress || ANY);
+    if (!this.#memberships.delete(key)) throw systemError("dropMembership", "EADDRNOTAVAIL");
+  }
+
+  #membership(syscall: string, group: string, interfaceAddress: string): string {
+    this.#checkOpen();
+    if (this.type === "udp6") throw refusal("a socket of type udp6", "use udp4");
+    if (!isMulticast(group)) throw systemError(syscall, "EINVAL");
+    if (nodeOf(interfaceAddress) !== running().id) throw systemError(syscall, "ENODEV");
+    return membership(addressWord(group), isLoopback(interfaceAddress));
+  }
+
+  #checkBound(syscall: string): void {
+    this.#checkOpen();
+    if (this.#local === undefined) throw systemError(syscall, "EBADF");
   }
 
   connect(port: unknown, ...values: unknown[]): void {
@@ -260,7 +325,7 @@ class Socket extends inheritable(EventEmitter) {
     }
     this.#checkOpen();
     this.#state = "closed";
-    if (this.#local !== undefined) bound().delete(this.#local.port);
+    if (this.#local !== undefined) removeBinding(this.#local);
     process.nextTick(() => this.emit("close"));
     return this;
   }
@@ -273,9 +338,6 @@ class Socket extends inheritable(EventEmitter) {
     if (this.#state === "closed") throw coded("ERR_SOCKET_DGRAM_NOT_RUNNING", "Not running");
   }
 }
-
-/** In the `end` of a datagram: it was sent to a loopback address. */
-const OVER_LOOPBACK = 1;
 
 const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Already connected");
 
@@ -295,34 +357,20 @@ const setter = (name: string) =>
     if (name.endsWith("TTL") && !(Number(value) >= 0 && Number(value) < 256))
       throw systemError(`set${name}`, "EINVAL");
   };
-const multicast = (): never => {
-  throw refusal("multicast", EACH_NODE);
-};
+const sourceSpecific = refused("source-specific multicast", "use addMembership");
 Object.assign(Socket.prototype, {
   ref: same,
   unref: same,
-  ...Object.fromEntries(
-    ["Broadcast", "TTL", "MulticastTTL", "MulticastLoopback", "MulticastInterface"]
-      .concat("RecvBufferSize", "SendBufferSize")
-      .map((name) => [`set${name}`, setter(name)]),
-  ),
+  setTTL: setter("TTL"),
+  setRecvBufferSize: setter("RecvBufferSize"),
+  setSendBufferSize: setter("SendBufferSize"),
   getRecvBufferSize: () => BUFFER_BYTES,
   getSendBufferSize: () => BUFFER_BYTES,
   getSendQueueSize: () => 0,
   getSendQueueCount: () => 0,
-  addMembership: multicast,
-  dropMembership: multicast,
-  addSourceSpecificMembership: multicast,
-  dropSourceSpecificMembership: multicast,
+  addSourceSpecificMembership: sourceSpecific,
+  dropSourceSpecificMembership: sourceSpecific,
 });
-
-/** Whether a socket of the running node has this port. */
-export const isBound = (port: number): boolean => bound().has(port);
-
-/** A datagram for the running node. It is lost when no socket has its port. */
-export function receiveDatagram(packet: Packet): void {
-  bound().get(packet.toPort)?.hear(packet);
-}
 
 export const dgram = {
   Socket,

@@ -1,7 +1,10 @@
 /** What a node keeps through a crash: its files, and values. These are copied in and out, so only `set` changes them. */
 import { posix } from "node:path";
 import { deserialize, serialize } from "node:v8";
+import type { NodeBundle } from "../../protocols/program.js";
 import type { NodeDisk } from "./definition.js";
+import { checkNotExited } from "./loop.js";
+import { withCaller } from "./stack.js";
 
 /** What the host needs of files/volume.ts. */
 export interface Files {
@@ -13,8 +16,8 @@ export interface Files {
 export class Disk implements NodeDisk {
   /** undefined until the node calls a function of node:fs. */
   volume: Files | undefined;
-  /** The paths that the node wanted to read, and did not find. */
-  readonly missing = new Set<string>();
+  /** The paths that the node wanted to read, and did not find, each with its first caller. */
+  readonly missing = new Map<string, { readonly bundle: NodeBundle; readonly stack: string }>();
   /** The paths of the files and folders that it created. */
   readonly created = new Set<string>();
   /** The calls of `set` and `delete`. */
@@ -31,6 +34,7 @@ export class Disk implements NodeDisk {
 
   /** Stores at once. @throws Error for a value that `structuredClone` cannot copy */
   set(key: string, value: unknown): void {
+    checkNotExited();
     this.writes++;
     this.#stored.set(key, serialize(value));
   }
@@ -40,6 +44,7 @@ export class Disk implements NodeDisk {
   }
 
   delete(key: string): boolean {
+    checkNotExited();
     this.writes++;
     return this.#stored.delete(key);
   }
@@ -67,8 +72,7 @@ export class Disk implements NodeDisk {
 /** Packages look here to learn which machine they are on, and do without. */
 const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
 
-const ADVICE =
-  "name a data file in a string, relative to __dirname or import.meta, or write it in start()";
+const ADVICE = "if it is a file of the project, add it to `files` in the node's definition";
 
 type Disks = readonly (Disk | undefined)[];
 
@@ -88,10 +92,12 @@ export function missingFiles(disks: Disks): string[] {
   const created = new Set(all.flatMap((disk) => [...disk.created]));
   const isExpected = (path: string): boolean =>
     path !== "/" && (SYSTEM.includes(path) || created.has(path) || isExpected(posix.dirname(path)));
-  const lacked = new Set(
-    all.flatMap((disk) => [...disk.missing].filter((path) => !isExpected(path))),
+  const lacked = new Map(
+    all.flatMap((disk) => [...disk.missing].filter(([path]) => !isExpected(path))),
   );
   const [first] = lacked;
+  if (first === undefined) return [];
+  const [path, { bundle, stack }] = first;
   const others = lacked.size > 1 ? ` and ${lacked.size - 1} more` : "";
-  return first === undefined ? [] : [`reading ${first}${others}, which no node has; ${ADVICE}`];
+  return [withCaller(`reading ${path}${others}, which no node has; ${ADVICE}`, bundle, stack)];
 }

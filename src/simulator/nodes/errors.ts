@@ -46,6 +46,10 @@ export function refusal(name: string, instead: string): Error {
   return coded("ERR_NOT_SIMULATED", message);
 }
 
+export function isRefusal(error: unknown): boolean {
+  return error instanceof Error && "code" in error && error.code === "ERR_NOT_SIMULATED";
+}
+
 /** A function or class that can be imported and extended, but not called. */
 export function refused(name: string, instead: string): () => never {
   return function () {

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runNodes, type Start } from "../../../bench/nodes/trial.js";
 import { bundleNode } from "../compile/node-bundle.js";
+import { PatchSet } from "./patch-set.js";
 
 describe("an error", () => {
   it("ends its node only, from every kind of callback", async () => {
@@ -76,7 +77,7 @@ describe("what is not simulated", () => {
       class Own extends need("worker_threads").Worker {}
       const calls = [() => new Own(), () => need("fs").watch("a"), () => need("child_process").spawn("a"),
         () => need("http2").connect("a"), () => need("tls").connect({ socket: {} }), () => need("cluster").fork(),
-        () => need("dgram").createSocket("udp4").addMembership("224.0.0.1"), () => need("net").connect("/a"),
+        () => need("dgram").createSocket("udp4").addSourceSpecificMembership(), () => need("net").connect("/a"),
         () => need("crypto").publicEncrypt(), () => need("a.node"), () => unused.send("a", 1), () => need("optional")];
       for (const call of calls) try { call(); } catch (error) { console.log(error.code); }
     }`);
@@ -87,7 +88,7 @@ describe("what is not simulated", () => {
       "connect of node:http2 is not simulated; use HTTP/1.1, WebSocket, node:net or node:dgram",
       "TLS over an open socket is not simulated; use tls.connect with a port, and tls.createServer",
       "fork of node:cluster is not simulated; do the work in the node itself",
-      "multicast is not simulated; send to each node, with the addresses of addressOf()",
+      "source-specific multicast is not simulated; use addMembership",
       "a Unix socket is not simulated; use a port",
       "publicEncrypt of node:crypto is not simulated; use createECDH, generateKeyPair, sign or a symmetric cipher",
       "the native add-on a.node is not simulated; use a package in JavaScript or WebAssembly",
@@ -95,6 +96,14 @@ describe("what is not simulated", () => {
     ]);
     const codes = printed(0).filter((line) => /^[A-Z_]+$/.test(line));
     expect(codes).toEqual([...refusals!.map(() => "ERR_NOT_SIMULATED"), "MODULE_NOT_FOUND"]);
+  });
+
+  it("names the built-in object that a node has frozen", () => {
+    class Builtin {}
+    const patches = new PatchSet();
+    patches.snapshot(Builtin);
+    Object.defineProperty(Builtin.prototype, "pinned", { value: 1 });
+    expect(patches.restore()).toBe("the property pinned of Builtin.prototype");
   });
 
   it("opens no real socket, timer or job of the thread pool", async () => {

@@ -118,6 +118,9 @@ function replaceGlobals(patches: PatchSet): void {
     localStorage: undefined,
     sessionStorage: undefined,
     File: datedFile(),
+    // esbuild keeps names with this helper. Code that a library rebuilds from `toString()` looks for it here.
+    __name: (target: object, value: string) =>
+      Object.defineProperty(target, "name", { value, configurable: true }),
     WeakRef: StrongRef,
     FinalizationRegistry: IdleRegistry,
     BroadcastChannel: LoneChannel,
@@ -154,8 +157,10 @@ function replaceMembers(patches: PatchSet): void {
   // A polyfill that cannot be removed would stay for the next trial.
   patches.replace(Object, {
     defineProperty: (object: object, key: PropertyKey, given: PropertyDescriptor) => {
-      const isAdded = patches.has(object) && !Object.hasOwn(object, key);
-      return defineProperty(object, key, isAdded ? { ...given, configurable: true } : given);
+      const isRemovable =
+        patches.has(object) &&
+        Reflect.getOwnPropertyDescriptor(object, key)?.configurable !== false;
+      return defineProperty(object, key, isRemovable ? { ...given, configurable: true } : given);
     },
   });
   patches.replace(Math, { random: randomUnit });
@@ -313,8 +318,11 @@ export async function inSimulation<T>(run: () => T): Promise<T> {
       replaceGlobals(patches);
       const result = run();
       checkNoRealWork(before);
-      if (!patches.restore())
-        throw new TrialFailure("a node froze a built-in object, which all nodes and trials share");
+      const frozen = patches.restore();
+      if (frozen !== undefined)
+        throw new TrialFailure(
+          `a node froze ${frozen}, a built-in object that all nodes and trials share`,
+        );
       return result;
     } finally {
       patches.restore();

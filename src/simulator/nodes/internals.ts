@@ -1,5 +1,5 @@
 /**
- * All private members of Node that nodes depend on. `checkInternals` tries each of them once in a thread, so that a Node
+ * All private members of Node that nodes depend on. `checkInternals` tries them once in a thread, so that a Node
  * in which one has changed is refused, and does not reach a real clock or thread unnoticed.
  */
 import type { EventEmitter } from "node:events";
@@ -7,6 +7,7 @@ import type * as Http from "node:http";
 import process from "node:process";
 import { Duplex, type Readable } from "node:stream";
 import { InputError } from "../../shared/errors.js";
+import { refusal } from "./errors.js";
 import type { PatchSet } from "./patch-set.js";
 
 type Method<This> = (this: This, ...values: unknown[]) => unknown;
@@ -50,11 +51,21 @@ export function undestroy(stream: Readable): void {
   (stream as unknown as { _undestroy(): void })._undestroy();
 }
 
-let undici: string | undefined;
-
-/** The text of Node's fetch and WebSocket, a CommonJS module. */
+/**
+ * The text of Node's fetch and WebSocket, a CommonJS module. Only the deprecated `process.binding` gives it (DEP0111),
+ * so it is read at the first use, and a Node without it still runs all other nodes.
+ * @throws a refusal when this Node does not provide it
+ */
 export function undiciSource(): string {
-  return (undici ??= Reflect.get(own.binding!("natives"), "internal/deps/undici/undici") as string);
+  let cause: unknown;
+  try {
+    const source = String(Reflect.get(own.binding!("natives"), "internal/deps/undici/undici"));
+    if (/\bexports\.fetch = /.test(source)) return source;
+  } catch (error) {
+    cause = error;
+  }
+  const name = `the built-in fetch or WebSocket of Node ${process.versions.node}`;
+  throw Object.assign(refusal(name, "use Node 22, 24 or 26, or the package undici"), { cause });
 }
 
 /** How far a client of a server is. Node's parser would measure this in real time. */
@@ -201,7 +212,6 @@ function compressesAtOnce(patches: PatchSet): boolean {
 export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = {
   "the parser of node:http": servesHttp,
   "the handles of node:zlib": compressesAtOnce,
-  "its copy of undici": () => /\bexports\.fetch = /.test(undiciSource()),
 };
 let isChecked = false;
 

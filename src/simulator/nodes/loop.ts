@@ -28,6 +28,11 @@ export function running(): Loop {
   return runningLoop;
 }
 
+/** Code can catch the error of `process.exit` and run on. This throws it again, before that code changes a disk. */
+export function checkNotExited(): void {
+  if (runningLoop?.failure !== undefined) throw runningLoop.failure.error;
+}
+
 /** Calls a callback of the running node. What it throws is an uncaught exception of that node. */
 export function guarded(callback: Callback, values?: readonly unknown[], self?: unknown): void {
   const loop = running();
@@ -97,11 +102,19 @@ export class Loop {
   /** The engine holds one valid alarm for the node. */
   #alarm = 0;
   #alarmMs = Infinity;
+  #isExiting = false;
+  readonly #ownWorld: World;
 
   constructor(id: number, world: World) {
     this.id = id;
     this.world = world;
+    this.#ownWorld = world;
     this.startMs = world.nowMs();
+  }
+
+  /** true while the host only reads the node's state, which must not affect the trial. */
+  get isObserved(): boolean {
+    return this.world !== this.#ownWorld;
   }
 
   /** Runs `event` as this node. Afterwards `failure` shows whether the node lives. */
@@ -179,10 +192,23 @@ export class Loop {
     try {
       if (promise !== undefined && this.events?.emit(origin, error, promise) === true) return;
       this.events?.emit("uncaughtExceptionMonitor", error, origin);
-      if (this.events?.emit("uncaughtException", error, origin) !== true) this.fail(error);
+      if (this.events?.emit("uncaughtException", error, origin) !== true) this.exit(error, 1);
     } catch (second) {
       this.fail(second);
     }
+  }
+
+  /** Ends the process after its "exit" listeners, which can still write to files and sockets. */
+  exit(error: unknown, code: number): void {
+    try {
+      if (!this.#isExiting && this.failure === undefined) {
+        this.#isExiting = true;
+        this.events?.emit("exit", code);
+      }
+    } catch (second) {
+      this.fail(second);
+    }
+    this.fail(error);
   }
 
   fail(error: unknown): void {

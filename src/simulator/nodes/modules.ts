@@ -34,7 +34,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(http2|tls|quic)$/, INSTEAD.network],
   [/^sqlite/, INSTEAD.files],
   [/^(child_process|cluster|worker_threads)$/, INSTEAD.threads],
-  [/^dns/, INSTEAD.names],
+  [/^dns/, "use dns.lookup"],
   [/^async_hooks$/, "use AsyncLocalStorage"],
   [/^perf_hooks$/, "use performance.now()"],
   [/^crypto$/, "use createECDH, generateKeyPair, sign or a symmetric cipher"],
@@ -74,7 +74,11 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
     workerData: null,
     markAsUncloneable: nothing,
   }),
-  module: () => ({ createRequire: () => ownCopy("require", requireModule), isBuiltin, builtinModules }),
+  module: () => ({
+    createRequire: () => ownCopy("require", requireModule),
+    isBuiltin,
+    builtinModules,
+  }),
   v8: () => pick("v8", /^(de)?serialize$/),
   zlib: () => pick("zlib", /^(?![A-Z_\d]+$)/),
   async_hooks: () => ({
@@ -225,6 +229,8 @@ export function requireModule(asked: string): unknown {
   return modules.get(name);
 }
 
+/** For the stand-ins of native add-ons, which the bundler writes. */
+requireModule.noteRefusal = (message: string): void => running().world.noteRefusal(message);
 requireModule.resolve = refused("require.resolve", "import the file");
 
 /** The `process` of the running node. */

@@ -1,16 +1,19 @@
-/** One life of a node: its own copy of the bundle's modules, on its own event loop. */
+/** One process of a node, from its start to its end: its own copy of the bundle's modules, on its own event loop. */
 import { Script } from "node:vm";
 import type { NodeBundle } from "../../protocols/program.js";
+import { checkTime } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
 import { addressOf, nodeOf } from "./addresses.js";
 import { checkDefinition, checkedArgv, checkedEnv } from "./check-definition.js";
 import { requireInConditions } from "./comparisons.js";
 import type { NodeContext, NodeDefinition } from "./definition.js";
-import { isBound, receiveDatagram } from "./dgram.js";
+import { isRefusal } from "./errors.js";
 import { attachDisk } from "./files/module.js";
 import { ownGlobal } from "./globals.js";
 import { Loop, running } from "./loop.js";
 import { requireModule, ownProcess } from "./modules.js";
 import {
+  hasConnection,
   receiveSegment,
   remoteConnections,
   takeBackSegment,
@@ -19,6 +22,7 @@ import {
 import { ownConsole, unsetVariables } from "./process.js";
 import { BUNDLE_URL } from "./stack.js";
 import { ownStdio } from "./stdio.js";
+import { hasReceiver, receiveDatagram } from "./udp.js";
 import { PACKET, type Packet, type World } from "./world.js";
 
 const PARAMETERS = "require, __need, __loaded, globalThis, global, process, console";
@@ -101,8 +105,9 @@ export class NodeProcess {
     this.loop.turn(() => take(packet));
   }
 
-  takesDatagrams(port: number): boolean {
-    return this.#inKernel(() => isBound(port));
+  hasSocket(packet: Packet): boolean {
+    const test = packet.kind === PACKET.datagram ? hasReceiver : hasConnection;
+    return this.#inKernel(() => test(packet));
   }
 
   /** Takes a packet that the node reads in its next turn. */
@@ -128,9 +133,17 @@ export class NodeProcess {
     return this.#inKernel(severed).length;
   }
 
-  /** The process is killed, and its kernel resets the connections. */
-  resetConnections(): void {
-    this.#inKernel(() => remoteConnections().forEach((each) => each.reset()));
+  /** The process has ended, so its kernel closes the sockets. */
+  closeSockets(): void {
+    this.#inKernel(() => remoteConnections().forEach((each) => each.closeAtExit()));
+  }
+
+  /** The delay of the supervisor, if there is one. A restart must not hide a limit of the simulation, or a wrong definition. */
+  restartMs(): number | undefined {
+    const delay = this.definition?.restartAfter;
+    const error = this.loop.failure?.error;
+    if (delay === undefined || error instanceof InputError || isRefusal(error)) return undefined;
+    return typeof delay === "string" ? checkTime("restartAfter", delay) : 1000 * delay;
   }
 
   /** Runs none of the node's own code. */
@@ -140,13 +153,14 @@ export class NodeProcess {
 
   /** A node that cannot start has failed, also when it listens for errors. */
   #begin(run: () => Promise<void>): void {
-    this.loop.turn(() => run().catch((error: unknown) => this.loop.fail(error)));
+    this.loop.turn(() => run().catch((error: unknown) => this.loop.exit(error, 1)));
   }
 
   async #load(require: typeof requireModule): Promise<void> {
     let exported: unknown;
     const loaded = (value: unknown): unknown => (exported = value);
     attachDisk(this.loop.world.diskOf(this.loop.id), this.bundle);
+    for (const message of this.bundle.refusals ?? []) this.loop.world.noteRefusal(message);
     const global = ownGlobal();
     const own = [global, global, ownProcess(), ownConsole()];
     await compile(this.bundle)(require, require, loaded, ...own);

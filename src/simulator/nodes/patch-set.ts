@@ -43,7 +43,9 @@ export class PatchSet {
     this.#objects.set(object, descriptors);
     this.snapshot(Object.getPrototypeOf(object));
     if (depth === 0) return this.snapshot(descriptors.get("prototype")?.value);
-    descriptors.forEach(({ value }, key) => this.snapshot(value, key === "prototype" ? 0 : depth - 1));
+    descriptors.forEach(({ value }, key) =>
+      this.snapshot(value, key === "prototype" ? 0 : depth - 1),
+    );
   }
 
   /** For state that is no property. */
@@ -64,23 +66,33 @@ export class PatchSet {
     }
   }
 
-  /** @returns false when a property could not be restored, because a node froze it */
-  restore(): boolean {
-    let isWhole = true;
+  /** @returns the name of the first property that could not be restored, because a node froze it */
+  restore(): string | undefined {
+    let frozen: string | undefined;
     for (const [object, descriptors] of this.#objects) {
       for (const key of Reflect.ownKeys(object)) {
-        if (!descriptors.has(key) && !NODES_OWN.test(String(key)))
-          isWhole = Reflect.deleteProperty(object, key) && isWhole;
+        if (descriptors.has(key) || NODES_OWN.test(String(key))) continue;
+        if (!Reflect.deleteProperty(object, key)) frozen ??= propertyName(object, key);
       }
       descriptors.forEach((before, key) => {
         if (isSame(before, Reflect.getOwnPropertyDescriptor(object, key))) return;
-        isWhole = Reflect.defineProperty(object, key, before) && isWhole;
+        if (!Reflect.defineProperty(object, key, before)) frozen ??= propertyName(object, key);
       });
     }
     this.#objects.clear();
     for (const undo of this.#undos.splice(0)) undo();
-    return isWhole;
+    return frozen;
   }
+}
+
+/** "the property at of Array.prototype" */
+function propertyName(object: object, key: PropertyKey): string {
+  const tag = Object.prototype.toString.call(object).slice("[object ".length, -1);
+  const name = typeof object === "function" ? object.name : tag;
+  const owner = Object.hasOwn(object, "constructor")
+    ? `${object.constructor.name}.prototype`
+    : name;
+  return `the property ${String(key)} of ${owner}`;
 }
 
 /** Writing a property of a built-in object slows down optimised code, also when the value is the same. */

@@ -1,9 +1,10 @@
 /** The `process`, `console` and node:os of a node. They show nothing of the real machine, so each machine gives the same trial. */
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
+import type * as Fs from "node:fs";
 import { constants } from "node:os";
 import real from "node:process";
-import { format } from "node:util";
+import { format, parseEnv } from "node:util";
 import { addressOf, hostnameOf, LOOPBACK } from "./addresses.js";
 import { hrtime, uptimeMs } from "./clock.js";
 import { INSTEAD, refused } from "./errors.js";
@@ -28,7 +29,7 @@ export function emitWarning(warning: string | Error, kind?: string | { type?: st
 
 function exit(code = 0): never {
   const error = new Error(`the node called process.exit(${code})`);
-  running().fail(error);
+  running().exit(error, code);
   throw error;
 }
 
@@ -75,7 +76,7 @@ const SHARED = {
   // Packages with add-ons look here for the C library.
   report: { getReport: () => ({ header: {}, sharedObjects: [] }) },
   ...Object.fromEntries(
-    "resourceUsage getActiveResourcesInfo loadEnvFile setuid setgid setUncaughtExceptionCaptureCallback"
+    "resourceUsage getActiveResourcesInfo setuid setgid setUncaughtExceptionCaptureCallback"
       .split(" ")
       .map((name) => [name, refused(`process.${name}`, INSTEAD.none)]),
   ),
@@ -117,7 +118,12 @@ export function newProcess(getBuiltinModule: (name: string) => unknown): object 
   const events = new EventEmitter();
   running().events = events;
   const argv = [SHARED.execPath, "/node.js"];
-  const own = { env: new Proxy({}, ENV), argv, execArgv: [], getBuiltinModule };
+  const env = new Proxy({}, ENV);
+  const loadEnvFile = (path = ".env"): void => {
+    const text = (getBuiltinModule("fs") as typeof Fs).readFileSync(path, "utf8");
+    Object.assign(env, { ...parseEnv(text), ...env });
+  };
+  const own = { env, argv, execArgv: [], getBuiltinModule, loadEnvFile };
   return Object.defineProperties(Object.assign(events, SHARED, own), ON_DEMAND);
 }
 

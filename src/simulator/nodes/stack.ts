@@ -6,8 +6,12 @@ import type { NodeBundle } from "../../protocols/program.js";
 /** The name of every bundle in stacks, profiles and counts of blocks. */
 export const BUNDLE_URL = "hearsay-node.js";
 const PLACE = /hearsay-node\.js:(\d+):(\d+)/g;
-const LACKED = "a node has only the files of its bundle, and those that it wrote";
+const LACKED = "if it is a file of the project, add it to `files` in the node's definition";
 const FRAME = /^\s+at /;
+/** Modules that the bundler writes itself. */
+const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
+/** Enough to get past the frames of node:http and undici. */
+const CALLER_FRAMES_MAX = 40;
 
 /** The maps of the last bundles. Reading one takes up to a second. */
 const maps = new Map<string, SourceMap>();
@@ -45,6 +49,27 @@ export function withSources(bundle: NodeBundle, text: string): string {
     .join("")
     .replace(/^\n/, "")
     .replace(PLACE, (all, line, column) => placeIn(bundle, Number(line), Number(column)) ?? all);
+}
+
+/** The stack of the running code, whatever a library has done to the settings of `Error`. */
+export function currentStack(): string {
+  const prepareStackTrace: unknown = Reflect.get(Error, "prepareStackTrace");
+  const { stackTraceLimit } = Error;
+  Object.assign(Error, { prepareStackTrace: undefined, stackTraceLimit: CALLER_FRAMES_MAX });
+  const { stack = "" } = new Error("caller");
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return stack;
+}
+
+/** Adds the innermost caller within the bundle: "… (called by package got, dist/index.js:12)". */
+export function withCaller(message: string, bundle: NodeBundle, stack: string): string {
+  for (const [, line, column] of stack.matchAll(PLACE)) {
+    const place = placeIn(bundle, Number(line), Number(column))?.replace(/:\d+$/, "");
+    if (place === undefined || GENERATED.test(place)) continue;
+    const [, name, file] = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*)/.exec(place) ?? [];
+    return `${message} (called ${name === undefined ? `at ${place}` : `by package ${name}, ${file}`})`;
+  }
+  return message;
 }
 
 export interface Thrown {

@@ -142,11 +142,29 @@ it("gives simulated time by every way to a clock, and a skew to the wall clock o
       outer.Date.now(), new File([], "a").lastModified, eval("Date.now()"), Date.parse(Date()) + 250, performance.timeOrigin + performance.now() + 7000];
     console.log([...new Set(wall)].join(), new Intl.DateTimeFormat("en", { year: "numeric", month: "numeric", day: "numeric", timeZone: "UTC" }).format());
     const steady = [performance.now(), outer.performance.now(), need("perf_hooks").performance.now(), 1000 * process.uptime(),
-      Number(outer.process.hrtime.bigint()) / 1e6, process.hrtime([1, 0])[1] / 1e6 + 1000, new Event("a").timeStamp];
+      Number(outer.process.hrtime.bigint()) / 1e6, (process.hrtime([1, 0])[1] - 1) / 1e6 + 1000, new Event("a").timeStamp];
     console.log([...new Set(steady)].join(), new Date() instanceof Date, need("util").types.isDate(new Date()));
   }, 250)`;
   const printed = await first(start, { skew: ["0:+7s@0s"] });
   expect(printed).toEqual(["1800000007250 1/15/2027", "1250 true true"]);
+});
+
+it("raises hrtime with each reading of the node, but not with those of its view", async () => {
+  const start = `() => {
+    const read = () => console.log(String(process.hrtime.bigint()));
+    read(); read(); setTimeout(read, 5);
+    return () => process.hrtime();
+  }`;
+  const { printed } = await runNodes(start, { seconds: 1, watch: (scripts) => scripts.views() });
+  expect(printed(0)).toEqual(["1000000000", "1000000001", "1005000002"]);
+});
+
+it("lets every node pin the same property to a built-in object, as reflect-metadata does", async () => {
+  const { crashes } = await runNodes(() => {
+    Object.defineProperty(Reflect, "registry", { value: 1, configurable: false });
+  });
+  expect(crashes).toEqual([]);
+  expect("registry" in Reflect).toBe(false);
 });
 
 describe("a trial", () => {

@@ -16,6 +16,9 @@ export const PACKET = {
   window: 9,
 } as const;
 
+/** Values of `end` in a datagram: it used the loopback interface, or it is a further copy of a broadcast or multicast. */
+export const DATAGRAM_FLAG = { loopback: 1, copy: 2 } as const;
+
 export interface Packet {
   readonly kind: number;
   /** The other node: the receiver of a packet that leaves, the sender of one that arrives. */
@@ -24,7 +27,10 @@ export interface Packet {
   readonly toPort: number;
   /** Names the sender's end of a connection. `end ^ 1` names the other end. */
   readonly end: number;
-  /** Counts the packets that one end has sent with data, and its last one. In `open`: the earlier attempts. */
+  /**
+   * Counts the packets that one end has sent with data, and its last one. In `open`: the earlier attempts. In a datagram:
+   * its broadcast or multicast address, or 0.
+   */
   readonly number: number;
   readonly body: Buffer;
 }

@@ -38,6 +38,14 @@ export class NodeFaults {
     return crashes.length > 0 && crashes.every(({ isKill }) => isKill);
   }
 
+  /** true while one of the node's outages empties its disk. */
+  losesDisk(node: number): boolean {
+    const now = this.#stage.at(CONTEXT.OUTAGES_NOW);
+    return [...this.#outages.values()]
+      .flat()
+      .some((each) => each.diskLost && (now & each.bit) !== 0 && this.#hits(each, node));
+  }
+
   /** Breaks the connections that a reset hits in this tick, at the nodes of the shard that runs. */
   reset(): void {
     const stage = this.#stage;

@@ -11,14 +11,6 @@ export interface Crash extends Death {
   readonly ms: number;
 }
 
-/** A packet that leaves a node. Only those of TypeScript nodes have a port. */
-export interface SentPacket {
-  readonly body: Uint8Array;
-  readonly port?: number;
-  /** The part that it has in a connection, such as "open". */
-  readonly signal?: string | undefined;
-}
-
 /** The output of the nodes in a trial beside its counts. */
 export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, FaultsOutput {
   readonly crashes: readonly Crash[];

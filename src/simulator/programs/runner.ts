@@ -18,6 +18,21 @@ export interface Death {
   readonly cause: string;
   /** Of a TypeScript node: the places in the user's files, the innermost first. */
   readonly stack?: readonly string[];
+  /** Set if a supervisor restarts the node after this delay. */
+  readonly restartMs?: number;
+}
+
+/** What stops. After "process" the kernel closes the sockets and keeps the page cache. "machine" is a power failure. */
+export type Ending = "process" | "machine";
+
+/** A packet that leaves a node. Only those of TypeScript nodes have a port. */
+export interface SentPacket {
+  readonly body: Uint8Array;
+  readonly port?: number;
+  /** The part that it has in a connection, such as "open". */
+  readonly signal?: string | undefined;
+  /** The sender's end of its connection. `end ^ 1` is the other end. */
+  readonly end?: number;
 }
 
 /** What a runner knows of the nodes after a trial. */
@@ -33,7 +48,7 @@ export interface RunnerOutput {
 /** A packet in `Payloads`. @param how DATAGRAM or STREAM */
 type Packet = [place: number, length: number, how: number];
 
-/** Each call but `end` may throw what ends the node. */
+/** A method that runs the node's code may throw what ends the node. The optional members need sockets, an event loop or a disk. */
 export interface Runner {
   start(node: number): void;
   message(node: number, from: number, ...packet: Packet): void;
@@ -41,9 +56,23 @@ export interface Runner {
   returned?(node: number, place: number, length: number, isEarly: boolean): void;
   /** A packet of a stream reached a node that is up, but has not started yet. */
   early?(node: number, from: number, place: number, length: number): void;
+  /** A packet of a stream reached a machine whose process has exited. */
+  refuse?(node: number, from: number, place: number): void;
   timer(node: number, id: number): void;
   inform(node: number): void;
-  end(node: number): void;
+  /** Is called again if the faults of a node change while it is down. */
+  end(node: number, ending: Ending): void;
+  /** Empties the node's disk, and returns true if it held any data. */
+  wipe?(node: number): boolean;
+  /** The node buffers its packets and timers until `wake`, because they have waited together. */
+  hold?(node: number): void;
+  /** Its keys are the nodes that need `wake`. */
+  readonly held?: ReadonlyMap<number, unknown>;
+  wake?(node: number): void;
+  afterCall?(node: number): void;
+  /** false when a running node has no socket for this packet. */
+  hasSocket?(node: number, from: number, place: number): boolean;
+  sentPacket(place: number, length: number): SentPacket;
   /** true when a running node gets this packet. */
   hears(node: number, ...packet: Packet): boolean;
   /** undefined for an error that is not the node's. @param call the name of the call that threw */
@@ -112,6 +141,10 @@ export class ModuleRunner implements Runner {
 
   end(node: number): void {
     this.#instances.end(node);
+  }
+
+  sentPacket(place: number, length: number): SentPacket {
+    return { body: this.#parts.payloads.kept.bytes.subarray(place, place + length) };
   }
 
   /** A stream ends when its receiver stops or restarts. */

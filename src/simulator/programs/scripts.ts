@@ -2,33 +2,32 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { NodeBundle } from "../../protocols/program.js";
-import { TrialFailure } from "../../shared/errors.js";
+import { LimitReached, TrialFailure } from "../../shared/errors.js";
+import { NOTES_MAX, type NodeNotes } from "../../shared/node-notes.js";
 import { idleWorld, loadAlone } from "../nodes/alone.js";
 import type { NodeDefinition } from "../nodes/definition.js";
 import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
 import { NodeProcess } from "../nodes/node-process.js";
 import { running } from "../nodes/loop.js";
-import { describeThrown, withSources } from "../nodes/stack.js";
+import { resetFor } from "../nodes/net/connection.js";
+import { currentStack, describeThrown, withCaller, withSources } from "../nodes/stack.js";
 import { PACKET, type Packet, type World } from "../nodes/world.js";
 import { CALL } from "./deadline.js";
 import { NodeFault } from "./fault.js";
 import { DATAGRAM, REPORT, STREAM } from "./interface.js";
 import { HeldMemory } from "./memory-limit.js";
 import { moduleOf } from "./mix.js";
-import type { Death, Runner, RunnerOutput, RunnerParts } from "./runner.js";
+import { loadPacket, storePacket } from "./packet-header.js";
+import type { Death, Ending, Runner, RunnerOutput, RunnerParts, SentPacket } from "./runner.js";
 import { stateText } from "./state-text.js";
 import { Streams, type StreamOutput } from "./streams.js";
 
-/** The words before the bytes of a packet. They stand for the headers of UDP and TCP, which the engine counts itself. */
-const HEAD = { kind: 0, ports: 1, end: 2, number: 3, to: 4 } as const;
-export const HEAD_BYTES = 4 * Object.keys(HEAD).length;
 const US_PER_MS = 1000;
 /** Real time between two checks of the memory. */
 const CHECK_MS = 10;
 /** An estimate of a node's memory by the size of its code, for the number of trials side by side (bench/nodes). */
 const NODE_BYTES = { least: 16_384, perChar: 2 } as const;
-const REFUSALS_MAX = 20;
 /** A time that is this share of a tick too late is an error of rounding. */
 const ROUNDING = 1e-6;
 /** The id of a timer that only gives a node a turn. The alarms of a loop count from 1. */
@@ -40,10 +39,8 @@ export interface ScriptWork {
   readonly cpuMs: number;
 }
 
-export interface ScriptOutput extends StreamOutput {
+export interface ScriptOutput extends StreamOutput, NodeNotes {
   readonly work?: ScriptWork;
-  /** What nodes used although it is not simulated. A library may have caught the error. */
-  readonly refusals?: readonly string[];
   /** The files whose content nodes changed, and their writes to `disk`. Each is absent if it is 0. */
   readonly filesWritten?: number;
   readonly diskWrites?: number;
@@ -75,9 +72,12 @@ export class ScriptHost implements Runner {
   readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
   readonly #early = new Map<number, Packet[]>();
-  readonly #killed = new Set<number>();
+  /** The nodes whose process has ended, and whose machine answers with resets. */
+  readonly #withoutProcess = new Set<number>();
   readonly #started = new Set<number>();
-  readonly #refusals = new Set<string>();
+  /** Each message, and its note with the first caller. */
+  readonly #refusals = new Map<string, string>();
+  readonly #restarts = new Set<string>();
   readonly #memory = new HeldMemory();
   /** All laws of a step get the same views, unless a node runs or ends between them. */
   #seen: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
@@ -135,7 +135,9 @@ export class ScriptHost implements Runner {
 
   /** true while a node is up, and its `start` has not returned. */
   isAnyStarting(): boolean {
-    return this.#processes.some((nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined);
+    return this.#processes.some(
+      (nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined,
+    );
   }
 
   /** The same as text; null for a node that is down. */
@@ -151,24 +153,21 @@ export class ScriptHost implements Runner {
     this.#listener = listener;
   }
 
-  /** What a packet that is under way says. */
-  sentPacket(
-    place: number,
-    length: number,
-  ): { body: Buffer; port: number; signal: string | undefined } {
-    const { kind, toPort, body } = this.#packetAt(place, length, 0);
+  sentPacket(place: number, length: number): SentPacket {
+    const { kind, toPort: port, body, end } = loadPacket(this.#parts.payloads, place, length);
+    if (kind === PACKET.datagram) return { body, port };
     const [signal] = Object.entries(PACKET).find(([, number]) => number === kind)!;
-    return { body, port: toPort, signal: kind === PACKET.datagram ? undefined : signal };
+    return { body, port, signal, end };
   }
 
-  /** Whether a running node has no socket for a datagram. One that is held may still bind it before it reads. */
-  isPortClosed(node: number, place: number): boolean {
-    const { toPort } = this.#packetAt(place, 0, 0);
-    return !this.held.has(node) && !this.#processes[node]!.takesDatagrams(toPort);
+  /** A node that is held may still bind a socket before it reads a datagram. */
+  hasSocket(node: number, from: number, place: number): boolean {
+    const packet = loadPacket(this.#parts.payloads, place, 0, from);
+    if (packet.kind === PACKET.datagram && this.held.has(node)) return true;
+    return this.#processes[node]!.hasSocket(packet);
   }
 
-  /** A call to a node has returned. */
-  afterTurn(node: number): void {
+  afterCall(node: number): void {
     this.#listener?.(this.#parts.stage.now / US_PER_MS, node);
   }
 
@@ -176,7 +175,9 @@ export class ScriptHost implements Runner {
   readState<T>(node: number, read: (view: unknown) => T): T | undefined {
     const nodeProcess = this.#processes[node];
     const view = nodeProcess?.view;
-    return view === undefined ? undefined : this.#look(nodeProcess!, () => read(atOnce(view())), node);
+    return view === undefined
+      ? undefined
+      : this.#look(nodeProcess!, () => read(atOnce(view())), node);
   }
 
   /** Runs code of the definition, such as a law. It sees the simulated time, and has no effect on the trial. */
@@ -195,7 +196,7 @@ export class ScriptHost implements Runner {
     const nodeProcess = new NodeProcess(bundle, node, this.#world);
     this.#processes[node] = nodeProcess;
     this.#started.add(node);
-    this.#killed.delete(node);
+    this.#withoutProcess.delete(node);
     nodeProcess.start();
     for (const packet of this.#early.get(node) ?? []) nodeProcess.buffer(packet);
     if (this.#early.has(node)) nodeProcess.wake();
@@ -205,7 +206,7 @@ export class ScriptHost implements Runner {
 
   message(node: number, from: number, place: number, length: number): void {
     const nodeProcess = this.#processes[node]!;
-    const packet = this.#packetAt(place, length, from);
+    const packet = loadPacket(this.#parts.payloads, place, length, from);
     if (this.held.has(node)) {
       nodeProcess.loop.onInput(() => (this.#parts.stage.from = from));
       nodeProcess.buffer(packet);
@@ -219,7 +220,8 @@ export class ScriptHost implements Runner {
   }
 
   wake(node: number): void {
-    const [nodeProcess, alarms] = [this.#processes[node]!, this.held.get(node)];
+    const nodeProcess = this.#processes[node]!;
+    const alarms = this.held.get(node);
     this.held.delete(node);
     nodeProcess.wake(alarms);
     this.#finishTurn(nodeProcess);
@@ -239,36 +241,32 @@ export class ScriptHost implements Runner {
     return count;
   }
 
-  /** The node's machine no longer answers for a killed process: it has crashed too, or the node restarts. */
-  endKill(node: number): void {
-    this.#killed.delete(node);
-  }
-
-  /** The fault `kill`: call it before `end`. Until the next start, the node's machine answers with resets. */
-  kill(node: number): void {
-    this.#parts.calls.open(node, node);
-    this.#killed.add(node);
-    this.#processes[node]?.resetConnections();
+  refuse(node: number, from: number, place: number): void {
+    const reset = resetFor(loadPacket(this.#parts.payloads, place, 0, from));
+    this.#parts.calls.open(node, from);
+    if (reset !== undefined) this.#send(reset);
     if (this.#interrupted !== undefined) throw this.#interrupted.error;
   }
 
   /** TCP would send the packet again until the node is there. */
   early(node: number, from: number, place: number, length: number): void {
     const packets = this.#early.get(node) ?? [];
-    packets.push(this.#packetAt(place, length, from));
+    packets.push(loadPacket(this.#parts.payloads, place, length, from));
     this.#early.set(node, packets);
   }
 
   returned(node: number, place: number, length: number, isEarly: boolean): void {
     const { payloads, lives, stage } = this.#parts;
     const nodeProcess = this.#processes[node]!;
-    const peer = payloads.kept.words[(place >>> 2) + HEAD.to]!;
+    const packet = loadPacket(payloads, place, 0);
+    const { peer } = packet;
     // A peer that is back starts later in this tick.
-    const isNew = this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
+    const isNew =
+      this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
     const isBack = isNew && stage.kernels.isUp(stage.context, peer) === 1;
     const silence = isEarly ? "down" : "silent";
-    const fate = isBack ? "restarted" : this.#killed.has(peer) ? "killed" : silence;
-    nodeProcess.takeBack(this.#packetAt(place, 0, peer), fate);
+    const fate = isBack ? "restarted" : this.#withoutProcess.has(peer) ? "killed" : silence;
+    nodeProcess.takeBack(packet, fate);
     if (!this.held.has(node)) nodeProcess.wake();
     this.#finishTurn(nodeProcess);
   }
@@ -295,11 +293,26 @@ export class ScriptHost implements Runner {
     this.#finishTurn(nodeProcess);
   }
 
-  /** @param isKilled only the process ends, so what it wrote to files stays, also without fsync */
-  end(node: number, isKilled = this.#killed.has(node)): void {
-    if (!isKilled) this.#disks[node]?.volume?.losePower(this.#world.nowMs());
+  /** A kill, an upgrade, `process.exit` and an uncaught error all end the process in the same way. */
+  end(node: number, ending: Ending): void {
+    if (ending === "process") {
+      this.#parts.calls.open(node, node);
+      this.#withoutProcess.add(node);
+      this.#processes[node]?.closeSockets();
+    } else {
+      this.#withoutProcess.delete(node);
+      this.#disks[node]?.volume?.losePower(this.#world.nowMs());
+    }
     this.#processes[node] = this.#seen = undefined;
     this.held.delete(node);
+    if (this.#interrupted !== undefined) throw this.#interrupted.error;
+  }
+
+  wipe(node: number): boolean {
+    const disk = this.diskOf(node);
+    const hadData = !disk.isEmpty;
+    disk.clear();
+    return hadData;
   }
 
   /** A node also gets the packets for its earlier lives, and resets their connections. */
@@ -312,20 +325,23 @@ export class ScriptHost implements Runner {
   }
 
   output(): RunnerOutput & ScriptOutput {
-    const [work, refusals] = [this.#work, [...this.#refusals, ...missingFiles(this.#disks)]];
+    const work = this.#work;
+    const refusals = [...this.#refusals.values(), ...missingFiles(this.#disks)];
     const { code } = this.#parts.stage.program.module as NodeBundle;
     const instanceBytes = NODE_BYTES.least + NODE_BYTES.perChar * code.length;
     return {
       instanceBytes,
       ...(work && { work }),
       ...(refusals.length > 0 && { refusals }),
+      ...(this.#restarts.size > 0 && { restarts: [...this.#restarts] }),
       ...diskUse(this.#disks),
       ...this.streams.output(),
     };
   }
 
   /** A turn is over. @throws what ended the node, or the trial */
-  #finishTurn({ loop, bundle }: NodeProcess): void {
+  #finishTurn(nodeProcess: NodeProcess): void {
+    const { loop, bundle } = nodeProcess;
     const endMs = realMs();
     this.#seen = undefined;
     if (endMs - this.#checkedMs > CHECK_MS) this.#checkMemory(endMs);
@@ -335,7 +351,11 @@ export class ScriptHost implements Runner {
     const { calls } = this.#parts;
     calls.endLine();
     calls.print([death.cause, ...death.stack].join("\n    at "));
-    throw new ScriptDeath(death);
+    const restartMs = loop.failure.error instanceof NodeFault ? undefined : nodeProcess.restartMs();
+    if (restartMs === undefined) throw new ScriptDeath(death);
+    if (this.#restarts.size < NOTES_MAX) this.#restarts.add(death.cause);
+    calls.print(`\nthe supervisor restarts the node in ${restartMs} ms`);
+    throw new ScriptDeath({ ...death, restartMs });
   }
 
   #checkMemory(atMs: number): void {
@@ -343,7 +363,7 @@ export class ScriptHost implements Runner {
     this.#checkedMs = atMs;
     const excess = this.#memory.excess(plan.nodes);
     if (excess === undefined) return;
-    throw new TrialFailure(`after ${now / US_PER_MS} ms (seed ${seed}), ${excess}`);
+    throw new LimitReached(`after ${now / US_PER_MS} ms (seed ${seed}), ${excess}`);
   }
 
   #loadedAlone(): NodeProcess {
@@ -356,7 +376,12 @@ export class ScriptHost implements Runner {
   }
 
   /** @throws TrialFailure when `read` throws */
-  #look<T>({ loop, bundle }: NodeProcess, read: () => T, node: number | undefined, law?: () => string): T {
+  #look<T>(
+    { loop, bundle }: NodeProcess,
+    read: () => T,
+    node: number | undefined,
+    law?: () => string,
+  ): T {
     const { stage, calls } = this.#parts;
     calls.open(loop.id, loop.id);
     stage.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
@@ -402,18 +427,24 @@ export class ScriptHost implements Runner {
       },
       serve: (server) => this.onServe?.(server),
       print: (text) => this.#print(text),
-      noteRefusal: (message) => {
-        if (this.#refusals.has(message) || this.#refusals.size === REFUSALS_MAX) return;
-        this.#refusals.add(message);
-        calls.note(message);
-      },
+      noteRefusal: (message) => this.#noteRefusal(message),
     };
   }
 
+  #noteRefusal(message: string): void {
+    if (this.#refusals.has(message) || this.#refusals.size === NOTES_MAX) return;
+    const note = withCaller(message, this.#runningBundle(), currentStack());
+    this.#refusals.set(message, note);
+    this.#parts.calls.note(note);
+  }
+
   #print(text: string): void {
+    this.#parts.calls.print(withSources(this.#runningBundle(), text));
+  }
+
+  #runningBundle(): NodeBundle {
     const nodeProcess = this.#processes[running().id];
-    const { bundle } = nodeProcess?.loop === running() ? nodeProcess : this.#alone!;
-    this.#parts.calls.print(withSources(bundle, text));
+    return (nodeProcess?.loop === running() ? nodeProcess : this.#alone!).bundle;
   }
 
   #report(event: number, about: number): void {
@@ -429,19 +460,11 @@ export class ScriptHost implements Runner {
   }
 
   #send(packet: Packet): void {
-    const { kind, peer, fromPort, toPort, end, number, body } = packet;
+    const { kind, peer, end, number, body } = packet;
     const { payloads, calls, stage } = this.#parts;
     if (this.#interrupted !== undefined) return;
     this.streams.notePacket(packet);
-    const place = payloads.reserve(body.length);
-    const { words, bytes } = payloads.kept;
-    const at = place >>> 2;
-    words[at + HEAD.kind] = kind;
-    words[at + HEAD.ports] = (fromPort << 16) | toPort;
-    words[at + HEAD.end] = end;
-    words[at + HEAD.number] = number;
-    words[at + HEAD.to] = peer;
-    bytes.set(body, place + HEAD_BYTES);
+    const place = storePacket(payloads, packet);
     // A new socket does not wait for the resends of an old one.
     if ((kind === PACKET.open && number === 0) || kind === PACKET.accept)
       stage.kernels.reconnect(stage.context, stage.self, peer);
@@ -450,24 +473,6 @@ export class ScriptHost implements Runner {
     } catch (error) {
       this.#interrupted = { error };
     }
-  }
-
-  #packetAt(place: number, length: number, peer: number): Packet {
-    const { words, bytes } = this.#parts.payloads.kept;
-    const at = place >>> 2;
-    const ports = words[at + HEAD.ports]!;
-    // As in Node, the bytes have a buffer of their own.
-    const body = Buffer.alloc(length);
-    body.set(bytes.subarray(place + HEAD_BYTES, place + HEAD_BYTES + length));
-    return {
-      kind: words[at + HEAD.kind]!,
-      peer,
-      fromPort: ports >>> 16,
-      toPort: ports & 0xffff,
-      end: words[at + HEAD.end]!,
-      number: words[at + HEAD.number]!,
-      body,
-    };
   }
 }
 

@@ -1,6 +1,6 @@
 /** The engine's side of the connections of TypeScript nodes: the size of their windows and reads, and their traffic. */
 import { threefry } from "../../shared/kernels/random.js";
-import { PACKET, type Packet, type StreamRules } from "../nodes/world.js";
+import { DATAGRAM_FLAG, PACKET, type Packet, type StreamRules } from "../nodes/world.js";
 import { OWN_STREAM } from "./calls.js";
 import type { HeldBytes } from "./held-bytes.js";
 import type { Stage } from "./stage.js";
@@ -79,7 +79,9 @@ export class Streams implements StreamRules {
   }
 
   /** Counts a packet that the running node sends to another. Segments that TCP sends again are left out. */
-  notePacket({ kind, peer, body }: Packet): void {
+  notePacket({ kind, peer, end, body }: Packet): void {
+    // A broadcast is one write, however many nodes get it.
+    if (kind === PACKET.datagram && end === DATAGRAM_FLAG.copy) return;
     const { kernels, context, self } = this.#stage;
     if (this.#isCounting) {
       this.#sent.payloadBytes += body.length;

@@ -17,7 +17,7 @@ export function traceLines(
   const textOf = (step: SeenEvent): string => {
     if ("knows" in step) return `node ${step.node} changes: ${knownText(step.knows)}`;
     if (!("message" in step)) return stepText(trace, step).replace(/^Node/, "node");
-    return `node ${step.from} sends to ${step.to}${lossText(step)}: ${says(step)}`;
+    return `node ${step.from} sends to ${step.to}${connectionText(step)}${lossText(step)}: ${says(step)}`;
   };
   const arrivals = trace.lines.flatMap(({ seen }) => {
     const { at, arrives = Infinity, lost, from, to, twice } = seen;
@@ -26,7 +26,7 @@ export function traceLines(
     return (twice ? ["", " (duplicate)"] : [""]).map((copy) => ({
       at: arrives,
       order: arrives > at ? 0 : 2,
-      text: `node ${to} gets from ${from}${copy}: ${says(seen)}`,
+      text: `node ${to} gets from ${from}${connectionText(seen)}${copy}: ${says(seen)}`,
     }));
   });
   return [
@@ -38,8 +38,12 @@ export function traceLines(
     .map(({ at, text }) => `${timeText(at, unit).replace("\u202f", " ")}  ${text}`);
 }
 
-function lossText({ lost, port }: SeenMessage): string {
+const connectionText = ({ connection }: SeenMessage): string =>
+  connection === undefined ? "" : ` on connection ${connection}`;
+
+function lossText({ lost, port, connection }: SeenMessage): string {
   if (lost === undefined) return "";
+  if (lost === "at a closed port" && connection !== undefined) return " (lost, it is closed)";
   return lost === "at a closed port" && port !== undefined
     ? ` (lost, port ${port} is closed)`
     : " (lost)";

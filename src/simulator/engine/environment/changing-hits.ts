@@ -65,6 +65,8 @@ export class ChangingHits {
   }
 
   #isRecorded(outage: PlannedOutage): boolean {
+    // The kernel of a killed process goes on sending what its connections hold.
+    if (outage.isKill) return false;
     return this.#run.task.plan.fields.downSpans !== undefined && has(outage, "endsProcess");
   }
 

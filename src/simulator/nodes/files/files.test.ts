@@ -182,3 +182,13 @@ it("notes a file that no node has, but not the state that is missing at a first 
   expect(refusals).toEqual([expect.stringMatching(/^reading \/config\.ini, which no node has; /)]);
   expect(diskWrites).toBe(2);
 });
+
+it("writes a new file with a read-only mode, but only once", async () => {
+  const { printed } = await runNodes(`(_, need) => {
+    const fs = need("fs");
+    fs.writeFileSync("key", "secret", { mode: 0o400 });
+    console.log(fs.readFileSync("key", "utf8"), fs.statSync("key").mode.toString(8));
+    try { fs.writeFileSync("key", "other", { mode: 0o400 }); } catch ({ code }) { console.log(code); }
+  }`);
+  expect(printed(0)).toEqual(["secret 100400", "EACCES"]);
+});

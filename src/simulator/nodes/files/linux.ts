@@ -8,6 +8,7 @@ export type Core = Memfs.Volume["_core"];
 
 const ACCESS = { mask: 3, readOnly: 0, writeOnly: 1 };
 const UMASK = 0o022;
+const OWNER_ACCESS = 0o600;
 
 const stepsOf = (path: string): string[] => posix.resolve("/", path).split("/").filter(Boolean);
 
@@ -51,6 +52,16 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
     while (core.getResolvedLink(stepsOf(posix.dirname(first))) === null)
       first = posix.dirname(first);
     return mkdirp(path, mode) === undefined ? undefined : first;
+  };
+  // The mode of a new file applies only to later calls of `open`.
+  const open = core.open.bind(core);
+  core.open = (path, flags, mode, ...rest) => {
+    const isRestricted = (mode & OWNER_ACCESS) !== OWNER_ACCESS;
+    if (!isRestricted || core.getResolvedLink(stepsOf(path)) !== null)
+      return open(path, flags, mode, ...rest);
+    const fd = open(path, flags, mode | OWNER_ACCESS, ...rest);
+    core.fds[fd]!.node.chmod(mode & ~UMASK);
+    return fd;
   };
   core.read = (fd, ...rest) =>
     accessOf(fd) === ACCESS.writeOnly ? fail("EBADF", "read") : read(fd, ...rest);

@@ -10,8 +10,9 @@ import { promisify } from "node:util";
 import type { NodeBundle } from "../../../protocols/program.js";
 import type { Disk } from "../disk.js";
 import { abortError, checkFunction, coded, refusal, refused } from "../errors.js";
-import { perNode, running, type Callback } from "../loop.js";
+import { checkNotExited, perNode, running, type Callback } from "../loop.js";
 import { randomUnit } from "../random.js";
+import { currentStack } from "../stack.js";
 import { ownStdio } from "../stdio.js";
 import { Timeout } from "../timers.js";
 import { fileClasses, Volume } from "./volume.js";
@@ -86,6 +87,7 @@ const own = perNode(() => {
 
 /** One system call. */
 function call(name: string, ...values: unknown[]): unknown {
+  checkNotExited();
   const file = (values[0] = fileOf(values[0]));
   if (file === 0 && name.startsWith("read"))
     throw refusal(`${name} of the standard input`, "listen to process.stdin");
@@ -104,7 +106,8 @@ function call(name: string, ...values: unknown[]): unknown {
     if (name !== "readFile" || !Buffer.isBuffer(result)) return result;
     return Buffer.from(new Uint8Array(result).buffer);
   } catch (error) {
-    const isRead = name === "readFile" || (name === "open" && values[1] === "r");
+    const isRead =
+      name === "readFile" || name === "readdir" || (name === "open" && values[1] === "r");
     if (isRead && (error as { code?: string }).code === "ENOENT") noteMissing(file);
     throw error;
   }
@@ -112,7 +115,10 @@ function call(name: string, ...values: unknown[]): unknown {
 
 function noteMissing(file: unknown): void {
   const path = file instanceof URL ? decodeURI(file.pathname) : String(file);
-  mounted().disk!.missing.add(posix.resolve("/", path));
+  const { disk, bundle } = mounted();
+  const absolute = posix.resolve("/", path);
+  if (!disk!.missing.has(absolute))
+    disk!.missing.set(absolute, { bundle: bundle!, stack: currentStack() });
 }
 
 /** As in Node, these are several system calls. A reader or a crash between them finds the file empty. */

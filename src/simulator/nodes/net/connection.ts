@@ -129,6 +129,10 @@ export class Connection {
     return this.#state === "gone";
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   get hasPeerEnded(): boolean {
     return this.#peerEnd !== "none";
   }
@@ -138,7 +142,8 @@ export class Connection {
    * @returns false when the send buffer is full: the owner must not write again before `written`
    */
   write(bytes: Buffer): boolean {
-    if (bytes.length === 0) return true;
+    // Code that has caught the error of `process.exit` runs on, but must have no effect.
+    if (bytes.length === 0 || running().failure !== undefined) return true;
     // With Nagle's rule the first write leaves alone, and all that follow it share their segments.
     const addsSegment = this.hasNoDelay ? this.#writesInTurn > 0 : this.#writesInTurn === 1;
     running().world.streams.noteWrite(this.peer, addsSegment);
@@ -175,6 +180,16 @@ export class Connection {
     if (this.#unread.length > 0) this.reset();
     else if (this.#state === "open") this.finish();
     else this.#forget();
+  }
+
+  /**
+   * The process has ended. Linux resets a connection that was not accepted yet, and closes the others as usual. Nobody
+   * is left to take window updates, so the rest of the send buffer leaves at once.
+   */
+  closeAtExit(): void {
+    if (this.#isNew && !this.#isDialled) return this.reset();
+    if (!this.#isClosed) this.close();
+    this.#flush(Infinity);
   }
 
   reset(): void {
@@ -220,7 +235,8 @@ export class Connection {
     else if (fate === "down") this.#send(kind === PACKET.open ? kind : PACKET.probe);
     // TCP repeats its opening packet, so a peer that is back answers it.
     else if (kind === PACKET.open && fate === "restarted") this.#send(kind);
-    else this.#takeReset();
+    // The send buffer of an ended process is still arriving, and its kernel takes the window updates.
+    else if (kind !== PACKET.window) this.#takeReset();
   }
 
   /** The fault `reset`. @returns false for a connection that still opens, which it spares */
@@ -362,10 +378,10 @@ export class Connection {
   }
 
   /** Sends what the window allows. Only bytes with an awaited update count, so a full window always opens again. */
-  #flush(): void {
+  #flush(limitBytes?: number): void {
     this.#writesInTurn = 0;
     if (this.#state !== "open") return;
-    const windowBytes = running().world.streams.windowBytes(this.peer);
+    const windowBytes = limitBytes ?? running().world.streams.windowBytes(this.peer);
     const partBytes = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
     const unsent = this.#unsent;
     const needsFirst = (): boolean => this.#isDialled && this.#sent === 0;
@@ -391,8 +407,6 @@ export class Connection {
   }
 
   #send(kind: number, number = 0, body: Buffer = NOTHING): void {
-    // What a node wrote before it failed has left its process.
-    if (running().failure !== undefined && kind !== PACKET.data && kind !== PACKET.push) return;
     const { peer, localPort: fromPort, remotePort: toPort } = this;
     transmit({ kind, peer, fromPort, toPort, end: this.#end, number, body });
   }
@@ -420,17 +434,29 @@ export function receiveSegment(packet: Packet): void {
   const listener = kind === PACKET.open ? listeners().get(toPort) : undefined;
   if (listener !== undefined && isReachable(listener.address, peer))
     new Connection(peer, end, toPort, fromPort);
-  // A late update of the window is no news for a connection that both ends have finished.
-  else if (kind !== PACKET.reset && kind !== PACKET.window)
-    transmit({
-      kind: PACKET.reset,
-      peer,
-      fromPort: toPort,
-      toPort: fromPort,
-      end,
-      number: 0,
-      body: NOTHING,
-    });
+  else {
+    const reset = resetFor(packet);
+    if (reset !== undefined) transmit(reset);
+  }
+}
+
+/** The kernel's answer to a packet that has no socket. It ignores a late window update for a finished connection. */
+export function resetFor({ kind, peer, fromPort, toPort, end }: Packet): Packet | undefined {
+  if (kind === PACKET.reset || kind === PACKET.window) return undefined;
+  return {
+    kind: PACKET.reset,
+    peer,
+    fromPort: toPort,
+    toPort: fromPort,
+    end: (end ^ 1) >>> 0,
+    number: 0,
+    body: NOTHING,
+  };
+}
+
+/** Whether the running node still has an open socket for a packet that arrives. */
+export function hasConnection({ end }: Packet): boolean {
+  return tables().connections.get((end ^ 1) >>> 0)?.isClosed === false;
 }
 
 export function takeBackSegment(packet: Packet, fate: PeerFate): void {

@@ -64,8 +64,10 @@ export class Server extends inheritable(EventEmitter) {
     const port = asked || freeStreamPort();
     const isOwn = nodeOf(address) === running().id;
     const other = listeners().get(asked);
-    if (isOwn && other !== undefined && (mayShare || areApart(address, other.address)))
-      return process.nextTick(() => this.emit("error", sharedPort(asked)));
+    if (isOwn && other !== undefined && (mayShare || areApart(address, other.address))) {
+      const error = sharedPort(asked);
+      return process.nextTick(() => this.emit("error", error));
+    }
     if (!isOwn || port === undefined || listeners().has(port)) {
       const code = isOwn ? "EADDRINUSE" : "EADDRNOTAVAIL";
       const error = systemError("listen", code, { address, port: asked });

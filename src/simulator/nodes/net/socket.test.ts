@@ -25,27 +25,26 @@ it("copies a buffer as it is written, and counts the idle time from the last byt
   expect(printed(0)).toEqual(["first", "idle 800"]);
 });
 
-it("sends nothing after its node has ended, and its peer finds that with a keep-alive", async () => {
-  const { printed } = await runNodes(
-    ({ id, addressOf }, need) => {
-      const [net, udp] = [need("node:net"), need("node:dgram").createSocket("udp4")];
-      udp.on("message", () => console.log("a late datagram")).bind(1);
-      if (id === 1) {
-        const socket = net.connect({ port: 1, host: addressOf(0) }).setKeepAlive(true, 2000);
-        return void socket.on("error", ({ code }: NodeJS.ErrnoException) => console.log(code));
+it("ignores code that runs on after catching the error of process.exit", async () => {
+  const { printed } = await runNodes(({ id, addressOf }, need) => {
+    const [net, udp] = [need("node:net"), need("node:dgram").createSocket("udp4")];
+    udp.on("message", () => console.log("a late datagram")).bind(1);
+    if (id === 1) {
+      const socket = net.connect({ port: 1, host: addressOf(0) });
+      socket.on("data", () => console.log("late bytes")).on("end", () => console.log("end"));
+      return void socket.on("error", ({ code }: NodeJS.ErrnoException) => console.log(code));
+    }
+    udp.connect(1, addressOf(1));
+    const server = net.createServer((socket) => {
+      try {
+        process.exit(1);
+      } catch {
+        udp.send("late");
+        socket.write("late");
+        socket.resetAndDestroy();
       }
-      udp.connect(1, addressOf(1));
-      const server = net.createServer((socket) => {
-        try {
-          process.exit(1);
-        } catch {
-          udp.send("late");
-          socket.resetAndDestroy();
-        }
-      });
-      return void server.listen(1);
-    },
-    { seconds: 15 },
-  );
-  expect(printed(1)).toEqual(["ETIMEDOUT"]);
+    });
+    return void server.listen(1);
+  });
+  expect(printed(1)).toEqual(["end"]);
 });

@@ -10,10 +10,11 @@ import {
   LOOPBACK,
   nodeOf,
   lookUp,
+  noteUnreachable,
   type Lookup,
 } from "../addresses.js";
 import { takeCallback } from "../dgram.js";
-import { coded, INSTEAD, refusal, systemError } from "../errors.js";
+import { coded, refusal, systemError } from "../errors.js";
 import { undestroy } from "../internals.js";
 import { inContext, running, type Callback } from "../loop.js";
 import { inheritable } from "../stand-ins.js";
@@ -122,6 +123,9 @@ export class Socket extends inheritable(Duplex) {
         TypeError,
       );
     const port = checkPort(options.port, 0);
+    const { host = "" } = options;
+    // The caller is known only now, before the lookup.
+    if (isIP(host) !== 0 && nodeOf(host) === undefined) noteUnreachable(host);
     if (this.destroyed) this.#reuse();
     if (listener !== undefined) this.once("connect", listener);
     this.connecting = true;
@@ -160,7 +164,7 @@ export class Socket extends inheritable(Duplex) {
     if (localPort === undefined || (localAddress && nodeOf(localAddress) !== id))
       return fail("EADDRNOTAVAIL");
     if (peer === undefined) {
-      world.noteRefusal(`${address} is no node, so it cannot be reached; ${INSTEAD.names}`);
+      noteUnreachable(address);
       return fail("ENETUNREACH");
     }
     this.#remote = { address, port };
@@ -262,7 +266,7 @@ export class Socket extends inheritable(Duplex) {
     const hadHandle = this.connecting || this.#connection !== undefined;
     this.connecting = false;
     this.#idle?.close();
-    if (this.#resets) this.#connection?.reset();
+    if (this.#resets && running().failure === undefined) this.#connection?.reset();
     this.#connection?.close();
     done(error);
     if (hadHandle) running().onClosing(() => this.emit("close", error !== null));

@@ -3,6 +3,7 @@
  * them evaluates that text with its own `require`. Pools, timers and the masks of frames are then the node's own.
  */
 import { Script } from "node:vm";
+import { withFewerRenames } from "../../../shared/function-names.js";
 import { undiciSource } from "../internals.js";
 import { perNode, type Callback } from "../loop.js";
 
@@ -19,13 +20,6 @@ function compileOnce(bytes: BufferSource): WebAssembly.Module {
   return (llhttp ??= new WebAssembly.Module(bytes));
 }
 
-/**
- * The bundler of undici defines the name of each function again, which makes the function larger and slower to create.
- * Most already have that name.
- */
-const withFewerNames = (source: string): string =>
-  source.replace("var __name = (target, value) => ", "$&target.name === value ? target : ");
-
 const exported = perNode((): { exports?: Record<string, unknown> } => ({}));
 
 /** A member of the running node's undici. */
@@ -33,7 +27,7 @@ export function ofUndici(name: string, require: unknown, global: object): unknow
   const module = exported();
   if (module.exports !== undefined) return module.exports[name];
   const source = (): string =>
-    `(function (module, require, globalThis, process, WebAssembly) {${withFewerNames(undiciSource())}\n})`;
+    `(function (module, require, globalThis, process, WebAssembly) {${withFewerRenames(undiciSource())}\n})`;
   evaluate ??= new Script(source(), { filename: "node:undici" }).runInThisContext() as Callback;
   const wasm: unknown = Object.create(WebAssembly, {
     Module: { value: compileOnce },

@@ -2,7 +2,7 @@
 import { createHook } from "node:async_hooks";
 import { describe, expect, it } from "vitest";
 import { runNodes, type Need, type Start } from "../../../../bench/nodes/trial.js";
-import { checkInternals, CHECKS } from "../internals.js";
+import { checkInternals, CHECKS, undiciSource } from "../internals.js";
 import { PatchSet } from "../patch-set.js";
 
 /** A server and its clients in one process. */
@@ -193,4 +193,12 @@ it("refuses a Node whose private members have changed", () => {
     /^Node .* cannot run TypeScript nodes: it has changed the parser of node:http; use Node 22, 24 or 26$/,
   );
   expect(() => checkInternals(patches, CHECKS)).not.toThrow();
+});
+
+it("needs process.binding only for fetch and WebSocket", ({ onTestFinished }) => {
+  const patches = new PatchSet();
+  onTestFinished(() => void patches.restore());
+  patches.replace(process, { binding: undefined });
+  expect(() => checkInternals(new PatchSet(), CHECKS)).not.toThrow();
+  expect(undiciSource).toThrow(/^the built-in fetch or WebSocket of Node \S+ is not simulated/);
 });

@@ -152,7 +152,10 @@ class Files {
         void (values.pop() as Callback)(...attempt(name, values));
     return {
       ...Object.fromEntries(FILE_CALLS.split(" ").map((name) => [name, call(name)])),
-      constants: { O_DIRECTORY: -1, ...(requireModule("node:fs") as { constants: object }).constants },
+      constants: {
+        O_DIRECTORY: -1,
+        ...(requireModule("node:fs") as { constants: object }).constants,
+      },
       read: (...values: Transfer) => {
         const [file, bytes, , , , done] = values;
         if (file === 0) this.whenReadable(() => done(null, this.take(bytes)));
@@ -171,7 +174,9 @@ class Files {
 /** Calls a synchronous function of the node's file system. Go sees only the own properties of a result. */
 function attempt(name: string, values: unknown[]): [error: object | null, result?: unknown] {
   try {
-    const result = (requireModule("node:fs") as Record<string, Callback>)[`${name}Sync`]!(...values);
+    const result = (requireModule("node:fs") as Record<string, Callback>)[`${name}Sync`]!(
+      ...values,
+    );
     const { isDirectory } = Object(result) as { isDirectory?: () => boolean };
     return [
       null,

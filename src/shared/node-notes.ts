@@ -1,0 +1,27 @@
+/** Notes on TypeScript nodes that accompany every verdict, because the verdict may depend on them. */
+
+/** Of each kind. Further ones mostly differ only in an address or a number. */
+export const NOTES_MAX = 20;
+
+export interface NodeNotes {
+  /** What nodes used although it is not simulated, with the caller. A library may have caught the error, and carried on. */
+  readonly refusals?: readonly string[];
+  /** The errors and exits after which a supervisor restarted a node. */
+  readonly restarts?: readonly string[];
+}
+
+/** The distinct notes of several trials. An empty list is left out. */
+export function mergeNotes(...all: (NodeNotes | undefined)[]): NodeNotes {
+  const merged = (kind: keyof NodeNotes): string[] =>
+    [...new Set(all.flatMap((notes) => notes?.[kind] ?? []))].slice(0, NOTES_MAX);
+  const refusals = merged("refusals");
+  const restarts = merged("restarts");
+  return { ...(refusals.length > 0 && { refusals }), ...(restarts.length > 0 && { restarts }) };
+}
+
+export function nodeNoteLines({ refusals = [], restarts = [] }: NodeNotes = {}): string[] {
+  return [
+    ...refusals.map((refusal) => `a node met a limit of the simulation: ${refusal}`),
+    ...restarts.map((cause) => `the supervisor restarted a node: ${cause}`),
+  ];
+}

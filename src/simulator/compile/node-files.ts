@@ -1,0 +1,110 @@
+/**
+ * Copies the project's files that a node lists in `files`. Modules may read them while they load, before the definition
+ * exists, so the list is taken from the source of the node's file.
+ */
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, isAbsolute, join, resolve } from "node:path";
+import type { AnyNode, Expression, ObjectExpression } from "acorn";
+import { InputError } from "../../shared/errors.js";
+import { isNodeFile } from "../../shared/node-files.js";
+import { isFile, relativePath } from "../../shared/paths.js";
+import { reading } from "../../shared/text/file.js";
+import { formatBytes } from "../../shared/units.js";
+import { esbuild } from "./compile.js";
+
+/** Each thread holds a copy of the bundle, and each node's volume an entry for each file. */
+const LIMITS = { bytes: 64 * 2 ** 20, files: 10_000 } as const;
+const SKIPPED_FOLDERS = new Set(["node_modules", ".git"]);
+
+export interface ProjectFiles {
+  /** The folder that nodes see as "/". */
+  readonly root: string;
+  readonly listed: readonly string[];
+  /** In base64, by the paths that a node sees. */
+  readonly contents: ReadonlyMap<string, string>;
+}
+
+/**
+ * @param path the real path of a node's file
+ * @returns undefined if it has no list
+ * @throws InputError for a path that is missing or outside the project, and for too much data
+ */
+export async function projectFiles(path: string): Promise<ProjectFiles | undefined> {
+  const listed = isNodeFile(path) ? await readList(path) : undefined;
+  if (listed === undefined) return undefined;
+  const root = dirname(nearestFile(dirname(path), "package.json") ?? path);
+  const contents = new Map<string, string>();
+  const field = `${relativePath("", path)}: files`;
+  let bytes = 0;
+  const copy = (file: string): void => {
+    const name = relativePath(root, file);
+    if (name.split("/")[0] === ".." || isAbsolute(name))
+      throw new InputError(`${field}: ${name} is outside the project, ${root}`);
+    const label = `${field}: ${file}`;
+    const stats = reading(label, () => statSync(file));
+    if (stats.isDirectory()) {
+      for (const entry of reading(label, () => readdirSync(file)))
+        if (!SKIPPED_FOLDERS.has(entry)) copy(join(file, entry));
+    } else if (stats.isFile()) {
+      bytes += stats.size;
+      if (bytes > LIMITS.bytes || contents.size === LIMITS.files)
+        throw new InputError(
+          `${field} is limited to ${LIMITS.files} files and ${formatBytes(LIMITS.bytes)}, and ${name} exceeds that`,
+        );
+      contents.set(
+        `/${name}`,
+        reading(label, () => readFileSync(file, "base64")),
+      );
+    }
+  };
+  for (const name of listed) copy(resolve(root, name));
+  return { root, listed, contents };
+}
+
+/** The file of this name in a folder, or in the closest folder above it. */
+export function nearestFile(folder: string, name: string): string | undefined {
+  if (isFile(join(folder, name))) return join(folder, name);
+  return folder === dirname(folder) ? undefined : nearestFile(dirname(folder), name);
+}
+
+async function readList(path: string): Promise<string[] | undefined> {
+  const source = readFileSync(path, "utf8");
+  if (!/\bfiles["']?\s*:/.test(source)) return undefined;
+  const { transform } = await esbuild();
+  const { parse } = await import("acorn");
+  try {
+    const { code } = await transform(source, { loader: "ts", target: "es2024" });
+    return findList(parse(code, { ecmaVersion: "latest", sourceType: "module" }));
+  } catch {
+    // The bundler reports a syntax error with its place.
+    return undefined;
+  }
+}
+
+/** Finds an object literal with both `start` and `files`, outside all functions. */
+function findList(tree: unknown): string[] | undefined {
+  if (typeof tree !== "object" || tree === null) return undefined;
+  const node = tree as Partial<AnyNode>;
+  if (node.type?.includes("Function")) return undefined;
+  if (node.type === "ObjectExpression") {
+    const values = propertiesOf(node as ObjectExpression);
+    const list = values.get("files");
+    if (!values.has("start") || list?.type !== "ArrayExpression") return undefined;
+    return list.elements.flatMap((each) =>
+      each?.type === "Literal" && typeof each.value === "string" ? [each.value] : [],
+    );
+  }
+  return Object.values(tree)
+    .map(findList)
+    .findLast((list) => list !== undefined);
+}
+
+function propertiesOf({ properties }: ObjectExpression): Map<unknown, Expression> {
+  const values = new Map<unknown, Expression>();
+  for (const each of properties) {
+    if (each.type !== "Property") continue;
+    if (each.key.type === "Identifier") values.set(each.key.name, each.value);
+    if (each.key.type === "Literal") values.set(each.key.value, each.value);
+  }
+  return values;
+}

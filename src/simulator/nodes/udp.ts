@@ -1,0 +1,104 @@
+/**
+ * What the kernel does for node:dgram: it finds the sockets that get a datagram. All nodes are on one network segment. A
+ * broadcast or multicast enters the engine as one copy for each other node, so each copy meets the faults of its own link.
+ */
+import { addressOf, addressWord, ANY, isLocal, isReachable, LOOPBACK } from "./addresses.js";
+import { perNode, running } from "./loop.js";
+import { DATAGRAM_FLAG, type Packet } from "./world.js";
+
+const BROADCASTS = ["255.255.255.255", "198.19.255.255", "127.255.255.255"];
+/** Every interface receives these without joining. 224.0.0.1 is the group of all hosts (RFC 1112). */
+const ALWAYS_JOINED = new Set([...BROADCASTS, "224.0.0.1"].map(addressWord));
+
+export const isBroadcast = (address: string): boolean => BROADCASTS.includes(address);
+export const isMulticast = (address: string): boolean => /^(22[4-9]|23\d)(\.\d+){3}$/.test(address);
+export const isGroup = (address: string): boolean => isMulticast(address) || isBroadcast(address);
+
+/** A socket that has a port. */
+export interface Binding {
+  readonly address: string;
+  readonly port: number;
+  readonly reuseAddr: boolean;
+  /** The multicast groups that it has joined; see `membership`. */
+  readonly memberships: ReadonlySet<string>;
+  hear(packet: Packet): void;
+}
+
+/** The sockets of the running node by port, the newest first. */
+export const bindings = perNode(() => new Map<number, readonly Binding[]>());
+
+export function addBinding(binding: Binding): void {
+  bindings().set(binding.port, [binding, ...(bindings().get(binding.port) ?? [])]);
+}
+
+export function removeBinding(binding: Binding): void {
+  const others = bindings()
+    .get(binding.port)!
+    .filter((each) => each !== binding);
+  if (others.length === 0) bindings().delete(binding.port);
+  else bindings().set(binding.port, others);
+}
+
+export const isLoopback = (address: string): boolean => address !== ANY && isLocal(address);
+
+/** Names a multicast group on one of the two interfaces. */
+export const membership = (group: number, onLoopback: boolean): string =>
+  `${group} ${onLoopback ? "lo" : "eth0"}`;
+
+/** As on Linux (IP_MULTICAST_ALL), one socket's membership lets the group's datagrams reach all sockets of the node. */
+function hasJoined(group: number, onLoopback: boolean): boolean {
+  if (ALWAYS_JOINED.has(group)) return true;
+  const key = membership(group, onLoopback);
+  return [...bindings().values()].flat().some(({ memberships }) => memberships.has(key));
+}
+
+/** A unicast goes to one socket: the newest of those that are bound to its address, or else to any address. */
+function unicastReceiver({ toPort, peer, end }: Packet): Binding | undefined {
+  const destination = end === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(running().id);
+  let found: Binding | undefined;
+  for (const binding of bindings().get(toPort) ?? []) {
+    const { address } = binding;
+    if (address === destination) return binding;
+    if (address === ANY || (isReachable(address, peer) && !isGroup(address))) found ??= binding;
+  }
+  return found;
+}
+
+function groupReceivers({ toPort, number: group, end }: Packet): Binding[] {
+  if (!hasJoined(group, end === DATAGRAM_FLAG.loopback)) return [];
+  const all = bindings().get(toPort) ?? [];
+  return all.filter(({ address }) => address === ANY || addressWord(address) === group);
+}
+
+/** Whether a socket of the running node would get this datagram. */
+export function hasReceiver(packet: Packet): boolean {
+  return packet.number === 0
+    ? unicastReceiver(packet) !== undefined
+    : groupReceivers(packet).length > 0;
+}
+
+/** Passes a datagram to the running node. It is lost when no socket takes it. */
+export function receiveDatagram(packet: Packet): void {
+  if (packet.number === 0) return unicastReceiver(packet)?.hear(packet);
+  for (const binding of groupReceivers(packet)) {
+    const body = Buffer.from(new Uint8Array(packet.body).buffer);
+    running().onInput(() => binding.hear({ ...packet, body }));
+  }
+}
+
+/** A datagram to the node itself does not enter the network. */
+export function sendToSelf(packet: Packet, overLoopback: boolean): void {
+  const end = overLoopback ? DATAGRAM_FLAG.loopback : 0;
+  const copy = { ...packet, end, body: Buffer.from(packet.body) };
+  running().onInput(() => receiveDatagram(copy));
+}
+
+export function sendToOthers(packet: Packet): void {
+  const loop = running();
+  let end = 0;
+  for (let peer = 0; peer < loop.world.nodes; peer++) {
+    if (peer === loop.id) continue;
+    loop.send({ ...packet, peer, end });
+    end = DATAGRAM_FLAG.copy;
+  }
+}

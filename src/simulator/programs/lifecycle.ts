@@ -1,0 +1,283 @@
+/** Starts, calls and ends the processes of a trial's nodes, as faults, upgrades, supervisors and their own errors require. */
+import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
+import {
+  ALARM,
+  ALARM_LEFT,
+  ALARM_LIFE,
+  CHANGE,
+  MESSAGE_PAYLOAD,
+} from "../../../assembly/runtime/layout/message.js";
+import type { Beliefs } from "./beliefs.js";
+import type { Calls } from "./calls.js";
+import { CALL, CALL_NAMES } from "./deadline.js";
+import type { NodeFaults } from "./faults.js";
+import { STREAM } from "./interface.js";
+import { restartsMs } from "./mix.js";
+import type { Crash } from "./output.js";
+import type { Ending, Runner, RunnerParts } from "./runner.js";
+import type { Stage } from "./stage.js";
+
+const US_PER_MS = 1000;
+const TICKS_MAX = 2 ** 30;
+
+/** Replaces the life in a timer of the host, at which a node restarts to run another program. */
+const UPGRADE = 0xffffffff;
+
+const STATE = {
+  /** Its machine is up, but the process has not started yet. */
+  waiting: 0,
+  running: 1,
+  /** The process has ended by itself, and its supervisor will restart it. */
+  restarting: 2,
+  /** An outage or churn has taken it down. */
+  down: 3,
+  /** The process has ended by itself, for good. */
+  dead: 4,
+} as const;
+
+export class NodeLifecycle {
+  /** The nodes that have died by themselves. */
+  readonly crashes: Crash[] = [];
+  /** true once a wipe has destroyed data. */
+  hasLostDisk = false;
+  readonly #stage: Stage;
+  readonly #calls: Calls;
+  readonly #lives: Uint32Array;
+  readonly #runner: Runner;
+  readonly #faults: NodeFaults | undefined;
+  readonly #beliefs: Beliefs | undefined;
+  readonly #states: Uint8Array;
+  /** The outages and pauses that each shard has seen. */
+  readonly #outages: Uint32Array;
+  readonly #pauses: Uint32Array;
+
+  constructor(
+    { stage, calls, lives }: RunnerParts,
+    runner: Runner,
+    faults: NodeFaults | undefined,
+    beliefs: Beliefs | undefined,
+  ) {
+    this.#stage = stage;
+    this.#calls = calls;
+    this.#lives = lives;
+    this.#runner = runner;
+    this.#faults = faults;
+    this.#beliefs = beliefs;
+    this.#states = new Uint8Array(stage.plan.nodes);
+    this.#outages = new Uint32Array(stage.plan.shards);
+    this.#pauses = new Uint32Array(stage.plan.shards);
+  }
+
+  isRunning(node: number): boolean {
+    return this.#states[node] === STATE.running;
+  }
+
+  /** true for a node that runs, or is about to start. */
+  isAlive(node: number): boolean {
+    return this.#states[node]! < STATE.down;
+  }
+
+  isPaused(node: number): boolean {
+    return this.#stage.kernels.isPaused(this.#stage.context, node) === 1;
+  }
+
+  /** Runs before the first tick of a shard. Node 0 starts before all others, which may want to join it. */
+  open(): void {
+    const stage = this.#stage;
+    const first = stage.at(CONTEXT.FIRST);
+    const end = stage.at(CONTEXT.END);
+    if (stage.at(CONTEXT.CHURN) !== 0) {
+      for (let node = first; node < end; node++) this.followChurn(node);
+    }
+    for (let node = first; node < end; node++) this.#planUpgrades(node);
+    if (first === 0 && stage.kernels.isUp(stage.context, 0) === 1) this.#start(0);
+  }
+
+  startIfWaiting(node: number): void {
+    if (this.#states[node] === STATE.waiting) this.#start(node);
+  }
+
+  /** Stops and starts the nodes of the current shard when an outage begins or ends. */
+  followOutages(): void {
+    const stage = this.#stage;
+    const shard = stage.at(CONTEXT.SHARD);
+    const outages = stage.at(CONTEXT.OUTAGES_NOW);
+    if (outages === this.#outages[shard]) return;
+    this.#outages[shard] = outages;
+    for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++)
+      this.#follow(node);
+  }
+
+  /** Stops or starts a node under churn, and sets a timer for its next change. */
+  followChurn(node: number): void {
+    const { kernels, context, words, tick } = this.#stage;
+    this.#follow(node);
+    // The churn of a node is not updated while an outage has it down.
+    const life = words[this.#stage.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
+    const ticks = life > tick ? life - tick : 1;
+    if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
+  }
+
+  /**
+   * A node that was paused at the time of its start starts when the pause ends, before it gets the messages that waited.
+   * One that was running continues with all of them at once.
+   */
+  endPauses(): void {
+    const stage = this.#stage;
+    const shard = stage.at(CONTEXT.SHARD);
+    const pauses = stage.at(CONTEXT.PAUSES_NOW);
+    const over = this.#pauses[shard]! & ~pauses;
+    this.#pauses[shard] = pauses;
+    if (over === 0) return;
+    const hits = stage.fieldAt("outageHits")!;
+    for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++) {
+      const wasPaused = (stage.words[hits + node]! & over) !== 0;
+      if (!wasPaused || stage.kernels.isUp(stage.context, node) === 0) continue;
+      this.startIfWaiting(node);
+      if (this.isRunning(node) && !this.isPaused(node)) this.#runner.hold?.(node);
+    }
+  }
+
+  /** Gives each held node one turn for everything that has reached it in this tick. */
+  wakeHeld(): void {
+    const runner = this.#runner;
+    if (!runner.held?.size) return;
+    for (const node of runner.held.keys()) this.call(node, CALL.wake, () => runner.wake!(node));
+  }
+
+  /** @param at the index of the timer's message */
+  fireTimer(node: number, at: number): void {
+    const { kernels, context, words } = this.#stage;
+    const id = words[at + MESSAGE_PAYLOAD]!;
+    const ticksLeft = words[at + ALARM_LEFT]!;
+    const life = words[at + ALARM_LIFE]!;
+    if (life !== this.#lives[node] && life !== UPGRADE) return;
+    if (ticksLeft > 0) kernels.setAlarm(context, node, ALARM, id, ticksLeft, life);
+    else if (life === UPGRADE) this.#upgrade(node);
+    else if (this.isRunning(node)) this.call(node, CALL.timer, () => this.#runner.timer(node, id));
+    else if (this.#states[node] === STATE.restarting) this.#restart(node);
+  }
+
+  /** Passes a packet to a node whose machine is up. This is the hot path, so it does what `call` does without a closure. */
+  deliver(node: number, from: number, place: number, length: number, how: number): void {
+    const state = this.#states[node];
+    if (state === STATE.running) {
+      this.#openCall(node, CALL.message, from);
+      try {
+        this.#runner.message(node, from, place, length, how);
+      } catch (error) {
+        this.#handleDeath(node, CALL.message, error);
+      }
+      this.#closeCall(node);
+    } else if (how === STREAM) {
+      if (state === STATE.dead || state === STATE.restarting)
+        this.#runner.refuse?.(node, from, place);
+      else this.#runner.early?.(node, from, place, length);
+    }
+  }
+
+  /** Returns a stream packet that could not be delivered to its sender. */
+  returnPacket(node: number, place: number, length: number, isEarly: boolean): void {
+    const runner = this.#runner;
+    if (runner.returned === undefined || !this.isRunning(node)) return;
+    this.call(node, CALL.returned, () => runner.returned!(node, place, length, isEarly));
+  }
+
+  /**
+   * Runs code of a node. An error of the program ends its process.
+   * @param kind one of CALL
+   */
+  call(node: number, kind: number, run: () => void): void {
+    this.#openCall(node, kind, node);
+    try {
+      run();
+    } catch (error) {
+      this.#handleDeath(node, kind, error);
+    }
+    this.#closeCall(node);
+  }
+
+  #openCall(node: number, kind: number, from: number): void {
+    this.#stage.openCall(node, kind);
+    this.#calls.open(node, from);
+  }
+
+  #closeCall(node: number): void {
+    this.#calls.endLine();
+    this.#stage.closeCall();
+    this.#runner.afterCall?.(node);
+  }
+
+  /** A rolling upgrade: see mix.ts. */
+  #planUpgrades(node: number): void {
+    const { kernels, context, program, seed } = this.#stage;
+    for (const ms of restartsMs(program, seed, node)) {
+      // The first tick at which the new program runs.
+      const ticks = Math.ceil(ms / this.#stage.plan.clock.tickMs);
+      kernels.setAlarm(context, node, ALARM, 0, Math.max(1, ticks), UPGRADE);
+    }
+  }
+
+  /** A node that is down will run the other program when it comes back. */
+  #upgrade(node: number): void {
+    if (!this.isRunning(node)) return;
+    this.#end(node, STATE.down, "process");
+    this.#restart(node);
+  }
+
+  #restart(node: number): void {
+    this.#stage.kernels.forgetNode(this.#stage.context, node);
+    this.#start(node);
+  }
+
+  /** Stops or starts a node when the fault schedule requires it. */
+  #follow(node: number): void {
+    const { kernels, context } = this.#stage;
+    const state = this.#states[node];
+    if (kernels.isUp(context, node) === 1) {
+      if (state === STATE.down) this.#start(node);
+      return;
+    }
+    const ending = this.#faults?.isKilled(node) === true ? "process" : "machine";
+    if (state === STATE.dead) return this.#runner.end(node, ending);
+    this.#end(node, STATE.down, ending);
+    if (this.#faults?.losesDisk(node) && this.#runner.wipe?.(node)) this.hasLostDisk = true;
+  }
+
+  #start(node: number): void {
+    if (this.isPaused(node)) {
+      this.#states[node] = STATE.waiting;
+      return;
+    }
+    this.#states[node] = STATE.running;
+    this.#lives[node]!++;
+    this.call(node, CALL.start, () => this.#runner.start(node));
+  }
+
+  #end(node: number, state: number, ending: Ending): void {
+    this.#states[node] = state;
+    this.#lives[node]!++;
+    this.#runner.end(node, ending);
+    this.#calls.setInformed(node, false);
+    this.#calls.laws.forget(node);
+    this.#beliefs?.forget(node);
+  }
+
+  /** @throws the error, unless it is an error of the program */
+  #handleDeath(node: number, kind: number, error: unknown): void {
+    const stage = this.#stage;
+    const death = this.#runner.deathOf(error, CALL_NAMES[kind]!);
+    if (death === undefined) throw error;
+    if (death.restartMs !== undefined) {
+      this.#end(node, STATE.restarting, "process");
+      this.#calls.setTimer(0, stage.ticksOf(death.restartMs * US_PER_MS));
+      return;
+    }
+    this.crashes.push({ node, ms: stage.tick * stage.plan.clock.tickMs, ...death });
+    this.#end(node, STATE.dead, "process");
+    const hits = stage.fieldAt("outageHits");
+    // The last outage marks the nodes that crash by themselves; see planEnvironment.
+    if (this.#beliefs !== undefined && hits !== undefined)
+      stage.words[hits + node]! |= 1 << (stage.plan.environment.outages.length - 1);
+  }
+}
