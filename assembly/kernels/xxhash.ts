@@ -3,12 +3,7 @@
  * A result is two words: functions return the low one, `xxh64High` reads the high one right after.
  * Twin: src/shared/kernels/xxhash.ts.
  */
-
-const PRIME_1: u64 = 0x9e3779b185ebca87;
-const PRIME_2: u64 = 0xc2b2ae3d27d4eb4f;
-const PRIME_3: u64 = 0x165667b19e3779f9;
-const PRIME_4: u64 = 0x85ebca77c2b2ae63;
-const PRIME_5: u64 = 0x27d4eb2f165667c5;
+import { PRIME_1, PRIME_2, PRIME_3, PRIME_4, PRIME_5, absorbed8, finished, hash16, lanesMerged, round } from "../xxh64-steps";
 
 /** High word of the last hash of this instance; read right after it, never across calls. */
 let highWord: u32 = 0;
@@ -74,13 +69,12 @@ export function xxh64End(stateAt: u32, at: u32, rest: u32, bytes: u32): u32 {
 /** Hash of the 8 bytes of one little-endian 64-bit word; equals xxh64 over them. */
 export function xxh64Of8(low: u32, high: u32, seedLow: u32, seedHigh: u32): u32 {
   const hash = word64(seedLow, seedHigh) + PRIME_5 + 8;
-  return finished(absorbed8(hash, word64(low, high)));
+  return splitWords(finished(absorbed8(hash, word64(low, high), PRIME_1, PRIME_2, PRIME_4), PRIME_2, PRIME_3));
 }
 
 /** Hash of the 16 bytes of two little-endian 64-bit words, seed 0; equals xxh64 over them. */
 export function xxh64Of16(low0: u32, high0: u32, low1: u32, high1: u32): u32 {
-  const hash = absorbed8(PRIME_5 + 16, word64(low0, high0));
-  return finished(absorbed8(hash, word64(low1, high1)));
+  return splitWords(hash16(word64(low0, high0), word64(low1, high1), PRIME_1, PRIME_2, PRIME_3, PRIME_4));
 }
 
 /** High word of the preceding hash on this thread. */
@@ -92,41 +86,22 @@ function word64(low: u32, high: u32): u64 {
   return <u64>low | (<u64>high << 32);
 }
 
-function round(lane: u64, word: u64): u64 {
-  return rotl<u64>(lane + word * PRIME_2, 31) * PRIME_1;
-}
-
-function lanesMerged(a: u64, b: u64, c: u64, d: u64): u64 {
-  const sum = rotl<u64>(a, 1) + rotl<u64>(b, 7) + rotl<u64>(c, 12) + rotl<u64>(d, 18);
-  return merged(merged(merged(merged(sum, a), b), c), d);
-}
-
 /** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
 function finalHash(hash: u64, at: u32, rest: u32, bytes: u32): u32 {
   const end = at + rest;
   let p = at;
   hash += <u64>bytes;
-  for (; p + 8 <= end; p += 8) hash = absorbed8(hash, load<u64>(p));
+  for (; p + 8 <= end; p += 8) hash = absorbed8(hash, load<u64>(p), PRIME_1, PRIME_2, PRIME_4);
   if (p + 4 <= end) {
     hash = rotl<u64>(hash ^ (<u64>load<u32>(p) * PRIME_1), 23) * PRIME_2 + PRIME_3;
     p += 4;
   }
   for (; p < end; p++) hash = rotl<u64>(hash ^ (<u64>load<u8>(p) * PRIME_5), 11) * PRIME_1;
-  return finished(hash);
+  return splitWords(finished(hash, PRIME_2, PRIME_3));
 }
 
-function merged(hash: u64, lane: u64): u64 {
-  return (hash ^ round(0, lane)) * PRIME_1 + PRIME_4;
-}
-
-function absorbed8(hash: u64, word: u64): u64 {
-  return rotl<u64>(hash ^ round(0, word), 27) * PRIME_1 + PRIME_4;
-}
-
-function finished(hash: u64): u32 {
-  let h = (hash ^ (hash >>> 33)) * PRIME_2;
-  h = (h ^ (h >>> 29)) * PRIME_3;
-  h ^= h >>> 32;
-  highWord = <u32>(h >>> 32);
-  return <u32>h;
+/** Returns the low word of a hash, and keeps the high word for xxh64High. */
+function splitWords(hash: u64): u32 {
+  highWord = <u32>(hash >>> 32);
+  return <u32>hash;
 }

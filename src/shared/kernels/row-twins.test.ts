@@ -154,3 +154,11 @@ it("rows that are read ahead", () => {
   });
   expect(digest).toMatchSnapshot();
 });
+
+it("long lists that are read ahead", () => {
+  onTwins([7, 8, 9, 16, 19], (a, count) => {
+    const rows = a.noise(64 * 32);
+    a.kernels.readRows(rows, 64, a.put(a.words(count, () => a.below(32))), 4, count);
+    a.kernels.readAddresses(a.put(a.words(count, () => rows + a.below(64 * 32))), count);
+  });
+});

@@ -78,6 +78,8 @@ const stripeLanes = new BigUint64Array(4);
 
 /** Writes the XXH64 of `count` words from `words[from]` on, a multiple of 4, seed 0, to `words[at]`. */
 export function hashStripes(words: BigUint64Array, at: number, from: number, count: number): void {
+  if (count === 16) return hashSixteen(words, at, from);
+  if (count === 4) return hashFour(words, at, from);
   const lanes = stripeLanes;
   lanes[0] = BigInt.asUintN(64, PRIME_1 + PRIME_2);
   lanes[1] = PRIME_2;
@@ -87,4 +89,70 @@ export function hashStripes(words: BigUint64Array, at: number, from: number, cou
   mergeLanes(words, at, lanes);
   words[at] = BigInt.asUintN(64, words[at]! + BigInt(count << 3));
   finish(words, at);
+}
+
+/**
+ * hashStripes for the usual nodes of a Merkle tree, unrolled so that the lanes stay in registers. It cannot share code with
+ * hashFour: V8 allocates a BigInt that lives across a branch too.
+ */
+function hashSixteen(words: BigUint64Array, at: number, from: number): void {
+  let a = BigInt.asUintN(64, PRIME_1 + PRIME_2 + words[from]! * PRIME_2);
+  let b = BigInt.asUintN(64, PRIME_2 + words[from + 1]! * PRIME_2);
+  let c = BigInt.asUintN(64, words[from + 2]! * PRIME_2);
+  let d = BigInt.asUintN(64, words[from + 3]! * PRIME_2 - PRIME_1);
+  a = BigInt.asUintN(64, ((a << 31n) | (a >> 33n)) * PRIME_1 + words[from + 4]! * PRIME_2);
+  b = BigInt.asUintN(64, ((b << 31n) | (b >> 33n)) * PRIME_1 + words[from + 5]! * PRIME_2);
+  c = BigInt.asUintN(64, ((c << 31n) | (c >> 33n)) * PRIME_1 + words[from + 6]! * PRIME_2);
+  d = BigInt.asUintN(64, ((d << 31n) | (d >> 33n)) * PRIME_1 + words[from + 7]! * PRIME_2);
+  a = BigInt.asUintN(64, ((a << 31n) | (a >> 33n)) * PRIME_1 + words[from + 8]! * PRIME_2);
+  b = BigInt.asUintN(64, ((b << 31n) | (b >> 33n)) * PRIME_1 + words[from + 9]! * PRIME_2);
+  c = BigInt.asUintN(64, ((c << 31n) | (c >> 33n)) * PRIME_1 + words[from + 10]! * PRIME_2);
+  d = BigInt.asUintN(64, ((d << 31n) | (d >> 33n)) * PRIME_1 + words[from + 11]! * PRIME_2);
+  a = BigInt.asUintN(64, ((a << 31n) | (a >> 33n)) * PRIME_1 + words[from + 12]! * PRIME_2);
+  b = BigInt.asUintN(64, ((b << 31n) | (b >> 33n)) * PRIME_1 + words[from + 13]! * PRIME_2);
+  c = BigInt.asUintN(64, ((c << 31n) | (c >> 33n)) * PRIME_1 + words[from + 14]! * PRIME_2);
+  d = BigInt.asUintN(64, ((d << 31n) | (d >> 33n)) * PRIME_1 + words[from + 15]! * PRIME_2);
+  a = BigInt.asUintN(64, ((a << 31n) | (a >> 33n)) * PRIME_1);
+  b = BigInt.asUintN(64, ((b << 31n) | (b >> 33n)) * PRIME_1);
+  c = BigInt.asUintN(64, ((c << 31n) | (c >> 33n)) * PRIME_1);
+  d = BigInt.asUintN(64, ((d << 31n) | (d >> 33n)) * PRIME_1);
+  let h = BigInt.asUintN(64, ((a << 1n) | (a >> 63n)) + ((b << 7n) | (b >> 57n)));
+  h = BigInt.asUintN(64, h + ((c << 12n) | (c >> 52n)) + ((d << 18n) | (d >> 46n)));
+  a = BigInt.asUintN(64, a * PRIME_2);
+  b = BigInt.asUintN(64, b * PRIME_2);
+  c = BigInt.asUintN(64, c * PRIME_2);
+  d = BigInt.asUintN(64, d * PRIME_2);
+  h = BigInt.asUintN(64, (h ^ (((a << 31n) | (a >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (((b << 31n) | (b >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (((c << 31n) | (c >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (((d << 31n) | (d >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, h + 128n);
+  h = BigInt.asUintN(64, (h ^ (h >> 33n)) * PRIME_2);
+  h = BigInt.asUintN(64, (h ^ (h >> 29n)) * PRIME_3);
+  words[at] = BigInt.asUintN(64, h ^ (h >> 32n));
+}
+
+function hashFour(words: BigUint64Array, at: number, from: number): void {
+  let a = BigInt.asUintN(64, PRIME_1 + PRIME_2 + words[from]! * PRIME_2);
+  let b = BigInt.asUintN(64, PRIME_2 + words[from + 1]! * PRIME_2);
+  let c = BigInt.asUintN(64, words[from + 2]! * PRIME_2);
+  let d = BigInt.asUintN(64, words[from + 3]! * PRIME_2 - PRIME_1);
+  a = BigInt.asUintN(64, ((a << 31n) | (a >> 33n)) * PRIME_1);
+  b = BigInt.asUintN(64, ((b << 31n) | (b >> 33n)) * PRIME_1);
+  c = BigInt.asUintN(64, ((c << 31n) | (c >> 33n)) * PRIME_1);
+  d = BigInt.asUintN(64, ((d << 31n) | (d >> 33n)) * PRIME_1);
+  let h = BigInt.asUintN(64, ((a << 1n) | (a >> 63n)) + ((b << 7n) | (b >> 57n)));
+  h = BigInt.asUintN(64, h + ((c << 12n) | (c >> 52n)) + ((d << 18n) | (d >> 46n)));
+  a = BigInt.asUintN(64, a * PRIME_2);
+  b = BigInt.asUintN(64, b * PRIME_2);
+  c = BigInt.asUintN(64, c * PRIME_2);
+  d = BigInt.asUintN(64, d * PRIME_2);
+  h = BigInt.asUintN(64, (h ^ (((a << 31n) | (a >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (((b << 31n) | (b >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (((c << 31n) | (c >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, (h ^ (((d << 31n) | (d >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
+  h = BigInt.asUintN(64, h + 32n);
+  h = BigInt.asUintN(64, (h ^ (h >> 33n)) * PRIME_2);
+  h = BigInt.asUintN(64, (h ^ (h >> 29n)) * PRIME_3);
+  words[at] = BigInt.asUintN(64, h ^ (h >> 32n));
 }
