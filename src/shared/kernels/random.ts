@@ -221,7 +221,7 @@ export function peerBlock(
     // Skipping the node itself keeps the choice uniform over the others. `+` of a boolean avoids a branch.
     words[cell] = peer + +(peer >= node);
   }
-  if (slot > 0) makeDistinct(start, bound, seed, slot, tick, first);
+  if (hasRepeats(start, slot)) makeDistinct(start, bound, seed, slot, tick, first);
 }
 
 /** An unbiased peer for `node` from Threefry; `salt` numbers the repeats of one slot, 0 .. 1023. */
@@ -252,6 +252,17 @@ function makeDistinct(
       u32[start + i] = redraw(seed, slot, tick, first + i, bound, salt++);
     }
   }
+}
+
+/** Whether any node of a block has its peer in an earlier slot too. In a large network few blocks do, and this loop has no call. */
+function hasRepeats(start: number, slot: number): boolean {
+  const words = u32;
+  for (let apart = slot * BLOCK_WORDS; apart > 0; apart -= BLOCK_WORDS) {
+    for (let cell = start; cell < start + BLOCK_WORDS; cell++) {
+      if (words[cell] === words[cell - apart]) return true;
+    }
+  }
+  return false;
 }
 
 function isRepeated(cell: number, slot: number): boolean {
