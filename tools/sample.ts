@@ -1,5 +1,5 @@
 /**
- * Runs the demo several times, and prints the ranges of its speed-ups: npx node tools/sample.ts [--runs 5] [--only-print]
+ * Runs the demo several times, and prints its speed-ups and durations: npx node tools/sample.ts [--runs 5] [--only-print]
  * Then it writes them into README.md and docs/speed.md, and makes reports/sample.html and the pictures in docs/ from the
  * run with the median speed-up. It needs a quiet machine, and about a minute for each run.
  */
@@ -18,21 +18,13 @@ import { parseArgs } from "node:util";
 import { root } from "../bench/built.ts";
 import type { RunRecord } from "../src/records/run/record.js";
 import { withPart } from "./docs/generated.ts";
-import { longTable, shortTable, speedupOf } from "./speedup-ranges.ts";
+import { intervalLines, longTable, shortTable, speedupOf } from "./speedup-ranges.ts";
 
 /** Fewer runs do not show how much the speed-ups vary. */
 const RUNS_MIN = 5;
 
 /** In the order of the page. */
-const NAMES = [
-  "replica-sync",
-  "replica-sync-one-worker",
-  "push",
-  "pull",
-  "push-pull",
-  "push-pull-cities",
-  "outage-cities",
-];
+const NAMES = ["replica-sync", "push-pull-cities", "outage-cities"];
 
 /** Within the repository, so that records know their commit; the commands on the page stay short. */
 const folder = join(root, "dist", "sample");
@@ -59,11 +51,13 @@ function recordFile(out: string, name: string): string {
 }
 
 /** Every run writes to reports/, so that the command on the page is the usual one. */
-function runDemo(out: string): { out: string; record: RunRecord } {
-  hearsay("run", "demo", "--no-report");
+function runDemo(out: string): { out: string; record: RunRecord; seconds: number } {
+  const start = performance.now();
+  hearsay("run", "demo");
+  const seconds = (performance.now() - start) / 1000;
   renameSync(join(folder, "reports"), join(folder, out));
   const record = JSON.parse(readFileSync(recordFile(out, NAMES[0]!), "utf8")) as RunRecord;
-  return { out, record };
+  return { out, record, seconds };
 }
 
 function writeSample(out: string): void {
@@ -96,7 +90,7 @@ const records = demos.map(({ record }) => record);
 if (new Set(records.map(({ scenario }) => scenario.nodes)).size > 1) {
   throw new Error("the runs have different sizes, because free memory changed");
 }
-console.log(`\n${longTable(records)}\n`);
+console.log(`\n${longTable(records)}\n\n${intervalLines(demos).join("\n")}\n`);
 if (!flags["only-print"]) {
   const pages = { "README.md": shortTable, "docs/speed.md": longTable };
   for (const [page, tableOf] of Object.entries(pages)) {

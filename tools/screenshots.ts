@@ -41,7 +41,7 @@ const SAMPLE: readonly Shot[] = [
     height: 1000,
     scheme: "dark",
     part: "#picture-panel",
-    choose: { "picture-run": "6", "picture-layout": "map" },
+    choose: { "picture-run": "2", "picture-layout": "map" },
     step: "168",
   },
 ];

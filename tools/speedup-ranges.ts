@@ -47,7 +47,7 @@ export function shortTable(records: readonly RunRecord[]): string {
 
 ${row(["", ...parts.map(([name]) => name)])}
 |---|--:|--:|--:|--:|
-${row(["WASM is so many times as fast as TypeScript", ...parts.map((part) => speedups(records, part))])}`;
+${row(["WASM speed-up over TypeScript", ...parts.map((part) => speedups(records, part))])}`;
 }
 
 export function longTable(records: readonly RunRecord[]): string {
@@ -63,4 +63,35 @@ export function longTable(records: readonly RunRecord[]): string {
 | | WASM, ms | TypeScript, ms | speed-up |
 |---|--:|--:|--:|
 ${rows.join("\n")}`;
+}
+
+/** A run is precise enough if its interval lies within this share of its speed-up. */
+const REACH_MAX = 0.1;
+
+/** Each run's interval of the whole round, and how many of them are narrow and hold the median of all runs. */
+export function intervalLines(
+  demos: readonly { readonly record: RunRecord; readonly seconds: number }[],
+): string[] {
+  const sorted = demos.map(({ record }) => speedupOf(record)).toSorted((a, b) => a - b);
+  const median = (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2;
+  const runs = demos.map(({ record, seconds }, index) => {
+    const { ratio, ci95, inLockstep } = record.comparison.speedup!;
+    const [low, high] = ci95 as [number, number];
+    // The interval is symmetric in logarithms, so its upper half is the longer one.
+    const reach = high / ratio - 1;
+    const holdsMedian = low <= median && median <= high;
+    const parts = [
+      `run ${index + 1}: ${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`,
+      `±${(100 * reach).toFixed(1)} %`,
+      `${holdsMedian ? "holds" : "misses"} the median`,
+      inLockstep ? "lockstep" : "whole trials",
+      `${seconds.toFixed(1)} s`,
+    ];
+    return { line: parts.join(", "), isGood: holdsMedian && reach <= REACH_MAX };
+  });
+  const good = runs.filter(({ isGood }) => isGood).length;
+  return [
+    ...runs.map(({ line }) => line),
+    `${good} of ${runs.length} intervals are within ±${100 * REACH_MAX} % and hold the median, ${median.toFixed(2)}.`,
+  ];
 }

@@ -53,3 +53,15 @@ export function speedupDots(
   const look = ratios.length <= BARS_MAX ? ({ look: "race" } as const) : {};
   return ratioDots({ ...texts, ...look, rows, series }, SPEEDUP_AXIS, BACKEND_LOOKS.ts.label);
 }
+
+/** A warning if any of these timed runs had to wait for a core. */
+export function busyNotes(
+  runs: readonly { readonly waitedShare?: number | undefined }[],
+): string[] {
+  const shares = runs.flatMap(({ waitedShare }) => waitedShare ?? []);
+  if (shares.length === 0) return [];
+  const percent = Math.round(100 * Math.max(...shares));
+  return [
+    `The machine was busy: trials spent up to ${percent}\u00a0% of their time waiting for a core, so times and speed-ups are unreliable.`,
+  ];
+}

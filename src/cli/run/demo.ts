@@ -11,8 +11,7 @@ export interface Machine {
 /** A round of a million nodes has 16 shards, so more threads have no work. */
 const WORKERS_MAX = 16;
 /**
- * The process's peak memory: Node, the page, and the memories of two runs, because the first may
- * not be freed yet.
+ * The process's peak memory: Node, the page, and one memory for each backend.
  */
 const FIXED_BYTES = 400e6;
 const BYTES_PER_NODE = 2000;
@@ -30,18 +29,10 @@ export function fitDemo(
   const workers = Math.min(cores, WORKERS_MAX);
   const bytesOf = (nodes: number): number => FIXED_BYTES + nodes * BYTES_PER_NODE;
   const most = SIZES.find((nodes) => bytesOf(nodes) <= freeBytes) ?? SIZES.at(-1)!;
-  // The run with one worker only serves to show the speed-up from threads.
-  const comparesThreads = workers > 1 && typed.workers === undefined && typed.backend === undefined;
-  const scenarios = suite.scenarios
-    .filter(({ settings }) => comparesThreads || settings.workers !== 1)
-    .map(({ settings, label }) => ({
-      label,
-      settings: {
-        ...settings,
-        nodes: Math.min(Number(settings.nodes), most),
-        ...((settings.workers ?? 1) > 1 ? { workers } : {}),
-      },
-    }));
+  const scenarios = suite.scenarios.map(({ settings, label }) => ({
+    label,
+    settings: { ...settings, nodes: Math.min(Number(settings.nodes), most), workers },
+  }));
   const fitted = { ...suite, scenarios };
   if (most === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
   const [needed, free] = [bytesOf(SIZES[0]!), freeBytes].map(formatBytes);

@@ -28,6 +28,7 @@ import {
   noteAll,
   rangesText,
   sweepOf,
+  sweepsWorkers,
   tunableSweep,
   type Sweep,
 } from "../run/sweep/tasks.js";
@@ -48,6 +49,9 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const ranged = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
   if (ranged === undefined) {
     throw new InputError("tune needs settings with a range, such as --set fanout=1..8, got none");
+  }
+  if (sweepsWorkers(ranged)) {
+    throw new InputError("tune takes one number of workers: use hearsay run to compare several");
   }
   const sweep = accepted(ranged, context);
   const trialsMin =

@@ -3,25 +3,7 @@
  * Other programs make blocks longer by this time, and longer blocks more often. So it is subtracted from the time of a
  * call.
  */
-import { openSync, readSync } from "node:fs";
-
-const text = Buffer.alloc(128);
-const file = opened();
-
-function opened(): number | null {
-  try {
-    return openSync("/proc/self/schedstat", "r");
-  } catch {
-    return null;
-  }
-}
-
-/** Nanoseconds since the process began: the second of three numbers; 0 when the system does not count them. */
-function waitedNs(): number {
-  if (file === null) return 0;
-  const length = readSync(file, text, 0, text.length, 0);
-  return Number(text.toString("latin1", 0, length).split(" ")[1] ?? 0);
-}
+import { waitedNs } from "../../shared/core-wait.js";
 
 export interface Moment {
   readonly ms: number;

@@ -5,7 +5,13 @@
  */
 import * as z from "zod";
 import { environmentSchema, printedFactsSchema } from "../head.js";
-import { goalSchema, measureTextSchema, scenarioSchema, summarySchema } from "../run/record.js";
+import {
+  comparisonSchema,
+  goalSchema,
+  measureTextSchema,
+  scenarioSchema,
+  summarySchema,
+} from "../run/record.js";
 
 export const SWEEP_SCHEMA = "hearsay.sweep/1";
 
@@ -39,6 +45,17 @@ const curveSchema = z.strictObject({
   hasGaps: z.literal(true).optional(),
 });
 
+/** What a timed sweep measured for a combination, with one trial at a time and after a warm-up. */
+const timingSchema = z.strictObject({
+  /** May be fewer than the user asked for. */
+  workers: z.int().min(1),
+  /** Memory laid out for a trial. It is the same on both backends. */
+  memoryBytes: z.number(),
+  /** The time of a trial. */
+  elapsedMs: z.strictObject({ wasm: summarySchema.optional(), ts: summarySchema.optional() }),
+  ...comparisonSchema.shape,
+});
+
 export const sweptRunSchema = z.strictObject({
   /** A hash of the settings, the files that they name, and the module that runs them: 32 hex digits. */
   key: z.string(),
@@ -59,6 +76,7 @@ export const sweptRunSchema = z.strictObject({
   trialValues: z.record(z.string(), z.array(z.number().nullable())).optional(),
   /** Gauges, counts and conditions over time. A large sweep has none. */
   curves: z.record(z.string(), curveSchema).optional(),
+  timing: timingSchema.optional(),
   goals: z.array(goalSchema).optional(),
   /** The entries in which its scenario differs from that of the sweep, such as the clock. Old records have none. */
   scenario: scenarioSchema.partial().optional(),
@@ -104,5 +122,6 @@ export const sweepRecordSchema = z.strictObject({
 
 export type SweptSetting = z.infer<typeof sweptSettingSchema>;
 export type TimeCurve = z.infer<typeof curveSchema>;
+export type SweptTiming = z.infer<typeof timingSchema>;
 export type SweptRun = z.infer<typeof sweptRunSchema>;
 export type SweepRecord = z.infer<typeof sweepRecordSchema>;

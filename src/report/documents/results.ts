@@ -63,6 +63,7 @@ export function valueWords(setting: Named, ...values: readonly Value[]): string 
   const text = values.map((value) => bareValue(setting, value)).join(" to ");
   if (setting.field === "network.lossRatio") return `${text} loss`;
   if (["scenario", "protocol"].includes(setting.field)) return text;
+  if (setting.field === "workers") return `${text} ${text === "1" ? "worker" : "workers"}`;
   return setting.field === "nodes" ? `${text} nodes` : `${setting.name} ${text}`;
 }
 

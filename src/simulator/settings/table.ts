@@ -37,7 +37,6 @@ export const RUN = {
   workers: {
     kind: "number",
     flag: "--workers <count>",
-    single: true,
     default: 1,
     range: { min: 1, max: 64, integer: true },
     sentence: "threads that share one trial",

@@ -3,22 +3,31 @@
  * keeps the summaries of all. An interrupted sweep continues when the same command is given again.
  */
 import { join } from "node:path";
-import { Interrupted } from "../../../shared/errors.js";
+import { InputError, Interrupted } from "../../../shared/errors.js";
 import { openSweepJournal } from "../../../records/sweep/journal.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { commandText } from "../../../report/command-text.js";
 import { plural } from "../../../report/format.js";
 import { checkSwept } from "../../../simulator/run/check-steps.js";
+import { asksForTime } from "../../../simulator/run/paired-trials.js";
 import { slotsFor } from "../../../simulator/run/side-by-side.js";
 import { sweepId, sweepRecord } from "../../../simulator/run/sweeps/sweep-record.js";
 import { runSweepTasks, type SweepTask } from "../../../simulator/run/sweeps/sweep.js";
+import { runTimedTasks, timedTask } from "../../../simulator/run/sweeps/timed.js";
 import type { LoadedSuite } from "../../../simulator/scenario/load.js";
 import { EXIT } from "../../terminal/exit.js";
 import { checkFolderWritable } from "../../terminal/files.js";
 import { forecast } from "../forecast.js";
 import { goalExit } from "../../terminal/goal-lines.js";
 import type { RunFlags } from "../options.js";
-import { buildTasks, combinationText, noteAll, rangesText, type Sweep } from "./tasks.js";
+import {
+  buildTasks,
+  combinationText,
+  noteAll,
+  rangesText,
+  sweepsWorkers,
+  type Sweep,
+} from "./tasks.js";
 import type { Context, Watched } from "../../frame/context.js";
 import type { Result } from "../../frame/result.js";
 import { sweepResult } from "./result.js";
@@ -37,10 +46,10 @@ export async function runSweep(
   context.note(rangesText(sweep, ` of ${atLeast}${plural(trials, "trial")}`));
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
-  const tasks = await buildTasks(variants, environment.wasmHash);
+  const tasks = withTiming(await buildTasks(variants, environment.wasmHash), sweep, flags);
   if (flags.dryRun === true) {
     const nodesMax = Math.max(...tasks.map(({ scenario }) => scenario.nodes));
-    const slots = slotsFor(tasks[0]!.scenario.workers, nodesMax);
+    const slots = isTimed(tasks) ? 1 : slotsFor(tasks[0]!.scenario.workers, nodesMax);
     return { output: `${await forecast(tasks, slots)}\n` };
   }
   noteAll(suite, variants, tasks, context);
@@ -85,6 +94,18 @@ export async function runSweep(
   return { ...result, exit: result.exit ?? stopped ?? exit };
 }
 
+/** Runners are other machines and run several trials at once, so only a local sweep is timed. */
+function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
+  if (queue !== undefined && sweepsWorkers(sweep))
+    throw new InputError("a list of workers times this machine, so it cannot be used with --queue");
+  const isWanted = sweepsWorkers(sweep) || tasks.some(({ scenario }) => asksForTime(scenario));
+  return isWanted && queue === undefined ? tasks.map(timedTask) : tasks;
+}
+
+function isTimed(tasks: readonly SweepTask[]): boolean {
+  return tasks[0]!.scenario.isTimed === true;
+}
+
 interface Running extends Watched {
   readonly keep: (run: SweptRun) => void;
   /** The URL of a queue; undefined: use the cores of this machine. */
@@ -109,6 +130,10 @@ async function runRemaining(
   };
   try {
     if (remainingTasks.length === 0) return undefined;
+    if (isTimed(tasks)) {
+      await runTimedTasks(remainingTasks, onRun, signal);
+      return undefined;
+    }
     await withRunners(
       queue,
       { tasks: remainingTasks, wasmHash, titleOf, signal, note },

@@ -29,7 +29,8 @@ it("answers with each kernel and the whole round, also where TypeScript is faste
   ]);
   expect(JSON.stringify(content.sections)).toContain("threads-time");
   const terminal = terminalText(content);
-  expect(terminal).toMatch(/Engine +100 ms +250 ms +2\.5×/);
+  expect(terminal).toMatch(/Model and messages +100 ms +250 ms\n/);
+  expect(terminal.match(/6\.0×/g)).toHaveLength(1);
   expect(terminal).toContain("2 worker threads are 1.8 times as fast as one");
   const remains = /plain\s+JavaScript\s+loop,\s+WASM\s+was\s+\d+\.\d×[^]+earlier\s+measurement/;
   expect(terminal).toMatch(remains);
@@ -41,6 +42,18 @@ it("answers with each kernel and the whole round, also where TypeScript is faste
     "  Merkle diffing   0.50×",
     "  The whole round  2.5×",
   ]);
+});
+
+it("gives the time of a round, nodes per second and memory", () => {
+  const arms = lead.arms.map((arm) => {
+    const elapsedMs = arm.backend === "wasm" ? 1000 : 2500;
+    const trials = arm.trials.map((trial) => ({ ...trial, elapsedMs, rounds: 20 }));
+    return { ...arm, trials, memoryBytes: 2 ** 29 };
+  });
+  const record = { ...lead, arms, observed: null, scenario: { ...lead.scenario, nodes: 1e6 } };
+  expect(runContent([record]).notes).toContain(
+    "A round takes 50 ms on WASM (20 million nodes per second) and 125 ms on TypeScript. Simulator memory: 512 MiB per trial.",
+  );
 });
 
 it("does not compare threads with a run of different trials", () => {

@@ -5,7 +5,7 @@
 import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
-import { formatCount, formatDuration } from "../../../shared/units.js";
+import { formatCount, formatDuration, trimmed } from "../../../shared/units.js";
 import { capitalised } from "../../../shared/capital.js";
 import { zeroAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
@@ -22,6 +22,7 @@ import {
 import { figureColumns, type Table } from "../../table.js";
 import { PLAIN_GAIN } from "./plain-gain.js";
 import { speedupOf, variantOf, type Run } from "./runs.js";
+import { memoryNote } from "./speed.js";
 
 type Part = readonly [name: string, ms: (trial: TrialRecord) => number];
 
@@ -29,10 +30,12 @@ const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => [
   name,
   ({ kernelMs }) => kernelMs![key as keyof typeof KERNEL_NAMES],
 ]);
+/** All that lies outside of the kernels. Most of it is the lists and versions of the model itself. */
+const REST = "model and messages";
 const PARTS: readonly Part[] = [
   ...KERNELS,
   ["Merkle updating", ({ kernelMs }) => kernelMs!.merkleUpdate],
-  ["engine", ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!)))],
+  [REST, ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!)))],
 ];
 const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
 
@@ -91,7 +94,8 @@ export function kernelRatios(run: Run): NamedRatio[] {
 
 export function kernelChart(run: Run): ChartWithTable {
   const pairs = plural(speedupOf(run)!.rounds, "pair");
-  const { model } = speedupsChart(kernelRatios(run), `${capitalised(pairs)} of trials.`);
+  const turns = run.record.comparison.speedup?.inLockstep ? ", taking turns by round" : "";
+  const { model } = speedupsChart(kernelRatios(run), `${capitalised(pairs)} of trials${turns}.`);
   return { model, table: kernelTable(run) };
 }
 
@@ -99,6 +103,15 @@ export function kernelChart(run: Run): ChartWithTable {
 export function kernelNote(run: Run): string {
   const threads = plural(run.variant!.workers, "worker thread");
   return `${formatCount(run.record.scenario.nodes)} nodes on ${threads}. Both backends gave equal digests.`;
+}
+
+/** "A round takes 49 ms on WASM (20.4 million nodes per second) and 115 ms on TypeScript.", and the memory. */
+export function roundNote(run: Run): string {
+  const roundMs = (backend: RunVariant["backend"]): number =>
+    typical(trialsOf(run, backend).map(({ elapsedMs, rounds }) => elapsedMs / rounds));
+  const nodesPerSecond = (1000 * run.record.scenario.nodes) / roundMs("wasm");
+  const wasm = `${formatDuration(roundMs("wasm"))} on WASM (${trimmed(nodesPerSecond / 1e6)} million nodes per second)`;
+  return `A round takes ${wasm} and ${formatDuration(roundMs("ts"))} on TypeScript. ${memoryNote([run])}`;
 }
 
 /** The TypeScript backend has the engine and the generator of WASM. A reader would rather compare with a loop of their own. */
@@ -170,7 +183,7 @@ export function threadsChart(run: Run, alone: Run | undefined): ChartWithTable |
     typical(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
   const parts = [
     { label: "kernels", values: sides.map(inKernels) },
-    { label: "engine", values: sides.map((trials) => total(trials) - inKernels(trials)) },
+    { label: REST, values: sides.map((trials) => total(trials) - inKernels(trials)) },
   ];
   const texts = {
     id: "threads-time",

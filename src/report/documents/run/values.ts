@@ -12,7 +12,7 @@ import type {
 import { roundsToTry } from "../../../records/run/trial-end.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import { undeclaredAnswers } from "../../../simulator/metrics/answer.js";
-import type { Measure } from "../../../simulator/metrics/common.js";
+import { MACHINE_TIMES, type Measure } from "../../../simulator/metrics/common.js";
 import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
 import { measureIn } from "../../../simulator/metrics/stored.js";
 import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
@@ -63,15 +63,12 @@ export function limitOf(scenario: ScenarioRecord, end: number): Limit {
   return { at: end, end: timeText(scenario, end), tryMaxRounds };
 }
 
-/** Measures of the simulator's own speed. */
-export const OF_MACHINE: readonly string[] = ["elapsedMs", "nsPerNodeRound"];
-
 /** Measures that the run is judged by, the most important first; only those that apply to it. */
 export function answerNames(run: Measured): string[] {
   const { answer = oldAnswer(run), omitted = [] } = run.record.scenario;
   return answer.filter((name, at) => {
     // After the first position, these only request the table of the simulator's speed.
-    if (at > 0 && OF_MACHINE.includes(name)) return false;
+    if (at > 0 && MACHINE_TIMES.includes(name)) return false;
     const value = valueOf(run, name);
     return value !== undefined && (value.mean !== null || !omitted.includes(name));
   });

@@ -22,6 +22,7 @@ import {
   type Contest,
   type Ranged,
 } from "./combinations.js";
+import { speedupNotes, timedCombinations, workersAnswer } from "./speed.js";
 import { tuneAnswer } from "./tune-answer.js";
 
 type SweepAnswer = Answer<Combination>;
@@ -44,9 +45,10 @@ export function answerOf(
   }
   const cost = names.findLast((name) => isCost(textOf(all[0]!.record, name))) ?? names.at(-1)!;
   const hasGoals = all.some(({ goals }) => goals.length > 0);
+  const timed = timedCombinations(all);
   const found = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
-    : effectAnswer(ranged, all, names);
+    : (workersAnswer(timed) ?? effectAnswer(ranged, all, names));
   const limits = limitNotes(all, (each) => ownNames(each, names), nameOf, found.lacking);
   const late = all.filter(({ isLate }) => isLate);
   const where = late.length === all.length ? "" : `with ${nameOf(late)}, `;
@@ -55,7 +57,15 @@ export function answerOf(
   const lone = isOnce ? ["One trial gives no interval, so any difference may be chance"] : [];
   return {
     ...found,
-    notes: [...found.notes, ...early, ...limits, ...questionNotes(all), ...lone, ...oneGraph],
+    notes: [
+      ...found.notes,
+      ...speedupNotes(timed),
+      ...early,
+      ...limits,
+      ...questionNotes(all),
+      ...lone,
+      ...oneGraph,
+    ],
   };
 }
 

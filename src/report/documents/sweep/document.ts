@@ -17,6 +17,7 @@ import {
 import { plural } from "../../format.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
+import { busyNotes } from "../../speedups.js";
 import type { Table } from "../../table.js";
 import { inSentences } from "../run/answer/answer.js";
 import { firstInWords } from "../run/answer/certainty.js";
@@ -32,6 +33,7 @@ import {
   type Contest,
 } from "./combinations.js";
 import { parameterCharts } from "./parameter-chart.js";
+import { speedCharts, speedTable, timedCombinations } from "./speed.js";
 import { resultsTable, sweepCsv } from "./tables.js";
 
 /** More rows push each other off a terminal. A search shows its choice and the next best. */
@@ -55,18 +57,22 @@ export function sweepContent(
   // The page shows the goals of the choice, but a miss in any combination makes the exit code 1.
   const missed =
     record.tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
-  const [chart, ...moreCharts] = names.flatMap((name) =>
-    parameterCharts(record, all, name, chosen),
-  );
-  const repeat = record.tune?.repeat ?? null;
-  const repeating =
-    repeat === null
-      ? []
-      : [text("This command repeats the choice:", "lead"), text(repeat, "command")];
+  const timed = timedCombinations(all);
+  const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
+  const ofSpeed = speedCharts(timed);
+  const moreCharts = names.flatMap((name) => parameterCharts(record, all, name, chosen));
+  // The first chart belongs to the headline.
+  const chart = (facts[0]?.measure === "elapsedMs" && ofSpeed.pop()) || moreCharts.shift();
+  const repeating = repeatBlocks(record);
   const results = resultsTable(record, all, names);
   const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? "; interrupted: the same command continues" : ""}.`;
   const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
   const sections = [
+    ...section(
+      "speed",
+      ["Speed", "Time and memory on this machine"],
+      [...speedTables.flatMap(table), ...charts("wide", ofSpeed)],
+    ),
     ...courseSection([...courseCharts(all).values()].flat()),
     ...chartSections(moreCharts, front),
     ...section(
@@ -85,13 +91,14 @@ export function sweepContent(
     question: title ?? questionOf(record),
     answer: sentence,
     facts,
-    notes,
+    notes: [...notes, ...busyNotes(timed)],
     goals,
     state: left ? "partial" : missed > 0 ? "missed" : "fine",
     status,
     chart: chart && { ...chart, model: { ...chart.model, id: "answer" } },
     terminal: () => [
       ...firstRows(results, record.tune === undefined ? ROWS_MAX : TUNED_ROWS_MAX),
+      ...speedTables.flatMap((each) => firstRows(each, ROWS_MAX)),
       ...repeating,
       text(status, "lead"),
     ],
@@ -100,6 +107,12 @@ export function sweepContent(
     cases: () => casesOf(record, all),
     families: () => familiesOf(record, all),
   };
+}
+
+function repeatBlocks({ tune }: SweepRecord): Block[] {
+  const repeat = tune?.repeat ?? null;
+  if (repeat === null) return [];
+  return [text("This command repeats the choice:", "lead"), text(repeat, "command")];
 }
 
 /** Only comparable combinations share a front. */

@@ -1,4 +1,5 @@
 /** Two runs side by side: every measure as a ratio. */
+import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import { isSameClass } from "../../../../records/classes.js";
 import type { Summary } from "../../../../records/run/record.js";
 import { ratioOfMeans, type Interval } from "../../../../shared/statistics/interval.js";
@@ -6,7 +7,7 @@ import { headOf } from "../../../measure-words.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { comparedNames, isSameMeasure } from "../answer/conditions.js";
 import { asksForSpeed } from "../speed.js";
-import { cellText, OF_MACHINE, shownNames, textOf, valueOf, type Measured } from "../values.js";
+import { cellText, shownNames, textOf, valueOf, type Measured } from "../values.js";
 import type { Run } from "../runs.js";
 
 export type Pair = readonly [base: Run, other: Run];
@@ -37,7 +38,7 @@ export function changesOf([base, other]: Pair): Change[] {
     (name) => known.has(name) && isSameMeasure(base, other, name),
   );
   const shared = comparedNames([base, other], names)
-    .filter((name) => !OF_MACHINE.includes(name))
+    .filter((name) => !MACHINE_TIMES.includes(name))
     .map((name) => changeOf([base, other], name, { suffix: "", isComparable: true }));
   if (!asksForSpeed([base, other])) return shared;
   const timed = base.record.arms.flatMap((variant) => {
@@ -48,7 +49,7 @@ export function changesOf([base, other]: Pair): Change[] {
       { ...base, variant },
       { ...other, variant: match },
     ] as const;
-    return OF_MACHINE.filter((name) => name in variant.summary && name in match.summary).map(
+    return MACHINE_TIMES.filter((name) => name in variant.summary && name in match.summary).map(
       (name) => changeOf(sides, name, { suffix, isComparable }),
     );
   });

@@ -1,4 +1,5 @@
 /** The tables of a report, as data: the page and the Markdown summary show the same ones. */
+import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import type { Summary } from "../../../../records/run/record.js";
 import { COVERAGE_PERCENTS, timeToName } from "../../../../simulator/metrics/coverage.js";
 import { COMMON_MEASURES, measurePhrase } from "../../../../simulator/metrics/measures.js";
@@ -12,7 +13,7 @@ import { BACKEND_LOOKS, intervalText, speedupText } from "../../../speedups.js";
 import { isRepetition } from "../questions/holding.js";
 import { reachWords } from "../questions/reach-words.js";
 import { isProgram, speedupOf, variantOf, type Run } from "../runs.js";
-import { meanOf, missingText, OF_MACHINE, shownNames, textOf, valueOf } from "../values.js";
+import { meanOf, missingText, shownNames, textOf, valueOf } from "../values.js";
 import { figureColumns, tableOf, type Cell, type Table } from "../../../table.js";
 import { firstNames, meansTable } from "./ranking.js";
 import { hasBothBackends } from "../answer/status.js";
@@ -244,9 +245,9 @@ export function metricsTable(run: Run, hasTimes = true): Table {
     ];
   };
   const rows = [
-    ...shownNames(run).flatMap((name) => (OF_MACHINE.includes(name) ? [] : [rowOf(run, name)])),
+    ...shownNames(run).flatMap((name) => (MACHINE_TIMES.includes(name) ? [] : [rowOf(run, name)])),
     ...run.record.arms.flatMap((variant) =>
-      OF_MACHINE.filter((name) => hasTimes && name in variant.summary).map((name) =>
+      MACHINE_TIMES.filter((name) => hasTimes && name in variant.summary).map((name) =>
         rowOf({ ...run, variant }, name, `, ${BACKEND_LOOKS[variant.backend].label}`),
       ),
     ),

@@ -1,0 +1,155 @@
+/** The time, speed-up and memory of each combination of a timed sweep. */
+import type { SweepRecord, SweptTiming } from "../../../records/sweep/record.js";
+import { formatBytes, formatDuration } from "../../../shared/units.js";
+import { fittingAxis } from "../../chart-axes.js";
+import { withTable } from "../../chart-table.js";
+import type { ChartWithTable, DotsModel } from "../../chart.js";
+import type { Fact } from "../../facts.js";
+import { formatMean } from "../../format.js";
+import { isSure } from "../../ratio-words.js";
+import { BACKEND_LOOKS, intervalText, speedupDots, speedupText } from "../../speedups.js";
+import { tableOf, withoutEmpty, type Cell, type Table } from "../../table.js";
+import { bareValue } from "../results.js";
+import type { Answer } from "../run/answer/certainty.js";
+import type { Combination } from "./combinations.js";
+
+const BACKENDS = ["wasm", "ts"] as const;
+type Backend = (typeof BACKENDS)[number];
+
+type Timed = Combination & SweptTiming;
+
+export function timedCombinations(all: readonly Combination[]): Timed[] {
+  return all.flatMap((each) => (each.run.timing ? [{ ...each, ...each.run.timing }] : []));
+}
+
+export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): Table {
+  const usesFewer = timed.some((each) => each.workers < Number(each.settings.get("workers")));
+  const table = tableOf("Mean time of a trial, ± 95 % confidence interval, and its memory", timed, [
+    ...settings.map((setting, at): Cell<Timed> => [
+      setting.name,
+      ({ run }) => bareValue(setting, run.values[at]!),
+    ]),
+    usesFewer && ["Used", ({ workers }) => String(workers)],
+    ...BACKENDS.map((backend): Cell<Timed> => [
+      BACKEND_LOOKS[backend].label,
+      (each) => timeText(each, backend),
+    ]),
+    ["Speed-up", ({ speedup }) => (speedup === null ? "–" : withInterval(speedup))],
+    ["Memory", ({ memoryBytes }) => formatBytes(memoryBytes)],
+  ]);
+  const columns = table.columns.map((column, at) =>
+    at < settings.length ? ({ ...column, align: "right", isKey: true } as const) : column,
+  );
+  return withoutEmpty({ ...table, columns });
+}
+
+function withInterval(speedup: NonNullable<Timed["speedup"]>): string {
+  const interval = speedup.rounds > 1 ? intervalText(speedup) : "one pair";
+  return `${speedupText(speedup)} (${interval})`;
+}
+
+function timeText({ elapsedMs }: Timed, backend: Backend): string {
+  const time = elapsedMs[backend];
+  if (time === undefined || time.mean === null) return "–";
+  return formatMean(time.mean, (time.ci95[1] ?? time.mean) - time.mean, "duration");
+}
+
+/** The speed-ups, if both backends ran, and the times. */
+export function speedCharts(timed: readonly Timed[]): ChartWithTable[] {
+  if (timed.length === 0) return [];
+  const ratios = timed.flatMap(({ label, speedup }) =>
+    speedup ? [{ name: label, ...speedup }] : [],
+  );
+  const texts = {
+    id: "sweep-speedups",
+    title: "WASM speed-up over TypeScript",
+    summary: "Trials are paired by seed. Lines are 95\u00a0% intervals.",
+  };
+  const models = [...(ratios.length === 0 ? [] : [speedupDots(ratios, texts)]), timeDots(timed)];
+  return models.map((model) => withTable(model, "Combination"));
+}
+
+function timeDots(timed: readonly Timed[]): DotsModel {
+  const series = BACKENDS.map((backend) => ({
+    ...BACKEND_LOOKS[backend],
+    values: timed.map(({ elapsedMs: { [backend]: time } }) =>
+      time === undefined ? null : ([time.mean!, time.min!, time.max!] as const),
+    ),
+  })).filter(({ values }) => values.some((value) => value !== null));
+  const times = series.flatMap(({ values }) => values.flatMap((value) => value ?? []));
+  return {
+    id: "sweep-times",
+    kind: "dots",
+    title: "Time of a trial",
+    summary: "Lines run from the fastest trial to the slowest.",
+    x: fittingAxis("wall time", "duration", times),
+    rows: timed.map(({ label }) => label),
+    series,
+  };
+}
+
+/** The range of the speed-ups whose intervals decide; nothing if only one backend ran. */
+export function speedupNotes(timed: readonly Timed[]): string[] {
+  const compared = timed.flatMap(({ speedup }) => speedup ?? []);
+  if (compared.length === 0) return [];
+  const sure = compared.filter(isSure).toSorted((a, b) => a.ratio - b.ratio);
+  if (sure.length === 0) return ["the trials cannot tell whether WASM or TypeScript is faster"];
+  const range = [...new Set([sure[0]!, sure.at(-1)!].map(speedupText))].join(" to ");
+  const open = compared.length - sure.length;
+  const rest = open === 0 ? "" : `; undecided in ${open} of ${compared.length} combinations`;
+  return [`WASM is ${range} as fast as TypeScript${rest}`];
+}
+
+/**
+ * The answer of a sweep over workers, which change no result of the model. It compares the fewest and the most workers
+ * at the last values of the other settings.
+ * @returns undefined without two numbers of workers to compare
+ */
+export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | undefined {
+  const othersOf = ({ settings }: Timed): string =>
+    JSON.stringify([...settings].filter(([field]) => field !== "workers"));
+  const line = [...Map.groupBy(timed, othersOf).values()]
+    .findLast(({ length }) => length > 1)
+    ?.toSorted((a, b) => Number(a.settings.get("workers")) - Number(b.settings.get("workers")));
+  if (line === undefined) return undefined;
+  if (line[0]!.workers === line.at(-1)!.workers)
+    return { sentence: "these trials cannot use more workers", facts: [], notes: [] };
+  const backend = BACKENDS.find((name) => name in line[0]!.elapsedMs)!;
+  const readingOf = ({ elapsedMs, label }: Timed) => {
+    const { mean, ci95 } = elapsedMs[backend]!;
+    return { value: mean!, ci95, of: label };
+  };
+  const before = readingOf(line[0]!);
+  const after = readingOf(line.at(-1)!);
+  const name = `Time of a trial on ${BACKEND_LOOKS[backend].label}`;
+  const isBelow = (low: typeof before, high: typeof before): boolean =>
+    (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
+  const verdict = isBelow(after, before)
+    ? "better"
+    : isBelow(before, after)
+      ? "worse"
+      : "undecided";
+  const fact: Fact = { name, measure: "elapsedMs", unit: "ms", ...after, before, verdict };
+  const times = [before, after].map(({ value, of }) => `${formatDuration(value)} (${of})`);
+  return {
+    sentence:
+      verdict === "undecided"
+        ? "the trials cannot tell whether more workers are faster"
+        : `more workers are ${verdict === "better" ? "faster" : "slower"}: a trial goes from ${times.join(" to ")}`,
+    facts: [fact],
+    notes: [
+      "each number of workers ran at a different time, so other load can distort the comparison",
+    ],
+  };
+}
+
+/** The columns that a timed sweep adds to its CSV. */
+export const SPEED_COLUMNS: Readonly<Record<string, (timing: SweptTiming) => number | null>> = {
+  workersUsed: ({ workers }) => workers,
+  wasmMs: ({ elapsedMs }) => elapsedMs.wasm?.mean ?? null,
+  tsMs: ({ elapsedMs }) => elapsedMs.ts?.mean ?? null,
+  speedup: ({ speedup }) => speedup?.ratio ?? null,
+  speedupLow: ({ speedup }) => speedup?.ci95[0] ?? null,
+  speedupHigh: ({ speedup }) => speedup?.ci95[1] ?? null,
+  trialMemoryBytes: ({ memoryBytes }) => memoryBytes,
+};

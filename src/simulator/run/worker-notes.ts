@@ -1,0 +1,24 @@
+/** Tells the user when a trial cannot keep all of its workers busy. */
+import { availableParallelism } from "node:os";
+import { formatCount } from "../../shared/units.js";
+import { BLOCK_NODES } from "../engine/bits/bit-rounds.js";
+import { planTrial } from "../engine/plan/plan.js";
+import type { Scenario } from "../scenario/scenario.js";
+
+export function workerNotes(scenario: Scenario, cores = availableParallelism()): string[] {
+  const { workers, nodes, clock } = scenario;
+  if (workers === 1) return [];
+  const plan = planTrial({ ...scenario, observe: false });
+  const shards = plan.path === "bits" ? Math.ceil(nodes / BLOCK_NODES) : plan.shards;
+  const trial = `a trial of ${formatCount(nodes)} nodes on the ${clock.kind} clock`;
+  const division = `${trial} has ${shards} ${shards === 1 ? "shard" : "shards"}`;
+  if (cores < Math.min(workers, shards)) {
+    const machine = `this machine has ${cores} ${cores === 1 ? "core" : "cores"}`;
+    return [`${workers} workers cannot all run at once: ${machine}`];
+  }
+  if (shards < workers) return [`only ${shards} of ${workers} workers can be used: ${division}`];
+  // On this path workers own whole shards, so all wait for the worker that has the most.
+  const enough = Math.ceil(shards / Math.ceil(shards / workers));
+  if (plan.path !== "mailbox" || enough === workers) return [];
+  return [`${workers} workers are no faster than ${enough}: ${division}`];
+}

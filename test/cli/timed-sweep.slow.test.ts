@@ -1,0 +1,54 @@
+/** Sweeps over backends and workers, which keep time, speed-up and memory. */
+import { expect, it } from "vitest";
+import { sweepRecordSchema } from "../../src/records/sweep/record.js";
+import { sweepContent } from "../../src/report/documents/sweep/document.js";
+import { summarize } from "../../src/simulator/metrics/summary.js";
+import { terminalText } from "../terminal.js";
+import { emptyFolder } from "./hearsay.js";
+import { hearsayHere } from "./in-process.js";
+
+const hearsay = (line: string) => hearsayHere(line.split(" "), emptyFolder());
+
+it("times each number of workers on both backends, and reports what it measured", async () => {
+  const { code, stdout, stderr } = await hearsay(
+    "run push --nodes 5000 --workers 1,2 --backend wasm,ts --trials 3 --json --no-report",
+  );
+  expect(code, stderr).toBe(0);
+  const record = sweepRecordSchema.parse(JSON.parse(stdout));
+  const { digest } = record.runs[0]!;
+  const timing = { elapsedMs: { wasm: { count: 3 }, ts: { count: 3 } }, speedup: { rounds: 3 } };
+  expect(record.runs).toMatchObject(
+    [1, 2].map((workers) => ({ digest, timing: { ...timing, workers } })),
+  );
+
+  const contentWith = (...wasmMs: number[][]) => {
+    for (const [at, run] of record.runs.entries()) {
+      const elapsedMs = { wasm: summarize(wasmMs[at]!), ts: summarize([300, 300]) };
+      const speedup = { ratio: 3 + at, ci95: [2, 5] as [number, number], rounds: 3 };
+      run.timing = { workers: at + 1, memoryBytes: 2 ** 20, elapsedMs, speedup, waitedShare: 0.4 };
+    }
+    return sweepContent([record]);
+  };
+  const text = terminalText(contentWith([100, 100], [75, 75]));
+  expect(text).toMatch(/2 +75 ms +300 ms +4\.0× \(2\.0 to 5\.0\) +1 MiB/);
+  expect(text).toContain("More workers are faster");
+  expect(text).toContain("WASM is 3.0× to 4.0× as fast as TypeScript.");
+  expect(text).toMatch(/The machine was busy: trials spent up to 40\s%/);
+  expect(contentWith([75, 75], [100, 100]).answer).toContain("More workers are slower");
+  expect(contentWith([80, 120], [75, 75]).answer).toContain("cannot tell");
+});
+
+it.each([
+  [
+    "tune push --nodes 100 --workers 1,2 --least rounds --goal rounds<9",
+    "tune takes one number of workers",
+  ],
+  [
+    "run push --nodes 100 --workers 1,2 --queue postgres://127.0.0.1:1/none",
+    "cannot be used with --queue",
+  ],
+  ["run push --nodes 100 --backend wasm,c", "--backend"],
+])("refuses %s", async (line, message) => {
+  const { code, stderr } = await hearsay(line);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
