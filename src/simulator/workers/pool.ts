@@ -17,6 +17,7 @@ import {
   TrialFailure,
 } from "../../shared/errors.js";
 import { StepFault } from "../../shared/step-findings.js";
+import { IdleThreads, type Threads } from "./idle-threads.js";
 import type {
   SharedSetup,
   FinishedTrial,
@@ -29,43 +30,16 @@ import type {
 /** Time in which the other workers of a trial must notice that one has died. */
 const ABORT_GRACE_MS = 500;
 
-/** Threads, and the size of all memories that they have got. A thread may hold each of them until it ends. */
-interface Threads {
-  readonly piscina: Piscina;
-  bytes: number;
-}
-
-/** Limits of the threads that wait for the next pool. */
-const SPARE_THREADS_MAX = 4;
-const SPARE_BYTES_MAX = 2 ** 28;
-
-/** Threads of closed pools, by their number. undefined: each pool starts its own. */
-let spares: Map<number, Threads> | undefined;
+/** Shared by all pools of the process. */
+const idleThreads = new IdleThreads();
 let setupCount = 0;
 
-/**
- * From now on a pool leaves its threads to the next pool, if all its trials have ended well. That saves 0.2 s for each
- * thread. It is for tests: results stay the same, but the time of a trial then depends on the runs before it.
- */
+/** For tests: from now on a pool leaves its threads to the next pool, if all its trials have ended well. */
 export function reuseThreads(): void {
-  spares ??= new Map();
+  idleThreads.keepsSpares = true;
 }
 
-/** The thread of a program's first trial waits this long for a hunt. */
-const WARM_MS = 2000;
-let warm: { readonly threads: Threads; readonly timer: NodeJS.Timeout } | undefined;
-
-function takeWarm(): Threads | undefined {
-  const { threads, timer } = warm ?? {};
-  clearTimeout(timer);
-  warm = undefined;
-  return threads;
-}
-
-function takeThreads(count: number): Threads {
-  const spare = spares?.get(count);
-  spares?.delete(count);
-  if (spare !== undefined) return spare;
+function startThreads(count: number): Threads {
   const piscina = new Piscina({
     filename: artifact("workers", "worker.js"),
     minThreads: count,
@@ -90,7 +64,7 @@ export class WorkerPool {
   /** @param mayBeWarm true: its trials are not measured, so it may take a thread that has run a program */
   constructor(threads: number, mayBeWarm = false) {
     this.threads = threads;
-    this.#pool = (mayBeWarm && threads === 1 && takeWarm()) || takeThreads(threads);
+    this.#pool = idleThreads.take(threads, mayBeWarm) ?? startThreads(threads);
   }
 
   /**
@@ -136,10 +110,8 @@ export class WorkerPool {
 
   async close(): Promise<void> {
     if (this.#isPassedOn) return;
-    const { piscina, bytes } = this.#pool;
-    const isSmall = this.threads <= SPARE_THREADS_MAX && bytes <= SPARE_BYTES_MAX;
-    if (spares?.has(this.threads) === false && isSmall && this.#unclean === 0) {
-      spares.set(this.threads, this.#pool);
+    const { piscina } = this.#pool;
+    if (this.#unclean === 0 && idleThreads.offerSpare(this.threads, this.#pool)) {
       this.#isPassedOn = true;
       return;
     }
@@ -151,9 +123,7 @@ export class WorkerPool {
 
   /** Closes a pool of one idle thread, and leaves the thread to a pool that `mayBeWarm`. */
   leaveWarm(): void {
-    const end = (): void => void takeWarm()?.piscina.destroy();
-    end();
-    warm = { threads: this.#pool, timer: setTimeout(end, WARM_MS).unref() };
+    idleThreads.keepWarm(this.#pool);
     this.#isPassedOn = true;
   }
 

@@ -1,0 +1,53 @@
+/** Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. */
+import type { Piscina } from "piscina";
+
+/** Threads, and the size of all memories that they have received. A thread may hold each of them until it ends. */
+export interface Threads {
+  readonly piscina: Piscina;
+  bytes: number;
+}
+
+/** Larger sets of spare threads are not kept. */
+const SPARE_THREADS_MAX = 4;
+const SPARE_BYTES_MAX = 2 ** 28;
+/** The thread of a program's first trial waits this long for a hunt. */
+const WARM_MS = 2000;
+
+export class IdleThreads {
+  /** Spares change no result, but they make the time of a trial depend on the runs before it. */
+  keepsSpares = false;
+  /** Threads whose trials all ended well and ran no program, by their number. */
+  readonly #spares = new Map<number, Threads>();
+  /** A thread that has loaded a program. */
+  #warm: { readonly threads: Threads; readonly timer: NodeJS.Timeout } | undefined;
+
+  /** @param mayBeWarm true: the caller does not time its trials, so a thread that has run a program will do */
+  take(count: number, mayBeWarm: boolean): Threads | undefined {
+    if (mayBeWarm && count === 1 && this.#warm !== undefined) return this.#takeWarm();
+    const spare = this.#spares.get(count);
+    this.#spares.delete(count);
+    return spare;
+  }
+
+  /** @returns false if the threads are not kept, and the caller must end them */
+  offerSpare(count: number, threads: Threads): boolean {
+    const isSmall = count <= SPARE_THREADS_MAX && threads.bytes <= SPARE_BYTES_MAX;
+    if (!this.keepsSpares || !isSmall || this.#spares.has(count)) return false;
+    this.#spares.set(count, threads);
+    return true;
+  }
+
+  /** Ends the previous warm thread, and this one too unless it is taken soon. */
+  keepWarm(threads: Threads): void {
+    const end = (): void => void this.#takeWarm()?.piscina.destroy();
+    end();
+    this.#warm = { threads, timer: setTimeout(end, WARM_MS).unref() };
+  }
+
+  #takeWarm(): Threads | undefined {
+    const { threads, timer } = this.#warm ?? {};
+    clearTimeout(timer);
+    this.#warm = undefined;
+    return threads;
+  }
+}
