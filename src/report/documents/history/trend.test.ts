@@ -110,6 +110,17 @@ describe("trendOf", () => {
     ]);
   });
 
+  it("restarts a series when the step to a new reference has no time", () => {
+    const anchor = { purpose: "anchor", base: "ref", head: "c2" };
+    const history = historyOf([...measured(0, 3, "ref"), anchor, ...measured(3, 5, "c2")], () => 0);
+    const points = history.points.filter(({ key }) => key !== history.entries[3]!.key);
+    const { series } = trendOf({ ...history, points }, unknown);
+    expect(series.map((each) => [each.restartsAt, each.points.length])).toEqual([
+      [undefined, 3],
+      ["c2", 2],
+    ]);
+  });
+
   it("orders by commit where the repository knows them, and leaves other records out", () => {
     const steps = [
       ...measured(0, 3, "ref").toReversed(),

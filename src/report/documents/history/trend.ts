@@ -9,6 +9,7 @@ import type {
   HistoryPoint,
 } from "../../../records/history/findings.js";
 import { changePoints } from "../../../shared/statistics/change-points.js";
+import { shortCommit } from "../../format.js";
 import { inOrder, type OrderOf } from "./commit-order.js";
 import { figureTrends, type FigureSeries } from "./figures.js";
 
@@ -47,6 +48,8 @@ export interface TrendSeries {
   readonly row: string;
   /** The class of the environment. */
   readonly class: string;
+  /** The reference at which this series restarts, because the step to it could not be measured. */
+  readonly restartsAt?: string;
   readonly points: readonly TrendPoint[];
   /** Smallest break that counts, as ln: the rows' own floor, or more where the series is noisier. */
   readonly floor: number;
@@ -80,8 +83,11 @@ export interface NamedSeries {
 export function namedSeries(all: readonly TrendSeries[]): readonly NamedSeries[] {
   const byRow = Map.groupBy(all, ({ row }) => row);
   return all.map((series) => {
-    const isOnly = byRow.get(series.row)!.length === 1;
-    return { series, name: isOnly ? series.row : `${series.row} · ${series.class}` };
+    const hasOneClass = byRow.get(series.row)!.every((other) => other.class === series.class);
+    const name = hasOneClass ? series.row : `${series.row} · ${series.class}`;
+    const since =
+      series.restartsAt === undefined ? "" : ` · since ${shortCommit(series.restartsAt)}`;
+    return { series, name: name + since };
   });
 }
 
@@ -106,17 +112,17 @@ export function referencesOf(entries: readonly HistoryEntry[]): readonly Referen
 
 export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf): Trend {
   const references = referencesOf(entries);
-  const pinned = new Set(references.map(({ commit }) => commit));
+  const pinned = references.map(({ commit }) => commit);
   const used = entries.filter(
-    ({ purpose, base }) => purpose !== "calibrate" && base !== null && pinned.has(base),
+    ({ purpose, base }) => purpose !== "calibrate" && base !== null && pinned.includes(base),
   );
   const byKey = Map.groupBy(points, ({ key }) => key);
-  const found = new Map<string, Growing>();
+  const found = new Map<string, Growing[]>();
   for (const entry of used) {
-    for (const point of byKey.get(entry.key) ?? []) grow(found, entry, point);
+    for (const point of byKey.get(entry.key) ?? []) grow(found, entry, point, pinned);
   }
   const series = [...found.values()]
-    .filter((one) => one.points.length > 0)
+    .flat()
     .map((one) => finished(one, orderOf))
     .sort((a, b) => a.row.localeCompare(b.row) || a.class.localeCompare(b.class));
   return {
@@ -131,28 +137,40 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
 interface Growing {
   readonly row: string;
   readonly class: string;
+  readonly restartsAt?: string;
   readonly points: TrendPoint[];
   /** ln(reference / first reference), as far as this class of machine has measured the step between them. */
   readonly offsets: Map<string, number>;
   floor: number;
 }
 
-function grow(found: Map<string, Growing>, entry: HistoryEntry, point: HistoryPoint): void {
+/** @param pinned the references, oldest first */
+function grow(
+  found: Map<string, Growing[]>,
+  entry: HistoryEntry,
+  point: HistoryPoint,
+  pinned: readonly string[],
+): void {
   const { base, head, key, createdAt, class: environmentClass, purpose } = entry;
   if (base === null || head === null) return;
   const name = JSON.stringify([point.row, environmentClass]);
-  const growing: Growing = found.get(name) ?? {
-    row: point.row,
-    class: environmentClass,
-    points: [],
-    // The first reference of a class of machine is its zero.
-    offsets: new Map([[base, 0]]),
-    floor: 0,
-  };
-  found.set(name, growing);
-  const offset = growing.offsets.get(base);
-  // The step to this reference was never measured here: its points have no common scale with the others.
-  if (offset === undefined) return;
+  const earlier = found.get(name) ?? [];
+  let growing = earlier.findLast(({ offsets }) => offsets.has(base));
+  if (growing === undefined) {
+    // The step to this reference was not measured for this row and machine. A newer one becomes the zero of a new series.
+    const newer = pinned.slice(pinned.lastIndexOf(base));
+    if (earlier.some(({ offsets }) => newer.some((commit) => offsets.has(commit)))) return;
+    growing = {
+      row: point.row,
+      class: environmentClass,
+      ...(earlier.length > 0 && { restartsAt: base }),
+      points: [],
+      offsets: new Map([[base, 0]]),
+      floor: 0,
+    };
+    found.set(name, [...earlier, growing]);
+  }
+  const offset = growing.offsets.get(base)!;
   const [value, low, high] = [point.delta, point.low, point.high].map((each) => each + offset) as [
     number,
     number,
@@ -164,7 +182,7 @@ function grow(found: Map<string, Growing>, entry: HistoryEntry, point: HistoryPo
 }
 
 function finished(
-  { row, class: environmentClass, points, floor }: Growing,
+  { points, floor, offsets: _, ...identity }: Growing,
   orderOf: OrderOf,
 ): TrendSeries {
   const ordered = inOrder(points, orderOf);
@@ -180,7 +198,7 @@ function finished(
     lastGood: ordered[index - 1]!.commit,
     firstBad: ordered[index]!.commit,
   }));
-  return { row, class: environmentClass, points: ordered, floor: least, breaks };
+  return { ...identity, points: ordered, floor: least, breaks };
 }
 
 /**
