@@ -75,6 +75,8 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with:
+          # The trend needs the branch hearsay-history, and the order of the commits.
+          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
