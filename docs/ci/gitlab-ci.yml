@@ -19,6 +19,11 @@ hearsay:
     GIT_DEPTH: "0"
     HEARSAY_BUDGET: 10m
   before_script:
+    - |
+      if [ -n "${HEARSAY_GITLAB_TOKEN:-}" ]; then
+        echo "This job runs the change's code. Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment."
+        exit 2
+      fi
     - npm ci
   script:
     - |
@@ -28,36 +33,14 @@ hearsay:
       else
         git fetch --quiet origin "$CI_DEFAULT_BRANCH"
         base=$(git merge-base FETCH_HEAD HEAD || git rev-parse FETCH_HEAD)
-        # "group/project!7,group/project!9": the note goes to the first, if it belongs to this project.
-        open="${CI_OPEN_MERGE_REQUESTS:-}"
-        open="${open%%,*}"
-        if [ "${open%!*}" = "$CI_PROJECT_PATH" ]; then export CI_MERGE_REQUEST_IID="${open##*!}"; fi
       fi
       if ! git rev-parse --verify --quiet --end-of-options "$base^{commit}" > /dev/null; then
         echo "The base $base is not in this clone: set GIT_DEPTH to 0."
         exit 2
       fi
-      code=0
       npx --no-install hearsay gate --base="$base" --budget="$HEARSAY_BUDGET" --out=hearsay --profile --also usage \
         --markdown=hearsay/comment.md --junit=hearsay/junit.xml \
-        --openmetrics=hearsay/metrics.txt --csv=hearsay/rows.csv || code=$?
-      mkdir -p hearsay && cd hearsay
-      {
-        echo '<!-- hearsay: paired measuring -->'
-        if [ -s comment.md ]; then
-          tail -n +2 comment.md
-        else
-          printf '\n%s\n' '### ✗ Nothing was measured: see the log of the job'
-        fi
-      } > post.md
-      # A project access token with the scope api, as a masked variable. Branches that are not protected get no
-      # protected variables.
-      if [ -z "${HEARSAY_GITLAB_TOKEN:-}" ]; then
-        echo "No note on the merge request: HEARSAY_GITLAB_TOKEN is not set, or is protected."
-      elif [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
-        node "$(dirname "$(node -p 'require.resolve("hearsay")')")/../tools/ci/comment.mjs" post.md
-      fi
-      exit "$code"
+        --openmetrics=hearsay/metrics.txt --csv=hearsay/rows.csv
   artifacts:
     when: always
     expire_in: 30 days
@@ -66,3 +49,69 @@ hearsay:
       junit: "hearsay/junit.xml"
       # Shown in merge requests by GitLab Premium.
       metrics: "hearsay/metrics.txt"
+
+# This job has a token that can write, so it checks out and installs nothing.
+hearsay-comment:
+  stage: .post
+  needs: [hearsay]
+  when: always
+  image: node:24
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    # For a project that has only branch pipelines.
+    - if: >-
+        $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+        && $CI_COMMIT_REF_PROTECTED != "true"
+  interruptible: true
+  allow_failure: true
+  environment: { name: hearsay-comment, action: prepare }
+  variables:
+    GIT_STRATEGY: empty
+  cache: []
+  before_script: []
+  after_script: []
+  script:
+    - |
+      if [ -z "${HEARSAY_GITLAB_TOKEN:-}" ]; then
+        echo "No note on the merge request: HEARSAY_GITLAB_TOKEN is not set, or is protected."
+        exit 0
+      fi
+      cd "$(mktemp -d)"
+      file="$CI_PROJECT_DIR"/hearsay/comment.md
+      if [ -f "$file" ] && [ ! -L "$file" ]; then cp "$file" .; fi
+      {
+        echo '<!-- hearsay: paired measuring -->'
+        if [ -s comment.md ]; then
+          tail -n +2 comment.md
+        else
+          printf '\n%s\n' '### ✗ Nothing was measured: see the log of the job'
+        fi
+      } > post.md
+      node --input-type=module <<'END'
+      import { readFileSync } from "node:fs";
+      const { env } = process;
+      // A branch pipeline lists its merge requests as "group/project!7,group/project!9".
+      const [openProject, openNumber] = (env.CI_OPEN_MERGE_REQUESTS ?? "").split(",")[0].split("!");
+      const number = env.CI_MERGE_REQUEST_IID || (openProject === env.CI_PROJECT_PATH && openNumber);
+      if (!number) process.exit(0);
+      async function api(path, method = "GET", body) {
+        const headers = { "private-token": env.HEARSAY_GITLAB_TOKEN, "content-type": "application/json" };
+        const reply = await fetch(env.CI_API_V4_URL + path, { method, headers, body: body && JSON.stringify({ body }) });
+        if (!reply.ok) throw new Error(method + " " + path + " answered " + reply.status);
+        return reply.json();
+      }
+      // GitLab would run a line such as /merge as a quick action.
+      const text = readFileSync("post.md", "utf8").replace(/^\//gm, "\\/");
+      const marker = text.split("\n")[0];
+      const project = env.CI_MERGE_REQUEST_PROJECT_ID || env.CI_PROJECT_ID;
+      const notes = "/projects/" + project + "/merge_requests/" + number + "/notes";
+      const user = await api("/user");
+      let own;
+      for (let page = 1; !own; page++) {
+        const found = await api(notes + "?per_page=100&page=" + page);
+        own = found.find(({ author, body }) => author.id === user.id && body.startsWith(marker));
+        if (found.length < 100) break;
+      }
+      const body = text + "\n[Run and record](" + env.CI_PIPELINE_URL + ")\n";
+      await (own ? api(notes + "/" + own.id, "PUT", body) : api(notes, "POST", body));
+      END

@@ -1,5 +1,5 @@
 /**
- * action.yml, docs/ci/github-workflow.yml and docs/ci/gitlab-ci.yml, run as their runners would: checked,
+ * action.yml and docs/ci/gitlab-ci.yml, run as their runners would: checked,
  * then run step by step in fresh clones, with the comment's service on this machine.
  * HEARSAY_FULL=1 also runs a pull request of this repository itself: npm ci, two builds, real benches.
  */
@@ -22,14 +22,14 @@ import {
   type Workflow,
 } from "./documents.js";
 import { evaluate, holds } from "./expressions.js";
-import { runGitlab } from "./gitlab.js";
+import { runGitlab, runGitlabPipeline } from "./gitlab.js";
 import { execute, runAction, runWorkflow, type JobRun, type World } from "./runner.js";
 import { BOT, startService, TOKEN, type Service } from "./services.js";
 import { makeWorld, pullRequestEvent } from "./worlds.js";
 import { isFull, sample } from "../sample.js";
 
 const action = readYaml("action.yml") as Action;
-const workflow = readYaml("docs/ci/github-workflow.yml") as Workflow;
+const workflow = readYaml("test/ci/shards.yml") as Workflow;
 const gitlab = readYaml("docs/ci/gitlab-ci.yml") as Record<string, unknown>;
 const CHEAP = { rounds: "2", quads: "1", floor: "10", budget: "5m" };
 
@@ -66,8 +66,6 @@ describe("the files", () => {
     const text = readFileSync(join(packageRoot, "action.yml"), "utf8");
     expect(text).toContain(`'${COMMENT_MARKER}'`);
     expect(JSON.stringify(gitlab)).toContain(`'${COMMENT_MARKER}'`);
-    // A job must never have both a write token and untrusted code.
-    expect(Object.keys(workflow.on)).toEqual(["pull_request", "push"]);
   });
 
   it("are reported when they have a fault", () => {
@@ -141,7 +139,6 @@ describe("a pull request on GitHub", () => {
       "measure-1": "success",
       "measure-2": "success",
       judge: "success",
-      history: "skipped",
     });
     // The base is the current target branch, not the commit where the branch started.
     expect(log).toContain(`base: ${commits.base}\n`);
@@ -282,6 +279,13 @@ describe("the action", () => {
     expect(wrong.outputs).toMatchObject({ verdict: "error", "exit-code": "2" });
   });
 
+  it("compares a merge group with the base of the queue", async () => {
+    const { world, commits } = makeWorld(await startService(), { stubCode: 0 });
+    const payload = { merge_group: { base_sha: commits.head } };
+    const event = { ...world.event, name: "merge_group", payload };
+    expect((await runAction({ ...world, event }, {})).log).toContain(`base: ${commits.head}\n`);
+  });
+
   it("takes a named base, and reports what to do if it is not in the clone", async () => {
     const service = await startService();
     const { world, commits, argsFile } = makeWorld(service, { stubCode: 0 });
@@ -305,36 +309,6 @@ describe("the action", () => {
   });
 });
 
-describe("a push to main", () => {
-  it("adds a record to the branch of the history, the first time and later", async () => {
-    const { world } = makeWorld(await startService(), { stubCode: 1, event: "push" });
-    for (const count of [1, 2]) {
-      const runs = await runWorkflow(world, workflow);
-      expect(resultsOf(runs), logsOf(runs)).toEqual({
-        measure: "skipped",
-        judge: "skipped",
-        history: "success",
-      });
-      expect(runs.at(-1)!.summary).toContain(`\`\`\`\na trend of ${count} records\n\`\`\``);
-      const log = execFileSync("git", ["log", "--format=%s", "hearsay-history"], {
-        cwd: world.origin,
-        encoding: "utf8",
-      });
-      expect(log.trim().split("\n")).toEqual([
-        ...Array.from({ length: count }, () => "history: 000000000000"),
-        "history: begins",
-      ]);
-    }
-    const crashed = makeWorld(await startService(), { stubCode: 4, event: "push" }).world;
-    expect(resultsOf(await runWorkflow(crashed, workflow))).toMatchObject({ history: "failure" });
-    expect(
-      execFileSync("git", ["branch", "--list", "hearsay-history"], {
-        cwd: crashed.origin,
-      }).toString(),
-    ).toBe("");
-  });
-});
-
 describe("the comment", () => {
   async function comment(service: Service, text: string, env: Record<string, string> = {}) {
     const folder = emptyFolder();
@@ -352,6 +326,18 @@ describe("the comment", () => {
       ...env,
     });
   }
+
+  it("goes to the target project from a fork's pipeline on GitLab", async () => {
+    const service = await startService();
+    await comment(service, COMMENT_MARKER, {
+      CI_API_V4_URL: service.url,
+      HEARSAY_GITLAB_TOKEN: TOKEN,
+      CI_PROJECT_ID: "43",
+      CI_MERGE_REQUEST_PROJECT_ID: "42",
+      CI_MERGE_REQUEST_IID: "1",
+    });
+    expect(service.comments).toHaveLength(1);
+  });
 
   it("is found behind hundreds of others", async () => {
     const service = await startService();
@@ -399,7 +385,9 @@ describe("a merge request on GitLab", () => {
   const job = gitlab["hearsay"] as GitlabJob;
   const variables = (service: Service, base: string): Record<string, string> => ({
     CI_API_V4_URL: service.url,
-    CI_PROJECT_ID: "42",
+    // The pipeline runs in a fork.
+    CI_PROJECT_ID: "43",
+    CI_MERGE_REQUEST_PROJECT_ID: "42",
     CI_MERGE_REQUEST_IID: "1",
 
     CI_MERGE_REQUEST_DIFF_BASE_SHA: base,
@@ -407,15 +395,25 @@ describe("a merge request on GitLab", () => {
     HEARSAY_GITLAB_TOKEN: TOKEN,
   });
   /** Skip the install: the packages are in place, and the fixture has none to install. */
-  const installed: GitlabJob = { ...job, before_script: [] };
+  const installed = [{ ...job, before_script: [] }, gitlab["hearsay-comment"] as GitlabJob];
+
+  it("runs none of its code if the token is visible", async () => {
+    const service = await startService();
+    const { world, commits, argsFile } = makeWorld(service, { stubCode: 0 });
+    const run = await runGitlab(world, job, variables(service, commits.base));
+    expect(run.log).toMatch(
+      /^This job .* Limit HEARSAY_GITLAB_TOKEN to the environment hearsay-comment.\n$/,
+    );
+    expect([run.code, existsSync(argsFile)]).toEqual([2, false]);
+  });
 
   it("has its reports, one note that is updated, and the gate's exit code", async () => {
-    expect(job.before_script).toEqual(["npm ci"]);
+    expect(job.before_script.slice(1)).toEqual(["npm ci"]);
     const service = await startService();
     service.add("stranger", `${COMMENT_MARKER}\nnot ours`);
     for (const stubCode of [1, 0]) {
       const { world, commits, argsFile } = makeWorld(service, { stubCode });
-      const run = await runGitlab(world, installed, variables(service, commits.base));
+      const run = await runGitlabPipeline(world, installed, variables(service, commits.base));
       expect(run.code, run.log).toBe(stubCode);
       expect(run.reports).toEqual(["hearsay/junit.xml", "hearsay/metrics.txt"]);
       expect(readFileSync(argsFile, "utf8")).toContain(
@@ -429,7 +427,7 @@ describe("a merge request on GitLab", () => {
       "PUT /projects/42/merge_requests/1/notes/101",
     ]);
     const { world, commits } = makeWorld(service, { stubCode: 2 });
-    const failed = await runGitlab(world, installed, variables(service, commits.base));
+    const failed = await runGitlabPipeline(world, installed, variables(service, commits.base));
     expect(failed.code).toBe(2);
     expect(service.comments[1]!.body).toContain("### ✗ Nothing was measured");
   });
@@ -438,12 +436,14 @@ describe("a merge request on GitLab", () => {
     const service = await startService();
     const { world, commits } = makeWorld(service, { stubCode: 0 });
     const all = variables(service, commits.base);
-    const shallow = await runGitlab(world, installed, { ...all, GIT_DEPTH: "1" });
+    const shallow = await runGitlabPipeline(world, installed, { ...all, GIT_DEPTH: "1" });
     expect(shallow.code).toBe(2);
     expect(shallow.log).toContain(
       `The base ${commits.base} is not in this clone: set GIT_DEPTH to 0.`,
     );
-    const silent = await runGitlab(world, installed, { ...all, HEARSAY_GITLAB_TOKEN: "" });
+    expect(service.comments[0]!.body).toContain("### ✗ Nothing was measured");
+    service.requests.length = 0;
+    const silent = await runGitlabPipeline(world, installed, { ...all, HEARSAY_GITLAB_TOKEN: "" });
     expect(silent.code, silent.log).toBe(0);
     expect(service.requests).toEqual([]);
   });
@@ -476,9 +476,9 @@ describe.skipIf(!isFull)("this repository itself", () => {
     const job = gitlab["hearsay"] as GitlabJob;
     const cheap = "--only=random --smallest --rounds=2 --quads=2 --floor=10 --out=hearsay";
     const script = job.script.map((line) => line.replace("--out=hearsay", cheap));
-    const run = await runGitlab(
+    const run = await runGitlabPipeline(
       world,
-      { ...job, script },
+      [{ ...job, script }, gitlab["hearsay-comment"] as GitlabJob],
       {
         CI_API_V4_URL: service.url,
         CI_PROJECT_ID: "42",

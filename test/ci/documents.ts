@@ -31,6 +31,7 @@ export interface Action {
 }
 
 export interface Job {
+  readonly permissions?: Readonly<Record<string, string>>;
   readonly if?: string;
   readonly needs?: string | readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -39,6 +40,7 @@ export interface Job {
 }
 
 export interface Workflow {
+  readonly permissions?: Job["permissions"];
   readonly on: Readonly<Record<string, unknown>>;
   readonly env?: Readonly<Record<string, string>>;
   readonly jobs: Readonly<Record<string, Job>>;
@@ -48,7 +50,10 @@ export interface GitlabJob {
   readonly variables: Readonly<Record<string, string>>;
   readonly before_script: readonly string[];
   readonly script: readonly string[];
-  readonly artifacts: { readonly reports?: Readonly<Record<string, string>> };
+  readonly artifacts?: {
+    readonly paths: readonly string[];
+    readonly reports?: Readonly<Record<string, string>>;
+  };
 }
 
 export function readYaml(path: string): unknown {
@@ -120,6 +125,8 @@ const KEYS = {
     "retry",
     "tags",
     "allow_failure",
+    "when",
+    "environment",
   ],
   gitlabArtifacts: ["when", "expire_in", "paths", "reports", "name", "exclude", "untracked"],
   gitlabReports: ["junit", "metrics", "dotenv", "coverage_report"],
@@ -155,7 +162,7 @@ export function actionFaults(action: Action): string[] {
 }
 
 export function workflowFaults(workflow: Workflow, action: Action): string[] {
-  const faults = unknownKeys("workflow", workflow, KEYS.workflow);
+  const faults = [...unknownKeys("workflow", workflow, KEYS.workflow), ...tokenFaults(workflow)];
   for (const [id, job] of Object.entries(workflow.jobs)) {
     faults.push(...unknownKeys(`job ${id}`, job, KEYS.job));
     for (const need of [job.needs ?? []].flat()) {
@@ -172,6 +179,19 @@ export function workflowFaults(workflow: Workflow, action: Action): string[] {
   return faults;
 }
 
+/** A job that a pull request can start may have its code or a token that writes, but not both. */
+export function tokenFaults({ on, permissions, jobs }: Workflow): string[] {
+  if (!Object.keys(on).some((event) => /^(pull_request|merge_group|workflow_run)/.test(event)))
+    return [];
+  return Object.entries(jobs).flatMap(([id, job]) => {
+    const granted = job.permissions ?? permissions;
+    const mayWrite = granted === undefined || JSON.stringify(granted).includes("write");
+    const hasCode = job.steps.some(({ uses }) => uses?.startsWith("actions/checkout"));
+    const isForPush = job.if?.startsWith("github.event_name == 'push' &&") === true;
+    return mayWrite && hasCode && !isForPush ? [`job ${id} has code and a write token`] : [];
+  });
+}
+
 export function gitlabFaults(file: Readonly<Record<string, unknown>>): string[] {
   const faults: string[] = [];
   for (const [name, job] of Object.entries(file)) {
@@ -179,8 +199,8 @@ export function gitlabFaults(file: Readonly<Record<string, unknown>>): string[] 
       readonly stage: string;
     };
     faults.push(...unknownKeys(name, job as object, KEYS.gitlabJob));
-    faults.push(...unknownKeys(`${name}: artifacts`, artifacts, KEYS.gitlabArtifacts));
-    faults.push(...unknownKeys(`${name}: reports`, artifacts.reports ?? {}, KEYS.gitlabReports));
+    faults.push(...unknownKeys(`${name}: artifacts`, artifacts ?? {}, KEYS.gitlabArtifacts));
+    faults.push(...unknownKeys(`${name}: reports`, artifacts?.reports ?? {}, KEYS.gitlabReports));
     // GitLab creates no pipeline for this stage alone, and every project has it.
     if (stage !== ".post") faults.push(`${name}: in the stage ${stage} it could start a pipeline`);
     for (const line of [...before_script, ...script]) faults.push(...shellFaults(name, line));

@@ -1,7 +1,7 @@
 /**
  * Simulates a GitLab runner for our job: a clone, variables, its scripts in one shell, its reports.
  */
-import { existsSync, mkdtempSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { GitlabJob } from "./documents.js";
 import { execute, type World } from "./runner.js";
@@ -45,8 +45,32 @@ export async function runGitlab(
   // The shell executor: before_script and script are one shell that ends at the first failure.
   const script = ["set -eo pipefail", ...job.before_script, ...job.script].join("\n");
   const { code, text } = await execute(["-c", script], workspace, env);
-  const reports = Object.values(job.artifacts.reports ?? {}).filter((file) =>
+  const reports = Object.values(job.artifacts?.reports ?? {}).filter((file) =>
     existsSync(join(workspace, file)),
   );
   return { code, log: text, workspace, reports };
+}
+
+/** Runs a gate's job without the token, and then its comment job with the token and only the artifacts. */
+export async function runGitlabPipeline(
+  world: World,
+  [gate, comment]: readonly GitlabJob[],
+  variables: Readonly<Record<string, string>>,
+): Promise<GitlabRun> {
+  const run = await runGitlab(world, gate!, { ...variables, HEARSAY_GITLAB_TOKEN: "" });
+  const folder = mkdtempSync(join(world.folder, "gitlab-"));
+  for (const path of gate!.artifacts!.paths.filter((each) =>
+    existsSync(join(run.workspace, each)),
+  )) {
+    cpSync(join(run.workspace, path), join(folder, path), { recursive: true });
+  }
+  const env = {
+    PATH: process.env["PATH"] ?? "",
+    TMPDIR: folder,
+    CI_PROJECT_DIR: folder,
+    ...variables,
+  };
+  const { code, text } = await execute(["-ec", comment!.script.join("\n")], folder, env);
+  if (code !== 0) throw new Error(text);
+  return { ...run, log: run.log + text };
 }

@@ -15,7 +15,7 @@ import {
   type GitlabJob,
   type Workflow,
 } from "./documents.js";
-import { runGitlab } from "./gitlab.js";
+import { runGitlab, runGitlabPipeline } from "./gitlab.js";
 import { runWorkflow, type Event, type World } from "./runner.js";
 import { startService, TOKEN } from "./services.js";
 import { installStub, makeWorld, writeProgram, type WorldSettings } from "./worlds.js";
@@ -162,6 +162,22 @@ describe("GitHub", () => {
     });
     expect(String(files)).toMatch(/^(records\/\S+\.jsonl\n){3}$/);
   });
+
+  it("stores a push with a changed result, and follows the tag when it has moved", async () => {
+    const history = generate("github", NPM, { history: true }).workflow("hearsay-history");
+    const { world } = await worldOf(NPM, { stubCode: 4, event: "push" });
+    const git = (...args: string[]) => String(execFileSync("git", args, { cwd: world.origin }));
+    const [run] = await runWorkflow(world, history);
+    expect(run!.result).toBe("failure");
+    expect(run!.summary).toContain("git tag -f hearsay-reference");
+    expect(run!.log).toMatch(/::stop-commands::(\S+)\n.*::error::name of a bench\n.*::\1::\n/s);
+    expect(git("ls-tree", "-r", "--name-only", "hearsay-history")).toMatch(/^records\/gate\S+\n$/);
+    const env = { ...world.env, STUB_CODE: "0", STUB_PINNED: "older" };
+    expect(await results({ ...world, env }, history)).toEqual({ history: "success" });
+    expect(git("show", "hearsay-history:records/anchor")).toBe(
+      git("rev-parse", "hearsay-reference"),
+    );
+  });
 });
 
 describe("GitLab", () => {
@@ -170,6 +186,11 @@ describe("GitLab", () => {
     await expect(read(".gitlab/hearsay.yml")).toMatchFileSnapshot("../../docs/ci/gitlab-ci.yml");
     expect(load(read(".gitlab/hearsay.yml"))).toEqual({
       hearsay: expect.objectContaining({ stage: ".post", needs: [] }) as unknown,
+      "hearsay-comment": expect.objectContaining({
+        stage: ".post",
+        variables: { GIT_STRATEGY: "empty" },
+        before_script: [],
+      }) as unknown,
     });
     expect(text).toContain("never starts a pipeline by itself");
   });
@@ -180,7 +201,7 @@ describe("GitLab", () => {
     const file = load(read(`.gitlab/${name}.yml`)) as Record<string, GitlabJob>;
     expect(gitlabFaults(file)).toEqual([]);
     const { world, commits, service, args } = await worldOf(WORKSPACE, { stubCode: 1 });
-    const run = await runGitlab(world, file[name]!, {
+    const run = await runGitlabPipeline(world, Object.values(file), {
       CI_API_V4_URL: service.url,
       CI_PROJECT_ID: "42",
       CI_PROJECT_PATH: "o/r",

@@ -48,7 +48,10 @@ case "$1 $2" in
     mkdir -p "$store/records" && echo $$ > "$store/index.sqlite" && cp -- "$record" "$store/records/"
     exit ;;
   "history measure") mkdir -p "$store/records"; exit ;;
-  "history trend") echo "a trend of $(ls "$store/records" | wc -l) records"; exit 0 ;;
+  "history anchor") mkdir -p "$store/records" && echo "$4" > "$store/records/anchor"; exit 4 ;;
+  "history trend")
+    if [ "$4" = --json ]; then printf '{"references":[{"commit":"%s"}]}' "$STUB_PINNED"; exit 0; fi
+    echo "a trend of $(ls "$store/records" | wc -l) records"; exit 0 ;;
 esac`;
 
 export interface PullRequest {

@@ -11,7 +11,7 @@
  * GITHUB_API_URL,
  * GITHUB_SERVER_URL, GITHUB_RUN_ID where they differ or are known.
  * GitLab: HEARSAY_GITLAB_TOKEN (scope api), CI_API_V4_URL, CI_PROJECT_ID, CI_MERGE_REQUEST_IID,
- * CI_JOB_URL.
+ * CI_JOB_URL, CI_MERGE_REQUEST_PROJECT_ID. Jobs that `new ci gitlab` wrote up to version 1.2 call this script.
  */
 import { readFileSync } from "node:fs";
 
@@ -93,7 +93,7 @@ function github() {
     update: "PATCH",
     run,
     isOwn: (comment) => comment.user?.login === author,
-    why: "a pull request from a fork has a token that may only read, others need permissions: pull-requests: write",
+    why: "a pull request from a fork has a token that may only read, others need a separate job with permissions: pull-requests: write",
   };
 }
 
@@ -102,7 +102,8 @@ async function gitlab() {
   const [token = "", api, project = "", number] = needed(
     "HEARSAY_GITLAB_TOKEN",
     "CI_API_V4_URL",
-    "CI_PROJECT_ID",
+    // In the pipeline of a fork, CI_PROJECT_ID is the fork.
+    env.CI_MERGE_REQUEST_PROJECT_ID ? "CI_MERGE_REQUEST_PROJECT_ID" : "CI_PROJECT_ID",
     "CI_MERGE_REQUEST_IID",
   );
   const headers = { "private-token": token };

@@ -1,6 +1,9 @@
 /** Writes the files of `hearsay new ci`: jobs that measure changes with the project's own `hearsay gate`, or hunt for bugs. */
 import { lstatSync } from "node:fs";
 import { join, relative } from "node:path";
+import { ownProtocols } from "../../gate/exact/behaviour.js";
+import { isOwnRepository, scriptsIn, selectBenchFiles } from "../../gate/suites/find.js";
+import { printable } from "../../report/escape.js";
 import { replaceWhole } from "../../records/whole-file.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -52,11 +55,28 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
   return `${[...parts, ...project.warnings.map((line) => `warning: ${line}`)].join("\n\n")}\n`;
 }
 
+/** Looks for benchmarks as the gate's job will. @returns the warnings, as text to append */
+export async function benchWarnings(flags: CiFlags, cwd = process.cwd()): Promise<string> {
+  if (!wantsGate(flags) || flags.suite !== undefined || isOwnRepository(cwd)) return "";
+  const warnings: string[] = [];
+  const found = await selectBenchFiles(cwd, scriptsIn(cwd), (line) => warnings.push(line));
+  if (found.length === 0 && ownProtocols(cwd).length === 0) {
+    warnings.push(
+      "The job will find no benchmarks. Name them like parse.bench.ts, or delete the job and generate it again with --suite FILE.",
+    );
+  }
+  return warnings.map((line) => `\nwarning: ${printable(line)}\n`).join("");
+}
+
 /** --hunt alone writes no job for the gate, which would fail in a project without benches. */
-function filesOf(service: Service, project: Project, { hunt, ...others }: CiFlags): CiFile[] {
-  if (hunt === undefined) return gateFiles(service, project, others);
+function wantsGate({ hunt, ...others }: CiFlags): boolean {
+  return hunt === undefined || Object.keys(others).length > 0;
+}
+
+function filesOf(service: Service, project: Project, flags: CiFlags): CiFile[] {
+  if (flags.hunt === undefined) return gateFiles(service, project, flags);
   return [
-    ...(Object.keys(others).length === 0 ? [] : gateFiles(service, project, others)),
+    ...(wantsGate(flags) ? gateFiles(service, project, flags) : []),
     service === "github" ? huntFile(project) : gitlabHuntFile(project),
   ];
 }

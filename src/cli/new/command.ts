@@ -93,6 +93,6 @@ async function written(
   if (chosen === "node") return (await import("./node.js")).writeNode(name, from);
   if (chosen === "wasm") return (await import("./wasm.js")).writeWasm(name);
   if (chosen === "protocol") return (await import("./protocol.js")).writeProtocol(name, from);
-  const { SERVICES, writeCi } = await import("./ci.js");
-  return writeCi(checkChoice("new ci", name, SERVICES), flags);
+  const { benchWarnings, SERVICES, writeCi } = await import("./ci.js");
+  return writeCi(checkChoice("new ci", name, SERVICES), flags) + (await benchWarnings(flags));
 }

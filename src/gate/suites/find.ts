@@ -11,6 +11,11 @@ import { BENCH_FILE, configIn, folderOf, isForVitest, viteProjectAt } from "./vi
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 const CONFIG = /(^|[\\/])vite(st)?\.config\.[cm]?[jt]s$/;
 
+/** hearsay's own repository needs no benchmark files or build command: its kernels are measured. */
+export function isOwnRepository(folder: string): boolean {
+  return existsSync(join(folder, "tools", "build", "build.mjs"));
+}
+
 /** The scripts below a folder, relative to `root`. As in Vitest 3, built copies are left out. */
 export function scriptsIn(root: string, folder = "."): string[] {
   const cwd = resolve(root, folder);

@@ -4,8 +4,28 @@ import { join, posix } from "node:path";
 import type { CiFile, Project } from "./project.js";
 import { commentScript, gateCommand, huntMinutes, huntScript, indented, word } from "./script.js";
 
+const CHANGE_RULES = `  rules:
+    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+    # For a project that has only branch pipelines.
+    - if: >-
+        $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
+        && $CI_COMMIT_REF_PROTECTED != "true"`;
+
+/** GitLab gives a variable with this scope only to jobs that name the environment. */
+const ENVIRONMENT = "hearsay-comment";
+
+/** Unsetting the variable would not help: child processes can read their parent's original environment. */
+const REFUSE_TOKEN = `if [ -n "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
+  echo "This job runs the change's code. Limit HEARSAY_GITLAB_TOKEN to the environment ${ENVIRONMENT}."
+  exit 2
+fi`;
+
 export function gitlabFile(project: Project): CiFile {
-  return includedFile(project, `.gitlab/${project.name}.yml`, jobText(project));
+  return includedFile(
+    project,
+    `.gitlab/${project.name}.yml`,
+    `${jobText(project)}\n${commentJob(project)}`,
+  );
 }
 
 export function gitlabHuntFile(project: Project): CiFile {
@@ -59,9 +79,8 @@ function installLines({ folder, installFolder, install }: Project): string {
     ...install,
     ...cd(posix.relative(`/${installFolder}`, `/${folder}`)),
   ];
-  return before
-    .map((line) => `    - ${/^[\w ./-]+$/.test(line) ? line : JSON.stringify(line)}`)
-    .join("\n");
+  const items = before.map((line) => (/^[\w ./-]+$/.test(line) ? line : JSON.stringify(line)));
+  return [indented(6, `|\n${REFUSE_TOKEN}`), ...items].map((item) => `    - ${item}`).join("\n");
 }
 
 function jobText(project: Project): string {
@@ -75,12 +94,7 @@ ${name}:
   # It does not wait for other jobs.
   needs: []
   image: node:24
-  rules:
-    - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-    # For a project that has only branch pipelines.
-    - if: >-
-        $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
-        && $CI_COMMIT_REF_PROTECTED != "true"
+${CHANGE_RULES}
   interruptible: true
   timeout: 30 minutes
   variables:
@@ -115,25 +129,72 @@ function scriptText(project: Project): string {
 else
   git fetch --quiet origin "$CI_DEFAULT_BRANCH"
   base=$(git merge-base FETCH_HEAD HEAD || git rev-parse FETCH_HEAD)
-  # "group/project!7,group/project!9": the note goes to the first, if it belongs to this project.
-  open="\${CI_OPEN_MERGE_REQUESTS:-}"
-  open="\${open%%,*}"
-  if [ "\${open%!*}" = "$CI_PROJECT_PATH" ]; then export CI_MERGE_REQUEST_IID="\${open##*!}"; fi
 fi
 if ! git rev-parse --verify --quiet --end-of-options "$base^{commit}" > /dev/null; then
   echo "The base $base is not in this clone: set GIT_DEPTH to 0."
   exit 2
 fi
-code=0
-${gate} || code=$?
-mkdir -p hearsay && cd hearsay
-${commentScript(project)}
-# A project access token with the scope api, as a masked variable. Branches that are not protected get no
-# protected variables.
-if [ -z "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
-  echo "No note on the merge request: HEARSAY_GITLAB_TOKEN is not set, or is protected."
-elif [ -n "\${CI_MERGE_REQUEST_IID:-}" ]; then
-  node "$(dirname "$(node -p 'require.resolve("hearsay")')")/../tools/ci/comment.mjs" post.md
-fi
-exit "$code"`;
+${gate}`;
 }
+
+function commentJob(project: Project): string {
+  const { name, folder } = project;
+  const comment = `"$CI_PROJECT_DIR"/${word(posix.join(folder, "hearsay", "comment.md"))}`;
+  return `# This job has a token that can write, so it checks out and installs nothing.
+${name}-comment:
+  stage: .post
+  needs: [${name}]
+  when: always
+  image: node:24
+${CHANGE_RULES}
+  interruptible: true
+  allow_failure: true
+  environment: { name: ${ENVIRONMENT}, action: prepare }
+  variables:
+    GIT_STRATEGY: empty
+  cache: []
+  before_script: []
+  after_script: []
+  script:
+    - |
+      if [ -z "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
+        echo "No note on the merge request: HEARSAY_GITLAB_TOKEN is not set, or is protected."
+        exit 0
+      fi
+      cd "$(mktemp -d)"
+      file=${comment}
+      if [ -f "$file" ] && [ ! -L "$file" ]; then cp "$file" .; fi
+      ${indented(6, commentScript(project))}
+      node --input-type=module <<'END'
+      ${indented(6, POST_NOTE)}
+      END
+`;
+}
+
+/** Creates or updates the note. Anybody can write the marker, so the author must match too. */
+const POST_NOTE = String.raw`import { readFileSync } from "node:fs";
+const { env } = process;
+// A branch pipeline lists its merge requests as "group/project!7,group/project!9".
+const [openProject, openNumber] = (env.CI_OPEN_MERGE_REQUESTS ?? "").split(",")[0].split("!");
+const number = env.CI_MERGE_REQUEST_IID || (openProject === env.CI_PROJECT_PATH && openNumber);
+if (!number) process.exit(0);
+async function api(path, method = "GET", body) {
+  const headers = { "private-token": env.HEARSAY_GITLAB_TOKEN, "content-type": "application/json" };
+  const reply = await fetch(env.CI_API_V4_URL + path, { method, headers, body: body && JSON.stringify({ body }) });
+  if (!reply.ok) throw new Error(method + " " + path + " answered " + reply.status);
+  return reply.json();
+}
+// GitLab would run a line such as /merge as a quick action.
+const text = readFileSync("post.md", "utf8").replace(/^\//gm, "\\/");
+const marker = text.split("\n")[0];
+const project = env.CI_MERGE_REQUEST_PROJECT_ID || env.CI_PROJECT_ID;
+const notes = "/projects/" + project + "/merge_requests/" + number + "/notes";
+const user = await api("/user");
+let own;
+for (let page = 1; !own; page++) {
+  const found = await api(notes + "?per_page=100&page=" + page);
+  own = found.find(({ author, body }) => author.id === user.id && body.startsWith(marker));
+  if (found.length < 100) break;
+}
+const body = text + "\n[Run and record](" + env.CI_PIPELINE_URL + ")\n";
+await (own ? api(notes + "/" + own.id, "PUT", body) : api(notes, "POST", body));`;

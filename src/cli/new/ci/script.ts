@@ -15,16 +15,17 @@ export function indented(blanks: number, text: string): string {
 /** The project's `hearsay gate` for a change. @param lines of flags, as shell text */
 export function gateCommand(project: Project, [first, ...others]: readonly string[]): string {
   const mode = project.counts ? "--count" : "--profile";
-  return measureCommand(project, [`gate ${first} ${mode} --also usage`, ...others]);
+  const usage = project.measuresKernels ? "" : " --also usage";
+  return measureCommand(project, [`gate ${first} ${mode}${usage}`, ...others]);
 }
 
 /** A command that builds the project's commits. @param lines the command and its flags, as shell text */
 export function measureCommand(
-  { build, suites, hearsay }: Project,
+  { build, suites, hearsay, measuresKernels }: Project,
   [first, ...others]: readonly string[],
 ): string {
   const own = [
-    ...(build === undefined ? [] : [`--build=${word(build)}`]),
+    ...(build === undefined || measuresKernels ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
   ];
   return [`${hearsay} ${first}`, ...own, ...others].join(" \\\n  ");

@@ -1,0 +1,87 @@
+# Written by `hearsay new ci github`. Measures each pull request against what it would be merged into.
+name: hearsay
+on:
+  pull_request:
+  # A merge queue waits for required checks of its own.
+  merge_group:
+
+permissions:
+  contents: read
+
+# A newer push cancels the measurement of the same change.
+concurrency:
+  group: hearsay-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  hearsay:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # Both commits are built from this clone.
+          fetch-depth: 0
+          # Code of the pull request runs here, and must not find a token.
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci
+      - name: Measure
+        env:
+          BASE: ${{ github.event.merge_group.base_sha || 'HEAD^1' }}
+        run: |
+          # The runner must not read this step's output as workflow commands.
+          resume="hearsay-$RANDOM-$RANDOM-$RANDOM"
+          echo "::stop-commands::$resume"
+          trap 'echo "::$resume::"' EXIT
+          npx --no-install hearsay gate --base="$BASE" --budget=10m --profile \
+            --out=hearsay --markdown=hearsay/comment.md
+      - uses: actions/upload-artifact@v6
+        if: ${{ !cancelled() }}
+        with:
+          name: hearsay
+          path: "hearsay"
+          if-no-files-found: ignore
+          overwrite: true
+
+  comment:
+    # The token of a pull request from a fork cannot write: see `hearsay new ci github --forks`.
+    if: >-
+      ${{ !cancelled() && github.event_name == 'pull_request'
+      && github.event.pull_request.head.repo.full_name == github.repository }}
+    needs: hearsay
+    runs-on: ubuntu-latest
+    # This job may write, so it runs no code of the pull request.
+    permissions:
+      pull-requests: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      NUMBER: ${{ github.event.pull_request.number }}
+    steps:
+      - uses: actions/download-artifact@v7
+        # There is no artifact when nothing was measured.
+        continue-on-error: true
+        with:
+          name: hearsay
+      - name: Keep one comment
+        run: |
+          {
+            echo '<!-- hearsay: paired measuring -->'
+            if [ -s comment.md ]; then
+              tail -n +2 comment.md
+            else
+              printf '\n%s\n' '### ✗ Nothing was measured: see the log of the job'
+            fi
+          } > post.md
+          MARKER=$(head -n 1 post.md)
+          export MARKER
+          issues="repos/$GITHUB_REPOSITORY/issues"
+          mine='.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARKER))) | .id'
+          id=$(gh api --paginate "$issues/$NUMBER/comments" --jq "$mine" | head -n 1)
+          if [ -n "$id" ]; then
+            gh api --silent --method PATCH "$issues/comments/$id" --field body=@post.md
+          else
+            gh api --silent "$issues/$NUMBER/comments" --field body=@post.md
+          fi
