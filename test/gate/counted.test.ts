@@ -108,7 +108,7 @@ it("shows the estimate so far of a row with too few rounds, and the budget that 
 });
 
 const RULE = { looks: [4, 8, 14, 20], seed: 1 };
-const UNEDITED = { ...edited, isUnedited: true } as const;
+const UNEDITED: Partial<RowWork> = { ...edited, isUnedited: true };
 
 /** A row with one round for each change of time. */
 function timedRow(changes: readonly number[], work: Partial<RowWork>): TimingRow {
