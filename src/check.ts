@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { HuntResult } from "./records/hunt/record.js";
 import { checkChoice, checkNumber } from "./shared/check.js";
 import { InputError, TrialFailure } from "./shared/errors.js";
+import { nodeNoteLines } from "./shared/node-notes.js";
 import type { FaultKind, FaultName } from "./shared/fault-kinds.js";
 import type { PlainSettings } from "./simulator/scenario/schema.js";
 import { RUN } from "./simulator/settings/table.js";
@@ -93,7 +94,12 @@ export async function check(
   const name = nameOf(subject);
   const result = await withKeptFirst(name, keep, (kept) => hunt(name, { ...given, ...kept }));
   if (result.verdict !== "failed") signal?.throwIfAborted();
-  if (result.verdict === "passed") return result;
+  if (result.verdict === "passed") {
+    // Few tests read the result of a pass.
+    for (const line of nodeNoteLines(result.tried))
+      process.emitWarning(`${name}: ${line}`, "HearsayWarning");
+    return result;
+  }
   // A test runner would print the whole result below the message, if it were enumerable.
   throw Object.defineProperty(new HuntFailure(huntText(result)), "result", { value: result });
 }

@@ -39,7 +39,7 @@ export function goalText(goal: Goal, fact?: Fact): string {
     state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
   const advice = state === "undecided" ? `; ${whyUndecided(goal)}` : "";
   const value = fact === undefined ? valueOf(goal) + rangeOf(goal) : readingText(fact.unit, fact);
-  return `${SIGNS[state]} ${text}${place}: ${state}, ${value}${lone}${advice}`;
+  return `${SIGNS[state]} ${text}${place}: ${state}${goal.nodeDied ? " because a node died" : ""}, ${value}${lone}${advice}`;
 }
 
 /** What would decide a goal, or why nothing can. */
@@ -76,7 +76,8 @@ export function goalItems(goals: readonly Goal[]): string {
           ? ` <span>${trialsMissed} of ${trials} trials miss it</span>`
           : "";
       const advice = goal.trialsNeeded === undefined ? "" : ` <span>${whyUndecided(goal)}</span>`;
-      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}${advice}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
+      const death = goal.nodeDied ? " <span>a node died</span>" : "";
+      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}${advice}${death}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
     })
     .join("");
 }

@@ -3,6 +3,7 @@
  * on, Interrupted for a signal, and invariant() for bugs.
  * Nothing else in the project decides an exit code; cli/ maps these classes to numbers.
  */
+import type { NodeNotes } from "./node-notes.js";
 
 /** The user's input cannot be used. The message is one line: the place, the allowed values and the given value. */
 export class InputError extends Error {
@@ -18,8 +19,8 @@ export class InputError extends Error {
 /** A trial gave wrong output, or a worker died: exit code 4. */
 export class TrialFailure extends Error {
   override readonly name: string = "TrialFailure";
-  /** Set when one trial failed: its seed, and the last lines that its nodes printed. */
-  declare trial?: { readonly seed: number; readonly log: readonly string[] };
+  /** Set when one trial failed: its seed, the last lines that its nodes printed, and their notes. */
+  declare trial?: { readonly seed: number; readonly log: readonly string[] } & NodeNotes;
 }
 
 /** Which law was broken, and when: in ms on an event clock, and in rounds on a round clock. */

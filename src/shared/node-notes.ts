@@ -5,13 +5,15 @@ export const NOTES_MAX = 20;
 
 export interface NodeNotes {
   /** What nodes used although it is not simulated, with the caller. A library may have caught the error, and carried on. */
-  readonly refusals?: readonly string[];
+  readonly refusals?: readonly string[] | undefined;
   /** The errors and exits after which a supervisor restarted a node. */
-  readonly restarts?: readonly string[];
+  readonly restarts?: readonly string[] | undefined;
 }
 
 /** The distinct notes of several trials. An empty list is left out. */
-export function mergeNotes(...all: (NodeNotes | undefined)[]): NodeNotes {
+export function mergeNotes(all: readonly (NodeNotes | undefined)[]): {
+  [Kind in keyof NodeNotes]?: string[];
+} {
   const merged = (kind: keyof NodeNotes): string[] =>
     [...new Set(all.flatMap((notes) => notes?.[kind] ?? []))].slice(0, NOTES_MAX);
   const refusals = merged("refusals");
@@ -21,7 +23,7 @@ export function mergeNotes(...all: (NodeNotes | undefined)[]): NodeNotes {
 
 export function nodeNoteLines({ refusals = [], restarts = [] }: NodeNotes = {}): string[] {
   return [
-    ...refusals.map((refusal) => `a node met a limit of the simulation: ${refusal}`),
+    ...refusals.map((refusal) => `a node hit a limit of the simulation: ${refusal}`),
     ...restarts.map((cause) => `the supervisor restarted a node: ${cause}`),
   ];
 }

@@ -74,7 +74,7 @@ describe("conditions", () => {
 
   it("see only the nodes that are up, and can be goals", async () => {
     const node = clockNode('eventually: { "one is gone": (_, ids) => String(ids) === "0,2" }');
-    const goals = '--goal "oneIsGone <= 4200 ms" --goal "oneIsGone <= 3900 ms"';
+    const goals = '--goal "min(oneIsGone) <= 4200 ms" --goal "oneIsGone <= 3900 ms"';
     const { code, stdout } = await outcomeOf(node, `--crash 1@4s --trials 3 --json ${goals}`);
     expect((JSON.parse(stdout) as RunRecord).goals!.map(({ state }) => state)).toEqual([
       "met",

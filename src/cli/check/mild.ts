@@ -1,9 +1,11 @@
 /** Plain `hearsay check`: mild cases against the laws that all protocols must keep. */
 import type { Protocol } from "../../protocols/protocol.js";
 import { commandText } from "../../report/command-text.js";
+import { printable } from "../../report/escape.js";
 import { plural } from "../../report/format.js";
 import { wrapped } from "../../report/formats/text-table.js";
 import { TrialFailure, inLines } from "../../shared/errors.js";
+import { mergeNotes, nodeNoteLines, type NodeNotes } from "../../shared/node-notes.js";
 import { FailedCase } from "../../simulator/hunt/mild.js";
 import type { MetamorphicWarning } from "../../simulator/run/metamorphic/warnings.js";
 import { openProtocol } from "../../simulator/run/suite.js";
@@ -16,13 +18,24 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
   const seed = seedOf(flags, context);
   const { checkProtocol } = await context.checker();
   const protocol = await openProtocol(name);
+  let notes: NodeNotes = {};
+  const onNotes = (more: NodeNotes): void => void (notes = mergeNotes([notes, more]));
   try {
-    const { faulty, faster, warnings = [] } = await checkProtocol(protocol, { seed, cases });
+    const {
+      faulty,
+      faster,
+      warnings = [],
+    } = await checkProtocol(protocol, { seed, cases, onNotes });
     const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
     const but = warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
     const passed = `${protocol.id} passed ${counted} (--seed ${seed})${but}`;
-    const lines = [passed, ...warnings.flatMap(warningLines), ...(faster ? hintLines(faster) : [])];
-    const facts = { subject: name, seed, verdict: "passed", cases, faulty, warnings };
+    const lines = [
+      passed,
+      ...nodeNoteLines(notes).map((line) => wrapped(printable(line))),
+      ...warnings.flatMap(warningLines),
+      ...(faster ? hintLines(faster) : []),
+    ];
+    const facts = { subject: name, seed, verdict: "passed", cases, faulty, warnings, ...notes };
     return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
   } catch (error) {
     if (!(error instanceof FailedCase)) throw error;
@@ -30,6 +43,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
     const again = error.replay ?? checks;
     const exit = inLines(TrialFailure, [
       `${protocol.id} ${error.isError ? "fails" : "breaks a law"}: ${error.law}`,
+      ...nodeNoteLines(notes),
       `with: ${error.given}`,
       `repeat: ${commandText(again)}`,
       ...(flags.microscope === true || again !== checks
@@ -37,7 +51,8 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
         : ["--microscope shows every message of it"]),
     ]);
     const failure = { message: error.law, settings: error.settings, repeat: again };
-    const json = (): string => jsonText({ subject: name, seed, verdict: "failed", failure });
+    const json = (): string =>
+      jsonText({ subject: name, seed, verdict: "failed", failure, ...notes });
     if (flags.microscope !== true) return { json, exit };
     const { caseResult } = await import("../run/microscope.js");
     const command = commandText([...checks, "--microscope"]);

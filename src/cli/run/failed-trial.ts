@@ -2,6 +2,7 @@
 import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
 import { inLines, TrialFailure } from "../../shared/errors.js";
+import { nodeNoteLines } from "../../shared/node-notes.js";
 import { trialArguments } from "../../simulator/hunt/repeat.js";
 import { failedTrialOf } from "../../simulator/run/trials.js";
 import type { Context } from "../frame/context.js";
@@ -19,6 +20,7 @@ export async function withRepeatLine(
     if (trial === undefined) return error;
     const { scenario, seed, log, at } = trial;
     if (isLogged) for (const line of logLines(seed, log, scenario.nodes)) note(printable(line));
+    for (const line of nodeNoteLines(trial)) note(printable(line));
     const args = trialArguments(scenario, seed, at);
     const { lines = [error.message] } = error as { readonly lines?: readonly string[] };
     return args === undefined

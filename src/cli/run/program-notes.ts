@@ -5,11 +5,6 @@ import { trialArguments } from "../../simulator/hunt/repeat.js";
 import type { ProgramOutput } from "../../simulator/programs/output.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 
-/** A library may have caught the error, and gone on in another way than it would on a real machine. */
-export function refusalLines({ refusals = [] }: ProgramOutput): string[] {
-  return refusals.map((text) => `a node met a limit of the simulation: ${text}`);
-}
-
 /** Further deaths in one trial usually have the same causes. */
 const DEATHS_MAX = 3;
 const REPEAT = "  repeat: ";

@@ -1,6 +1,7 @@
 /** The cases, failures and result of a hunt, as `hearsay hunt --json` prints them. docs/hunt.md explains them. */
 import type { Breach } from "../../shared/errors.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
+import type { NodeNotes } from "../../shared/node-notes.js";
 
 /** Fields of a scenario file, each with one value. */
 type CaseSettings = Readonly<Record<string, unknown>>;
@@ -151,7 +152,7 @@ export type Doubt =
   | { readonly kind: "refused"; readonly cases: number; readonly reason: string };
 
 /** What the search ran. The trials of shrinking are not counted. */
-export interface Tried {
+export interface Tried extends NodeNotes {
   /** Random cases that ran. */
   readonly cases: number;
   /** Random cases that the subject refused, such as one that lasts too long for a model. */

@@ -9,6 +9,7 @@ import {
   comparisonSchema,
   goalSchema,
   measureTextSchema,
+  nodeIncidentsSchema,
   scenarioSchema,
   summarySchema,
 } from "../run/record.js";
@@ -68,6 +69,7 @@ export const sweptRunSchema = z.strictObject({
   elapsedMs: z.number(),
   /** Trials that stopped at the round limit. */
   atRoundLimit: z.int().min(0),
+  ...nodeIncidentsSchema.shape,
   /** The hash of the digests of all trials. Absent in old records. */
   digest: z.string().optional(),
   /** The summary of each measure, by name. A measure that no trial has is left out. */

@@ -1,6 +1,7 @@
 /** Runs the trials of one case, and says what went wrong. It takes and returns plain data, so a runner of the queue can do it. */
 import type { Case, Finding, FindingKind, TimeUnit } from "../../records/hunt/record.js";
 import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
+import { mergeNotes, type NodeNotes } from "../../shared/node-notes.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { withIndexChecks } from "../compile/readable.js";
 import { lastSpan } from "../network/batches.js";
@@ -51,7 +52,7 @@ export interface Examination {
   readonly depth: Depth;
 }
 
-export interface Outcome {
+export interface Outcome extends NodeNotes {
   readonly findings: readonly Finding[];
   /** Why the subject cannot run this case. */
   readonly refused?: string;
@@ -110,7 +111,12 @@ export async function examine(examination: Examination, station: Station): Promi
       return { ...trials.seen, findings: [], limit: error.message };
     if (!(error instanceof TrialFailure)) throw error;
     const finding = findingOf(error, trials.reached);
-    return { ...trials.seen, findings: [finding], simulated: finding.at ?? trials.reached };
+    return {
+      ...trials.seen,
+      ...mergeNotes([trials.seen, error.trial]),
+      findings: [finding],
+      simulated: finding.at ?? trials.reached,
+    };
   }
 }
 
@@ -222,6 +228,7 @@ class CaseTrials {
     } = trial.laws ?? {};
     this.seen = {
       ...this.seen,
+      ...mergeNotes([trial.output]),
       changes,
       eventually: eventually.map(({ law }) => law),
       sometimes,

@@ -5,6 +5,7 @@
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case } from "../../records/hunt/record.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
+import type { NodeNotes } from "../../shared/node-notes.js";
 import { seededStream } from "../../shared/seeded.js";
 import { watchDeliveries } from "../microscope/deliveries.js";
 import { runUntried } from "../run/endless.js";
@@ -34,6 +35,13 @@ const DEPTH = { compares: true, laws: "given" } as const;
 
 type Settings = Partial<ScenarioSettings>;
 
+interface CheckOptions {
+  readonly seed: number;
+  readonly cases: number;
+  /** Is called after each case, whether it passes or fails. */
+  readonly onNotes?: (notes: NodeNotes) => void;
+}
+
 export interface ChecksDone {
   readonly cases: number;
   /** Share of the cases with losses, outages, churn or duplicates. */
@@ -47,9 +55,10 @@ export interface ChecksDone {
 /** @throws FailedCase with the law, the settings and the seed of the first case that breaks one */
 export async function checkProtocol(
   protocol: Protocol,
-  { seed, cases }: { readonly seed: number; readonly cases: number },
+  options: CheckOptions,
 ): Promise<ChecksDone> {
-  const faulty = await checkCases(protocol, seed, cases);
+  const { seed, cases } = options;
+  const faulty = await checkCases(protocol, options);
   const pool = new WorkerPool(1);
   try {
     const runAll: RunAll = async (scenario) => {
@@ -87,7 +96,10 @@ export async function checkProtocol(
 }
 
 /** Case k has the settings of the seed `seed + k`. @returns the number of cases with faults */
-async function checkCases(protocol: Protocol, seed: number, cases: number): Promise<number> {
+async function checkCases(
+  protocol: Protocol,
+  { seed, cases, onNotes }: CheckOptions,
+): Promise<number> {
   const lanes = new Lanes(1, WORKERS);
   const examine = (one: Case) => lanes.examine({ protocol: protocol.id, case: one, depth: DEPTH });
   const caseAt = (index: number): Case => {
@@ -101,6 +113,7 @@ async function checkCases(protocol: Protocol, seed: number, cases: number): Prom
   let faulty = 0;
   try {
     for await (const each of search({ cases, chainLength: 1, ahead: 1, caseAt, examine })) {
+      onNotes?.(each.outcome);
       const { environment, network } = settingsOf(each.case);
       if (environment !== undefined || network?.lossRatio !== undefined) faulty++;
       checkWithinLimits(each.outcome);

@@ -1,6 +1,7 @@
 /** Counts what a hunt has tried, and says why that may show too little. */
 import type { Case, Doubt, HuntResult, Tried, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
+import { mergeNotes, type NodeNotes } from "../../shared/node-notes.js";
 import type { Outcome } from "./examine.js";
 import type { Space } from "./space.js";
 
@@ -36,13 +37,14 @@ export class Tally {
   readonly #eventually: Set<string>;
   readonly #sometimes: Map<string, number>;
   readonly #sizes = new Set<number>();
-  readonly #refusals: string[] = [];
+  readonly #refusedCases: string[] = [];
   /** What no case so far got to. */
   #untested: Outcome["untested"];
   /** Of each case with a workload: why it has no verdict. */
   readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
   /** One case that wrote to `disk` is enough for its note. */
   #usesDisk = false;
+  #notes: NodeNotes = {};
   #successes = 0;
   #cases = 0;
   #simulated = 0;
@@ -57,11 +59,12 @@ export class Tally {
 
   add({ nodes, faults }: Case, outcome: Outcome, isKept: boolean): void {
     if (outcome.refused !== undefined) {
-      if (!isKept) this.#refusals.push(outcome.refused);
+      if (!isKept) this.#refusedCases.push(outcome.refused);
       return;
     }
     if (!isKept) this.#cases++;
     this.#sizes.add(nodes);
+    this.#notes = mergeNotes([this.#notes, outcome]);
     this.#simulated += outcome.simulated;
     this.#messages += outcome.messages;
     const { untested } = outcome;
@@ -94,7 +97,7 @@ export class Tally {
       untested.find((what) => UNTESTED[what].kinds.includes(kind));
     return {
       cases: this.#cases,
-      refused: this.#refusals.length,
+      refused: this.#refusedCases.length,
       nodes: { min: Math.min(...sizes), max: Math.max(...sizes) },
       messages: this.#messages,
       simulated: this.#simulated,
@@ -106,6 +109,7 @@ export class Tally {
           ? []
           : [{ kind, reason: cause === undefined ? reason : UNTESTED[cause].reason }];
       }),
+      ...this.#notes,
       ...(this.#untested && {
         untested: untested.map((what) => ({ what, reason: UNTESTED[what].reason })),
       }),
@@ -123,8 +127,8 @@ export class Tally {
   /** Of a hunt without failures. @param isSearch false: only given cases ran, and they need not reach anything */
   doubts(isSearch: boolean): Doubt[] {
     const { always, eventually, sometimes } = this.laws;
-    const [reason] = this.#refusals;
-    const cases = this.#refusals.length;
+    const [reason] = this.#refusedCases;
+    const cases = this.#refusedCases.length;
     const doubts: Doubt[] = [];
     if (reason !== undefined && cases > REFUSED_SHARE_MAX * (cases + this.#cases))
       doubts.push({ kind: "refused", cases, reason });

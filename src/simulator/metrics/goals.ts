@@ -32,6 +32,8 @@ export interface GoalResult extends Goal, Decision {
   readonly trials: number;
   /** The number of single trials that miss the goal. */
   readonly trialsMissed: number;
+  /** true: missed, because a node died. The value describes only the survivors. */
+  readonly nodeDied?: true | undefined;
   /** true: undecided, because the goal holds only for trials that the round limit ended too early. */
   readonly cutShort?: true | undefined;
   /** true: undecided, because the model cannot tell the measure with these settings. */
@@ -124,6 +126,8 @@ export interface GoalSample {
 export interface TrialEvidence {
   readonly values: readonly (number | null)[];
   readonly hours: number;
+  /** true: a node died although no fault ordered it. */
+  readonly hasDeath?: boolean;
   readonly fate?: Fate | undefined;
   readonly unfinished?: readonly boolean[];
   readonly unsure?: readonly boolean[];
@@ -147,7 +151,21 @@ export function judgeGoals(
       isLowerBound: trials.some(({ lowerBound }) => lowerBound?.[index] === true),
       atLeast: trials.map(({ atLeast }) => atLeast?.[index]),
     };
-    return judgeGoal(goal, sample, level);
+    const result = judgeGoal(goal, sample, level);
+    if (!trials.some(({ hasDeath }) => hasDeath)) return result;
+    const { value, ci95 } = result;
+    const trialsMissed = sample.values.filter(
+      (each, trial) => trials[trial]!.hasDeath || each === null || !holds(goal, each),
+    ).length;
+    return {
+      ...goal,
+      value,
+      ci95,
+      trials: trials.length,
+      trialsMissed,
+      state: "missed",
+      nodeDied: true,
+    };
   });
 }
 

@@ -83,6 +83,7 @@ export function evidenceOf(
   return {
     values: goals.map((goal) => measured(trial, goal.measure)),
     hours: hoursOf(scenario, trial),
+    hasDeath: trial.death !== undefined,
     fate: fatesOf([trial])?.[0],
     unsure: goals.map((goal) => cannotTell(trial, goal)),
     lowerBound: goals.map(({ measure }) => trial.lowerBounds?.includes(measure) === true),

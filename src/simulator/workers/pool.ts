@@ -16,6 +16,7 @@ import {
   MailboxesFull,
   TrialFailure,
 } from "../../shared/errors.js";
+import { mergeNotes } from "../../shared/node-notes.js";
 import { StepFault } from "../../shared/step-findings.js";
 import { IdleThreads, type Threads } from "./idle-threads.js";
 import type {
@@ -148,7 +149,11 @@ export class WorkerPool {
     if ("result" in outcome) return outcome.result && withSeries(outcome.result);
     const error = failureOf(outcome.failure);
     if (error instanceof TrialFailure)
-      error.trial = { seed: job.seed, log: outcome.failure.log ?? [] };
+      error.trial = {
+        seed: job.seed,
+        log: outcome.failure.log ?? [],
+        ...mergeNotes([outcome.failure]),
+      };
     throw error;
   }
 

@@ -13,6 +13,7 @@ import { tableOf } from "../../table.js";
 import { SEQUENCE_MARKERS } from "../microscope/sequence.js";
 import { failureMarkup, type Closeup } from "./failure.js";
 import {
+  caveatLines,
   doubtLines,
   failureTitle,
   faultWords,
@@ -37,12 +38,12 @@ export function huntContent(
       ? {
           answer: `${headline(result)}.`,
           facts: factsOf(result),
-          notes: [...doubtLines(result), ...keptLines(result)],
+          notes: [...doubtLines(result), ...caveatLines(result), ...keptLines(result)],
         }
       : {
           answer: `${capitalised(failureTitle(first))}.`,
           opening: `${SEQUENCE_MARKERS}<div id="failure-1">${failureMarkup(first, closeups[0]!)}</div>\n`,
-          notes: [],
+          notes: caveatLines(result),
         }),
     goals: [],
     ...stateOf(result),

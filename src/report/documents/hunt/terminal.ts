@@ -5,6 +5,7 @@ import { printable } from "../../escape.js";
 import { TERMINAL_COLUMNS, wrapLines } from "../../formats/text-table.js";
 import {
   brokeLines,
+  caveatLines,
   doneLines,
   doubtLines,
   failureTitle,
@@ -24,7 +25,11 @@ const wrap = (text: string, mark = ""): string[] =>
 
 export function huntText(result: HuntResult): string {
   const parts = [
-    [...wrap(headline(result)), ...doubtLines(result).flatMap((line) => wrap(line, "- "))],
+    [
+      ...wrap(headline(result)),
+      ...doubtLines(result).flatMap((line) => wrap(line, "- ")),
+      ...caveatLines(result).flatMap((line) => wrap(line)),
+    ],
     ...result.doubts.flatMap((doubt) =>
       doubt.kind === "lost again" ? [[`repeat: ${printable(commandText(doubt.repeat))}`]] : [],
     ),

@@ -9,6 +9,7 @@ import type {
 } from "../../../records/hunt/record.js";
 import { faultName, FAULTS, type FaultKind } from "../../../shared/fault-kinds.js";
 import { withNodeNames } from "../../../shared/node-names.js";
+import { nodeNoteLines } from "../../../shared/node-notes.js";
 import { formatCount, formatDuration, trimmed } from "../../../shared/units.js";
 import { plural } from "../../format.js";
 
@@ -198,6 +199,10 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
     ),
   ];
 }
+
+/** Refusals and restarts. A pass may depend on them, and so may a failure. */
+export const caveatLines = ({ tried }: HuntResult): string[] =>
+  nodeNoteLines(tried).map((line) => `Note: ${line}.`);
 
 /** What a pass has not tested. One cause may leave several kinds of faults without effect. */
 function noteLines({ idle, untested = [] }: HuntResult["tried"]): string[] {

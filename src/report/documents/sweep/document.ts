@@ -20,6 +20,7 @@ import type { Family } from "../../formats/openmetrics.js";
 import { busyNotes } from "../../speedups.js";
 import type { Table } from "../../table.js";
 import { inSentences } from "../run/answer/answer.js";
+import { withNodeIncidents } from "../run/answer/node-incidents.js";
 import { firstInWords } from "../run/answer/certainty.js";
 import { costChart, POINTS_MIN } from "../run/charts/plane.js";
 import { courseCharts, courseSection } from "../run/questions/over-time.js";
@@ -47,7 +48,9 @@ export function sweepContent(
   const record = records[0]!;
   const all = combinationsOf(record);
   const names = namesOf(record, all);
-  const answer = inSentences(answerOf(record, all, names));
+  const answer = inSentences(
+    withNodeIncidents(answerOf(record, all, names), all, ({ run }) => [run]),
+  );
   const { sentence, facts, notes, judged = [], chosen = [] } = answer;
   const goals = judged.flatMap(({ run, goals: own }) => {
     const at = all.find((each) => each.run === run)!.label;

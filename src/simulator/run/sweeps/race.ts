@@ -185,7 +185,7 @@ export class Race {
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
     // More trials cannot change this: the worst trial stays, and the interval is beyond the limit.
     const worst = result.comparison.startsWith("<") ? "max" : "min";
-    const isLasting = result.of === "mean" || result.of === worst;
+    const isLasting = result.nodeDied === true || result.of === "mean" || result.of === worst;
     if ((result.state === "missed" && isLasting) || isBeyondTrials(result)) return result;
     if (result.state === "undecided" && result.trialsNeeded === undefined) return result;
     const trialsNeeded = Math.max(this.#options.trialsMin, result.trialsNeeded ?? 0);

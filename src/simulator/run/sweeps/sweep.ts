@@ -1,6 +1,7 @@
 /** Runs the combinations of a sweep in parallel, and keeps a summary of each. */
 import type { TrialRecord } from "../../../records/run/record.js";
 import { TRIALS_KEPT_MAX, type SweptRun } from "../../../records/sweep/record.js";
+import { mergeNotes } from "../../../shared/node-notes.js";
 import { timeCurve } from "../../../records/curves.js";
 import { sha256 } from "../../../shared/sha256.js";
 import { summariesOf } from "../trial-record.js";
@@ -88,6 +89,7 @@ export function sweptRun(
   const columns = names
     .map((name) => [String(name), all.map((metrics) => metrics[name] ?? null)] as const)
     .filter(([, column]) => column.some((value) => value !== null));
+  const death = trials.find((trial) => trial.death !== undefined)?.death;
   return {
     key,
     values: [...values],
@@ -95,6 +97,8 @@ export function sweptRun(
     trials: trials.length,
     elapsedMs: sum(trials, ({ elapsedMs }) => elapsedMs),
     atRoundLimit: trials.filter(({ stopped }) => stopped === "round-limit").length,
+    ...(death && { death }),
+    ...mergeNotes(trials),
     digest: digestOf(trials),
     summary: Object.fromEntries(columns.map(([name, column]) => [name, summaryOf(name, column)])),
     ...(trialCountMax > TRIALS_KEPT_MAX ? {} : { trialValues: Object.fromEntries(columns) }),
