@@ -33,6 +33,11 @@ it.each<[Files, ReadOptions, string | RegExp]>([
     {},
     "no advice for Nomad",
   ],
+  ...[
+    '{"datacenter":"a","server":{"enabled":true}}',
+    '{"datacenter":"a","client":[{"enabled":true}]}',
+    '{\n  "server": {\n    "bootstrap_expect": 3,\n    "raft_multiplier": 2\n  }\n}',
+  ].map((text): [Files, ReadOptions, string] => [{ "a.json": text }, {}, "no advice for Nomad"]),
   ...["imported_config", "export", "transport", "labels"].map(
     (name): [Files, ReadOptions, string] => [
       `${ENABLED}{{ redis_${name} }}`,
@@ -64,6 +69,14 @@ it.each<[Files, ReadOptions, number]>([
   [{ "./": "", "a.hcl": "server = true", "node_modules/a/a.hcl": "raft_multiplier = 1" }, RAFT, 5],
 ])("answers for %j", (files, options, value) => {
   expect(Object.values(valuesOf(read(files, options)))).toContain(value);
+});
+
+it("notes that a bare command of etcd does not show its variables", () => {
+  const command = "etcd --name a --initial-cluster a=http://a:2380";
+  const hasNote = (files: Files): boolean =>
+    read(files, {}, 2).notes.some(({ text }) => text.includes("ETCD_*"));
+  expect(hasNote(command)).toBe(true);
+  expect(hasNote({ "a.sh": command, "a.env": "ETCD_HEARTBEAT_INTERVAL=50" })).toBe(false);
 });
 
 it("notes a key in a subfolder, when the server's own file lacks it", () => {

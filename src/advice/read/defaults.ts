@@ -34,6 +34,17 @@ export function checkDefaults(
   const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
   const unread = reading.findUnread(names);
   if (unread && marks.some(isShown)) ledger.note("This file names a key, and is not read.", unread);
+  // A manifest shows the environment too.
+  const isOnlyCommand =
+    marks.some(({ origin }) => origin === "flag") &&
+    entries.every(
+      ({ origin, name, path }) =>
+        !(origin === "env" && name.startsWith("ETCD_")) && path.length <= 1,
+    );
+  if (family === "etcd" && isOnlyCommand)
+    ledger.note(
+      "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
+    );
   if (marks.some(isShown)) return;
   if (unread)
     throw unread.failure(

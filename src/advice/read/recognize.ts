@@ -119,15 +119,29 @@ export function otherSystem(files: readonly SourceFile[]): Other | undefined {
     for (const file of files) {
       const match = new RegExp(`^[ \\t]*(${line})`, "dm").exec(file.text);
       if (match === null) continue;
-      const at = Text.of(file).group(match, 1);
-      const instead =
-        scenario === ""
-          ? "it pings each node directly, and hearsay has no model of that"
-          : `run its model with: hearsay run ${scenario}`;
-      return { name, at, failure: at.failure(`there is no advice for ${name}; ${instead}`) };
+      return refusal(name, Text.of(file).group(match, 1), scenario);
     }
   }
   return undefined;
+}
+
+function refusal(name: string, at: Text, scenario: string): Other {
+  const instead =
+    scenario === ""
+      ? "it pings each node directly, and hearsay has no model of that"
+      : `run its model with: hearsay run ${scenario}`;
+  return { name, at, failure: at.failure(`there is no advice for ${name}; ${instead}`) };
+}
+
+/** In Consul, `server` is a boolean and `client` does not exist. Its Helm chart has both as objects, but in camel case. */
+function nomadAgent(entries: readonly Entry[]): Other | undefined {
+  const own =
+    /^(?:server|client)\.(?:bootstrap_expect|server_join|(?:retry|start)_join|raft_\w+|encrypt|servers|node_class)\b/;
+  const isAgentFile = entries.some(({ name }) => /^(?:data_dir|datacenter|bind_addr)$/.test(name));
+  const isEnabled = ({ name, syntax }: Entry): boolean =>
+    /^(?:server|client)\.enabled$/.test(name) && syntax === "json";
+  const entry = entries.find((each) => own.test(each.name) || (isAgentFile && isEnabled(each)));
+  return entry && refusal("Nomad", entry.key, "serf-lan");
 }
 
 /** @throws InputError for an unknown system, an unsupported one, or two systems */
@@ -138,7 +152,7 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
       return entry === undefined ? [] : [[family, entry.key] as const];
     });
   const marked = firsts(isMark);
-  const other = otherSystem(files);
+  const other = otherSystem(files) ?? nomadAgent(entries);
   // These two have most keys of Cassandra and of Consul.
   const isLookalike = other?.name === "Scylla" || other?.name === "Nomad";
   if (other !== undefined && (marked.length === 0 || isLookalike)) throw other.failure;

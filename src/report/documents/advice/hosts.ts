@@ -53,6 +53,8 @@ export function hostNotes({ hosts, read }: AdviceRecord): string[] {
     risks.length > 0 &&
       fix === undefined &&
       "No CLUSTER FAILOVER removes this risk. Bring back failed nodes, or add replicas on other hosts.",
+    hosts.masters === read.nodes &&
+      "The list shows only masters. If it was filtered, pass the complete output of CLUSTER NODES.",
     count === 1 &&
       "All nodes have one address. Behind a proxy or NAT, they may be on several machines.",
     count === read.nodes &&
