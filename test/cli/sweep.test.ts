@@ -80,6 +80,8 @@ describe("run with ranges", () => {
       "run push --nodes 100.000",
       /--nodes must be a whole number without a decimal point, got "100.000"/,
     ],
+    ["run push --network complete,grid --degree 3", /--degree has no effect/],
+    ["run push --network line", /use ring, or a file/],
     ["run push --nodes 5..3", /A\.\.B must be two whole numbers, the smaller first/],
     ["run push --nodes 2..1e9", /at most 10,000 combinations/],
     ["run push --set fanout=1..64 --nodes 100..500", /at most 10,000 combinations, got 25,664/],
@@ -98,6 +100,16 @@ describe("run with ranges", () => {
     expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
     expect(readdirSync(cwd)).toEqual([]);
   });
+});
+
+it("applies --degree to the topologies of a sweep that have one, and reads a share in %", async () => {
+  const line =
+    "run anti-entropy --nodes 20 --network complete,ring --degree 3 --set initialShare=94% --trials 1 --no-report --json";
+  const { stdout } = await hearsayHere(line.split(" "), emptyFolder());
+  const { scenario, runs } = sweepRecordSchema.parse(JSON.parse(stdout));
+  expect(scenario.parameters["initialShare"]).toBe(0.94);
+  expect(scenario.network).not.toHaveProperty("degree");
+  expect(runs[1]!.scenario?.network).toMatchObject({ topology: "ring", degree: 3 });
 });
 
 describe("goals", () => {

@@ -4,6 +4,8 @@
  * checked.
  */
 import { findProtocol } from "../../protocols/registry.js";
+import type { Settings } from "../settings/setting.js";
+import { NETWORK } from "../settings/table.js";
 import { mostFor } from "./parameters.js";
 import type { PlainSettings, ScenarioSettings } from "./schema.js";
 
@@ -54,6 +56,29 @@ export function fitted(
 }
 
 type Network = NonNullable<PlainSettings["network"]>;
+
+/**
+ * In a sweep over topologies, a setting such as the degree applies to those that have it. A setting that none of them
+ * reads is kept, and is then refused. The same holds for latency models and peer selections.
+ */
+export function withoutUnread(
+  variant: PlainSettings,
+  sweep: Pick<Partial<ScenarioSettings>, "network">,
+): PlainSettings {
+  if (variant.network === undefined) return variant;
+  const table: Settings = NETWORK;
+  const own: Readonly<Record<string, unknown>> = { ...variant.network };
+  const swept: Readonly<Record<string, unknown>> = sweep.network ?? {};
+  const isForOthers = (name: string): boolean =>
+    Object.entries(table[name]?.of ?? {}).some(([chooser, readers]) => {
+      const reads = (choice: unknown): boolean => readers.some((each) => each === choice);
+      return !reads(own[chooser]) && [swept[chooser]].flat().some(reads);
+    });
+  return {
+    ...variant,
+    network: Object.fromEntries(Object.entries(own).filter(([name]) => !isForOthers(name))),
+  };
+}
 
 /** Each data centre and rack has at least one node, and a node dials each peer once. */
 function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Network {

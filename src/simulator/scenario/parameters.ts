@@ -63,12 +63,13 @@ const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
 
 /** A value in the unit of its parameter. A switch also takes true and false. */
 export function plainValue(
-  spec: Pick<ParameterSpec, "unit" | "choices"> | undefined,
+  spec: (Pick<ParameterSpec, "unit" | "choices"> & { readonly max?: number }) | undefined,
   value: number | string,
 ): number | string {
   const choice = spec?.choices?.find((each) => each === SWITCHES[value]);
   if (typeof value !== "string") return choice ?? value;
-  return choice ?? quantityIn(spec?.unit ?? "", value) ?? value;
+  const isShare = spec?.unit === "" && spec.choices === undefined && (spec.max ?? Infinity) <= 1;
+  return choice ?? quantityIn(isShare ? "share" : (spec?.unit ?? ""), value) ?? value;
 }
 
 /** When a large group crashes, more nodes are tracked than by default. */
