@@ -35,6 +35,18 @@ export interface MeasureText {
    * "Steps" or "Ticks", which declares its unit. For "per hour", the value counts events of tracked nodes.
    */
   readonly from?: string;
+  /** What a mean, share or percentile is taken over, in the plural: "nodes", "deliveries", "successful writes". */
+  readonly population?: string;
+  /**
+   * For a percentile: 0.99. With the population "nodes" it has no value unless this share of them was reached, according
+   * to the first measure of `unfinished`.
+   */
+  readonly quantile?: number;
+  /**
+   * For a time: the measures that count the work that never finished, or the share that did if higher is better. With
+   * more than 1 % unfinished, the time is only a lower bound, and meets no upper limit.
+   */
+  readonly unfinished?: readonly string[];
   /** The event that it measures: a node that stays down, or one that returns. */
   readonly needs?: "crash" | "return";
   /** The text for headlines, with # for the value: "all nodes know of a crash after #". */

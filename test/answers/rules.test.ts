@@ -291,7 +291,9 @@ describe("a comparison", () => {
     expect(output(await runOf(...sized))).not.toMatch(/cheapest|best|fastest/);
     const goals = ["coverage >= 99%"];
     expect(
-      output(await sweptOf({ ...push, goals, parameters: { payloadBytes: [10, 1000] } })),
+      output(
+        await sweptOf({ ...push, goals, trials: 30, parameters: { payloadBytes: [10, 1000] } }),
+      ),
     ).toMatch(/^Both settings meet the goal/);
   });
 
@@ -299,6 +301,7 @@ describe("a comparison", () => {
     const content = await sweptOf({
       ...push,
       goals: ["coverage >= 99%"],
+      trials: 30,
       parameters: { fanout: [1, 2, 3, 8, 9], activeRounds: 1 },
     });
     expect(output(content)).toMatch(

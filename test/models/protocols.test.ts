@@ -83,7 +83,7 @@ describe.each(cases)("$name", ({ protocol, kind }) => {
       return `${name} ${value === null ? "-" : rounded(value)}`;
     });
     const curves = Object.entries(result.series.measures).map(([name, values]) => {
-      return `${name} over time: first ${rounded(values[0]!)}, sum ${rounded(sum(values))}`;
+      return `${name} over time: first ${rounded(values[0]!)}, sum ${rounded(sum(values.filter(Number.isFinite)))}`;
     });
     expect([`${stopped} ${digest}`, ...short, ...curves].join("\n")).toMatchSnapshot();
   });

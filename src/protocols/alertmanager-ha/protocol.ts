@@ -99,7 +99,7 @@ const named: Measures["named"] = {
     says: "the first notification comes after #",
     from: "notificationDelaySteps",
   }),
-  notificationsPerAlert: measure("number", "notifications for each alert; 1 is ideal", "lower", {
+  notificationsPerAlert: measure("number", "notifications per alert; 1 is ideal", "lower", {
     label: "notifications per alert",
     never: "no notification is sent",
     says: "each alert gets # notifications",

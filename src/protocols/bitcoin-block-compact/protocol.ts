@@ -1,5 +1,5 @@
 /** Relay of Bitcoin blocks by compact blocks (BIP 152); its steps are in steps.ts. */
-import { f64s, measure, sums } from "../shared/measure.js";
+import { f64s, measure, ratio, sums } from "../shared/measure.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
@@ -68,11 +68,15 @@ const OWN = itemCells.length;
 
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
-  deliveredMsMean: measure("ms", "from the mining of a block until a node has it, mean", "lower"),
+  deliveredMsMean: measure("ms", "from the mining of a block until a node has it, mean", "lower", {
+    population: "deliveries",
+    unfinished: ["residue"],
+  }),
   staleShare: measure("share", "blocks that are not part of the longest chain", "lower", {
     label: "share of stale blocks",
     says: "# of the blocks are stale",
     none: "without a stale block",
+    population: "blocks",
   }),
   staleExpected: {
     label: "expected share of stale blocks",
@@ -80,6 +84,8 @@ const named: NonNullable<Measures["named"]> = {
     unit: "share",
     better: "lower",
     meaning: "blocks that would become stale, computed from the delays to the miners",
+    population: "deliveries",
+    unfinished: ["residue"],
   },
 };
 
@@ -96,7 +102,7 @@ const measures: Measures = {
     return {
       ...deliveryTimes(settings),
       deliveredMsMean: delayMs / deliveries,
-      staleShare: found === 0 ? 0 : 1 - height / found,
+      staleShare: 1 - ratio(height, found),
       staleExpected: miners === 1 ? 0 : 1 - Math.exp(-unaware / interval),
     };
   },

@@ -1,12 +1,11 @@
 /** The exchange of peers in a BitTorrent swarm; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
-import type { MeasureText } from "../measure-text.js";
 import type { Model } from "../model.js";
 import { histogramOf } from "../shared/histograms.js";
-import { lastValues } from "../shared/items.js";
 import { onOff, real, whole } from "../shared/parameters.js";
-import { cellReader, f64s, measure, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 
 /** Lost peers in a message, and peers in the first message over a connection. */
@@ -71,8 +70,17 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
-const NOW = ["observers", "members", "connections", "known", "alone", "leaders", "looked", "gone"];
-const SUMS = ["came", "settled", "dials", "failed", "refused", "named", "common"];
+const NOW = [
+  "observers",
+  "members",
+  "connections",
+  "known",
+  "alone",
+  "leaders",
+  "looked",
+  "gone",
+] as const;
+const SUMS = ["came", "settled", "dials", "failed", "refused", "named", "common"] as const;
 
 const session = {
   isMember: "bool:1",
@@ -142,75 +150,80 @@ const model: Model<Name> = {
   whileDown: ["dialDue", "comes"],
 };
 
-const cells: Measures["cells"] = [
-  ...sums(NOW),
-  ...sums(SUMS),
-  { name: "elapsedMs", combine: "max" },
-];
-const read = cellReader(cells);
+const counters = new Counters({
+  names: [...NOW, ...SUMS, "elapsedMs"],
+  maxima: ["elapsedMs"],
+  series: (at) => ({ parts: at("leaders") }),
+});
 
-const time = (share: string): MeasureText =>
-  measure("ms", `until ${share} of the newcomers had enough connections`, "lower", {
-    label: `time until ${share} of the newcomers are connected`,
-    never: `fewer than ${share} of the newcomers get enough connections`,
-    says: `${share} of the newcomers have enough connections after #`,
-  });
-const named: NonNullable<Measures["named"]> = {
-  connectedMsTo50: time("half"),
-  connectedMsTo90: time("90 %"),
-  connectedMsTo99: time("99 %"),
-  connectedShare: measure("share", "newcomers that got enough connections", "higher", {
+const time = (quantile: number, words: string) =>
+  counters.formula(
+    (at, settings) => {
+      // The histogram lacks the newcomers that never got enough connections.
+      const connected = ratio(at("settled"), at("came"));
+      return quantile <= connected ? histogramOf(settings).quantile(quantile / connected) : NaN;
+    },
+    {
+      unit: "ms",
+      better: "lower",
+      meaning: `until ${words} of the newcomers had enough connections`,
+      population: "newcomers",
+      label: `time until ${words} of the newcomers are connected`,
+      never: `fewer than ${words} of the newcomers get enough connections`,
+      says: `${words} of the newcomers have enough connections after #`,
+    },
+  );
+
+const declared = counters.measures({
+  connectedMsTo50: time(0.5, "half"),
+  connectedMsTo90: time(0.9, "90 %"),
+  connectedMsTo99: time(0.99, "99 %"),
+  connectedShare: counters.share("settled", "came", {
+    better: "higher",
+    meaning: "newcomers that got enough connections",
+    population: "newcomers",
     label: "share of connected newcomers",
     none: "without a newcomer left out",
     says: "# of the newcomers get enough connections",
   }),
-  connections: measure("number", "connections of a peer, mean"),
-  knownPeers: measure("number", "other peers that a peer could dial, mean"),
-  aloneShare: measure("share", "peers without a connection", "lower"),
-  parts: measure("number", "parts of the swarm that are not connected to each other", "lower"),
-  goneShare: measure("share", "connections to peers that are gone", "lower"),
-  failedDialShare: measure("share", "dialled peers that never answered", "lower"),
-  refusedDialShare: measure("share", "dialled peers that had no free slot", "lower"),
-  clustering: measure(
-    "share",
-    "peers in the first list of a connection that the receiver was connected to already",
-  ),
-};
-
-const measures: Measures = {
-  named,
-  cells,
-  histograms: 1,
-  derive(values, _, settings) {
-    const { at } = read(values);
-    const delays = histogramOf(settings);
-    const connectedShare = at("settled") / at("came");
-    // The histogram lacks the newcomers that never got enough connections.
-    const until = (share: number): number =>
-      share <= connectedShare ? delays.quantile(share / connectedShare) : NaN;
-    return {
-      connectedMsTo50: until(0.5),
-      connectedMsTo90: until(0.9),
-      connectedMsTo99: until(0.99),
-      connectedShare,
-      connections: at("connections") / at("members"),
-      knownPeers: at("known") / at("members"),
-      aloneShare: at("alone") / at("members"),
-      parts: at("leaders"),
-      goneShare: at("gone") / at("looked"),
-      failedDialShare: at("failed") / at("dials"),
-      refusedDialShare: at("refused") / at("dials"),
-      clustering: at("common") / at("named"),
-    };
-  },
-  summary: (series) => {
-    const parts = (series.parts ?? []).slice(-STEPS_TO_AGREE);
-    return {
-      ...lastValues(named)(series),
-      parts: parts.length === 0 ? null : Math.min(...parts),
-    };
-  },
-};
+  connections: counters.mean("connections", "members", {
+    meaning: "connections per peer",
+    population: "peers",
+  }),
+  knownPeers: counters.mean("known", "members", {
+    meaning: "other peers that a peer could dial, mean",
+    population: "peers",
+  }),
+  aloneShare: counters.share("alone", "members", {
+    better: "lower",
+    meaning: "peers without a connection",
+    population: "peers",
+  }),
+  parts: counters.overTrial(({ parts }) => Math.min(...parts.slice(-STEPS_TO_AGREE)), {
+    better: "lower",
+    meaning: "parts of the swarm that are not connected to each other",
+  }),
+  goneShare: counters.share("gone", "looked", {
+    better: "lower",
+    meaning: "connections to peers that are gone",
+    population: "connections",
+  }),
+  failedDialShare: counters.share("failed", "dials", {
+    better: "lower",
+    meaning: "dialled peers that never answered",
+    population: "dials",
+  }),
+  refusedDialShare: counters.share("refused", "dials", {
+    better: "lower",
+    meaning: "dialled peers that had no free slot",
+    population: "dials",
+  }),
+  clustering: counters.share("common", "named", {
+    meaning: "peers in the first list of a connection that the receiver was connected to already",
+    population: "peer lists",
+  }),
+});
+const measures: Measures = { ...declared, histograms: 1 };
 
 export default defineProtocol({
   title: "BitTorrent peer exchange",

@@ -1,8 +1,7 @@
 /** Cassandra's gossip and failure detection; its steps are in steps.ts. */
-import { sum } from "../../shared/statistics/sum.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
-import type { MeasureSettings, Measures, Series } from "../protocol.js";
+import type { Series } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
@@ -14,8 +13,9 @@ import {
 import { CALM_NODE_ROUNDS, detectorFields, detectorLength, subjects } from "../shared/detector.js";
 import { choice, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { lastOf, measure, sums } from "../shared/measure.js";
-import { agreement, AGREEMENT } from "../shared/agreement.js";
+import { Counters } from "../shared/counters.js";
+import { finiteOrNull, lastOf, ratio } from "../shared/measure.js";
+import { agreement, AGREEMENT, OVERDUE, overdueShare } from "../shared/agreement.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
@@ -25,7 +25,7 @@ const MESSAGE_BYTES = 60;
 /** A version is generation * GENERATION + heartbeats. */
 const GENERATION = 2 ** 18;
 const STEPS_PER_PERIOD = 10;
-const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"];
+const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"] as const;
 
 type Values = readonly number[];
 
@@ -53,36 +53,6 @@ const model: Model = {
   copies: ["ack", "ack2"],
 };
 
-function derive(cells: Values, { nodes }: MeasureSettings): Record<string, number> {
-  const [handled = 0, bySeeds = 0, syn = 0, ack = 0, ack2 = 0, ...first] = cells;
-  const [version = 0, known = 0, believers = 0, down = 0] = first;
-  return {
-    seedLoadShare: handled === 0 ? 0 : bySeeds / handled,
-    synBytesPerNode: syn / nodes,
-    ackBytesPerNode: ack / nodes,
-    ack2BytesPerNode: ack2 / nodes,
-    // Neither maximum nor minimum is finite while nobody is up.
-    firstVersion: Number.isFinite(version) ? version : 0,
-    firstKnownByAll: Number.isFinite(known) ? known : 0,
-    firstBelievers: believers,
-    firstIsDown: down,
-  };
-}
-
-function summary(series: Series): Record<string, number | null> {
-  const { seedLoadShare = [], firstVersion = [], firstKnownByAll = [] } = series;
-  const periods = Math.max(1, seedLoadShare.length - 1) / STEPS_PER_PERIOD;
-  const last = (name: string): number => lastOf(series[name]);
-  const bytes = ["synBytesPerNode", "ackBytesPerNode", "ack2BytesPerNode"].map(last);
-  return {
-    seedLoadShare: seedLoadShare.at(-1) ?? null,
-    bytesPerNodePeriod: sum(bytes) / periods,
-    agreementSteps: agreement(firstVersion, firstKnownByAll),
-    restartKnownSteps: restartKnown(firstVersion, firstKnownByAll),
-    restartUpSteps: restartUp(series),
-  };
-}
-
 /** Steps from the first heartbeat of node 0's last generation until every node knows that generation. */
 export function restartKnown(version: Values, known: Values): number | null {
   const generation = (value = 0): number => Math.floor(value / GENERATION);
@@ -102,19 +72,59 @@ export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): nu
   return end < 0 ? null : end - start;
 }
 
-const named: Measures["named"] = {
-  agreement: AGREEMENT,
-  restartKnown: measure("time", "from a restart until all nodes know of it", "lower", {
-    needs: "return",
-    from: "restartKnownSteps",
+const counters = new Counters({
+  names: [...TALLIES, "firstVersion", "firstKnown", "firstBelievers", "firstDown"],
+  maxima: ["firstVersion"],
+  minima: ["firstKnown"],
+  series: (at, { nodes }) => ({
+    synBytesPerNode: at("synBytes") / nodes,
+    ackBytesPerNode: at("ackBytes") / nodes,
+    ack2BytesPerNode: at("ack2Bytes") / nodes,
+    // Neither maximum nor minimum is finite while nobody is up.
+    firstVersion: finiteOrNull(at("firstVersion")) ?? 0,
+    firstKnownByAll: finiteOrNull(at("firstKnown")) ?? 0,
+    firstBelievers: at("firstBelievers"),
+    firstIsDown: at("firstDown"),
   }),
-  restartUp: measure("time", "from a restart until no node believes it down", "lower", {
+});
+
+const measures = counters.measures({
+  agreement: counters.overTrial(
+    (series) => agreement(series.firstVersion, series.firstKnownByAll),
+    AGREEMENT,
+  ),
+  overdueShare: counters.overTrial(
+    (series) => overdueShare(series.firstVersion, series.firstKnownByAll),
+    OVERDUE,
+  ),
+  restartKnown: counters.overTrial(
+    (series) => restartKnown(series.firstVersion, series.firstKnownByAll),
+    {
+      unit: "time",
+      better: "lower",
+      meaning: "from a restart until all nodes know of it",
+      needs: "return",
+      from: "restartKnownSteps",
+    },
+  ),
+  restartUp: counters.overTrial(restartUp, {
+    unit: "time",
+    better: "lower",
+    meaning: "from a restart until no node believes it down",
     needs: "return",
     from: "restartUpSteps",
   }),
-  seedLoadShare: measure("share", "messages that the seeds handle", "lower"),
-  bytesPerNodePeriod: measure("bytes", "that a node sends in a period", "lower"),
-};
+  seedLoadShare: counters.share("handledBySeeds", "handled", {
+    better: "lower",
+    meaning: "messages that the seeds handle",
+    population: "received messages",
+  }),
+  bytesPerNodePeriod: counters.overTrial(
+    ({ synBytesPerNode: syn, ackBytesPerNode: ack, ack2BytesPerNode: ack2 }) =>
+      ratio(lastOf(syn) + lastOf(ack) + lastOf(ack2), (syn.length - 1) / STEPS_PER_PERIOD),
+    { unit: "bytes", better: "lower", meaning: "sent per node per period" },
+  ),
+});
 
 export default defineProtocol({
   title: "Cassandra gossip",
@@ -171,17 +181,7 @@ export default defineProtocol({
   systems,
   model,
   fields: detectorFields,
-  measures: arrivalMeasures({
-    named,
-    cells: [
-      ...sums(TALLIES),
-      { name: "firstVersion", combine: "max" },
-      { name: "firstKnown", combine: "min" },
-      ...sums(["firstBelievers", "firstDown"]),
-    ],
-    derive,
-    summary,
-  }),
+  measures: arrivalMeasures(measures),
   wireBytes: () => ({ rumor: MESSAGE_BYTES, control: MESSAGE_BYTES }),
   messages: { 1: "SYN", 2: "ACK", 3: "ACK2", 4: "echo", 5: "answer to an echo" },
   eventually: PHI_IS_TRUE,

@@ -16,7 +16,8 @@ import { believerField } from "../shared/detector.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
-import { lastOf, measure, mostOf, sumsAndMaxima } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { meanOf, mostOf, parameterIn, ratio } from "../shared/measure.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
@@ -144,55 +145,52 @@ const model: Model<Name> = {
   },
 };
 
-const named: Measures["named"] = {
-  versionsBehindMean: measure("number", "missing versions of a writer at a node, mean", "lower", {
+const counters = new Counters({
+  names: [...CELLS, ...TALLIES],
+  maxima: ["mostBehind"],
+  series(at, settings) {
+    const pairs = at("live") * parameterIn(settings, parameters, "writers");
+    return {
+      versionsBehindMean: ratio(at("behind"), pairs),
+      versionsBehindMax: at("mostBehind"),
+      pairsBehindShare: ratio(at("pairsBehind"), pairs),
+    };
+  },
+});
+
+const declared = counters.measures({
+  versionsBehindMean: counters.overTrial((series) => meanOf(series.versionsBehindMean), {
+    better: "lower",
+    meaning: "missing versions of a writer at a node, mean",
     label: "versions that a node is behind",
     says: "a node is # versions behind",
   }),
-  versionsBehindMax: measure("number", "missing versions of a writer at a node, most", "lower"),
-  entriesPerNode: measure("number", "entries that a node receives"),
-  wastedPerNode: measure("number", "entries that a node receives and has already", "lower"),
-  fullPacketsPerNode: measure("number", "packets that were too small for all entries"),
-  zombieKeysPerNode: measure("number", "deleted keys that a node still has at the end", "lower"),
-  resetsPerNode: measure(
-    "number",
-    "times that a node drops a writer's keys and fetches them again",
-    "lower",
-  ),
-};
+  versionsBehindMax: counters.overTrial((series) => mostOf(series.versionsBehindMax), {
+    better: "lower",
+    meaning: "missing versions of a writer at a node, maximum",
+  }),
+  entriesPerNode: counters.perNode("entries", { meaning: "entries received per node" }),
+  wastedPerNode: counters.perNode("wasted", {
+    better: "lower",
+    meaning: "duplicate entries received per node",
+  }),
+  fullPacketsPerNode: counters.perNode("full", {
+    meaning: "packets that were too small for all entries",
+  }),
+  zombieKeysPerNode: counters.perNode("zombieKeys", {
+    better: "lower",
+    meaning: "deleted keys that a node still has at the end",
+  }),
+  resetsPerNode: counters.perNode("resets", {
+    better: "lower",
+    meaning: "times that a node drops a writer's keys and fetches them again",
+  }),
+});
 
 const arrivals = arrivalMeasures({
-  named,
-  cells: sumsAndMaxima([...CELLS, ...TALLIES], ["mostBehind"]),
-  derive(cells, { nodes, parameters: given }) {
-    const [, live = 0, behind = 0, pairsBehind = 0, mostBehind = 0, zombieKeys = 0] = cells;
-    const [entries = 0, wasted = 0, full = 0, resets = 0] = cells.slice(CELLS.length);
-    const pairs = live * (given[Object.keys(parameters).indexOf("writers")] ?? 1);
-    return {
-      versionsBehindMean: pairs === 0 ? 0 : behind / pairs,
-      versionsBehindMax: mostBehind,
-      pairsBehindShare: pairs === 0 ? 0 : pairsBehind / pairs,
-      entriesPerNode: entries / nodes,
-      wastedPerNode: wasted / nodes,
-      fullPacketsPerNode: full / nodes,
-      zombieKeysPerNode: zombieKeys / nodes,
-      resetsPerNode: resets / nodes,
-    };
-  },
-  summary(series) {
-    const behind = series.versionsBehindMean ?? [];
-    return {
-      // A rate per hour would need the length of a step, which differs on a round clock.
-      falseDownsPerPairHour: null,
-      versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / Math.max(1, behind.length),
-      versionsBehindMax: mostOf(series.versionsBehindMax),
-      entriesPerNode: lastOf(series.entriesPerNode),
-      wastedPerNode: lastOf(series.wastedPerNode),
-      fullPacketsPerNode: lastOf(series.fullPacketsPerNode),
-      zombieKeysPerNode: lastOf(series.zombieKeysPerNode),
-      resetsPerNode: lastOf(series.resetsPerNode),
-    };
-  },
+  ...declared,
+  // A rate per hour would need the length of a step, which differs on a round clock.
+  summary: (series) => ({ falseDownsPerPairHour: null, ...declared.summary(series) }),
 });
 /** Coverage counts versions, not beliefs. */
 const measures: Measures = {

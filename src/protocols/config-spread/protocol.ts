@@ -61,6 +61,7 @@ const named: Measures["named"] = {
   }),
   onBad: measure("time", "from the first node on the bad change to the last", "lower", {
     from: "onBadSteps",
+    unfinished: ["residue"],
   }),
   onBadNodesMax: measure("number", "most nodes that ran the bad change at one time", "lower", {
     label: "nodes on the bad change",
@@ -68,6 +69,7 @@ const named: Measures["named"] = {
   }),
   onBadNodeTime: measure("time", "that nodes ran the bad change, added up", "lower", {
     from: "onBadNodeSteps",
+    unfinished: ["residue"],
   }),
   payloadsPerNode: measure("number", "whole configurations that a node receives", "lower"),
   wastedPerNode: measure("number", "configurations that a node receives and has already", "lower"),
@@ -93,10 +95,10 @@ const measures: Measures = {
     const [onBad = 0, oldest = 0, newest = 0, sent = 0, wasted = 0] = cells.slice(6);
     const chunks = given[Object.keys(parameters).indexOf("chunks")] ?? 1;
     return {
-      behindShare: live === 0 ? 0 : behind / live,
-      oneBehindShare: live === 0 ? 0 : oneBehind / live,
-      moreBehindShare: live === 0 ? 0 : moreBehind / live,
-      versionsBehindMean: live === 0 ? 0 : versions / live,
+      behindShare: behind / live,
+      oneBehindShare: oneBehind / live,
+      moreBehindShare: moreBehind / live,
+      versionsBehindMean: versions / live,
       versionSkew: live === 0 ? 0 : newest - oldest,
       onBadNodes: onBad,
       payloadsPerNode: sent / chunks / nodes,
@@ -108,10 +110,10 @@ const measures: Measures = {
     const onBad = values("onBadNodes");
     const lastBad = onBad.findLastIndex((count) => count > 0);
     const most = (name: string): number => values(name).reduce((top, v) => Math.max(top, v), 0);
-    const behind = values("versionsBehindMean");
+    const behind = values("versionsBehindMean").filter(Number.isFinite);
     return {
       versionSkewMax: most("versionSkew"),
-      versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / Math.max(1, behind.length),
+      versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / behind.length,
       onBadNodesMax: most("onBadNodes"),
       onBadNodeSteps: onBad.reduce((sum, count) => sum + count, 0),
       onBadSteps: lastBad < 0 ? 0 : lastBad + 1 - onBad.findIndex((count) => count > 0),

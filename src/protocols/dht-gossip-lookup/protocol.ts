@@ -2,10 +2,9 @@
 import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model, SizeSettings } from "../model.js";
-import { histogramOf } from "../shared/histograms.js";
-import { lastValues } from "../shared/items.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { cellReader, f64s, measure, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -45,10 +44,19 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
-const SUMS = ["begun", "found", "hopSum", "absent", "stale", "silent", "asked", "upkeepBytes"];
+const SUMS = [
+  "begun",
+  "found",
+  "hopSum",
+  "absent",
+  "stale",
+  "silent",
+  "asked",
+  "upkeepBytes",
+] as const;
 /** The last bin also counts longer paths. */
 const HOPS = 16;
-const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}`);
+const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
 
 const GROUPS = 1;
 /** A node knows the fewest others when there are as many groups as each has members. */
@@ -87,64 +95,70 @@ const model: Model<Name> = {
   timers: { again: "query" },
 };
 
-const cells: Measures["cells"] = [
-  ...sums(["observers", "contacts"]),
-  ...sums([...SUMS, ...hopCells]),
-  { name: "elapsedMs", combine: "max" },
-];
-const read = cellReader(cells);
+const counters = new Counters({
+  names: ["observers", "contacts", ...SUMS, ...hopCells, "elapsedMs"],
+  maxima: ["elapsedMs"],
+  series: (at) =>
+    Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
+});
 
-const time = (share: string) =>
-  measure("ms", `until ${share} of the nodes that were found had answered`, "lower", {
-    label: `time of ${share} of the lookups`,
-    never: "no node is found",
-    says: `${share} of the nodes that are found answer after #`,
+const time = (percent: number) =>
+  counters.percentile(percent, {
+    unit: "ms",
+    better: "lower",
+    meaning: `within which ${percent} % of the successful lookups find their target`,
+    population: "successful lookups",
+    unfinished: ["success"],
+    label: `p${percent} time of successful lookups`,
+    says: `${percent} % of the successful lookups take at most #`,
+    never: "no lookup succeeds",
   });
-const named: NonNullable<Measures["named"]> = {
-  success: measure("share", "lookups of live nodes that succeeded", "higher", {
+
+const declared = counters.measures({
+  success: counters.share("found", "begun", {
+    better: "higher",
+    meaning: "lookups of live nodes that succeeded",
+    population: "lookups",
     label: "share of successful lookups",
     none: "without a failed lookup",
     says: "# of the lookups find their node",
   }),
-  hops: measure("number", "messages on the path to the target, mean", "lower", {
+  hops: counters.mean("hopSum", "found", {
+    better: "lower",
+    meaning: "messages on the path to the target, mean",
+    population: "successful lookups",
     says: "after # hops on average",
   }),
-  foundMsTo50: time("half"),
-  foundMsTo90: time("90 %"),
-  foundMsTo99: time("99 %"),
-  staleShare: measure("share", "lookups that still found a node that is gone", "lower", {
+  foundMsTo50: time(50),
+  foundMsTo90: time(90),
+  foundMsTo99: time(99),
+  staleShare: counters.share("stale", "absent", {
+    better: "lower",
+    meaning: "lookups that still found a node that is gone",
+    population: "lookups of departed nodes",
     says: "# of the nodes that are gone are still named",
   }),
-  silentShare: measure("share", "contacts that did not answer", "lower"),
-  contacts: measure("number", "nodes that a node knows, mean"),
-  upkeep: measure("bytes/s", "that a node sends and receives to maintain its contacts", "lower", {
-    label: "upkeep per node",
-    says: "# of upkeep per node",
+  silentShare: counters.share("silent", "asked", {
+    better: "lower",
+    meaning: "contacts that did not answer",
+    population: "queries",
   }),
-};
-
-const measures: Measures = {
-  named,
-  cells,
-  histograms: 1,
-  derive(values, _, settings) {
-    const { at } = read(values);
-    const delays = histogramOf(settings);
-    return {
-      success: at("found") / at("begun"),
-      hops: at("hopSum") / at("found"),
-      foundMsTo50: delays.quantile(0.5),
-      foundMsTo90: delays.quantile(0.9),
-      foundMsTo99: delays.quantile(0.99),
-      staleShare: at("stale") / at("absent"),
-      silentShare: at("silent") / at("asked"),
-      contacts: at("contacts") / at("observers"),
-      upkeep: (1000 * at("upkeepBytes")) / settings.nodes / at("elapsedMs"),
-      ...Object.fromEntries(hopCells.map((name) => [`${name}Share`, at(name) / at("found")])),
-    };
-  },
-  summary: lastValues(named),
-};
+  contacts: counters.mean("contacts", "observers", {
+    meaning: "nodes that a node knows, mean",
+    population: "live nodes",
+  }),
+  upkeep: counters.formula(
+    (at, { nodes }) => ratio((1000 * at("upkeepBytes")) / nodes, at("elapsedMs")),
+    {
+      unit: "bytes/s",
+      better: "lower",
+      meaning: "that a node sends and receives to maintain its contacts",
+      label: "upkeep per node",
+      says: "# of upkeep per node",
+    },
+  ),
+});
+const measures: Measures = { ...declared, histograms: 1 };
 
 export default defineProtocol({
   title: "Lookups by gossip",

@@ -3,10 +3,10 @@ import { roles, spacingOf } from "./roles.js";
 import { InputError } from "../../shared/errors.js";
 import { defineProtocol } from "../define.js";
 import type { Model, SizeSettings } from "../model.js";
-import type { Measures, Parameters } from "../protocol.js";
-import { lastValues } from "../shared/items.js";
+import type { Parameters } from "../protocol.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
-import { f64s, measure, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, parameterIn, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
 /** The size of a header with its signature, and of a notice, a refusal or a request. */
@@ -71,92 +71,80 @@ const TALLIES = [
   "schedules",
   "unaware",
   "weakVotes",
-];
+] as const;
 
-const named: NonNullable<Measures["named"]> = {
-  finalityLagMs: {
-    label: "time until a block is final",
-    says: "a block is final after #",
-    never: "no block is final",
-    unit: "ms",
+const counters = new Counters({
+  names: ["observers", "lagMin", "lagMax", ...TALLIES],
+  minima: ["lagMin"],
+  maxima: ["lagMax"],
+  stored: ["blocks", "height"],
+});
+
+const measures = counters.measures({
+  finalityLagMs: counters.formula(
+    (at, settings) =>
+      ratio(at("lagBlocks"), at("lags")) * parameterIn(settings, parameters, "slotTime"),
+    {
+      unit: "ms",
+      better: "lower",
+      meaning: "from the slot of a block until the block is final, mean",
+      population: "final blocks",
+      unfinished: ["missedSlots"],
+      label: "time until a block is final",
+      says: "a block is final after #",
+      never: "no block is final",
+    },
+  ),
+  finalityLagBlocks: counters.mean("lagBlocks", "lags", {
     better: "lower",
-    meaning: "from the slot of a block until the block is final, mean",
-  },
-  finalityLagBlocks: measure(
-    "number",
-    "blocks between the newest one and the last that is final, mean",
-    "lower",
-  ),
-  finalityLagMin: measure(
-    "number",
-    "blocks between the newest one and the last that is final, least",
-  ),
-  finalityLagMax: measure(
-    "number",
-    "blocks between the newest one and the last that is final, most",
-  ),
-  missedSlots: measure("number", "slots whose block is not in the chain", "lower", {
+    meaning: "blocks between the newest one and the last that is final, mean",
+    population: "final blocks",
+  }),
+  finalityLagMin: counters.formula((at) => (at("lags") > 0 ? at("lagMin") : NaN), {
+    meaning: "blocks between the newest one and the last that is final, minimum",
+    population: "final blocks",
+  }),
+  finalityLagMax: counters.formula((at) => (at("lags") > 0 ? at("lagMax") : NaN), {
+    meaning: "blocks between the newest one and the last that is final, maximum",
+    population: "final blocks",
+  }),
+  missedSlots: counters.formula((at) => at("slotsPassed") - at("height"), {
+    better: "lower",
+    meaning: "slots whose block is not in the chain",
     label: "missed slots",
     says: "# slots are missed",
     none: "without a missed slot",
   }),
-  handoverForks: {
-    none: "without a fork at a handover",
-    unit: "number",
+  handoverForks: counters.total("handoverForks", {
     better: "lower",
     meaning: "producers that lacked the last block of the previous producer",
-  },
-  handoverSpareMs: {
+    none: "without a fork at a handover",
+  }),
+  handoverSpareMs: counters.mean("handoverSpare", "handovers", {
     unit: "ms",
     better: "higher",
     meaning: "time that the last block of a turn has left when the next producer gets it, mean",
+    population: "handovers",
     from: "handoverSpareTicks",
-  },
-  duplicateShare: measure("share", "received blocks that were duplicates", "lower"),
-  weakVotes: measure(
-    "number",
-    "votes of producers that make nothing final, because they have just changed the branch",
-    "lower",
-  ),
-  schedules: measure("number", "new schedules of producers that took effect"),
-  unawareNodes: measure(
-    "number",
-    "nodes that did not know a new schedule as it took effect",
-    "lower",
-  ),
-};
-
-const measures: Measures = {
-  named,
-  cells: [
-    ...sums(["observers"]),
-    { name: "lagMin", combine: "min" },
-    { name: "lagMax", combine: "max" },
-    ...sums(TALLIES),
-  ],
-  derive(cells, _, { parameters: values }) {
-    const [, lagMin = 0, lagMax = 0, ...tallies] = cells;
-    const at = (name: string): number => tallies[TALLIES.indexOf(name)] ?? 0;
-    const lag = at("lagBlocks") / at("lags");
-    const [, , slotTicks = 0] = values;
-    return {
-      blocks: at("blocks"),
-      height: at("height"),
-      missedSlots: at("slotsPassed") - at("height"),
-      handoverForks: at("handoverForks"),
-      handoverSpareTicks: at("handoverSpare") / at("handovers"),
-      finalityLagBlocks: lag,
-      finalityLagMs: lag * slotTicks,
-      finalityLagMin: lagMin,
-      finalityLagMax: lagMax,
-      duplicateShare: at("duplicates") / (at("copies") + at("duplicates")),
-      weakVotes: at("weakVotes"),
-      schedules: at("schedules"),
-      unawareNodes: at("unaware"),
-    };
-  },
-  summary: lastValues(named),
-};
+  }),
+  duplicateShare: counters.share("duplicates", ["copies", "duplicates"], {
+    better: "lower",
+    meaning: "received blocks that were duplicates",
+    population: "received blocks",
+  }),
+  weakVotes: counters.total("weakVotes", {
+    better: "lower",
+    meaning:
+      "votes of producers that make nothing final, because they have just changed the branch",
+  }),
+  schedules: counters.total("schedules", {
+    meaning: "new schedules of producers that took effect",
+  }),
+  unawareNodes: counters.total("unaware", {
+    better: "lower",
+    meaning: "nodes that did not know a new schedule as it took effect",
+  }),
+});
 
 /** The number of candidates: the initial producers, and those that may replace them. */
 const candidatesOf = (nodes: number, { producers, elections }: Parameters<Name>): number =>

@@ -3,7 +3,7 @@ import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model } from "../model.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { cellReader, f64s, measure, sums } from "../shared/measure.js";
+import { cellReader, f64s, measure, ratio, sums } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -99,6 +99,7 @@ const named: NonNullable<Measures["named"]> = {
     {
       label: "redundant copies per node",
       says: "# redundant copies per node",
+      population: "deliveries",
     },
   ),
   deliveryLeast: measure("share", "nodes that get the broadcast with the lowest reach", "higher", {
@@ -109,8 +110,12 @@ const named: NonNullable<Measures["named"]> = {
     label: "reach of the last broadcast",
     says: "the last broadcast reaches # of the nodes",
   }),
-  hops: measure("number", "hops of the last broadcast to a node, mean", "lower"),
-  lastHop: measure("number", "hops of the last broadcast to the last node", "lower"),
+  hops: measure("number", "hops of the last broadcast to a node, mean", "lower", {
+    population: "deliveries",
+  }),
+  lastHop: measure("number", "hops of the last broadcast to the last node", "lower", {
+    population: "deliveries",
+  }),
   connections: measure("number", "connections of a node, mean"),
   aloneShare: measure("share", "nodes without a connection", "lower"),
 };
@@ -124,9 +129,9 @@ const measures: Measures = {
     return {
       delivery: at("delivered") / at("owed"),
       deliveryLast: at("got") / at("live"),
-      redundancy: at("copies") / others - 1,
-      hops: at("hops") / others,
-      lastHop: at("live") === 0 ? NaN : at("lastHop"),
+      redundancy: ratio(at("copies"), others) - 1,
+      hops: ratio(at("hops"), others),
+      lastHop: others > 0 ? at("lastHop") : NaN,
       connections: at("connections") / at("observers"),
       aloneShare: at("alone") / at("observers"),
     };

@@ -1,11 +1,10 @@
 /** A distributed hash table after Kademlia; its steps are in steps.ts. */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
-import { histogramOf } from "../shared/histograms.js";
-import { lastValues } from "../shared/items.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { HOPS, SUMS, isStored, model } from "./state.js";
-import { cellReader, measure, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { growingWork } from "../shared/work.js";
 
@@ -78,80 +77,87 @@ const parameters = {
   expiryMs: whole("time for which a node keeps a record", [2_700_000, 10_000, 1_000_000_000], "ms"),
 } satisfies Record<string, ParameterSpec>;
 
-const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}`);
-const cells: Measures["cells"] = [
-  ...sums(["observers", "contacts"]),
-  ...sums([...SUMS, ...hopCells, "upkeepBytes"]),
-  { name: "elapsedMs", combine: "max" },
-];
-const read = cellReader(cells);
+const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
 
-const time = (meaning: string, says: string) => measure("ms", meaning, "lower", { says });
-const named: NonNullable<Measures["named"]> = {
-  success: {
+const counters = new Counters({
+  names: ["observers", "contacts", ...SUMS, ...hopCells, "upkeepBytes", "elapsedMs"],
+  maxima: ["elapsedMs"],
+  series: (at) => ({
+    lookupsEnded: at("finished"),
+    ...Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
+  }),
+});
+
+const time = (percent: number) =>
+  counters.percentile(percent, {
+    unit: "ms",
+    better: "lower",
+    meaning: `within which ${percent} % of the successful lookups find their target`,
+    population: "successful lookups",
+    unfinished: ["success"],
+    label: `p${percent} time of successful lookups`,
+    says: `${percent} % of the successful lookups take at most #`,
+    never: "no lookup succeeds",
+  });
+
+const declared = counters.measures({
+  success: counters.share("found", "finished", {
+    better: "higher",
+    meaning: "lookups that found the nearest of all nodes, or the record",
+    population: "finished lookups",
     label: "share of successful lookups",
     none: "without a failed lookup",
     says: "# of the lookups find their target",
-    unit: "share",
-    better: "higher",
-    meaning: "lookups that found the nearest of all nodes, or the record",
-  },
-  hops: measure("number", "hops to the nearest node, mean", "lower", {
+  }),
+  hops: counters.mean("hopSum", "found", {
+    better: "lower",
+    meaning: "hops to the nearest node, mean",
+    population: "successful lookups",
     says: "after # hops on average",
   }),
-  queries: measure("number", "nodes that a lookup asks, mean", "lower"),
-  roundsPerLookup: measure("number", "rounds of queries in a lookup, mean"),
-  foundMsTo50: time(
-    "until half of the lookups had found their target",
-    "half of the lookups find their target after #",
-  ),
-  foundMsTo90: time(
-    "until 90 % of the lookups had found their target",
-    "90 % of the lookups find their target after #",
-  ),
-  foundMsTo99: time(
-    "until 99 % of the lookups had found their target",
-    "99 % of the lookups find their target after #",
-  ),
-  lookupMs: measure("ms", "until a lookup ends, mean", "lower", {
+  queries: counters.mean("queries", "finished", {
+    better: "lower",
+    meaning: "nodes queried per lookup",
+    population: "finished lookups",
+  }),
+  roundsPerLookup: counters.mean("rounds", "finished", {
+    meaning: "rounds of queries per lookup",
+    population: "finished lookups",
+  }),
+  foundMsTo50: time(50),
+  foundMsTo90: time(90),
+  foundMsTo99: time(99),
+  lookupMs: counters.mean("endMs", "finished", {
+    unit: "ms",
+    better: "lower",
+    meaning: "until a lookup ends, mean",
+    population: "finished lookups",
+    unfinished: ["success"],
     label: "time of a lookup",
     says: "a lookup ends after #",
     never: "no lookup ends",
   }),
-  silentShare: measure("share", "queries without an answer", "lower"),
-  contacts: measure("number", "contacts in a table, mean of the nodes that are up"),
-  upkeep: measure("bytes/s", "that a node sends and receives for its table", "lower", {
-    label: "upkeep per node",
-    says: "# of upkeep per node",
+  silentShare: counters.share("silent", "queries", {
+    better: "lower",
+    meaning: "queries without an answer",
+    population: "queries",
   }),
-};
-
-const measures: Measures = {
-  named,
-  cells,
-  histograms: 1,
-  derive(values, _, settings) {
-    const { at } = read(values);
-    const [finished, found] = [at("finished"), at("found")];
-    const delays = histogramOf(settings);
-    return {
-      success: found / finished,
-      hops: at("hopSum") / found,
-      queries: at("queries") / finished,
-      roundsPerLookup: at("rounds") / finished,
-      foundMsTo50: delays.quantile(0.5),
-      foundMsTo90: delays.quantile(0.9),
-      foundMsTo99: delays.quantile(0.99),
-      lookupMs: at("endMs") / finished,
-      silentShare: at("silent") / at("queries"),
-      contacts: at("contacts") / at("observers"),
-      upkeep: (1000 * at("upkeepBytes")) / settings.nodes / at("elapsedMs"),
-      lookupsEnded: finished,
-      ...Object.fromEntries(hopCells.map((name) => [`${name}Share`, at(name) / found])),
-    };
-  },
-  summary: lastValues(named),
-};
+  contacts: counters.mean("contacts", "observers", {
+    meaning: "contacts in a table, mean of the nodes that are up",
+    population: "live nodes",
+  }),
+  upkeep: counters.formula(
+    (at, { nodes }) => ratio((1000 * at("upkeepBytes")) / nodes, at("elapsedMs")),
+    {
+      unit: "bytes/s",
+      better: "lower",
+      meaning: "that a node sends and receives for its table",
+      label: "upkeep per node",
+      says: "# of upkeep per node",
+    },
+  ),
+});
+const measures: Measures = { ...declared, histograms: 1 };
 
 const periodMs = ({ upkeep }: Given): number => (upkeep === OLDEST ? OLDEST_MS : MINUTE_MS);
 

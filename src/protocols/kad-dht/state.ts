@@ -19,7 +19,15 @@ type Name =
 export const FEW_NODES = 0x20000;
 /** Longer paths count as this many hops. */
 export const HOPS = 12;
-export const SUMS = ["finished", "found", "hopSum", "queries", "rounds", "silent", "endMs"];
+export const SUMS = [
+  "finished",
+  "found",
+  "hopSum",
+  "queries",
+  "rounds",
+  "silent",
+  "endMs",
+] as const;
 const LAZY = 1;
 const CYCLE = 4;
 

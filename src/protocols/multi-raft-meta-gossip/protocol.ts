@@ -3,10 +3,10 @@ import { ROLES, roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures, Parameters } from "../protocol.js";
-import { lastValues } from "../shared/items.js";
 import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { f64s, measure, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, parameterIn, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
 /** The sizes of an info (length, type, key, origin, stamp, expiry), and of a message within a group without a value. */
@@ -44,73 +44,86 @@ const parameters = {
 };
 type Name = keyof typeof parameters;
 
-const TALLIES = ["elections", "refusals", "retries"];
+const TALLIES = ["elections", "refusals", "retries"] as const;
 
-const named: NonNullable<Measures["named"]> = {
-  knownMs: {
-    label: "time until a node knows a change",
-    says: "a node knows a new leader or capacity after #",
+/** The index of the histogram of write latencies. */
+const WRITES = 1;
+
+const counters = new Counters({ names: ["knowing", ...TALLIES] });
+
+const declared = counters.measures({
+  knownMs: counters.formula((_, settings) => histogramOf(settings).mean, {
     unit: "ms",
     better: "lower",
-    meaning: "from a new leader or capacity until a node knows it, mean over all nodes",
+    meaning: "to deliver a new leader or capacity to a node, mean",
+    population: "deliveries",
+    unfinished: ["residue", "unfinishedShare"],
+    label: "time until a node knows a change",
+    says: "a node knows a new leader or capacity after #",
     from: "knownTicks",
-  },
-  knownMsP99: measure(
-    "ms",
-    "from a new leader or capacity until a node knows it, 99th percentile",
-    "lower",
-    { from: "knownTicksP99" },
-  ),
-  writtenMs: {
-    label: "time of a write",
-    says: "a write is done after #",
-    never: "no write is done",
+  }),
+  knownMsP99: counters.percentile(99, {
+    unit: "ms",
+    better: "lower",
+    meaning: "to deliver a new leader or capacity to a node, 99th percentile",
+    population: "deliveries",
+    unfinished: ["residue", "unfinishedShare"],
+    from: "knownTicksP99",
+  }),
+  writtenMs: counters.formula((_, settings) => histogramOf(settings, WRITES).mean, {
     unit: "ms",
     better: "lower",
     meaning: "from a client's write until it hears that a majority stored it, mean",
+    population: "finished writes",
+    unfinished: ["unfinishedShare"],
+    label: "write latency",
+    says: "a write is done after #",
+    never: "no write is done",
     from: "writtenTicks",
-  },
-  writtenMsP99: measure(
-    "ms",
-    "from a client's write until it hears that a majority stored it, 99th percentile",
-    "lower",
+  }),
+  writtenMsP99: counters.percentile(
+    99,
     {
-      label: "time of 99 % of the writes",
-      says: "99 % of the writes are done after #",
+      unit: "ms",
+      better: "lower",
+      meaning: "from a client's write until it hears that a majority stored it, 99th percentile",
+      population: "finished writes",
+      unfinished: ["unfinishedShare"],
+      label: "p99 write latency",
+      says: "99 % of the finished writes take at most #",
       never: "no write is done",
       from: "writtenTicksP99",
     },
+    WRITES,
   ),
-  written: measure("number", "writes that were done", "higher", {
+  written: counters.formula((_, settings) => histogramOf(settings, WRITES).count, {
+    better: "higher",
+    meaning: "writes that were done",
     label: "finished writes",
     says: "# writes are done",
   }),
-  refusals: measure("number", "writes that came to a store that did not lead", "lower"),
-  retries: measure("number", "times that a client got no answer in time", "lower"),
-  elections: measure("number", "leaders that were elected"),
-};
-
-const measures: Measures = {
-  named,
-  cells: [...sums(["knowing"]), ...sums(TALLIES)],
-  histograms: 2,
-  derive(cells, _, settings) {
-    const [, elections = 0, refusals = 0, retries = 0] = cells;
-    const known = histogramOf(settings, 0);
-    const written = histogramOf(settings, 1);
-    return {
-      knownTicks: known.mean,
-      knownTicksP99: known.quantile(0.99),
-      writtenTicks: written.mean,
-      writtenTicksP99: written.quantile(0.99),
-      written: written.count,
-      refusals,
-      retries,
-      elections,
-    };
-  },
-  summary: lastValues(named),
-};
+  unfinishedShare: counters.formula(
+    (_, settings) =>
+      1 - ratio(histogramOf(settings, WRITES).count, parameterIn(settings, parameters, "writes")),
+    {
+      unit: "share",
+      better: "lower",
+      meaning: "planned writes that did not finish",
+      population: "writes",
+      says: "# of the writes do not finish",
+    },
+  ),
+  refusals: counters.total("refusals", {
+    better: "lower",
+    meaning: "writes that came to a store that did not lead",
+  }),
+  retries: counters.total("retries", {
+    better: "lower",
+    meaning: "times that a client got no answer in time",
+  }),
+  elections: counters.total("elections", { meaning: "leaders that were elected" }),
+});
+const measures: Measures = { ...declared, histograms: 2 };
 
 const infosOf = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
 

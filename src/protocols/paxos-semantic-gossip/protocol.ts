@@ -54,7 +54,9 @@ const measures = decisionMeasures({
   named: {
     votesSent: measure("number", "votes that were sent, over all links", "lower"),
     filteredVotes: measure("number", "votes that nodes did not forward, counted for each link"),
-    duplicateShare: measure("share", "received votes that were duplicates", "lower"),
+    duplicateShare: measure("share", "received votes that were duplicates", "lower", {
+      population: "received votes",
+    }),
     ballots: measure("number", "times that a node began to lead", "lower"),
   },
 });

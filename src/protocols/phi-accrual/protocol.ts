@@ -78,7 +78,9 @@ const named: Measures["named"] = {
     "number",
     "new heartbeats of one node that reach another node in a period",
   ),
-  falseDownsPerArrival: measure("number", "wrong verdicts for each arrival", "lower"),
+  falseDownsPerArrival: measure("number", "wrong verdicts per arrival", "lower", {
+    population: "heartbeats",
+  }),
 };
 
 export default defineProtocol({

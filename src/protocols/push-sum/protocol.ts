@@ -22,7 +22,7 @@ const named: Measures["named"] = {
     says: "estimates are off by #",
     unit: "share",
     better: "lower",
-    meaning: "error of a node's estimate at the end, root of the mean square",
+    meaning: "RMS error of the final estimates",
   },
   potentialFactor: measure("number", "factor by which a round shrinks the potential", "lower"),
   sumDrift: measure(

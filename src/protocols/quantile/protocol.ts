@@ -24,7 +24,7 @@ const named: Measures["named"] = {
     says: "estimates are off by #",
     unit: "number",
     better: "lower",
-    meaning: "error of a node's estimate at the end, root of the mean square",
+    meaning: "RMS error of the final estimates",
   },
   estimateMean: measure("number", "estimate of the quantile, mean over the nodes"),
   massDrift: measure(

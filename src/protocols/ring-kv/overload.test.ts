@@ -29,7 +29,7 @@ it.each<[string, boolean]>([
   ["subjects=4", false],
 ])("with --set %s, cannot tell the age of a heartbeat: %s", async (sets, isUnsure) => {
   const run = `run ring-kv --nodes 16 --trials 2 --max-rounds 50 --backend wasm --workers 1 --no-report`;
-  const goals = ["--goal", "min(heartbeatAge) < 60 s", "--goal", "min(droppedShare) <= 1"];
+  const goals = ["--goal", "max(heartbeatAge) > 1 s", "--goal", "min(droppedShare) <= 1"];
   const { stdout } = await hearsayHere([
     ...`${run} --set ${sets}`.split(" "),
     ...goals,
@@ -38,6 +38,6 @@ it.each<[string, boolean]>([
   ]);
   const text = stdout.replaceAll(/\s+/g, " ");
   expect(text.includes("4 of 16 instances are tracked: the model cannot tell")).toBe(isUnsure);
-  expect(text).toContain(`< 60 s: ${isUnsure ? "undecided" : "met"}`);
+  expect(text).toContain(`> 1 s: ${isUnsure ? "undecided" : "met"}`);
   expect(text).toContain("<= 1: met");
 });

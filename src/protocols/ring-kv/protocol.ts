@@ -6,10 +6,10 @@ import { fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES, FALSE_BELIEFS_AT_END } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { believes } from "../shared/knows.js";
-import { f64s, lastOf, measure, sums } from "../shared/measure.js";
+import { f64s, lastOf, meanOf, measure, ratio, sums } from "../shared/measure.js";
 import { pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { modelField } from "../shared/fields.js";
-import { agreement, AGREEMENT } from "../shared/agreement.js";
+import { agreement, AGREEMENT, OVERDUE, overdueShare } from "../shared/agreement.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { trackedForOverload, unsureUnderOverload } from "./overload.js";
 import { systems } from "./systems.js";
@@ -98,7 +98,10 @@ function strideOf(count: number): number {
 
 const named: Measures["named"] = {
   agreement: AGREEMENT,
-  droppedShare: measure("share", "entries dropped from full queues", "lower"),
+  overdueShare: OVERDUE,
+  droppedShare: measure("share", "entries dropped from full queues", "lower", {
+    population: "queued entries",
+  }),
   entriesLeftOut: measure("number", "entries that did not fit into a packet", "lower", {
     total: true,
   }),
@@ -109,10 +112,12 @@ const named: Measures["named"] = {
     better: "lower",
     meaning: "since the newest heartbeat that a node knows of another",
     from: "heartbeatAgeTicks",
+    unfinished: ["overdueShare"],
   },
   oldestHeartbeatAge: measure("time", "since the oldest heartbeat in a node's ring", "lower", {
     label: "age of the oldest heartbeat",
     from: "oldestHeartbeatAgeTicks",
+    unfinished: ["overdueShare"],
   }),
   falseBeliefsAtEnd: FALSE_BELIEFS_AT_END,
   ghosts: measure("number", "instances that left and are still in a ring", "lower"),
@@ -129,10 +134,10 @@ const measures = detectorMeasures({
   derive([offered = 0, dropped = 0, leftOut = 0, ages = 0, known = 0, ghosts = 0, ...rest]) {
     const [backlog = 0, oldest = 0, watchers = 0, newest = 0, knownByAll = 0] = rest;
     return {
-      droppedShare: offered === 0 ? 0 : dropped / offered,
+      droppedShare: ratio(dropped, offered),
       entriesLeftOut: leftOut,
-      heartbeatAgeTicks: known === 0 ? 0 : ages / known,
-      oldestHeartbeatAgeTicks: watchers === 0 ? 0 : oldest / watchers,
+      heartbeatAgeTicks: ratio(ages, known),
+      oldestHeartbeatAgeTicks: ratio(oldest, watchers),
       ghosts,
       messagesWaiting: backlog,
       // Neither maximum nor minimum is finite while nobody is up.
@@ -235,13 +240,12 @@ export default defineProtocol({
       ),
     summary(series) {
       const last = (name: string): number => lastOf(series[name]);
-      const laterMean = (ages: readonly number[] = []): number => {
-        const later = ages.slice(Math.floor(ages.length / 2));
-        return later.reduce((sum, age) => sum + age, 0) / Math.max(1, later.length);
-      };
+      const laterMean = (ages: readonly number[] = []): number =>
+        meanOf(ages.slice(Math.floor(ages.length / 2)));
       return {
         ...measures.summary(series),
         agreementSteps: agreement(series.firstBeats ?? [], series.firstKnownByAll ?? []),
+        overdueShare: overdueShare(series.firstBeats ?? [], series.firstKnownByAll ?? []),
         droppedShare: last("droppedShare"),
         entriesLeftOut: last("entriesLeftOut"),
         heartbeatAgeTicks: laterMean(series.heartbeatAgeTicks),

@@ -70,31 +70,46 @@ const SPREADS = 2 + TALLIES.length;
 const [OWN, GOSSIP_INTERVAL] = [SPREADS + 2 * SHARES.length, 2];
 
 const named: Measures["named"] = {
-  spreadMsTo50: measure("ms", "from an event until 50 % of the members have it", "lower"),
+  spreadMsTo50: measure("ms", "from an event until 50 % of the members have it", "lower", {
+    population: "nodes",
+    quantile: 0.5,
+    unfinished: ["deliveredShare"],
+  }),
   spreadMsTo99: measure("ms", "from an event until 99 % of the members have it", "lower", {
     label: "time until 99 % have an event",
     never: "fewer than 99 % of the members get an event",
     says: "99 % of the members have an event after #",
+    population: "nodes",
+    quantile: 0.99,
+    unfinished: ["deliveredShare"],
   }),
-  spreadMsTo99_9: measure("ms", "from an event until 99.9 % of the members have it", "lower"),
-  spreadMsTo100: measure("ms", "from an event until all members have it", "lower"),
+  spreadMsTo99_9: measure("ms", "from an event until 99.9 % of the members have it", "lower", {
+    population: "nodes",
+    quantile: 0.999,
+    unfinished: ["deliveredShare"],
+  }),
+  spreadMsTo100: measure("ms", "from an event until all members have it", "lower", {
+    population: "nodes",
+    quantile: 1,
+    unfinished: ["deliveredShare"],
+  }),
   deliveredShare: measure("share", "of all pairs of event and member, delivered", "higher", {
     label: "share of delivered events",
     says: "# of the events are delivered",
     none: "without a lost event",
   }),
   eventsToAll: measure("number", "events that reached all members", "higher"),
-  copiesPerDelivery: measure("number", "copies sent for each delivery", "lower"),
+  copiesPerDelivery: measure("number", "copies sent per delivery", "lower"),
   repairedShare: measure("share", "deliveries by exchanges of full state"),
   tooOld: measure("number", "copies of unknown events that members dropped as too old", "lower"),
   merged: measure("number", "events that came with an exchange of full state"),
   expired: measure("number", "copies of events that the model no longer tracks"),
   crowdedOut: measure("number", "events that did not fit into a packet", "lower"),
   exchangesRefused: measure("number", "exchanges of full state that were too long", "lower"),
-  queueDepth: measure("number", "events that wait at a member, most", "lower"),
-  queueDepthMax: measure("number", "events that wait at one member, most", "lower"),
+  queueDepth: measure("number", "events that wait at a member, maximum", "lower"),
+  queueDepthMax: measure("number", "events that wait at one member, maximum", "lower"),
   leaveMs: measure("ms", "that a member waits until its intent to leave is sent", "lower", {
-    label: "wait of a leave",
+    label: "wait before leaving",
     says: "a leave waits for #",
     never: "no member leaves",
   }),
@@ -108,7 +123,7 @@ const named: Measures["named"] = {
     "members that lack the intent when the process ends: they show it as failed, not as left",
     "lower",
     {
-      label: "share that takes a leave for a failure",
+      label: "share that mistakes a leave for a failure",
       says: "# of the members take a leave for a failure",
       none: "without a leave that is taken for a failure",
     },
@@ -212,7 +227,7 @@ const parameters = {
   ),
   udpBufferSize: whole("largest size of a packet", [1400, 600, 65_000], "bytes"),
   membershipBytes: whole(
-    "bytes of each packet of gossip that news of members takes",
+    "bytes per gossip packet used by membership updates",
     [0, 0, 65_000],
     "bytes",
   ),

@@ -8,7 +8,7 @@ import { lastValues } from "./items.js";
 import { histogramOf } from "./histograms.js";
 import { fanout } from "./rumor.js";
 import { real, whole } from "./parameters.js";
-import { f64s, measure, sums } from "./measure.js";
+import { f64s, measure, parameterIn, sums } from "./measure.js";
 import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */
@@ -67,6 +67,8 @@ const named: NonNullable<Measures["named"]> = {
     better: "lower",
     meaning: "from a request until the first node knows that it is decided, mean",
     from: "decisionTicks",
+    population: "decisions",
+    unfinished: ["unfinishedShare"],
   },
   decisionMsP99: {
     label: "time of 99 % of the decisions",
@@ -76,14 +78,19 @@ const named: NonNullable<Measures["named"]> = {
     better: "lower",
     meaning: "from a request until the first node knows that it is decided, 99th percentile",
     from: "decisionTicksP99",
+    population: "decisions",
+    quantile: 0.99,
+    unfinished: ["unfinishedShare"],
   },
   learnedMs: {
     label: "time until a node knows a decision",
     says: "a node knows of it after #",
     unit: "ms",
     better: "lower",
-    meaning: "from a request until a node knows that it is decided, mean over all nodes",
+    meaning: "from a request until a node knows that it is decided, mean of the deliveries",
     from: "learnedTicks",
+    population: "deliveries",
+    unfinished: ["residue"],
   },
   learnedMsP99: {
     label: "time until 99 % know a decision",
@@ -92,14 +99,23 @@ const named: NonNullable<Measures["named"]> = {
     better: "lower",
     meaning: "from a request until a node knows that it is decided, 99th percentile",
     from: "learnedTicksP99",
+    never: "fewer than 99 % of the nodes learn every decision",
+    population: "nodes",
+    quantile: 0.99,
+    unfinished: ["residue"],
   },
+  unfinishedShare: measure("share", "planned requests that were not decided", "lower", {
+    says: "# of the requests are not decided",
+  }),
   bytesPerEntry: measure("bytes", "that all nodes send for each entry", "lower", {
     label: "traffic per entry",
     says: "# per entry",
+    population: "decisions",
   }),
   leaderBytesPerEntry: measure("bytes", "that the leader sends for each entry", "lower", {
     label: "traffic of the leader per entry",
     says: "# leave the leader for an entry",
+    population: "decisions",
   }),
   leaderShare: measure("share", "bytes that leaders send, of all bytes", "lower", {
     says: "the leader sends # of all bytes",
@@ -134,6 +150,7 @@ export function decisionMeasures(own: {
         decisionTicksP99: decision.quantile(0.99),
         learnedTicks: learned.mean,
         learnedTicksP99: learned.quantile(0.99),
+        unfinishedShare: 1 - decision.count / parameterIn(settings, decisionParameters, "entries"),
         bytesPerEntry: allBytes / decided,
         leaderBytesPerEntry: leaderBytes / decided,
         leaderShare: leaderBytes / allBytes,

@@ -1,6 +1,7 @@
 /** Short ways to declare the measures of a model: their texts, and cells that all nodes add to. */
+import { sum } from "../../shared/statistics/sum.js";
 import type { Members } from "../model.js";
-import type { Measures } from "../protocol.js";
+import type { Measures, MeasureSettings } from "../protocol.js";
 import type { MeasureText, MeasureUnit } from "../measure-text.js";
 
 /** A measure's text from its unit, its meaning, its good direction, and further entries. */
@@ -46,14 +47,34 @@ export function cellReader(cells: Measures["cells"]) {
   });
 }
 
+/** The value of a parameter. @param declared all parameters of the model, in their order */
+export function parameterIn<Name extends string>(
+  { parameters }: MeasureSettings,
+  declared: Readonly<Record<Name, unknown>>,
+  name: NoInfer<Name>,
+): number {
+  return parameters[Object.keys(declared).indexOf(name)]!;
+}
+
+/** A mean or a share. Without samples it is NaN, never 0, which would look like the best result. */
+export function ratio(amount: number, samples: number): number {
+  return samples > 0 ? amount / samples : NaN;
+}
+
+/** The mean of a series, over the steps that have a value. */
+export function meanOf(values: readonly number[] = []): number {
+  const known = values.filter(Number.isFinite);
+  return ratio(sum(known), known.length);
+}
+
 /** The value of a series at the end of a trial; 0 where the trial has no such series. */
 export function lastOf(values: readonly number[] = []): number {
   return values.at(-1) ?? 0;
 }
 
-/** The largest value of a series, and at least 0. */
+/** The largest value of a series, and at least 0. Steps without a value are skipped. */
 export function mostOf(values: readonly number[] = []): number {
-  return values.reduce((most, value) => Math.max(most, value), 0);
+  return values.reduce((most, value) => (value > most ? value : most), 0);
 }
 
 /** A measure has no value where its number is missing or not finite. */

@@ -18,16 +18,11 @@ export const COVERAGE_MEASURES: Measures = {
 export const ESTIMATE_MEASURES: Measures = {
   reached: ESTIMATE_REACHED,
   named: {
-    errorRelativeRms: measure(
-      "share",
-      "error of a node's estimate at the end, root of the mean square",
-      "lower",
-      {
-        label: "error of an estimate",
-        says: "estimates are off by #",
-        hasCurve: true,
-      },
-    ),
+    errorRelativeRms: measure("share", "RMS error of the final estimates", "lower", {
+      label: "error of an estimate",
+      says: "estimates are off by #",
+      hasCurve: true,
+    }),
   },
   cells: sums(["covered", "estimates", "errorSquares"]),
   derive: ([, estimates = 0, squares = 0]) => ({

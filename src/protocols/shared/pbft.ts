@@ -74,7 +74,9 @@ export const pbftMeasures = decisionMeasures({
     commits: measure("number", "commit votes that were sent"),
     viewChanges: measure("number", "requests for another primary that were sent"),
     newViews: measure("number", "messages in which a new primary took over"),
-    duplicateShare: measure("share", "received votes that were duplicates", "lower"),
+    duplicateShare: measure("share", "received votes that were duplicates", "lower", {
+      population: "received votes",
+    }),
     views: measure("number", "primaries that took over from another", "lower"),
   },
 });

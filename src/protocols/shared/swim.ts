@@ -127,7 +127,7 @@ const SWIM_MEASURES: Measures["named"] = {
   newsCrowdedOut: measure("number", "pieces of news that did not fit into a packet", "lower", {
     total: true,
   }),
-  failedProbeRatio: measure("share", "probes without an answer", "lower"),
+  failedProbeRatio: measure("share", "probes without an answer", "lower", { population: "probes" }),
   falseSuspicions: measure("number", "suspicions of live nodes", "lower", { total: true }),
   refutations: measure("number", "suspicions that the suspect refuted"),
   healthyAccused: measure(

@@ -110,7 +110,7 @@ const named: NonNullable<Measures["named"]> = {
   ),
   firstInvMs: measure("ms", "until the first node announces a transaction"),
   announcementBytes: measure("bytes", "sent by a node in invs and reconciliations", "lower", {
-    label: "announcement bytes of a node",
+    label: "announcement bytes per node",
     says: "# of announcements",
     total: true,
   }),

@@ -20,7 +20,7 @@ const named: Measures["named"] = {
     says: "estimates are off by #",
     unit: "share",
     better: "lower",
-    meaning: "error of a node's estimate at the end, root of the mean square",
+    meaning: "RMS error of the final estimates",
   },
   errorRelative: measure("share", "error of the mean estimate at the end", undefined, {
     signed: true,

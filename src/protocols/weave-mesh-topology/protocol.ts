@@ -2,9 +2,9 @@
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
-import { histogramOf } from "../shared/histograms.js";
 import { onOff, whole } from "../shared/parameters.js";
-import { f64s, lastOf, measure, mostOf, sumsAndMaxima } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, lastOf, mostOf, ratio } from "../shared/measure.js";
 import { evenWork } from "../shared/work.js";
 import { allAgreeOn } from "../shared/laws.js";
 
@@ -73,64 +73,72 @@ const model: Model<Name> = {
   copies: ["update", "news", "all"],
 };
 
-const named: Measures["named"] = {
-  learnMsP50: measure("ms", "from a change of links until a peer knows, median", "lower"),
-  learnMsP99: measure("ms", "from a change of links until a peer knows, 99th percentile", "lower", {
-    label: "time until 99 % know of a change",
-    never: "no peer learns of a changed link",
-    says: "99 % of the peers know of a changed link after #",
-  }),
-  learnMsMax: measure("ms", "from a change of links until the last peer knows", "lower"),
-  outdatedMsMean: measure("ms", "that a peer routes without a change, mean", "lower"),
-  outdatedPeersMax: measure("number", "most peers without a change at one time", "lower"),
-  byGossipShare: measure(
-    "share",
-    "changes learned by periodic gossip, not from peers that pass changes on",
-  ),
-  broadcastBytesPerPeerSecond: measure("bytes/s", "that a peer sends to forward changes", "lower"),
-  gossipBytesPerPeerSecond: measure("bytes/s", "that a peer sends as periodic gossip", "lower"),
-};
+const DELIVERIES = ["byBroadcast", "byGossip"] as const;
 
-const measures: Measures = {
-  reached: "know all changes",
-  named,
-  cells: sumsAndMaxima([...STATE, ...SUMS], ["seconds"]),
-  histograms: 1,
-  derive(cells, _, settings) {
-    const { nodes } = settings;
-    const [, outdated = 0, seconds = 0, byBroadcast = 0, byGossip = 0] = cells;
-    const [outdatedMs = 0, broadcastBytes = 0, gossipBytes = 0] = cells.slice(5);
-    const delays = histogramOf(settings);
-    return {
-      elapsedSeconds: seconds,
-      outdatedPeers: outdated,
-      learnedPerPeer: (byBroadcast + byGossip) / nodes,
-      byGossipPerPeer: byGossip / nodes,
-      outdatedMsPerPeer: outdatedMs / nodes,
-      learnMsP50: delays.quantile(0.5) || 0,
-      learnMsP99: delays.quantile(0.99) || 0,
-      learnMsMax: delays.quantile(1) || 0,
-      broadcastBytesPerPeer: broadcastBytes / nodes,
-      gossipBytesPerPeer: gossipBytes / nodes,
-    };
-  },
-  summary(series) {
-    const last = (name: string): number => lastOf(series[name]);
-    const seconds = last("elapsedSeconds");
-    const learned = last("learnedPerPeer");
-    const perSecond = (name: string): number | null => (seconds > 0 ? last(name) / seconds : null);
-    return {
-      learnMsP50: last("learnMsP50"),
-      learnMsP99: last("learnMsP99"),
-      learnMsMax: last("learnMsMax"),
-      outdatedMsMean: learned > 0 ? last("outdatedMsPerPeer") / learned : null,
-      outdatedPeersMax: mostOf(series.outdatedPeers),
-      byGossipShare: learned > 0 ? last("byGossipPerPeer") / learned : null,
-      broadcastBytesPerPeerSecond: perSecond("broadcastBytesPerPeer"),
-      gossipBytesPerPeerSecond: perSecond("gossipBytesPerPeer"),
-    };
-  },
-};
+const counters = new Counters({
+  names: [...STATE, ...SUMS],
+  maxima: ["seconds"],
+  series: (at, { nodes }) => ({
+    elapsedSeconds: at("seconds"),
+    outdatedPeers: at("outdated"),
+    learnedPerPeer: at(...DELIVERIES) / nodes,
+    byGossipPerPeer: at("byGossip") / nodes,
+    outdatedMsPerPeer: at("outdatedMs") / nodes,
+    broadcastBytesPerPeer: at("broadcastBytes") / nodes,
+    gossipBytesPerPeer: at("gossipBytes") / nodes,
+  }),
+});
+
+const declared = counters.measures({
+  learnMsP50: counters.percentile(50, {
+    unit: "ms",
+    better: "lower",
+    meaning: "to deliver a link change to a peer, median",
+    population: "deliveries",
+    unfinished: ["residue"],
+  }),
+  learnMsP99: counters.percentile(99, {
+    unit: "ms",
+    better: "lower",
+    meaning: "to deliver a link change to a peer, 99th percentile",
+    population: "deliveries",
+    unfinished: ["residue"],
+    label: "p99 delivery time of a change",
+    never: "no peer learns of a changed link",
+    says: "99 % of the delivered link changes arrive within #",
+  }),
+  learnMsMax: counters.percentile(100, {
+    unit: "ms",
+    better: "lower",
+    meaning: "to deliver a link change to a peer, maximum",
+    population: "deliveries",
+    unfinished: ["residue"],
+  }),
+  outdatedMsMean: counters.mean("outdatedMs", DELIVERIES, {
+    unit: "ms",
+    better: "lower",
+    meaning: "that a peer routes without a change, mean",
+    population: "deliveries",
+    unfinished: ["residue"],
+  }),
+  outdatedPeersMax: counters.overTrial((series) => mostOf(series.outdatedPeers), {
+    better: "lower",
+    meaning: "peak number of outdated peers",
+  }),
+  byGossipShare: counters.share("byGossip", DELIVERIES, {
+    meaning: "changes learned by periodic gossip, not from peers that pass changes on",
+    population: "deliveries",
+  }),
+  broadcastBytesPerPeerSecond: counters.overTrial(
+    (series) => ratio(lastOf(series.broadcastBytesPerPeer), lastOf(series.elapsedSeconds)),
+    { unit: "bytes/s", better: "lower", meaning: "that a peer sends to forward changes" },
+  ),
+  gossipBytesPerPeerSecond: counters.overTrial(
+    (series) => ratio(lastOf(series.gossipBytesPerPeer), lastOf(series.elapsedSeconds)),
+    { unit: "bytes/s", better: "lower", meaning: "that a peer sends as periodic gossip" },
+  ),
+});
+const measures: Measures = { ...declared, histograms: 1, reached: "know all changes" };
 
 export default defineProtocol({
   title: "Weave's mesh of peers that gossip their links",

@@ -16,6 +16,7 @@ import { MACHINE_TIMES, type Measure } from "../../../simulator/metrics/common.j
 import { measureValues, storedTime } from "../../../simulator/metrics/measures.js";
 import { measureIn } from "../../../simulator/metrics/stored.js";
 import { isCentred, possibleInterval, summarize } from "../../../simulator/metrics/summary.js";
+import { TOLERATED_SHARE, unfinishedShare } from "../../../simulator/metrics/unfinished.js";
 import { formatRounded, formatValue } from "../../format.js";
 import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 
@@ -170,7 +171,8 @@ export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
 /** "never", "not within 260 s", "no crash". */
 export function missingText(run: Measured, name: string): string {
   const why = absenceOf(run, name);
-  const { condition } = textOf(run.record, name);
+  const { condition, population } = textOf(run.record, name);
+  if (why === "unmeasured" && population !== undefined) return `no ${population}`;
   if (condition?.part === "lasting" && meanOf(run, condition.name) !== null) return "does not last";
   // Another condition may have ended the trial, so "never" would claim too much.
   if (condition !== undefined && why === "never") return "not reached";
@@ -295,6 +297,16 @@ export function missingPhrase(run: Measured, measure: Measure): string {
     return `“${measure.condition.meaning}” does not last`;
   const never = why === "never" || why === "limit" ? measure.never : undefined;
   return `${never ?? `there is no ${labelOf(measure)}`}${why === "limit" ? ` within ${run.limit!.end}` : ""}`;
+}
+
+/** The work that the value of a time leaves out: "25 % of the writes fail". Undefined if there is next to none. */
+export function unfinishedText(run: Measured, name: string): string | undefined {
+  if (meanOf(run, name) === null) return undefined;
+  const cause = textOf(run.record, name).unfinished?.find(
+    (each) => unfinishedShare(meanOf(run, each), textOf(run.record, each)) > TOLERATED_SHARE,
+  );
+  if (cause === undefined) return undefined;
+  return `${textOf(run.record, cause).better === "higher" ? "only " : ""}${phraseOf(run, cause)}`;
 }
 
 /** Whether the measure is a cost. */

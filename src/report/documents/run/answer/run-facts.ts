@@ -17,6 +17,7 @@ import {
   meanOf,
   missingText,
   textOf,
+  unfinishedText,
   valueOf,
   type Measured,
 } from "../values.js";
@@ -77,7 +78,11 @@ export function factOf(run: Measured, name: string): Fact {
   const measure = textOf(run.record, name);
   const isNeedless = meanOf(run, name) === null && absenceOf(run, name) === "needless";
   const atOnce = atOnceText(run, name);
-  const note = isNeedless ? measure.otherwise : atOnce === "" ? undefined : `holds ${atOnce}`;
+  const note = isNeedless
+    ? measure.otherwise
+    : atOnce === ""
+      ? unfinishedText(run, name)
+      : `holds ${atOnce}`;
   return {
     name: headOf(measure),
     measure: name,
@@ -173,7 +178,9 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
     ...(of === "mean" ? {} : { name: `${fact.name}, ${of} of the trials`, value, ci95: undefined }),
     verdict: state,
     goal: goal.text,
-    note: isLone ? `${trialsMissed} of ${trials} trials miss it` : advice,
+    note: isLone
+      ? `${trialsMissed} of ${trials} trials miss it`
+      : (advice ?? unfinishedText(run, goal.measure)),
   };
 }
 

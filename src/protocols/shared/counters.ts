@@ -1,0 +1,142 @@
+/**
+ * Declares each measure of a model once: its formula over named counters, its population and its text. The compiler checks
+ * the names. A formula without samples gives NaN, which a trial records as no value.
+ */
+import type { MeasureText } from "../measure-text.js";
+import type { Measures, MeasureSettings } from "../protocol.js";
+import { histogramOf } from "./histograms.js";
+import { finiteOrNull, ratio } from "./measure.js";
+
+/** Returns the sum of the named counters. */
+type Read<Counter> = (...names: Counter[]) => number;
+type OneOrSum<Counter> = Counter | readonly Counter[];
+
+/** The unit defaults to "number". */
+type Text = Omit<MeasureText, "unit"> & Partial<Pick<MeasureText, "unit">>;
+type SampleText = Text & { readonly population: string };
+
+interface Layout<Counter extends string, Curve extends string> {
+  /** The cells that the steps fill. Their order is part of the digest. */
+  readonly names: readonly Counter[];
+  /** The values of all nodes are added up, except for these counters. */
+  readonly maxima?: readonly NoInfer<Counter>[];
+  readonly minima?: readonly NoInfer<Counter>[];
+  /** Counters that are stored as series. A mean, share or total of these needs no series of its own. */
+  readonly stored?: readonly NoInfer<Counter>[];
+  /** Further series, for charts, properties and `overTrial`. */
+  readonly series?: (
+    at: Read<NoInfer<Counter>>,
+    settings: MeasureSettings,
+  ) => Record<Curve, number>;
+}
+
+type Formula<Counter> = (at: Read<Counter>, settings: MeasureSettings) => number;
+type Summary<Name extends string> = (
+  series: Readonly<Record<Name, readonly number[]>>,
+) => number | null;
+
+/** Computed at each step, of which the last one counts, or else once from the stored series. */
+interface Declared<Counter> {
+  readonly text: Text;
+  readonly atStep?: Formula<Counter>;
+  readonly atEnd?: Summary<string>;
+}
+
+export class Counters<const Counter extends string, Curve extends string = never> {
+  readonly #layout: Layout<Counter, Curve>;
+
+  constructor(layout: Layout<Counter, Curve>) {
+    this.#layout = layout;
+  }
+
+  /** A sum divided by its number of samples. */
+  mean(sum: OneOrSum<Counter>, samples: OneOrSum<Counter>, text: SampleText): Declared<Counter> {
+    const above = typeof sum === "string" ? [sum] : sum;
+    const below = typeof samples === "string" ? [samples] : samples;
+    return this.#ofCounters([...above, ...below], (at) => ratio(at(...above), at(...below)), text);
+  }
+
+  share(part: OneOrSum<Counter>, whole: OneOrSum<Counter>, text: SampleText): Declared<Counter> {
+    return this.mean(part, whole, { unit: "share", ...text });
+  }
+
+  /** The value of a counter at the end of the trial. */
+  total(counter: Counter, text: Text): Declared<Counter> {
+    return this.#ofCounters([counter], (at) => at(counter), text);
+  }
+
+  /** Over all nodes, including those that are down. */
+  perNode(counter: Counter, text: Text): Declared<Counter> {
+    return this.formula((at, { nodes }) => at(counter) / nodes, text);
+  }
+
+  /** Of the values in a histogram. It holds only what has finished, so the text must say where the rest is counted. */
+  percentile(
+    percent: number,
+    text: SampleText & Required<Pick<MeasureText, "unfinished">>,
+    histogram = 0,
+  ): Declared<Counter> {
+    const quantile = percent / 100;
+    return this.formula((_, settings) => histogramOf(settings, histogram).quantile(quantile), {
+      ...text,
+      quantile,
+    });
+  }
+
+  /** Any other function of the counters at the end of the trial. */
+  formula(atStep: Formula<Counter>, text: Text): Declared<Counter> {
+    return { text, atStep };
+  }
+
+  /** A function of the layout's `series`, such as a peak. */
+  overTrial(atEnd: Summary<Curve>, text: Text): Declared<Counter> {
+    return { text, atEnd };
+  }
+
+  measures(declared: Readonly<Record<string, Declared<Counter>>>): Measures {
+    const { names, maxima = [], minima = [], stored = [], series: further } = this.#layout;
+    const indexes = new Map(names.map((name, index) => [name, index]));
+    const all = Object.entries(declared).map(([name, each]) => ({
+      ...each,
+      name,
+      key: each.text.from ?? name,
+    }));
+    return {
+      named: Object.fromEntries(all.map(({ name, text }) => [name, { unit: "number", ...text }])),
+      cells: names.map((name) => ({
+        name,
+        combine: maxima.includes(name) ? "max" : minima.includes(name) ? "min" : "sum",
+      })),
+      derive(cells, _, settings) {
+        const at = reader<Counter>((name) => cells[indexes.get(name)!]!);
+        const values: Record<string, number> = further?.(at, settings) ?? {};
+        for (const name of stored) values[name] = at(name);
+        for (const { key, atStep } of all) if (atStep) values[key] = atStep(at, settings);
+        return values;
+      },
+      summary(series) {
+        // Without any series, only the names are asked for.
+        const isEmpty = Object.keys(series).length === 0;
+        const entries = all.map(({ key, atEnd }) => {
+          const value = atEnd === undefined || isEmpty ? series[key]?.at(-1) : atEnd(series);
+          return [key, finiteOrNull(value ?? NaN)] as const;
+        });
+        return Object.fromEntries(entries);
+      },
+    };
+  }
+
+  #ofCounters(
+    used: readonly Counter[],
+    value: (at: Read<Counter>) => number,
+    text: Text,
+  ): Declared<Counter> {
+    const { stored = [] } = this.#layout;
+    if (!used.every((name) => stored.includes(name))) return this.formula(value, text);
+    return { text, atEnd: (series) => value(reader((name) => series[name]?.at(-1) ?? NaN)) };
+  }
+}
+
+function reader<Counter>(valueOf: (name: Counter) => number): Read<Counter> {
+  return (...names) => names.reduce((sum, name) => sum + valueOf(name), 0);
+}

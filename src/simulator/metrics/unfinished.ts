@@ -1,0 +1,47 @@
+/**
+ * A time is measured only for work that finished, so it improves when the slowest work never does. Such a measure names
+ * the measures that count its unfinished work (`MeasureText.unfinished`), and this file draws the consequences.
+ */
+import type { Measure } from "./common.js";
+import type { Metrics } from "./counts.js";
+
+/** A little work is still in flight when any trial ends. */
+export const TOLERATED_SHARE = 0.01;
+/** 1 - 0.99 is not exactly 0.01. */
+const ROUNDING = 1e-9;
+
+/** The share that is unfinished, from a measure of failures or of successes. */
+export function unfinishedShare(
+  value: number | null | undefined,
+  text?: Pick<Measure, "better">,
+): number {
+  if (value === null || value === undefined) return 0;
+  return text?.better === "higher" ? 1 - value : value;
+}
+
+/**
+ * A percentile of the nodes loses its value when too few nodes were reached. Any other time with unfinished work keeps
+ * its value, as a lower bound.
+ */
+export function withUnfinished(
+  measured: Metrics,
+  measures: readonly Measure[],
+): { readonly metrics: Metrics; readonly lowerBounds: string[] } {
+  const metrics = { ...measured };
+  const lowerBounds: string[] = [];
+  const shareIn = (name: string): number =>
+    unfinishedShare(
+      measured[name],
+      measures.find((measure) => measure.name === name),
+    );
+  for (const { name, from = name, population, quantile = 0, unfinished } of measures) {
+    if (unfinished === undefined || typeof measured[name] !== "number") continue;
+    const shares = unfinished.map((each) => shareIn(each) - ROUNDING);
+    if (population === "nodes" && quantile > 0 && shares[0]! > 1 - quantile) {
+      metrics[name] = null;
+      metrics[from] = null;
+    } else if (Math.max(...shares) > Math.min(TOLERATED_SHARE, 1 - quantile))
+      lowerBounds.push(name);
+  }
+  return { metrics, lowerBounds };
+}

@@ -1,0 +1,134 @@
+/**
+ * What was not observed must not count as success. Checks every measure of every built-in model, so a new one is covered
+ * automatically. Each exception states why its value is real.
+ */
+import { describe, expect, it } from "vitest";
+import type { Protocol } from "../../src/protocols/protocol.js";
+import { protocols } from "../../src/protocols/registry.js";
+import { measuresOf } from "../../src/simulator/metrics/measures.js";
+import { goalResults } from "../../src/simulator/run/goals.js";
+import { trialRecord } from "../../src/simulator/run/trial-record.js";
+import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
+import { plain, runOf } from "../answers/inline.js";
+import { executorOf, smallScenario } from "../engine/small-trial.js";
+
+/** A node needs no peer to notify, to send its first announcement, or to announce an address. */
+const LOCAL = ["notificationDelay", "firstInvMs", "unownedMax", "unownedAddressTime"];
+/** Raft's voters are all on one side, and Dynamo's sloppy quorum finds substitutes on each. */
+const FINISHED_ON_ONE_SIDE: Readonly<Record<string, readonly string[]>> = {
+  "raft-gossip": ["decisionMs", "decisionMsP99"],
+  "dynamo-kv": ["read", "write"],
+};
+/** Two survivors cannot do the work of these models. In the others they can still reach each other. */
+const NEEDS_MANY = /raft|paxos|pbft|cometbft|dpos|dynamo|weave|bt-pex/;
+/** These are no means, so 0 is their true value when nothing happens. */
+const ZERO_WHEN_IDLE = /^(?:onBad|unowned|doublyOwned|movedShare$|deadRequestShareMax$)/;
+
+/** Runs one trial, and judges a generous goal on each time as if 30 trials had agreed. */
+async function outcomeOf(protocol: Protocol, settings: Partial<ScenarioSettings>) {
+  const scenario = { ...(await smallScenario(protocol, { nodes: 20, ...settings })), capacity: 4 };
+  const trial = trialRecord(scenario, (await executorOf(scenario)).runTrial(1));
+  const measures = measuresOf(scenario).filter(({ name }) => name in trial.metrics);
+  const goals = measures
+    .filter(
+      ({ name, unit, better }) =>
+        ["ms", "rounds"].includes(unit) && better !== "higher" && !LOCAL.includes(name),
+    )
+    .map(
+      ({ name, unit }) =>
+        ({ text: name, measure: name, unit, of: "mean", comparison: "<=", limit: 1e9 }) as const,
+    );
+  const results = goalResults(
+    { ...scenario, goals },
+    Array.from({ length: 30 }, () => trial),
+    { isLongEnough: true },
+  );
+  const met = results.filter(({ state }) => state === "met").map(({ measure }) => measure);
+  return { metrics: trial.metrics, measures, met };
+}
+
+describe.each(protocols)("$id", (protocol) => {
+  it("has no time and no figure per delivery when every node is isolated", async () => {
+    const partition = [1, 2, 3, 4, 5].map((node) => `${node}@0`);
+    const { metrics, measures, met } = await outcomeOf(protocol, { nodes: 6, partition });
+    expect(met).toEqual([]);
+    const perDelivery = measures.filter(({ population = "" }) =>
+      /^(?:deliveries|nodes|successful|received)/.test(population),
+    );
+    expect(
+      perDelivery.filter(({ name }) => metrics[name] !== null).map(({ name }) => name),
+    ).toEqual([]);
+    // A misspelt name would count as no unfinished work.
+    const named = measures.flatMap(({ unfinished = [] }) => unfinished);
+    expect(named.filter((name) => !(name in metrics))).toEqual([]);
+  });
+
+  it("meets no goal on a time when half of the nodes are cut off", async () => {
+    const { met } = await outcomeOf(protocol, { partition: ["50%@0"] });
+    expect(met.filter((name) => name !== "timeTo50")).toEqual(
+      FINISHED_ON_ONE_SIDE[protocol.id] ?? [],
+    );
+  });
+
+  it("meets a goal on a time after most nodes crash only if the survivors finish", async () => {
+    const { met, metrics } = await outcomeOf(protocol, { crash: ["2..19@0"] });
+    const hasFinished = metrics["residue"] === 0 && !NEEDS_MANY.test(protocol.id);
+    const isReal = (name: string): boolean =>
+      name === "timeTo50" || (hasFinished && (metrics[name]! > 0 || ZERO_WHEN_IDLE.test(name)));
+    expect(met.filter((name) => !isReal(name))).toEqual([]);
+  });
+});
+
+it("makes no mean, share or time of counters that are all 0", () => {
+  const zeroes = protocols.flatMap(({ id, measures, parameters }) => {
+    if (measures === undefined) return [];
+    const cells = measures.cells.map(({ combine }) => (combine === "min" ? Infinity : 0));
+    const defaults = Object.values(parameters).map((spec) => spec.default);
+    const values = Object.entries(
+      measures.derive(cells, cells, { nodes: 20, parameters: defaults }),
+    );
+    const summary = measures.summary(
+      Object.fromEntries(values.map(([name, value]) => [name, [value, value]])),
+    );
+    return Object.entries(measures.named ?? {}).flatMap(
+      ([name, { from = name, unit, population }]) => {
+        const needsSamples =
+          population !== undefined ||
+          /Mean|P\d/.test(name) ||
+          ["share", "time", "ms", "rounds"].includes(unit);
+        return needsSamples && summary[from] === 0 && !ZERO_WHEN_IDLE.test(name)
+          ? `${id} ${name}`
+          : [];
+      },
+    );
+  });
+  expect(zeroes).toEqual([]);
+});
+
+it.each<[string, Partial<ScenarioSettings>, string]>([
+  [
+    "write <= 10 ms",
+    { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
+    "is missed: no write succeeds",
+  ],
+  ["write <= 1 s", { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"] }, "of the reads fail"],
+  [
+    "staleShare <= 1%",
+    { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
+    "there are no successful reads",
+  ],
+  [
+    "learnRounds99 <= 10",
+    { protocol: "anti-entropy", nodes: 20, partition: ["50%@0"] },
+    "is missed: fewer than 99 %",
+  ],
+  [
+    "agreement <= 20 s",
+    { protocol: "cassandra-gossip", nodes: 8, partition: ["50%@20s"] },
+    "of the changes never reach all nodes",
+  ],
+])("says why %s is not met", async (goal, settings, reason) => {
+  const content = await runOf({ ...settings, goals: [goal] });
+  expect(content.goals.map(({ state }) => state === "met")).toEqual([false]);
+  expect(plain(JSON.stringify([content.answer, content.facts]))).toContain(reason);
+});
