@@ -10,7 +10,7 @@ import { withPart } from "../../tools/docs/generated.ts";
 import { root, runHearsay, temporaryFolder } from "../built.ts";
 
 const LIBRARIES = ["flood", "Yjs", "Loro", "Automerge", "gossipsub"];
-/** The mesh of gossipsub needs some seconds to form. The load outlasts the partition and TCP's resends, so that reads see its end. */
+/** The mesh of gossipsub needs some seconds to form. */
 const LOAD = "--rate 40 --time-limit 8 --set warmup=8 --set recovery=5";
 const SHARED = `--workload broadcast --topology tree4 --latency 100 ${LOAD} --trials 1 --no-observe --json --no-report`;
 const HEAD = `| nodes | partition | library | messages | bytes | median ms | longest ms | CPU ms |
@@ -31,9 +31,13 @@ function figuresOf(library: string, nodes: number, isCut: boolean): string[] {
   if (stderr.includes('"no value is lost" is broken')) return ["loses values", "", "", "", ""];
   if (code !== 0) throw new Error(`${library} has no valid result: ${stderr}`);
   const { metrics, cpuMsPerNode } = (JSON.parse(stdout) as RunRecord).arms[0]!.trials[0]!;
-  const names = ["messagesPerOperation", "bytesPerOperation", "stableMsP50", "stableMsMax"];
+  const traffic = ["messagesPerOperation", "bytesPerOperation"].map((name) =>
+    figure(metrics[name]!),
+  );
+  const bound = metrics["withoutProbes"] === 1 ? "at least " : "";
+  const times = ["spreadMsP50", "spreadMsMax"].map((name) => bound + figure(metrics[name]!));
   const cpuMs = (cpuMsPerNode! * nodes) / metrics["operations"]!;
-  return [...names.map((name) => metrics[name]!), cpuMs].map(figure);
+  return [...traffic, ...times, figure(cpuMs)];
 }
 
 const rows = [HEAD];

@@ -20,7 +20,7 @@ const CASES = [
   ["JavaScript, 1,000 nodes", js, "--nodes 1000 --rate 10 --topology tree4", 60],
 ] as const;
 const SHARED =
-  "--workload broadcast --time-limit 20 --latency 100 --trials 1 --no-observe --json --no-report";
+  "--workload broadcast --time-limit 20 --latency 100 --set probeReads=off --trials 1 --no-observe --json --no-report";
 
 const out = temporaryFolder("workloads");
 printRow("", "CPU s", "aim", "messages");

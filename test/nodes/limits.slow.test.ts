@@ -47,6 +47,20 @@ it.each([
   expect(exit).toBe(env === SMALL_HEAP ? 3 : 2);
 });
 
+it("a hunt that runs out of memory reports no failure", () => {
+  // The leak begins after the end of the first trial, which reads the settings.
+  const cwd = folderWith(`const kept = [];
+    const leak = () => setInterval(() => kept.push(new Array(1e5).fill(0.5)), 1);
+    export default { nodes: 2, within: 60, start() { setTimeout(leak, 20_000); }, always: { holds: () => true } };`);
+  const line = "hunt ./a.node.ts --cases 1 --seed 1 --workers 1 --no-report";
+  const { code, stdout, stderr } = hearsay(words(line), { cwd, env: SMALL_HEAP });
+  expect([code, stdout, stderr]).toEqual([
+    3,
+    "",
+    expect.stringMatching(/^hearsay: .*out of memory.*$/m),
+  ]);
+});
+
 it("a loop that waits for a clock is refused, but as many readings at two times are not", async () => {
   const start = `({ id }) => {
     const read = [Date.now, () => performance.now(), Date.now][id];

@@ -57,8 +57,8 @@ describe("run", () => {
     );
     expect([code, stdout]).toEqual([0, expect.stringContaining("Valid under broadcast.")]);
     const page = readFileSync(join(folder, "reports", "gossip.html"), "utf8");
-    expect(/"id":"over-time-stableMsMax.*?"shades":\[\{"from":3000/.test(page)).toBe(true);
-    expect(stdout.replace(/\s+/g, " ")).toContain("but the load only until 5 s");
+    expect(/"id":"over-time-spreadMsMax.*?"shades":\[\{"from":3000/.test(page)).toBe(true);
+    expect(stdout).toMatch(/Longest time until a value is everywhere +3[789]/);
   });
 
   it("names the subject of a table that breaks a law", async () => {
@@ -91,6 +91,7 @@ describe("run", () => {
     expect(first(crashed, "availability")).toBeCloseTo(1 - 1 / 8, 1);
     const paused = await recordOf(folder, `${line} --pause 1@2s..9s`);
     expect(first(paused, "answerMsMax")).toBe(5000);
+    expect(paused.arms[0]!.trials[0]!.lowerBounds).toEqual(["answerMsMax"]);
   });
 
   it("begins the load when all nodes are set up", async () => {
@@ -187,13 +188,76 @@ describe("run", () => {
     ["deno.js --workload echo", "deno.js:1:8: Node cannot import a URL"],
     ["go/go.mod --workload echo", "JavaScript, TypeScript and Go"],
     ["gossip.mjs --workload echo --rate 1e5", "at most 1000000 operations"],
+    ["gossip.mjs --workload broadcast --rate 1e4", "at most 100000 operations"],
   ])("refuses %s", async (line, message) => {
     const { code, stderr } = await hearsay(`run ${line} --no-report`);
     expect([code === 0, stderr]).toEqual([false, expect.stringContaining(message)]);
   });
 });
 
+describe("the time of spreading", () => {
+  const line = (program: string, more = ""): string =>
+    `${small(program, "broadcast")} --time-limit 3 --set recovery=2 --latency 100 --trials 1 ${more}`.trim();
+
+  it.each(
+    sample(
+      [
+        ["straggler", "--nodes 25", "spreadMsP50", 1100, 1122],
+        ["by-clock", "", "spreadMsP50", 400, 433],
+        ["direct", "--crash 1@0s", "spreadMsMax", 100, 103],
+        // The node loses the values of 2 s, and has them again soon after 4 s.
+        ["direct", "--rate 100 --crash 1@3.9s..4s", "spreadMsMax", 2000, 2300],
+      ] as const,
+      2,
+    ),
+  )("is the true one for %s %s", async (program, more, name, least, most) => {
+    const record = await recordOf(folder, line(program, more));
+    expect(first(record, "withoutProbes")).toBe(0);
+    expect(first(record, name)).toBeGreaterThanOrEqual(least);
+    expect(first(record, name)).toBeLessThanOrEqual(most);
+  });
+
+  it("has no value while a node is cut off", async () => {
+    const { stdout } = await hearsay(
+      `run ${line("direct", "--partition 1@0s --json --no-report")}`,
+    );
+    expect(first(JSON.parse(stdout) as RunRecord, "spreadMsP50")).toBeNull();
+  });
+
+  it.each([
+    ["read-repair", "probe reads changed the behaviour"],
+    ["remote-read", "did not answer a probe read at once"],
+  ])("is a lower bound for %s, and meets no goal", async (program, reason) => {
+    const { stdout } = await hearsay(`run ${line(program)} --goal "spreadMsP50 < 9s" --no-report`);
+    const text = stdout.replace(/\s+/g, " ");
+    expect(text).toContain("everywhere at least");
+    expect(text).toContain("A lower bound cannot decide");
+    expect(text).toContain(reason);
+  });
+
+  it.each(sample(["read-repair", "direct"], 1))("changes no count of %s", async (program) => {
+    const counts = async (more: string) => {
+      const record = await recordOf(folder, line(program, `--count ${more}`));
+      const names = ["operations", "bytesPerOperation", "workPerNode"];
+      return [record.arms[0]!.trials[0]!.digest, ...names.map((name) => first(record, name))];
+    };
+    expect(await counts("")).toEqual(await counts("--set probeReads=off"));
+  });
+});
+
 describe("hunt", () => {
+  it("runs a kept failure under its own workload and arguments", async () => {
+    // Other tests hunt in small.mjs. This name also has an extension in capitals.
+    cpSync(join(folder, "small.mjs"), join(folder, "kept.MJS"));
+    const own = "kept.MJS --workload broadcast --arg=send-once";
+    const faults = "--topology line --nodes 3 --partition 1@2s..4s --time-limit 2";
+    await hearsay(`replay ${own} ${faults} --keep --no-report`);
+    const { kept, failures } = await hunt("kept.MJS --workload echo --arg echo --cases 0");
+    expect(kept).toEqual([{ outcome: "fails", failure: 0 }]);
+    expect(failures[0]!.law).toBe("no value is lost");
+    expect(failures[0]!.repeat.join(" ")).toContain(own);
+  });
+
   it.each(
     sample(
       [
@@ -255,6 +319,41 @@ it("takes a line of Maelstrom", async () => {
   expect((await hearsay(`maelstrom test ${lossy} gossip.mjs`)).code).toBe(0);
 });
 
+it.each(
+  sample(
+    [
+      [
+        "verbose --log-stderr",
+        4,
+        /received echo[^]*must not have the field "extra"[^]*repeat: .*strictReplies=on/,
+      ],
+      ["skips-one", 4, /does not answer every echo/],
+      ["not-n0", 0, /"node 0" is n1/],
+    ] as const,
+    2,
+  ),
+)("judges %s as Maelstrom does", async (more, expected, message) => {
+  const line = `maelstrom test -w echo --bin small.mjs --time-limit 3 --no-report ${more}`;
+  const { code, stderr } = await hearsay(line);
+  expect([code, stderr]).toEqual([expected, expect.stringMatching(message)]);
+});
+
+it.each(sample(["run --trials 1", "hunt --cases 3 --seed 1"], 1))(
+  "%s warns once of an extra field",
+  async (command) => {
+    const { code, stderr } = await hearsay(`${command} ${small("verbose", "echo")} --no-report`);
+    expect(code).not.toBe(4);
+    expect(stderr.match(/Maelstrom would reject/g)).toHaveLength(1);
+  },
+);
+
+it("draws new partitions for each test of Maelstrom", async () => {
+  const line = "-w echo --bin small.mjs echo --time-limit 20 --nemesis partition --test-count 2";
+  const { stderr } = await hearsay(`maelstrom test ${line} --no-report`);
+  expect(new Set(stderr.match(/--partition .* --trials/g)).size).toBe(2);
+  expect(stderr).toContain("2 of 2 tests passed");
+});
+
 it.each(sample(["gate"], 0))("%s sees more messages for an operation", async () => {
   const git = (line: string) =>
     execFileSync("git", words(line), { cwd: folder, env: isolatedEnv() });
@@ -284,6 +383,7 @@ it("builds and runs a program in Go, and runs its plain module", async ({ skip }
     const record = await recordOf(folder, line);
     expect(first(record, "stableMsMax")).toBeGreaterThan(300);
     expect(first(record, "stableMsMax")).toBeLessThan(512);
+    expect(first(record, "withoutProbes")).toBe(0);
     expect((await hearsay(`run ${line} --arg x`)).stderr).toContain("cannot start with [x]");
   }
   const ids = "run plain.wasm --workload unique-ids --time-limit 1 --trials 1 --no-report";

@@ -80,6 +80,14 @@ it("prints a result whose record cannot be written, and then fails", async () =>
   expect(outcome).toMatchObject({ stdout: "[1]\n", stderr: "", exit: { name: "InputError" } });
 });
 
+it("keeps the exit code of a found bug when a file cannot be written", async () => {
+  const { exit, stderr } = await run(["--json"], (_, { out }) => {
+    writeFileSync(join(out, "file"), "");
+    return { ...resultIn(join(out, "file")), exit: 4 };
+  });
+  expect([exit, stderr]).toEqual([4, expect.stringMatching(/^hearsay: .*file/)]);
+});
+
 it("passes Ctrl-C to the work, and stops listening also when the work fails", async () => {
   const events: string[] = [];
   const controller = new AbortController();

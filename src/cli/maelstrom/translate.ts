@@ -31,6 +31,8 @@ export interface MaelstromFlags extends RecordFlags {
 const NODES = 5;
 /** The default of the parameter `warmup`. */
 const LOAD_FROM_MS = 2000;
+const AVAILABILITY_NOTE =
+  "A test below --availability misses the goal. An undecided goal means that none was.";
 const COUNT = { min: 1, max: 1e6, integer: true };
 const SECONDS = { min: 0.1, max: 86_400 };
 
@@ -111,6 +113,7 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
     ],
     notes: [
       ...notes,
+      ...(least ? [AVAILABILITY_NOTE] : []),
       ...(logsNet ? ["Messages are not logged. The line above with --microscope shows them."] : []),
     ],
   };

@@ -1,6 +1,6 @@
 /** The file of kept failures: its name and text, and that no other file is ignored or replaced. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { keepFailures, readKept } from "./kept.js";
@@ -25,6 +25,33 @@ it("lies beside a file or a folder, and has the name of its subject", () => {
     "swim-1.2.failures.json",
   ]);
   expect(readKept("push")).toEqual({ file: "push.failures.json", failures: [] });
+});
+
+it("lies inside the root of a project, and the file beside it is still read", () => {
+  const project = join(emptyFolder(), "project");
+  mkdirSync(join(project, ".git"), { recursive: true });
+  keepFailures(`${project}.failures.json`, [FAILURE]);
+  const { file, older } = readKept(project);
+  expect(resolve(file)).toBe(join(project, "hearsay.failures.json"));
+  expect(older?.failures).toEqual([{ law: FAILURE.law, ...CASE }]);
+  expect(readKept(".").file).toBe("hearsay.failures.json");
+});
+
+it("tells equal cases apart by their arguments", () => {
+  const under = (arg: string) => ({ ...FAILURE, workload: "echo", args: [arg] });
+  expect(keepFailures(join(emptyFolder(), "a.failures.json"), ["a", "b", "a"].map(under))).toBe(2);
+});
+
+it("holds the lock of its folder between reading and writing", () => {
+  const folder = emptyFolder();
+  const failure = {
+    case: CASE,
+    get law() {
+      return existsSync(join(folder, ".hearsay.lock")) ? "locked" : "unlocked";
+    },
+  };
+  keepFailures(join(folder, "a.failures.json"), [failure]);
+  expect(readKept(join(folder, "a")).failures[0]!.law).toBe("locked");
 });
 
 it("adds each case once, and keeps a note", () => {

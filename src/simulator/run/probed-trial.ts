@@ -39,7 +39,7 @@ export async function withSpreadTimes(
   return withClients({
     metrics: { ...metrics, withoutProbes: 0 },
     curves,
-    lowerBounds: measuresOfTime("stable"),
+    lowerBounds: clients.lowerBounds!.filter((name) => !measuresOfTime("spread").includes(name)),
   });
 }
 

@@ -26,7 +26,39 @@ const counter = (isSynced) => ({
   },
 });
 
+// Each write sends all values to all peers. `keep` decides when a node shows one.
+const direct = (keep, read = () => ({ messages: [...values] })) => ({
+  broadcast({ message }) {
+    keep(message);
+    for (const peer of peers) send(peer, { type: "gossip", all: [...values, message] });
+  },
+  gossip: ({ all }) => all.forEach(keep),
+  read,
+});
+const keep = (value) => void values.add(value);
+const shownFrom = new Map();
+
 const PROGRAMS = {
+  direct: direct(keep),
+  straggler: direct((value) => (self === "n1" ? setTimeout(keep, 1000, value) : keep(value))),
+  // No timer or message marks the moment at which a value appears.
+  "by-clock": direct(
+    (value) => shownFrom.set(value, Date.now() + 300),
+    () => ({
+      messages: [...shownFrom.keys()].filter((value) => shownFrom.get(value) <= Date.now()),
+    }),
+  ),
+  "read-repair": direct(keep, () => {
+    setTimeout(() => send(peers[0], { type: "gossip", all: [...values] }), 1);
+    return { messages: [...values] };
+  }),
+  "remote-read": direct(keep, async () => {
+    await ask("lin-kv", { type: "read", key: 0 });
+    return { messages: [...values] };
+  }),
+  verbose: { echo: ({ echo }) => ({ echo, extra: 1 }) },
+  "skips-one": { echo: ({ echo }) => (count++ === 1 ? new Promise(() => {}) : { echo }) },
+  "not-n0": { echo: ({ echo }) => ({ echo: [self, ...peers].includes("n0") ? "" : echo }) },
   echo: { echo: ({ echo }) => ({ echo }) },
   // It never repeats a message, so a partition loses values.
   "send-once": {
