@@ -1,4 +1,4 @@
-/** `hearsay wasm`: flags and help. The work is in wasm.ts for the kernels, and in function.ts for a user's folder. */
+/** `hearsay wasm`: flags and help. The work is in wasm.ts (the kernels), function.ts (a user's folder) and engines.ts. */
 import type { WasmFlags } from "./wasm.js";
 import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { numberFlag, seedFlag } from "../frame/flags.js";
@@ -14,6 +14,9 @@ peer-sampling, bloom-dedup and merkle-diff. Each name also works as FOLDER.
 --why times variants of your function: without bounds checks, with other
 runtimes and levels of optimisation, and without copying. It prints the edits
 that it has confirmed, their price, and where the time goes.
+
+--engine times both sides in installed engines: node, bun, chromium, firefox,
+the path of such a program, or all. It needs esbuild, and downloads nothing.
 
 --only chooses one part:
   phases    the steps of a start, on every tier of V8
@@ -31,6 +34,7 @@ Exit codes: 2 if a file cannot be loaded, 4 for a trap or different results.
 Examples:
   hearsay wasm ./my-function
   hearsay wasm ./my-function --quick --why
+  hearsay wasm ./my-function --engine all
   hearsay wasm
   hearsay wasm --only boundary --quick
   hearsay wasm --only size --against old.wasm --no-report
@@ -43,6 +47,7 @@ export const wasmCommand: CommandDefinition = {
   flags: (command) =>
     command
       .argument("[folder]", "folder of your function")
+      .option("--engine <list>", "compare in these engines, such as node,firefox")
       .option("--only <part>", "measure only this part")
       .option("--why", "find the cause of the ratio, and try faster builds")
       .option("--quick", "fewer processes and rounds")
@@ -57,8 +62,11 @@ export const wasmCommand: CommandDefinition = {
       .option("--seed <number>", "seed of the random orders", seedFlag, 1),
   common: RECORD_FLAGS,
   help: HELP,
-  run: async (context, folder: string | undefined, flags: WasmFlags) =>
-    folder === undefined
+  run: async (context, folder: string | undefined, flags: WasmFlags) => {
+    if (flags.engine !== undefined)
+      return (await import("./engines.js")).runEngines(folder, flags, context);
+    return folder === undefined
       ? (await import("./wasm.js")).runWasm(flags, context)
-      : (await import("./function.js")).runFunction(folder, flags, context),
+      : (await import("./function.js")).runFunction(folder, flags, context);
+  },
 };

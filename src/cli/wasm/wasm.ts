@@ -36,6 +36,7 @@ import { wasmContent } from "../../report/documents/wasm/document.js";
 
 /** The parsed flags. */
 export interface WasmFlags extends RecordFlags {
+  readonly engine?: string;
   readonly only?: string;
   readonly quick?: true;
   readonly why?: true;

@@ -2,10 +2,7 @@
  * Calls AssemblyScript through its own bindings. They copy arguments into the module, but never back. So a hook between
  * the bindings and the export reads the addresses of the arguments.
  */
-import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
-import type { Compiled } from "./assemblyscript.js";
 import type { Glue, Work } from "./declaration.js";
 import { readersOf, type Reader } from "./heap-readers.js";
 import { isReference, parameterTypes } from "./heap-types.js";
@@ -24,16 +21,23 @@ export interface Hook {
   instead: Work | null;
 }
 
+/** The compiler's output, imported and read. */
+interface Built {
+  readonly bindings: unknown;
+  readonly module: Uint8Array<ArrayBuffer>;
+  readonly types: string;
+}
+
 /** @returns no hook for a function that takes only numbers */
 export async function hookedBindings(
-  { bindings, module, types }: Compiled,
+  { bindings, module, types }: Built,
   name: string,
   imports: WebAssembly.Imports = {},
 ): Promise<{ readonly exports: Exports; readonly hook: Hook | null }> {
-  const glue = (await import(pathToFileURL(bindings).href)) as {
+  const glue = bindings as {
     instantiate(module: WebAssembly.Module, imports: object): Promise<Exports>;
   };
-  const compiled = await WebAssembly.compile(readFileSync(module));
+  const compiled = await WebAssembly.compile(module);
   const parameters = parameterTypes(types, name);
   let hook: Hook | null = null;
   const { instantiate } = WebAssembly;

@@ -95,6 +95,7 @@ export async function measureFunction(
         return { size: sizes[at]!, inputs, shares, allocated, ...amounts[at] };
       }),
       starts: started,
+      firstCallSize: sizes.at(-1)!,
       memory: crossed?.memory ?? null,
       ...(plain && plain.ratio && { plain: plain.ratio }),
       ...(why && { why }),
@@ -165,10 +166,11 @@ async function explain(
   return findWhy(file, sizes, variants!, crossed?.shares.at(-1)?.calling, plan);
 }
 
-async function ask(
+/** Surveys the function in a new process. */
+export async function ask(
   source: SuiteFile,
   of: SurveyRequest["of"],
-  { machine }: FunctionPlan,
+  { machine }: Pick<FunctionPlan, "machine">,
 ): Promise<SurveyReply> {
   const child = machine.start({});
   try {

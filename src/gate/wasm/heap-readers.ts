@@ -62,7 +62,13 @@ function bodyOf(type: HeapType, valueAt: ValueAt): string {
     case "opaque":
       return "return into;";
     case "string":
-      return `return Buffer.from(view.buffer, at, ${OBJECT_BYTES}).toString("utf16le");`;
+      // TextDecoder would replace a lone surrogate.
+      return `const bytes = ${OBJECT_BYTES};
+        if (typeof Buffer === "function") return Buffer.from(view.buffer, at, bytes).toString("utf16le");
+        const units = new Uint16Array(view.buffer, at, bytes / 2);
+        let text = "";
+        for (let i = 0; i < units.length; i += 1024) text += String.fromCharCode(...units.subarray(i, i + 1024));
+        return text;`;
     case "buffer":
       return `const from = new Uint8Array(view.buffer, at, ${OBJECT_BYTES});
         if (into?.byteLength !== from.length) return from.slice().buffer;

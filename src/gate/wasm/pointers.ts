@@ -59,7 +59,7 @@ function placed(
     }
     const isText = typeof arg === "string";
     const { buffer, byteOffset, byteLength, length } = isText
-      ? Buffer.from(`${arg}\0`)
+      ? new TextEncoder().encode(`${arg}\0`)
       : (arg as Uint8Array);
     const address =
       (old[passed.length] as number | undefined) ??

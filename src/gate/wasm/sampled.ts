@@ -1,7 +1,7 @@
 /** Computes medians and ratios with their intervals from samples, in the form of the record. */
 import type { Ratio, Sampled } from "../../records/wasm/record.js";
 import { bcaInterval } from "../../shared/statistics/bootstrap.js";
-import { pairedRatio } from "../../shared/statistics/interval.js";
+import { meanInterval, pairedRatio } from "../../shared/statistics/interval.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { childSeed, uniform } from "../timing/random.js";
 
@@ -22,4 +22,14 @@ export function ratioOf(times: readonly number[], base: readonly number[]): Rati
   const count = Math.min(times.length, base.length);
   const found = pairedRatio(times.slice(0, count), base.slice(0, count));
   return found && { ratio: found.ratio, ci95: found.ci95 };
+}
+
+/** The geometric mean of ratios with Student's interval, from their logarithms. */
+export function meanRatio(logRatios: readonly number[]): Ratio {
+  const { mean, ci95 } = meanInterval(logRatios);
+  const [low, high] = ci95;
+  return {
+    ratio: Math.exp(mean),
+    ci95: [low === null ? null : Math.exp(low), high === null ? null : Math.exp(high)],
+  };
 }

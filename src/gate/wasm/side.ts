@@ -1,34 +1,16 @@
-/** Loads the function of one side: from TypeScript, AssemblyScript, a plain module, or the glue that a compiler wrote. */
+/** Finds the files of one side, and loads it in Node. */
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, isAbsolute, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { compileAssemblyScript } from "./assemblyscript.js";
-import { hookedBindings, withBindings } from "./bindings.js";
-import type { TimedBackend } from "./declaration.js";
-import { withPointers, type LinearMemory } from "./pointers.js";
-import {
-  nameOf,
-  PLAIN_ENDING,
-  withoutGlue,
-  type Glue,
-  type WasmInputs,
-  type Work,
-} from "./declaration.js";
-
-type Exports = Readonly<Record<string, unknown>>;
+import type { TimedBackend, WasmInputs } from "./declaration.js";
+import { openSide, type Loaded, type SideFiles, type SideSource } from "./open-side.js";
 
 export interface Side {
-  /** given: the file of inputs exports the function itself. */
-  readonly kind: "given" | "JavaScript" | "AssemblyScript" | "module";
+  readonly kind: SideSource["kind"];
   /** Reads, compiles and instantiates, once. */
   load(): Promise<Loaded>;
-}
-
-export interface Loaded extends Glue {
-  /** The export that `afterCall` names. */
-  readonly after: Work | undefined;
-  /** true: it also exports a line-by-line port of the function. */
-  readonly hasPlain: boolean;
 }
 
 const sides = new Map<string, Side>();
@@ -38,16 +20,15 @@ export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
   const { file, name, ascFlags, afterCall, addedSource } = inputs;
   const key = JSON.stringify([variant, file, name, ascFlags, afterCall, addedSource]);
   if (!sides.has(key)) {
-    const { kind, load } = newSide(inputs, variant);
-    const loaded = async (): Promise<Loaded> => {
-      const { glue, exports } = await load();
-      const hasAfter = variant === "wasm" && afterCall !== undefined;
-      const after = hasAfter ? functionOf(exports, afterCall, "the wasm side") : undefined;
-      const hasPlain = typeof exports[nameOf(inputs, variant) + PLAIN_ENDING] === "function";
-      return { ...glue, after, hasPlain };
+    const source = sourceOf(inputs, variant);
+    const { kind } = source;
+    const files: SideFiles = {
+      read: readFileSync,
+      import:
+        kind === "AssemblyScript" ? (path) => import(pathToFileURL(path).href) : inputs.importFile,
     };
     let once: Promise<Loaded> | undefined;
-    sides.set(key, { kind, load: () => (once ??= loaded()) });
+    sides.set(key, { kind, load: () => (once ??= openSide(inputs, variant, source, files)) });
   }
   return sides.get(key)!;
 }
@@ -58,50 +39,17 @@ export function assemblyScriptOf({ wasm, file }: WasmInputs): string | null {
   return isSource ? fileOf(wasm, file) : null;
 }
 
-interface Opened {
-  readonly glue: Glue;
-  readonly exports: Exports;
-}
-
-function newSide(
-  inputs: WasmInputs,
-  variant: TimedBackend,
-): { kind: Side["kind"]; load: () => Promise<Opened> } {
+/** @throws Error for a missing file, or AssemblyScript that does not compile */
+export function sourceOf(inputs: WasmInputs, variant: TimedBackend): SideSource {
   const given = inputs[variant];
-  if (typeof given === "function") {
-    return {
-      kind: "given",
-      load: () => Promise.resolve({ glue: withoutGlue(given), exports: {} }),
-    };
-  }
+  if (typeof given === "function") return { kind: "given" };
   const file = fileOf(given, inputs.file);
-  const name = nameOf(inputs, variant);
-  const pick = (exports: Exports): Work => functionOf(exports, name, given);
-  const byAddress = (exports: Exports, work = pick(exports)): Opened => {
-    return { exports, glue: withPointers(work, name, () => linearMemoryOf(exports)) };
-  };
-  if (file.endsWith(".wasm")) {
-    const load = async () => byAddress(await instantiate(file, given, inputs.imports));
-    return { kind: "module", load };
-  }
+  if (file.endsWith(".wasm")) return { kind: "module", module: file };
   if (variant === "wasm" && assemblyScriptOf(inputs) !== null) {
-    const compiled = compileAssemblyScript(file, inputs);
-    const load = async (): Promise<Opened> => {
-      const { exports, hook } = await hookedBindings(compiled, name, inputs.imports);
-      // The bindings copy arrays and strings, unless the function takes addresses.
-      return hook === null
-        ? byAddress(exports)
-        : { exports, glue: withBindings(pick(exports), hook) };
-    };
-    return { kind: "AssemblyScript", load };
+    return { kind: "AssemblyScript", ...compileAssemblyScript(file, inputs) };
   }
-  const load = async (): Promise<Opened> => {
-    const exports = await started((await inputs.importFile(file)) as Exports, name, variant);
-    const plain = exports[`_${name}`];
-    if (!(name in exports) && typeof plain === "function") return byAddress(exports, plain as Work);
-    return { exports, glue: withoutGlue(pick(exports)) };
-  };
-  return { kind: "JavaScript", load };
+  const isPackage = !given.startsWith(".") && file !== resolve(dirname(inputs.file), given);
+  return { kind: "JavaScript", file, specifier: isPackage ? given : file };
 }
 
 /** Resolves a path relative to the file of inputs, or a package name. */
@@ -113,130 +61,4 @@ function fileOf(given: string, from: string): string {
   } catch {
     throw new Error(`${given} is neither a file beside it nor an installed package`);
   }
-}
-
-function functionOf(exports: Exports, name: string, file: string): Work {
-  const found = exports[name];
-  if (typeof found === "function") return found as Work;
-  const names: string[] = [];
-  // The bindings of AssemblyScript inherit the exports that they do not wrap.
-  for (const key in exports) {
-    if (typeof exports[key] === "function" && !key.startsWith("__")) names.push(key);
-  }
-  const others = names.length === 0 ? "no function" : names.slice(0, 8).join(", ");
-  throw new Error(
-    `${file} has no function ${name}; it exports ${others}${names.length > 8 ? ", …" : ""}`,
-  );
-}
-
-/**
- * Starts a module with glue, in the way that its compiler requires.
- * @returns the object that has the function
- */
-async function started(module: Exports, name: string, variant: TimedBackend): Promise<Exports> {
-  const main = module["default"] as Exports | Work | undefined;
-  // wasm-pack --target web
-  if (typeof module["initSync"] === "function" || (typeof main === "function" && isInit(main))) {
-    await withFileFetch(main as Work);
-  }
-  if (name in module) return module;
-  if (typeof main === "function" && !(name in main) && variant === "wasm") {
-    // Emscripten with MODULARIZE, and packages that export a factory.
-    return { ...module, ...((await withFileFetch(main)) as object) };
-  }
-  const inner = Object(main) as Record<string, unknown>;
-  // Emscripten without MODULARIZE adds its functions when the module has loaded.
-  if (variant === "wasm" && !(name in inner) && inner["calledRun"] !== true && main !== undefined) {
-    await new Promise((ready) => {
-      inner["onRuntimeInitialized"] = ready;
-      setTimeout(ready, RUNTIME_MS_MAX).unref();
-    });
-  }
-  return name in inner || `_${name}` in inner ? inner : { ...inner, ...module };
-}
-
-const RUNTIME_MS_MAX = 3000;
-
-/** Older versions of wasm-pack have no initSync. */
-function isInit(main: Work): boolean {
-  return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(main));
-}
-
-/** Glue for browsers fetches the module from beside itself. Node's fetch cannot read files. */
-async function withFileFetch(start: Work): Promise<unknown> {
-  const real = fetch;
-  globalThis.fetch = (address, options) => {
-    const url = address instanceof Request ? address.url : String(address);
-    if (!url.startsWith("file:") && !isAbsolute(url)) return real(address, options);
-    const headers = { "content-type": "application/wasm" };
-    return Promise.resolve(
-      new Response(readFileSync(isAbsolute(url) ? url : new URL(url)), { headers }),
-    );
-  };
-  try {
-    return await start();
-  } finally {
-    globalThis.fetch = real;
-  }
-}
-
-/** Pages of a memory that a module imports and that the user does not give. */
-const PAGES = { initial: 256, maximum: 32_768 };
-
-/** An import that the user does not give fails when it is called. Many modules never call theirs. */
-async function instantiate(
-  file: string,
-  label: string,
-  given: WebAssembly.Imports = {},
-): Promise<Exports> {
-  const module = await WebAssembly.compile(readFileSync(file)).catch((error: Error) => {
-    throw new Error(`${label} is not a WebAssembly module: ${error.message}`);
-  });
-  const imports: Record<string, WebAssembly.ModuleImports> = {};
-  let memory: unknown;
-  for (const { module: from, name, kind } of WebAssembly.Module.imports(module)) {
-    const missing = (): never => {
-      const advice =
-        name === "abort" ? "" : ": set the export wasm to its glue code, or add the export imports";
-      throw new Error(`it called the import ${from}.${name}${advice}`);
-    };
-    const own =
-      given[from]?.[name] ?? (kind === "memory" ? new WebAssembly.Memory(PAGES) : missing);
-    (imports[from] ??= {})[name] = own;
-    if (kind === "memory") memory = own;
-  }
-  const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
-    throw new Error(`${label} needs its glue code, or the export imports: ${error.message}`);
-  });
-  ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();
-  return { memory, ...exports };
-}
-
-/** The module's own allocator, where it exports one. Otherwise new pages, which nothing else uses. */
-function linearMemoryOf(exports: Exports): LinearMemory {
-  const memory = Object.values({ own: exports["memory"], ...exports }).find(
-    (value) => value instanceof WebAssembly.Memory,
-  );
-  const heap = (): ArrayBufferLike | undefined =>
-    (exports["HEAPU8"] as Uint8Array | undefined)?.buffer;
-  if (memory === undefined && heap() === undefined) {
-    throw new Error("its memory is not exported (Emscripten: -sEXPORTED_RUNTIME_METHODS=HEAPU8)");
-  }
-  const call = (name: string, ...args: number[]): number =>
-    Number((exports[name] as Work)(...args)) >>> 0;
-  const malloc = ["malloc", "_malloc", "alloc", "allocate"].find((name) => name in exports);
-  return {
-    buffer: () => memory?.buffer ?? heap()!,
-    allocate(bytes) {
-      if (malloc !== undefined) return call(malloc, bytes);
-      if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, 8);
-      // An ArrayBuffer of AssemblyScript, which its collector must keep.
-      if ("__pin" in exports) return call("__pin", call("__new", bytes, 1));
-      try {
-        return memory!.grow(Math.ceil(bytes / 2 ** 16)) * 2 ** 16;
-      } catch {
-        throw new Error("it exports no malloc, and its memory cannot grow");
-      }
-    },
-  };
 }

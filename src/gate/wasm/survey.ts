@@ -7,15 +7,17 @@ import type { Shares } from "../../records/wasm/record.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { BlockTimer } from "../timing/block-timer.js";
+import { runningMs } from "../timing/waiting.js";
 import type { SuiteLoader } from "../processes/messages.js";
 import { startLoader } from "../suites/file.js";
 import { amountsOf, prepareTask, type SuiteTask } from "../suites/task.js";
 import { crossings, watchCrossings, wrapExport } from "./crossings.js";
-import { argumentsOf, readInputs, taskOf, twice } from "./inputs.js";
+import { argumentsOf, twice } from "./calls.js";
+import { readInputs, taskOf } from "./inputs.js";
 import type { TimedBackend } from "./declaration.js";
-import type { SurveyReply, SurveyRequest } from "./messages.js";
 import { enterSide } from "../copies/writes.js";
-import { findSide } from "./side.js";
+import type { FunctionSources, SurveyReply, SurveyRequest } from "./messages.js";
+import { findSide, sourceOf } from "./side.js";
 import { buildChanges } from "./why/builds.js";
 import { growthOf } from "./growth.js";
 import { nameOf, residentOf, type WasmInputs } from "./declaration.js";
@@ -28,6 +30,7 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
   if (request.of === "shares") return { crossed: await crossed(inputs) };
   if (request.of === "variants") return { variants: await buildChanges(inputs) };
+  if (request.of === "sources") return { sources: sourcesOf(inputs) };
   if (request.of !== "declaration") return { start: await startOf(inputs, request.of) };
   await findSide(inputs, "ts").load();
   const side = findSide(inputs, "wasm");
@@ -48,20 +51,26 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   };
 }
 
+function sourcesOf(inputs: WasmInputs): FunctionSources {
+  const { file, sizes, unit } = inputs;
+  const sides = { wasm: sourceOf(inputs, "wasm"), ts: sourceOf(inputs, "ts") };
+  return { name: nameOf(inputs, "ts"), file, sizes, unit: String(unit), sides };
+}
+
 async function startOf(
   inputs: WasmInputs,
   variant: TimedBackend,
 ): Promise<NonNullable<SurveyReply["start"]>> {
   const side = findSide(inputs, variant);
-  const args = argumentsOf(inputs, inputs.sizes[0]!, 1);
+  const args = argumentsOf(inputs, inputs.sizes.at(-1)!, 1);
   // Glue for browsers uses this class. Node takes long to load it, and a browser has it.
   void new Response();
-  const start = performance.now();
+  const start = runningMs();
   const glue = await side.load();
-  const loaded = performance.now();
+  const loaded = runningMs();
   await glue.timed(args)(...args);
-  const firstCallNs = (performance.now() - loaded) * 1e6;
-  return { loadNs: side.kind === "given" ? null : (loaded - start) * 1e6, firstCallNs };
+  const firstCallNs = Math.max(0, runningMs() - loaded) * 1e6;
+  return { loadNs: side.kind === "given" ? null : Math.max(0, loaded - start) * 1e6, firstCallNs };
 }
 
 /** (module (func (export "f") (param i32 i32) (result i32) block end local.get 0)): V8 does not inline a block. */

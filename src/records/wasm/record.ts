@@ -229,7 +229,7 @@ const functionSchema = z.strictObject({
       ...amountsSchema.shape,
     }),
   ),
-  /** The time to import the side and instantiate its module, and that of its first call at the smallest size. */
+  /** The time to import the side and instantiate its module, and that of its first call. */
   starts: z.array(
     z.strictObject({
       arm: z.enum(["wasm", "ts"]),
@@ -237,6 +237,8 @@ const functionSchema = z.strictObject({
       firstCall: sampledSchema,
     }),
   ),
+  /** The size of the first call. Absent: the smallest. */
+  firstCallSize: z.int().min(0).optional(),
   /** Linear memory: when the module was instantiated, and after calls at all sizes. */
   memory: z
     .strictObject({
@@ -251,6 +253,40 @@ const functionSchema = z.strictObject({
   why: whySchema.optional(),
   /** Warnings, one line each. */
   notes: z.array(z.string()),
+});
+
+export const ENGINE_KINDS = ["node", "bun", "chromium", "firefox"] as const;
+
+/** One function in one engine. */
+const engineRowSchema = z.strictObject({
+  engine: z.enum(ENGINE_KINDS),
+  version: z.string(),
+  /** Its name and short version, unique among the engines of a record: "Node 24.16". */
+  label: z.string(),
+  /** skipped: the function needs Node. failed: an error, a crash or a hang. differs: the results are not equal. */
+  status: z.enum(["timed", "skipped", "failed", "differs"]),
+  /** Why it was not timed. */
+  reason: z.string().optional(),
+  /** What its ratios measure besides the gain of WASM. */
+  caveat: z.string().optional(),
+  /** The number of inputs with equal results, at the size with the fewest. */
+  inputs: z.int().min(0),
+  /** One sample per process. A size whose times settled in no process is absent. */
+  points: z.array(
+    z.strictObject({
+      size: z.int().min(0),
+      wasm: sampledSchema,
+      ts: sampledSchema,
+      tsOverWasm: ratioSchema,
+    }),
+  ),
+});
+
+const enginesSchema = z.strictObject({
+  name: z.string(),
+  unit: z.string(),
+  sizes: z.array(z.int().min(0)).min(1),
+  rows: z.array(engineRowSchema),
 });
 
 export const wasmRecordSchema = z.strictObject({
@@ -272,6 +308,8 @@ export const wasmRecordSchema = z.strictObject({
     .strictObject({ module: moduleSizeSchema, against: moduleSizeSchema.nullable() })
     .nullable(),
   function: functionSchema.optional(),
+  /** The result of --engine: one entry per function. */
+  engines: z.array(enginesSchema).optional(),
 });
 
 export type WasmPart = (typeof WASM_PARTS)[number];
@@ -289,6 +327,9 @@ export type ModuleSize = z.infer<typeof moduleSizeSchema>;
 export type Shares = z.infer<typeof sharesSchema>;
 export type WasmFunction = z.infer<typeof functionSchema>;
 export type WasmRecord = z.infer<typeof wasmRecordSchema>;
+export type EngineKind = (typeof ENGINE_KINDS)[number];
+export type EngineRow = z.infer<typeof engineRowSchema>;
+export type FunctionInEngines = z.infer<typeof enginesSchema>;
 export type Why = z.infer<typeof whySchema>;
 export type TriedChange = z.infer<typeof triedSchema>;
 export type WhyStep = z.infer<typeof stepSchema>;

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { compileAssemblyScript, compileBuilds } from "../assemblyscript.js";
 import { needsCopy, type WasmInputs } from "../declaration.js";
-import { argumentsOf } from "../inputs.js";
+import { argumentsOf } from "../calls.js";
 import type { SurveyReply } from "../messages.js";
 import { findSide } from "../side.js";
 import { CHANGES, RESIDENT, settingsOf, type BuiltChange, type Settings } from "./changes.js";

@@ -10,6 +10,7 @@ import {
   type ReportContent,
   type Section,
 } from "../../content.js";
+import type { JunitCase } from "../../formats/junit.js";
 import { quickNotes } from "../../heading.js";
 import { formatValue, plural } from "../../format.js";
 import type { ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
@@ -21,7 +22,8 @@ import {
   scopesChart,
   startCharts,
 } from "./charts.js";
-import { csvOf, familiesOf } from "./figures.js";
+import { enginesContent } from "./engines.js";
+import { csvOf, engineCases, familiesOf } from "./figures.js";
 import { functionsContent } from "./function.js";
 import { kernelsAnswer } from "./kernels-answer.js";
 import { headlineScopes, kernelName, NO_WORK, partsOf, type WasmParts } from "./parts.js";
@@ -46,12 +48,18 @@ export function wasmContent(
   records: readonly WasmRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
-  const content = kernelsContent(records, title);
+  let content = kernelsContent(records, title);
   const functions = records.filter((record) => record.function !== undefined);
-  if (functions.length === 0) return content;
-  const own = functionsContent(functions, title);
-  const sections = [...own.sections, ...content.sections];
-  return { ...content, ...own, sections, tables: tablesOf(sections) };
+  const engines = records.filter((record) => record.engines !== undefined);
+  if (functions.length > 0) content = withFirst(functionsContent(functions, title), content);
+  if (engines.length > 0) content = withFirst(enginesContent(engines, title), content);
+  return content;
+}
+
+/** `first` gives the answer, and its sections precede the others. */
+function withFirst(first: Pick<ReportContent, "sections">, rest: ReportContent): ReportContent {
+  const sections = [...first.sections, ...rest.sections];
+  return { ...rest, ...first, sections, tables: tablesOf(sections) };
 }
 
 function kernelsContent(records: readonly WasmRecord[], title: string | undefined): ReportContent {
@@ -78,15 +86,17 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     csv: () => csvOf(records),
     // A record is written only where the results of both sides were equal.
     cases: () =>
-      records.flatMap(({ scopes }) =>
-        scopes.map(({ kernel, scope, arms: variants }) => ({
-          suite: kernel,
-          name: scope,
-          seconds: sum(variants, ({ median }) => median) / 1e9,
-          outcome: "passed",
-          message: "",
-        })),
-      ),
+      records
+        .flatMap(({ scopes }): JunitCase[] =>
+          scopes.map(({ kernel, scope, arms: variants }) => ({
+            suite: kernel,
+            name: scope,
+            seconds: sum(variants, ({ median }) => median) / 1e9,
+            outcome: "passed",
+            message: "",
+          })),
+        )
+        .concat(records.flatMap(engineCases)),
     families: () => familiesOf(records),
   };
 }

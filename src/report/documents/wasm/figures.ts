@@ -1,5 +1,6 @@
 /** The figures of WASM beside TypeScript for machines: one row per sample, and medians as metrics. */
 import type { Csv } from "../../formats/csv.js";
+import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import type { WasmRecord } from "../../../records/wasm/record.js";
 
@@ -15,13 +16,38 @@ interface Value {
   readonly samples: readonly number[];
 }
 
-/** Each backend of each timed batch: those of the scopes, then those of the boundary. */
-function batchesOf({ scopes, boundary }: WasmRecord) {
+/** Each backend of each timed batch: those of the scopes, the boundary and the engines. */
+function batchesOf({ scopes, boundary, engines = [] }: WasmRecord) {
   const points = boundary.flatMap(({ kernel, points: all }) =>
     all.map((point) => ({ part: "boundary", kernel, scope: "", ...point })),
   );
-  return [...scopes.map((row) => ({ part: "scopes", ...row })), ...points].flatMap(
+  const inEngines = engines.flatMap(({ name: kernel, rows }) =>
+    rows.flatMap(({ label: scope, points: all }) =>
+      all.flatMap((point) =>
+        (["wasm", "ts"] as const).map((name) => {
+          return { part: "engines", kernel, scope, bytes: point.size, name, ...point[name] };
+        }),
+      ),
+    ),
+  );
+  const inNode = [...scopes.map((row) => ({ part: "scopes", ...row })), ...points].flatMap(
     ({ arms: variants, ...batch }) => variants.map((variant) => ({ ...batch, ...variant })),
+  );
+  return [...inNode, ...inEngines];
+}
+
+const OUTCOMES = {
+  timed: "passed",
+  skipped: "skipped",
+  failed: "error",
+  differs: "failure",
+} as const;
+
+export function engineCases({ engines = [] }: WasmRecord): JunitCase[] {
+  return engines.flatMap(({ name: suite, rows }) =>
+    rows.map(({ label, status, reason = "" }) => {
+      return { suite, name: label, seconds: 0, outcome: OUTCOMES[status], message: reason };
+    }),
   );
 }
 

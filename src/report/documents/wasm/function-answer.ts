@@ -9,7 +9,9 @@ import { isSure } from "../../ratio-words.js";
 type Point = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
 
 /** null: the interval includes 1. */
-function fasterSide({ tsOverWasm }: Point): "WASM" | "TypeScript" | null {
+export function fasterSide({
+  tsOverWasm,
+}: Pick<Point, "tsOverWasm">): "WASM" | "TypeScript" | null {
   if (!isSure(tsOverWasm)) return null;
   return tsOverWasm.ratio > 1 ? "WASM" : "TypeScript";
 }

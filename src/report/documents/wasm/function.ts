@@ -198,10 +198,16 @@ function ratesTable({ boundary, function: own }: WasmRecord): Table | undefined 
 }
 
 function startsTable({ function: own }: WasmRecord): Table {
+  const at = `at ${sizeText(own!.firstCallSize ?? own!.sizes[0]?.size ?? 0, own!.unit)}`;
   return tableOf("Time to start: medians of new processes", own!.starts.toReversed(), [
     ["Side", ({ arm: backend }) => BACKEND_LOOKS[backend].label, "text", "start"],
     ["Load", ({ load }) => timeText(load?.median), "figure", "load"],
-    ["First call", ({ firstCall }) => timeText(firstCall.median), "figure", "first call"],
+    [
+      `First call ${at}`,
+      ({ firstCall }) => timeText(firstCall.median),
+      "figure",
+      `first call ${at}`,
+    ],
   ]);
 }
 

@@ -1,0 +1,209 @@
+/** Calls one side of a user's function with its inputs, in any engine: to compare results, and to time it. */
+import { isDeepStrictEqual, types } from "node:util";
+import { inspection } from "../processes/inspection.js";
+import { previewOf } from "../suites/difference.js";
+import { shapeOf, weightOf } from "../suites/shape.js";
+import type { SuiteTask } from "../suites/task.js";
+import {
+  nameOf,
+  residentOf,
+  type TimedBackend,
+  type WasmInputs,
+  type Work,
+} from "./declaration.js";
+import type { Loaded } from "./open-side.js";
+
+/** The number of inputs for each size. */
+const INPUTS = 64;
+/** Slow functions are compared for fewer inputs. */
+const COMPARED = { least: 4, msMax: 10_000 };
+/** Large inputs are timed in a shorter cycle, so that the time is not that of the main memory alone. */
+const CYCLE = { least: 2, bytesMax: 2 ** 22 };
+
+/**
+ * The seed of an input, counted from 1. Seeds lie far apart below 2^31: simple generators begin with nearly the same
+ * values for the seeds 1, 2, 3.
+ */
+function seedOf(count: number): number {
+  return Math.imul(count, 0x9e3779b1) >>> 1;
+}
+
+/**
+ * Makes the same arguments twice.
+ * @throws Error when `input` is not deterministic
+ */
+export function twice(inputs: WasmInputs, size: number, count: number): [unknown[], unknown[]] {
+  const [args, again] = [argumentsOf(inputs, size, count), argumentsOf(inputs, size, count)];
+  if (isDeepStrictEqual(args, again)) return [args, again];
+  throw new Error(
+    `input(${size}, ${seedOf(count)}) returns different values each time: make them from the seed`,
+  );
+}
+
+export function argumentsOf({ input }: WasmInputs, size: number, count: number): unknown[] {
+  const seed = seedOf(count);
+  let args: unknown;
+  try {
+    args = input(size, seed);
+  } catch (error) {
+    throw new Error(`input(${size}, ${seed}) fails: ${(error as Error).message}`, { cause: error });
+  }
+  if (Array.isArray(args)) return args;
+  throw new Error(`input(${size}, ${seed}) must return a list of arguments, such as [bytes]`);
+}
+
+/** One side at one size. */
+export interface Subject {
+  readonly inputs: WasmInputs;
+  readonly backend: TimedBackend;
+  readonly size: number;
+  readonly side: Loaded;
+}
+
+/** "count([3, 1, … 64 items]) with input(64, 2)". */
+export function callText({ inputs, backend, size }: Subject, count: number): string {
+  const args = argumentsOf(inputs, size, count).map(previewOf).join(", ");
+  return `${nameOf(inputs, backend)}(${args}) from input(${size}, ${seedOf(count)})`;
+}
+
+function failure(subject: Subject, count: number, error: unknown): Error {
+  const verb = error instanceof WebAssembly.RuntimeError ? "traps" : "fails";
+  const reason = String((error as Error | null)?.message ?? error);
+  return new Error(`${subject.backend} ${verb} in ${callText(subject, count)}: ${reason}`, {
+    cause: error,
+  });
+}
+
+/** Calls the function with a new input. `changed` has the arguments that it wrote to, and null for the others. */
+async function callWith(subject: Subject, count: number) {
+  const { inputs, size, side } = subject;
+  const [args, before] = twice(inputs, size, count);
+  try {
+    const result: unknown = await side.checked(...args);
+    side.after?.();
+    const changed = args.map((arg, at) => (isDeepStrictEqual(arg, before[at]) ? null : arg));
+    return { result, args, before, changed, changes: changed.some((arg) => arg !== null) };
+  } catch (error) {
+    throw failure(subject, count, error);
+  }
+}
+
+/** The numbers of the inputs whose results are compared, counted from 1. */
+export function* comparedInputs(isMany: boolean): Generator<number> {
+  const start = performance.now();
+  for (let count = 1; count <= (isMany ? INPUTS : 1); count++) {
+    if (count > COMPARED.least && performance.now() - start > COMPARED.msMax) return;
+    yield count;
+  }
+}
+
+/** Makes one call, and returns the part of its outcome that both sides must share. */
+export async function resultOf(subject: Subject, count: number): Promise<unknown> {
+  const { digest } = subject.inputs;
+  const { result, args, changed, changes } = await callWith(subject, count);
+  if (digest !== undefined) return digest(result, args);
+  // WebAssembly has no booleans. A function without a result, or with a count, puts its output into its arguments.
+  const value = typeof result === "boolean" ? Number(result) : (result ?? null);
+  const hasOutput = changes && (value === null || typeof value === "number");
+  return hasOutput ? { returned: value, changedArguments: changed } : value;
+}
+
+/** The number of its own calls depends on the clock, so compare results first: the function may keep state. */
+export async function prepareCalls(subject: Subject): Promise<PreparedCalls> {
+  const { inputs, size } = subject;
+  const cycle: unknown[][] = [];
+  let bytes = 0;
+  let changes = false;
+  const begin = performance.now();
+  while (cycle.length < CYCLE.least || (cycle.length < INPUTS && bytes < CYCLE.bytesMax)) {
+    const count = cycle.length + 1;
+    // These calls show whether the function writes to its arguments. A slow function gets only
+    // the first call. Calls also change the module's heap, so counts are repeatable only after a
+    // fixed number of them.
+    const hasTime = inspection.isOn ? count <= CYCLE.least : performance.now() - begin < 100;
+    const called = hasTime || count === 1 ? await callWith(subject, count) : null;
+    changes ||= called?.changes ?? false;
+    cycle.push(called?.before ?? argumentsOf(inputs, size, count));
+    for (const arg of cycle.at(-1)!) bytes += bytesOf(arg);
+  }
+  return { ...callsOf(subject, cycle), changes };
+}
+
+function bytesOf(value: unknown): number {
+  if (ArrayBuffer.isView(value)) return value.byteLength;
+  try {
+    return weightOf(shapeOf(value));
+  } catch {
+    return 0;
+  }
+}
+
+let runs = 0;
+
+/** Each call takes the next input. The call is written out, as in a plain loop. */
+export function inTurn(
+  subject: Subject,
+  { work, calls, restore, changes }: PreparedCalls,
+): Pick<SuiteTask, "run" | "options" | "keepsResult" | "explain"> {
+  const { after } = subject.side;
+  const { length } = calls[0]!;
+  const isEven = calls.every((args) => args.length === length);
+  const list = isEven ? Array.from({ length }, (_, at) => `args[${at}]`).join() : "...args";
+  const next = `cycle[(at = at === ${calls.length - 1} ? 0 : at + 1)]`;
+  // The call has no try block, because V8 makes slower code for a function that it inlines into one.
+  const text =
+    `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${next}); }, ` +
+    `run: function run${runs++}() { const args = ${changes ? "copied" : next}; ` +
+    `const result = work(${list}); ${after ? "after(); " : ""}return result; } };`;
+  // oxlint-disable-next-line typescript/no-implied-eval -- V8 keeps feedback for each source text
+  const make = new Function("work", "after", "cycle", "restore", text) as (
+    ...parts: unknown[]
+  ) => Record<"run" | "beforeEach" | "last", () => unknown>;
+  const { run, beforeEach, last } = make(work, after, calls, restore);
+  const explain = (error: unknown): Error => failure(subject, Number(last()) + 1, error);
+  return { run, explain, options: changes ? { beforeEach } : {}, keepsResult: changes };
+}
+
+interface Calls {
+  readonly work: Work;
+  /** The arguments of `work` for each input. */
+  readonly calls: readonly (readonly unknown[])[];
+  /** Takes one of `calls`, and returns a list with its original content: always the same list. */
+  readonly restore: (args: readonly unknown[]) => readonly unknown[];
+}
+
+interface PreparedCalls extends Calls {
+  /** true: the function writes to its arguments, so each call gets a copy, which is not timed. */
+  readonly changes: boolean;
+}
+
+function callsOf({ inputs, backend, side }: Subject, cycle: readonly unknown[][]): Calls {
+  if (backend === "ts" || inputs.resident !== true) {
+    return { work: side.timed(cycle[0]!), calls: cycle, restore: restorer() };
+  }
+  const resident = residentOf(side, cycle[0]!);
+  const calls = cycle.map((args) => resident.place(args));
+  const sources = new Map<readonly unknown[], unknown[]>(calls.map((own, at) => [own, cycle[at]!]));
+  const restore: Calls["restore"] = (own) =>
+    Object.assign(own, resident.place(sources.get(own)!, own));
+  return { work: resident.call, calls, restore };
+}
+
+/**
+ * Returns a function that copies arguments. Typed arrays are reused, so that copying makes no
+ * garbage.
+ */
+function restorer(): (args: readonly unknown[]) => unknown[] {
+  const copies = new Map<readonly unknown[], unknown[]>();
+  return (args) => {
+    if (!copies.has(args)) copies.set(args, []);
+    const own = copies.get(args)!;
+    for (let at = 0; at < args.length; at++) {
+      const [arg, copy] = [args[at], own[at]];
+      if (types.isTypedArray(copy)) copy.set(arg as never);
+      else if (globalThis.Buffer?.isBuffer(arg)) own[at] = Buffer.from(arg);
+      else own[at] = typeof arg === "object" ? structuredClone(arg) : arg;
+    }
+    return own;
+  };
+}

@@ -1,0 +1,168 @@
+/** Bundles a user's function with the script that measures it, for one engine. */
+import { existsSync, readFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, extname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import type * as Esbuild from "esbuild";
+import type { EngineKind } from "../../../records/wasm/record.js";
+import { artifact, testedVersion } from "../../../shared/artifacts.js";
+import { InputError } from "../../../shared/errors.js";
+import type { FunctionSources } from "../messages.js";
+import { isBrowser } from "./find.js";
+
+const quoted = JSON.stringify;
+const TYPESCRIPT = /\.[cm]?tsx?$/;
+/** Marks a plugin's own call of `resolve`, which it must not answer itself. */
+const INNER = "inner";
+
+/** @throws InputError with the command that installs it */
+export function loadBundler(): Promise<typeof Esbuild> {
+  return import("esbuild").catch(() => {
+    throw new InputError(
+      `--engine needs a bundler: npm install --save-dev esbuild@${testedVersion("esbuild")}`,
+    );
+  });
+}
+
+/** @throws Error with the bundler's first message */
+export async function bundleFunction(sources: FunctionSources, kind: EngineKind): Promise<string> {
+  const { build } = await loadBundler();
+  const forEngine: Esbuild.BuildOptions = isBrowser(kind)
+    ? { platform: "browser", plugins: [withoutNode, embeddedModules] }
+    : { platform: "node", conditions: [kind], plugins: [onlyTypeScript] };
+  const { outputFiles } = await build({
+    ...forEngine,
+    stdin: { contents: entryText(sources, kind), resolveDir: dirname(sources.file) },
+    bundle: true,
+    format: "esm",
+    target: "es2022",
+    // Without it a bundle's constants become variables, which would slow the TypeScript side.
+    minifySyntax: true,
+    write: false,
+    logLevel: "silent",
+  }).catch((error: Partial<Esbuild.BuildFailure>) => {
+    const { text = error.message, location } = error.errors?.[0] ?? {};
+    throw new Error(`it cannot be bundled: ${location ? `${location.file}: ` : ""}${text}`);
+  });
+  return outputFiles[0]!.text;
+}
+
+/** @returns the module or global of Node whose absence caused this failure in a browser */
+export function neededOfNode(failure: string): string | undefined {
+  const global = /\b(Buffer|process|require|__dirname|__filename) is not defined/.exec(failure);
+  return (
+    /browsers have no (node:[\w/]+)/.exec(failure)?.[1] ??
+    (global ? `Node's ${global[1]}` : undefined)
+  );
+}
+
+/** Calls the script's `start` with a `Bundled`. */
+function entryText({ file, sizes, sides }: FunctionSources, kind: EngineKind): string {
+  const sources = Object.values(sides);
+  const scripts = sources.flatMap((source) => {
+    if (source.kind === "AssemblyScript")
+      return { file: source.bindings, specifier: source.bindings };
+    return source.kind === "JavaScript" ? source : [];
+  });
+  const modules = sources.flatMap((source) =>
+    "module" in source ? [[source.module, readFileSync(source.module, "hex")] as const] : [],
+  );
+  const script = artifact("measure", isBrowser(kind) ? "engine-browser.js" : "engine-process.js");
+  return `import { start } from ${quoted(script)};
+import * as inputs from ${quoted(file)};
+${scripts.map(({ specifier }, at) => `import * as script${at} from ${quoted(specifier)};`).join("\n")}
+const scripts = { ${scripts.map((each, at) => `${quoted(each.file)}: script${at}`).join()} };
+start({ inputs, scripts, ...${quoted({ sizes, sides, modules: Object.fromEntries(modules) })} });`;
+}
+
+function resolveAsUsual(
+  bundler: Esbuild.PluginBuild,
+  { path, kind, resolveDir, importer }: Esbuild.OnResolveArgs,
+): Promise<Esbuild.ResolveResult> {
+  return bundler.resolve(path, { kind, resolveDir, importer, pluginData: INNER });
+}
+
+function loaderOf(path: string): Esbuild.Loader {
+  return extname(path).replace(/^\.[cm]?/, "") as Esbuild.Loader;
+}
+
+/** Node and Bun import JavaScript from where it is, so glue code finds the files beside it. */
+const onlyTypeScript: Esbuild.Plugin = {
+  name: "only-typescript",
+  setup(bundler) {
+    bundler.onResolve({ filter: /./ }, async (request) => {
+      if (request.pluginData === INNER) return undefined;
+      const { path, external, errors } = await resolveAsUsual(bundler, request);
+      if (external || errors.length > 0 || !/\.([cm]?js|wasm)$/.test(path)) return undefined;
+      return { path: pathToFileURL(path).href, external: true };
+    });
+    bundler.onLoad({ filter: TYPESCRIPT }, async ({ path }) => {
+      const define = {
+        "import.meta.url": quoted(pathToFileURL(path).href),
+        "import.meta.dirname": quoted(dirname(path)),
+        "import.meta.filename": quoted(path),
+      };
+      const text = readFileSync(path, "utf8");
+      if (!text.includes("import.meta.")) return undefined;
+      const { code } = await bundler.esbuild.transform(text, { loader: loaderOf(path), define });
+      return { contents: code };
+    });
+  },
+};
+
+/** A module of Node throws when it is loaded. Glue code often imports one only on a path that browsers do not take. */
+const withoutNode: Esbuild.Plugin = {
+  name: "without-node",
+  setup(bundler) {
+    bundler.onResolve({ filter: /^[a-z]/ }, async (request) => {
+      if (request.pluginData === INNER || !isBuiltin(request.path)) return undefined;
+      const isReplaced = (await resolveAsUsual(bundler, request)).errors.length === 0;
+      return isReplaced
+        ? undefined
+        : { path: request.path.replace(/^node:/, ""), namespace: "node" };
+    });
+    bundler.onLoad({ filter: /./, namespace: "node" }, ({ path }) => ({
+      contents: `module.exports = {}; throw new Error("browsers have no node:${path}");`,
+    }));
+  },
+};
+
+const MODULE_URL = /new URL\(\s*["'`]([^"'`]+\.wasm)["'`]\s*,\s*import\.meta\.url\s*,?\s*\)/g;
+
+/** Only the bundle is served, so it contains each .wasm file that glue code imports or names by a URL. */
+const embeddedModules: Esbuild.Plugin = {
+  name: "embedded-modules",
+  setup(bundler) {
+    bundler.onLoad({ filter: /\.wasm$/ }, ({ path }) => ({ contents: asScript(path) }));
+    bundler.onLoad({ filter: /\.m?[jt]sx?$/, namespace: "file" }, ({ path }) => {
+      const text = readFileSync(path, "utf8");
+      const contents = text.replace(MODULE_URL, (whole, name: string) => {
+        const module = resolve(dirname(path), name);
+        return existsSync(module) ? `new URL(${quoted(dataUrlOf(module))})` : whole;
+      });
+      return contents === text ? undefined : { contents, loader: loaderOf(path) };
+    });
+  },
+};
+
+function dataUrlOf(module: string): string {
+  return `data:application/wasm;base64,${readFileSync(module, "base64")}`;
+}
+
+/** A .wasm file as an ES module, which wasm-pack's output for bundlers expects. */
+function asScript(path: string): string {
+  const module = new WebAssembly.Module(readFileSync(path));
+  const imported = [
+    ...new Set(WebAssembly.Module.imports(module).map((each) => quoted(each.module))),
+  ];
+  const exported = WebAssembly.Module.exports(module).map(({ name }) => quoted(name));
+  return [
+    ...imported.map((from, at) => `import * as import${at} from ${from};`),
+    `const imports = { ${imported.map((from, at) => `${from}: import${at}`).join()} };`,
+    `const { instance } = await WebAssembly.instantiateStreaming(fetch(${quoted(dataUrlOf(path))}), imports);`,
+    ...exported.map(
+      (name, at) =>
+        `const export${at} = instance.exports[${name}]; export { export${at} as ${name} };`,
+    ),
+  ].join("\n");
+}

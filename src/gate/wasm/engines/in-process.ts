@@ -1,0 +1,15 @@
+/** The entry of the script in Node and Bun. Built into dist/measure/engine-process.js. */
+import { readFileSync } from "node:fs";
+import { runningMs } from "../../timing/waiting.js";
+import { MESSAGE_PREFIX, type Job, type Message } from "./messages.js";
+import { runJob, type Bundled } from "./script.js";
+
+function send(message: Message): Promise<unknown> {
+  const line = `\n${MESSAGE_PREFIX}${JSON.stringify(message)}\n`;
+  return new Promise((resolve) => process.stdout.write(line, resolve));
+}
+
+export function start(bundled: Bundled): Promise<void> {
+  const job = JSON.parse(process.env["HEARSAY_ENGINE_JOB"]!) as Job;
+  return runJob(bundled, job, { now: runningMs, send, read: readFileSync });
+}

@@ -1,0 +1,80 @@
+/** Measures one function in several engines. In each round every engine gets a new process, which gives one sample. */
+import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
+import { childSeed } from "../../timing/random.js";
+import type { FunctionSources } from "../messages.js";
+import { meanRatio, sampled } from "../sampled.js";
+import { bundleFunction, neededOfNode } from "./bundle.js";
+import { isBrowser, type Engine } from "./find.js";
+import type { Outcome } from "./messages.js";
+import { runInEngine } from "./process.js";
+
+export interface EnginesPlan {
+  readonly engines: readonly Engine[];
+  readonly rounds: number;
+  readonly seed: number;
+  readonly signal: AbortSignal;
+  /** Called for each engine in each round. */
+  onStep(name: string): void;
+}
+
+interface Runs {
+  readonly engine: Engine;
+  readonly outcomes: Outcome[];
+  bundle?: Promise<string>;
+}
+
+const REASON_CHARS_MAX = 400;
+
+export async function measureInEngines(
+  sources: FunctionSources,
+  plan: EnginesPlan,
+): Promise<FunctionInEngines> {
+  const { name, unit, sizes } = sources;
+  const { rounds, seed, signal } = plan;
+  const all = plan.engines.map((engine): Runs => ({ engine, outcomes: [] }));
+  for (let round = 1; round <= rounds; round++) {
+    const job = { seed: childSeed(seed, `engines ${round}`), comparesAll: round === 1 };
+    for (const runs of all) {
+      if (signal.aborted) break;
+      const { engine, outcomes } = runs;
+      plan.onStep(`${name} in ${engine.label}, round ${round} of ${rounds}`);
+      if (outcomes.some(({ status }) => status !== "timed")) continue;
+      runs.bundle ??= bundleFunction(sources, engine.engine);
+      const outcome = await runs.bundle.then(
+        (bundle) => runInEngine(engine, bundle, job, { signal }),
+        ({ message }: Error): Outcome => ({ status: "failed", reason: message }),
+      );
+      if (!signal.aborted) outcomes.push(outcome);
+    }
+  }
+  const rows = all
+    .filter(({ outcomes }) => outcomes.length > 0)
+    .map((runs) => rowOf(runs, sizes, seed));
+  return { name, unit, sizes: [...sizes], rows };
+}
+
+function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
+  const { engine, version, label } = runs.engine;
+  const empty = { engine, version, label, inputs: 0, points: [] };
+  const failure = runs.outcomes.find((outcome) => outcome.status !== "timed");
+  if (failure !== undefined) {
+    const needed = isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
+    if (needed) return { ...empty, status: "skipped", reason: `it needs ${needed}` };
+    const reason = failure.reason.split("\n")[0]!.slice(0, REASON_CHARS_MAX);
+    return { ...empty, status: failure.status, reason };
+  }
+  const timed = runs.outcomes.filter((outcome) => outcome.status === "timed");
+  const points = sizes.flatMap((size) => {
+    const samples = timed.flatMap(({ times }) => times.filter((each) => each.size === size));
+    if (samples.length === 0) return [];
+    const of = (field: "wasmNs" | "tsNs" | "tsOverWasm"): number[] =>
+      samples.map((each) => each[field]);
+    return {
+      size,
+      wasm: sampled(of("wasmNs"), seed, `${label} ${size} wasm`),
+      ts: sampled(of("tsNs"), seed, `${label} ${size} ts`),
+      tsOverWasm: meanRatio(of("tsOverWasm").map(Math.log)),
+    };
+  });
+  return { ...empty, status: "timed", inputs: timed[0]!.inputs, points };
+}

@@ -1,0 +1,168 @@
+/** The work inside an engine: load both sides, compare their results, and time them at each size. */
+import { fromHex } from "../../../shared/bytes.js";
+import { median } from "../../../shared/statistics/quantile.js";
+import { firstDifference, shapeOf } from "../../suites/shape.js";
+import { prepareTask } from "../../suites/task.js";
+import { timePaired, type TimeBlock } from "../../timing/paired.js";
+import { shuffled, uniform } from "../../timing/random.js";
+import {
+  callText,
+  comparedInputs,
+  inTurn,
+  prepareCalls,
+  resultOf,
+  type Subject,
+} from "../calls.js";
+import type { TimedBackend, WasmInputs } from "../declaration.js";
+import type { FunctionSources } from "../messages.js";
+import { openSide, type SideFiles } from "../open-side.js";
+import type { Job, Message, Outcome, SizeTimes } from "./messages.js";
+
+/** The user's part of a bundle. */
+export interface Bundled extends Pick<FunctionSources, "sizes" | "sides"> {
+  readonly inputs: WasmInputs;
+  /** The exports of each script, by its path. */
+  readonly scripts: Readonly<Record<string, unknown>>;
+  /** Each WebAssembly module in hex, by its path. */
+  readonly modules: Readonly<Record<string, string>>;
+}
+
+export interface EngineHost {
+  /** The clock, in milliseconds. */
+  readonly now: () => number;
+  readonly send: (message: Message) => Promise<unknown>;
+  /** Reads a file that is not in the bundle. */
+  readonly read: SideFiles["read"];
+}
+
+type Pair = Readonly<Record<TimedBackend, Subject>>;
+
+const ROUNDS = { rounds: 5, passes: 2 };
+/** A block lasts as long as in the gate, and so many ticks of the clock that one tick is 1 % of it. */
+const BLOCK = { msMin: 2, ticksMin: 100 };
+const HEARTBEAT_MS = 2000;
+
+export async function runJob(bundled: Bundled, job: Job, host: EngineHost): Promise<void> {
+  const outcome = await measure(bundled, job, host).catch((error: unknown): Outcome => {
+    return { status: "failed", reason: error instanceof Error ? error.message : String(error) };
+  });
+  await host.send(outcome);
+}
+
+async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Outcome> {
+  const { now } = host;
+  const beat = heartbeat(host);
+  const pairs = await loadPairs(bundled, host);
+  let inputs = Infinity;
+  for (const pair of pairs) {
+    let compared = 0;
+    for (const count of comparedInputs(job.comparesAll)) {
+      const reason = await differenceAt(pair, count);
+      if (reason !== null) return { status: "differs", reason };
+      compared = count;
+      await beat();
+    }
+    inputs = Math.min(inputs, compared);
+  }
+  const blockMs = Math.max(BLOCK.msMin, BLOCK.ticksMin * tickMs(now));
+  // Engines install optimised code and finish collections between tasks.
+  const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve));
+  const plan = { ...ROUNDS, seed: job.seed, blockMs, now, pause };
+  const times: SizeTimes[] = [];
+  // Code is optimised for the sizes that came before. A random order puts that effect into the interval.
+  for (const pair of shuffled(pairs, uniform(job.seed))) {
+    const timers = [await timerOf(pair.wasm, now, beat), await timerOf(pair.ts, now, beat)];
+    const [wasm, ts] = await timePaired(timers, plan);
+    if (!wasm?.isSettled || !ts?.isSettled) continue;
+    const tsOverWasm = median(ts.ns.map((ns, round) => ns / wasm.ns[round]!));
+    times.push({ size: pair.ts.size, wasmNs: median(wasm.ns), tsNs: median(ts.ns), tsOverWasm });
+  }
+  return { status: "timed", inputs, times };
+}
+
+async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
+  const { inputs, sizes, sides, scripts, modules } = bundled;
+  const files: SideFiles = {
+    import: (file) => Promise.resolve(scripts[file]),
+    read(file) {
+      const hex = modules[String(file)];
+      return hex === undefined ? host.read(file) : fromHex(hex);
+    },
+  };
+  const wasm = await openSide(inputs, "wasm", sides.wasm, files);
+  const ts = await openSide(inputs, "ts", sides.ts, files);
+  return sizes.map((size) => ({
+    wasm: { inputs, backend: "wasm", size, side: wasm },
+    ts: { inputs, backend: "ts", size, side: ts },
+  }));
+}
+
+/** @returns null when both sides give the same result for this input */
+async function differenceAt({ ts, wasm }: Pair, count: number): Promise<string | null> {
+  const expected = await resultOf(ts, count);
+  if (expected === undefined) throw new Error("digest must return data, got undefined");
+  const found = firstDifference(shapeOf(expected), shapeOf(await resultOf(wasm, count)));
+  if (found === null) return null;
+  const place = found.path === "" ? "" : `, at result${found.path}`;
+  return `results differ in ${callText(ts, count)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
+}
+
+/** A browser's clock is too coarse for one call. So modified arguments are restored together, after each has been used. */
+async function timerOf(
+  subject: Subject,
+  now: () => number,
+  beat: () => Promise<void>,
+): Promise<TimeBlock> {
+  const prepared = await prepareCalls(subject);
+  const { changes, calls: originals, restore } = prepared;
+  const copies = changes ? originals.map(restore) : originals;
+  const turns = inTurn(subject, { ...prepared, calls: copies, changes: false });
+  const task = await prepareTask({ name: subject.backend, ...turns });
+  const loop = task.loop();
+  let unused = changes ? 0 : Infinity;
+  return async (calls) => {
+    let ms = 0;
+    for (let left = calls; left > 0;) {
+      if (unused === 0) {
+        originals.forEach(restore);
+        unused = originals.length;
+      }
+      const batch = Math.min(left, unused);
+      // Short batches use the plain clock: Node's makes a system call.
+      const clock = batch < calls ? plainClock : now;
+      const start = clock();
+      const sum = loop(task.run, batch);
+      if (typeof sum !== "number") await sum;
+      ms += clock() - start;
+      left -= batch;
+      unused -= batch;
+    }
+    await beat();
+    return Math.max(1, ms * 1e6) / calls;
+  };
+}
+
+function plainClock(): number {
+  return performance.now();
+}
+
+/** The clock's resolution: the smallest of a few steps. */
+function tickMs(now: () => number): number {
+  const steps = Array.from({ length: 8 }, () => {
+    const start = now();
+    let end = start;
+    while (end <= start) end = now();
+    return end - start;
+  });
+  return Math.min(...steps);
+}
+
+/** @returns a function that tells hearsay, now and then, that the work goes on */
+function heartbeat({ send }: EngineHost): () => Promise<void> {
+  let last = plainClock();
+  return async () => {
+    if (plainClock() - last < HEARTBEAT_MS) return;
+    await send({ status: "alive" });
+    last = plainClock();
+  };
+}

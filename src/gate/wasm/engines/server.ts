@@ -1,0 +1,68 @@
+/**
+ * Serves one bundle to one browser, on loopback and at a random path. It is also the browser's proxy and forwards
+ * nothing, so the browser reaches no other host.
+ */
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import type { Job, Message } from "./messages.js";
+
+export interface BundleServer {
+  /** The page that starts the job. */
+  readonly url: URL;
+  close(): void;
+}
+
+const HEADERS = {
+  // Cross-origin isolation gives the finest clock.
+  "Cross-Origin-Opener-Policy": "same-origin",
+  "Cross-Origin-Embedder-Policy": "require-corp",
+  "Content-Security-Policy": "default-src 'self' 'unsafe-inline' 'unsafe-eval' data: blob:",
+};
+
+/** A browser outlives a crashed tab. So the page holds a request open, which ends with it. */
+function pageOf(job: Job): string {
+  return `<!doctype html><link rel="icon" href="data:,"><script>
+const lifeline = fetch("lifeline").then((response) => response.text());
+const worker = new Worker("bundle.js", { type: "module", name: ${JSON.stringify(JSON.stringify(job))} });
+worker.onerror = ({ message: reason = "the bundle did not load" }) =>
+  fetch("message", { method: "POST", body: JSON.stringify({ status: "failed", reason }) });
+</script>`;
+}
+
+export async function serveBundle(
+  bundle: string,
+  job: Job,
+  onMessage: (message: Message) => void,
+): Promise<BundleServer> {
+  const base = `/${randomUUID()}/`;
+  const crashed = (): void => onMessage({ status: "failed", reason: "its tab crashed" });
+  const server = createServer((request, response) => {
+    const send = (type: string, body: string): void => {
+      response.writeHead(200, { ...HEADERS, "Content-Type": `${type}; charset=utf-8` }).end(body);
+    };
+    switch (request.url) {
+      case base:
+        return send("text/html", pageOf(job));
+      case `${base}bundle.js`:
+        return send("text/javascript", bundle);
+      case `${base}lifeline`:
+        return void response.on("close", crashed).flushHeaders();
+      case `${base}message`:
+        return void json(request).then((message) => {
+          onMessage(message as Message);
+          response.end();
+        }, crashed);
+      default:
+        response.writeHead(404).end();
+    }
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  return {
+    url: new URL(`http://127.0.0.1:${port}${base}`),
+    close: () => server.close().closeAllConnections(),
+  };
+}

@@ -1,0 +1,62 @@
+/** In browsers, replaces what hearsay's own script imports from Node. The user's code never gets these. */
+import { toHex } from "../../../shared/bytes.js";
+import { sha256Bytes } from "../../../shared/sha256-bytes.js";
+
+function hasTag(...tags: readonly string[]): (value: unknown) => boolean {
+  return (value) =>
+    tags.includes(Object.prototype.toString.call(value).slice("[object ".length, -1));
+}
+
+export const types = {
+  isAnyArrayBuffer: hasTag("ArrayBuffer", "SharedArrayBuffer"),
+  isBoxedPrimitive: hasTag("Number", "String", "Boolean", "BigInt", "Symbol"),
+  isDataView: hasTag("DataView"),
+  isMap: hasTag("Map"),
+  isRegExp: hasTag("RegExp"),
+  isSet: hasTag("Set"),
+  isTypedArray: (value: unknown) => ArrayBuffer.isView(value) && !(value instanceof DataView),
+};
+
+/**
+ * Unlike Node's, it also compares the order of entries. It only compares values that were made in the same way.
+ * @param seen the pairs that have been entered, so that cycles end
+ */
+export function isDeepStrictEqual(
+  a: unknown,
+  b: unknown,
+  seen = new Map<object, object>(),
+): boolean {
+  if (Object.is(a, b)) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
+  if (seen.get(a) === b) return true;
+  seen.set(a, b);
+  const own = partsOf(a);
+  const other = partsOf(b);
+  for (let at = 0; at < own.length; at++) {
+    if (!isDeepStrictEqual(own[at], other[at], seen)) return false;
+  }
+  return own.length === other.length;
+}
+
+function partsOf(value: object): ArrayLike<unknown> {
+  if (Array.isArray(value)) return value;
+  if (ArrayBuffer.isView(value))
+    return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  if (types.isAnyArrayBuffer(value)) return new Uint8Array(value as ArrayBuffer);
+  if (value instanceof Map || value instanceof Set) return Array.from<unknown>(value);
+  return value instanceof Date ? [value.getTime()] : Object.entries(value).flat();
+}
+
+/** Its digests are only compared with each other. */
+export function createHash() {
+  let text = "";
+  return {
+    update: (part: string | Float64Array) => void (text += `${String(part)};`),
+    digest: () => toHex(sha256Bytes(new TextEncoder().encode(text))),
+  };
+}
+
+/** Both sides share a thread, so no result is ever sent to another process. */
+export const serialize = undefined;
+export const deserialize = undefined;

@@ -1,0 +1,219 @@
+/**
+ * Loads the function of one side, in any engine: from TypeScript, AssemblyScript, a plain module, or the glue that a
+ * compiler wrote.
+ */
+import type { Compiled } from "./assemblyscript.js";
+import { hookedBindings, withBindings } from "./bindings.js";
+import {
+  nameOf,
+  PLAIN_ENDING,
+  withoutGlue,
+  type Glue,
+  type TimedBackend,
+  type WasmInputs,
+  type Work,
+} from "./declaration.js";
+import { withPointers, type LinearMemory } from "./pointers.js";
+
+type Exports = Readonly<Record<string, unknown>>;
+
+export type SideSource =
+  /** The file of inputs exports the function itself. */
+  | { readonly kind: "given" }
+  /** In another engine, the specifier of a package may resolve to another file. */
+  | { readonly kind: "JavaScript"; readonly file: string; readonly specifier: string }
+  | ({ readonly kind: "AssemblyScript" } & Compiled)
+  | { readonly kind: "module"; readonly module: string };
+
+/** Access to the files that a source names. */
+export interface SideFiles {
+  readonly import: (file: string) => Promise<unknown>;
+  readonly read: (file: string | URL) => Uint8Array<ArrayBuffer>;
+}
+
+export interface Loaded extends Glue {
+  /** The export that `afterCall` names. */
+  readonly after: Work | undefined;
+  /** true: it also exports a line-by-line port of the function. */
+  readonly hasPlain: boolean;
+}
+
+export async function openSide(
+  inputs: WasmInputs,
+  variant: TimedBackend,
+  source: SideSource,
+  files: SideFiles,
+): Promise<Loaded> {
+  const { afterCall } = inputs;
+  const { glue, exports } = await open(inputs, variant, source, files);
+  const hasAfter = variant === "wasm" && afterCall !== undefined;
+  const after = hasAfter ? functionOf(exports, afterCall, "the wasm side") : undefined;
+  const hasPlain = typeof exports[nameOf(inputs, variant) + PLAIN_ENDING] === "function";
+  return { ...glue, after, hasPlain };
+}
+
+interface Opened {
+  readonly glue: Glue;
+  readonly exports: Exports;
+}
+
+async function open(
+  inputs: WasmInputs,
+  variant: TimedBackend,
+  source: SideSource,
+  files: SideFiles,
+): Promise<Opened> {
+  if (source.kind === "given") return { glue: withoutGlue(inputs[variant] as Work), exports: {} };
+  const label = inputs[variant] as string;
+  const name = nameOf(inputs, variant);
+  const pick = (exports: Exports): Work => functionOf(exports, name, label);
+  const byAddress = (exports: Exports, work = pick(exports)): Opened => {
+    return { exports, glue: withPointers(work, name, () => linearMemoryOf(exports)) };
+  };
+  if (source.kind === "module") {
+    return byAddress(await instantiate(files.read(source.module), label, inputs.imports));
+  }
+  if (source.kind === "AssemblyScript") {
+    const bindings = await files.import(source.bindings);
+    const built = { bindings, module: files.read(source.module), types: source.types };
+    const { exports, hook } = await hookedBindings(built, name, inputs.imports);
+    // The bindings copy arrays and strings, unless the function takes addresses.
+    return hook === null
+      ? byAddress(exports)
+      : { exports, glue: withBindings(pick(exports), hook) };
+  }
+  const exports = await started((await files.import(source.file)) as Exports, name, variant, files);
+  const plain = exports[`_${name}`];
+  if (!(name in exports) && typeof plain === "function") return byAddress(exports, plain as Work);
+  return { exports, glue: withoutGlue(pick(exports)) };
+}
+
+function functionOf(exports: Exports, name: string, file: string): Work {
+  const found = exports[name];
+  if (typeof found === "function") return found as Work;
+  const names: string[] = [];
+  // The bindings of AssemblyScript inherit the exports that they do not wrap.
+  for (const key in exports) {
+    if (typeof exports[key] === "function" && !key.startsWith("__")) names.push(key);
+  }
+  const others = names.length === 0 ? "no function" : names.slice(0, 8).join(", ");
+  throw new Error(
+    `${file} has no function ${name}; it exports ${others}${names.length > 8 ? ", …" : ""}`,
+  );
+}
+
+/**
+ * Starts a module with glue, in the way that its compiler requires.
+ * @returns the object that has the function
+ */
+async function started(
+  module: Exports,
+  name: string,
+  variant: TimedBackend,
+  files: SideFiles,
+): Promise<Exports> {
+  const main = module["default"] as Exports | Work | undefined;
+  // wasm-pack --target web
+  if (typeof module["initSync"] === "function" || (typeof main === "function" && isInit(main))) {
+    await withFileFetch(main as Work, files);
+  }
+  if (name in module) return module;
+  if (typeof main === "function" && !(name in main) && variant === "wasm") {
+    // Emscripten with MODULARIZE, and packages that export a factory.
+    return { ...module, ...((await withFileFetch(main, files)) as object) };
+  }
+  const inner = Object(main) as Record<string, unknown>;
+  // Emscripten without MODULARIZE adds its functions when the module has loaded.
+  if (variant === "wasm" && !(name in inner) && inner["calledRun"] !== true && main !== undefined) {
+    await new Promise((ready) => {
+      inner["onRuntimeInitialized"] = ready;
+      setTimeout(ready, RUNTIME_MS_MAX).unref?.();
+    });
+  }
+  return name in inner || `_${name}` in inner ? inner : { ...inner, ...module };
+}
+
+const RUNTIME_MS_MAX = 3000;
+
+/** Older versions of wasm-pack have no initSync. */
+function isInit(main: Work): boolean {
+  return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(main));
+}
+
+/** Glue for browsers fetches the module from beside itself. Node's fetch cannot read files. */
+async function withFileFetch(start: Work, files: SideFiles): Promise<unknown> {
+  const real = fetch;
+  globalThis.fetch = (address, options) => {
+    const url = address instanceof Request ? address.url : String(address);
+    const isPath = /^([a-z]:)?[\\/]/i.test(url);
+    if (!url.startsWith("file:") && !isPath) return real(address, options);
+    const headers = { "content-type": "application/wasm" };
+    return Promise.resolve(new Response(files.read(isPath ? url : new URL(url)), { headers }));
+  };
+  try {
+    return await start();
+  } finally {
+    globalThis.fetch = real;
+  }
+}
+
+/** Pages of a memory that a module imports and that the user does not give. */
+const PAGES = { initial: 256, maximum: 32_768 };
+
+/** An import that the user does not give fails when it is called. Many modules never call theirs. */
+async function instantiate(
+  bytes: Uint8Array<ArrayBuffer>,
+  label: string,
+  given: WebAssembly.Imports = {},
+): Promise<Exports> {
+  const module = await WebAssembly.compile(bytes).catch((error: Error) => {
+    throw new Error(`${label} is not a WebAssembly module: ${error.message}`);
+  });
+  const imports: Record<string, WebAssembly.ModuleImports> = {};
+  let memory: unknown;
+  for (const { module: from, name, kind } of WebAssembly.Module.imports(module)) {
+    const missing = (): never => {
+      const advice =
+        name === "abort" ? "" : ": set the export wasm to its glue code, or add the export imports";
+      throw new Error(`it called the import ${from}.${name}${advice}`);
+    };
+    const own =
+      given[from]?.[name] ?? (kind === "memory" ? new WebAssembly.Memory(PAGES) : missing);
+    (imports[from] ??= {})[name] = own;
+    if (kind === "memory") memory = own;
+  }
+  const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
+    throw new Error(`${label} needs its glue code, or the export imports: ${error.message}`);
+  });
+  ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();
+  return { memory, ...exports };
+}
+
+/** The module's own allocator, where it exports one. Otherwise new pages, which nothing else uses. */
+function linearMemoryOf(exports: Exports): LinearMemory {
+  const memory = Object.values({ own: exports["memory"], ...exports }).find(
+    (value) => value instanceof WebAssembly.Memory,
+  );
+  const heap = (): ArrayBufferLike | undefined =>
+    (exports["HEAPU8"] as Uint8Array | undefined)?.buffer;
+  if (memory === undefined && heap() === undefined) {
+    throw new Error("its memory is not exported (Emscripten: -sEXPORTED_RUNTIME_METHODS=HEAPU8)");
+  }
+  const call = (name: string, ...args: number[]): number =>
+    Number((exports[name] as Work)(...args)) >>> 0;
+  const malloc = ["malloc", "_malloc", "alloc", "allocate"].find((name) => name in exports);
+  return {
+    buffer: () => memory?.buffer ?? heap()!,
+    allocate(bytes) {
+      if (malloc !== undefined) return call(malloc, bytes);
+      if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, 8);
+      // An ArrayBuffer of AssemblyScript, which its collector must keep.
+      if ("__pin" in exports) return call("__pin", call("__new", bytes, 1));
+      try {
+        return memory!.grow(Math.ceil(bytes / 2 ** 16)) * 2 ** 16;
+      } catch {
+        throw new Error("it exports no malloc, and its memory cannot grow");
+      }
+    },
+  };
+}

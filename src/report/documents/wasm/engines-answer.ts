@@ -1,0 +1,93 @@
+/** The headline of `hearsay wasm --engine`: whether the engines agree on the faster side. */
+import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
+import { listInWords } from "../../../shared/words.js";
+import { factorText } from "../../format.js";
+import { fasterSide, sizeText } from "./function-answer.js";
+
+interface Verdict {
+  readonly label: string;
+  /** null: undecided. */
+  readonly side: ReturnType<typeof fasterSide>;
+  readonly ratio: number;
+}
+
+export function pointAt(
+  { points }: EngineRow,
+  size: number,
+): EngineRow["points"][number] | undefined {
+  return points.find((point) => point.size === size);
+}
+
+function verdictsAt({ rows }: FunctionInEngines, size: number): Verdict[] {
+  return rows
+    .filter(({ status }) => status === "timed")
+    .map((row) => {
+      const point = pointAt(row, size);
+      return {
+        label: row.label,
+        side: point ? fasterSide(point) : null,
+        ratio: point?.tsOverWasm.ratio ?? 1,
+      };
+    });
+}
+
+function labelsOf(rows: readonly { readonly label: string }[]): string {
+  return listInWords([...new Set(rows.map(({ label }) => label))]);
+}
+
+function where(verdicts: readonly Verdict[], wanted: Verdict["side"]): string {
+  return labelsOf(verdicts.filter(({ side }) => side === wanted));
+}
+
+function isSplit(verdicts: readonly Verdict[]): boolean {
+  return new Set(verdicts.flatMap(({ side }) => side ?? [])).size > 1;
+}
+
+/** Engines agree or disagree only by intervals that exclude 1. */
+export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
+  const rows = functions.flatMap((each) => each.rows);
+  const differing = rows.filter(({ status }) => status === "differs");
+  if (differing.length > 0)
+    return `WASM and TypeScript give different results in ${labelsOf(differing)}.`;
+  const timed = rows.filter(({ status }) => status === "timed");
+  if (timed.length === 0) return "Nothing was timed in any engine.";
+  for (const each of functions) {
+    const size = each.sizes.findLast((one) => isSplit(verdictsAt(each, one)));
+    if (size === undefined) continue;
+    const verdicts = verdictsAt(each, size);
+    const topic = `${functions.length > 1 ? `on ${each.name} ` : ""}at ${sizeText(size, each.unit)}`;
+    return `The engines disagree ${topic}: WASM is faster in ${where(verdicts, "WASM")}, TypeScript in ${where(verdicts, "TypeScript")}.`;
+  }
+  return answerWithoutSplit(functions, timed, timed.length === rows.length);
+}
+
+/** The functions of one record have the same sizes. The largest gives the answer. */
+function answerWithoutSplit(
+  functions: readonly FunctionInEngines[],
+  timed: readonly EngineRow[],
+  isComplete: boolean,
+): string {
+  const { sizes, unit } = functions[0]!;
+  const at = `at ${sizeText(sizes.at(-1)!, unit)}`;
+  const verdicts = functions.flatMap((each) => verdictsAt(each, sizes.at(-1)!));
+  const decided = verdicts.filter(({ side }) => side !== null);
+  if (decided.length === 0) return `No side is clearly faster ${at}; more rounds may decide.`;
+  if (isSplit(verdicts)) return `The faster side ${at} depends on the kernel.`;
+  const side = decided[0]!.side!;
+  if (decided.length < verdicts.length) {
+    const cases =
+      functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : labelsOf(decided);
+    return `${side} is faster ${at} in ${cases}; undecided in ${where(verdicts, null)}.`;
+  }
+  const factors = verdicts.map(({ ratio }) => Math.max(ratio, 1 / ratio));
+  const range = [
+    ...new Set([Math.min(...factors), Math.max(...factors)].map((factor) => factorText(factor))),
+  ];
+  // A ratio with a caveat must not be quoted without it.
+  const gain = timed.some(({ caveat }) => caveat !== undefined)
+    ? "faster"
+    : `${range.join(" to ")} times as fast`;
+  if (timed.every(({ label }) => label === timed[0]!.label))
+    return `In ${labelsOf(timed)}, ${side} is ${gain} ${at}.`;
+  return `${isComplete ? "The engines" : labelsOf(timed)} agree: ${side} is ${gain} ${at}.`;
+}
