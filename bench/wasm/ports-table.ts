@@ -5,16 +5,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, loadavg } from "node:os";
 import { join } from "node:path";
-import type { Ratio, WasmRecord } from "../../src/records/wasm/record.js";
+import type { WasmRecord } from "../../src/records/wasm/record.js";
 import { runHearsay, temporaryFolder } from "../built.ts";
-import { filesOfPort, PORTS, type Port } from "./ports.ts";
+import { filesOfPort, PORTS, ratioText, type Port } from "./ports.ts";
 
 const FLAGS = "--quick --why --only boundary --json --no-report --quiet".split(" ");
-
-function ratioText({ ratio, ci95: [low, high] }: Ratio): string {
-  const digits = (value: number | null): string => value?.toPrecision(2) ?? "–";
-  return `${digits(ratio)} (${digits(low)} to ${digits(high)})`;
-}
 
 function rowOf({ kind, size, unit }: Port, record: WasmRecord): string {
   const { steps, tried } = record.function!.why!;

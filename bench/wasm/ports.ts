@@ -2,6 +2,7 @@
  * Eight usual kinds of function, for the table of docs/wasm.md. Each source is valid TypeScript and valid AssemblyScript,
  * so the port is direct: both sides are the same text.
  */
+import type { Ratio } from "../../src/records/wasm/record.js";
 
 export interface Port {
   readonly kind: string;
@@ -181,4 +182,11 @@ export function input(size: number, seed: number): unknown[] {
 }
 `,
   };
+}
+
+/** A cell of the tables: "1.4 (1.3 to 1.6)". */
+export function ratioText({ ratio, ci95: [low, high] }: Ratio): string {
+  const format = { minimumSignificantDigits: 2, maximumSignificantDigits: 2 };
+  const digits = (value: number | null): string => value?.toLocaleString("en", format) ?? "–";
+  return `${digits(ratio)} (${digits(low)} to ${digits(high)})`;
 }

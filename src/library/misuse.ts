@@ -35,7 +35,6 @@ export function warnOfUnknown<T extends object, const Names extends readonly (ke
 }
 
 function warn(message: string): void {
-  // oxlint-disable-next-line no-console -- A browser has no process warnings.
   if (globalThis.process?.emitWarning === undefined) console.warn(message);
   else process.emitWarning(message, { code: "HEARSAY_UNKNOWN_OPTION" });
 }

@@ -9,7 +9,8 @@ import { listedBenches } from "../../src/gate/suites/list.js";
 import { wasmRecordSchema } from "../../src/records/wasm/record.js";
 import { hearsay } from "../cli/hearsay.js";
 import { sample } from "../sample.js";
-import { projectWith, type Files } from "./project.js";
+import { projectWith } from "./project.js";
+import { FORMS, functionProject, MODULE } from "./wasm-forms.js";
 
 const ONCE = "--quick --rounds 1 --samples 1 --no-report --quiet --json".split(" ");
 
@@ -38,58 +39,10 @@ it("the folder of `new wasm` runs as it is, and is a suite for the gate", async 
   ]);
 });
 
-/**
- * (memory (export "memory") 1)
- * (func (export "first") (param $at i32) (param $length i32) (result i32)
- *   (i32.store8 (local.get $at) (i32.const 7))
- *   (i32.div_u (local.get $length) (i32.load8_u offset=1 (local.get $at))))
- */
-const MODULE = Buffer.from(
-  "0061736d0100000001070160027f7f017f030201000503010001071202066d656d6f727902000566697273740000" +
-    "0a13011100200041073a0000200120002d00016e0b",
-  "hex",
-);
-
-function compared(wasm: string, { ts = "", second = "1 + (seed % 3)", files = {} } = {}) {
-  const cwd = projectWith([], {
-    ...files,
-    "f/first.wasm": MODULE,
-    "f/wasm-inputs.ts": `export const name = "first", sizes = [8], wasm = "${wasm}";
-      export const ts = (bytes: Uint8Array) => { bytes[0] = 7; ${ts}; return Math.floor(bytes.length / bytes[1]!); };
-      export const input = (size: number, seed: number) => [new Uint8Array(size).fill(${second}, 1)];`,
-  });
+function compared(...given: Parameters<typeof functionProject>) {
+  const cwd = functionProject(...given);
   return hearsay(["wasm", "f", "--only", "size", ...ONCE], { cwd });
 }
-
-const COPYING = `export function first(bytes) {
-  const heap = new Uint8Array(wasm.memory.buffer); heap.set(bytes);
-  const result = wasm.first(0, bytes.length); bytes.set(heap.subarray(0, bytes.length)); return result; }`;
-
-const FORMS: [string, string, Files][] = [
-  ["a plain module", "./first.wasm", {}],
-  [
-    "glue for bundlers",
-    "./glue.js",
-    { "f/glue.js": `import * as wasm from "./first.wasm"; ${COPYING}` },
-  ],
-  [
-    "glue for the web",
-    "./glue.js",
-    {
-      "f/glue.js": `let wasm; export function initSync() {} ${COPYING}
-        export default async () => { wasm = (await WebAssembly.instantiateStreaming(fetch(new URL("first.wasm", import.meta.url)))).instance.exports; };`,
-    },
-  ],
-  [
-    "a factory as Emscripten writes it",
-    "./glue.cjs",
-    {
-      "f/glue.cjs": `module.exports = async () => {
-        const { exports } = (await WebAssembly.instantiate(require("fs").readFileSync(__dirname + "/first.wasm"))).instance;
-        return { _first: exports.first, _malloc: () => 64, HEAPU8: new Uint8Array(exports.memory.buffer) }; };`,
-    },
-  ],
-];
 
 it.each(sample(FORMS, 1))("takes %s", (_, wasm, files) => {
   const { code, stdout, stderr } = compared(wasm, { files });
@@ -128,4 +81,20 @@ it.each(sample(FAILURES, 2))("%s gives an error of one line", (_, args, exit, me
   const { code, stderr } = compared(...args);
   expect(stderr).toMatch(/^hearsay: [^\n]+\n$/);
   expect([code, stderr]).toEqual([exit, expect.stringMatching(message)]);
+});
+
+it("compares a stateful function from the same state, and times the first call at the largest size", () => {
+  const cwd = projectWith([], {
+    "f/wasm-inputs.ts": `export const name = "next", sizes = [1, 2];
+      const counter = (firstMs, calls = 0) => (size) => {
+        if (size === 2 && calls === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, firstMs);
+        return calls++;
+      };
+      export const ts = counter(150), wasm = counter(0), input = (size) => [size];`,
+  });
+  const { code, stdout, stderr } = hearsay(["wasm", "f", "--only", "phases", ...ONCE], { cwd });
+  expect(code, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({
+    function: { firstCallSize: 2, sizes: [{ inputs: 64 }, { inputs: 64 }] },
+  });
 });

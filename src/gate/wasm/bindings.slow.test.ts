@@ -106,9 +106,7 @@ it("a variant that resets the heap gives equal results, and so does the advice t
   const written = inputsOf("range", () => [new Int32Array(2 ** 14).fill(3)]);
   const digestsOf = async (inputs: WasmInputs): Promise<readonly string[]> => {
     const results = new KeptResults("");
-    await (
-      await taskOf(inputs, "wasm", 1).start!()
-    ).compare!(results, true);
+    await taskOf(inputs, "wasm", 1).compare!(results, true);
     return results.digests;
   };
   const variant = inputsOfVariant(written, "wasm+stub+unchecked")!;

@@ -54,7 +54,7 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
 function sourcesOf(inputs: WasmInputs): FunctionSources {
   const { file, sizes, unit } = inputs;
   const sides = { wasm: sourceOf(inputs, "wasm"), ts: sourceOf(inputs, "ts") };
-  return { name: nameOf(inputs, "ts"), file, sizes, unit: String(unit), sides };
+  return { name: nameOf(inputs, "ts"), cwd: process.cwd(), file, sizes, unit: String(unit), sides };
 }
 
 async function startOf(

@@ -7,6 +7,7 @@ export interface Launch {
   readonly args: readonly string[];
   /** Added to this process's environment. */
   readonly env: NodeJS.ProcessEnv;
+  readonly cwd?: string;
 }
 
 /** Browsers also keep caches, locks and crash reports outside their profile. */

@@ -8,6 +8,7 @@ import type { EngineKind } from "../../../records/wasm/record.js";
 import { artifact, testedVersion } from "../../../shared/artifacts.js";
 import { InputError } from "../../../shared/errors.js";
 import type { FunctionSources } from "../messages.js";
+import { withConstants } from "./constants.js";
 import { isBrowser } from "./find.js";
 
 const quoted = JSON.stringify;
@@ -30,21 +31,24 @@ export async function bundleFunction(sources: FunctionSources, kind: EngineKind)
   const forEngine: Esbuild.BuildOptions = isBrowser(kind)
     ? { platform: "browser", plugins: [withoutNode, embeddedModules] }
     : { platform: "node", conditions: [kind], plugins: [onlyTypeScript] };
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     ...forEngine,
     stdin: { contents: entryText(sources, kind), resolveDir: dirname(sources.file) },
+    absWorkingDir: sources.cwd,
     bundle: true,
     format: "esm",
     target: "es2022",
-    // Without it a bundle's constants become variables, which would slow the TypeScript side.
-    minifySyntax: true,
+    outfile: "bundle.js",
+    sourcemap: "external",
+    metafile: true,
     write: false,
     logLevel: "silent",
   }).catch((error: Partial<Esbuild.BuildFailure>) => {
     const { text = error.message, location } = error.errors?.[0] ?? {};
     throw new Error(`it cannot be bundled: ${location ? `${location.file}: ` : ""}${text}`);
   });
-  return outputFiles[0]!.text;
+  const textOf = (ending: string): string => outputFiles.find(({ path }) => path.endsWith(ending))!.text;
+  return withConstants(textOf(".js"), textOf(".js.map"), Object.keys(metafile.inputs));
 }
 
 /** @returns the module or global of Node whose absence caused this failure in a browser */

@@ -58,7 +58,8 @@ export function isBrowser(kind: EngineKind): boolean {
 }
 
 /** @returns undefined when the engine is not installed */
-export function programOf(kind: EngineKind, env = process.env): string | undefined {
+function programOf(kind: EngineKind): string | undefined {
+  const { env } = process;
   const folders = [
     ...(env["PATH"] ?? "").split(delimiter),
     "node_modules/.bin",

@@ -1,5 +1,6 @@
 /** Measures one function in several engines. In each round every engine gets a new process, which gives one sample. */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
+import { withOriginalPaths } from "../../copies/origins.js";
 import { childSeed } from "../../timing/random.js";
 import type { FunctionSources } from "../messages.js";
 import { meanRatio, sampled } from "../sampled.js";
@@ -41,7 +42,7 @@ export async function measureInEngines(
       if (outcomes.some(({ status }) => status !== "timed")) continue;
       runs.bundle ??= bundleFunction(sources, engine.engine);
       const outcome = await runs.bundle.then(
-        (bundle) => runInEngine(engine, bundle, job, { signal }),
+        (bundle) => runInEngine(engine, bundle, job, { signal, cwd: sources.cwd }),
         ({ message }: Error): Outcome => ({ status: "failed", reason: message }),
       );
       if (!signal.aborted) outcomes.push(outcome);
@@ -60,7 +61,7 @@ function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
   if (failure !== undefined) {
     const needed = isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
     if (needed) return { ...empty, status: "skipped", reason: `it needs ${needed}` };
-    const reason = failure.reason.split("\n")[0]!.slice(0, REASON_CHARS_MAX);
+    const reason = withOriginalPaths(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
     return { ...empty, status: failure.status, reason };
   }
   const timed = runs.outcomes.filter((outcome) => outcome.status === "timed");

@@ -16,14 +16,17 @@ const SILENCE_MS_MAX = 60_000;
 const CLOSE_MS_MAX = 3000;
 const STDERR_CHARS_MAX = 4000;
 
+interface RunOptions {
+  readonly cwd: string;
+  readonly signal: AbortSignal;
+  readonly silenceMs?: number;
+}
+
 export async function runInEngine(
   { engine, program }: Engine,
   bundle: string,
   job: Job,
-  {
-    signal,
-    silenceMs = SILENCE_MS_MAX,
-  }: { readonly signal: AbortSignal; readonly silenceMs?: number },
+  { cwd, signal, silenceMs = SILENCE_MS_MAX }: RunOptions,
 ): Promise<Outcome> {
   const { promise: outcome, resolve } = Promise.withResolvers<Outcome>();
   const fail = (reason: string): void => resolve({ status: "failed", reason });
@@ -49,7 +52,10 @@ export async function runInEngine(
     const launch = server
       ? browserLaunch(engine, server.url, folder)
       : scriptLaunch(bundle, job, folder);
-    return await outcome.finally(start(program, launch, onMessage));
+    const stop = startEngine(program, { ...launch, cwd }, onMessage);
+    await outcome;
+    await stop();
+    return await outcome;
   } finally {
     clearTimeout(watchdog);
     signal.removeEventListener("abort", interrupt);
@@ -75,12 +81,13 @@ function scriptLaunch(bundle: string, job: Job, folder: string): Launch {
 }
 
 /** @returns a function that ends the process and all that it has started */
-function start(
+export function startEngine(
   program: string,
-  { args, env }: Launch,
+  { args, env, cwd }: Launch,
   onMessage: (message: Message) => void,
 ): () => Promise<void> {
   const child = spawn(program, args, {
+    cwd,
     env: { ...process.env, ...env },
     stdio: ["ignore", "pipe", "pipe"],
     // Its own group can be killed as a whole, and does not get the terminal's Ctrl-C.

@@ -43,7 +43,7 @@ export async function serveBundle(
     const send = (type: string, body: string): void => {
       response.writeHead(200, { ...HEADERS, "Content-Type": `${type}; charset=utf-8` }).end(body);
     };
-    switch (request.url) {
+    switch (request.url ?? "") {
       case base:
         return send("text/html", pageOf(job));
       case `${base}bundle.js`:

@@ -4,6 +4,7 @@ import { sha256Bytes } from "../../../shared/sha256-bytes.js";
 
 function hasTag(...tags: readonly string[]): (value: unknown) => boolean {
   return (value) =>
+    typeof value === "object" &&
     tags.includes(Object.prototype.toString.call(value).slice("[object ".length, -1));
 }
 
@@ -40,12 +41,12 @@ export function isDeepStrictEqual(
 }
 
 function partsOf(value: object): ArrayLike<unknown> {
-  if (Array.isArray(value)) return value;
+  if (Array.isArray(value)) return value as unknown[];
   if (ArrayBuffer.isView(value))
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value as ArrayBuffer);
   if (value instanceof Map || value instanceof Set) return Array.from<unknown>(value);
-  return value instanceof Date ? [value.getTime()] : Object.entries(value).flat();
+  return value instanceof Date ? [value.getTime()] : Object.entries(value as Record<string, unknown>).flat();
 }
 
 /** Its digests are only compared with each other. */

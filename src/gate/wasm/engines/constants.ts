@@ -1,0 +1,35 @@
+/**
+ * esbuild turns each top-level `const` into a `var`, which engines cannot fold. That slows only the TypeScript side, and
+ * can change the winner for a loop over a constant table. The source map shows which declarations to change back.
+ */
+import { SourceMap, type SourceMapPayload } from "node:module";
+import { pathToFileURL } from "node:url";
+
+/** esbuild's own wrappers, such as `var init_a = __esm(`, have no declaration in the source. */
+const DECLARATION = /^var (?:[[{]|\S+ = (?!__))/;
+
+/**
+ * @param bundle not minified, so that each statement begins a line
+ * @param inputs the bundled files, relative to the same folder as the map's sources
+ */
+export function withConstants(bundle: string, mapText: string, inputs: readonly string[]): string {
+  const payload = JSON.parse(mapText) as SourceMapPayload;
+  const map = new SourceMap(payload);
+  // An input with its own map points to other sources, whose `const` may have been compiled away.
+  const bundled = new Set(inputs.map((file) => pathToFileURL(file).href));
+  const linesOf = new Map<string, string[] | undefined>();
+  payload.sources.forEach((source, at) => {
+    if (!bundled.has(new URL(source, pathToFileURL("./")).href)) return;
+    linesOf.set(source, payload.sourcesContent[at]?.split("\n"));
+  });
+  const wasConstant = (line: number): boolean => {
+    const entry = map.findEntry(line, 0);
+    if (!("originalSource" in entry) || entry.generatedLine !== line) return false;
+    const original = linesOf.get(entry.originalSource)?.[entry.originalLine] ?? "";
+    return /^(export\s+)?const\b(?!\s+enum\b)/.test(original.slice(entry.originalColumn));
+  };
+  return bundle
+    .split("\n")
+    .map((text, line) => (DECLARATION.test(text) && wasConstant(line) ? text.replace("var", "const") : text))
+    .join("\n");
+}
