@@ -73,16 +73,27 @@ it("compares results in each engine, modified arguments included", () => {
   expect(code).toBe(4);
 });
 
-it.each(["node", "chromium"] as const)("keeps constants constant in the bundle for %s, and changes nothing else", async (kind) => {
-  const cwd = projectWith([], {
-    "a é/f.ts": `export const TABLE: number[] = [1]; export let mutable = 1; export const enum Side { A }
+it.each(["node", "chromium"] as const)(
+  "keeps constants constant in the bundle for %s, and changes nothing else",
+  async (kind) => {
+    const cwd = projectWith([], {
+      "a é/f.ts": `export const TABLE: number[] = [1]; export let mutable = 1; export const enum Side { A }
       const LIMIT = TABLE.length; export const quoted = \`\nvar inText = \${LIMIT}\`;`,
-  });
-  const sides = { wasm: { kind: "given" }, ts: { kind: "given" } } as const;
-  const sources = { name: "f", cwd, file: join(cwd, "a é/f.ts"), sizes: [1], unit: "", sides };
-  const declarations = (await bundleFunction(sources, kind)).match(/^\w+ (TABLE|mutable|Side|LIMIT|inText)\b/gm);
-  expect(declarations).toEqual(["const TABLE", "var mutable", "var Side", "const LIMIT", "var inText"]);
-});
+    });
+    const sides = { wasm: { kind: "given" }, ts: { kind: "given" } } as const;
+    const sources = { name: "f", cwd, file: join(cwd, "a é/f.ts"), sizes: [1], unit: "", sides };
+    const declarations = (await bundleFunction(sources, kind)).match(
+      /^\w+ (TABLE|mutable|Side|LIMIT|inText)\b/gm,
+    );
+    expect(declarations).toEqual([
+      "const TABLE",
+      "var mutable",
+      "var Side",
+      "const LIMIT",
+      "var inText",
+    ]);
+  },
+);
 
 it("ends an engine that hangs", async ({ signal }) => {
   const outcome = await runInEngine(ENGINES[0]!, "for (;;);", JOB, {

@@ -93,8 +93,10 @@ export function mannKendall(values: readonly number[]): MannKendall {
   for (let i = 0; i < n; i++) {
     for (let j = i + 1; j < n; j++) s += Math.sign(values[j]! - values[i]!);
   }
-  const groups = Map.groupBy(values, (value) => value).values();
-  const ties = sum(groups, ({ length: t }) => t * (t - 1) * (2 * t + 5));
+  // Not Map.groupBy: `hearsay wasm --engine` also runs this in Node 20.
+  const counts = new Map<number, number>();
+  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const ties = sum(counts.values(), (t) => t * (t - 1) * (2 * t + 5));
   const variance = (n * (n - 1) * (2 * n + 5) - ties) / 18;
   if (!(variance > 0)) return { s, p: 1 };
   const z = Math.max(0, Math.abs(s) - 1) / Math.sqrt(variance);

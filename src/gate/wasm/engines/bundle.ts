@@ -47,7 +47,8 @@ export async function bundleFunction(sources: FunctionSources, kind: EngineKind)
     const { text = error.message, location } = error.errors?.[0] ?? {};
     throw new Error(`it cannot be bundled: ${location ? `${location.file}: ` : ""}${text}`);
   });
-  const textOf = (ending: string): string => outputFiles.find(({ path }) => path.endsWith(ending))!.text;
+  const textOf = (ending: string): string =>
+    outputFiles.find(({ path }) => path.endsWith(ending))!.text;
   return withConstants(textOf(".js"), textOf(".js.map"), Object.keys(metafile.inputs));
 }
 

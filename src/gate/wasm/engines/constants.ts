@@ -30,6 +30,8 @@ export function withConstants(bundle: string, mapText: string, inputs: readonly 
   };
   return bundle
     .split("\n")
-    .map((text, line) => (DECLARATION.test(text) && wasConstant(line) ? text.replace("var", "const") : text))
+    .map((text, line) =>
+      DECLARATION.test(text) && wasConstant(line) ? text.replace("var", "const") : text,
+    )
     .join("\n");
 }

@@ -46,7 +46,9 @@ function partsOf(value: object): ArrayLike<unknown> {
     return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
   if (types.isAnyArrayBuffer(value)) return new Uint8Array(value as ArrayBuffer);
   if (value instanceof Map || value instanceof Set) return Array.from<unknown>(value);
-  return value instanceof Date ? [value.getTime()] : Object.entries(value as Record<string, unknown>).flat();
+  return value instanceof Date
+    ? [value.getTime()]
+    : Object.entries(value as Record<string, unknown>).flat();
 }
 
 /** Its digests are only compared with each other. */
