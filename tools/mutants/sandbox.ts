@@ -13,6 +13,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { SOURCE_LIST } from "../../src/shared/built-sources.ts";
 import { promisify } from "node:util";
 import { moduleScript } from "../build/library.ts";
 
@@ -135,6 +136,7 @@ export class Sandbox {
   /** Restores the files of the last call, and gives these files other texts. */
   put(texts: ReadonlyMap<string, string>): void {
     this.#write(texts);
+    this.#allowStaleBuild();
     appendFileSync(join(this.#root, ARTIFACTS), forBoth(this.#flag));
     appendFileSync(join(this.#root, SETUP), noting(this.log));
     writeFileSync(join(this.#root, THREADS), "");
@@ -167,6 +169,12 @@ export class Sandbox {
     const script = moduleScript(readFileSync(join(this.#root, "dist/hearsay.wasm")));
     writeFileSync(join(this.#root, "dist/library-wasm.js"), script);
     await this.#node("tools/build/build.mjs", "--quick");
+    this.#allowStaleBuild();
+  }
+
+  /** A command that refused the build would count as a test that found the mutant. */
+  #allowStaleBuild(): void {
+    rmSync(join(this.#root, SOURCE_LIST), { force: true });
   }
 
   /** Whether the type checker accepts the sources of a project with these texts. */

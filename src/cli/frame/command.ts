@@ -3,7 +3,9 @@
  * flags, passes the context in, stores and prints the result, and sets the exit code.
  */
 import type { Command } from "commander";
+import { packageRoot } from "../../shared/artifacts.js";
 import { checkChoice } from "../../shared/check.js";
+import { InputError } from "../../shared/errors.js";
 import { withWarnings } from "../../shared/step-findings.js";
 import { withWaits } from "../../shared/waits.js";
 import { createProgress } from "../terminal/progress.js";
@@ -17,6 +19,20 @@ const COMMON_FLAGS = {
   json: ["--json", "print only JSON on stdout"],
   quiet: ["--quiet", "no progress, no summary"],
 } as const satisfies Record<string, readonly [flag: string, help: string, byDefault?: string]>;
+
+/** The commands whose results would describe an old build after an edit. `gate` makes its own builds. */
+const NEED_CURRENT_BUILD = [
+  "advise",
+  "bench",
+  "calibrate",
+  "check",
+  "compare",
+  "run",
+  "tune",
+  "validate",
+  "views",
+  "wasm",
+];
 
 type CommonFlag = keyof typeof COMMON_FLAGS;
 
@@ -73,6 +89,9 @@ export function addCommand(
     return;
   }
   command.action(async (...given: unknown[]) => {
+    const stale =
+      NEED_CURRENT_BUILD.includes(name) && invocation.host.staleBuildReason?.(packageRoot);
+    if (stale) throw new InputError(stale);
     const flags = command.opts<OutputFlags>();
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
     // These lines may come while progress is shown. A warning is printed even with --quiet.

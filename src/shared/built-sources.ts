@@ -1,0 +1,40 @@
+/**
+ * Tells whether a clone's build is older than the sources that it measures. The build lists these files with their
+ * hashes. An installed package has no list. The build imports this file as it is, so it imports only from Node.
+ */
+import { hash } from "node:crypto";
+import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+export const SOURCE_LIST = "dist/.built/sources.json";
+
+type SourceState = readonly [path: string, modifiedMs: number, hash: string];
+
+const hashOf = (file: string): string => hash("sha256", readFileSync(file), "base64");
+
+/** @param paths relative to `root` */
+export function readSourceStates(root: string, paths: readonly string[]): SourceState[] {
+  return paths.map((path) => [path, statSync(join(root, path)).mtimeMs, hashOf(join(root, path))]);
+}
+
+export function storeSourceStates(root: string, states: readonly SourceState[]): void {
+  // A command may read the list meanwhile.
+  const draft = join(root, `${SOURCE_LIST}.${process.pid}`);
+  writeFileSync(draft, JSON.stringify(states));
+  renameSync(draft, join(root, SOURCE_LIST));
+}
+
+/** Why the build cannot be used, with the remedy; undefined if it is current. Touching a file is not a change. */
+export function staleBuildReason(root: string): string | undefined {
+  if (!existsSync(join(root, SOURCE_LIST))) return undefined;
+  const states = JSON.parse(readFileSync(join(root, SOURCE_LIST), "utf8")) as SourceState[];
+  // A copy of dist/ alone has no sources to compare with.
+  if (!existsSync(join(root, "tools/build"))) return undefined;
+  const changed = states.find(([path, modifiedMs, builtHash]) => {
+    const file = join(root, path);
+    const now = statSync(file, { throwIfNoEntry: false });
+    return now === undefined || (now.mtimeMs !== modifiedMs && hashOf(file) !== builtHash);
+  });
+  const where = root === process.cwd() ? "" : ` in ${root}`;
+  return changed && `${changed[0]} has changed since the last build: run npm run build${where}`;
+}
