@@ -21,6 +21,11 @@ export interface KernelVariant {
    * must then have `check`.
    */
   digest?(): string;
+  /**
+   * A digest of what `digest` leaves out, such as the filter behind the answers. It may run further inputs that
+   * reach other branches, and then restores the timed ones. It must be equal on both backends.
+   */
+  state?(): string;
   /** Returns what is wrong with the result of the last run, undefined when it is right. */
   check?(): string | undefined;
   /** Frees memory. */

@@ -78,6 +78,7 @@ function ownVariant(
       answers = filter.hasMany(keys);
     },
     digest: () => digestOfBytes(answers),
+    state: () => digestOfBytes(filter.serialise()),
     dispose: () => filter.dispose(),
   };
 }
@@ -200,6 +201,7 @@ function callVariant(backend: "wasm" | "ts", size: number): KernelVariant {
       }
     },
     digest: () => digestOf(space, resultsAt, size),
+    state: () => digestOf(space, filterAt, blocks * 32),
     dispose: () => space.release(owner),
   };
 }

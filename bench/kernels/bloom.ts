@@ -55,6 +55,12 @@ const RULES: readonly Rule[] = [
       const { kernels, filterAt, blocks, nodesAt, keysAt, size, resultsAt } = own;
       return kernels.populationAddUnseen(filterAt, 0, blocks, nodesAt, keysAt, size, resultsAt);
     },
+    // With one block per node, the filters' memory holds two generations.
+    nextGeneration({ kernels, filterAt, filterBytes, nodesAt, keysAt, size, resultsAt }) {
+      const olderAt = filterAt + filterBytes / 2;
+      kernels.populationAddUnseen(olderAt, 0, 1, nodesAt, keysAt, size / 2, resultsAt);
+      return kernels.populationAddUnseen(filterAt, olderAt, 1, nodesAt, keysAt, size, resultsAt);
+    },
     result: results,
   },
   {
@@ -104,6 +110,11 @@ const RULES: readonly Rule[] = [
       const half = filterBytes >>> 6;
       const otherAt = filterAt + half * 32;
       return kernels.rotatingAdd(filterAt, otherAt, half, hashesAt, size, size, resultsAt);
+    },
+    nextGeneration({ kernels, filterAt, filterBytes, hashesAt, size, resultsAt }) {
+      const half = filterBytes >>> 6;
+      const activeAt = filterAt + half * 32;
+      return kernels.rotatingAdd(activeAt, filterAt, half, hashesAt, size, size / 2, resultsAt);
     },
     result: results,
   },

@@ -6,6 +6,7 @@ import type { LibraryKernels } from "../../src/shared/kernels/functions.js";
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 import {
   digestOf,
+  digestOfBytes,
   inputWords,
   type KernelVariant,
   type KernelBench,
@@ -40,14 +41,39 @@ function batch(backend: "wasm" | "ts", size: number, blocks: number, nodes: numb
   const nodesAt = space.allocate(owner, size * 4);
   const hashesAt = space.allocate(owner, size * 8);
   const resultsAt = space.allocate(owner, size);
-  space.u32.set(inputWords(size, 1), keysAt / 4);
-  space.u32.set(
-    inputWords(size, 2).map((word) => word % size),
-    nodesAt / 4,
-  );
-  space.kernels.hashKeys32(keysAt, size, hashesAt);
   const places = { filterAt, filterBytes, keysAt, nodesAt, hashesAt, resultsAt };
   return { space, kernels: space.kernels, owner, size, blocks, ...places };
+}
+
+/** Empties the filter, and writes inputs that repeat after `distinct` of them. */
+function reset(own: Batch, rule: Rule, distinct = own.size): void {
+  const { space, size, keysAt, nodesAt, hashesAt } = own;
+  const keys = inputWords(distinct, 1);
+  const nodes = inputWords(distinct, 2);
+  for (let index = 0; index < size; index++) {
+    space.u32[keysAt / 4 + index] = keys[index % distinct]!;
+    space.u32[nodesAt / 4 + index] = nodes[index % distinct]! % size;
+  }
+  space.kernels.hashKeys32(keysAt, size, hashesAt);
+  space.u8.fill(0, own.filterAt, own.filterAt + own.filterBytes);
+  rule.setUp?.(own);
+}
+
+/** Digests the filter, the answers and the returned counts: for distinct keys, for duplicates, and for full counters. */
+function stateDigest(own: Batch, rule: Rule): string {
+  const seen: unknown[] = [];
+  const note = (returned: unknown): void => {
+    seen.push(returned, digestOf(own.space, ...filter(own)), digestOf(own.space, ...results(own)));
+  };
+  for (const distinct of [own.size, Math.ceil(own.size / 3), 5]) {
+    reset(own, rule, distinct);
+    // An odd count reaches the ends of unrolled loops.
+    note(rule.run({ ...own, size: own.size - 1 }));
+    note(rule.nextGeneration?.(own));
+  }
+  reset(own, rule);
+  rule.run(own);
+  return digestOfBytes(Buffer.from(JSON.stringify(seen)));
 }
 
 export interface Rule {
@@ -59,6 +85,8 @@ export interface Rule {
   readonly isPopulation?: boolean;
   setUp?(batch: Batch): void;
   run(batch: Batch): unknown;
+  /** An untimed call after `run`, which finds its keys in the older of two generations. */
+  nextGeneration?(batch: Batch): unknown;
   /** The memory range that the digest covers. */
   result(batch: Batch): readonly [at: number, bytes: number];
   operations?(batch: Batch): number;
@@ -96,13 +124,14 @@ function prepareCompute(rule: Rule, size: number): Prepared {
   let workingSetBytes = 0;
   const variants = (["wasm", "ts"] as const).map((name): KernelVariant => {
     const own = batch(name, size, blocks, isPopulation ? size : 1);
-    rule.setUp?.(own);
+    reset(own, rule);
     operations = rule.operations?.(own) ?? size;
     workingSetBytes = own.filterBytes + size * 9;
     return {
       name,
       run: () => rule.run(own),
       digest: () => digestOf(own.space, ...rule.result(own)),
+      state: () => stateDigest(own, rule),
       dispose: () => own.space.release(own.owner),
     };
   });

@@ -1,57 +1,53 @@
-/**
- * One bench at one size: results are compared before anything is timed, then rounds run every variant once
- * each, in a random order, so that drift of the machine affects all variants equally.
- */
-import { Bench } from "tinybench";
+/** One bench at one size. Results and states are compared first, then the variants are timed in pairs. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { timePaired } from "../../src/gate/timing/paired.js";
+import { runningMs } from "../../src/gate/timing/waiting.js";
 import type { BenchVariant, BenchRow } from "../../src/records/bench/record.js";
-import { pairedRatio } from "../../src/shared/statistics/interval.js";
-import { quantile } from "../../src/shared/statistics/quantile.js";
+import {
+  timedVariants,
+  untimedVariant,
+  type VariantTimes,
+} from "../../src/records/bench/variant.js";
+import { sum } from "../../src/shared/statistics/sum.js";
 import { runOrMiss } from "./absent.js";
-import type { KernelVariant, KernelBench, Prepared } from "./bench.js";
+import type { KernelVariant, KernelBench } from "./bench.js";
 import type { NativeVersions, NativeTime } from "./native.js";
+import { KernelSampler, processCpuMs } from "./sampler.js";
 
 export interface MeasureOptions {
+  /** 0: only compare the results. */
   readonly rounds: number;
-  /** A block repeats a variant for at least this long. */
+  /** The time of each variant in a round. */
   readonly blockMs: number;
   /** Randomises the order of the variants. */
   readonly seed: number;
-  readonly natives: NativeVersions;
-  readonly signal: AbortSignal;
+  /** Without it, C is left out. */
+  readonly natives: NativeVersions | undefined;
 }
 
-interface Timed {
-  readonly name: string;
-  readonly digest: string | null;
-  /** Median nanoseconds of one operation over a block. */
-  block(): number;
-  readonly times: number[];
-}
-
+/** The variants with the right result, and those that cannot be timed. */
 interface Contest {
-  readonly timed: readonly Timed[];
-  readonly left: readonly BenchVariant[];
+  readonly admitted: readonly { readonly variant: KernelVariant; readonly digest: string | null }[];
+  readonly native?: { readonly time: () => NativeTime; readonly digest: string };
+  readonly rejected: readonly BenchVariant[];
 }
+
+/** A variant runs two blocks of 2 ms in a pass. */
+const PASS_MS = 4;
 
 export async function measure(
   bench: KernelBench,
   size: number,
   options: MeasureOptions,
 ): Promise<BenchRow> {
-  const prepared = await bench.prepare(size);
+  const { id, title, scope, operation, headlineSize, native } = bench;
+  const { natives } = options;
+  const { arms: variants, operations, workingSetBytes } = await bench.prepare(size);
   try {
-    const contest = admit(bench, size, prepared, options);
-    const { timed } = contest;
-    for (const variant of timed) variant.block();
-    for (let round = 0; round < options.rounds && !options.signal.aborted; round++) {
-      for (const variant of shuffled(timed, options.seed + round))
-        variant.times.push(variant.block());
-      // Yields, so that Ctrl-C and the progress line work.
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-    const wasm = timed.find(({ name }) => name === "wasm")?.times;
-    const { id, title, scope, operation, headlineSize } = bench;
-    const { operations, workingSetBytes } = prepared;
+    const timeNative =
+      native && natives && (() => natives.time(native.source, native.kernel, size));
+    const contest = admit(variants, timeNative);
+    const { times, busyShare } = await timeContest(contest, operations, options);
     return {
       id,
       title,
@@ -61,109 +57,95 @@ export async function measure(
       headline: size === headlineSize,
       operations,
       workingSetBytes,
-      arms: [...timed.map((variant) => finished(variant, wasm)), ...contest.left],
+      busyShare,
+      arms: [...timedVariants(times), ...contest.rejected],
     };
   } finally {
-    for (const variant of prepared.arms) variant.dispose?.();
+    for (const variant of variants) variant.dispose?.();
   }
 }
 
-/** Runs every variant once, and admits those with the right result. */
-function admit(
-  bench: KernelBench,
-  size: number,
-  { arms: variants, operations }: Prepared,
-  { blockMs, natives }: MeasureOptions,
-): Contest {
-  const timed: Timed[] = [];
-  const left: BenchVariant[] = [];
-  let agreed: string | undefined;
+/** Runs every variant once, and admits those with the right result and state. */
+function admit(variants: readonly KernelVariant[], timeNative?: () => NativeTime): Contest {
+  const admitted: Contest["admitted"][number][] = [];
+  const rejected: BenchVariant[] = [];
+  const compareResult = agreement("its digest");
+  const compareState = agreement("the digest of its state");
   for (const variant of variants) {
+    const { name } = variant;
     const absent = runOrMiss(variant);
     if (absent !== undefined) {
-      left.push(untimed(variant.name, "missing", `npm install --save-dev ${absent}`, null));
+      rejected.push(untimedVariant(name, "missing", `npm install --save-dev ${absent}`, null));
       continue;
     }
     const digest = variant.digest?.() ?? null;
-    const wrong = variant.check?.() ?? disagreement(digest, agreed);
-    agreed ??= digest ?? undefined;
-    if (wrong !== undefined) left.push(untimed(variant.name, "wrong", wrong, digest));
-    else {
-      const block = (): number => blockNs(variant, blockMs) / operations;
-      timed.push({ name: variant.name, digest, block, times: [] });
-    }
+    const wrong =
+      variant.check?.() ??
+      compareResult(name, digest) ??
+      compareState(name, variant.state?.() ?? null);
+    if (wrong === undefined) admitted.push({ variant, digest });
+    else rejected.push(untimedVariant(name, "wrong", wrong, digest));
   }
-  if (bench.native === undefined) return { timed, left };
-  const { source, kernel } = bench.native;
-  const once = (): NativeTime => natives.time(source, kernel, size);
+  if (timeNative === undefined) return { admitted, rejected };
   try {
-    const { digest } = once();
-    const wrong = disagreement(digest, agreed);
-    if (wrong !== undefined) left.push(untimed("c", "wrong", wrong, digest));
-    else timed.push({ name: "c", digest, block: () => once().nsPerOperation, times: [] });
+    const { digest } = timeNative();
+    const wrong = compareResult("c", digest);
+    if (wrong === undefined) return { admitted, rejected, native: { time: timeNative, digest } };
+    rejected.push(untimedVariant("c", "wrong", wrong, digest));
   } catch (error) {
-    left.push(untimed("c", "missing", (error as Error).message, null));
+    rejected.push(untimedVariant("c", "missing", (error as Error).message, null));
   }
-  return { timed, left };
+  return { admitted, rejected };
 }
 
-function disagreement(digest: string | null, agreed: string | undefined): string | undefined {
-  if (digest === null || agreed === undefined || digest === agreed) return undefined;
-  return `its digest is ${digest}, not ${agreed}`;
-}
-
-/** Median time of one run in nanoseconds, by tinybench. */
-function blockNs(variant: KernelVariant, blockMs: number): number {
-  const task = new Bench({ time: blockMs, iterations: 1, warmup: false });
-  task.add(variant.name, () => {
-    variant.run();
-  });
-  task.runSync();
-  const result = task.tasks[0]!.result;
-  if (!("latency" in result)) throw new Error(`${variant.name} was not timed: ${result.state}`);
-  return result.latency.p50 * 1e6;
-}
-
-function finished(
-  { name, digest, times }: Timed,
-  wasm: readonly number[] | undefined,
-): BenchVariant {
-  const sorted = times.toSorted((a, b) => a - b);
-  const ratio =
-    wasm === undefined || wasm.length === 0
-      ? null
-      : pairedRatio(times.slice(0, wasm.length), wasm.slice(0, times.length));
-  return {
-    name,
-    status: "timed",
-    note: null,
-    digest,
-    nsPerOperation: times,
-    summary:
-      sorted.length === 0
-        ? null
-        : { p50: quantile(sorted, 0.5), min: sorted[0]!, max: sorted.at(-1)! },
-    overWasm: ratio === null ? null : { ratio: ratio.ratio, ci95: ratio.ci95 },
+/** Returns a function that compares each digest with the first, and describes a difference. */
+function agreement(subject: string): (name: string, digest: string | null) => string | undefined {
+  let first: { name: string; digest: string } | undefined;
+  return (name, digest) => {
+    if (digest === null) return undefined;
+    first ??= { name, digest };
+    if (digest === first.digest) return undefined;
+    return `${subject} is ${digest}, but ${first.name} has ${first.digest}`;
   };
 }
 
-function untimed(
-  name: string,
-  status: "wrong" | "missing",
-  note: string,
-  digest: string | null,
-): BenchVariant {
-  return { name, status, note, digest, nsPerOperation: [], summary: null, overWasm: null };
-}
-
-/** Fisher-Yates with a small multiplicative generator: the order only has to vary. */
-function shuffled<T>(values: readonly T[], seed: number): T[] {
-  const result = [...values];
-  let state = (Math.imul(seed, 0x9e3779b1) ^ 0x5bd1e995) >>> 0;
-  for (let last = result.length - 1; last > 0; last--) {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    const other = Math.floor((state / 2 ** 32) * (last + 1));
-    [result[last], result[other]] = [result[other]!, result[last]!];
+async function timeContest(
+  { admitted, native }: Contest,
+  operations: number,
+  { rounds, blockMs, seed }: MeasureOptions,
+): Promise<{ times: VariantTimes[]; busyShare: number }> {
+  const samplers = admitted.map(({ variant }) => new KernelSampler(variant));
+  const nativeNs: number[] = [];
+  const pause = async (after: "warm-up" | "round"): Promise<void> => {
+    for (const sampler of samplers) sampler.end(after);
+    // C times itself in its own process, once per round.
+    if (after === "round" && native) nativeNs.push(native.time().nsPerOperation);
+    // Lets this process notice that its parent has ended.
+    await nextTurn();
+  };
+  const passes = Math.ceil(blockMs / PASS_MS);
+  const blocks = samplers.map(({ block }) => block);
+  const paired = await timePaired(blocks, {
+    rounds,
+    passes,
+    seed,
+    pause,
+    now: runningMs,
+    processCpuMs,
+  });
+  const perOperation = (ns: readonly number[]): number[] => ns.map((each) => each / operations);
+  const times = admitted.map(({ variant, digest }, index): VariantTimes => {
+    const { ns, isSettled } = paired[index]!;
+    const sampler = samplers[index]!;
+    const samples = {
+      ns: perOperation(sampler.rounds.slice(-rounds).flat()),
+      operations: operations * sampler.callsPerSample,
+    };
+    return { name: variant.name, digest, ns: perOperation(ns), isSettled, samples };
+  });
+  if (native) {
+    times.push({ name: "c", digest: native.digest, ns: nativeNs.slice(-rounds), isSettled: true });
   }
-  return result;
+  const ranShare = sum(samplers, ({ cpuMs }) => cpuMs) / sum(samplers, ({ wallMs }) => wallMs);
+  return { times, busyShare: ranShare < 1 ? 1 - ranShare : 0 };
 }

@@ -99,7 +99,7 @@ class Fixture {
 const BACKENDS = ["wasm", "ts"] as const;
 
 /** What a variant does with its trees, and the amount of work in a run. */
-interface Work extends Pick<KernelVariant, "run" | "digest"> {
+interface Work extends Pick<KernelVariant, "run" | "digest" | "state"> {
   readonly operations: number;
   readonly workingSetBytes: number;
 }
@@ -232,6 +232,7 @@ function diffBench(fanout: MerkleFanout, amount: "few" | "many"): KernelBench {
           for (let i = 0; i < repeats; i++) merkleDiff(a, b, formAt, listAt, countsAt);
         },
         digest: () => digestOf(space, listAt, found * 4),
+        state: () => digestOf(space, a, 2 * treeBytes) + digestOf(space, countsAt, 100),
         operations: amount === "few" ? repeats : found,
         workingSetBytes: found * levels * fanout * 16,
       };
@@ -286,6 +287,7 @@ function populationBench(what: "update" | "diff"): KernelBench {
       return {
         run: () => merkleDiffPairs(trees, formAt, firstAt!, secondAt!, nodes, masksAt, comparedAt!),
         digest: () => digestOf(space, masksAt, nodes * 8),
+        state: () => digestOf(space, trees, treeBytes * nodes),
         operations: nodes,
         workingSetBytes,
       };

@@ -14,8 +14,12 @@ export interface NativeTime {
 }
 
 export class NativeVersions {
-  readonly #folder = mkdtempSync(join(tmpdir(), "hearsay-native-"));
-  readonly #built = new Map<string, string | Error>();
+  readonly folder: string;
+
+  /** @param folder that of another process, whose programs are then reused */
+  constructor(folder = mkdtempSync(join(tmpdir(), "hearsay-native-"))) {
+    this.folder = folder;
+  }
 
   /** @throws Error that names what is missing, or has the message of the compiler */
   time(source: string, kernel: string, size: number): NativeTime {
@@ -27,29 +31,21 @@ export class NativeVersions {
   }
 
   #build(source: string): string {
-    let built = this.#built.get(source);
-    if (built === undefined) {
-      built = this.#compile(source);
-      this.#built.set(source, built);
-    }
-    if (built instanceof Error) throw built;
-    return built;
-  }
-
-  #compile(source: string): string | Error {
     const file = join(packageRoot, "bench", "native", source);
-    if (!existsSync(file)) return new Error(`bench/native/${source} is not here`);
-    const program = join(this.#folder, source.replace(/\.c$/, ""));
+    if (!existsSync(file)) throw new Error(`bench/native/${source} is not here`);
+    const program = join(this.folder, source.replace(/\.c$/, ""));
+    if (existsSync(program)) return program;
     for (const compiler of ["gcc", "cc"]) {
       const flags = ["-O3", "-march=native", "-o", program, file, "-lm"];
       const { status, error, stderr } = spawnSync(compiler, flags, { encoding: "utf8" });
       if (error !== undefined) continue;
-      return status === 0 ? program : new Error(`${compiler}: ${stderr.split("\n")[0] ?? ""}`);
+      if (status === 0) return program;
+      throw new Error(`${compiler}: ${stderr.split("\n")[0] ?? ""}`);
     }
-    return new Error("no C compiler here: apt-get install gcc libc6-dev");
+    throw new Error("no C compiler here: apt-get install gcc libc6-dev");
   }
 
   dispose(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -177,6 +177,7 @@ const decodeBench: KernelBench = {
           found = ibltPeel(workAt, partCells, HASHES, 0, outAt, stackAt);
         },
         digest: () => digestOf(fixture.space, outAt, size * CELL_BYTES),
+        state: () => digestOf(fixture.space, workAt, bytes),
         check: () => (found === size ? undefined : `it found ${found} of ${size}`),
         dispose: () => fixture.dispose(),
       };

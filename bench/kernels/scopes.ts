@@ -35,6 +35,8 @@ interface Steps {
   readonly compute: () => void;
   /** @returns the result, in JavaScript's own memory */
   readonly marshalOut: () => Uint8Array;
+  /** The filter or tree that `compute` leaves behind. */
+  readonly state?: () => Uint8Array;
 }
 
 interface Work {
@@ -94,6 +96,7 @@ const bloomDedup: Work = {
     const out = new Uint8Array(count);
     return {
       exportName: "splitAddUnseen",
+      state: () => u8.slice(filterAt, filterAt + filterBytes),
       marshalIn: () => u32.set(keys, keysAt >>> 2),
       compute: () => {
         kernels.filterClear(filterAt, filterBytes);
@@ -155,6 +158,7 @@ const merkleDiff: Work = {
     let found = 0;
     return {
       exportName: "merkleHashLevels",
+      state: () => u8.slice(theirsAt, theirsAt + treeBytes),
       marshalIn: () => u8.set(theirs, theirsAt + treeBytes - bytes),
       compute: () => {
         kernels.merkleHashLevels(theirsAt, formAt);
@@ -271,7 +275,7 @@ export function scopeVariant(
   }
   const space = workspace(name);
   const owner = {};
-  const { marshalIn, compute, marshalOut } = work.steps!(space, owner, bytes);
+  const { marshalIn, compute, marshalOut, state } = work.steps!(space, owner, bytes);
   marshalIn();
   return {
     name,
@@ -284,6 +288,7 @@ export function scopeVariant(
             return marshalOut();
           },
     digest: () => resultDigest(marshalOut()),
+    ...(state && { state: () => resultDigest(state()) }),
     dispose: () => space.release(owner),
   };
 }

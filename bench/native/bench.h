@@ -74,6 +74,12 @@ static inline double now_ns(void) {
   return t.tv_sec * 1e9 + t.tv_nsec;
 }
 
+static inline double cpu_ns(void) {
+  struct timespec t;
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
+  return t.tv_sec * 1e9 + t.tv_nsec;
+}
+
 static int by_value(const void *a, const void *b) {
   double x = *(const double *)a, y = *(const double *)b;
   return (x > y) - (x < y);
@@ -89,9 +95,11 @@ static inline void measure(void (*run)(void), double operations, const void *res
   double begin = now_ns();
   run(); /* warm: pages touched, caches filled */
   while (count < 2000 && (count < 9 || now_ns() - begin < 1e8)) {
-    double start = now_ns();
+    double cpu_start = cpu_ns(), start = now_ns();
     run();
-    times[count++] = now_ns() - start;
+    double wall = now_ns() - start, cpu = cpu_ns() - cpu_start;
+    /* CPU time leaves out waits for a core, but includes a system call. A coarse clock gives 0. */
+    times[count++] = cpu > 0 && cpu < wall ? cpu : wall;
   }
   qsort(times, count, sizeof *times, by_value);
   printf("%.4f %016llx\n", times[count / 2] / operations,

@@ -4,6 +4,9 @@
  */
 import { afterAll, describe, expect, it } from "vitest";
 import { benchRowSchema } from "../../src/records/bench/record.js";
+import { chosenIds } from "../../src/cli/bench/benches.js";
+import { KERNELS } from "../../src/cli/list.js";
+import { computeBench, results } from "../../bench/kernels/filter-batch.js";
 import { packageOf, runOrMiss } from "../../bench/kernels/absent.js";
 import { measure } from "../../bench/kernels/measure.js";
 import { NativeVersions } from "../../bench/kernels/native.js";
@@ -12,6 +15,8 @@ import { kernelBenches } from "../../bench/kernels/suite.js";
 /** The minimum number of distinct inputs in a call. An id, a key or a leaf has at most 16 bytes. */
 const INPUTS_MIN = 64;
 const BYTES_PER_INPUT = 16;
+
+const UNTIMED = { rounds: 0, blockMs: 1, seed: 1, natives: undefined };
 
 const natives = new NativeVersions();
 afterAll(() => natives.dispose());
@@ -23,14 +28,28 @@ describe("benches of kernels", () => {
     for (const { sizes, headlineSize } of kernelBenches) expect(sizes).toContain(headlineSize);
   });
 
-  it.each(kernelBenches.map((bench) => [bench.id, bench] as const))("%s", async (_, bench) => {
-    const row = await measure(bench, bench.sizes[0]!, {
-      rounds: 1,
-      blockMs: 0.01,
-      seed: 1,
-      natives,
-      signal: new AbortController().signal,
+  it("exist for every kernel that is listed", () => {
+    const ids = kernelBenches.map(({ id }) => id);
+    for (const { name } of KERNELS) expect(chosenIds(name, ids)).not.toEqual([]);
+  });
+
+  it("reject a backend whose filter differs only after duplicate keys", async () => {
+    const bench = computeBench("test", "", {
+      id: "duplicates",
+      title: "",
+      operation: "key",
+      run({ space, keysAt, size, filterAt }) {
+        const distinct = new Set(space.u32.subarray(keysAt / 4, keysAt / 4 + size)).size;
+        if (space.backend === "ts" && distinct < size) space.u8[filterAt] = 1;
+      },
+      result: results,
     });
+    const { arms } = await measure(bench, 100, UNTIMED);
+    expect(arms.map(({ status }) => status)).toEqual(["timed", "wrong"]);
+  });
+
+  it.each(kernelBenches.map((bench) => [bench.id, bench] as const))("%s", async (_, bench) => {
+    const row = await measure(bench, bench.sizes[0]!, { ...UNTIMED, natives });
     expect(benchRowSchema.parse(row)).toEqual(row);
     // The branch predictor would learn a repeated input. A batch is one operation over many inputs.
     expect(Math.max(row.operations, row.workingSetBytes / BYTES_PER_INPUT)).toBeGreaterThanOrEqual(

@@ -1,13 +1,19 @@
 /** The work of `hearsay bench`: choose, measure, write the record and its page. */
+import { availableParallelism } from "node:os";
+import { freeBytes } from "../../shared/free-memory.js";
+import { formatCount } from "../../shared/units.js";
+import { plural } from "../../report/format.js";
 import { meantName, shown } from "../../shared/check.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
 import type { BenchRecord, BenchRow } from "../../records/bench/record.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
-import type { Context } from "../frame/context.js";
+import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { effortOf } from "../frame/flags.js";
 import { benchContent } from "../../report/documents/bench/document.js";
+import { ROUND_KERNELS } from "../../report/documents/bench/kernels-chart.js";
+import { withPrevious } from "./previous.js";
 
 /** The parsed flags. */
 export interface BenchFlags extends RecordFlags {
@@ -24,16 +30,40 @@ export interface BenchFlags extends RecordFlags {
 
 const EFFORTS = {
   quick: { rounds: 3, blockMs: 4, sizes: "smallest" },
-  normal: { rounds: 5, blockMs: 15, sizes: "headline" },
+  normal: { rounds: 5, blockMs: 30, sizes: "headline" },
   full: { rounds: 9, blockMs: 40, sizes: "all" },
 } as const;
+
+/** The filter for the three kernels of a gossip round, and the round itself. */
+const OVERVIEW = "overview";
+/** Long enough for a p99 of each kernel. */
+const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
+
+/** Names of `list kernels` that their benches' ids do not contain, with the beginnings of those ids. */
+const KERNEL_BENCHES = new Map([
+  // Only the engine can call these two.
+  ["batch", ["rounds/"]],
+  ["clock", ["rounds/replica-sync"]],
+  ["iblt-rateless", ["reconcile/rateless/"]],
+  ["peer-sampling", ["peers/uniform", "peers/distinct", "peers/neighbours"]],
+  ["peer-sampling-weighted", ["peers/weighted", "peers/group"]],
+  ["permutation", ["peers/round-robin"]],
+  ["rumor-buckets", ["rumor/buckets"]],
+  ["rumor-marks", ["rumor/marks"]],
+  ["rumor-words", ["rumor/words"]],
+  ["view-rows", ["views/"]],
+  ["view-swaps", ["views/cyclon"]],
+  ["weighted-strips", ["peers/weighted", "peers/group"]],
+]);
 
 export async function runKernelBenches(
   filter: string,
   flags: BenchFlags,
   context: Context,
 ): Promise<Result> {
-  const effort = EFFORTS[effortOf(flags)];
+  const isOverview = filter === OVERVIEW;
+  const level = effortOf(flags);
+  const effort = isOverview && level === "normal" ? OVERVIEW_EFFORT : EFFORTS[level];
   const suite = await context.kernelSuite();
   const ids = chosenIds(
     filter,
@@ -43,19 +73,23 @@ export async function runKernelBenches(
   const { seed } = flags;
   const rounds = flags.rounds ?? effort.rounds;
   const targets = recordTargets("bench", filter, flags);
+  if (filter === "kernels") {
+    context.note(`Timing all ${ids.length} benches. For a summary, run: hearsay bench ${OVERVIEW}`);
+  }
   const rows: BenchRow[] = [];
   const isWhole = await context.watch(async ({ progress, signal }) => {
     await suite.runBenches(
-      { ids, sizes, rounds, blockMs, seed, signal },
+      { ids, sizes, rounds, blockMs, seed, signal, withoutC: isOverview },
       {
         onStart: (id, size, index, count) => progress.step(`${id} ${size}`, index, count),
         onRow: (row) => rows.push(row),
       },
     );
+    if (isOverview) rows.push(...(await measureRounds(flags, { progress, signal })));
     return !signal.aborted;
-  }, "stopping after this round");
+  });
   const withCurve = isWhole && ids.some((id) => id.startsWith("reconcile/"));
-  const record: BenchRecord = {
+  const measured: BenchRecord = {
     ...(await recordHead("bench", isWhole, context)),
     rounds,
     blockMs,
@@ -63,19 +97,47 @@ export async function runKernelBenches(
     rows,
     reconciliation: withCurve ? [...suite.reconciliation(seed)] : [],
   };
+  const record = withPrevious(measured, flags.out);
   const result = recordResult(record, targets, () => benchContent([record]), context.stdout);
   const failure = wrongResults(record);
   return failure === undefined ? result : { ...result, exit: failure };
 }
 
-/** Ids that match the filter: all, a family, or those that contain it. */
+async function measureRounds(
+  flags: BenchFlags,
+  { progress, signal }: Watched,
+): Promise<BenchRow[]> {
+  const { measureRound, planRounds } = await import("./whole-round.js");
+  const machine = { cores: availableParallelism(), freeBytes: freeBytes() };
+  const { cells, tooLarge } = planRounds(machine, flags.quick === true);
+  for (const nodes of tooLarge) {
+    progress.note(`Skipping ${formatCount(nodes)} nodes: there is not enough free memory.`);
+  }
+  const rows: BenchRow[] = [];
+  for (const [index, cell] of cells.entries()) {
+    if (signal.aborted) break;
+    const trials = flags.rounds ?? cell.trials;
+    const name = `whole round, ${formatCount(cell.nodes)} nodes, ${plural(cell.workers, "worker")}`;
+    const row = await measureRound({ ...cell, trials }, signal, (trial) =>
+      progress.step(`${name}: pair ${trial + 1} of ${trials}`, index, cells.length),
+    );
+    if (row !== undefined) rows.push(row);
+  }
+  return rows;
+}
+
+/** Ids that match the filter: all, those of the overview or of a kernel, or those that contain it. */
 export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
   const wanted = filter.replace(/^kernels\/?/, "");
   if (wanted === "") return ids;
-  const found = ids.filter((id) => id.includes(wanted));
+  if (filter === OVERVIEW) return [...ROUND_KERNELS.keys()];
+  const starts = KERNEL_BENCHES.get(wanted) ?? [];
+  const found = ids.filter(
+    (id) => id.includes(wanted) || starts.some((start) => id.startsWith(start)),
+  );
   if (found.length > 0) return found;
   const families = [...new Set(ids.map((id) => id.split("/")[0]!))];
-  const hint = meantName(wanted, families);
+  const hint = meantName(wanted, [...families, OVERVIEW]);
   throw new InputError(
     `FILTER must be kernels, one of ${families.join(", ")}, or part of a bench's name, ` +
       `got ${shown(filter)}${hint}`,

@@ -42,6 +42,8 @@ export class VariantServer {
     switch (request.ask) {
       case "result":
         return { result: await task!.results.show(request.call) };
+      case "state":
+        return { digest: variant.state?.() ?? null };
       case "calibrate":
         return timer.calibrate(request.length);
       case "warm-up": {
@@ -95,7 +97,12 @@ export class VariantServer {
     writes.isPaused = true;
     const written = [...writes.outside];
     const ofTask = task && { task: task.facts, digests: task.results.digests, written };
-    return { digest: variant.digest?.() ?? null, size, ...ofTask };
+    return {
+      digest: variant.digest?.() ?? null,
+      size,
+      ...(variant.state && { hasState: true }),
+      ...ofTask,
+    };
   }
 
   async close(): Promise<Reply> {

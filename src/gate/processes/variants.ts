@@ -17,6 +17,8 @@ interface DeclaredVariant extends TimedVariant {
   readonly name: string;
   /** Describes the result of the first call. */
   digest?(): string;
+  /** Describes the state behind that result. */
+  state?(): string;
   check?(): string | undefined;
   dispose?(): unknown;
 }

@@ -19,8 +19,8 @@ export interface PairedPlan {
   readonly seed: number;
   /** The clock, in milliseconds. In Node it is `runningMs`. */
   readonly now: () => number;
-  /** Ends the timing after the current warm-up or round. */
-  readonly signal?: AbortSignal;
+  /** CPU time of all threads, where it is known. It shows whether the compiler is still at work. */
+  readonly processCpuMs?: () => number;
   /** Called after each warm-up and round, for example to let the event loop run. */
   readonly pause?: (after: "warm-up" | "round") => unknown;
 }
@@ -36,6 +36,12 @@ export interface PairedTimes {
 const SPEED_UP_MAX = 1.25;
 /** At most this many times the planned rounds are run. */
 const ROUNDS_FACTOR_MAX = 3;
+/** With long calls, a round starts no further pass after this time. */
+const ROUND_MS_MAX = 250;
+/** The compiler counts as idle when other threads add less than this share to the CPU time. */
+const COMPILING_SHARE = 0.15;
+/** The threads of the garbage collector may never become idle. */
+const COMPILING_MS_MAX = 1500;
 
 /** The items in random order and then in reverse, so that linear drift cancels for every pair: ABBA or BAAB. */
 export function mirrored<T>(items: readonly T[], random: () => number): T[] {
@@ -63,16 +69,17 @@ export async function timePaired(
 ): Promise<PairedTimes[]> {
   const sides = blocks.map((block) => ({ block, calls: 1, ns: [] as number[] }));
   for (const side of sides) {
-    if (plan.signal?.aborted) break;
+    if (plan.rounds === 0) break;
     side.calls = await warmCalls(side.block, plan);
     await plan.pause?.("warm-up");
   }
   const random = uniform(plan.seed);
   for (let round = 0; round < ROUNDS_FACTOR_MAX * plan.rounds; round++) {
     const isDone = round >= plan.rounds && !sides.some(({ ns }) => isSpeedingUp(ns));
-    if (isDone || plan.signal?.aborted) break;
+    if (isDone) break;
     const times = new Map(sides.map((side) => [side, [] as number[]]));
-    for (let pass = 0; pass < plan.passes; pass++) {
+    const endMs = plan.now() + ROUND_MS_MAX;
+    for (let pass = 0; pass < plan.passes && plan.now() < endMs; pass++) {
       for (const side of mirrored(sides, random)) {
         times.get(side)!.push(await side.block(side.calls));
       }
@@ -87,12 +94,28 @@ function isSpeedingUp(ns: readonly number[]): boolean {
   return ns.length > 1 && ns[0]! > SPEED_UP_MAX * ns.at(-1)!;
 }
 
+/** Large code gets faster in steps that are too small to see in one warm-up, so it is repeated while the compiler works. */
+async function warmUntilCompiled(
+  block: () => Promise<number>,
+  { now, processCpuMs = now }: PairedPlan,
+): Promise<number[]> {
+  const endMs = now() + COMPILING_MS_MAX;
+  for (;;) {
+    const start = now();
+    const cpuStart = processCpuMs();
+    const { ns } = await warmUp(block, USUAL_WARM_UP, now);
+    const isCompiling = processCpuMs() - cpuStart > (1 + COMPILING_SHARE) * (now() - start);
+    if (!isCompiling || now() >= endMs) return ns;
+  }
+}
+
 /** Warms a side up, and returns its calls per block at the speed that it has reached. */
-async function warmCalls(block: TimeBlock, { blockMs, now }: PairedPlan): Promise<number> {
+async function warmCalls(block: TimeBlock, plan: PairedPlan): Promise<number> {
+  const { blockMs, now } = plan;
   const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
   const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
   const calls = await callsOfBlock(timed, false, { ...USUAL_LENGTH, blockNs }, now);
-  const { ns } = await warmUp(() => timed(calls), USUAL_WARM_UP, now);
+  const ns = await warmUntilCompiled(() => timed(calls), plan);
   if (ns.at(-1)! * calls >= blockNs / 2) return Math.ceil(blockNs / median(ns.slice(-3)));
   // The blocks have become too short for the clock.
   return callsOfBlock(timed, false, { blockNs, settledNs: 0 }, now);

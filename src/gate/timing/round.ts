@@ -291,9 +291,14 @@ async function prepareBoth(sides: Children, pair: Pair, compares: boolean): Prom
   if (base.missing) return unlike("missing-base", "the base does not declare it");
   if (head.missing) return unlike("missing-head", "the head does not declare it");
   if (tasks === undefined) {
-    if (digests.base === digests.head && base.size === head.size)
-      return { ...found, mismatch: null };
-    return unlike("incorrect", `results differ: ${digests.base} and ${digests.head}`);
+    if (digests.base !== digests.head || base.size !== head.size)
+      return unlike("incorrect", `results differ: ${digests.base} and ${digests.head}`);
+    // Two backends must leave the same bytes. Two commits may lay out their state differently.
+    if (compares && base.hasState && head.hasState && pair.base.root === pair.head.root) {
+      const [one, other] = await onBoth(sides, (side) => side.ask({ ask: "state" }));
+      if (one.digest !== other.digest) return unlike("incorrect", "the kernels' states differ");
+    }
+    return { ...found, mismatch: null };
   }
   const isSame = pair.base.variant === pair.head.variant;
   const resultsOf = (side: Child, name: string, reply: Reply): SideResults => ({

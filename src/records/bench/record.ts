@@ -12,7 +12,7 @@ const benchVariantSchema = z.strictObject({
   name: z.string(),
   /** wrong: its result differs, so it was not timed; missing: it is not installed here. */
   status: z.enum(["timed", "wrong", "missing"]),
-  /** The reason for a wrong or missing variant, and how to install it. */
+  /** The reason for a wrong or missing variant, and how to install it. For a timed one: why it has no ratio. */
   note: z.string().nullable(),
   /** The digest of the result. Null for another library whose results cannot equal ours and were checked in another way. */
   digest: z
@@ -26,6 +26,17 @@ const benchVariantSchema = z.strictObject({
   overWasm: z
     .strictObject({ ratio: time, ci95: z.tuple([time.nullable(), time.nullable()]) })
     .nullable(),
+  /** A sample is the mean of `operations` consecutive operations. p99 is null for too few samples. */
+  samples: z
+    .strictObject({
+      count: z.int().min(1),
+      operations: z.int().min(1),
+      p50: time,
+      p99: time.nullable(),
+    })
+    .optional(),
+  /** `summary.p50` in the record's previous run. */
+  previousNs: time.optional(),
 });
 
 export const benchRowSchema = z.strictObject({
@@ -38,6 +49,10 @@ export const benchRowSchema = z.strictObject({
   headline: z.boolean(),
   operations: z.int().min(1),
   workingSetBytes: z.number().min(0),
+  /** Only for a whole gossip round. Its size is the nodes, and each of its times is from one trial. */
+  workers: z.int().min(1).optional(),
+  /** The share of processor time that other programs took. */
+  busyShare: z.number().min(0).optional(),
   arms: z.array(benchVariantSchema),
 });
 
@@ -55,12 +70,22 @@ export const benchRecordSchema = z.strictObject({
   schema: z.enum(RECORD_SCHEMAS),
   kind: z.literal("bench"),
   ...measuredFields,
-  /** Rounds per bench, and the minimum time of one block. */
+  /** Rounds per bench, and the time of each variant in a round. */
   rounds: z.int().min(1),
   blockMs: z.number().positive(),
   seed: z.int(),
   rows: z.array(benchRowSchema),
   reconciliation: z.array(reconcileRowSchema),
+  /** The last comparable run on this machine. Its commit is null outside a clone of hearsay. */
+  previous: z
+    .strictObject({
+      id: z.string(),
+      createdAt: z.string(),
+      commit: z.string().nullable(),
+      dirty: z.boolean(),
+      busyShare: z.number().min(0),
+    })
+    .optional(),
 });
 
 export type BenchVariant = z.infer<typeof benchVariantSchema>;

@@ -21,16 +21,29 @@ import { median } from "../../../shared/statistics/quantile.js";
 import { isSure, ratioFact } from "../../ratio-words.js";
 import { winnerText } from "../wasm/function-answer.js";
 import { kernelsAnswer } from "../wasm/kernels-answer.js";
-import { kernelRatioChart, kernelSizeChart, mainRatios, tsRatios } from "./kernels-chart.js";
+import {
+  kernelRatioChart,
+  kernelSizeChart,
+  mainRatios,
+  mainRows,
+  tsRatios,
+} from "./kernels-chart.js";
 import { reconciliationChart } from "./reconciliation-chart.js";
 import {
+  baselineTable,
   benchTable,
   isChance,
   isCompared,
   overviewTable,
   overviewVariants,
   CHANCE,
+  CHANCE_MEANING,
 } from "./tables.js";
+import { changeBlocks, throughputBlocks, timingNotes } from "./throughput.js";
+import { roundAnswer, roundsCharts, roundsTable, wholeRounds } from "./whole-round.js";
+
+/** With more rows, the terminal shows the throughput only of the kernels that a round uses. */
+const DETAILED_ROWS_MAX = 8;
 
 /** @param records benches of one or more runs; later ones replace rows of the same bench and size */
 export function benchContent(
@@ -42,16 +55,42 @@ export function benchContent(
     variants.some(({ status }) => status === "wrong"),
   );
   const isPartial = records.some(({ status }) => status === "partial");
-  const main = mainRatios(rows);
+  const rounds = wholeRounds(rows);
+  const kernels = rows.filter((row) => !rounds.includes(row));
+  const main = mainRatios(kernels, rounds.at(-1));
+  const ordered = [...new Set([...mainRows(kernels), ...kernels])];
+  const throughput = (shown: readonly BenchRow[]): Block[] => [
+    ...throughputBlocks(shown),
+    ...changeBlocks(records.at(-1)?.previous, shown),
+  ];
+  const isShort = kernels.length <= DETAILED_ROWS_MAX;
+  // The overview's kernels need no further tables.
+  const others = rounds.length > 0 && kernels.length === mainRows(kernels).length ? [] : kernels;
   // One of the main benches would hide the others that were asked for.
   const hasMain = main.length > 1;
-  const sections = sectionsOf(records, rows, hasMain);
+  const times = throughput([...ordered, ...rounds.toReversed()]);
+  const sections = [
+    ...section("round", "The whole round", [
+      ...charts("narrow", roundsCharts(rounds)),
+      ...table(roundsTable(rounds)),
+    ]),
+    ...section(
+      "throughput",
+      "Time and throughput",
+      isShort || times.length === 0 ? times : [folded("All benches", times)],
+    ),
+    ...kernelSections(records, others, hasMain),
+    ...section("method", "Data and method", methodOf(records)),
+  ];
   return {
     ...ofRecords(records, sections),
     kind: "bench",
-    question: title ?? "How fast are the kernels in WASM, beside TypeScript, C and packages?",
+    question:
+      title ??
+      `How fast are the kernels in WASM, compared with TypeScript${rounds.length > 0 ? "" : ", C and packages"}?`,
     ...(hasMain ? kernelsAnswer(main, "") : answerOf(rows)),
-    notes: quickNotes(records),
+    ...roundAnswer(rounds.at(-1)),
+    notes: [...quickNotes(records), ...timingNotes(rows)],
     state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
     status:
       wrong.length > 0
@@ -60,7 +99,12 @@ export function benchContent(
     chart: hasMain
       ? speedupsChart(main, "The data is already in the memory of each backend.")
       : kernelRatioChart(rows),
-    terminal: () => terminalBlocks(rows),
+    terminal: () => [
+      ...terminalBlocks(others),
+      ...throughput([...(isShort ? ordered : mainRows(kernels)), ...rounds.slice(-1)]),
+      ...(rounds.length === 0 ? [] : [text("Time per round, by nodes and workers:", "lead")]),
+      ...table(roundsTable(rounds)),
+    ],
     csv: () => csvOf(records),
     cases: () => casesOf(records),
     families: () => familiesOf(records),
@@ -77,11 +121,11 @@ function terminalBlocks(rows: readonly BenchRow[]): Block[] {
       .map(({ name, note }) => `${name}: ${note}`),
   );
   const lines = [
-    "ns: time of one operation. ts, c, package: time ÷ time of WASM, paired by round.",
-    ...(mayBeChance ? [`${CHANCE}: there are too few rounds, this may be chance.`] : []),
+    "Ratios compare times: above 1×, WASM is faster.",
+    ...(mayBeChance ? [`${CHANCE} means ${CHANCE_MEANING}.`] : []),
     ...new Set(missing),
   ];
-  return [...table(overview), ...lines.map((line) => text(line))];
+  return [...table(overview), ...table(baselineTable(rows)), ...lines.map((line) => text(line))];
 }
 
 function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
@@ -120,17 +164,22 @@ function comparedWords(rows: readonly BenchRow[]): string {
 }
 
 /** @param byFamily true: each family has its own chart of ratios, since the first chart shows only the main benches */
-function sectionsOf(
+function kernelSections(
   records: readonly BenchRecord[],
   rows: readonly BenchRow[],
   byFamily: boolean,
 ): Section[] {
+  if (rows.length === 0) return [];
   const families = Map.groupBy(rows, ({ id }) => id.split("/")[0]!);
   const curve = reconciliationChart(records.flatMap(({ reconciliation }) => reconciliation));
   const closed = (title: string, blocks: Block[]): Block[] =>
     byFamily ? [folded(title, blocks)] : blocks;
   return [
-    ...section("overview", "Overview", closed("All benches", table(overviewTable(rows)))),
+    ...section(
+      "overview",
+      "Overview",
+      closed("All benches", [...table(overviewTable(rows)), ...table(baselineTable(rows))]),
+    ),
     ...section(
       "sets",
       ["Differences of sets", "Finding the difference of two sets"],
@@ -145,19 +194,22 @@ function sectionsOf(
         ...closed(`Times of ${family}`, table(benchTable(family, own))),
       ]);
     }),
-    ...section("method", "Data and method", methodOf(records)),
   ];
 }
 
 function methodOf([first]: readonly BenchRecord[]): Block[] {
   if (first === undefined) return [];
-  const { rounds, blockMs } = first;
-  return [
-    { kind: "downloads" },
-    text(
-      `Each variant ran once before timing, and the results of a bench's variants were compared. Then ${plural(rounds, "round")} ran all variants in a random order. A block repeats a variant for at least ${formatValue(blockMs, "duration")}, and its median counts. Ratios are geometric means over rounds, intervals by Student's t.`,
-    ),
+  const { rounds, blockMs, rows } = first;
+  const sentences = [
+    "The results of a bench's variants were compared before timing.",
+    rows.some(({ busyShare }) => busyShare !== undefined) &&
+      "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
+    `In each of ${plural(rounds, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
+    "Ratios are geometric means over rounds, with intervals by Student's t.",
+    wholeRounds(rows).length > 0 &&
+      "The whole round is replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",
   ];
+  return [{ kind: "downloads" }, text(sentences.filter(Boolean).join(" "))];
 }
 
 const COLUMNS = [

@@ -8,20 +8,28 @@ import { formatValue } from "../../format.js";
 import { DECIDED_BY, dotOf, isSure, ratioDots, type NamedRatio } from "../../ratio-words.js";
 import { BACKEND_LOOKS, KERNEL_NAMES } from "../../speedups.js";
 
-/** The benches that stand for the three kernels and for whole rounds. */
-const MAIN_BENCHES = {
-  "scopes/peer-sampling/compute": KERNEL_NAMES.sampling,
-  "scopes/bloom-dedup/compute": KERNEL_NAMES.dedup,
-  "scopes/merkle-diff/compute": KERNEL_NAMES.merkleDiff,
-  "rounds/replica-sync": "whole gossip rounds",
-};
+/** The benches that come closest to what a round of replica-sync does. */
+export const ROUND_KERNELS: ReadonlyMap<string, string> = new Map([
+  ["peers/uniform", KERNEL_NAMES.sampling],
+  ["bloom/population", KERNEL_NAMES.dedup],
+  ["merkle/population-diff/fanout-16", KERNEL_NAMES.merkleDiff],
+]);
 
-/** The same for the main benches that were measured. */
-export function mainRatios(rows: readonly BenchRow[]): NamedRatio[] {
-  const all = tsRatios(rows);
-  return Object.entries(MAIN_BENCHES).flatMap(([id, name]) =>
-    all.filter((each) => each.name === id).map((each) => ({ ...each, name })),
-  );
+/** The rows of these kernels that were measured, in the order above. */
+export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
+  const judged = headlineRows(rows);
+  return [...ROUND_KERNELS.keys()].flatMap((id) => judged.filter((row) => row.id === id));
+}
+
+/** Their speed-ups, and that of the whole round. */
+export function mainRatios(
+  rows: readonly BenchRow[],
+  round = headlineRows(rows).find(({ id }) => id === "rounds/replica-sync"),
+): NamedRatio[] {
+  return tsRatios([...mainRows(rows), ...(round ? [round] : [])]).map((each) => ({
+    ...each,
+    name: ROUND_KERNELS.get(each.name) ?? "whole gossip rounds",
+  }));
 }
 
 /** WASM and TypeScript have their own colours; C and packages take the next ones. */

@@ -15,8 +15,11 @@ export function isCompared({ arms: variants }: BenchRow): boolean {
   return variants.filter(({ status }) => status !== "missing").length > 1;
 }
 
-/** The mark after a ratio whose interval includes 1. */
+/** The mark after a ratio whose interval includes 1, or is wide. */
 export const CHANCE = "?";
+/** An interval is wide when its end is more than this factor from the ratio. */
+const REACH_MAX = 1.25;
+export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
 
 const OWN_VARIANTS = ["wasm", "ts", "c"];
 
@@ -36,25 +39,36 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
 }
 
 export function isChance({ status, overWasm }: BenchVariant): boolean {
-  return status !== "wrong" && overWasm !== null && !isSure(overWasm);
+  if (status === "wrong" || overWasm === null) return false;
+  return !isSure(overWasm) || overWasm.ci95[1]! > REACH_MAX * overWasm.ratio;
 }
 
 /** A row for each bench and size: the time of WASM, and how many times as long the others take. */
 export function overviewTable(rows: readonly BenchRow[]): Table {
-  const caption = `Nanoseconds of one operation in WASM, and how many times as long the others take. ${CHANCE} marks a ratio that may be chance`;
+  const caption = `Time per operation in WASM, and how many times as long the others take. ${CHANCE} means ${CHANCE_MEANING}`;
   return tableOf(caption, rows, [
     ["Bench", ({ id }) => id, "text", "bench"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
-    [
-      "WASM, ns",
-      (row) => formatValue(named(row, "wasm")?.summary?.p50, "number"),
-      "figure",
-      "wasm ns",
-    ],
-    ["TypeScript", (row) => ratioText(named(row, "ts")), "figure", "ts"],
-    ["C", (row) => ratioText(named(row, "c")), "figure", "c"],
-    ["Fastest package", (row) => ratioText(bestPackage(row)), "figure", "package"],
-    ["Package", (row) => bestPackage(row)?.name ?? "–", "text", "its name"],
+    ["WASM", wasmTime, "figure", "WASM"],
+    ["TypeScript ÷ WASM", (row) => ratioText(named(row, "ts")), "figure", "TS/WASM"],
+    ["C ÷ WASM", (row) => ratioText(named(row, "c")), "figure", "C/WASM"],
+  ]);
+}
+
+/** "12 ns/key". */
+function wasmTime(row: BenchRow): string {
+  const ns = named(row, "wasm")?.summary?.p50;
+  const unit = row.operation.split(" ").at(-1)!;
+  return ns === undefined ? "–" : `${formatValue(ns, "nanoseconds")}/${unit}`;
+}
+
+/** The fastest package or plain implementation, for the benches that have one. */
+export function baselineTable(rows: readonly BenchRow[]): Table {
+  return tableOf("The fastest other implementation in JavaScript", rows.filter(bestPackage), [
+    ["Bench", ({ id }) => id, "text", "bench"],
+    ["Size", ({ size }) => formatNodes(size), "figure", "size"],
+    ["Fastest baseline", (row) => bestPackage(row)!.name, "text", "fastest baseline"],
+    ["Baseline ÷ WASM", (row) => ratioText(bestPackage(row)), "figure", "baseline/WASM"],
   ]);
 }
 
@@ -66,7 +80,7 @@ function ratioText(variant: BenchVariant | undefined): string {
 
 /** Every variant of every bench of one family. */
 export function benchTable(family: string, rows: readonly BenchRow[]): Table {
-  const caption = `${family}: nanoseconds of one operation, median over rounds, and how many times as long as WASM`;
+  const caption = `${family}: nanoseconds per operation, median over rounds, and how many times as long as WASM`;
   const variants = rows.flatMap((row) => row.arms.map((variant) => ({ ...variant, row })));
   const interval = ({ name, overWasm }: BenchVariant): string => {
     const [low, high] = (name === "wasm" ? undefined : overWasm?.ci95) ?? [null, null];
@@ -84,8 +98,8 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
       "text",
     ],
     ["ns", ({ summary }) => formatValue(summary?.p50, "number")],
-    ["Least", ({ summary }) => formatValue(summary?.min, "number")],
-    ["Most", ({ summary }) => formatValue(summary?.max, "number")],
+    ["Min", ({ summary }) => formatValue(summary?.min, "number")],
+    ["Max", ({ summary }) => formatValue(summary?.max, "number")],
     [
       "Over WASM",
       ({ name, overWasm }) => formatValue(name === "wasm" ? 1 : overWasm?.ratio, "ratio"),

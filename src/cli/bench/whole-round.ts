@@ -1,0 +1,107 @@
+/** The whole gossip round of `hearsay bench overview`: replica-sync on both backends, by nodes and by workers. */
+import type { BenchRow } from "../../records/bench/record.js";
+import { timedVariants, untimedVariant } from "../../records/bench/variant.js";
+import { runScenario } from "../../simulator/run/run-scenario.js";
+import { scenarioOf } from "../../simulator/scenario/resolve.js";
+
+export interface RoundCell {
+  readonly nodes: number;
+  readonly workers: number;
+  /** Pairs of trials. */
+  readonly trials: number;
+}
+
+/** Short trials are cheap and noisy, so they get more pairs. */
+const SIZES = [
+  { nodes: 1e3, trials: 40 },
+  { nodes: 1e4, trials: 30 },
+  { nodes: 1e5, trials: 8 },
+  { nodes: 2.5e5, trials: 4 },
+  { nodes: 1e6, trials: 6 },
+];
+const QUICK_NODES_MAX = 1e4;
+/** A million nodes have 16 shards, so more workers have no work. */
+const WORKERS = [1, 2, 4, 8, 16];
+const SHARD_NODES = 62_500;
+/** Workers are compared at the smallest size that has this many full shards, and one for each core. */
+const SHARDS_MIN = 4;
+const WORKER_TRIALS = 4;
+/** The memory of one backend, and that of the size before it, which may not be freed yet. */
+const BYTES_PER_NODE = 1600;
+const NS_PER_MS = 1e6;
+
+/** The sizes on all cores, and one size with fewer workers. `tooLarge` lists the sizes that do not fit into memory. */
+export function planRounds(
+  machine: { readonly cores: number; readonly freeBytes: number },
+  isQuick: boolean,
+) {
+  const most = Math.min(machine.cores, WORKERS.at(-1)!);
+  const wanted = SIZES.filter(({ nodes }) => !isQuick || nodes <= QUICK_NODES_MAX);
+  const sizes = wanted.filter(({ nodes }) => nodes * BYTES_PER_NODE <= machine.freeBytes);
+  const compared = sizes.find(({ nodes }) => nodes >= SHARD_NODES * Math.max(SHARDS_MIN, most));
+  const cells = sizes.flatMap((size): RoundCell[] => [
+    ...WORKERS.filter((workers) => size === compared && workers < most).map((workers) => ({
+      nodes: size.nodes,
+      workers,
+      trials: WORKER_TRIALS,
+    })),
+    { ...size, workers: most },
+  ]);
+  return { cells, tooLarge: wanted.slice(sizes.length).map(({ nodes }) => nodes) };
+}
+
+/**
+ * Times one cell with the demo's settings. A pair of trials takes the place of a round of timing.
+ * @returns undefined after an interrupt
+ */
+export async function measureRound(
+  cell: RoundCell,
+  signal: AbortSignal,
+  onTrial: (trial: number) => void,
+): Promise<BenchRow | undefined> {
+  const scenario = await scenarioOf({
+    ...cell,
+    protocol: "replica-sync",
+    parameters: { updates: 4 },
+    network: { lossRatio: 0.1 },
+    backend: "both",
+    observe: false,
+    answer: ["elapsedMs"],
+  });
+  const roundNs = { wasm: [] as number[], ts: [] as number[] };
+  const { arms, agreement, comparison, status } = await runScenario(scenario, {
+    signal,
+    onProgress: ({ trial }) => onTrial(trial),
+    onRoundTimes: (backend, times) => roundNs[backend].push(...times.map((ms) => ms * NS_PER_MS)),
+    onFailure: (cause, error) => {
+      throw error ?? new Error(cause);
+    },
+  });
+  if (status === "partial") return undefined;
+  const times = arms.map(({ backend, trials }) => ({
+    name: backend,
+    digest: trials[0]!.digest,
+    ns: trials.map(({ elapsedMs, rounds }) => (elapsedMs * NS_PER_MS) / rounds),
+    isSettled: true,
+    samples: { ns: roundNs[backend], operations: 1 },
+  }));
+  const { workers, memoryBytes } = arms[0]!;
+  return {
+    id: `whole-round/workers-${workers}`,
+    title: "A round of replica-sync",
+    scope: "end-to-end",
+    operation: "round",
+    size: cell.nodes,
+    headline: cell.nodes === SIZES.at(-1)!.nodes,
+    operations: 1,
+    workingSetBytes: memoryBytes,
+    workers,
+    busyShare: comparison.waitedShare ?? 0,
+    arms:
+      agreement.digestsEqual === false
+        ? times.map(({ name, digest }) =>
+            untimedVariant(name, "wrong", "the backends' digests differ", digest),
+          )
+        : timedVariants(times),
+  };
+}
