@@ -3,7 +3,7 @@ import { root } from "../built.ts";
 import { loopTimes, ownTrial, PARTS } from "./main-round.ts";
 import { nativeLoop } from "./sides.ts";
 import { COMPARED, nativeNs, ownNs } from "./surroundings.ts";
-import { count, figure, ratio, type Sizes, type Table } from "./table.ts";
+import { count, figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 /** The times of one or more rows: in a built copy, or in C. */
 interface Work {
@@ -32,10 +32,12 @@ function works(nodes: number): Work[] {
 function rowsOf({ rows, own, native }: Work, folder: string, pairs: number): string[][] {
   const turns = Array.from({ length: pairs }, (_, turn) => {
     // This build runs between the two sides that it is compared with, and they change places.
-    const sides = [() => own(folder, turn + 1), () => own(root, turn + 1), native];
-    const isReversed = turn % 2 === 1;
-    const times = (isReversed ? sides.toReversed() : sides).map((side) => side());
-    return isReversed ? times.toReversed() : times;
+    const { other, ours, c } = inTurn(turn, {
+      other: () => own(folder, turn + 1),
+      ours: () => own(root, turn + 1),
+      c: native,
+    });
+    return [other, ours, c];
   });
   return rows.map((name, row) => {
     const of = (side: number): number[] => turns.map((times) => times[side]![row]!);
@@ -47,8 +49,8 @@ function rowsOf({ rows, own, native }: Work, folder: string, pairs: number): str
 export function roundsAgainst(folder: string, { nodes = 1e6, pairs }: Sizes): Table {
   return {
     caption:
-      `This build beside ${folder} and C, with ${count(nodes)} nodes and one worker, as medians of ${pairs} pairs. ` +
-      "The times of push-pull are for a node and a period.",
+      `This build compared with ${folder} and C, with ${count(nodes)} nodes and one worker (${runsText(pairs)}). ` +
+      "The times of push-pull are per node per period.",
     head: ["", "this", "other", "C", "this / other", "this / C"],
     rows: works(nodes).flatMap((work) => rowsOf(work, folder, pairs)),
   };

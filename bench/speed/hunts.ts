@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { HuntResult } from "../../src/records/hunt/record.js";
 import { root, runHearsay } from "../built.ts";
-import { figure, ratio, type Sizes, type Table } from "./table.ts";
+import { figure, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 const NODES = ["swim", "raft", "crdt"];
 const CASES = 300;
@@ -36,7 +36,7 @@ export function hunts({ pairs }: Sizes, other?: string): Table {
     return [`\`${node}.node.ts\``, figure(own), ...beside];
   });
   return {
-    caption: `Cases per second of CPU time, in hunts of ${CASES} cases with one worker, as medians of ${runs} runs.`,
+    caption: `Cases per second of CPU time, in hunts of ${CASES} cases with one worker (${runsText(runs)}).`,
     head: ["node", "cases", ...(other === undefined ? [] : ["other copy", "this / other"])],
     rows,
   };

@@ -1,10 +1,9 @@
 /** The library as a program calls it: single calls and small sizes, beside the fastest other way to do the same. */
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { BloomFilter as NpmFilter } from "bloomfilter";
+import type * as Suite from "../kernels/suite.js";
 import { loadBuilt, root, type Library } from "../built.ts";
-import { figure, ratio, type Sizes, type Table } from "./table.ts";
+import { figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 /** A side does `operations` operations, and returns a number that depends on their results. */
 type Side = () => number;
@@ -15,7 +14,8 @@ interface Row {
   readonly sides: readonly [ours: Side, theirs: Side];
 }
 
-const BLOCK_MS = 60;
+/** Blocks are long enough to include garbage collection. */
+const PLAN = { passes: 4, blockMs: 4, seed: 1 };
 const RATE = 0.01;
 const NODES = 10_000;
 
@@ -109,47 +109,56 @@ function treeRow({ MerkleTree }: Library): Row {
   return { work, beside: "comparing two Maps", operations: 1, sides: [byTrees, byMaps] };
 }
 
-/** Nanoseconds of this thread's processor time for one call. */
-function timeOf(side: Side): number {
-  const end = performance.now() + BLOCK_MS;
-  const before = process.threadCpuUsage();
-  let [calls, sum] = [0, 0];
-  for (let batch = 1; performance.now() < end; batch = Math.ceil(calls / 4)) {
-    for (let i = 0; i < batch; i++) sum += side();
-    calls += batch;
-  }
-  const { user, system } = process.threadCpuUsage(before);
-  return Number.isNaN(sum) ? NaN : (1000 * (user + system)) / calls;
-}
-
-/** Nanoseconds that an import takes in a new process, without a cache of compiled code. */
+/** Milliseconds that an import takes in a new process, without a cache of compiled code. */
 function importTime(name: string): number {
   const code = `const start = performance.now(); await import("${name}"); console.log(performance.now() - start);`;
   const options = { cwd: root, env: {}, encoding: "utf8" } as const;
-  return 1e6 * Number(execFileSync(process.execPath, ["--input-type=module", "-e", code], options));
+  return Number(execFileSync(process.execPath, ["--input-type=module", "-e", code], options));
 }
 
 export async function libraryCalls({ pairs }: Sizes): Promise<Table> {
   const library = await loadBuilt<Library>("index.js");
-  const cells = (work: string, beside: string, sides: readonly (() => number)[]): string[] => {
-    // The first pair warms both sides up.
-    const times = Array.from({ length: pairs + 1 }, () => sides.map((side) => side())).slice(1);
-    const [ours, theirs] = [times.map(([own]) => own!), times.map(([, other]) => other!)];
-    return [work, figure(ours), beside, figure(theirs), ratio(ours, theirs)];
-  };
-  const rows = [...filterRows(library), ...peerRows(library), treeRow(library)].map(
-    ({ work, beside, operations, sides }) =>
-      cells(
-        work,
-        beside,
-        sides.map((side) => () => timeOf(side) / operations),
-      ),
+  const {
+    loopTimer,
+    runningMs: now,
+    timePaired,
+  } = await loadBuilt<typeof Suite>("bench/kernels.js");
+  const rows: string[][] = [];
+  for (const { work, beside, operations, sides } of [
+    ...filterRows(library),
+    ...peerRows(library),
+    treeRow(library),
+  ]) {
+    const timed = await timePaired(
+      sides.map((side) => loopTimer(side, now)),
+      { ...PLAN, rounds: pairs, now },
+    );
+    const [ours, theirs] = timed.map(({ ns, isSettled }) =>
+      ns.map((each) => (isSettled ? each / operations : NaN)),
+    );
+    rows.push([work, figure(ours!), beside, figure(theirs!), ratio(ours!, theirs!)]);
+  }
+  const imports = Array.from({ length: pairs }, (_, turn) =>
+    inTurn(turn, {
+      hearsay: () => importTime("hearsay"),
+      "hearsay/kernels": () => importTime("hearsay/kernels"),
+      bloomfilter: () => importTime("bloomfilter"),
+    }),
   );
-  const imports = [pathToFileURL(join(root, "dist/index.js")).href, "bloomfilter"];
-  const loads = imports.map((name) => () => importTime(name));
+  const theirs = imports.map(({ bloomfilter }) => bloomfilter);
+  for (const name of ["hearsay/kernels", "hearsay"] as const) {
+    const ours = imports.map((turn) => turn[name]);
+    rows.push([
+      `importing \`${name}\``,
+      `${figure(ours)} ms`,
+      "bloomfilter",
+      `${figure(theirs)} ms`,
+      ratio(ours, theirs),
+    ]);
+  }
   return {
-    caption: `Nanoseconds for one call, as medians of ${pairs} pairs.`,
-    head: ["work", "hearsay", "beside", "its time", "hearsay / it"],
-    rows: [...rows, cells("the import of the package", "bloomfilter", loads)],
+    caption: `Nanoseconds per call (${runsText(pairs)}).`,
+    head: ["work", "hearsay", "baseline", "baseline time", "hearsay / baseline"],
+    rows,
   };
 }

@@ -2,7 +2,7 @@
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { loadBuilt, median, type Library } from "../built.ts";
 import { nativeLoop } from "./sides.ts";
-import { count, figure, ratio, type Sizes, type Table } from "./table.ts";
+import { count, figure, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 /** Of one setting in one round; the first also waits for compilers and fresh memory, so the fastest counts. */
 const TRIALS = 3;
@@ -110,8 +110,8 @@ function clocks(): Cost {
 
 /** For each clock: its loop in C, and what both sides time. */
 const LOOPS = [
-  ["rounds", "push-pull", "ns", "ns for a node and round"],
-  ["events", "push-pull-events", "cpuMs", "ms of processor time for a trial"],
+  ["rounds", "push-pull", "ns", "ns per node per round"],
+  ["events", "push-pull-events", "cpuMs", "ms of CPU time per trial"],
 ] as const;
 
 /** Smallest time of the trials of a loop in C. It is in the second column. */
@@ -140,7 +140,7 @@ export async function ownLoops({ nodes = 1e6, pairs }: Sizes): Promise<Table> {
     rows.push([`${clock}, ${unit}`, ...[wasm, c, ts].map(figure), ratio(wasm, c)]);
   }
   return {
-    caption: `Push-pull with ${count(nodes)} nodes and one worker, as medians of ${pairs} pairs.`,
+    caption: `Push-pull with ${count(nodes)} nodes and one worker (${runsText(pairs)}).`,
     head: ["", "WASM", "C", "TypeScript", "WASM / C"],
     rows,
   };
@@ -165,7 +165,7 @@ export async function pushPullAgainst(folder: string, { pairs }: Sizes): Promise
     rows.push([`push-pull, ${clock}`, ...BOTH.map((backend) => ratio(...times[backend]))]);
   }
   return {
-    caption: `Processor time of a trial, this build / ${folder}, as medians of ${pairs} pairs. Below 1 is faster.`,
+    caption: `Processor time of a trial, this build / ${folder} (${runsText(pairs)}). Below 1 is faster.`,
     head: ["", "WASM", "TypeScript"],
     rows,
   };
@@ -190,7 +190,7 @@ export async function largeTrials({ nodes = 1e6 }: Sizes): Promise<Table> {
   }
   return {
     caption: `Push-pull in rounds with two workers and WASM. The first row is the median of ${SMALL_TRIALS} trials, and the others have one.`,
-    head: ["nodes", "ns for a node and round", "peak memory of the process"],
+    head: ["nodes", "ns per node per round", "peak memory of the process"],
     rows,
   };
 }

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadBuilt, temporaryFolder, type Library } from "../built.ts";
 import { nodeRoundNs } from "./sides.ts";
-import { count, figure, ratio, type Sizes, type Table } from "./table.ts";
+import { count, figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 const DEGREE = 8;
 const GRAPHS = ["k-out", "scale-free", "small-world"] as const;
@@ -83,11 +83,14 @@ async function buildSeconds(topology: (typeof GRAPHS)[number], nodes: number): P
 
 export async function roundClock({ nodes = 1e6, pairs }: Sizes): Promise<Table> {
   const all = rowsOf(ownProtocol());
-  const turns = Array.from({ length: pairs }, () =>
-    all.map(({ protocol = "push-pull", flags }) =>
-      nodeRoundNs(protocol, `--nodes ${nodes} ${flags}`),
-    ),
+  const sides = all.map(
+    ({ name, protocol = "push-pull", flags }) =>
+      [name, () => nodeRoundNs(protocol, `--nodes ${nodes} ${flags}`)] as const,
   );
+  const turns = Array.from({ length: pairs }, (_, turn) => {
+    const times = inTurn(turn, Object.fromEntries(sides));
+    return all.map(({ name }) => times[name]!);
+  });
   const of = (row: number): number[] => turns.map((turn) => turn[row]!);
   const rows: string[][] = [];
   for (const [row, { name, graph }] of all.entries()) {
@@ -95,8 +98,8 @@ export async function roundClock({ nodes = 1e6, pairs }: Sizes): Promise<Table> 
     rows.push([name, figure(of(row)), row === 0 ? "1" : ratio(of(row), of(0)), built]);
   }
   return {
-    caption: `Push-pull with ${count(nodes)} nodes, one worker and WASM, as medians of ${pairs} pairs. The graphs have degree ${DEGREE}.`,
-    head: ["", "ns for a node and round", "times the plain round", "time to build the graph, once"],
+    caption: `Push-pull with ${count(nodes)} nodes, one worker and WASM (${runsText(pairs)}). The graphs have degree ${DEGREE}.`,
+    head: ["", "ns per node per round", "relative to plain", "time to build the graph, once"],
     rows,
   };
 }

@@ -1,7 +1,7 @@
 /** Push-pull on the event clock in the surroundings that people ask for, beside one general loop in C and one in plain JavaScript. */
 import { root } from "../built.ts";
 import { nativeLoop, nodeRoundNs, numberIn, plainLoop, scenarioFile, type Loop } from "./sides.ts";
-import { count, figure, ratio, type Sizes, type Table } from "./table.ts";
+import { count, figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 const UNIFORM = "--latency uniform:10:100";
 const GRAPH = "--network k-out --degree 8";
@@ -57,18 +57,23 @@ export function nativeNs(native: Loop, [, , loop]: Row, nodes: number): number {
 }
 
 function caption(nodes: number, pairs: number): string {
-  return `Push-pull with ${count(nodes)} nodes and one worker. Nanoseconds for a node and a period, as medians of ${pairs} pairs.`;
+  return `Push-pull with ${count(nodes)} nodes and one worker. Nanoseconds per node per period (${runsText(pairs)}).`;
 }
 
 export function eventClock({ nodes = 1e6, pairs }: Sizes): Table {
   const native = nativeLoop("push-pull-anywhere");
-  const turns = Array.from({ length: pairs }, () =>
-    ROWS.map((row) => ({ c: nativeNs(native, row, nodes), wasm: ownNs(row, nodes, "wasm") })),
+  const turns = Array.from({ length: pairs }, (_, turn) =>
+    ROWS.map((row) =>
+      inTurn(turn, {
+        c: () => nativeNs(native, row, nodes),
+        wasm: () => ownNs(row, nodes, "wasm"),
+      }),
+    ),
   );
   const of = (side: "c" | "wasm", row: Row) => turns.map((turn) => turn[ROWS.indexOf(row)]![side]);
   return {
     caption: caption(nodes, pairs),
-    head: ["", "WASM", "C", "WASM / C", "times the row with loss"],
+    head: ["", "WASM", "C", "WASM / C", "relative to 5 % loss"],
     rows: ROWS.map((row) => [
       row[0],
       figure(of("wasm", row)),
@@ -82,11 +87,13 @@ export function eventClock({ nodes = 1e6, pairs }: Sizes): Table {
 export function eventsInJavaScript({ nodes = 1e6, pairs }: Sizes): Table {
   const plain = plainLoop("push-pull-anywhere");
   const rows = IN_JAVASCRIPT.map((row) => {
-    const turns = Array.from({ length: pairs }, () => ({
-      wasm: ownNs(row, nodes, "wasm"),
-      js: fasterNs(() => plain(nodes, row[2]!)),
-      ts: ownNs(row, nodes, "ts"),
-    }));
+    const turns = Array.from({ length: pairs }, (_, turn) =>
+      inTurn(turn, {
+        wasm: () => ownNs(row, nodes, "wasm"),
+        js: () => fasterNs(() => plain(nodes, row[2]!)),
+        ts: () => ownNs(row, nodes, "ts"),
+      }),
+    );
     const of = (side: "wasm" | "js" | "ts") => turns.map((turn) => turn[side]);
     const [wasm, js, ts] = [of("wasm"), of("js"), of("ts")];
     return [row[0], figure(js), figure(ts), ratio(js, wasm), ratio(ts, js)];

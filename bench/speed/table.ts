@@ -19,6 +19,21 @@ export interface Table {
 /** A side that was not measured has NaN. */
 const NONE = "-";
 
+/** For captions: "median of 5 runs". */
+export function runsText(runs: number): string {
+  return runs === 1 ? "single run" : `median of ${runs} runs`;
+}
+
+/** Runs each side once, in reverse order on odd turns. Two turns make the mirrored order that cancels drift. */
+export function inTurn<Name extends string, Result>(
+  turn: number,
+  sides: Record<Name, () => Result>,
+): Record<Name, Result> {
+  const names = Object.keys(sides) as Name[];
+  const order = turn % 2 === 0 ? names : names.toReversed();
+  return Object.fromEntries(order.map((name) => [name, sides[name]()])) as Record<Name, Result>;
+}
+
 export function count(value: number): string {
   return Math.round(value).toLocaleString("en-US");
 }

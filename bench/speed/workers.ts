@@ -1,6 +1,6 @@
 /** Two workers beside one. Cores of a virtual machine are often two threads of one core, so two trials side by side are measured too. */
 import { loadBuilt } from "../built.ts";
-import { count, ratio, type Sizes, type Table } from "./table.ts";
+import { count, ratio, runsText, type Sizes, type Table } from "./table.ts";
 import type * as WorkerTimes from "./worker-times.js";
 
 const EVENTS = {
@@ -24,7 +24,7 @@ export async function twoWorkers({ nodes = 1e6, pairs }: Sizes): Promise<Table> 
     rows.push([name, count(times * nodes), ratio(one, two), ratio(one, apart)]);
   }
   return {
-    caption: `How many times as fast two cores are as one, on WASM, as medians of ${pairs} pairs.`,
+    caption: `Speed-up of two cores over one, on WASM (${runsText(pairs)}).`,
     head: ["", "nodes", "two workers share a trial", "two trials side by side"],
     rows,
   };
