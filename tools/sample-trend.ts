@@ -1,13 +1,18 @@
 /**
  * Measures the site's sample trend: the three kernels and the round, in ten commits of this repository.
- * `build [FOLDER]` builds the commits, and `measure [FOLDER]` times them. Only the second step needs a quiet machine.
+ * `npm run sample-trend -- build [FOLDER]` builds the commits, and `measure [FOLDER]` times them.
+ * Only the second step needs a quiet machine.
  */
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { root, temporaryFolder } from "../bench/built.ts";
+import { recordOfRows } from "../src/gate/suites/record.js";
+import { measureRound } from "../src/gate/timing/round.js";
+import { addRound, emptyRow, pairOf } from "../src/gate/timing/row.js";
+import { renderTimingRecord, type TimingRow } from "../src/records/timing/record.js";
 import { SAMPLE_RECORDS } from "./site/trends.ts";
 
 /** Oldest first. The first is the reference, since earlier commits have another digest of the round. */
@@ -19,10 +24,7 @@ const BENCHES = [
   "merkle/population-diff/fanout-16",
   "rounds/replica-sync",
 ];
-/** Replaces a build's list of benchmarks, because `--only` takes a single name. */
-const SELECTION = `import { kernelBenches as all } from "./all-kernels.js";
-export const kernelBenches = all.filter(({ id }) => ${JSON.stringify(BENCHES)}.includes(id));
-`;
+const PLAN = { seed: 1, quads: 8 };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -39,8 +41,8 @@ const commits = values.commits.split(" ").map((commit) => git("rev-parse", commi
 /** All commits use this checkout's compiler and packages. */
 function build(commit: string): void {
   const cwd = join(builds, commit);
-  const allKernels = join(cwd, "dist/bench/all-kernels.js");
-  if (fs.existsSync(allKernels)) return;
+  const marker = join(cwd, "built");
+  if (fs.existsSync(marker)) return;
   console.log(`building ${commit}`);
   fs.mkdirSync(cwd, { recursive: true });
   git("archive", "-o", join(cwd, "source.tar"), commit);
@@ -48,23 +50,39 @@ function build(commit: string): void {
   const packages = join(cwd, "node_modules");
   if (!fs.existsSync(packages)) fs.symlinkSync(join(root, "node_modules"), packages, "junction");
   execFileSync(process.execPath, ["tools/build/build.mjs", "--for-measuring"], { cwd });
-  fs.renameSync(join(cwd, "dist/bench/kernels.js"), allKernels);
-  fs.writeFileSync(join(cwd, "dist/bench/kernels.js"), SELECTION);
+  fs.writeFileSync(marker, "");
 }
 
-/** A build's folder has the name of its commit, so the record of `compare` only needs the purpose of a history. */
-function measure(commit: string, store: string): void {
+/** The rounds of a gate, without its canaries and probes, which would take most of the time. */
+async function measureRow(commit: string, bench: string): Promise<TimingRow> {
+  const source = { root: join(builds, commits[0]!), headRoot: join(builds, commit), bench };
+  const pair = pairOf(source, "wasm", "wasm");
+  let row = emptyRow({ id: `${bench}/wasm`, scope: "compute", floor: 0.02 });
+  // A row whose result has changed gets no rounds, and so no point.
+  while (row.status === "measured" && row.rounds.length < Number(values.rounds)) {
+    row = (await addRound(row, PLAN, (plan) => measureRound(pair, plan))).row;
+  }
+  return row;
+}
+
+async function measure(commit: string, store: string): Promise<void> {
   console.log(`measuring ${commit}`);
-  const flags = ["--only", "/wasm", "--rounds", values.rounds, "--no-report", "--json"];
-  const command = [hearsay, "compare", commits[0]!, commit, ...flags];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, {
-    cwd: builds,
-    encoding: "utf8",
+  const rows: TimingRow[] = [];
+  for (const bench of BENCHES) rows.push(await measureRow(commit, bench));
+  const command = "npm run sample-trend -- measure";
+  const record = recordOfRows(rows, {
+    ...PLAN,
+    command,
+    name: commit,
+    look: Number(values.rounds),
   });
-  // 1 is a slowdown, and 4 a row whose result has changed. Such a row gets no point.
-  if (![0, 1, 4].includes(status!) || stdout === "") throw new Error(stderr);
+  const header = {
+    ...record.header,
+    purpose: "history",
+    commits: { base: commits[0]!, head: commit },
+  } as const;
   const file = join(store, "latest.jsonl");
-  fs.writeFileSync(file, stdout.replace('"purpose":"compare"', '"purpose":"history"'));
+  fs.writeFileSync(file, renderTimingRecord({ ...record, header }));
   execFileSync(process.execPath, [hearsay, "history", "add", "--store", store, file]);
 }
 
@@ -72,7 +90,7 @@ if (positionals[0] === "build") {
   for (const commit of commits) build(commit);
 } else if (positionals[0] === "measure") {
   const store = temporaryFolder("trend");
-  for (const commit of commits) measure(commit, store);
+  for (const commit of commits) await measure(commit, store);
   fs.rmSync(join(root, SAMPLE_RECORDS), { recursive: true, force: true });
   fs.cpSync(join(store, "records"), join(root, SAMPLE_RECORDS), { recursive: true });
   execFileSync(process.execPath, [hearsay, "history", "trend", "--store", store], {
@@ -80,6 +98,8 @@ if (positionals[0] === "build") {
     stdio: "inherit",
   });
 } else {
-  console.error('usage: sample-trend.ts build|measure [FOLDER] [--rounds N] [--commits "A B"]');
+  console.error(
+    'usage: npm run sample-trend -- build|measure [FOLDER] [--rounds N] [--commits "A B"]',
+  );
   process.exitCode = 2;
 }
