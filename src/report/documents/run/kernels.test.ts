@@ -51,8 +51,8 @@ it("gives the time of a round, nodes per second and memory", () => {
     return { ...arm, trials, memoryBytes: 2 ** 29 };
   });
   const record = { ...lead, arms, observed: null, scenario: { ...lead.scenario, nodes: 1e6 } };
-  expect(runContent([record]).notes).toContain(
-    "A round takes 50 ms on WASM (20 million nodes per second) and 125 ms on TypeScript. Simulator memory: 512 MiB per trial.",
+  expect(runContent([record]).notes[0]).toBe(
+    "With 1,000,000 nodes and 2 worker threads, a round takes 50 ms on WASM (20 million nodes per second) and 125 ms on TypeScript. Simulator memory: 512 MiB per trial.",
   );
 });
 

@@ -105,13 +105,14 @@ export function kernelNote(run: Run): string {
   return `${formatCount(run.record.scenario.nodes)} nodes on ${threads}. Both backends gave equal digests.`;
 }
 
-/** "A round takes 49 ms on WASM (20.4 million nodes per second) and 115 ms on TypeScript.", and the memory. */
+/** The size of the run, the time of a round on each backend, nodes per second, and memory. */
 export function roundNote(run: Run): string {
   const roundMs = (backend: RunVariant["backend"]): number =>
     typical(trialsOf(run, backend).map(({ elapsedMs, rounds }) => elapsedMs / rounds));
   const nodesPerSecond = (1000 * run.record.scenario.nodes) / roundMs("wasm");
   const wasm = `${formatDuration(roundMs("wasm"))} on WASM (${trimmed(nodesPerSecond / 1e6)} million nodes per second)`;
-  return `A round takes ${wasm} and ${formatDuration(roundMs("ts"))} on TypeScript. ${memoryNote([run])}`;
+  const size = `${formatCount(run.record.scenario.nodes)} nodes and ${plural(run.variant!.workers, "worker thread")}`;
+  return `With ${size}, a round takes ${wasm} and ${formatDuration(roundMs("ts"))} on TypeScript. ${memoryNote([run])}`;
 }
 
 /** The TypeScript backend has the engine and the generator of WASM. A reader would rather compare with a loop of their own. */

@@ -94,7 +94,7 @@ export function sweepContent(
     question: title ?? questionOf(record),
     answer: sentence,
     facts,
-    notes: [...notes, ...busyNotes(timed)],
+    notes: [...busyNotes(timed), ...notes],
     goals,
     state: left ? "partial" : missed > 0 ? "missed" : "fine",
     status,
