@@ -3,7 +3,6 @@ import { posix } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { NodeBundle } from "../../protocols/program.js";
 import type { NodeDisk } from "./definition.js";
-import { checkNotExited } from "./loop.js";
 import { withCaller } from "./stack.js";
 
 /** What the host needs of files/volume.ts. */
@@ -24,6 +23,12 @@ export class Disk implements NodeDisk {
   writes = 0;
   #wipedFiles = 0;
   readonly #stored = new Map<string, Buffer>();
+  readonly #beforeWrite: (() => void) | undefined;
+
+  /** @param beforeWrite may throw, to prevent a call of `set` or `delete` */
+  constructor(beforeWrite?: () => void) {
+    this.#beforeWrite = beforeWrite;
+  }
 
   /** A copy of the value, or undefined. */
   get<T = unknown>(key: string): T | undefined {
@@ -34,7 +39,7 @@ export class Disk implements NodeDisk {
 
   /** Stores at once. @throws Error for a value that `structuredClone` cannot copy */
   set(key: string, value: unknown): void {
-    checkNotExited();
+    this.#beforeWrite?.();
     this.writes++;
     this.#stored.set(key, serialize(value));
   }
@@ -44,7 +49,7 @@ export class Disk implements NodeDisk {
   }
 
   delete(key: string): boolean {
-    checkNotExited();
+    this.#beforeWrite?.();
     this.writes++;
     return this.#stored.delete(key);
   }
@@ -71,6 +76,8 @@ export class Disk implements NodeDisk {
 
 /** Packages look here to learn which machine they are on, and do without. */
 const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
+/** Loaders of native add-ons search these folders, and listing them would not help. */
+const ADD_ON_FOLDER = /\/(build\/(Release|Debug)|prebuilds)$/;
 
 const ADVICE = "if it is a file of the project, add it to `files` in the node's definition";
 
@@ -91,7 +98,11 @@ export function missingFiles(disks: Disks): string[] {
   const all = disks.flatMap((disk) => disk ?? []);
   const created = new Set(all.flatMap((disk) => [...disk.created]));
   const isExpected = (path: string): boolean =>
-    path !== "/" && (SYSTEM.includes(path) || created.has(path) || isExpected(posix.dirname(path)));
+    path !== "/" &&
+    (SYSTEM.includes(path) ||
+      ADD_ON_FOLDER.test(path) ||
+      created.has(path) ||
+      isExpected(posix.dirname(path)));
   const lacked = new Map(
     all.flatMap((disk) => [...disk.missing].filter(([path]) => !isExpected(path))),
   );

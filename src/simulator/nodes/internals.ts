@@ -7,7 +7,6 @@ import type * as Http from "node:http";
 import process from "node:process";
 import { Duplex, type Readable } from "node:stream";
 import { InputError } from "../../shared/errors.js";
-import { refusal } from "./errors.js";
 import type { PatchSet } from "./patch-set.js";
 
 type Method<This> = (this: This, ...values: unknown[]) => unknown;
@@ -54,18 +53,15 @@ export function undestroy(stream: Readable): void {
 /**
  * The text of Node's fetch and WebSocket, a CommonJS module. Only the deprecated `process.binding` gives it (DEP0111),
  * so it is read at the first use, and a Node without it still runs all other nodes.
- * @throws a refusal when this Node does not provide it
+ * @returns undefined when this Node does not provide it
  */
-export function undiciSource(): string {
-  let cause: unknown;
+export function undiciSource(): string | undefined {
   try {
     const source = String(Reflect.get(own.binding!("natives"), "internal/deps/undici/undici"));
-    if (/\bexports\.fetch = /.test(source)) return source;
-  } catch (error) {
-    cause = error;
+    return /\bexports\.fetch = /.test(source) ? source : undefined;
+  } catch {
+    return undefined;
   }
-  const name = `the built-in fetch or WebSocket of Node ${process.versions.node}`;
-  throw Object.assign(refusal(name, "use Node 22, 24 or 26, or the package undici"), { cause });
 }
 
 /** How far a client of a server is. Node's parser would measure this in real time. */

@@ -9,7 +9,7 @@ import type { NodeDefinition } from "../nodes/definition.js";
 import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
 import { NodeProcess } from "../nodes/node-process.js";
-import { running } from "../nodes/loop.js";
+import { checkNotExited, running } from "../nodes/loop.js";
 import { resetFor } from "../nodes/net/connection.js";
 import { currentStack, describeThrown, withCaller, withSources } from "../nodes/stack.js";
 import { PACKET, type Packet, type World } from "../nodes/world.js";
@@ -187,7 +187,7 @@ export class ScriptHost implements Runner {
 
   /** What a node stores survives its restarts, unless this disk is cleared. */
   diskOf(node: number): Disk {
-    return (this.#disks[node] ??= new Disk());
+    return (this.#disks[node] ??= new Disk(checkNotExited));
   }
 
   start(node: number): void {

@@ -4,6 +4,7 @@
  */
 import { Script } from "node:vm";
 import { withFewerRenames } from "../../../shared/function-names.js";
+import { refusal } from "../errors.js";
 import { undiciSource } from "../internals.js";
 import { perNode, type Callback } from "../loop.js";
 
@@ -20,15 +21,23 @@ function compileOnce(bytes: BufferSource): WebAssembly.Module {
   return (llhttp ??= new WebAssembly.Module(bytes));
 }
 
+function compileUndici(): Callback {
+  const source = undiciSource();
+  if (source === undefined) {
+    const name = `the built-in fetch or WebSocket of Node ${process.versions.node}`;
+    throw refusal(name, "use Node 22, 24 or 26");
+  }
+  const code = `(function (module, require, globalThis, process, WebAssembly) {${withFewerRenames(source)}\n})`;
+  return new Script(code, { filename: "node:undici" }).runInThisContext() as Callback;
+}
+
 const exported = perNode((): { exports?: Record<string, unknown> } => ({}));
 
 /** A member of the running node's undici. */
 export function ofUndici(name: string, require: unknown, global: object): unknown {
   const module = exported();
   if (module.exports !== undefined) return module.exports[name];
-  const source = (): string =>
-    `(function (module, require, globalThis, process, WebAssembly) {${withFewerRenames(undiciSource())}\n})`;
-  evaluate ??= new Script(source(), { filename: "node:undici" }).runInThisContext() as Callback;
+  evaluate ??= compileUndici();
   const wasm: unknown = Object.create(WebAssembly, {
     Module: { value: compileOnce },
     compile: { value: (bytes: BufferSource) => Promise.resolve(compileOnce(bytes)) },

@@ -200,5 +200,5 @@ it("needs process.binding only for fetch and WebSocket", ({ onTestFinished }) =>
   onTestFinished(() => void patches.restore());
   patches.replace(process, { binding: undefined });
   expect(() => checkInternals(new PatchSet(), CHECKS)).not.toThrow();
-  expect(undiciSource).toThrow(/^the built-in fetch or WebSocket of Node \S+ is not simulated/);
+  expect(undiciSource()).toBeUndefined();
 });
