@@ -42,7 +42,11 @@ const ROWS: Readonly<Record<string, Distribution & { readonly ms: number }>> = {
   w: { ms: 45, change: -0.02, drift: 0.04 },
 };
 
-const UNEDITED: Partial<RowWork> = { changedFileCount: 1, changedFiles: ["a.js"], isUnedited: true };
+const UNEDITED: Partial<RowWork> = {
+  changedFileCount: 1,
+  changedFiles: ["a.js"],
+  isUnedited: true,
+};
 
 function measured(name: string, plan: RoundPlan): RoundResult {
   const { ms, ...distribution } = ROWS[name] ?? { ms: 30, change: world.canaryChange };

@@ -47,6 +47,8 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
   ];
   if (changes.length - rises.length === rows.length) return changes.slice(0, FACTS_MAX);
   const fine = inState("equivalent").length + inState("improved").length;
+  // Next to a regression, "0 of 140" would read as if every row were slower.
+  if (fine === 0 && inState("regressed").length > 0) return changes.slice(0, FACTS_MAX);
   const count: Fact = {
     name: "Rows that are not slower",
     unit: "count",
