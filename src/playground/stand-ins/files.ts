@@ -51,5 +51,8 @@ export function readEnvironment(): Environment {
   return { ...texts, cores: 1, memoryBytes: 0, commit: null, dirty: null, flags: [] };
 }
 
+/** Of node:os. A trial in a page has one thread. */
+export const availableParallelism = (): number => 1;
+
 /** Of node:diagnostics_channel. Nothing in a page subscribes to one. */
 export const channel = () => ({ hasSubscribers: false, publish: (): void => undefined });
