@@ -130,6 +130,7 @@ async function timeContest(
     passes,
     seed,
     pause,
+    coldSides: admitted.flatMap(({ variant }, index) => (variant.name === "wasm" ? [] : [index])),
     now: runningMs,
     processCpuMs,
   });

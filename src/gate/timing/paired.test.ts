@@ -5,7 +5,7 @@ import { uniform } from "./random.js";
 import { runningMs } from "./waiting.js";
 
 /** Times a side of 0.01 ms per call against one whose cost depends on how long it has run. */
-async function timeAgainstSteady(callMs: (ranMs: number) => number) {
+async function timeAgainstSteady(callMs: (ranMs: number) => number, coldSides: number[] = []) {
   let clockMs = 0;
   let ranMs = 0;
   const now = (): number => clockMs;
@@ -14,7 +14,13 @@ async function timeAgainstSteady(callMs: (ranMs: number) => number) {
     ranMs += callMs(ranMs);
   };
   const blocks = [loopTimer(() => (clockMs += 0.01), now), loopTimer(changing, now)];
-  const [steady, other] = await timePaired(blocks, { rounds: 3, passes: 4, seed: 1, now });
+  const [steady, other] = await timePaired(blocks, {
+    rounds: 3,
+    passes: 4,
+    seed: 1,
+    now,
+    coldSides,
+  });
   const ratios = other!.ns.map((ns, round) => Math.round(ns / steady!.ns[round]!));
   return { ratios, isSettled: other!.isSettled };
 }
@@ -34,6 +40,14 @@ it("keeps warming up while the compiler's thread is at work", async () => {
   const processCpuMs = (): number => clockMs + Math.min(clockMs, 800);
   const [side] = await timePaired([block], { rounds: 2, passes: 1, seed: 1, now, processCpuMs });
   expect(side!.ns).toEqual([1e6, 1e6]);
+});
+
+it("outlasts several plateaus of cold JavaScript", async () => {
+  const found = await timeAgainstSteady(
+    (ranMs) => (ranMs < 500 ? 1 : ranMs < 1000 ? 0.1 : 0.03),
+    [1],
+  );
+  expect(found).toEqual({ ratios: [3, 3, 3], isSettled: true });
 });
 
 it("marks a side that keeps getting faster", async () => {

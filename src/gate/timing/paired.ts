@@ -21,6 +21,8 @@ export interface PairedPlan {
   readonly now: () => number;
   /** CPU time of all threads, where it is known. It shows whether the compiler is still at work. */
   readonly processCpuMs?: () => number;
+  /** The indexes of sides that run JavaScript for the first time. Their speed must hold for longer. */
+  readonly coldSides?: readonly number[];
   /** Called after each warm-up and round, for example to let the event loop run. */
   readonly pause?: (after: "warm-up" | "round") => unknown;
 }
@@ -42,6 +44,13 @@ const ROUND_MS_MAX = 250;
 const COMPILING_SHARE = 0.15;
 /** The threads of the garbage collector may never become idle. */
 const COMPILING_MS_MAX = 1500;
+/**
+ * V8 gives a function its top tier only after some ten thousand calls. Until then a hash on BigInts runs at a steady
+ * hundredth of its speed, for about 200 ms. So a speed counts once it has held for this time or these calls.
+ */
+const HOLD_MS = 600;
+const HOLD_CALLS = 100_000;
+const WARM_UP_MS_MAX = 5000;
 
 /** The items in random order and then in reverse, so that linear drift cancels for every pair: ABBA or BAAB. */
 export function mirrored<T>(items: readonly T[], random: () => number): T[] {
@@ -68,9 +77,9 @@ export async function timePaired(
   plan: PairedPlan,
 ): Promise<PairedTimes[]> {
   const sides = blocks.map((block) => ({ block, calls: 1, ns: [] as number[] }));
-  for (const side of sides) {
+  for (const [index, side] of sides.entries()) {
     if (plan.rounds === 0) break;
-    side.calls = await warmCalls(side.block, plan);
+    side.calls = await warmCalls(side.block, plan.coldSides?.includes(index) ? HOLD_MS : 0, plan);
     await plan.pause?.("warm-up");
   }
   const random = uniform(plan.seed);
@@ -94,29 +103,34 @@ function isSpeedingUp(ns: readonly number[]): boolean {
   return ns.length > 1 && ns[0]! > SPEED_UP_MAX * ns.at(-1)!;
 }
 
-/** Large code gets faster in steps that are too small to see in one warm-up, so it is repeated while the compiler works. */
-async function warmUntilCompiled(
-  block: () => Promise<number>,
-  { now, processCpuMs = now }: PairedPlan,
-): Promise<number[]> {
-  const endMs = now() + COMPILING_MS_MAX;
+/**
+ * Repeats the warm-up until the speed has held and the compiler is idle: large code gets faster in steps that are too
+ * small to see.
+ * @returns the calls per block at the speed that the side has reached
+ */
+async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Promise<number> {
+  const { blockMs, now, processCpuMs = now } = plan;
+  const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
+  const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
+  let calls = await callsOfBlock(timed, false, { ...USUAL_LENGTH, blockNs }, now);
+  const firstMs = now();
+  let held = { ns: Infinity, sinceMs: firstMs };
   for (;;) {
     const start = now();
     const cpuStart = processCpuMs();
-    const { ns } = await warmUp(block, USUAL_WARM_UP, now);
-    const isCompiling = processCpuMs() - cpuStart > (1 + COMPILING_SHARE) * (now() - start);
-    if (!isCompiling || now() >= endMs) return ns;
+    const ns = median((await warmUp(() => timed(calls), USUAL_WARM_UP, now)).ns.slice(-3));
+    const end = now();
+    const isCompiling = processCpuMs() - cpuStart > (1 + COMPILING_SHARE) * (end - start);
+    // Blocks that have become short may be too short for the clock.
+    calls =
+      ns * calls >= blockNs / 2
+        ? Math.ceil(blockNs / ns)
+        : await callsOfBlock(timed, false, { blockNs, settledNs: 0 }, now);
+    // The last blocks of a warm-up had this speed already.
+    if (held.ns > SPEED_UP_MAX * ns)
+      held = { ns, sinceMs: end - (USUAL_WARM_UP.blocksMin * ns) / 1e6 };
+    const hasHeld = end - held.sinceMs >= Math.min(holdMs, (HOLD_CALLS * ns) / 1e6);
+    const isCompiled = !isCompiling || end - firstMs >= COMPILING_MS_MAX;
+    if ((hasHeld && isCompiled) || end - firstMs >= WARM_UP_MS_MAX) return calls;
   }
-}
-
-/** Warms a side up, and returns its calls per block at the speed that it has reached. */
-async function warmCalls(block: TimeBlock, plan: PairedPlan): Promise<number> {
-  const { blockMs, now } = plan;
-  const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
-  const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
-  const calls = await callsOfBlock(timed, false, { ...USUAL_LENGTH, blockNs }, now);
-  const ns = await warmUntilCompiled(() => timed(calls), plan);
-  if (ns.at(-1)! * calls >= blockNs / 2) return Math.ceil(blockNs / median(ns.slice(-3)));
-  // The blocks have become too short for the clock.
-  return callsOfBlock(timed, false, { blockNs, settledNs: 0 }, now);
 }
