@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { EngineKind } from "../../../records/wasm/record.js";
+import { V8_FLAG } from "./messages.js";
 
 export interface Launch {
   readonly args: readonly string[];
@@ -29,6 +30,7 @@ function chromiumFlags({ host, hostname }: URL, profile: string): string[] {
     // Without the first rule, link-local addresses and other local ports would bypass the proxy.
     `--proxy-bypass-list=<-loopback>;${host}`,
     `--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE ${hostname}`,
+    `--js-flags=${V8_FLAG}`,
     "--disable-background-networking",
     "--disable-breakpad",
     "--disable-component-update",

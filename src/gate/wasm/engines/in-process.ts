@@ -1,7 +1,8 @@
 /** The entry of the script in Node and Bun. Built into dist/measure/engine-process.js. */
 import { readFileSync } from "node:fs";
+import { setFlagsFromString } from "node:v8";
 import { runningMs } from "../../timing/waiting.js";
-import { MESSAGE_PREFIX, type Job, type Message } from "./messages.js";
+import { MESSAGE_PREFIX, V8_FLAG, type Job, type Message } from "./messages.js";
 import { runJob, type Bundled } from "./script.js";
 
 function send(message: Message): Promise<unknown> {
@@ -10,6 +11,8 @@ function send(message: Message): Promise<unknown> {
 }
 
 export function start(bundled: Bundled): Promise<void> {
+  // On the command line, a flag that this version lacks would be fatal.
+  if (process.versions["bun"] === undefined) setFlagsFromString(V8_FLAG);
   const job = JSON.parse(process.env["HEARSAY_ENGINE_JOB"]!) as Job;
   return runJob(bundled, job, { now: runningMs, send, read: readFileSync });
 }

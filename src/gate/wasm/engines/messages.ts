@@ -26,3 +26,9 @@ export type Message = Outcome | { readonly status: "alive" };
 
 /** Precedes a message on the stdout of Node or Bun, where the user's code may print too. */
 export const MESSAGE_PREFIX = "\u001ehearsay ";
+
+/**
+ * V8's middle tier can inline a fully optimised function into the timing loop. The copy is several times as slow, and
+ * stays so for thousands of calls, which looks like a steady state. The top tier still inlines as usual.
+ */
+export const V8_FLAG = "--no-maglev-inlining";
