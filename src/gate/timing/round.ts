@@ -14,6 +14,7 @@ import {
   callsOfSides,
   callsOfTime,
   storedCalls,
+  USUAL_LENGTH,
   type BlockLength,
   type SideCalls,
 } from "./block-size.js";
@@ -123,6 +124,12 @@ const PADDING_BYTES = 4096;
 export const WARM_UP_MS_MIN = USUAL_WARM_UP.msMin;
 const WARM_UP_BLOCKS_MAX = 200;
 const FULL_EFFORT: Effort = { warmUpMs: WARM_UP_MS_MIN, inspects: true };
+/** Between two backends, a plateau of half-optimised TypeScript (see paired.ts) does not cancel out. */
+const BACKENDS_EFFORT: Effort = {
+  length: { ...USUAL_LENGTH, settledNs: 1e9 },
+  warmUpMs: 1000,
+  inspects: true,
+};
 /** V8 compiles on other threads, so a process may need some blocks more than the probe. */
 const PROBED_SHARE = 1.5;
 /**
@@ -194,7 +201,8 @@ async function runRound(
   random: () => number,
 ): Promise<RoundResult> {
   const { base: a, head: b, machine } = sides;
-  const { start, effort = FULL_EFFORT } = plan;
+  const isBackends = pair.head.suite === undefined && pair.base.variant !== pair.head.variant;
+  const { start, effort = isBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
   const before = machine.readDisturbance();
   const isFirst = plan.calls === null;
   const { mismatch, tasks, digests, size } = await prepareBoth(sides, pair, isFirst);

@@ -72,7 +72,8 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
   // Code is optimised for the sizes that came before. A random order puts that effect into the interval.
   for (const pair of shuffled(pairs, uniform(job.seed))) {
     const timers = [await timerOf(pair.wasm, now, beat), await timerOf(pair.ts, now, beat)];
-    const [wasm, ts] = await timePaired(timers, plan);
+    const coldSides = times.length === 0 ? [1] : [];
+    const [wasm, ts] = await timePaired(timers, { ...plan, coldSides });
     if (!wasm?.isSettled || !ts?.isSettled) continue;
     const tsOverWasm = median(ts.ns.map((ns, round) => ns / wasm.ns[round]!));
     times.push({ size: pair.ts.size, wasmNs: median(wasm.ns), tsNs: median(ts.ns), tsOverWasm });
