@@ -1,6 +1,6 @@
 /** What a workload adds to the protocol of TypeScript nodes: its parameters, its measures, and the length of a trial. */
 import type { MeasureText } from "../../../protocols/measure-text.js";
-import type { DeclaredWorkload } from "../../../protocols/program.js";
+import type { DeclaredWorkload, Program } from "../../../protocols/program.js";
 import type { Measures, Parameters, ParameterSpec, Protocol } from "../../../protocols/protocol.js";
 import { measure, sums } from "../../../protocols/shared/measure.js";
 import { choice, onOff, real, whole } from "../../../protocols/shared/parameters.js";
@@ -42,6 +42,22 @@ export function loadParameters({
   isSet,
 }: DeclaredWorkload): Record<string, ParameterSpec> {
   return { ...LOAD, ...(hasTopology && { topology }), ...(isSet && { probeReads }) };
+}
+
+/** Nodes written for 1.2.0 may have settings of these names. Such a setting hides the parameter. */
+export const HIDEABLE = {
+  firstNodeName: LOAD.firstNodeName,
+  strictReplies: LOAD.strictReplies,
+  probeReads,
+};
+
+/** The parameters as the workload sees them: a hidden one has its default. */
+export function loadOf({ settings }: Program, parameters: Parameters): Parameters {
+  const hidden = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
+  return {
+    ...parameters,
+    ...Object.fromEntries(hidden.map(([name, spec]) => [name, spec.default])),
+  };
 }
 
 /** The cells that the clients fill. The count of successes makes the replies a part of the digest. */
