@@ -4,11 +4,10 @@
  * operations took 300 MB.
  */
 import { join } from "node:path";
-import { build } from "esbuild";
 import type { RunRecord } from "../../src/records/run/record.js";
 import type * as Sets from "../../src/simulator/workloads/sets.js";
 import type { Operation } from "../../src/simulator/workloads/workload.js";
-import { loadFile, printRow, root, runHearsay, temporaryFolder } from "../built.ts";
+import { loadBuilt, printRow, root, runHearsay, temporaryFolder } from "../built.ts";
 
 const AIM = { operations: 20_000, megabytes: 300 } as const;
 const RATE = 100;
@@ -18,10 +17,7 @@ const operations = Number(process.argv[2] ?? AIM.operations);
 const out = temporaryFolder("sets");
 
 async function checkerSeconds(): Promise<number> {
-  const outfile = join(out, "sets.mjs");
-  const entryPoints = [join(root, "src/simulator/workloads/sets.ts")];
-  await build({ entryPoints, outfile, bundle: true, format: "esm", platform: "node" });
-  const log = (await loadFile<typeof Sets>(outfile)).broadcast().setLog!;
+  const log = (await loadBuilt<typeof Sets>("bench/sets.js")).broadcast().setLog!;
   const messages: number[] = [];
   const before = process.cpuUsage();
   for (let ms = 0; ms < operations; ms++) {
