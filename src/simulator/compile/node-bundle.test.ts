@@ -227,6 +227,16 @@ it("gives a node the listed files of its project, already while its modules load
   ]);
 });
 
+it("creates a listed folder that is empty", async () => {
+  const file = project({
+    "package.json": "{}",
+    "a.node.ts": `import fs from "node:fs";
+      export default { files: ["data"], start() { console.log(fs.readdirSync("data").length); } };`,
+  });
+  mkdirSync(join(dirname(file), "data"));
+  expect((await runNodes(await bundleNode(file))).printed(0)).toEqual(["0"]);
+});
+
 it.each([
   ["gone.pem", /gone\.pem/],
   ["../other", /\.\.\/other is outside the project/],

@@ -4,13 +4,15 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import type { AnyNode, Expression, ObjectExpression } from "acorn";
 import { InputError } from "../../shared/errors.js";
 import { isNodeFile } from "../../shared/node-files.js";
 import { isFile, relativePath } from "../../shared/paths.js";
 import { reading } from "../../shared/text/file.js";
 import { formatBytes } from "../../shared/units.js";
 import { esbuild } from "./compile.js";
+import type { EsNode } from "./lower/syntax.js";
+
+type ObjectExpression = Extract<EsNode, { type: "ObjectExpression" }>;
 
 /** Each thread holds a copy of the bundle, and each node's volume an entry for each file. */
 const LIMITS = { bytes: 64 * 2 ** 20, files: 10_000 } as const;
@@ -20,7 +22,7 @@ export interface ProjectFiles {
   /** The folder that nodes see as "/". */
   readonly root: string;
   readonly listed: readonly string[];
-  /** In base64, by the paths that a node sees. */
+  /** See `files` of NodeBundle. */
   readonly contents: ReadonlyMap<string, string>;
 }
 
@@ -43,11 +45,12 @@ export async function projectFiles(path: string): Promise<ProjectFiles | undefin
     const label = `${field}: ${file}`;
     const stats = reading(label, () => statSync(file));
     if (stats.isDirectory()) {
-      for (const entry of reading(label, () => readdirSync(file)))
-        if (!SKIPPED_FOLDERS.has(entry)) copy(join(file, entry));
+      const entries = reading(label, () => readdirSync(file));
+      if (entries.length === 0) contents.set(`/${name}/`, "");
+      for (const entry of entries) if (!SKIPPED_FOLDERS.has(entry)) copy(join(file, entry));
     } else if (stats.isFile()) {
       bytes += stats.size;
-      if (bytes > LIMITS.bytes || contents.size === LIMITS.files)
+      if (bytes > LIMITS.bytes || contents.size >= LIMITS.files)
         throw new InputError(
           `${field} is limited to ${LIMITS.files} files and ${formatBytes(LIMITS.bytes)}, and ${name} exceeds that`,
         );
@@ -71,10 +74,10 @@ async function readList(path: string): Promise<string[] | undefined> {
   const source = readFileSync(path, "utf8");
   if (!/\bfiles["']?\s*:/.test(source)) return undefined;
   const { transform } = await esbuild();
-  const { parse } = await import("acorn");
+  const { parseJavaScript } = await import("./lower/syntax.js");
   try {
     const { code } = await transform(source, { loader: "ts", target: "es2024" });
-    return findList(parse(code, { ecmaVersion: "latest", sourceType: "module" }));
+    return findList(parseJavaScript(code));
   } catch {
     // The bundler reports a syntax error with its place.
     return undefined;
@@ -84,7 +87,7 @@ async function readList(path: string): Promise<string[] | undefined> {
 /** Finds an object literal with both `start` and `files`, outside all functions. */
 function findList(tree: unknown): string[] | undefined {
   if (typeof tree !== "object" || tree === null) return undefined;
-  const node = tree as Partial<AnyNode>;
+  const node = tree as Partial<EsNode>;
   if (node.type?.includes("Function")) return undefined;
   if (node.type === "ObjectExpression") {
     const values = propertiesOf(node as ObjectExpression);
@@ -99,8 +102,8 @@ function findList(tree: unknown): string[] | undefined {
     .findLast((list) => list !== undefined);
 }
 
-function propertiesOf({ properties }: ObjectExpression): Map<unknown, Expression> {
-  const values = new Map<unknown, Expression>();
+function propertiesOf({ properties }: ObjectExpression): Map<unknown, EsNode> {
+  const values = new Map<unknown, EsNode>();
   for (const each of properties) {
     if (each.type !== "Property") continue;
     if (each.key.type === "Identifier") values.set(each.key.name, each.value);

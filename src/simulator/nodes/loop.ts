@@ -92,7 +92,7 @@ export class Loop {
   /** What ended the node. */
   failure: { readonly error: unknown } | undefined;
   /** The node's `process`, once it has one. */
-  events: EventEmitter | undefined;
+  events: (EventEmitter & { exitCode?: number }) | undefined;
   /** true once the node has an AsyncLocalStorage. */
   keepsContext = false;
   readonly #input: Callback[] = [];
@@ -203,6 +203,7 @@ export class Loop {
     try {
       if (!this.#isExiting && this.failure === undefined) {
         this.#isExiting = true;
+        if (this.events !== undefined) this.events.exitCode = code;
         this.events?.emit("exit", code);
       }
     } catch (second) {

@@ -27,7 +27,8 @@ export function emitWarning(warning: string | Error, kind?: string | { type?: st
   real.nextTick(() => running().events?.emit("warning", error));
 }
 
-function exit(code = 0): never {
+function exit(given?: number): never {
+  const code = given ?? running().events?.exitCode ?? 0;
   const error = new Error(`the node called process.exit(${code})`);
   running().exit(error, code);
   throw error;

@@ -159,6 +159,16 @@ it("raises hrtime with each reading of the node, but not with those of its view"
   expect(printed(0)).toEqual(["1000000000", "1000000001", "1005000002"]);
 });
 
+it("exits with process.exitCode unless it is given a code", async () => {
+  const { printed } = await runNodes(({ id }) => {
+    process.on("exit", (code) => console.log(code, process.exitCode));
+    process.exitCode = 7;
+    if (id === 0) process.exit();
+    process.exit(2);
+  });
+  expect([printed(0)[0], printed(1)[0]]).toEqual(["7 7", "2 2"]);
+});
+
 it("lets every node pin the same property to a built-in object, as reflect-metadata does", async () => {
   const { crashes } = await runNodes(() => {
     Object.defineProperty(Reflect, "registry", { value: 1, configurable: false });

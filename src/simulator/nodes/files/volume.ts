@@ -77,7 +77,7 @@ export class Volume implements Files {
   readonly #shared = new WeakSet<Inode>();
   #isRecording = false;
   #powerLostMs: number | undefined;
-  #bundleKey: string | undefined;
+  #installed: NodeBundle | undefined;
 
   /** @param created gets the path of each file and folder that the node creates */
   constructor(created: Set<string>) {
@@ -113,7 +113,7 @@ export class Volume implements Files {
 
   /** The functions of memfs on these files, for one life. */
   mount(bundle: NodeBundle): Memfs.Volume {
-    if (bundle.key !== this.#bundleKey) this.#install(bundle);
+    if (bundle.key !== this.#installed?.key) this.#install(bundle);
     this.#isRecording = true;
     return new memfs!.Volume(this.#core);
   }
@@ -156,9 +156,15 @@ export class Volume implements Files {
         bundle,
         files.map(([path, text]) => [path, copyOf(Buffer.from(text, "base64"))]),
       );
-    [this.#bundleKey, this.#isRecording] = [bundle.key, false];
+    const previous = this.#installed?.files;
+    this.#installed = bundle;
+    this.#isRecording = false;
     for (const [path, bytes] of decoded.get(bundle)!) {
-      this.#core.mkdirp(posix.dirname(path), 0o777);
+      // An upgrade must not undo what the node wrote to a file that is the same in both versions.
+      if (previous?.[path] === bundle.files![path]) continue;
+      const isFolder = path.endsWith("/");
+      this.#core.mkdirp(isFolder ? path : posix.dirname(path), 0o777);
+      if (isFolder) continue;
       const fd = this.#core.open(path, O_CREAT, 0o666);
       const file = this.#core.fds[fd]!;
       Object.assign(file.node, { buf: bytes, size: bytes.length, capacity: bytes.length });
