@@ -34,6 +34,7 @@ import {
   benchTable,
   isChance,
   isCompared,
+  isUnsettled,
   overviewTable,
   overviewVariants,
   CHANCE,
@@ -97,7 +98,7 @@ export function benchContent(
         ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
         : `${plural(rows.length, "row")}${isPartial ? ", interrupted" : ""}; ${comparedWords(rows)}.`,
     chart: hasMain
-      ? speedupsChart(main, "The data is already in the memory of each backend.")
+      ? speedupsChart(main, "Each kernel runs alone, on data that is already in its backend's memory.")
       : kernelRatioChart(rows),
     terminal: () => [
       ...terminalBlocks(others),
@@ -137,7 +138,11 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
 /** The median of the benches, and the two at the ends. */
 function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "facts"> {
   const all = tsRatios(rows).sort((a, b) => a.ratio - b.ratio);
-  if (all.length === 0) return { answer: "TypeScript was not timed beside WASM." };
+  if (all.length === 0) {
+    return rows.some(({ arms }) => arms.some(isUnsettled))
+      ? { answer: "Cannot tell whether WASM or TypeScript is faster." }
+      : { answer: "TypeScript was not timed beside WASM." };
+  }
   if (all.length === 1) return kernelsAnswer(all, "");
   const sure = all.filter(isSure).length;
   // Without the undecided ones, which are near 1, the median would be too large.
@@ -206,6 +211,7 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
     `In each of ${plural(rounds, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
     "Ratios are geometric means over rounds, with intervals by Student's t.",
+    "The intervals do not include the differences between processes, which hearsay compare wasm ts measures.",
     wholeRounds(rows).length > 0 &&
       "The whole round is replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",
   ];

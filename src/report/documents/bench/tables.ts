@@ -15,6 +15,11 @@ export function isCompared({ arms: variants }: BenchRow): boolean {
   return variants.filter(({ status }) => status !== "missing").length > 1;
 }
 
+/** Whether a variant was still getting faster when its timing ended. */
+export function isUnsettled({ status, note }: BenchVariant): boolean {
+  return status === "timed" && note !== null;
+}
+
 /** The mark after a ratio whose interval includes 1, or is wide. */
 export const CHANCE = "?";
 /** An interval is wide when its end is more than this factor from the ratio. */
