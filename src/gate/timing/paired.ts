@@ -5,7 +5,13 @@
 import { median } from "../../shared/statistics/quantile.js";
 import { callsOfBlock, USUAL_LENGTH } from "./block-size.js";
 import { shuffled, uniform } from "./random.js";
-import { USUAL_WARM_UP, warmUp } from "../../shared/statistics/steady.js";
+import {
+  HOLD_MS,
+  SPEED_UP_MAX,
+  USUAL_WARM_UP,
+  WARM_UP_MS_MAX,
+  warmUp,
+} from "../../shared/statistics/steady.js";
 
 /** Makes this many calls, and returns the nanoseconds per call. */
 export type TimeBlock = (calls: number) => number | Promise<number>;
@@ -34,8 +40,6 @@ export interface PairedTimes {
   readonly isSettled: boolean;
 }
 
-/** A side whose first round is this much slower than its last was probably optimised in between. */
-const SPEED_UP_MAX = 1.25;
 /** At most this many times the planned rounds are run. */
 const ROUNDS_FACTOR_MAX = 3;
 /** With long calls, a round starts no further pass after this time. */
@@ -44,13 +48,8 @@ const ROUND_MS_MAX = 250;
 const COMPILING_SHARE = 0.15;
 /** The threads of the garbage collector may never become idle. */
 const COMPILING_MS_MAX = 1500;
-/**
- * V8 gives a function its top tier only after some ten thousand calls. Until then a hash on BigInts runs at a steady
- * hundredth of its speed, for about 200 ms. So a speed counts once it has held for this time or these calls.
- */
-const HOLD_MS = 600;
+/** A speed also counts once it has held for this many calls. */
 const HOLD_CALLS = 100_000;
-const WARM_UP_MS_MAX = 5000;
 
 /** The items in random order and then in reverse, so that linear drift cancels for every pair: ABBA or BAAB. */
 export function mirrored<T>(items: readonly T[], random: () => number): T[] {
