@@ -25,7 +25,7 @@ it("times each number of workers on both backends, and reports what it measured"
     for (const [at, run] of record.runs.entries()) {
       const elapsedMs = { wasm: summarize(wasmMs[at]!), ts: summarize([300, 300]) };
       const speedup = { ratio: 3 + at, ci95: [2, 5] as [number, number], rounds: 3 };
-      run.timing = { workers: at + 1, memoryBytes: 2 ** 20, elapsedMs, speedup, waitedShare: 0.4 };
+      run.timing = { workers: at + 1, memoryBytes: 2 ** 20, elapsedMs, speedup };
     }
     return sweepContent([record]);
   };
@@ -33,9 +33,13 @@ it("times each number of workers on both backends, and reports what it measured"
   expect(text).toMatch(/2 +75 ms +300 ms +4\.0× \(2\.0 to 5\.0\) +1 MiB/);
   expect(text).toContain("More workers are faster");
   expect(text).toContain("WASM is 3.0× to 4.0× as fast as TypeScript.");
-  expect(text).toMatch(/The machine was busy: trials spent up to 40\s%/);
   expect(contentWith([75, 75], [100, 100]).answer).toContain("More workers are slower");
   expect(contentWith([80, 120], [75, 75]).answer).toContain("cannot tell");
+
+  contentWith([75, 75], [100, 100]);
+  record.runs[1]!.timing!.waitedShare = 0.4;
+  const busy = terminalText(sweepContent([record]));
+  expect(busy).toMatch(/cannot tell.*The machine was busy: trials spent up to 40\s%/s);
 });
 
 it.each([

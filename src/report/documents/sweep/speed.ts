@@ -122,8 +122,10 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
   const before = readingOf(line[0]!);
   const after = readingOf(line.at(-1)!);
   const name = `Time of a trial on ${BACKEND_LOOKS[backend].label}`;
+  // The times are unpaired, and other load slows more workers down more.
+  const hadFreeCores = [line[0]!, line.at(-1)!].every((each) => each.waitedShare === undefined);
   const isBelow = (low: typeof before, high: typeof before): boolean =>
-    (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
+    hadFreeCores && (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
   const verdict = isBelow(after, before)
     ? "better"
     : isBelow(before, after)
