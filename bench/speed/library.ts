@@ -118,21 +118,14 @@ function importTime(name: string): number {
 
 export async function libraryCalls({ pairs }: Sizes): Promise<Table> {
   const library = await loadBuilt<Library>("index.js");
-  const {
-    loopTimer,
-    runningMs: now,
-    timePaired,
-  } = await loadBuilt<typeof Suite>("bench/kernels.js");
+  const { timeFunctions } = await loadBuilt<typeof Suite>("bench/kernels.js");
   const rows: string[][] = [];
   for (const { work, beside, operations, sides } of [
     ...filterRows(library),
     ...peerRows(library),
     treeRow(library),
   ]) {
-    const timed = await timePaired(
-      sides.map((side) => loopTimer(side, now)),
-      { ...PLAN, rounds: pairs, now },
-    );
+    const timed = await timeFunctions(sides, { ...PLAN, rounds: pairs });
     const [ours, theirs] = timed.map(({ ns, isSettled }) =>
       ns.map((each) => (isSettled ? each / operations : NaN)),
     );

@@ -1,6 +1,6 @@
 /** The gate's trials in real processes and worker pools, with fewer nodes. */
 import { expect, it, onTestFinished } from "vitest";
-import { trialBenches } from "../../bench/kernels/rounds.js";
+import { millionNodeBenches } from "../../bench/kernels/rounds.js";
 import { listTargets } from "../../src/cli/gate/sides.js";
 import { VariantProcess } from "../../src/gate/processes/variant-process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
@@ -8,7 +8,7 @@ import { runScenario } from "../../src/simulator/run/run-protocol.js";
 
 const side = { root: packageRoot, variant: null, commit: "HEAD" };
 
-it.each(trialBenches)("$id gives the result of `run`, one round at a time", async (bench) => {
+it.each(millionNodeBenches)("$id gives the result of `run`, one round at a time", async (bench) => {
   const targets = await listTargets({ base: side, head: side }, { only: bench.id, floor: 2 }, null);
   expect(targets).toMatchObject([{ id: `${bench.id}/wasm`, floor: 0.05, head: { isTrial: true } }]);
   const scenario = { ...bench.scenario, nodes: 2000 };

@@ -28,12 +28,11 @@ import {
   type Block,
   type Reply,
   type Sides,
-  type WarmUpPlan,
 } from "../processes/messages.js";
 import { overlapsOf } from "./order.js";
 import { mirrored } from "./paired.js";
 import { uniform } from "./random.js";
-import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
+import { USUAL_WARM_UP, type WarmUpPlan } from "../../shared/statistics/steady.js";
 import { timeTrials } from "./trial-round.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
 import type { Inspected } from "../suites/timed.js";
