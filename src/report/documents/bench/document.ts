@@ -98,7 +98,10 @@ export function benchContent(
         ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
         : `${plural(rows.length, "row")}${isPartial ? ", interrupted" : ""}; ${comparedWords(rows)}.`,
     chart: hasMain
-      ? speedupsChart(main, "Each kernel runs alone, on data that is already in its backend's memory.")
+      ? speedupsChart(
+          main,
+          "Each kernel runs alone, on data that is already in its backend's memory.",
+        )
       : kernelRatioChart(rows),
     terminal: () => [
       ...terminalBlocks(others),
