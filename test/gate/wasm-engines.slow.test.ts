@@ -73,6 +73,17 @@ it("compares results in each engine, modified arguments included", () => {
   expect(code).toBe(4);
 });
 
+it("finds an element that WASM does not write to a buffer that both sides share", () => {
+  const cwd = projectWith([], {
+    "f/wasm-inputs.ts": `const out = new Float64Array(9);
+      export const name = "fill", sizes = [9], input = (size: number, seed: number) => [seed];
+      export const ts = (value: number) => out.fill(value), wasm = (value: number) => out.fill(value, 0, 8);`,
+  });
+  const { code, rows } = measured(cwd, ENGINES.slice(0, 1));
+  expect(rows[0]!.reason).toContain("at result[8]");
+  expect(code).toBe(4);
+});
+
 it.each(["node", "chromium"] as const)(
   "keeps constants constant in the bundle for %s, and changes nothing else",
   async (kind) => {

@@ -1,7 +1,7 @@
 /** The work inside an engine: load both sides, compare their results, and time them at each size. */
 import { fromHex } from "../../../shared/bytes.js";
 import { median } from "../../../shared/statistics/quantile.js";
-import { firstDifference, shapeOf } from "../../suites/shape.js";
+import { firstDifference, shapeOf, type Shape } from "../../suites/shape.js";
 import { prepareTask } from "../../suites/task.js";
 import { timePaired, type TimeBlock } from "../../timing/paired.js";
 import { shuffled, uniform } from "../../timing/random.js";
@@ -100,9 +100,15 @@ async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
 
 /** @returns null when both sides give the same result for this input */
 async function differenceAt({ ts, wasm }: Pair, count: number): Promise<string | null> {
-  const expected = await resultOf(ts, count);
-  if (expected === undefined) throw new Error("digest must return data, got undefined");
-  const found = firstDifference(shapeOf(expected), shapeOf(await resultOf(wasm, count)));
+  const shapes: Partial<Record<TimedBackend, Shape>> = {};
+  // In a shared output buffer, the first side fills in what the second fails to write. So they take turns going first.
+  for (const subject of count % 2 === 1 ? [ts, wasm] : [wasm, ts]) {
+    const result = await resultOf(subject, count);
+    if (result === undefined && subject === ts)
+      throw new Error("digest must return data, got undefined");
+    shapes[subject.backend] = shapeOf(result);
+  }
+  const found = firstDifference(shapes.ts, shapes.wasm);
   if (found === null) return null;
   const place = found.path === "" ? "" : `, at result${found.path}`;
   return `results differ in ${callText(ts, count)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
