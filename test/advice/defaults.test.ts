@@ -35,6 +35,7 @@ it.each<[Files, ReadOptions, string | RegExp]>([
   ],
   ...[
     '{"datacenter":"a","server":{"enabled":true}}',
+    '{"datacenter":"a","server":{"heartbeat_grace":"30s"}}',
     '{"datacenter":"a","client":[{"enabled":true}]}',
     '{\n  "server": {\n    "bootstrap_expect": 3,\n    "raft_multiplier": 2\n  }\n}',
   ].map((text): [Files, ReadOptions, string] => [{ "a.json": text }, {}, "no advice for Nomad"]),

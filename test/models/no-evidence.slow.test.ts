@@ -132,3 +132,14 @@ it.each<[string, Partial<ScenarioSettings>, string]>([
   expect(content.goals.map(({ state }) => state === "met")).toEqual([false]);
   expect(plain(JSON.stringify([content.answer, content.facts]))).toContain(reason);
 });
+
+it("does not call a time better that leaves out half of the work", async () => {
+  const cutOff = { protocol: "kad-dht", nodes: 30, partition: ["50%@0s"], stop: { maxRounds: 15 } };
+  const { answer, facts } = await runOf(
+    ...[1, 3].map((alpha) => ({ ...cutOff, trials: 3, parameters: { alpha } })),
+  );
+  expect(plain(JSON.stringify(answer))).toMatch(/but only \d+ % of the lookups/);
+  expect(facts).toContainEqual(
+    expect.objectContaining({ measure: "lookupMs", verdict: "changed" }),
+  );
+});

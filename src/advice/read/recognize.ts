@@ -138,9 +138,9 @@ function nomadAgent(entries: readonly Entry[]): Other | undefined {
   const own =
     /^(?:server|client)\.(?:bootstrap_expect|server_join|(?:retry|start)_join|raft_\w+|encrypt|servers|node_class)\b/;
   const isAgentFile = entries.some(({ name }) => /^(?:data_dir|datacenter|bind_addr)$/.test(name));
-  const isEnabled = ({ name, syntax }: Entry): boolean =>
-    /^(?:server|client)\.enabled$/.test(name) && syntax === "json";
-  const entry = entries.find((each) => own.test(each.name) || (isAgentFile && isEnabled(each)));
+  const isInBlock = ({ name, syntax }: Entry): boolean =>
+    /^(?:server|client)\./.test(name) && syntax === "json";
+  const entry = entries.find((each) => own.test(each.name) || (isAgentFile && isInBlock(each)));
   return entry && refusal("Nomad", entry.key, "serf-lan");
 }
 

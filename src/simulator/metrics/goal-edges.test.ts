@@ -1,7 +1,8 @@
 /** Goals and measures in edge cases: equal values, missing values, intervals, units and texts. */
 import { describe, expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
-import { judgeGoal, parseGoal, worstState, type Goal } from "./goals.js";
+import type { Goal } from "./goal-statistics.js";
+import { judgeGoal, parseGoal, worstState } from "./goals.js";
 import { loadDistribution, loadOfNodes } from "./load.js";
 import type { Measure } from "./common.js";
 import { measureValues, simulatedHours, valueOf, whyAbsent } from "./measures.js";

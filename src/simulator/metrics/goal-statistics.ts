@@ -38,7 +38,7 @@ export const UNANIMOUS_TRIALS_MIN = 30;
 /** A larger estimate only means that the value is at the limit. */
 const TRIALS_NEEDED_MAX = 1_000_000;
 
-const PROBABILITIES = { min: 0, p50: 0.5, p90: 0.9, p99: 0.99, max: 1 } as const;
+export const PROBABILITIES = { min: 0, p50: 0.5, p90: 0.9, p99: 0.99, max: 1 } as const;
 
 export function isUpper({ comparison }: Pick<Goal, "comparison">): boolean {
   return comparison.startsWith("<");

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findProtocol } from "../../protocols/registry.js";
-import { judgeGoal, parseGoal, type Goal } from "./goals.js";
+import type { Goal } from "./goal-statistics.js";
+import { judgeGoal, parseGoal } from "./goals.js";
 
 const swim = {
   protocol: findProtocol("swim-lifeguard")!,
@@ -50,6 +51,18 @@ describe("parseGoal", () => {
 describe("judgeGoal", () => {
   const judge = (text: string, values: (number | null)[], hours = 0): string =>
     judgeGoal(goal(text), { values, hours }).state;
+
+  it("counts a trial without the event as one miss of a quantile", () => {
+    const values = Array.from({ length: 60 }, (_, trial) => (trial % 4 === 0 ? null : 4000));
+    expect(judgeGoal(goal("p50(allKnow) <= 5 s"), { values, hours: 0 })).toMatchObject({
+      state: "met",
+      value: 4000,
+      trialsMissed: 15,
+    });
+    expect(judge("p50(allKnow) <= 5 s", values.slice(0, 4))).toBe("undecided");
+    for (const statistic of ["mean", "p90", "max"])
+      expect(judge(`${statistic}(allKnow) <= 5 s`, values)).toBe("missed");
+  });
 
   it("decides by the 95 % interval of the mean", () => {
     expect(judge("allKnow <= 20 s", [10_000, 11_000, 12_000])).toBe("met");

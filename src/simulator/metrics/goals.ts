@@ -5,6 +5,7 @@
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
+import { quantile } from "../../shared/statistics/quantile.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { quantityIn, UNITS } from "../../shared/units.js";
 import type { MeasuredRun } from "./common.js";
@@ -13,6 +14,7 @@ import {
   holds,
   intervalOfMean,
   isUpper,
+  PROBABILITIES,
   stateWithin,
   STATISTICS,
   type Decision,
@@ -22,10 +24,8 @@ import type { Fate } from "./intervals.js";
 import { measuresOf, whyAbsent } from "./measures.js";
 import { summarize } from "./summary.js";
 
-export { isUpper, type Goal };
-
 export interface GoalResult extends Goal, Decision {
-  /** null where a trial has no value: when not all nodes noticed a crash, there is no time. */
+  /** null if it depends on a trial without a value: when not all nodes noticed a crash, there is no time. */
   readonly value: number | null;
   /** Interval of the mean. An end is null when the trials do not limit it. */
   readonly ci95: readonly [number | null, number | null];
@@ -178,14 +178,14 @@ export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalRes
   const isProvenHigh = result.state === (isUpper(goal) ? "missed" : "met");
   if (sample.isLowerBound === true && result.value !== null && !isProvenHigh)
     return { ...result, state: "undecided", lowerBound: true };
-  const isOpen =
-    result.value === null
-      ? result.state === "missed" && !isSurelyMissed(goal, sample, level)
-      : sample.isUnfinished === true && result.state !== "missed";
-  if (!isOpen) return statistical;
+  const mayStillMeet =
+    sample.values.includes(null) && result.state !== "met" && !isSurelyMissed(goal, sample, level);
+  const mayStillMiss = sample.isUnfinished === true && result.state !== "missed";
+  if (!mayStillMeet && !mayStillMiss) return statistical;
   const known = sample.values.map((value, trial) => value ?? sample.atLeast?.[trial] ?? null);
   const trialsMissed = known.filter(
-    (value, trial) => !holds(goal, value!) && (sample.values[trial] !== null || isUpper(goal)),
+    (value, trial) =>
+      !holds(goal, value ?? Infinity) && (sample.values[trial] !== null || isUpper(goal)),
   ).length;
   return { ...result, trialsMissed, state: "undecided", cutShort: true };
 }
@@ -208,9 +208,14 @@ function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
   const values = sample.values.filter((value) => value !== null);
   const trialsMissed = trials - values.filter((value) => holds(goal, value)).length;
   if (trials === 0 || values.length < trials) {
-    // When the event never happened, its time is longer than any limit.
-    const state = trials === 0 ? "undecided" : "missed";
-    return { ...goal, value: null, ci95: [null, null], trials, trialsMissed, state };
+    const result = { ...goal, value: null, ci95: [null, null], trials, trialsMissed } as const;
+    if (trials === 0) return { ...result, state: "undecided" };
+    if (goal.of === "mean" || !isUpper(goal)) return { ...result, state: "missed" };
+    // When the event never happened, its time is longer than any limit. A quantile allows some such trials.
+    const sorted = sample.values.map((each) => each ?? Infinity).sort((a, b) => a - b);
+    const value = quantile(sorted, PROBABILITIES[goal.of]);
+    const decision = decide(goal, { ...sample, values: sorted }, level);
+    return { ...result, ...(Number.isFinite(value) && { value }), ...decision };
   }
   const observed = { ...sample, values };
   const value = summarize(values)[goal.of];

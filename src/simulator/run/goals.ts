@@ -1,12 +1,7 @@
 /** Judges goals by the trials of a run. */
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
-import {
-  isUpper,
-  judgeGoals,
-  type Goal,
-  type GoalResult,
-  type TrialEvidence,
-} from "../metrics/goals.js";
+import { isUpper, type Goal } from "../metrics/goal-statistics.js";
+import { judgeGoals, type GoalResult, type TrialEvidence } from "../metrics/goals.js";
 import { fatesOf } from "../metrics/intervals.js";
 import { measuresOf } from "../metrics/measures.js";
 import { fullRounds } from "../scenario/length.js";

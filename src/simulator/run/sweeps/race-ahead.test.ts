@@ -1,7 +1,7 @@
 /** A race gets the same trials with any number of threads, and in any order of completion. */
 import { expect, it } from "vitest";
 import { Random, span } from "../../../../test/random.js";
-import type { Goal } from "../../metrics/goals.js";
+import type { Goal } from "../../metrics/goal-statistics.js";
 import { RaceAhead, type RaceStep } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
 

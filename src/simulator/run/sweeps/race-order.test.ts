@@ -5,7 +5,7 @@ import { hashOf } from "../../../../test/outcomes.js";
 import { findProtocol } from "../../../protocols/registry.js";
 import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
-import type { Goal } from "../../metrics/goals.js";
+import type { Goal } from "../../metrics/goal-statistics.js";
 import { smallScenario } from "../own-protocol.js";
 import { Race, type RaceOptions } from "./race.js";
 import type { RunTrials } from "../side-by-side.js";

@@ -3,11 +3,11 @@
  * which shows its cost. After that, a setting gets more trials only if it may meet the goals, and costs less than the
  * cheapest setting that is known to meet them. Expensive settings get no second trial.
  */
+import type { Goal } from "../../metrics/goal-statistics.js";
 import {
   isBeyondTrials,
   judgeGoals,
   worstState,
-  type Goal,
   type GoalResult,
   type TrialEvidence,
 } from "../../metrics/goals.js";

@@ -1,6 +1,7 @@
 /** The answer for several runs with goals, in a suite or a sweep: the cheapest that meets them. */
 import { sum } from "../../../../shared/statistics/sum.js";
-import { isBeyondTrials, isUpper, worstState } from "../../../../simulator/metrics/goals.js";
+import { isUpper } from "../../../../simulator/metrics/goal-statistics.js";
+import { isBeyondTrials, worstState } from "../../../../simulator/metrics/goals.js";
 import { FACTS_MAX, type Fact } from "../../../facts.js";
 import { plural } from "../../../format.js";
 import type { Measured } from "../values.js";

@@ -20,7 +20,8 @@ export function withNodeIncidents<T extends Measured>(
   const where = isAlone ? "" : ` with ${first.label}`;
   const extent =
     others.length === 0 ? "" : `nodes died in ${others.length + 1} of ${all.length} runs; `;
-  const verdict = first.goals.length > 0 ? ", and no goal is met" : "";
+  const verdict =
+    first.goals.length > 0 ? `, and no goal is met${isAlone ? "" : " in that run"}` : "";
   return {
     ...answer,
     sentence: `node ${node} died after ${formatDuration(ms)}${where}: ${cause.replace(/\.$/, "")}`,

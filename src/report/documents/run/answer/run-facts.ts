@@ -117,7 +117,9 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     return valueOf(run, name)!.stddev || valueOf(base, name)!.stddev ? "undecided" : "same";
   const least = valueOf(a === undefined ? base : run, name)!.ci95[0] ?? 0;
   if (!areApart(base, run, name) || least <= (a ?? b ?? -Infinity)) return "undecided";
-  if (better === undefined) return "changed";
+  // The shorter time may be shorter only because the slow work never finished.
+  const isFlattered = unfinishedText(is < was ? run : base, name) !== undefined;
+  if (better === undefined || isFlattered) return "changed";
   return is > was === (better === "higher") ? "better" : "worse";
 }
 
@@ -175,7 +177,9 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
     ...fact,
     // The interval that left the goal undecided can be wider than that of the summary.
     ...(advice !== undefined && fact.ci95 !== undefined && { ci95: goal.ci95 }),
-    ...(of === "mean" ? {} : { name: `${fact.name}, ${of} of the trials`, value, ci95: undefined }),
+    ...(of === "mean"
+      ? {}
+      : { name: `${fact.name}, ${of} of the trials`, value, ci95: undefined, trials: undefined }),
     verdict: state,
     goal: goal.text,
     note: isLone

@@ -9,6 +9,7 @@ import {
   phraseOf,
   someTrials,
   textOf,
+  unfinishedText,
   valueOf,
   type Measured,
 } from "../values.js";
@@ -101,5 +102,8 @@ export function exceptionOf(runs: readonly Measured[], names: readonly string[])
   const [loss] = runs.flatMap((run) => lossText(run, names[0] ?? "", false) || []);
   if (loss !== undefined) return loss;
   const isHidden = names[0] !== "residue" && hidesResidue(runs[0]!, names);
-  return isHidden ? `, but ${phraseOf(runs[0]!, "residue")}` : "";
+  const hidden = isHidden
+    ? phraseOf(runs[0]!, "residue")
+    : unfinishedText(runs[0]!, names[0] ?? "");
+  return hidden === undefined ? "" : `, but ${hidden}`;
 }
