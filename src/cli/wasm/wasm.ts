@@ -27,6 +27,7 @@ import {
 import { measureStarts, startsSteps } from "../../gate/wasm/starts.js";
 import { readVariants } from "../../gate/wasm/variants.js";
 import { profileTask } from "../../gate/wasm/why/experiments.js";
+import { HOLD_MS } from "../../shared/statistics/steady.js";
 import { readRecords } from "../records/read.js";
 import { recordHead, recordTargets, recordResult } from "../frame/record.js";
 import type { RecordFlags } from "../frame/command.js";
@@ -152,7 +153,8 @@ async function measure(
       inspects: false,
     };
   };
-  const rowsPlan = { ...plan, rounds, quads, machine, cold: after(coldMs), warm: after(warmMs) };
+  const cold = { ...after(coldMs), holdMs: HOLD_MS };
+  const rowsPlan = { ...plan, rounds, quads, machine, cold, warm: after(warmMs) };
   const of = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
   const variants = parts.includes("phases") ? readVariants() : [];

@@ -6,10 +6,10 @@ import { median } from "../../shared/statistics/quantile.js";
 import { callsOfBlock, USUAL_LENGTH } from "./block-size.js";
 import { shuffled, uniform } from "./random.js";
 import {
+  HOLD_CALLS,
   HOLD_MS,
   SPEED_UP_MAX,
   USUAL_WARM_UP,
-  WARM_UP_MS_MAX,
   warmUp,
 } from "../../shared/statistics/steady.js";
 
@@ -48,8 +48,6 @@ const ROUND_MS_MAX = 250;
 const COMPILING_SHARE = 0.15;
 /** The threads of the garbage collector may never become idle. */
 const COMPILING_MS_MAX = 1500;
-/** A speed also counts once it has held for this many calls. */
-const HOLD_CALLS = 100_000;
 
 /** The items in random order and then in reverse, so that linear drift cancels for every pair: ABBA or BAAB. */
 export function mirrored<T>(items: readonly T[], random: () => number): T[] {
@@ -103,7 +101,7 @@ function isSpeedingUp(ns: readonly number[]): boolean {
 }
 
 /**
- * Repeats the warm-up until the speed has held and the compiler is idle: large code gets faster in steps that are too
+ * Once the speed has held, repeats the warm-up until the compiler is idle: large code gets faster in steps that are too
  * small to see.
  * @returns the calls per block at the speed that the side has reached
  */
@@ -113,7 +111,12 @@ async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Pr
   const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
   let calls = await callsOfBlock(timed, false, { ...USUAL_LENGTH, blockNs }, now);
   const firstMs = now();
-  let held = { ns: Infinity, sinceMs: firstMs };
+  if (holdMs > 0)
+    await warmUp(
+      () => timed(calls),
+      { ...USUAL_WARM_UP, holdMs, holdBlocks: HOLD_CALLS / calls },
+      now,
+    );
   for (;;) {
     const start = now();
     const cpuStart = processCpuMs();
@@ -125,11 +128,6 @@ async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Pr
       ns * calls >= blockNs / 2
         ? Math.ceil(blockNs / ns)
         : await callsOfBlock(timed, false, { blockNs, settledNs: 0 }, now);
-    // The last blocks of a warm-up had this speed already.
-    if (held.ns > SPEED_UP_MAX * ns)
-      held = { ns, sinceMs: end - (USUAL_WARM_UP.blocksMin * ns) / 1e6 };
-    const hasHeld = end - held.sinceMs >= Math.min(holdMs, (HOLD_CALLS * ns) / 1e6);
-    const isCompiled = !isCompiling || end - firstMs >= COMPILING_MS_MAX;
-    if ((hasHeld && isCompiled) || end - firstMs >= WARM_UP_MS_MAX) return calls;
+    if (!isCompiling || end - firstMs >= COMPILING_MS_MAX) return calls;
   }
 }

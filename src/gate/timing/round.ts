@@ -32,7 +32,7 @@ import {
 import { overlapsOf } from "./order.js";
 import { mirrored } from "./paired.js";
 import { uniform } from "./random.js";
-import { USUAL_WARM_UP, type WarmUpPlan } from "../../shared/statistics/steady.js";
+import { HOLD_MS, USUAL_WARM_UP, type WarmUpPlan } from "../../shared/statistics/steady.js";
 import { timeTrials } from "./trial-round.js";
 import { findDifference, type SideResults } from "../suites/difference.js";
 import type { Inspected } from "../suites/timed.js";
@@ -71,6 +71,8 @@ export interface Effort {
   /** Default: as in a gate, where blocks are also made long enough for rare long calls. */
   readonly length?: BlockLength;
   readonly warmUpMs: number;
+  /** Set when WASM is compared with TypeScript, where a plateau of half-optimised code does not cancel out. */
+  readonly holdMs?: number;
   /** Whether a first round looks for removed work, and counts allocations. */
   readonly inspects: boolean;
 }
@@ -123,10 +125,10 @@ const PADDING_BYTES = 4096;
 export const WARM_UP_MS_MIN = USUAL_WARM_UP.msMin;
 const WARM_UP_BLOCKS_MAX = 200;
 const FULL_EFFORT: Effort = { warmUpMs: WARM_UP_MS_MIN, inspects: true };
-/** Between two backends, a plateau of half-optimised TypeScript (see paired.ts) does not cancel out. */
 const BACKENDS_EFFORT: Effort = {
   length: { ...USUAL_LENGTH, settledNs: 1e9 },
-  warmUpMs: 1000,
+  warmUpMs: WARM_UP_MS_MIN,
+  holdMs: HOLD_MS,
   inspects: true,
 };
 /** V8 compiles on other threads, so a process may need some blocks more than the probe. */
@@ -389,7 +391,8 @@ async function warmBoth(
 ): Promise<MeasuredRound["warmUp"]> {
   const probed = Math.ceil(PROBED_SHARE * probedBlocks);
   const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(USUAL_WARM_UP.blocksMin, probed));
-  const least: WarmUpPlan = { msMin: effort.warmUpMs, blocksMin };
+  const { warmUpMs, holdMs } = effort;
+  const least: WarmUpPlan = { msMin: warmUpMs, blocksMin, ...(holdMs !== undefined && { holdMs }) };
   const [base, head] = await onBoth(sides, (child, side) =>
     child.ask({ ask: "warm-up", calls: calls[side], ...least }),
   );

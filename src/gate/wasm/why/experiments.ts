@@ -112,7 +112,8 @@ function timed(
   const pair = pairOfSize(file, sizes.at(-1)!, base, head);
   // WebAssembly reaches its top tier sooner than JavaScript.
   const warmUpMs = (plan.cold?.warmUpMs ?? WARM_UP_MS_MIN) / (head === "ts" ? 1 : 2);
-  const cold = { ...plan.cold, warmUpMs, inspects: false };
+  const holdMs = head === "ts" ? (plan.cold?.holdMs ?? 0) : 0;
+  const cold = { ...plan.cold, warmUpMs, holdMs, inspects: false };
   return measureRatio(`${base}, ${name}`, pair, { ...plan, rounds, cold });
 }
 
