@@ -123,7 +123,7 @@ const measures = counters.measures({
   handoverSpareMs: counters.mean("handoverSpare", "handovers", {
     unit: "ms",
     better: "higher",
-    meaning: "time that the last block of a turn has left when the next producer gets it, mean",
+    meaning: "that the last block of a turn has left when the next producer gets it, mean",
     population: "handovers",
     from: "handoverSpareTicks",
   }),
