@@ -173,7 +173,6 @@ export function backendTable(runs: readonly Run[]): Table {
         (run) =>
           formatValue((variantOf(run, "wasm") ?? variantOf(run, "ts"))?.bytesPerNode, "bytes"),
       ],
-      ["Memory per trial", ({ variant }) => formatValue(variant?.memoryBytes, "bytes")],
     ],
   );
 }
