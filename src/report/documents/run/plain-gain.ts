@@ -2,5 +2,5 @@
 export const PLAIN_GAIN = {
   processor: "AMD EPYC",
   sampling: 1.8,
-  whole: 3.3,
+  whole: 4.1,
 };
