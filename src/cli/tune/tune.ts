@@ -32,6 +32,7 @@ import {
   tunableSweep,
   type Sweep,
 } from "../run/sweep/tasks.js";
+import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { fewestTrials } from "../../simulator/metrics/goal-statistics.js";
 import type { Context, Watched } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
@@ -67,12 +68,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     );
   }
   noteAll(suite, sweep.variants, tasks, context);
-  const { goals = [] } = tasks[0]!.scenario;
-  const trialsMax = Math.max(
-    TRIALS_MAX,
-    trialsMin,
-    ...goals.map((goal) => fewestTrials(goal, LOOK_LEVEL)),
-  );
+  const trialsMax = Math.max(trialsMin, trialLimit(tasks[0]!.scenario));
   const { race, runs, interrupted } = await context.watch((watched) =>
     search({ tasks, least, trialsMin, trialsMax }, flags, {
       ...watched,
@@ -116,6 +112,11 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
       result.exit ??
       (interrupted ? EXIT.interrupted : exitOf(choice !== undefined, undecided.length, flags)),
   };
+}
+
+/** A goal on a high quantile needs more trials than the usual limit. */
+function trialLimit({ goals = [] }: Scenario): number {
+  return Math.max(TRIALS_MAX, ...goals.map((goal) => fewestTrials(goal, LOOK_LEVEL)));
 }
 
 /** Adds a description to the record for a rate that the search derived from a total. */
