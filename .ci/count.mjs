@@ -15,7 +15,9 @@ function printFailures({ name, message, assertionResults }) {
 }
 
 const [status, ...files] = process.argv.slice(2);
-let [passed, failed, skipped] = [0, 0, 0];
+let passed = 0;
+let failed = 0;
+let skipped = 0;
 for (const file of files) {
   const report = existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
   // A part that ran no test counts as one failure.

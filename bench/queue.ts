@@ -101,7 +101,8 @@ async function measure(): Promise<void> {
 async function killRunners(): Promise<void> {
   const sweep = ["--set", "fanout=1..20", "--trials", "100", "--nodes", "20000", "--seed", "7"];
   const alone = await runTrial("alone", sweep);
-  let [isOver, killed] = [false, 0];
+  let isOver = false;
+  let killed = 0;
   const killing = async (): Promise<void> => {
     while (!isOver) {
       const runner = startRunner();

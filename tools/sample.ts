@@ -76,7 +76,8 @@ const { values: flags } = parseArgs({
     "only-print": { type: "boolean", default: false },
   },
 });
-const [count, least] = [Number(flags.runs), flags["only-print"] ? 1 : RUNS_MIN];
+const count = Number(flags.runs);
+const least = flags["only-print"] ? 1 : RUNS_MIN;
 if (!Number.isInteger(count) || count < least) {
   console.error(`--runs must be a whole number from ${least} on, got ${flags.runs}`);
   process.exit(2);

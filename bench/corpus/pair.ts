@@ -43,7 +43,9 @@ function parsePair(name: string, text: string): Pair {
   for (let at = 0; at < parts.length; at += 3) {
     files[parts[at] as "base" | "head"][parts[at + 1]!] = `${parts[at + 2]!.trimEnd()}\n`;
   }
-  const [build, install, rises] = [field("build"), field("install"), field("rises")];
+  const build = field("build");
+  const install = field("install");
+  const rises = field("rises");
   const plain = Number(field("plain"));
   const flaws = field("flaws")?.split(" ") ?? [];
   return { name, time, plain, rises: rises?.split(" ") ?? [], flaws, build, install, files };

@@ -30,7 +30,8 @@ const addressOf = (index: number, purpose: 0 | 1): string =>
 
 /** Name, folder and addresses of a member. */
 function settingsOf(fleet: Fleet, index: number, members: number): Record<string, string> {
-  const [client, peer] = [addressOf(index, 0), addressOf(index, 1)];
+  const client = addressOf(index, 0);
+  const peer = addressOf(index, 1);
   const all = Array.from({ length: members }, (_, each) => `${nameOf(each)}=${addressOf(each, 1)}`);
   return {
     name: nameOf(index),

@@ -27,7 +27,8 @@ export function labRefusal(): string | undefined {
     missingFrom("vde-switch", ["vde_switch"]) ??
     missingFrom("vde-wirefilter", ["wirefilter"]);
   if (missing !== undefined) return missing;
-  const [ip, nft] = [findProgram("ip")!, findProgram("nft")!];
+  const ip = findProgram("ip")!;
+  const nft = findProgram("nft")!;
   const script = `${ip} tuntap add probe mode tap && ${ip} link add joint type bridge && ${nft} add table ip probe`;
   const { status, stderr } = spawnSync(findProgram("unshare")!, ["--net", "sh", "-c", script], {
     encoding: "utf8",
@@ -88,7 +89,8 @@ export class Lab {
 
   /** The link of a host leads through two tap devices, between which wirefilter delays both directions. */
   async #connect(host: number, delayMs: number): Promise<void> {
-    const [name, socket] = [`host-${host}`, join(this.#fleet.folder, `link-${host}`)];
+    const name = `host-${host}`;
+    const socket = join(this.#fleet.folder, `link-${host}`);
     await this.#ip(
       SWITCH,
       `link add near${host} up type bridge`,

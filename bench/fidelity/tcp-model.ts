@@ -21,7 +21,8 @@ export interface Stream {
 }
 
 /** The messages of the first seconds do not count. Those of the last seconds only keep the connection in use. */
-export const [WARM_UP_MS, RUN_MS] = [15_000, 240_000];
+export const WARM_UP_MS = 15_000;
+export const RUN_MS = 240_000;
 const TAIL_MS = 15_000;
 /** Linux gives up after this time (tcp_retries2). */
 const BREAK_AFTER = "924.6 s";

@@ -20,7 +20,8 @@ import {
 
 const PROGRAM = join(packageRoot, "bench/fidelity/hosts/stream.ts");
 const LINES = new RegExp(`${LAB_LINES.source}|^stream `);
-const [SENDER, RECEIVER] = [0, 1];
+const SENDER = 0;
+const RECEIVER = 1;
 const FIRST_PORT = 26_000;
 const CONNECTIONS = 10;
 const PATIENCE_MS = 60_000;
@@ -81,7 +82,8 @@ export const tcp: FidelitySystem = {
     onStep(`${STREAMS.length * CONNECTIONS} connections for ${RUN_MS / 1000} s`);
     const groups = [...Map.groupBy(STREAMS, ({ latencyMs }) => latencyMs).values()];
     const delays = (await Promise.all(groups.map((group) => measureStreams(group, signal)))).flat();
-    const [elapsedMs, load] = [performance.now() - start, loadavg()[1]];
+    const elapsedMs = performance.now() - start;
+    const load = loadavg()[1];
     const all = groups.flat();
     return all.map((stream, index) => {
       const shared = {

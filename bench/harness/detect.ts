@@ -49,7 +49,8 @@ function withExtra(copy: string, change: number): void {
   writeFileSync(file, text.replace(place, place + extra(change)));
 }
 
-const [bench, variant] = [values.only.split("/").slice(0, 2).join("/"), values.only.split("/")[2]];
+const bench = values.only.split("/").slice(0, 2).join("/");
+const variant = values.only.split("/")[2];
 /** Text of a module's first lines: `run` is one call of the variant of the copy. */
 const variantOf = (copy: string, name: string): string => `
   const ${name} = await (async () => {

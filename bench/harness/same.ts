@@ -32,7 +32,8 @@ const { values } = parseArgs({
     out: { type: "string", default: join(root, "reports", "same") },
   },
 });
-const [runs, parts] = [Number(values.runs), Number(values.parts)];
+const runs = Number(values.runs);
+const parts = Number(values.parts);
 /** With fewer rows that reached a look, the result does not represent the suite. */
 const JUDGED_MIN = 0.8;
 

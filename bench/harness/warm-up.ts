@@ -18,7 +18,8 @@ const EDGES = [0, 15, 30, 60, 100, 150, 200, 300, 450, busyMs];
 
 /** ln(fresh / warm), by the edges' bins. */
 async function curve(bench: string, variant: string): Promise<number[]> {
-  const [warm, fresh] = [new Child(), new Child()];
+  const warm = new Child();
+  const fresh = new Child();
   try {
     const source = { root, bench, variant, smallest: false };
     for (const side of [warm, fresh]) await side.ask({ ask: "prepare", source });

@@ -88,7 +88,8 @@ class Replica {
   }
 
   #chooseChange(): Change {
-    const [choice, fresh] = [randomInt(3), randomInt(1, 2 ** 31)];
+    const choice = randomInt(3);
+    const fresh = randomInt(1, 2 ** 31);
     if (choice === 0) {
       // A hybrid clock: a write is later than all that its node has seen.
       const least = this.#bugs.wallClockStamp ? 0 : this.#register.stamp + 1;

@@ -87,7 +87,8 @@ function outcomeOf(pair: readonly Peer[]): Outcome {
 
 /** @returns the outcome of all looks after the pair has settled, or "unclear" if they differ */
 async function run({ signal, isNoticed }: Trial, seconds: number): Promise<Outcome> {
-  const [folder, port] = [temporaryFolder("real"), await freePort()];
+  const folder = temporaryFolder("real");
+  const port = await freePort();
   const file = join(EXAMPLES, "chain.node.ts");
   const start = (id: number): Peer =>
     new Peer({ file, id, nodes: 2, folder: join(folder, String(id)), settings: { port } });

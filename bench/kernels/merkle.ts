@@ -216,7 +216,8 @@ function diffBench(fanout: MerkleFanout, amount: "few" | "many"): KernelBench {
     fixture: (backend, size) => new Fixture(backend, size, fanout, 2, size),
     work: (fixture, size) => {
       const { space, treeBytes, formAt } = fixture;
-      const [a, b] = [fixture.trees, fixture.trees + treeBytes];
+      const a = fixture.trees;
+      const b = fixture.trees + treeBytes;
       const listAt = space.allocate(fixture, size * 4);
       const countsAt = space.allocate(fixture, 100);
       fixture.addItems(size);
@@ -242,7 +243,8 @@ function diffBench(fanout: MerkleFanout, amount: "few" | "many"): KernelBench {
 
 /** A tree of 64 leaves for each node; update i is at a random node, as is comparison i. */
 function populationBench(what: "update" | "diff"): KernelBench {
-  const [leaves, fanout] = [POPULATION_LEAVES, POPULATION_FANOUT] as const;
+  const leaves = POPULATION_LEAVES;
+  const fanout = POPULATION_FANOUT;
   return treeBench({
     name: `population-${what}`,
     kernel: `population-${what}`,

@@ -71,7 +71,8 @@ async function measure({
   set = {},
 }: Case): Promise<Figures & { digest: string }> {
   const start = file === undefined ? EMPTY : await bundleNode(join(EXAMPLES, file));
-  const [bytes, cpu] = [heldBytes(), process.cpuUsage()];
+  const bytes = heldBytes();
+  const cpu = process.cpuUsage();
   let figures: Figures | undefined;
   const { result } = await runNodes(start, {
     nodes,
@@ -109,7 +110,8 @@ function print(name: string): void {
   const figures = JSON.parse(stdout) as Figures & { digest: string };
   console.log(`${name}, digest ${figures.digest}`);
   for (const [key, unit] of Object.entries(UNITS) as [keyof Figures, string][]) {
-    const [value, aim] = [figures[key], aims[key]];
+    const value = figures[key];
+    const aim = aims[key];
     const verdict = aim === undefined ? "" : `, ${value <= aim ? "within" : "MISSED"} ${aim}`;
     if (value > (aim ?? Infinity)) process.exitCode = 1;
     console.log(`  ${Number(value.toPrecision(3))} ${unit}${verdict}`);

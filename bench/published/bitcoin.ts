@@ -25,7 +25,9 @@ const SECOND = 1000;
 const RELAY_LATENCY = { latency: "lognormal", latencyMs: 9.806, latencySigma: 0.198 } as const;
 const FRAME_BYTES = 21;
 /** What simulators count for an id in an inv or a request, a transaction, and an element of a sketch. */
-const [ID_BYTES, TX_BYTES, SKETCH_BYTES] = [36, 192, 4];
+const ID_BYTES = 36;
+const TX_BYTES = 192;
+const SKETCH_BYTES = 4;
 
 interface Overlay {
   readonly reachable: number;
@@ -278,7 +280,8 @@ function runPaperRule(relay: "flood" | "erlay", degree: number): Promise<number>
 async function naumenko(given: Parameters): Promise<Outcome> {
   if (given.a !== undefined) {
     const { kernels } = wasmBackend(compileWasm(), createMemory(0));
-    const [a, b] = [Number(given.a), Number(given.b)];
+    const a = Number(given.a);
+    const b = Number(given.b);
     const q = kernels.nextShare(a, b, Number(given.actual_difference));
     return {
       measures: { q: exactly(q), sketch_capacity: exactly(kernels.sketchCapacity(a, b, q)) },
@@ -357,7 +360,8 @@ const INTERNETS = {
 
 /** Whole blocks on the Internet of two years. The model's nodes have one rate, and no regions. */
 async function sharesSaved(effort: Effort): Promise<Outcome> {
-  const [nodes, degree] = [1000, 8];
+  const nodes = 1000;
+  const degree = 8;
   const times = async ({ latencyMs, uplinkKbps }: { latencyMs: number; uplinkKbps: number }) => {
     const spec = { topology: "k-out", degree, lossRatio: 0, latency: "pareto", latencyMs } as const;
     const place = { nodes, zones: undefined, clock: "event" } as const;
@@ -372,7 +376,8 @@ async function sharesSaved(effort: Effort): Promise<Outcome> {
     const mean = (name: string) => meanOf(results.map((result) => last(result, name))).value;
     return [mean("deliveredMsTo50"), mean("deliveredMsTo90")] as const;
   };
-  const [before, after] = [await times(INTERNETS[2015]), await times(INTERNETS[2019])];
+  const before = await times(INTERNETS[2015]);
+  const after = await times(INTERNETS[2019]);
   return {
     measures: {
       t50_reduced_by: exactly(1 - after[0] / before[0]),

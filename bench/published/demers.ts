@@ -190,7 +190,8 @@ function measureLine({ exponents, sizes }: Parameters): Outcome {
       }, 0);
       return { size: Math.log(nodes), traffic: Math.log(distances / nodes) };
     });
-    const [first, last] = [points[0]!, points.at(-1)!];
+    const first = points[0]!;
+    const last = points.at(-1)!;
     const value = (last.traffic - first.traffic) / (last.size - first.size);
     measures[`fitted_exponent.${index}`] = { value, standardError: 0, runs: 1 };
   }

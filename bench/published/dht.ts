@@ -93,7 +93,8 @@ async function measureStatic(parameters: Parameters, effort: Effort): Promise<Ou
 function laterMean(series: Series, name: string, earlier: number): number {
   const finished = series.lookupsEnded!;
   const step = earlier === 0 ? 0 : finished.findIndex((count) => count >= earlier);
-  const [before, all] = [finished[step]!, finished.at(-1)!];
+  const before = finished[step]!;
+  const all = finished.at(-1)!;
   const sumBefore = before === 0 ? 0 : before * series[name]![step]!;
   return (all * series[name]!.at(-1)! - sumBefore) / (all - before);
 }
@@ -121,7 +122,8 @@ async function measureYoung(parameters: Parameters, effort: Effort): Promise<Out
     TRIALS[effort] / 2,
   );
   if (oneOf(parameters, "message", ["find_node"]) !== undefined) {
-    const [bytes, count] = [lastOf(trials, "bytesFindNode"), lastOf(trials, "messagesFindNode")];
+    const bytes = lastOf(trials, "bytesFindNode");
+    const count = lastOf(trials, "messagesFindNode");
     const value = bytes.value / count.value - HEADER_BYTES;
     return { measures: { query_bytes: { value, standardError: 0, runs: count.runs } } };
   }

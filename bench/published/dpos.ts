@@ -50,7 +50,8 @@ const wholeTurns = (producers: number, repetitions: number): number =>
 async function legacy(producers: number, repetitions: number): Promise<Outcome> {
   const slots = wholeTurns(producers, repetitions);
   const at = await measures({ producers, slots, rules: { repetitions } });
-  const [least, most] = [at("finalityLagMin"), at("finalityLagMax")];
+  const least = at("finalityLagMin");
+  const most = at("finalityLagMax");
   const turn = ((most - least + 1) * SLOT_MS) / 1000;
   return {
     measures: {

@@ -76,7 +76,8 @@ function bloom(parameters: Parameters, kind: BloomKind, effort: Effort): Outcome
 
 /** Poisson keys per block, share of set bits at its mean. */
 function meanShareRate({ block_bits: block, bits_per_key: bitsPerKey, k }: Parameters): number {
-  const [bits, probes] = [Number(block), Number(k)];
+  const bits = Number(block);
+  const probes = Number(k);
   const mean = bits / Number(bitsPerKey);
   let term = Math.exp(-mean);
   let rate = 0;

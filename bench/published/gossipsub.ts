@@ -170,9 +170,11 @@ function withListenerPeers(network: Network, peers: number): Network {
   if (network.topology.kind !== "graph") throw new Error("hearsay bug: a mesh needs links");
   const { csr, nodes } = network.topology;
   const stream = seededStream(1, 0);
-  const [sources, targets]: [number[], number[]] = [[], []];
+  const sources: number[] = [];
+  const targets: number[] = [];
   for (let node = 0; node < nodes; node++) {
-    const [first, end] = [csr.offsets[node]!, csr.offsets[node + 1]!];
+    const first = csr.offsets[node]!;
+    const end = csr.offsets[node + 1]!;
     for (let edge = first; edge < end; edge++) {
       if ((csr.callers![edge >> 3]! & (1 << (edge & 7))) === 0) targets.push(csr.targets[edge]!);
     }

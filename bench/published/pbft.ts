@@ -45,7 +45,8 @@ async function measure(parameters: Parameters): Promise<Outcome> {
   // The first attempt of the old view is not part of the view change. So leave out what was sent in
   // the first step.
   const since = (name: string): number => all(name) - (isChange ? series[name]![1]! : 0);
-  const [prepare, commit] = [since("prepares"), since("commits")];
+  const prepare = since("prepares");
+  const commit = since("commits");
   const before = isChange
     ? { view_change: exactly(all("viewChanges")), new_view: exactly(all("newViews")) }
     : { pre_prepare: exactly(all("prePrepares")) };

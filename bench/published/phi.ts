@@ -144,7 +144,8 @@ export const cassandraFigures: PublishedSource = {
     };
     if (Array.isArray(thresholds)) {
       const [low = 0, high = 0] = thresholds.map(Number);
-      const [less, more] = [await crash(low), await crash(high)];
+      const less = await crash(low);
+      const more = await crash(high);
       const slopes = more.map(({ means }, run) => (means - less[run]!.means) / (high - low));
       return { measures: { means_per_unit_of_threshold: meanOf(slopes) } };
     }

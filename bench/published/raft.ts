@@ -226,7 +226,8 @@ async function decidedInTime(
 
 async function measureGain(parameters: Parameters): Promise<Outcome> {
   const { voters, leader_fanout: fanout, entry_bytes: bytes } = parameters;
-  const [nodes, size] = [Number(voters), Number(bytes)];
+  const nodes = Number(voters);
+  const size = Number(bytes);
   const direct = await decidedInTime(nodes, size, nodes - 1, 0);
   const relayed = await decidedInTime(nodes, size, Number(fanout), 1);
   return { measures: { throughput_gain_over_direct_replication: exactly(relayed / direct) } };

@@ -51,7 +51,9 @@ class TrialTable {
   /** Whether a table with the first `ids` ids, half of them removed instead of added, decodes. */
   decodes(ids: number, seed: number): boolean {
     const { u8, kernels } = this.#space;
-    const [at, part, hashes] = [this.#tableAt, this.#partCells, this.#hashes];
+    const at = this.#tableAt;
+    const part = this.#partCells;
+    const hashes = this.#hashes;
     const tableBytes = this.cells * CELL_BYTES;
     u8.fill(0, at, at + tableBytes);
     const added = Math.ceil(ids / 2);

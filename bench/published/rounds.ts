@@ -109,7 +109,8 @@ async function measureGrowth(sizes: readonly number[], effort: Effort): Promise<
     }
     copies.push(meanOf(samples));
   }
-  const [first, last] = [copies[0]!, copies.at(-1)!];
+  const first = copies[0]!;
+  const last = copies.at(-1)!;
   const value = last.value / first.value;
   const standardError = value * (first.standardError / first.value);
   return { measures: { copies_ratio: { value, standardError, runs: last.runs } } };

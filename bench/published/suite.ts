@@ -101,7 +101,8 @@ export async function measureCase(
     const watch = watchSettings(file, parameters);
     const outcome = await source.measure(watch.watched, effort);
     if ("skipped" in outcome || "failed" in outcome) return outcome;
-    const [unread, differences] = [watch.unread(), watch.differences()];
+    const unread = watch.unread();
+    const differences = watch.differences();
     if (unread.length > 0) return { failed: `${source.id} did not read ${unread.join(", ")}` };
     return differences.length === 0 ? outcome : { ...outcome, note: differences.join("; ") };
   } catch (error) {

@@ -13,7 +13,8 @@ interface Work {
 }
 
 function works(nodes: number): Work[] {
-  const [round, pushPull] = [nativeLoop("replica-sync"), nativeLoop("push-pull-anywhere")];
+  const round = nativeLoop("replica-sync");
+  const pushPull = nativeLoop("push-pull-anywhere");
   const flags = `--nodes ${nodes} --backend wasm --workers 1`;
   return [
     {
@@ -41,7 +42,9 @@ function rowsOf({ rows, own, native }: Work, folder: string, pairs: number): str
   });
   return rows.map((name, row) => {
     const of = (side: number): number[] => turns.map((times) => times[side]![row]!);
-    const [other, ours, c] = [of(0), of(1), of(2)];
+    const other = of(0);
+    const ours = of(1);
+    const c = of(2);
     return [name, ...[ours, other, c].map(figure), ratio(ours, other), ratio(ours, c)];
   });
 }

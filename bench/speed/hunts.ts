@@ -27,7 +27,8 @@ function casesPerSecond(node: string, copy: string): number {
 export function hunts({ pairs }: Sizes, other?: string): Table {
   const runs = Math.min(pairs, PAIRS_MAX);
   const rows = NODES.map((node) => {
-    const [own, others]: [number[], number[]] = [[], []];
+    const own: number[] = [];
+    const others: number[] = [];
     for (let run = 0; run < runs; run++) {
       own.push(casesPerSecond(node, root));
       if (other !== undefined) others.push(casesPerSecond(node, other));

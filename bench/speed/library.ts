@@ -70,7 +70,8 @@ function peerRows({ PeerSampler }: Library): Row[] {
     return peers;
   };
   const row = (work: string, stride: number): Row => {
-    let [tick, last]: [number, ArrayLike<number>] = [0, []];
+    let tick: number = 0;
+    let last: ArrayLike<number> = [];
     const ours = (): number => {
       tick++;
       for (let i = 0; i < NODES; i++) last = sampler.peers((i * stride) % NODES, tick, 3);
@@ -96,7 +97,8 @@ function treeRow({ MerkleTree }: Library): Row {
     tree.build(keys, versions);
     return { tree, map: new Map(keys.map((key, i) => [key, versions[i]])) };
   };
-  const [mine, other] = [replica(0), replica(10)];
+  const mine = replica(0);
+  const other = replica(10);
   const byMaps = (): number => {
     const found: string[] = [];
     for (const [key, version] of mine.map) if (other.map.get(key) !== version) found.push(key);

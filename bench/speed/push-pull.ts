@@ -129,7 +129,9 @@ export async function ownLoops({ nodes = 1e6, pairs }: Sizes): Promise<Table> {
   const rows: string[][] = [];
   for (const [clock, name, key, unit] of LOOPS) {
     const native = nativeLoop(name);
-    const [c, wasm, ts]: [number[], number[], number[]] = [[], [], []];
+    const c: number[] = [];
+    const wasm: number[] = [];
+    const ts: number[] = [];
     for (let seed = 1; seed <= pairs; seed++) {
       c.push(fastestIn(native(nodes, TRIALS)));
       const own = await timePushPull(library, { clock, nodes }, seed);

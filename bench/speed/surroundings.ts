@@ -95,7 +95,9 @@ export function eventsInJavaScript({ nodes = 1e6, pairs }: Sizes): Table {
       }),
     );
     const of = (side: "wasm" | "js" | "ts") => turns.map((turn) => turn[side]);
-    const [wasm, js, ts] = [of("wasm"), of("js"), of("ts")];
+    const wasm = of("wasm");
+    const js = of("js");
+    const ts = of("ts");
     return [row[0], figure(js), figure(ts), ratio(js, wasm), ratio(ts, js)];
   });
   return {

@@ -138,7 +138,8 @@ function tierOf(exported: unknown): "baseline" | "top" | "unknown" {
 function memoryOf({ kernel, backend, bytes }: RowSource): MemoryReply {
   const external = (): number => process.memoryUsage().external;
   const externalBefore = external();
-  let [grows, growNs] = [0, 0];
+  let grows = 0;
+  let growNs = 0;
   // oxlint-disable-next-line typescript/unbound-method -- called with its memory below
   const grow = WebAssembly.Memory.prototype.grow;
   WebAssembly.Memory.prototype.grow = function (pages) {

@@ -2,7 +2,8 @@
 import { defineNode } from "hearsay/node";
 import Swim from "swim";
 
-const [ALIVE, FAULTY] = [0, 2];
+const ALIVE = 0;
+const FAULTY = 2;
 
 export default defineNode({
   reportsMembers: true,

@@ -6,7 +6,8 @@ import * as Y from "yjs";
 const PORT = 7000;
 const LETTERS = 20;
 /** A frame has a kind, a length of four bytes, and a body. */
-const [STATE_VECTOR, UPDATE] = [0, 1];
+const STATE_VECTOR = 0;
+const UPDATE = 1;
 const HEAD_BYTES = 5;
 
 function send(socket: Socket, kind: number, body: Uint8Array) {

@@ -47,7 +47,8 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   const stated = changed
     .filter(({ isStated }) => isStated)
     .map((each) => {
-      const [old, fresh] = [valueText(each.spec.form ?? "whole", each.value), textOf(each)];
+      const old = valueText(each.spec.form ?? "whole", each.value);
+      const fresh = textOf(each);
       const name = shortName(each.key);
       return unplaced("variable", [`${name} ${old}`], [`${name} ${fresh}`]);
     });
@@ -91,7 +92,8 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
     removed: [line(old)],
     added: [line(text)],
   });
-  const [head, tail] = [at.lineHead, at.lineTail];
+  const head = at.lineHead;
+  const tail = at.lineTail;
   const written = entry.key.text;
   const isGiven = by === "--env" || at.file.path === GIVEN;
   // The name of a variable is shown only if it has the name of the key.
@@ -110,7 +112,8 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   const between = at.file.text.slice(entry.key.end, at.start);
   const isNear = ONLY_SYNTAX.test(between) && !between.includes("\n");
   const quoteOf = (sign = ""): string => (/["']/.test(sign) ? sign : "");
-  const [open, close] = [quoteOf(between[0]), quoteOf(between.at(-1))];
+  const open = quoteOf(between[0]);
+  const close = quoteOf(between.at(-1));
   const line = (shown: string): string =>
     isNear ? open + written + between + shown + close : `${written} ${shown}`;
   return hunk("value", line, at.text);

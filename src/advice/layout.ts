@@ -36,7 +36,8 @@ export function nodesOf({ entries }: Configuration) {
 
 /** Undefined unless the lines show all slots of the cluster that the question is about, and the host of each live node. */
 export function layoutOf(configuration: Configuration): Layout | undefined {
-  const [nodes, { size, facts }] = [nodesOf(configuration), configuration];
+  const nodes = nodesOf(configuration);
+  const { size, facts } = configuration;
   const ids = new Set(["-", ...nodes.map(({ id }) => id)]);
   const live = nodes.filter(({ isDown }) => !isDown);
   const isWhole =
@@ -59,7 +60,8 @@ export function lossesOf(layout: Layout) {
     const hit = layout.filter(([master]) => master!.isDown || master!.host === host);
     // The live replicas of each shard that needs a new master.
     const spare = hit.map((shard) => shard.slice(1).filter((node) => node.host !== host).length);
-    const [mastersUp, shardsLost] = [layout.length - hit.length, spare.filter((n) => !n).length];
+    const mastersUp = layout.length - hit.length;
+    const shardsLost = spare.filter((n) => !n).length;
     const risk: HostRisk = { ...nodes[0]!.at, mastersUp, shardsLost };
     const isFatal = shardsLost > 0 || 2 * mastersUp <= layout.length;
     return { host, nodes: nodes.length, spare, risk, isFatal };

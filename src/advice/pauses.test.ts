@@ -37,7 +37,8 @@ describe("the curve", () => {
     const curveTo = async (untilMs?: number) => {
       return { safeMs: 1000, points: await withRise(trials, start, 3000, untilMs), asked: null };
     };
-    const [whole, part] = [await curveTo(), await curveTo(2100)];
+    const whole = await curveTo();
+    const part = await curveTo(2100);
     expect(part.points.length).toBeLessThan(whole.points.length);
     for (let ms = 1000; ms <= 2100; ms += 50)
       expect(riskAlong(part)(ms)).toEqual(riskAlong(whole)(ms));

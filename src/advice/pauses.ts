@@ -56,7 +56,8 @@ function rounded(ms: number): number {
  */
 export async function firstAlarms(trials: PauseTrials, alarmMs: number): Promise<PausePoint[]> {
   const points: PausePoint[] = [];
-  let [low, high] = [trials.safeMs, alarmMs];
+  let low = trials.safeMs;
+  let high = alarmMs;
   for (let gap = PRECISION * high; high - low > PRECISION * high; gap *= 2) {
     const next = rounded(Math.max(high - gap, (low + high) / 2));
     if (next <= low) break;

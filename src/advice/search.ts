@@ -141,7 +141,8 @@ export class Search {
     const { values } = this.#base;
     return DIRECTIONS.map(async (direction) => {
       const need = await this.#need(values);
-      const [fastest, slowest] = [second.values[0]!, second.values.at(-1)!];
+      const fastest = second.values[0]!;
+      const slowest = second.values.at(-1)!;
       if (need !== "both" && need !== direction && second !== this.#dials[1]) return undefined;
       for (const value of this.#beyond(values, first, direction)) {
         const moved = this.#with(values, first, value);
@@ -180,7 +181,8 @@ export class Search {
       .map((value) => this.#with(from, dial, value))
       .filter((values) => values !== undefined);
     // Far values are slow to simulate, so the steps grow from the near end.
-    let [low, high] = [-1, ladder.length];
+    let low = -1;
+    let high = ladder.length;
     for (let step = 2; high - low > 1; step *= 3) {
       const next = high === ladder.length ? Math.min(low + step, high - 1) : (low + high) >> 1;
       if (await this.#lacks(ladder[next]!, need)) low = next;
@@ -191,10 +193,8 @@ export class Search {
   }
 
   async #need(values: Values): Promise<Need> {
-    const [faster, slower] = [
-      await this.#lacks(values, "faster"),
-      await this.#lacks(values, "slower"),
-    ];
+    const faster = await this.#lacks(values, "faster");
+    const slower = await this.#lacks(values, "slower");
     return faster && slower ? "both" : faster ? "faster" : slower ? "slower" : "nothing";
   }
 

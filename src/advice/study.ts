@@ -305,7 +305,8 @@ export class Study {
     const { layout } = this.#question.machines ?? {};
     if (layout === undefined) return {};
     const next = balanced(layout);
-    const [losses, left] = [lossesOf(layout), lossesOf(next).filter(({ isFatal }) => isFatal)];
+    const losses = lossesOf(layout);
+    const left = lossesOf(next).filter(({ isFatal }) => isFatal);
     const fatal = losses.filter(({ isFatal }) => isFatal);
     const saved = fatal.find(({ host }) => left.every((each) => each.host !== host));
     const [loss] = saved === undefined ? [] : await this.#realLoss(next, saved.host);

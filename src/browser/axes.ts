@@ -86,7 +86,8 @@ function byteTicks(max: number): { value: number }[] {
 
 /** A few ticks at powers of two: 1 KiB, 8 KiB, 64 KiB. */
 function byteLogTicks(min: number, max: number): { value: number }[] {
-  const [first, last] = [Math.ceil(Math.log2(min)), Math.floor(Math.log2(max))];
+  const first = Math.ceil(Math.log2(min));
+  const last = Math.floor(Math.log2(max));
   const stride = Math.ceil((last - first + 1) / BYTE_TICKS_MAX);
   const start = Math.ceil(first / stride) * stride;
   const ticks: { value: number }[] = [];

@@ -12,7 +12,11 @@ export const FATES = [
   { text: "down", colour: [213, 94, 0] },
 ] as const satisfies readonly { text: string; colour: Rgb }[];
 
-const [INFORMED, WAITING, NEVER, CUT, DOWN] = [0, 1, 2, 3, 4] as const;
+const INFORMED = 0;
+const WAITING = 1;
+const NEVER = 2;
+const CUT = 3;
+const DOWN = 4;
 
 export interface Fates {
   readonly raster: Raster;

@@ -91,7 +91,8 @@ it("follows a line in steps of 8 pixels, 60 steps at most", () => {
 
 it("places the names of lines", () => {
   const sums = strokeSums(500, (random) => {
-    const [width, height] = [random.pick(70, 120, 200), random.pick(40, 70, 120)];
+    const width = random.pick(70, 120, 200);
+    const height = random.pick(40, 70, 120);
     const count = random.pick(1, 1, 2, 2, 2, 3, 3, 4, 7, 8);
     const point = () => ({ x: random.int(10, width - 6), y: random.int(8, height) });
     const sets = times(count + 1, () => times(random.int(1, count > 4 ? 2 : 4), point));
@@ -129,7 +130,8 @@ it("names each fault in a line of its own, on the side of its start that has roo
 
 it("places the names of points", () => {
   const sums = strokeSums(500, (random) => {
-    const [width, height] = [random.pick(50, 100, 160), random.pick(30, 70, 120)];
+    const width = random.pick(50, 100, 160);
+    const height = random.pick(30, 70, 120);
     const reach = random.pick(3, 12, 200);
     const near = (middle: number, low: number, high: number): number =>
       random.int(Math.max(low, middle - reach), Math.min(high, middle + reach));

@@ -64,7 +64,8 @@ function fillCells(places: Places, nodes: number, share: number, size: Size): Ui
     const end = Math.min(nodes, node + places.nodes[place]!);
     for (let at = 0; node < end; at += 2) {
       // If no cell is free within the last offset, the remaining nodes share the place's own cell.
-      const [atX, atY] = [column + (offsets[at] ?? 0), row + (offsets[at + 1] ?? 0)];
+      const atX = column + (offsets[at] ?? 0);
+      const atY = row + (offsets[at + 1] ?? 0);
       if (atX < 0 || atY < 0 || atX >= width || atY >= height) continue;
       const cell = atY * width + atX;
       if (taken[cell] === 1 && at < offsets.length) continue;
@@ -84,7 +85,8 @@ function nearestFirst(radius: number): Int16Array {
   const keys = new Float64Array(side * side);
   let count = 0;
   for (let cell = 0; cell < side * side; cell++) {
-    const [dx, dy] = [(cell % side) - radius, Math.floor(cell / side) - radius];
+    const dx = (cell % side) - radius;
+    const dy = Math.floor(cell / side) - radius;
     const square = dx * dx + dy * dy;
     if (square <= radius * radius) keys[count++] = square * side * side + cell;
   }
@@ -97,7 +99,10 @@ function nearestFirst(radius: number): Int16Array {
   return offsets;
 }
 
-const [A1, A2, A3, A4] = [1.340264, -0.081106, 0.000893, 0.003796] as const;
+const A1 = 1.340264;
+const A2 = -0.081106;
+const A3 = 0.000893;
+const A4 = 0.003796;
 const HALF_ROOT = Math.sqrt(3) / 2;
 const X_MAX = Math.PI / (HALF_ROOT * A1);
 const Y_MAX = rise(Math.PI / 3);
@@ -125,7 +130,8 @@ export async function coastLines(): Promise<Line[]> {
   for (let at = 0; at < numbers.length;) {
     const end = at + 1 + 2 * numbers[at]!;
     const ring: [number, number][] = [];
-    let [lat, lon] = [0, 0];
+    let lat = 0;
+    let lon = 0;
     for (at++; at < end; at += 2) {
       lon += numbers[at]!;
       lat += numbers[at + 1]!;
@@ -143,7 +149,8 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
   const trace = (points: Line): void => {
     for (const [index, [lat, lon]] of points.entries()) {
       const [x, y] = project(lat, lon);
-      const [atX, atY] = [((x + 1) / 2) * width, ((1 - y) / 2) * height];
+      const atX = ((x + 1) / 2) * width;
+      const atY = ((1 - y) / 2) * height;
       if (index === 0) ctx.moveTo(atX, atY);
       else ctx.lineTo(atX, atY);
     }

@@ -43,7 +43,8 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
   const stop = mountPlayer(slider, range, show);
   /** Changes the layout, and keeps the current moment. */
   const place = async (): Promise<void> => {
-    const [index, wanted] = [Number(select.value), layouts.value];
+    const index = Number(select.value);
+    const wanted = layouts.value;
     if (shown === undefined) return;
     const places = wanted === "map" ? shown.raster.places : undefined;
     const isMap = places !== undefined;
@@ -149,7 +150,8 @@ function finishedRange({ picture, counts }: Raster): {
   readonly from: number;
   readonly to: number;
 } {
-  let [step, informed] = [0, 0];
+  let step = 0;
+  let informed = 0;
   while (step < picture.steps - 1 && informed < picture.nodes * SEEN_SHARE) {
     informed += counts[++step]!;
   }
@@ -159,7 +161,8 @@ function finishedRange({ picture, counts }: Raster): {
 /** Shows the parts that are fixed for a run: the key, the slider's range and the names. */
 function showRun({ record, raster }: Shown, index: number): void {
   const { picture } = raster;
-  const [canvas, table] = [byId("picture-canvas"), `picture-table-${index}`];
+  const canvas = byId("picture-canvas");
+  const table = `picture-table-${index}`;
   for (const details of document.querySelectorAll<HTMLElement>(".picture-table")) {
     details.hidden = details.id !== table;
   }

@@ -29,7 +29,8 @@ describe("the rule", () => {
   function family(seed: number, rounds: number): Evidence[] {
     const random = uniform(seed);
     return Array.from({ length: 12 }, (_, row) => {
-      const [centre, noise] = [0.16 * (random() - 0.45), 0.2 * random() ** 2];
+      const centre = 0.16 * (random() - 0.45);
+      const noise = 0.2 * random() ** 2;
       const sample = (share: number) => (): number =>
         share * centre + noise * (random() - 0.5) * (random() < 0.1 ? 6 : 1);
       return {

@@ -138,7 +138,8 @@ function fixedActor(world: World): Actor {
 
 function treeActor(world: World): Actor {
   const options = { leaves: 64, backend: world.backend };
-  const [tree, trees] = [new MerkleTree(options), new MerklePopulation({ ...options, nodes: 2 })];
+  const tree = new MerkleTree(options);
+  const trees = new MerklePopulation({ ...options, nodes: 2 });
   const model = new Map<number, number>();
   return {
     step() {
@@ -175,10 +176,8 @@ function treeActor(world: World): Actor {
 
 function setActor(world: World): Actor {
   const { backend } = world;
-  const [seen, table] = [
-    new SeenSet({ backend }),
-    new Iblt({ cells: 8 * KEYS, hashes: 6, backend }),
-  ];
+  const seen = new SeenSet({ backend });
+  const table = new Iblt({ cells: 8 * KEYS, hashes: 6, backend });
   const model = new Set<number>();
   return {
     step() {

@@ -284,7 +284,8 @@ function coloured(moments: readonly (readonly Value[])[]): Coloured {
     return rank === undefined ? STATE.waiting : RAMP_FIRST + Math.round(rank * (RAMP_STEPS - 1));
   });
   const isList = typeof all[0] === "string";
-  const [least = 0, most = least] = [sorted[0], sorted.at(-1)];
+  const least = sorted[0] ?? 0;
+  const most = sorted.at(-1) ?? least;
   return { states, legend: [], ramp: isList ? ["less", "more"] : [trimmed(least), trimmed(most)] };
 }
 

@@ -44,7 +44,8 @@ function gridDots(nodes: number, most: number): Dots {
 
 function placesOf(ids: Uint32Array, cities: readonly CityPlace[]): Float32Array {
   const places = new Float32Array(2 * ids.length);
-  let [city, end] = [-1, 0];
+  let city = -1;
+  let end = 0;
   for (const [dot, id] of ids.entries()) {
     while (id >= end) end += cities[++city]!.nodes;
     places[2 * dot] = cities[city]!.lat;

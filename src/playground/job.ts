@@ -57,7 +57,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   }
   // Times count only when the code is compiled.
   if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
-  for (let [spentMs, sentAt, toldAt] = [0, 0, 0]; done < scenario.trials; done++) {
+  for (let spentMs = 0, sentAt = 0, toldAt = 0; done < scenario.trials; done++) {
     const start = performance.now();
     // The order alternates, as on the command line.
     for (const backend of done % 2 === 0 ? backends : backends.toReversed()) {

@@ -31,7 +31,8 @@ export async function guessBytes(command: Command, nodes: number): Promise<numbe
   };
   try {
     const [small, large] = SAMPLES;
-    const [less, more] = [await bytesAt(small), await bytesAt(large)];
+    const less = await bytesAt(small);
+    const more = await bytesAt(large);
     return more + ((more - less) * (nodes - large)) / (large - small);
   } catch (error) {
     if (error instanceof InputError) return undefined;

@@ -62,7 +62,9 @@ export class Trials {
       const isRumor = plan.protocolFields.includes("since") && protocol.knows === undefined;
       const camera = isRumor ? undefined : new Camera(settings, prepared, plain.kernels);
       const progress = new Float64Array(memory.buffer, plan.fields.control!.at, 4);
-      let [context, last, work] = [0, 0, 0];
+      let context = 0;
+      let last = 0;
+      let work = 0;
       const backend = watched(plain, prepared, (c, tick) => {
         [context, last] = [c, tick];
         camera?.look(c, tick);

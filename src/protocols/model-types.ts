@@ -161,7 +161,8 @@ export function hasLength(type: Type): boolean {
 
 /** Lays members out in their order, from word `first` on. */
 export function recordOf(text: string, members: Members, names: Names, first = 0): RecordType {
-  let [base, bit]: [Extent, number] = [0, first * 32];
+  let base: Extent = 0;
+  let bit: number = first * 32;
   let end: Extent = first * 4;
   /** End of the members whose place is known here, in bits. */
   let taken = 0;

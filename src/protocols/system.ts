@@ -59,7 +59,8 @@ export function refusalOf(system: System, parameters: Values): string | undefine
     const value = parameters[sets];
     if (accepts === undefined || value === undefined) continue;
     const ends = accepts.map((end) => convert(end));
-    const [min, max] = [Math.min(...ends), Math.max(...ends)];
+    const min = Math.min(...ends);
+    const max = Math.max(...ends);
     if (value >= min && value <= max) continue;
     return `${system.name} accepts ${key} (${sets}) only from ${min} to ${max}, not ${value}`;
   }

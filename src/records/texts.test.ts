@@ -67,10 +67,8 @@ it.each(["run", "sweep", "validate", "views"] as const)(
 );
 
 it("compares times of two classes only when asked to", () => {
-  const [a, b] = [
-    { source: "a", class: "1" },
-    { source: "b", class: "2" },
-  ];
+  const a = { source: "a", class: "1" };
+  const b = { source: "b", class: "2" };
   expect(() => checkClasses(a, b, false)).toThrow(
     '"a" and "b" are of two classes of machine (1, 2)',
   );

@@ -21,11 +21,9 @@ it("removes only the temporary files of killed processes", () => {
   const folder = mkdtempSync(join(tmpdir(), "hearsay-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   // No system has such a high process id.
-  const [left, young, own] = [
-    ".hearsay-999999999-0000000a.tmp",
-    ".hearsay-999999999-0000000b.tmp",
-    ".notes.999999999.tmp",
-  ];
+  const left = ".hearsay-999999999-0000000a.tmp";
+  const young = ".hearsay-999999999-0000000b.tmp";
+  const own = ".notes.999999999.tmp";
   for (const name of [left, young, own]) writeFileSync(join(folder, name), "half");
   for (const name of [left, own]) utimesSync(join(folder, name), 0, 0);
   replaceWhole(join(folder, "a.json"), ["who", "le"]);

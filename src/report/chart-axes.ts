@@ -46,7 +46,8 @@ export function logAxis(label: string, format: Format, values: readonly number[]
 
 /** A log axis from the smallest to the largest value. @param margin a factor beyond both */
 export function spanAxis(label: string, format: Format, values: readonly number[], margin = 1) {
-  const [min, max] = [Math.min(...values) / margin, Math.max(...values) * margin];
+  const min = Math.min(...values) / margin;
+  const max = Math.max(...values) * margin;
   return { label, format, scale: "log", min, max } as const;
 }
 
@@ -61,7 +62,8 @@ export function shareAxis(label: string): Axis {
 
 /** A log axis if the values are far apart, else a linear one from 0. */
 export function fittingAxis(label: string, format: Format, values: readonly number[]) {
-  const [least, most] = [Math.min(...values), Math.max(...values)];
+  const least = Math.min(...values);
+  const most = Math.max(...values);
   return least > 0 && most / least > LINEAR_FACTOR_MAX
     ? logAxis(label, format, values)
     : { ...zeroAxis(label, format), max: Math.max(1e-9, most) * 1.08 };

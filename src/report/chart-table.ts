@@ -88,7 +88,8 @@ function lineCells({ x, y, series }: LinesModel): Omit<Table, "caption"> {
 /** @param isExact true: only measured points count, and nothing between them */
 function readAt(points: LineSeries["points"], x: number, isExact: boolean): number | undefined {
   const after = points.findIndex(([at]) => at >= x);
-  const [[x0, y0] = [], [x1, y1] = []] = [points[after - 1], points[after]];
+  const [x0, y0] = points[after - 1] ?? [];
+  const [x1, y1] = points[after] ?? [];
   if (x1 === x) return y1;
   return isExact || x0 === undefined ? undefined : y0! + ((y1! - y0!) * (x - x0)) / (x1! - x0);
 }

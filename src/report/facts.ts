@@ -160,7 +160,8 @@ function sidesOf(fact: Fact): { readonly was: string; readonly limit: string } {
   const { unit, before } = fact;
   const limit = limitText(fact);
   if (before === undefined) return { was: "", limit };
-  const [text, own] = [readingText(unit, before), limitText(before)];
+  const text = readingText(unit, before);
+  const own = limitText(before);
   if (own !== limit) return { was: `${joined([text, own], " ")} →`, limit };
   const isAlike = fact.value === null && text === readingText(unit, fact);
   return isAlike

@@ -80,7 +80,8 @@ export class SvgContext {
 
   rotate(angle: number): void {
     const [a, b, c, d, e, f] = this.#matrix;
-    const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
+    const cos = Math.cos(angle);
+    const sin = Math.sin(angle);
     this.#matrix = [
       a * cos + c * sin,
       b * cos + d * sin,

@@ -103,7 +103,8 @@ const PART_CHARS_MIN = 3;
 
 /** The number of typos between two names. A part of a name counts as near. */
 function slipsBetween(name: string, candidate: string): number {
-  const [typed, meant] = [name.toLowerCase(), candidate.toLowerCase()];
+  const typed = name.toLowerCase();
+  const meant = candidate.toLowerCase();
   const { whole, start } = editDistances(typed, meant);
   // Typos are rare in the first letter.
   const slips = [whole + (typed[0] === meant[0] ? 0 : 0.25)];

@@ -32,7 +32,8 @@ describe("a ConfigMap", () => {
   const manifest = (data: string, container: string, volume = "emptyDir: {}"): string =>
     `{kind: ConfigMap, metadata: {name: own}, data: {${data}}}\n---\n` +
     `{kind: StatefulSet, metadata: {name: own}, spec: {replicas: 3, template: {spec: {containers: [{${container}}], volumes: [{name: own, ${volume}}]}}}}`;
-  const [FILE, SERVER] = [`r.conf: ${JSON.stringify(REDIS)}`, "command: [redis-server, /c/r.conf]"];
+  const FILE = `r.conf: ${JSON.stringify(REDIS)}`;
+  const SERVER = "command: [redis-server, /c/r.conf]";
   const VARIABLE = 'ETCD_ELECTION_TIMEOUT: "4000"';
   const byKey = (name: string): string =>
     `command: [etcd], env: [{name: ETCD_ELECTION_TIMEOUT, valueFrom: {configMapKeyRef: {name: ${name}, key: T}}}]`;

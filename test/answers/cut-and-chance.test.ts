@@ -33,7 +33,8 @@ it("no run is called best when the limit cut all of them off", async () => {
 const cut = { protocol: "push", nodes: 1000, trials: 8, stop: { maxRounds: 15 } };
 
 it("a time of at least 15 rounds is longer than one of 9, by an unknown factor", async () => {
-  const [slow, fast] = [cut, { ...cut, parameters: { fanout: 2 } }];
+  const slow = cut;
+  const fast = { ...cut, parameters: { fanout: 2 } };
   const first = async (...runs: (typeof cut)[]) => factText((await runOf(...runs)).facts![0]!);
   expect(await first(slow, fast)).toMatch(/^at least 15.rounds .* → 9.rounds.±.0\.3 +✓ better$/);
   expect(await first(fast, slow)).toMatch(/^9.rounds → at least 15.rounds.* ✕ worse$/);

@@ -132,7 +132,8 @@ it("doctor fails on a bad line only with --strict", async () => {
 
 it("a page has the cached steps of users' protocols, and names those that are missing", () => {
   vi.stubEnv("XDG_CACHE_HOME", folder);
-  const [kept, gone] = ["a".repeat(32), "b".repeat(32)];
+  const kept = "a".repeat(32);
+  const gone = "b".repeat(32);
   mkdirSync(cacheFolder("protocols", kept), { recursive: true });
   writeFileSync(join(cacheFolder("protocols", kept), "hearsay.wasm"), "\0asm");
   writeFileSync(join(cacheFolder("protocols", kept), "declaration.js"), "declared");

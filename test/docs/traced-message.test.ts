@@ -75,7 +75,8 @@ it("the traced message has the words of the trial's first message", async () => 
   const { sent, taken, lostBefore } = await firstMessage();
   const word = (name: keyof typeof CONTEXT, { context } = sent): number => context[CONTEXT[name]]!;
   const [to, from, info = 0, payload] = sent.words.subarray(sent.m / 4);
-  const [due, shard] = [word("TICK", taken), word("SHARD", taken)];
+  const due = word("TICK", taken);
+  const shard = word("SHARD", taken);
   const delay = (info & MESSAGE.INFO_DELAY) >>> MESSAGE.DELAY_SHIFT;
   const list = word("LISTS_AT") + ((due & word("NEAR_MASK")) * word("SHARDS") + shard) * LIST_BYTES;
   const chunk = sent.words[list / 4 + LIST_FIRST]!;

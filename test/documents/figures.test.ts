@@ -95,7 +95,8 @@ function strangeLines(text: string, html: string): string[] {
 
 describe.each(CASES)("%s", (_, found) => {
   it("has only figures of its page in the terminal and in Markdown", async () => {
-    const [html, terminal] = [await textOf(found, "html"), await terminalOf(found)];
+    const html = await textOf(found, "html");
+    const terminal = await terminalOf(found);
     expect(figuresOf(terminal).length).toBeGreaterThan(0);
     // Only the terminal has a line on the simulator's own speed, unless that is the question.
     expect(strangeLines(terminal.replace(/^\w+ simulates .*/m, ""), html)).toEqual([]);
@@ -117,7 +118,8 @@ describe.each(CASES)("%s", (_, found) => {
 
 it("finds a figure that differs, or that is in another row", async () => {
   const found = of("measure", [measured()]);
-  const [html, terminal] = [await textOf(found, "html"), await terminalOf(found)];
+  const html = await textOf(found, "html");
+  const terminal = await terminalOf(found);
   expect(strangeLines(terminal.replace("+4.99", "+4.98"), html)).toHaveLength(1);
   expect(strangeLines(terminal.replace("+4.99", "+3.98"), html)).toHaveLength(1);
 });

@@ -115,10 +115,8 @@ describe("colours", () => {
       order: Uint32Array.of(5, 4, 3, 2, 1, 0),
       background: new Uint32Array(6).fill(9),
     };
-    const [states, palette] = [
-      Uint8Array.of(6, 5, 2, 1, 4, 7),
-      Uint32Array.from(times(8, (at) => at)),
-    ];
+    const states = Uint8Array.of(6, 5, 2, 1, 4, 7);
+    const palette = Uint32Array.from(times(8, (at) => at));
     expect(painted((canvas) => paintCells(canvas, layout, states, palette, pick))).toEqual(pixels);
   });
 });

@@ -37,7 +37,8 @@ export function randomRecording(seed: number, sizes: Sizes = {}): Recording {
   const events: SeenEvent[] = times(random.pick(0, nodes), (index) => {
     return { at: 0, node: index, knows: newsOf(random, subject, nodes) };
   });
-  let [at, count] = [0, 0];
+  let at = 0;
+  let count = 0;
   const after = () =>
     random.maybe(count > 0 ? 0.5 : 0, { after: random.int(Math.max(1, count - 2), count) });
   const messageOf = (): SeenEvent => {

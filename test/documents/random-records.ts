@@ -53,7 +53,8 @@ export function randomSweep(seed: number): SweepRecord {
   const scenario = scenarioOf({ ...page, random, clock, answer }, 0);
   const goals = random.pick([], [], ["timeTo99"], ["coverage"], ["timeTo99", "coverage"]);
   const levels = random.pick([1, 2, 3, 4], [0, 1, 20, 21], [1, 20], [0, 0, 2], [10, 10.5, 11]);
-  const [noise, gaps] = [random.pick(0, 0.01, 0.3), random.pick(0, 0, 0.2, 1)];
+  const noise = random.pick(0, 0.01, 0.3);
+  const gaps = random.pick(0, 0, 0.2, 1);
   const column = (unit: number, missing = 0): (number | null)[] => {
     const mean = random.pick(...levels) * unit;
     return [-1, 1, 0].map((side, trial) => (trial < missing ? null : mean * (1 + side * noise)));

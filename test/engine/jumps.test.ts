@@ -49,7 +49,8 @@ it.each(["consul", "etcd", "valkey", "loki", "quickwit", "alertmanager", "metall
   async (preset) => {
     const stop = { maxRounds: 20 };
     const scenario = await scenarioOf({ preset, nodes: 3, crash: ["0@2"], stop });
-    const [jumped, all] = [runTrial(scenario, true), runTrial(scenario, false)];
+    const jumped = runTrial(scenario, true);
+    const all = runTrial(scenario, false);
     expect(jumped.digest).toBe(all.digest);
     expect(jumped.ticks).toBeLessThan(all.ticks / 2);
   },

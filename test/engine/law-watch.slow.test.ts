@@ -208,7 +208,8 @@ it.each(["push-pull", "swim-lifeguard", "raft-gossip"])(
   "changes no digest of %s",
   async (protocol) => {
     const settings = { protocol, nodes: 9, crash: ["1@2..4"] };
-    const [watched, plain] = [await run(settings), await run(settings, null)];
+    const watched = await run(settings);
+    const plain = await run(settings, null);
     expect(watched.digest).toBe(plain.digest);
     expect(watched.rounds).toBe(10);
     expect(watched.laws!.changes.length).toBeGreaterThan(0);

@@ -90,7 +90,8 @@ it("a rolling restart is waited for only while a node is to return without the n
     const outages = [{ from: 1, until: 2, first: 0, count: 90, batches: 90, state }];
     return (await trialsOf({ protocol: "push", nodes: 90, environment: { outages } }))[0]!;
   };
-  const [kept, lost] = [await restarted("kept"), await restarted("lost")];
+  const kept = await restarted("kept");
+  const lost = await restarted("lost");
   expect(kept.idleSettings?.join()).toContain("ends before the rolling restart has reached all");
   expect(lost.idleSettings).toBeUndefined();
   expect(lost.rounds).toBeGreaterThan(90);

@@ -159,10 +159,8 @@ it("starts the output and the comment with an undecided row that looks slower", 
   const rule = { looks: [8], seed: 1 };
   const rows = withVerdicts([rowOf("same", 8), rowOf("slow", 3, { change: 0.4 })], rule);
   const record = { header: { ...header, ...rule, rows: 2 }, rows };
-  const [terminal, comment] = [
-    terminalText(pairedContent([record])),
-    renderTimingComment([record]),
-  ];
+  const terminal = terminalText(pairedContent([record]));
+  const comment = renderTimingComment([record]);
   expect(terminal).toMatch(/^\? Row slow may be slower \(\+[34]\d/);
   expect(comment.split("\n\n")[1]).toMatch(/^### \? slow may be slower/);
   expect(terminal + comment).not.toMatch(/No benchmark|No regression/);

@@ -137,10 +137,8 @@ describe("sizes", () => {
 
   it("of several files add up, also compressed", async () => {
     const texts = [readFileSync(import.meta.filename), Buffer.from("b")];
-    const [base, head] = [
-      folder({ "a.wasm": "" }),
-      folder({ "a.wasm": texts[0]!.subarray(0, 3000), "b.wasm": texts[1]! }),
-    ];
+    const base = folder({ "a.wasm": "" });
+    const head = folder({ "a.wasm": texts[0]!.subarray(0, 3000), "b.wasm": texts[1]! });
     const parts = [texts[0]!.subarray(0, 3000), texts[1]!];
     const sum = (pack: (bytes: Buffer) => Buffer): number =>
       parts.reduce((total, bytes) => total + pack(bytes).length, 0);

@@ -99,7 +99,8 @@ it("judges what is staged, not the working tree, and lets an empty commit pass",
 it("loses nothing in git push from a linked worktree", () => {
   const { repository, strayHooks } = hooked("pre-push", "--base HEAD~1");
   repository.commit({ "one.md": "new\n" });
-  const [folder, remote] = [linkedWorktree(repository), emptyFolder()];
+  const folder = linkedWorktree(repository);
+  const remote = emptyFolder();
   const git = (...args: string[]): string => repository.git("-C", folder, ...args);
   git("init", "--bare", remote);
   writeFileSync(join(folder, "two.md"), "staged\n");

@@ -70,7 +70,8 @@ describe("the doctor observes", () => {
     later: string | null,
     stepMs: (reading: number) => number,
   ) {
-    let [ms, reading] = [8, 0];
+    let ms = 8;
+    let reading = 0;
     world.files = files;
     vi.useFakeTimers({ toFake: ["setTimeout"] });
     vi.stubEnv("NODE_OPTIONS", " --one  --two");
@@ -118,7 +119,10 @@ describe("the doctor observes", () => {
 
 describe("a probe of tiers", () => {
   /** Bits of the simulated V8: of all functions, of optimised code, of top code, and of a frame of top code. */
-  const [ANY, OPTIMISED, TOP, FRAME] = [1, 2, 4, 8];
+  const ANY = 1;
+  const OPTIMISED = 2;
+  const TOP = 4;
+  const FRAME = 8;
   const loop = (): void => undefined;
 
   /** @param script for each block the tiers of the function and of its loop: 1 is the top; the last pair stays */
@@ -127,7 +131,11 @@ describe("a probe of tiers", () => {
     { calls = 10, ms = 10, compilesUntil = 0, knowsTop = true } = {},
   ) {
     const statuses = new Map<unknown, number>();
-    let [clock, blocks, steps, runs, isInCall] = [500, 0, 0, 0, false];
+    let clock = 500;
+    let blocks = 0;
+    let steps = 0;
+    let runs = 0;
+    let isInCall = false;
     const natives: Record<string, (of: { name: string }) => unknown> = {
       // A function that V8 is asked about twice is running at the first query.
       GetOptimizationStatus: (of) => {

@@ -26,7 +26,8 @@ const machine: Machine = {
   }),
   start(options) {
     const pid = world.log.push(`start ${lineOf(options)}`);
-    let [side, count] = ["", 0];
+    let side = "";
+    let count = 0;
     const stop = (): void => void world.log.push(`${side} stop`);
     return {
       pid,
@@ -143,7 +144,8 @@ it("sides of different sizes are not timed", async () => {
 });
 
 it("a signal stops both processes during a round, and not after it", async () => {
-  const [late, early] = [new AbortController(), new AbortController()];
+  const late = new AbortController();
+  const early = new AbortController();
   await round({ signal: late.signal });
   late.abort();
   await round({ signal: early.signal, onBlock: () => early.abort() });

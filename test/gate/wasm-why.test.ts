@@ -56,7 +56,8 @@ async function explained({ gains, wrong, copying = 0.1, asksWhy, hasPlain = fals
     return all[processes.get(id)! % all.length]!;
   };
   const start = (): Child => {
-    let [ns, digest] = [0, "a"];
+    let ns = 0;
+    let digest = "a";
     const ask: Child["ask"] = (request) => {
       if (request.ask === "prepare") {
         const { variant, bench } = request.source;

@@ -77,7 +77,8 @@ function simulated(
     return { digest, ns: nsOf(variant, bytes) * (1 + ((count * 0.618) % 1) / 100) };
   };
   const start = (): Child => {
-    let [variant, bytes] = ["", 0];
+    let variant = "";
+    let bytes = 0;
     const ask: Child["ask"] = (request) => {
       if (request.ask === "prepare") {
         variant = request.source.variant;

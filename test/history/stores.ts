@@ -30,7 +30,8 @@ const record = (id: string, day: number) =>
 export function storeLaws(open: () => Promise<HistoryStore>): void {
   it("keeps records whole, oldest first, and each once", async () => {
     let store = await open();
-    const [young, old] = [record("young", 9), record("old", 3)];
+    const young = record("young", 9);
+    const old = record("old", 3);
     const { entry, isNew } = await store.add(young);
     expect(isNew).toBe(true);
     expect((await store.add(old)).isNew).toBe(true);

@@ -78,7 +78,8 @@ it("trials share a graph above 100,000 nodes, and scenarios of a sweep share the
   const build = networkBuilder();
   const spec = { topology: "k-out", degree: 1, latency: "round", lossRatio: 0 } as const;
   expect((await build(spec, 100_001, 1)).graphs).toBeUndefined();
-  const [calm, lossy] = [await build(spec, 50, 1), await build({ ...spec, lossRatio: 0.1 }, 50, 1)];
+  const calm = await build(spec, 50, 1);
+  const lossy = await build({ ...spec, lossRatio: 0.1 }, 50, 1);
   expect(lossy.graphs!.of(2)).toBe(calm.graphs!.of(2));
 });
 

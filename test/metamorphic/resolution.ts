@@ -39,7 +39,8 @@ async function whenLonger(subject: Subject, base: Run): Promise<Finding> {
   const minRounds = Math.min(ROUNDS_MAX, Math.ceil(result.rounds) + 2 * RETURN_ROUND);
   const longer = (await subject.runLike(base, { stop: { minRounds } }))!;
   for (const name of ["coverage", "residue", "timeTo100", "timeTo90", "timeTo50"]) {
-    const [was, is] = [metrics[name], longer.first.metrics[name]];
+    const was = metrics[name];
+    const is = longer.first.metrics[name];
     if (whyAbsent(name, base.scenario) === undefined && was !== is)
       return brokenBy(longer, `${name} is ${is}, not ${was}`);
   }
@@ -151,7 +152,8 @@ export const countedDuplicates: Relation = {
     const run = await subject.run({ environment: { duplicateRatio: 0.5, duplicated: "all" } });
     if (run === undefined) return REFUSED;
     const { result, metrics } = run.trials[0]!;
-    const [counted, received] = [metrics["redundancy"]! * NODES, sum(result.series.redundant)];
+    const counted = metrics["redundancy"]! * NODES;
+    const received = sum(result.series.redundant);
     // A copy that is still under way counts as received.
     const isRight = counted >= received && counted <= received + result.series.inFlight.at(-1)!;
     return isRight ? HELD : brokenBy(run, `${counted} redundant copies, not ${received}`);

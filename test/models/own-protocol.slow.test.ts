@@ -140,7 +140,8 @@ it("is judged in a repository, where a change of its steps is detected", async (
 it("sends over links that keep state", async () => {
   const folderOfLinks = join(folder, "tell-once");
   copyWritten("tell-once", folderOfLinks);
-  const [nodes, degree] = [1000, 6];
+  const nodes = 1000;
+  const degree = 6;
   const network = { topology: "k-out", degree } as const;
   const record = await runProtocol(folderOfLinks, { nodes, trials: 1, network });
   expect(record.agreement.digestsEqual).toBe(true);

@@ -66,10 +66,8 @@ describe("the example of the docs", () => {
   it("ends when its condition holds, with one digest on both backends and any workers", async () => {
     const path = join(folder, "majority");
     const given = { nodes: 140_000, trials: 1, observe: false, parameters: { red: 0.9 } };
-    const [one, two] = [
-      await runProtocol(path, { ...given, workers: 1 }),
-      await runProtocol(path, { ...given, workers: 2, backend: "wasm" }),
-    ];
+    const one = await runProtocol(path, { ...given, workers: 1 });
+    const two = await runProtocol(path, { ...given, workers: 2, backend: "wasm" });
     const { digest, metrics, rounds, series } = one.arms[0]!.trials[0]!;
     expect(one.agreement.digestsEqual).toBe(true);
     expect(two.arms[0]).toMatchObject({ workers: 2, trials: [{ digest }] });

@@ -170,7 +170,8 @@ export function generated(random: Random): string {
   const whole = (depth: number): string => {
     if (depth === 0)
       return one(place, () => random.pick("node.a", "node.b", "r", "2", "5", "(-3)", "bump(node)"));
-    const [x, y] = [() => whole(depth - 1), () => whole(random.below(depth))];
+    const x = () => whole(depth - 1);
+    const y = () => whole(random.below(depth));
     return one(
       () => `(${x()} ${random.pick("+", "-", "-", "*", "&", "|", "^", "&&", "||")} ${y()})`,
       () => `(${y()} - ${x()})`,

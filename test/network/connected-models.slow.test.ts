@@ -33,10 +33,8 @@ it.each([
     nodes: 5,
     parameters: { ...given, entries: 1000, entryInterval: 5 },
   };
-  const [calm, jitter] = [
-    await run("raft-gossip", { ...settings, network: constant(40) }),
-    await run("raft-gossip", { ...settings, network: uniform(35, 45) }),
-  ];
+  const calm = await run("raft-gossip", { ...settings, network: constant(40) });
+  const jitter = await run("raft-gossip", { ...settings, network: uniform(35, 45) });
   for (const name of ["leaderBytesPerEntry", "decisionMs"]) {
     expect(Math.abs(jitter.mean(name) / calm.mean(name) - 1), name).toBeLessThan(0.04);
   }
@@ -57,7 +55,8 @@ it("makes etcd slow at 20 % loss, and has a note only above 5 %", async () => {
       network: { lossRatio },
       parameters: { entries: 600, entryInterval: 100 },
     });
-  const [light, heavy] = [await withLoss(0.05), await withLoss(0.2)];
+  const light = await withLoss(0.05);
+  const heavy = await withLoss(0.2);
   // One run of real etcd had a 99th percentile of 83 ms at 5 %, and of 6.2 s at 20 %.
   expect(light.mean("decisionMsP99")).toBeLessThan(200);
   expect(heavy.mean("decisionMsP99")).toBeGreaterThan(1000);

@@ -249,7 +249,8 @@ describe("a rolling restart", () => {
         stop: { maxRounds: 40 },
         environment: { outages },
       });
-    const [each, reused] = [await run([batches]), await run([batches, ...never])];
+    const each = await run([batches]);
+    const reused = await run([batches, ...never]);
     expect([each.hit.length, reused.hit.length, reused.digest]).toEqual([20, 15, each.digest]);
   });
 

@@ -54,7 +54,9 @@ interface Runtime extends Bundle {
 
 export const LATENCY_MS = 60;
 const NODES = 12;
-const [CONNECTED, DATAGRAM, BROKEN] = [1, 2, 16];
+const CONNECTED = 1;
+const DATAGRAM = 2;
+const BROKEN = 16;
 const CLOCK = { kind: "event", tickMs: 1, periodTicks: 1000, timer: "periodic" } as const;
 
 /** Resolves kernels and memory to their TypeScript twins, as the build does. */

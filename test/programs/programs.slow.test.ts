@@ -32,10 +32,8 @@ describe("a program that spreads a rumor", () => {
   const settings = { nodes: 300, seed: 5, network: { lossRatio: 0.1 } };
 
   it("has a digest that depends on its seed, and not on other runs", async () => {
-    const [three, last] = [
-      await runProtocol(file("node"), { ...settings, trials: 3 }),
-      await runProtocol(file("node"), { ...settings, seed: 7, trials: 1 }),
-    ];
+    const three = await runProtocol(file("node"), { ...settings, trials: 3 });
+    const last = await runProtocol(file("node"), { ...settings, seed: 7, trials: 1 });
     expect(new Set(digests(three)).size).toBe(3);
     expect(digests(three)[2]).toBe(digests(last)[0]);
     expect(mean(three, "coverage")).toBe(1);
@@ -118,12 +116,10 @@ it("mixes programs in one network, by share and from a time on", async () => {
     expect(stderr).toBe("");
     return JSON.parse(stdout) as RunRecord;
   };
-  const [alone, mixed, late, rolling] = [
-    await run(),
-    await run("--mix", `${file("faults")}:50%`),
-    await run("--mix", `${file("faults")}@90s`),
-    await run("--mix", `${file("faults")}@0s..2s`),
-  ];
+  const alone = await run();
+  const mixed = await run("--mix", `${file("faults")}:50%`);
+  const late = await run("--mix", `${file("faults")}@90s`);
+  const rolling = await run("--mix", `${file("faults")}@0s..2s`);
   expect(mixed.scenario.title).toContain("faults.wasm:50%");
   // The others send nothing, and answer nobody.
   expect(mean(mixed, "messages")).toBeLessThan(0.9 * mean(alone, "messages")!);

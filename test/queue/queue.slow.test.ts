@@ -105,7 +105,8 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     expect([code, text]).toEqual([0, expect.stringContaining("the queue works again")]);
     runner.child.kill("SIGTERM");
     expect((await runner.end).code).toBe(130);
-    const [alone, together] = [recordOf("alone"), recordOf("queued")];
+    const alone = recordOf("alone");
+    const together = recordOf("queued");
     expect(together.runs.map(({ digest }) => digest)).toEqual(
       alone.runs.map(({ digest }) => digest),
     );

@@ -67,7 +67,9 @@ function simulate(settings: RunSettings, seed: number): Simulated {
   const load = new Uint32Array(nodes);
   const informed: number[] = [];
   const sent: number[] = [];
-  let [count, requests, lost] = [1, 0, 0];
+  let count = 1;
+  let requests = 0;
+  let lost = 0;
   since[Math.floor(random() * nodes)] = 1;
   for (let round = 1; count < nodes && round <= maxRounds; round++) {
     let copies = 0;

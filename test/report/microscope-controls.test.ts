@@ -32,7 +32,8 @@ function pageOf(events: readonly SeenEvent[], nodes = 3): string {
 /** Runs in the page. An action is a key, a button (#id), a node (=1), a click (@x), or a scrolling (>x). */
 async function acted(actions: string): Promise<{ lines: string[]; strokes: unknown[] }> {
   const { byId, choose, frame, press, recordingPen, until } = tools;
-  const [window, canvas] = [byId("timeline"), byId<HTMLCanvasElement>("lines")];
+  const window = byId("timeline");
+  const canvas = byId<HTMLCanvasElement>("lines");
   const size = { width: "356px", height: "348px", minHeight: "0", maxHeight: "none", border: "0" };
   Object.assign(window.style, size, { scrollbarWidth: "none" });
   await until(() => canvas.style.width === size.width && canvas.style.height === size.height);
@@ -40,7 +41,8 @@ async function acted(actions: string): Promise<{ lines: string[]; strokes: unkno
   Object.assign(canvas, { getContext: () => pen });
   const strokes: unknown[] = [];
   const lines = actions.split(" ").map((action) => {
-    const [sign, rest] = [action[0], action.slice(1)];
+    const sign = action[0];
+    const rest = action.slice(1);
     let taken = "";
     if (sign === "#" || sign === "[") document.querySelector<HTMLElement>(action)!.click();
     else if (sign === "=") choose("node", rest);

@@ -145,7 +145,8 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   });
 
   it("gives the same digest as the engine in Node for every built-in model", async () => {
-    const [nodes, maxRounds] = [12, 6];
+    const nodes = 12;
+    const maxRounds = 6;
     const found: Record<string, string> = {};
     const expected: Record<string, string> = {};
     for (const { id } of protocols) {

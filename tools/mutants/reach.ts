@@ -45,7 +45,8 @@ export function twinOf(file: string): string | undefined {
 }
 
 export function hasKey(keys: Uint32Array, key: number): boolean {
-  let [low, high] = [0, keys.length];
+  let low = 0;
+  let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (keys[middle]! < key) low = middle + 1;

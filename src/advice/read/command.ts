@@ -115,7 +115,8 @@ export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sin
   for (const item of items) {
     const match = /^-*([\w-]+)=/d.exec(item.text);
     if (match !== null) {
-      const [key, value] = [item.group(match, 1), item.slice(match[0].length)];
+      const key = item.group(match, 1);
+      const value = item.slice(match[0].length);
       sink.add({ path: Path.of(key.text), origin: "flag", syntax: "word", key, value });
     } else if (ONLY_PLACEHOLDERS.test(item.text)) sink.refer({ kind: "words", name: item });
   }
@@ -172,7 +173,8 @@ export function readImage(image: Text, sink: Sink): void {
 /** @param word NAME=VALUE */
 export function readVariable(word: Text, origin: "env" | "local", sink: Sink): void {
   const [whole, name] = VARIABLE.exec(word.text)!;
-  const [key, value] = [word.slice(0, name!.length), word.slice(whole.length)];
+  const key = word.slice(0, name!.length);
+  const value = word.slice(whole.length);
   sink.add({ path: Path.of(key.text), origin, syntax: "word", key, value });
   sink.embedded(value);
 }

@@ -62,7 +62,8 @@ const EMBEDDED_DEFAULTS = { heartbeatInterval: 500, electionTimeoutMin: 5000 };
 /** The first minor version of etcd 3 with pre-votes by default. */
 const PRE_VOTE_MINOR = 5;
 /** Consul has this key and pre-votes from 1.20 (hashicorp/consul, pull request 21758). */
-const [CONSUL_PRE_VOTE, CONSUL_PRE_VOTE_MINOR] = ["raft_prevote_disabled", 20];
+const CONSUL_PRE_VOTE = "raft_prevote_disabled";
+const CONSUL_PRE_VOTE_MINOR = 20;
 
 type Model = Pick<Configuration, "preset" | "protocol" | "system">;
 
@@ -215,7 +216,8 @@ function releaseNotes(
     return unset.length === 0 ? [] : [{ text, at: embedded.key }];
   }
   if (!unset.includes("pre-vote")) return [];
-  const [oldest, newest] = [versions[0], versions.at(-1)!];
+  const oldest = versions[0];
+  const newest = versions.at(-1)!;
   if (oldest === undefined) {
     const text = "hearsay assumes etcd 3.5 or later. For an older one, add --set pre-vote=false.";
     return [{ text }];

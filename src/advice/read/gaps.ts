@@ -154,7 +154,8 @@ class Judge {
   /** Whether a server reads the file or object, and the input has none of its name. */
   #isMissing(gap: Gap): boolean {
     const { servers } = this.#context;
-    const [{ kind, name }, path] = [gap, pathOf(gap)];
+    const { kind, name } = gap;
+    const path = pathOf(gap);
     const isOtherUnit =
       this.#units.has(name.file) && !servers.isNamedIn(name.file) && servers.marks.length > 0;
     const isOwn = isFile(gap) ? servers.owns(gap) : !servers.isForeign(gap) && !isOtherUnit;

@@ -51,7 +51,8 @@ class HclReader {
       let sink = outer;
       if (isJob && key.text === "task") sink = outer.within({ member: outer.fresh() });
       if (isJob && key.text === "group") sink = outer.within({ document: outer.fresh() });
-      const [from, isFree] = [this.#at, FREE_FIELD.test(names.tail(3))];
+      const from = this.#at;
+      const isFree = FREE_FIELD.test(names.tail(3));
       this.#isFree ||= isFree;
       const values = this.#value(names, key, sink);
       if (isFree) sink.excuse(this.#source.slice(from, this.#at), UNINTERPRETED);

@@ -9,7 +9,8 @@ function statementsOf(source: Text, form: RegExp): (readonly [name: string, valu
   const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
   const blanked = source.masked(text);
   const statements: (readonly [string, Text])[] = [];
-  let [from, at] = [-1, 0];
+  let from = -1;
+  let at = 0;
   for (const line of text.split("\n")) {
     const trimmed = line.trim();
     if (from < 0 && trimmed !== "\\") from = at;
@@ -56,7 +57,8 @@ export function readDockerfile(source: Text, outer: Sink): void {
     const name = written.toUpperCase();
     const old = /^(\w+)[ \t]+"?([^"]*[^"\s])/d.exec(value.text);
     if (name === "ENV" && old !== null) {
-      const [key, own] = [value.group(old, 1), value.group(old, 2)];
+      const key = value.group(old, 1);
+      const own = value.group(old, 2);
       sink.add({ path: Path.of(key.text), origin: "env", syntax: "directive", key, value: own });
       sink.embedded(own);
     } else if (name === "ENV" || name === "RUN") sink.embedded(value, "shell");

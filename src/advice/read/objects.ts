@@ -6,7 +6,8 @@ import type { Entry } from "./text.js";
 /** The name of an object in a volume, in envFrom or in valueFrom. */
 const REFERENCE = /(?:^|\.)(?:(?:configMap|secret)(?:(?:Key)?Ref)?\.name|secret\.secretName)$/;
 
-const [KIND, NAME] = [/^(?:items\.)?kind$/, /^(?:items\.)?metadata\.name$/];
+const KIND = /^(?:items\.)?kind$/;
+const NAME = /^(?:items\.)?metadata\.name$/;
 
 const matching = (entries: readonly Entry[], form: RegExp): Entry[] =>
   entries.filter(({ name }) => form.test(name));

@@ -40,10 +40,8 @@ function checkOneFile(settings: readonly Setting[], { servers }: Context): void 
     ({ syntax, name }) => syntax === "directive" && name === "cluster-enabled",
   );
   if (mains.length === 0) return;
-  const [units, files] = [
-    new Set(mains.map(({ unit }) => unit)),
-    new Set(mains.map(({ key }) => key.file)),
-  ];
+  const units = new Set(mains.map(({ unit }) => unit));
+  const files = new Set(mains.map(({ key }) => key.file));
   const isApart = ({ syntax, unit, document, key }: Entry): boolean =>
     syntax === "directive" && document === 0 && !units.has(unit) && !files.has(key.file);
   for (const { key, sources } of settings) {

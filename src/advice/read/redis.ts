@@ -49,7 +49,8 @@ export function readPaste(whole: Text, sink: Sink): void {
   readDirectives(source.masked(directives), sink);
   for (const match of text.matchAll(QUESTION)) sink.excuse(source.group(match, 0));
   const add = (name: string, match: RegExpMatchArray, unit: number): void => {
-    const [key, value] = [source.group(match, 1), source.group(match, 2)];
+    const key = source.group(match, 1);
+    const value = source.group(match, 2);
     sink.within({ unit }).add({ path: Path.of(name), origin: "file", syntax: "paste", key, value });
   };
   // Two answers may come from two nodes, so only CONFIG SET replaces an answer.

@@ -96,7 +96,9 @@ export function entriesOf(
   { family, system, servers }: Context,
   entries: readonly Entry[],
 ): Entry[] {
-  const [own, role, variable] = [ownForm(key), roleForm(key, family), variableOf(key, system)];
+  const own = ownForm(key);
+  const role = roleForm(key, family);
+  const variable = variableOf(key, system);
   // All spellings end in the same letter. This test is much faster than a pattern.
   const letter = key.charCodeAt(key.length - 1);
   const found = entries.filter((entry) => {

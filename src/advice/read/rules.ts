@@ -103,7 +103,8 @@ export function effective(
       (entry.origin === "env" || (entry.origin === "flag" && servers.owns(entry))),
   );
   // A variable for all servers names the file for all of them.
-  const [members, units] = [new Set<number>(), new Set<number>()];
+  const members = new Set<number>();
+  const units = new Set<number>();
   for (const { origin, member, unit } of files) {
     members.add(member);
     if (origin === "flag") units.add(unit);

@@ -56,7 +56,8 @@ export function wordsIn(source: Text): Text[] {
 function localTest(source: Text): (name: string) => boolean {
   if (!source.text.includes("etcd")) return () => false;
   const exported = new Set<string>();
-  let [starts, exportsAll] = [false, false];
+  let starts = false;
+  let exportsAll = false;
   for (const { words } of commandsOf(source)) {
     if (!/^(?:export|set|exec)$|etcd$/.test(words[0]?.text ?? "")) continue;
     const [head, ...rest] = words.map(({ text }) => text);

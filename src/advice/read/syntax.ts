@@ -23,7 +23,8 @@ const LINE_CHARS = 200;
 export function readerOf({ text }: Text): Reader {
   if (text.trimStart().startsWith("#!")) return readShell;
   const counts = SYNTAXES.map(() => 0);
-  let [isDockerfile, hasBlock] = [false, false];
+  let isDockerfile = false;
+  let hasBlock = false;
   let first: string | undefined;
   for (const line of outerLines(text)) {
     if (UNIT_LINE.test(line)) return readUnit;

@@ -44,7 +44,8 @@ export class Template {
     const plain = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
     this.#findBranches(file, plain);
     const isManifest = /^apiVersion:/m.test(plain);
-    let [parent, parentEnd] = ["", 0];
+    let parent = "";
+    let parentEnd = 0;
     const masked = plain
       .replace(TAG_LINE, (line, at: number) => {
         const tags = line.match(TAGS) ?? [];

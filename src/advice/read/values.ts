@@ -122,7 +122,8 @@ export class Variables {
     const { value, holds } = use;
     const { plain } = value;
     if (holds === "reference") {
-      const [given, own] = [this.#givenAs(plain), this.#last(`file data.${plain}`, use, open)];
+      const given = this.#givenAs(plain);
+      const own = this.#last(`file data.${plain}`, use, open);
       if (given !== undefined) return { text: given, at: value, by: "--env", via: [] };
       return own ? this.#through(own, open) : undefined;
     }

@@ -250,7 +250,8 @@ class YamlReader {
       if (name !== undefined) sink.refer({ kind: "variables", name, isOptional });
     }
     for (const item of itemsOf(fieldOf(pairs, "volumes"))) {
-      const [source, target] = [field(item, "source"), field(item, "target")];
+      const source = field(item, "source");
+      const target = field(item, "target");
       if (source === undefined || target === undefined) continue;
       if (!isMap(item)) readMount(source, sink);
       else if (this.#word(item, "type")?.text === "bind") sink.mount(source, target.text);

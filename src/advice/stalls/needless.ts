@@ -37,7 +37,8 @@ export function needlessOf(curve: PauseCurve, exposure: Exposure): Needless {
   const risks = stalls.bins
     .filter(({ toMs }) => toMs * stretch > fromMs)
     .map(({ count, ...bin }) => {
-      const [from, to] = [bin.fromMs * stretch, bin.toMs * stretch];
+      const from = bin.fromMs * stretch;
+      const to = bin.toMs * stretch;
       const { low } = riskAt(from);
       // Nobody knows how long these stalls were.
       if (to === Infinity) return { count, share: 1, low, high: 1 };

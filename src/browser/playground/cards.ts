@@ -103,8 +103,10 @@ export class Cards {
 
 /** Replays the film up to its busiest moment: now, and whenever the reader points at the card. */
 function animate(link: HTMLElement, painter: Painter): void {
-  const [{ from }, end] = [painter.film, painter.liveliest];
-  let [frame, time] = [0, end];
+  const { from } = painter.film;
+  const end = painter.liveliest;
+  let frame = 0;
+  let time = end;
   const replay = (): void => {
     if (frame !== 0 || prefersStillness()) return;
     let start: number | undefined;

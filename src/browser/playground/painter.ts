@@ -96,7 +96,8 @@ export class Painter {
   /** The nearest dot within reach of a finger. */
   dotAt(x: number, y: number): number | undefined {
     const { xy, radius } = this.#fit().positions;
-    let [found, least] = [undefined as number | undefined, (radius + 16) ** 2];
+    let found = undefined as number | undefined;
+    let least = (radius + 16) ** 2;
     for (let dot = 0; 2 * dot < xy.length; dot++) {
       const square = (xy[2 * dot]! - x) ** 2 + (xy[2 * dot + 1]! - y) ** 2;
       if (square < least) [found, least] = [dot, square];
@@ -140,7 +141,8 @@ export class Painter {
     [ctx.strokeStyle, ctx.lineWidth, ctx.lineCap] = [TIMER_COLOUR, 3, "butt"];
     for (const [dot, end] of (timers[this.#momentAt(time)] ?? []).entries()) {
       if (states[dot] === STATE.down || end === Infinity || end <= time) continue;
-      const [top, turn] = [-Math.PI / 2, 2 * Math.PI * Math.min(1, (end - time) / longest)];
+      const top = -Math.PI / 2;
+      const turn = 2 * Math.PI * Math.min(1, (end - time) / longest);
       ctx.beginPath();
       ctx.arc(xy[2 * dot]!, xy[2 * dot + 1]!, radius + 5, top, top + turn);
       ctx.stroke();
@@ -153,7 +155,9 @@ export class Painter {
     if (this.film.layout.kind !== "plain") return;
     const width = this.#canvas.clientWidth;
     for (const [dot, note] of (this.film.notes?.[this.#momentAt(time)] ?? []).entries()) {
-      const [x, y, lines] = [xy[2 * dot]!, xy[2 * dot + 1]!, note.split("\n")];
+      const x = xy[2 * dot]!;
+      const y = xy[2 * dot + 1]!;
+      const lines = note.split("\n");
       const reach = radius + 14 + Math.max(...lines.map((line) => ctx.measureText(line).width));
       // On a narrow screen only the inner side has room.
       const isRight = x >= width / 2 - 1 ? x + reach < width : x - reach < 0;
@@ -224,9 +228,11 @@ export class Painter {
     const isNumbered = radius >= 9 && states.length <= 100;
     const byState = Map.groupBy(states.keys(), (dot) => states[dot]!);
     for (const [state, dots] of [...byState].sort(([one], [other]) => one - other)) {
-      const [shapes, glows] = [new Path2D(), new Path2D()];
+      const shapes = new Path2D();
+      const glows = new Path2D();
       for (const dot of dots) {
-        const [x, y] = [xy[2 * dot]!, xy[2 * dot + 1]!];
+        const x = xy[2 * dot]!;
+        const y = xy[2 * dot + 1]!;
         addShape(
           shapes,
           state,
@@ -273,7 +279,8 @@ export class Painter {
         xy[2 * from]! + part * (xy[2 * to]! - xy[2 * from]!),
         xy[2 * from + 1]! + part * (xy[2 * to + 1]! - xy[2 * from + 1]!),
       ];
-      const [line, tip] = [new Path2D(), new Path2D()];
+      const line = new Path2D();
+      const tip = new Path2D();
       line.moveTo(...point(0));
       line.lineTo(...point(share));
       addShape(tip, isLost ? STATE.down : STATE.good, ...point(share), head * (isLost ? 1.5 : 1));

@@ -192,7 +192,8 @@ export class Playground {
 
   #togglePin(): void {
     const { name, flags, pinned } = this.#address;
-    const [own, side] = [this.#own, this.#pinned];
+    const own = this.#own;
+    const side = this.#pinned;
     side.runner.stop();
     const isKept = pinned === undefined && own.end?.kind === "done";
     [side.key, side.record, side.end] = isKept

@@ -39,7 +39,8 @@ function onRing(dots: number, { width, height }: Size): Positions {
 
 /** Without a number of columns the rows fill the canvas, each shifted by half a place like a honeycomb. */
 function inRows(dots: number, size: Size, given?: number): Positions {
-  const [width, height] = [size.width - 2 * MARGIN, size.height - MARGIN];
+  const width = size.width - 2 * MARGIN;
+  const height = size.height - MARGIN;
   const [shift, rise] = given === undefined ? [0.5, Math.sqrt(3) / 2] : [0, 1];
   const columns = given ?? Math.ceil(Math.sqrt((dots * rise * width) / height));
   const rows = Math.ceil(dots / columns);
@@ -61,7 +62,8 @@ function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Siz
   const cellOf = (rows: number): number => Math.min(width / Math.ceil(zones / rows), height / rows);
   let rows = 1;
   for (let more = 2; more <= zones; more++) if (cellOf(more) > cellOf(rows)) rows = more;
-  const [cell, columns] = [cellOf(rows), Math.ceil(zones / rows)];
+  const cell = cellOf(rows);
+  const columns = Math.ceil(zones / rows);
   const pitch = Math.min(width / columns, cell * 1.2);
   const centres = Array.from({ length: zones }, (_, zone) => {
     const row = Math.floor(zone / columns);
@@ -118,6 +120,7 @@ export function mapPoint(lat: number, lon: number, size: Size): readonly [number
 
 /** Vogel's spiral, which fills a disc evenly. */
 function onSpiral([x, y]: readonly [number, number], index: number, step: number): number[] {
-  const [reach, angle] = [step * Math.sqrt(index), index * GOLDEN_ANGLE];
+  const reach = step * Math.sqrt(index);
+  const angle = index * GOLDEN_ANGLE;
   return [x + reach * Math.cos(angle), y + reach * Math.sin(angle)];
 }

@@ -28,7 +28,8 @@ export function runForeignCompare(
   flags: ForeignCompareFlags,
   { stdout }: Context,
 ): Result {
-  const [base, head] = [loadTimes(a), loadTimes(b)];
+  const base = loadTimes(a);
+  const head = loadTimes(b);
   if (base.tool !== head.tool) {
     throw new InputError(
       `${shown(a)} is from ${base.tool}, ${shown(b)} from ${head.tool}: compare needs two results of one tool`,

@@ -95,10 +95,8 @@ export function addCommand(
     const flags = command.opts<OutputFlags>();
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
     // These lines may come while progress is shown. A warning is printed even with --quiet.
-    const [notes, warnings] = [
-      context.progress(),
-      createProgress(context.stderr, false, context.clock),
-    ];
+    const notes = context.progress();
+    const warnings = createProgress(context.stderr, false, context.clock);
     const result = await withWaits(
       (line) => notes.note(line),
       () =>

@@ -51,7 +51,8 @@ describe("progress", () => {
   });
 
   it("counts each round once when two trials run side by side", () => {
-    let [text, ms] = ["", 0];
+    let text = "";
+    let ms = 0;
     const sink = new Writable({
       write(chunk, _encoding, done) {
         text += String(chunk);

@@ -51,7 +51,8 @@ export class Cursor {
 
   /** Reads a length, and skips that many bytes. @returns a cursor for them */
   part(what: string): Cursor {
-    const [length, at] = [this.#count(), this.at];
+    const length = this.#count();
+    const at = this.at;
     if (length <= this.end - at) return new Cursor(this.#bytes, at, (this.at += length));
     throw new MalformedModule(
       `hold all of ${what}, ${length} bytes from byte ${at} on, got ${this.end - at} bytes`,

@@ -67,7 +67,8 @@ export class WasmModule {
     const functions: WasmFunction[] = [];
     this.#each("code", (cursor) => {
       const index = this.imported[KINDS.function]! + functions.length;
-      const [start, body] = [cursor.at, cursor.part(`body ${functions.length}`).rest()];
+      const start = cursor.at;
+      const body = cursor.part(`body ${functions.length}`).rest();
       functions.push({ index, name: names.get(index) ?? "", body, sizeBytes: cursor.at - start });
     });
     this.functions = functions;
@@ -114,11 +115,14 @@ export class WasmModule {
   #names(): ReadonlyMap<number, string> {
     const names = new Map<number, string>();
     this.#each("export", (cursor) => {
-      const [name, kind, index] = [cursor.text(), cursor.byte(), cursor.number()];
+      const name = cursor.text();
+      const kind = cursor.byte();
+      const index = cursor.number();
       if (kind === KINDS.function && !names.has(index)) names.set(index, name);
     });
     for (const all = this.custom("name"); all !== undefined && all.at < all.end;) {
-      const [kind, part] = [all.byte(), all.part("a list of names")];
+      const kind = all.byte();
+      const part = all.part("a list of names");
       if (kind === FUNCTION_NAMES) part.each(() => names.set(part.number(), part.text()));
     }
     return names;
@@ -133,7 +137,8 @@ function sectionsOf(bytes: Uint8Array): Section[] {
   }
   const sections: Section[] = [];
   for (const cursor = new Cursor(bytes, PREAMBLE.length); cursor.at < cursor.end;) {
-    const [start, id] = [cursor.at, cursor.byte()];
+    const start = cursor.at;
+    const id = cursor.byte();
     const kind = SECTIONS[id];
     if (kind === undefined) {
       throw new MalformedModule(`have sections 0 to 13, got ${id} at byte ${start}`);

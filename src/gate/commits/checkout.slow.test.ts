@@ -56,7 +56,8 @@ it("leaves the user's worktrees alone: moved ones, and those with a name like ou
   const repository = join(top, "main");
   mkdirSync(repository);
   const { commits, git } = gateRepository(repository);
-  const [usb, away] = [join(top, "usb", "tree"), join(top, "away")];
+  const usb = join(top, "usb", "tree");
+  const away = join(top, "away");
   const similar = join(top, "hearsay-tree-999999999-backup", "tree");
   git("worktree", "add", "--detach", usb);
   git("worktree", "add", "-b", "mine", similar);

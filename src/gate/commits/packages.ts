@@ -122,7 +122,8 @@ async function copyFolder(from: string, to: string, copying: Copying): Promise<v
   copying.signal?.throwIfAborted();
   const isNew = fs.mkdirSync(to, { recursive: true }) !== undefined;
   for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
-    const [source, copy] = [join(from, entry.name), join(to, entry.name)];
+    const source = join(from, entry.name);
+    const copy = join(to, entry.name);
     const isCache = isTop && entry.name.startsWith(".") && !INSTALLED.includes(entry.name);
     if (!isNew && isThere(copy)) continue;
     if (entry.isFile()) copyFile(source, copy, copying);

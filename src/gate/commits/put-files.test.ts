@@ -6,7 +6,8 @@ import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { putFiles } from "./bench-forms.js";
 
 it("replaces a file of the commit, but none behind a link that leads outside", () => {
-  const [root, outside] = [emptyFolder(), emptyFolder()];
+  const root = emptyFolder();
+  const outside = emptyFolder();
   mkdirSync(join(root, ".git"));
   writeFileSync(join(outside, "a.js"), "mine");
   symlinkSync(outside, join(root, "linked"), "junction");

@@ -26,7 +26,8 @@ export async function copyEdits(repository: string, root: string): Promise<void>
   // All are removed first, because a file may have become a folder.
   for (const { path } of edits) await rm(join(root, path), { recursive: true, force: true });
   for (const { path } of edits) {
-    const [from, to] = [join(repository, path), join(root, path)];
+    const from = join(repository, path);
+    const to = join(root, path);
     const stats = await lstat(from).catch(() => null);
     if (stats === null) continue;
     if (!stats.isDirectory()) await cp(from, to, { verbatimSymlinks: true });

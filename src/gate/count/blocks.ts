@@ -45,7 +45,9 @@ export class FunctionText {
     // V8 gives the condition of a loop the count of the code around the loop.
     for (const [from, body] of this.#heads) counts.fill(counts[body] ?? 0, from, body);
     for (const span of inner) fill(-1, span);
-    let [steps, skipped, code] = [0, 0, ""];
+    let steps = 0;
+    let skipped = 0;
+    let code = "";
     for (const [index, { text }] of this.#tokens.entries()) {
       const count = counts[index]!;
       if (count < 0 || WEIGHTLESS.has(text)) continue;

@@ -78,7 +78,8 @@ function matches(sides: Sides<Counts>): Match[] {
   const inOrder = ({ functions }: Counts): FunctionCount[] =>
     functions.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0) || a.offset - b.offset);
   const found: Match[] = [];
-  let [old, newer] = [inOrder(sides.base), inOrder(sides.head)];
+  let old = inOrder(sides.base);
+  let newer = inOrder(sides.head);
   for (const keyOf of KEYS) {
     const waiting = Map.groupBy(old, keyOf);
     const pairs = newer.map((head) => ({ base: waiting.get(keyOf(head))?.shift(), head }));

@@ -158,7 +158,8 @@ async function furtherCalls(
   const goal = "calls" in extent ? extent.calls : callsFor(extent.steps, stepsOfCall);
   if (goal <= 1) return { calls: 1, middle: [], last: null };
   const msMax = extent.ms ?? Infinity;
-  const [start, used] = [performance.now(), process.cpuUsage()];
+  const start = performance.now();
+  const used = process.cpuUsage();
   let calls = 1;
   for (; 2 * calls < goal; calls *= 2) {
     const { user, system } = process.cpuUsage(used);

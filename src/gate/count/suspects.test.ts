@@ -46,7 +46,8 @@ const HARMLESS =
 
 it("suspects each edited, added or removed file, except documents, pictures and source", async () => {
   const names = [...SUSPECT, ...HARMLESS];
-  const [old, newer] = [all(names, "a()"), all(names, "b()")];
+  const old = all(names, "a()");
+  const newer = all(names, "b()");
   expect(await suspects([old, newer])).toEqual(SUSPECT);
   expect(await suspects([{}, newer])).toEqual(SUSPECT);
   expect(await suspects([old, {}])).toEqual(SUSPECT);
@@ -89,7 +90,8 @@ it("suspects code and documents that the row may load in a later call", async ()
 it("suspects a changed link or permission of any file", async (context) => {
   skipOnWindows(context, "permissions");
   const files = { "a.js": "", "b.js": "", "run.js": "" };
-  const [base, head] = [folderWith(files), folderWith(files)];
+  const base = folderWith(files);
+  const head = folderWith(files);
   symlinkSync("a.js", join(base, "link.js"));
   symlinkSync("b.js", join(head, "link.js"));
   chmodSync(join(head, "run.js"), 0o755);

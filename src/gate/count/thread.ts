@@ -94,9 +94,7 @@ function keyOf({ startOffset, endOffset }: Span): string {
 }
 
 function isInside(inner: Span, outer: Span): boolean {
-  const [before, after] = [
-    inner.startOffset - outer.startOffset,
-    outer.endOffset - inner.endOffset,
-  ];
+  const before = inner.startOffset - outer.startOffset;
+  const after = outer.endOffset - inner.endOffset;
   return before >= 0 && after >= 0 && before + after > 0;
 }

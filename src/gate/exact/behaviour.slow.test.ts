@@ -53,7 +53,8 @@ const linesOf = async (base: string, head: string, part = "protocol/"): Promise<
 
 describe("behaviourRows", () => {
   it("are equal or changed, by protocol and metric", async () => {
-    const [base, head] = [folder("a", { push: 5, pull: 7 }), folder("b", { push: 5, pull: 8 })];
+    const base = folder("a", { push: 5, pull: 7 });
+    const head = folder("b", { push: 5, pull: 8 });
     expect(await linesOf(base, head)).toEqual([
       "protocol/push rounds measured same 1 1",
       "protocol/push messages measured same 5 5",
@@ -68,7 +69,8 @@ describe("behaviourRows", () => {
   });
 
   it("of changed protocols report the mean change over seeds, and the record reproduces it", async () => {
-    const [base, head] = [folder("h", { push: 5, pull: 7 }), folder("i", { push: 5, pull: 8 })];
+    const base = folder("h", { push: 5, pull: 7 });
+    const head = folder("i", { push: 5, pull: 8 });
     const rows = await behaviourRows(base, head, "");
     const averaged = rows.filter(({ rounds }) => rounds.length > 0);
     expect(averaged.map(({ id, metric }) => `${id} ${metric}`)).toEqual([
@@ -94,7 +96,8 @@ describe("behaviourRows", () => {
 
   it("do not compare digests of different kinds", async () => {
     const messages = { push: 5 };
-    const [old, newer] = [folder("j", messages), folder("k", messages, { digestKind: "course" })];
+    const old = folder("j", messages);
+    const newer = folder("k", messages, { digestKind: "course" });
     const rows = await behaviourRows(old, newer, "");
     expect(rows.slice(0, 3).map(({ verdict }) => verdict.state)).toEqual(Array(3).fill("same"));
     expect(rows[3]).toMatchObject({ metric: "digest", status: "missing-base", exact: null });
@@ -106,7 +109,8 @@ describe("behaviourRows", () => {
   });
 
   it("report which side lacks a protocol", async () => {
-    const [base, head] = [folder("d", { push: 5 }), folder("e", { pull: 7 })];
+    const base = folder("d", { push: 5 });
+    const head = folder("e", { pull: 7 });
     const rows = await linesOf(base, head);
     expect(rows[0]).toMatch(/^protocol\/push rounds missing-head inconclusive/);
     expect(rows[4]).toMatch(/^protocol\/pull rounds missing-base inconclusive/);

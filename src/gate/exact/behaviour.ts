@@ -268,7 +268,8 @@ function rowsOf(
   oldSeeds: readonly Behaviour[],
   youngSeeds: readonly Behaviour[],
 ): readonly TimingRow[] {
-  const [before, head] = [old.get(name)?.[0], newer.found.get(name)?.[0]];
+  const before = old.get(name)?.[0];
+  const head = newer.found.get(name)?.[0];
   const isOneKind = !before || !head || before.digestKind === head.digestKind;
   const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
@@ -276,7 +277,8 @@ function rowsOf(
     // When the digests of base and head cover different data, they are not compared.
     const base = isDigest && !isOneKind ? undefined : before;
     const status = statusOf(base, head, newer.failure);
-    const [was = null, is = null] = [base?.values[metric], head?.values[metric]];
+    const was = base?.values[metric] ?? null;
+    const is = head?.values[metric] ?? null;
     const bare = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
       metric,
@@ -329,7 +331,8 @@ function pairsOf(
   metric: string,
 ): MeasuredRound[] {
   const pairs = old.flatMap(({ values }, place) => {
-    const [base, head] = [values[metric] ?? 0, newer[place]?.values[metric] ?? 0];
+    const base = values[metric] ?? 0;
+    const head = newer[place]?.values[metric] ?? 0;
     return base > 0 && head > 0 ? [{ base, head }] : [];
   });
   return pairs.length < SEEDS

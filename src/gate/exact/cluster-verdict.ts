@@ -21,12 +21,14 @@ export interface Compared {
 export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
   const whole = pairs.filter((pair): pair is [number, number] => !pair.includes(null));
   const count = (side: 0 | 1): number => pairs.filter((pair) => pair[side] === null).length;
-  const [ofBase, ofHead] = [count(0), count(1)];
+  const ofBase = count(0);
+  const ofHead = count(1);
   const note =
     ofBase + ofHead === 0
       ? null
       : `never reached with ${ofHead} of ${pairs.length} seeds in the head, and ${ofBase} in the base`;
-  const [base, head] = [mean(whole, (pair) => pair[0]), mean(whole, (pair) => pair[1])];
+  const base = mean(whole, (pair) => pair[0]);
+  const head = mean(whole, (pair) => pair[1]);
   const exact = whole.length === 0 ? null : { base, head };
   const bare = { note, delta: null, ci95: null, rounds: pairs.length };
   const byEvents = stateOfEvents(pairs);
@@ -62,7 +64,8 @@ function stateOfEvents(pairs: readonly Pair[]): "regressed" | "improved" | undef
   const worse = pairs.filter(([base, head]) => base !== null && head === null).length;
   const better = pairs.filter(([base, head]) => base === null && head !== null).length;
   const all = worse + better;
-  let [ways, chance] = [1, 0];
+  let ways = 1;
+  let chance = 0;
   for (let few = 0; few <= Math.min(worse, better); few++) {
     chance += ways / 2 ** all;
     ways *= (all - few) / (few + 1);

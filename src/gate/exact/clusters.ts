@@ -206,7 +206,8 @@ function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterP
   const old = namesIn(base[0]!);
   const newer = namesIn(head[0]!);
   return [...new Set([...newer, ...old])].map((metric) => {
-    const [before, after] = [valuesOf(base, metric), valuesOf(head, metric)];
+    const before = valuesOf(base, metric);
+    const after = valuesOf(head, metric);
     const own = { metric, unit: UNITS[metric] ?? "ms", size: head[0]!.scenario.nodes };
     if (after.includes(undefined))
       return { ...rowWithout(plan, "missing-head", "only the base has it"), ...own };

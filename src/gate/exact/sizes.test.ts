@@ -58,7 +58,8 @@ it("counts a bundle with the chunks that it imports, whatever they are called", 
 });
 
 it("reports growth and its sections, and fails only beyond a limit", async () => {
-  const [base, head] = [built({ "a.wasm": module(90) }), built({ "a.wasm": module(110) })];
+  const base = built({ "a.wasm": module(90) });
+  const head = built({ "a.wasm": module(110) });
   const rows = await sizeRows(base, head, { ...plan, files: ["*.wasm"] });
   expect(linesOf(rows).filter(([metric]) => metric !== "gzip" && metric !== "brotli")).toEqual([
     ["raw", 102, 122, "advisory"],
@@ -72,7 +73,8 @@ it("reports growth and its sections, and fails only beyond a limit", async () =>
   });
   const over = await raw(0.19);
   expect(over.verdict).toMatchObject({ state: "regressed", note: "over the limit of 19 %" });
-  const [large, larger] = [built({ "a.js": "x".repeat(999) }), built({ "a.js": "x".repeat(1000) })];
+  const large = built({ "a.js": "x".repeat(999) });
+  const larger = built({ "a.js": "x".repeat(1000) });
   const states = [null, 0].map(async (limit) => {
     const [row] = await sizeRows(large, larger, { ...plan, limit, files: ["a.js"] });
     return row!.verdict.state;
@@ -103,7 +105,8 @@ it("counts a component as plain bytes, and ignores broken links", async (context
 });
 
 it("reports a file that only one side has, and refuses a name that neither has", async () => {
-  const [base, head] = [built({ "a.js": "1" }), built({ "b.js": "1" })];
+  const base = built({ "a.js": "1" });
+  const head = built({ "b.js": "1" });
   const rows = await sizeRows(base, head, { ...plan, files: ["a.js", "b.js"], part: "b.js" });
   expect(rows.map(({ id, status }) => `${id} ${status}`)).toEqual([
     "size/b.js missing-base",

@@ -155,7 +155,8 @@ function withImports(files: readonly string[]): ReadonlySet<string> {
 function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly TimingRow[] {
   const sections = (module: ModuleSize): ReadonlyMap<string, number> =>
     new Map(module.sections.map(({ name, bytes }) => [name, bytes]));
-  const [old, newer] = [sections(before), sections(after)];
+  const old = sections(before);
+  const newer = sections(after);
   const moved = [...new Set([...old.keys(), ...newer.keys()])]
     .map((name) => ({ name, before: old.get(name) ?? 0, after: newer.get(name) ?? 0 }))
     .filter((section) => section.before !== section.after);

@@ -148,7 +148,8 @@ export async function measureFigures(
       head: kind.values(replies.head, context),
     };
     for (const [place, { metric }] of kind.metrics.entries()) {
-      const [base, head] = [found.base[place]!, found.head[place]!];
+      const base = found.base[place]!;
+      const head = found.head[place]!;
       if (base !== null && head !== null) values[metric] = { base, head };
     }
   }

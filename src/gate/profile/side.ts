@@ -51,7 +51,8 @@ export async function profileVariant(
   const block = { calls: 1 };
   const run = async (ms: number): Promise<number> => {
     const start = moment();
-    let [calls, end] = [0, start];
+    let calls = 0;
+    let end = start;
     // Reading the waiting time is a system call, which would show in the profile.
     for (let leftMs = ms; leftMs > 0; leftMs = ms - (end.ms - start.ms) * ranShare(start, end)) {
       for (let now = end.ms, until = now + leftMs; now < until;) {

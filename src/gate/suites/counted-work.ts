@@ -62,7 +62,8 @@ export async function withCountedWork(
     );
     const flaws = await callFlaws(ofFile.map(({ source }) => source).filter(isUsersTask), signal);
     for (const [at, { key }] of signal.aborted ? [] : ofFile.entries()) {
-      const [own, called] = [counts[at]!, builtIns[at]!];
+      const own = counts[at]!;
+      const called = builtIns[at]!;
       flawed.set(key, flaws[at] ?? null);
       if (own.status !== "done" || called.status !== "done") found.set(key, null);
       else if (called.value !== false) {

@@ -8,7 +8,8 @@ import { shapeOf } from "./shape.js";
 import { usualDifference } from "./usual-differences.js";
 
 async function noteOf(a: readonly unknown[], b: readonly unknown[]): Promise<string | undefined> {
-  const [base, head] = [new KeptResults("a"), new KeptResults("b")];
+  const base = new KeptResults("a");
+  const head = new KeptResults("b");
   for (const value of a) base.add(value);
   for (const value of b) head.add(value);
   return (await findDifference(base, head))?.note;

@@ -116,7 +116,8 @@ export function preview(shape: Shape, depth = 0): string {
   const { kind, keys, items } = shape;
   const parts: string[] = [];
   while (depth < 3 && parts.length < items.length && parts.join(", ").length < PREVIEW_CHARS / 2) {
-    const [key, item] = [cut(keys[parts.length] ?? ""), preview(items[parts.length]!, depth + 1)];
+    const key = cut(keys[parts.length] ?? "");
+    const item = preview(items[parts.length]!, depth + 1);
     parts.push({ list: item, Set: key, Map: `${key} => ${item}`, object: `${key}: ${item}` }[kind]);
   }
   if (parts.length < items.length) parts.push(`… ${items.length} items`);

@@ -29,7 +29,8 @@ it("does not count the bytes that hooks allocate", async () => {
 });
 
 it("awaits only calls that return a promise, one after the other", async () => {
-  let [running, most] = [0, 0];
+  let running = 0;
+  let most = 0;
   const run = async (): Promise<void> => {
     most = Math.max(most, ++running);
     await Promise.resolve();

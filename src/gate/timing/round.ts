@@ -224,7 +224,8 @@ async function runRound(
   const collects = tasks === undefined;
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
   const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, log);
-  const [gcA, gcB] = [await a.ask({ ask: "collections" }), await b.ask({ ask: "collections" })];
+  const gcA = await a.ask({ ask: "collections" });
+  const gcB = await b.ask({ ask: "collections" });
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
   const dead = deadReason(found);
@@ -349,7 +350,8 @@ function startBoth(
   const baseFirst = random() < 0.5;
   const start = (): Child =>
     machine.start({ padding: Math.floor(random() * PADDING_BYTES), nodeFlags });
-  const [first, second] = [start(), start()];
+  const first = start();
+  const second = start();
   return baseFirst
     ? { base: first, head: second, machine }
     : { base: second, head: first, machine };

@@ -80,11 +80,9 @@ function learnBits(status: Status): TopBits {
       f(9, ask);
       return { code: status(f), frame };
     };
-    const [top, middle, low] = [
-      at("OptimizeFunctionOnNextCall"),
-      at("OptimizeMaglevOnNextCall"),
-      at(null),
-    ];
+    const top = at("OptimizeFunctionOnNextCall");
+    const middle = at("OptimizeMaglevOnNextCall");
+    const low = at(null);
     const code = top.code & ~middle.code & ~low.code;
     return { code, frame: top.frame & ~middle.frame & ~low.frame & ~code };
   } catch {
@@ -103,7 +101,8 @@ interface Reading {
 
 /** Waits until V8 has compiled the probe's own code. After that its log is only about the variant. */
 async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): Promise<void> {
-  let [bytes, still] = [logBytes(), 0];
+  let bytes = logBytes();
+  let still = 0;
   for (let i = 0; i < OWN_STEPS_MAX && still < OWN_STEPS_STILL; i++) {
     await step();
     const next = logBytes();
@@ -135,7 +134,8 @@ export async function probeTiers(
   // Natives need the function itself. It is never called unbound.
   const variantFunction: unknown = variant.run;
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
-  let [call, frame] = [0, 0];
+  let call = 0;
+  let frame = 0;
   const asking = (): unknown => {
     const result = variant.run();
     // The loop may run newer code than the code that belongs to its function. Its stack frame shows this.
@@ -155,7 +155,10 @@ export async function probeTiers(
     await emptyBlock();
     read();
   }, watch.logBytes);
-  let [last, deopts, blocks, changed] = [read(), 0, 0, 0];
+  let last = read();
+  let deopts = 0;
+  let blocks = 0;
+  let changed = 0;
   let logBytes = watch.logBytes();
   const start = watch.now();
   let changedMs = start;

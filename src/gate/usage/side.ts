@@ -26,7 +26,8 @@ export async function measureUsage(
   prepare: (loaded: () => void) => Promise<ReadyVariant | null>,
 ): Promise<Usage | null> {
   wasmBytes ??= watchMemories();
-  let [bytes, start] = [liveBytes(), moment()];
+  let bytes = liveBytes();
+  let start = moment();
   const variant = await prepare(() => {
     loading.ns += nsSince(start);
     const now = liveBytes();
@@ -59,7 +60,8 @@ function nsSince(start: Moment): number {
 /** @returns the number of its calls: a power of two, so that cycled inputs count equally */
 async function firstHalf(variant: ReadyVariant, extent: UsageRequest["extent"]): Promise<number> {
   const loop = variant.newLoop();
-  const [start, before] = [moment(), usedBytes()];
+  const start = moment();
+  const before = usedBytes();
   const hasRoom = (calls: number): boolean =>
     "calls" in extent
       ? calls < Math.min(extent.calls, CALLS_MAX)
@@ -94,7 +96,8 @@ async function allocatedBy(work: () => unknown): Promise<number> {
   await nextTurn();
   const growth = usedBytes() - before;
   const freed = sum(profiler.stop().statistics, ({ beforeGC, afterGC }) => {
-    const [from, to] = [beforeGC.heapStatistics, afterGC.heapStatistics];
+    const from = beforeGC.heapStatistics;
+    const to = afterGC.heapStatistics;
     return from.usedHeapSize + from.externalMemory - to.usedHeapSize - to.externalMemory;
   });
   return growth + freed;

@@ -49,7 +49,8 @@ it.each<[string, (normal: () => number, random: () => number) => number]>([
 ])("runs of 200 rows of equal code seldom have a clear row, with %s", (_, noise) => {
   const random = uniform(7);
   const normal = (): number => normalQuantile(Math.max(random(), 2 ** -33));
-  const [runs, rows] = [200, 200];
+  const runs = 200;
+  const rows = 200;
   const test = { floor: 0.02, level: clearLevelOf(rows) };
   let alarms = 0;
   for (let row = 0; row < runs * rows; row++) {

@@ -34,7 +34,8 @@ writeFileSync(
 );
 
 function inputsOf(name: string, input: () => unknown[] = () => []): WasmInputs {
-  const [file, importFile] = [join(folder, "wasm-inputs.ts"), () => Promise.resolve({})];
+  const file = join(folder, "wasm-inputs.ts");
+  const importFile = () => Promise.resolve({});
   return { file, importFile, name, ts: "", wasm: "./f.as.ts", sizes: [1], unit: "", input };
 }
 
@@ -110,7 +111,8 @@ it("a variant that resets the heap gives equal results, and so does the advice t
     return results.digests;
   };
   const variant = inputsOfVariant(written, "wasm+stub+unchecked")!;
-  const [wanted, found] = [await digestsOf(written), await digestsOf(variant)];
+  const wanted = await digestsOf(written);
+  const found = await digestsOf(variant);
   expect([found.length, found]).toEqual([64, wanted]);
   appendFileSync(source, `\n${variant.addedSource}`);
   expect(await digestsOf({ ...variant, addedSource: undefined })).toEqual(wanted);

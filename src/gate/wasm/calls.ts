@@ -33,7 +33,8 @@ function seedOf(count: number): number {
  * @throws Error when `input` is not deterministic
  */
 export function twice(inputs: WasmInputs, size: number, count: number): [unknown[], unknown[]] {
-  const [args, again] = [argumentsOf(inputs, size, count), argumentsOf(inputs, size, count)];
+  const args = argumentsOf(inputs, size, count);
+  const again = argumentsOf(inputs, size, count);
   if (isDeepStrictEqual(args, again)) return [args, again];
   throw new Error(
     `input(${size}, ${seedOf(count)}) returns different values each time: make them from the seed`,
@@ -199,7 +200,8 @@ function restorer(): (args: readonly unknown[]) => unknown[] {
     if (!copies.has(args)) copies.set(args, []);
     const own = copies.get(args)!;
     for (let at = 0; at < args.length; at++) {
-      const [arg, copy] = [args[at], own[at]];
+      const arg = args[at];
+      const copy = own[at];
       if (types.isTypedArray(copy)) copy.set(arg as never);
       else if (globalThis.Buffer?.isBuffer(arg)) own[at] = Buffer.from(arg);
       else own[at] = typeof arg === "object" ? structuredClone(arg) : arg;

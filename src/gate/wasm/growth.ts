@@ -25,7 +25,8 @@ export async function growthOf(
     await call(Math.max(1, calls));
     calls += Math.max(1, calls);
     sizes.push(memoryBytes());
-    const [ms, grown] = [now() - start, sizes.at(-1)! - sizes[0]!];
+    const ms = now() - start;
+    const grown = sizes.at(-1)! - sizes[0]!;
     const isEnough = ms >= EXTENT.msMin || grown > EXTENT.bytesMax;
     isOver = calls >= EXTENT.callsMin ? isEnough : ms > EXTENT.msMax || grown > 8 * EXTENT.bytesMax;
   }

@@ -83,7 +83,8 @@ export class BloomFilter extends Filter {
 
   /** Adds all keys of `other`. @throws InputError unless both filters have the same shape */
   union(other: BloomFilter): void {
-    const [own, theirs] = [shapeText(this.shape), shapeText(other.shape)];
+    const own = shapeText(this.shape);
+    const theirs = shapeText(other.shape);
     if (own !== theirs) {
       throw new InputError(
         `union: both filters must have the same shape, got ${own} and ${theirs}`,

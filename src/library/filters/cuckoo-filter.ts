@@ -125,7 +125,8 @@ export class CuckooFilter extends Filter {
   }
 
   #inserted(hashesAt: number, count: number): number {
-    const [bits, buckets] = [this.fingerprintBits, this.#buckets];
+    const bits = this.fingerprintBits;
+    const buckets = this.#buckets;
     const { kernels } = this.space;
     const added = kernels.cuckooInsert(this.#at, buckets, bits, hashesAt, count, this.#pathAt);
     this.#held += added;

@@ -203,7 +203,8 @@ function distinctHashes(
   const words = u32.subarray(at / 4, at / 4 + 2 * given);
   let count = 0;
   for (let i = 0; i < given; i++) {
-    const [low, high] = [words[2 * i]!, words[2 * i + 1]!];
+    const low = words[2 * i]!;
+    const high = words[2 * i + 1]!;
     if (count > 0 && words[2 * count - 2] === low && words[2 * count - 1] === high) continue;
     words[2 * count] = low;
     words[2 * count + 1] = high;

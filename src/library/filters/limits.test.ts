@@ -63,7 +63,8 @@ it("options that do not fit together", () => {
 it("keys and pairs", () => {
   const filter = new BloomFilter({ items: 9 });
   const population = new BloomPopulation({ nodes: 3 });
-  const [one, two] = [Uint32Array.of(3), Uint32Array.of(2, 3)];
+  const one = Uint32Array.of(3);
+  const two = Uint32Array.of(2, 3);
   const text = refusals(
     ...[-1, 0.5, 2 ** 53, -1n, 2n ** 64n, null].map((key) => () => filter.add(key as number)),
     () => population.addMany(one, one),

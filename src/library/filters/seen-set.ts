@@ -132,7 +132,8 @@ export class SeenSet {
     const { u32 } = this.#space;
     const places: number[] = [];
     for (let index = from; index < from + count; index++) {
-      const [node, message] = [nodes[index]!, messages[index]!];
+      const node = nodes[index]!;
+      const message = messages[index]!;
       if (node === 0 && message === 0) {
         results[index] = Number(adds ? !this.#hasZero : this.#hasZero);
         if (adds && !this.#hasZero) this.#size++;

@@ -16,7 +16,8 @@ function chancesOfKeys(keys: number, blocks: number): number[] {
 
 /** Two probes hit set bits: both hit the same bit, or two different bits (inclusion and exclusion). */
 function rateOfTwoProbes(keys: number): number {
-  const [one, two] = [(63 / 64) ** (2 * keys), (62 / 64) ** (2 * keys)];
+  const one = (63 / 64) ** (2 * keys);
+  const two = (62 / 64) ** (2 * keys);
   return (1 - one) / 64 + (63 / 64) * (1 - 2 * one + two);
 }
 

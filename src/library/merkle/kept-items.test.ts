@@ -17,11 +17,13 @@ describe("differingKeys", () => {
     const random = new Random(`${testSeed} ${JSON.stringify(options)}`);
     const keys = Array.from({ length: 3000 }, (_, i) => ("keyRange" in options ? i : `é${i}`));
     const sides = [0, 1].map(() => {
-      const [tree, first] = [treeOf(options), keys.slice(0, 2500)];
+      const tree = treeOf(options);
+      const first = keys.slice(0, 2500);
       tree.build(first, new Array<number>(first.length).fill(0));
       return { tree, map: new Map(first.map((key) => [key, 0])) };
     });
-    const [mine, theirs] = [sides[0]!, sides[1]!];
+    const mine = sides[0]!;
+    const theirs = sides[1]!;
     for (let step = 0; step < 200; step++) {
       const { tree, map } = sides[random.below(2)]!;
       const key = keys[2480 + random.below(40)]!;
@@ -35,7 +37,8 @@ describe("differingKeys", () => {
   });
 
   it("takes keys of equal value for one key, and keeps its own copy of bytes", () => {
-    const [mine, theirs] = [treeOf({ leaves: 2 }), treeOf({ leaves: 2 })];
+    const mine = treeOf({ leaves: 2 });
+    const theirs = treeOf({ leaves: 2 });
     const bytes = Uint8Array.of(1, 2);
     mine.build([7, "a", bytes], [1, 1n, 1]);
     theirs.build([7n, Uint8Array.of(97)], [1n, 1]);
@@ -44,7 +47,8 @@ describe("differingKeys", () => {
   });
 
   it("refuses a wrong old version and a repeated key, and stays right", () => {
-    const [mine, theirs] = [treeOf(), treeOf()];
+    const mine = treeOf();
+    const theirs = treeOf();
     expect(() => mine.setAll(["a", "b"], [undefined, 1], [1, 2])).toThrow(
       "oldVersions[1] must be the key's version in the tree, got 1",
     );

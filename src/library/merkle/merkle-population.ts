@@ -99,7 +99,8 @@ export class MerklePopulation {
    * @throws InputError naming the entry that cannot be used; earlier blocks of 1024 stay applied
    */
   update(updates: PopulationUpdates): void {
-    const [nodes, keys] = [readWhole(updates.nodes), readWhole(updates.keys)];
+    const nodes = readWhole(updates.nodes);
+    const keys = readWhole(updates.keys);
     const oldVersions = readWhole(updates.oldVersions);
     const newVersions = readWhole(updates.newVersions);
     checkLength("keys", keys.length, nodes.length);
@@ -133,7 +134,8 @@ export class MerklePopulation {
    */
   diff(first: ArrayLike<number>, second: ArrayLike<number>): PopulationDiff {
     checkLength("second", second.length, first.length);
-    const [firsts, seconds] = [readWhole(first), readWhole(second)];
+    const firsts = readWhole(first);
+    const seconds = readWhole(second);
     const masks = new BigUint64Array(first.length);
     const maskBytes = new Uint8Array(masks.buffer);
     const hashesCompared = new Uint32Array(first.length);

@@ -259,7 +259,8 @@ describe("MerkleTree", () => {
     expect(a.root()).toBe(naiveRoot(before, sha));
     const b = build(sha, after);
     const fast = [build(form, before), build(form, after)] as const;
-    const [diff, other] = [a.diff(b), fast[0].diff(fast[1])];
+    const diff = a.diff(b);
+    const other = fast[0].diff(fast[1]);
     expect(diff.leaves).toEqual(other.leaves);
     expect(diff.differingPerLevel).toEqual(other.differingPerLevel);
     const all = [...new Map([...before, ...after]).keys()];

@@ -88,7 +88,8 @@ it("sketches at their limits", () => {
 });
 
 function withSides<T>(backend: BackendName, [a, b]: Sets, use: (sides: Sides) => T): T {
-  const [space, exchange] = [workspace(backend), new Exchange()];
+  const space = workspace(backend);
+  const exchange = new Exchange();
   const place = (ids: Iterable<bigint>) =>
     placeIds(space, exchange, BigUint64Array.from(ids).sort());
   const result = use({ space, exchange, a: place(a), b: place(b) });

@@ -63,7 +63,8 @@ function firstAnswer(sides: Sides, asked: MessageReader, settings: IbltSettings)
   let cells = asked.varint();
   if (cells === 0) {
     const options = { seed: settings.seed, backend: space.backend };
-    const [theirs, own] = [StrataEstimator.read(asked, options), strataOf(b, options)];
+    const theirs = StrataEstimator.read(asked, options);
+    const own = strataOf(b, options);
     cells = cellsFor(own.difference(theirs));
     theirs.dispose();
     own.dispose();

@@ -39,7 +39,8 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
     "gives the same difference by subtract and by decodeDifference",
     (a, b) => {
       const options = { cells: 500, backend };
-      const [left, right] = [new Iblt(options), new Iblt(options)];
+      const left = new Iblt(options);
+      const right = new Iblt(options);
       left.insert(a);
       right.insert(b);
       const asked = left.decodeDifference(right);
@@ -108,7 +109,8 @@ describe("both backends", () => {
 describe.each(BACKENDS)("a strata estimator on %s", (backend) => {
   it.each([0, 1, 10, 40])("counts %i differences exactly", (differences) => {
     const [a, b] = differingSets(5000, differences, 3);
-    const [left, right] = [new StrataEstimator({ backend }), new StrataEstimator({ backend })];
+    const left = new StrataEstimator({ backend });
+    const right = new StrataEstimator({ backend });
     left.insert(a);
     right.insert(b);
     expect(left.difference(right)).toBe(differences);
@@ -117,7 +119,8 @@ describe.each(BACKENDS)("a strata estimator on %s", (backend) => {
   it.each([300, 3000, 30_000])("comes within a half of %i differences", (differences) => {
     const estimates = [1, 2, 3, 4, 5].map((seed) => {
       const [a, b] = differingSets(20_000, differences, seed);
-      const [left, right] = [new StrataEstimator({ backend }), new StrataEstimator({ backend })];
+      const left = new StrataEstimator({ backend });
+      const right = new StrataEstimator({ backend });
       left.insert(a);
       const message = new MessageWriter();
       right.insert(b);

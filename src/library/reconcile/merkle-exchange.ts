@@ -22,7 +22,8 @@ const FORM_BYTES = 2;
 export function merkleExchange(sides: Sides, settings: MerkleSettings): Difference {
   const { a, b, exchange } = sides;
   const leaves = settings.leaves ?? leavesFor(a.ids.length);
-  const [own, theirs] = [treeOf(sides, a, leaves, settings), treeOf(sides, b, leaves, settings)];
+  const own = treeOf(sides, a, leaves, settings);
+  const theirs = treeOf(sides, b, leaves, settings);
   const diff = own.diff(theirs, { levelsPerMessage: settings.levelsPerMessage });
   exchange.add({ ...diff, bytes: diff.bytes + FORM_BYTES });
   const differing = new Set(diff.leaves);

@@ -89,7 +89,8 @@ describe("messages", () => {
       0,
       0,
     ];
-    const [writer, at] = [new MessageWriter(), space.allocate(cells, 192)];
+    const writer = new MessageWriter();
+    const at = space.allocate(cells, 192);
     space.u32.set(cells, at / 4);
     writeCells(space, writer, at, 6, () => 1);
     expect(writer.finish().length).toBe(4 * 13 + 1 + 17);
@@ -112,7 +113,8 @@ describe("messages", () => {
 
 it("checksums and fingerprints do not depend on the ids before a range", () => {
   const text = transcript((note, backend) => {
-    const [space, ids] = [workspace(backend), new Random(1).longs(40).sort()];
+    const space = workspace(backend);
+    const ids = new Random(1).longs(40).sort();
     const whole = new FingerprintedSet(space, ids);
     for (const [from, end] of [[0, 40], [7, 7], ...span(1, 9).map((i) => [i, 3 * i])]) {
       const part = new FingerprintedSet(space, ids.subarray(from, end));
@@ -145,7 +147,8 @@ it.each([{ cells: 21 }, { cells: 40, hashes: 3, seed: 2 ** 32 - 1 }])(
       });
       table.delete(ids.subarray(5));
       copy.subtract(table);
-      const [extra, missing] = [ids.slice(0, 3).sort(), ids.slice(3, 5).sort()];
+      const extra = ids.slice(0, 3).sort();
+      const missing = ids.slice(3, 5).sort();
       expect(copy.decode()).toEqual({ extra, missing, isComplete: true });
       table.dispose();
       copy.dispose();
@@ -158,9 +161,11 @@ it("estimates of strata", () => {
   const text = transcript((note, backend) => {
     const ids = new Random(3).longs(1500);
     const estimates = [1, 100, 170, 400, 1500].map((count) => {
-      const [full, empty] = [new StrataEstimator({ backend }), new StrataEstimator({ backend })];
+      const full = new StrataEstimator({ backend });
+      const empty = new StrataEstimator({ backend });
       full.insert(ids.subarray(0, count));
-      const [writer, estimate] = [new MessageWriter(), empty.difference(full)];
+      const writer = new MessageWriter();
+      const estimate = empty.difference(full);
       full.write(writer);
       expect(full.difference(empty)).toBe(estimate);
       note(`${count} ids`, estimate, writer.finish());
@@ -175,7 +180,8 @@ it("estimates of strata", () => {
 
 it.each([1, 64, 65, 300])("a rateless decoder that takes %i symbols at a time", (count) => {
   const text = transcript((note, backend) => {
-    const [space, ids] = [workspace(backend), new Random(4).longs(130).sort()];
+    const space = workspace(backend);
+    const ids = new Random(4).longs(130).sort();
     const { idsAt } = placeIds(space, ids, ids);
     const own = new CodedSymbols(space, { at: idsAt, count: 70 }, 5);
     const theirs = new CodedSymbols(space, { at: idsAt + 8 * 60, count: 70 }, 5);

@@ -74,7 +74,8 @@ export class PinSketch {
       }
     }
     const { u32 } = this.#field.space;
-    const [own, theirs] = [this.#syndromesAt >>> 2, other.#syndromesAt >>> 2];
+    const own = this.#syndromesAt >>> 2;
+    const theirs = other.#syndromesAt >>> 2;
     for (let i = 0; i < this.capacity * 2; i++) u32[own + i]! ^= u32[theirs + i]!;
   }
 

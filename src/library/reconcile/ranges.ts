@@ -36,7 +36,8 @@ export class FingerprintedSet {
     const { u32, kernels } = this.#space;
     const words = this.#hashedAt >>> 2;
     for (let half = 0; half < 4; half += 2) {
-      const [low, endLow] = [this.#sums[4 * from + half]!, this.#sums[4 * end + half]!];
+      const low = this.#sums[4 * from + half]!;
+      const endLow = this.#sums[4 * end + half]!;
       u32[words + half] = endLow - low;
       const borrow = endLow < low ? 1 : 0;
       u32[words + half + 1] =

@@ -30,7 +30,8 @@ function expected(
   a: readonly bigint[],
   b: readonly bigint[],
 ): { missing: bigint[]; extra: bigint[] } {
-  const [ofA, ofB] = [new Set(a), new Set(b)];
+  const ofA = new Set(a);
+  const ofB = new Set(b);
   const ascending = (x: bigint, y: bigint): number => (x < y ? -1 : 1);
   return {
     missing: [...ofB.difference(ofA)].sort(ascending),

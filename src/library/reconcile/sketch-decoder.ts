@@ -55,11 +55,9 @@ function locatorOf(
   const connectionAt = cell(allAt, 2 * capacity);
   const formerAt = cell(connectionAt, room);
   const copyAt = cell(formerAt, room);
-  const [discrepancyAt, formerDiscrepancyAt, factorAt] = [
-    cell(copyAt, room),
-    cell(copyAt, room + 1),
-    cell(copyAt, room + 2),
-  ];
+  const discrepancyAt = cell(copyAt, room);
+  const formerDiscrepancyAt = cell(copyAt, room + 1);
+  const factorAt = cell(copyAt, room + 2);
   for (const at of [connectionAt, formerAt, formerDiscrepancyAt]) field.set(at, 1, 0);
   let length = 0;
   let formerLength = 0;
@@ -158,7 +156,8 @@ class RootFinder {
     const degree = this.#degree;
     field.square(this.#rightAt, fromAt, degree);
     const { u32 } = field.space;
-    const [left, right] = [this.#leftAt >>> 2, this.#rightAt >>> 2];
+    const left = this.#leftAt >>> 2;
+    const right = this.#rightAt >>> 2;
     u32.fill(0, left, left + 4 * degree);
     for (let i = 0; i < degree; i++) {
       u32[left + 4 * i] = u32[right + 2 * i]!;
@@ -203,7 +202,8 @@ class RootFinder {
   /** Euclid's algorithm on a factor and the polynomial of lower degree in `right`. */
   #commonDivisor({ at, degree }: Factor): Factor {
     const field = this.#field;
-    let [divided, divisor] = [this.#leftAt, this.#rightAt];
+    let divided = this.#leftAt;
+    let divisor = this.#rightAt;
     let dividedDegree = degree;
     copy(field, divided, at, degree);
     for (;;) {

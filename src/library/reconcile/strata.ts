@@ -50,7 +50,8 @@ export class StrataEstimator {
 
   /** Estimated number of ids that are in one of the two sets only; exact when all strata decode. */
   difference(other: StrataEstimator): number {
-    const [own, theirs] = [this.#strata, other.#strata];
+    const own = this.#strata;
+    const theirs = other.#strata;
     let found = 0;
     for (let i = STRATA - 1; i >= 0; i--) {
       if (this.#holdsIds[i] === 0 && other.#holdsIds[i] === 0) continue;

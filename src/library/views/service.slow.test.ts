@@ -295,7 +295,8 @@ describe("the order of a round", () => {
 describe("turns", () => {
   it.each(["cyclon", "scamp", "hyparview"] as const)("make up the rounds of %s", (protocol) => {
     const options = { protocol, nodes: 500, ...(protocol === "scamp" ? { leaseRounds: 3 } : {}) };
-    const [whole, parts] = [new PeerSamplingService(options), new PeerSamplingService(options)];
+    const whole = new PeerSamplingService(options);
+    const parts = new PeerSamplingService(options);
     whole.run(3);
     parts.runTurns(170);
     parts.runTurns(30);

@@ -63,7 +63,8 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   const { settings, nodes, seed } = plan;
   const looks: [number, ViewMeasures][] = [];
   const healing: HealingStep[] = [];
-  let [bytesPerNode, survivors] = [0, 0];
+  let bytesPerNode = 0;
+  let survivors = 0;
   const variants = plan.backends.map((backend, index) => {
     const report = (step: string): void => plan.onStep?.(backend, step);
     report("start");

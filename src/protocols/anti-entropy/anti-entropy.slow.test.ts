@@ -13,8 +13,11 @@ import { METHODS } from "./protocol.js";
 import { testSeed } from "../../../test/sample.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-const [PUSH, PULL, BOTH] = [0, 1, 2];
-const [SHARE, SIDES] = [1, 2];
+const PUSH = 0;
+const PULL = 1;
+const BOTH = 2;
+const SHARE = 1;
+const SIDES = 2;
 
 type Rule = Readonly<Record<string, number>>;
 type Options = Partial<InlineOptions> & { readonly seed?: number };

@@ -55,7 +55,8 @@ async function modelled(
       const { measures } = executor.runTrial(run + 1).series;
       expect(measures.differencePerExchange?.[1]).toBe(difference);
       // Each node calls the other, so a node's cost is that of one exchange.
-      const [bytes, trips] = [measures.comparingBytesPerNode, measures.tripsPerExchange];
+      const bytes = measures.comparingBytesPerNode;
+      const trips = measures.tripsPerExchange;
       return { bytes: bytes![1]!, trips: trips![1]! };
     }),
   );

@@ -54,7 +54,8 @@ describe("an overlay", () => {
     const { runTrial } = await executor(300, overlay, { blocks: 400, interval: 4000, miners: 50 });
     const result = runTrial(1);
     expect(result.series.informed.at(-1)).toBeGreaterThan(0.99 * 300);
-    const [stale, expected] = [last(result, "staleShare"), last(result, "staleExpected")];
+    const stale = last(result, "staleShare");
+    const expected = last(result, "staleExpected");
     // With 400 blocks, the relative error of the share is about a sixth.
     expect(expected).toBeGreaterThan(0.04);
     expect(Math.abs(stale - expected)).toBeLessThan(0.6 * expected);

@@ -110,7 +110,8 @@ describe("an overlay", () => {
     const words = new Uint32Array(memory.buffer);
     for (const seed of [1, 2]) {
       runTrial(seed, 0);
-      let [dialled, broken] = [0, 0];
+      let dialled = 0;
+      let broken = 0;
       for (let node = 0; node < 2200; node++) {
         if (isDown(node)) continue;
         const [first, callers] = words.subarray(ends!.at / 4 + 2 * node);

@@ -57,7 +57,8 @@ it("respects the limit of connections, and cannot dial unreachable peers", async
 
 it("closes connections to peers that are gone", async () => {
   const crash = { outages: [{ from: "5 min", share: 0.4 }] } as const;
-  const [soon, later] = [await swarm(6, {}, crash), await swarm(20, {}, crash)];
+  const soon = await swarm(6, {}, crash);
+  const later = await swarm(20, {}, crash);
   expect(soon.goneShare).toBeGreaterThan(0.2);
   expect(later.goneShare).toBeLessThan(0.01);
   expect(later.parts).toBe(1);
@@ -89,10 +90,8 @@ describe("libtorrent's rules", () => {
 
   it("accepts a limited number of addresses from one connection", async () => {
     const few = { ...open, trackerPeers: 2, connections: 100, joinMs: 60_000 };
-    const [one, many] = [
-      await swarm(2, { ...few, accepted: 1 }, {}, 100),
-      await swarm(2, few, {}, 100),
-    ];
+    const one = await swarm(2, { ...few, accepted: 1 }, {}, 100);
+    const many = await swarm(2, few, {}, 100);
     expect(one.connections).toBeLessThan(many.connections! / 2);
   });
 });

@@ -59,7 +59,8 @@ describe("a node that is behind", () => {
 describe("the largest block, of 31 parts", () => {
   it("is decided with the same result on both backends", async () => {
     const setting = await options(20, 1, { validators: 10, heights: 2, blockBytes: 2_000_000 });
-    const [wasm, ts] = [await inlineExecutor("wasm", setting), await inlineExecutor("ts", setting)];
+    const wasm = await inlineExecutor("wasm", setting);
+    const ts = await inlineExecutor("ts", setting);
     const trial = wasm.runTrial(1);
     expect([trial.stopped, last(trial, "roundsPerHeight")]).toEqual(["coverage", 1]);
     expect(ts.runTrial(1).digest).toBe(trial.digest);

@@ -25,7 +25,8 @@ async function locate(
 }
 
 it("finds nodes in two hops when nodes know their whole group, and otherwise in more", async () => {
-  const [contacts, groups] = [await locate(0), await locate(GROUPS)];
+  const contacts = await locate(0);
+  const groups = await locate(GROUPS);
   expect(contacts.success).toBeGreaterThan(0.97);
   expect(groups.success).toBeGreaterThan(0.97);
   expect(groups.hops).toBeLessThan(2.01);

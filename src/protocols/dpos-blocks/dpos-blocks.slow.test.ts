@@ -119,7 +119,8 @@ describe("an offset", () => {
   const turn = { repetitions: 3, slotTime: 100, slots: 30 };
   it("may be a whole turn, with the same result on both backends", async () => {
     const setting = await options(60, 10, { ...turn, offset: 300 });
-    const [wasm, ts] = [await inlineExecutor("wasm", setting), await inlineExecutor("ts", setting)];
+    const wasm = await inlineExecutor("wasm", setting);
+    const ts = await inlineExecutor("ts", setting);
     const trial = wasm.runTrial(1);
     expect(last(trial, "height")).toBe(30);
     expect(ts.runTrial(1).digest).toBe(trial.digest);
@@ -188,7 +189,8 @@ describe("one final block for each height", () => {
       producerLinks: pick([0, 1]),
       voteRelay: 1,
     };
-    const [nodes, latencyMs] = [producers + pick([0, 5]), pick([2, 40])];
+    const nodes = producers + pick([0, 5]);
+    const latencyMs = pick([2, 40]);
     // In every other chain a cut loses its messages. In the others they arrive late.
     const breaking = index % 2 === 0 ? {} : { breakAfter: "100 ms" };
     return options(nodes, latencyMs, parameters, { ...spec, ...breaking });

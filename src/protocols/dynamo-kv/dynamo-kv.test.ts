@@ -187,7 +187,8 @@ describe("anti-entropy", () => {
       ),
     );
     expect(tree!.state).toBe(full!.state);
-    const [ofFull, ofTree] = [full!.series.measures, tree!.series.measures];
+    const ofFull = full!.series.measures;
+    const ofTree = tree!.series.measures;
     expect(last(ofTree.repairedKeys)).toBe(last(ofFull.repairedKeys));
     expect(last(ofTree.repairedKeys)).toBeGreaterThan(0);
     expect(last(ofTree.syncBytes)).toBeLessThan(last(ofFull.syncBytes) / 100);
@@ -298,7 +299,8 @@ describe("a node that joins", () => {
       network: { ...completeGraph(60), latency: { kind: "constant" as const, ms: 10 } },
       clock: { kind: "event", tickMs: 5, periodTicks: 200, timer: "periodic" } as const,
     };
-    const [wasm, ts] = [await inlineExecutor("wasm", options), await inlineExecutor("ts", options)];
+    const wasm = await inlineExecutor("wasm", options);
+    const ts = await inlineExecutor("ts", options);
     const result = wasm.runTrial(1);
     expect(last(result.series.measures.movedRanges)).toBeGreaterThan(5 * 3 * 4);
     expect(ts.runTrial(1).digest).toBe(result.digest);

@@ -12,7 +12,9 @@ const wasm = wasmBackend(compileWasm(), memory).kernels;
 const ts = (await tsBackend(memory)).kernels;
 const words = new Uint32Array(memory.buffer);
 /** Addresses of a context and of two rings. */
-const [CONTEXT, RING, TS_RING] = [1024, 8192, 12_288] as const;
+const CONTEXT = 1024;
+const RING = 8192;
+const TS_RING = 12_288;
 const PURPOSE = 0x12000000;
 const setting = fc.record({
   nodes: fc.oneof(fc.integer({ min: 2, max: 40 }), fc.integer({ min: 256, max: 3000 })),

@@ -169,7 +169,10 @@ describe("a falling probability", () => {
       [8, 8],
       [16, 24],
     ] as const) {
-      let [decided, passed, expected, variance] = [0, 0, 0, 0];
+      let decided = 0;
+      let passed = 0;
+      let expected = 0;
+      let variance = 0;
       for (const run of fates) {
         for (const [node, fate] of run.entries()) {
           const degree = offsets[node + 1]! - offsets[node]!;

@@ -39,7 +39,8 @@ describe("peer scores", () => {
     ["silent nodes", { hostile: 0.5 }, 0.4],
     ["an eclipse", { hostile: 0.5, attack: 1 }, 0.7],
   ])("remove %s from the mesh", async (_, attack, share) => {
-    const [open, scored] = [await run({ ...attack, scores: 0 }), await run(attack)];
+    const open = await run({ ...attack, scores: 0 });
+    const scored = await run(attack);
     expect(open("hostileMeshShare")).toBeGreaterThan(share);
     expect(scored("hostileMeshShare")).toBeLessThan(share / 3);
     expect(scored("honestMsMean")).toBeLessThan(open("honestMsMean"));

@@ -42,10 +42,8 @@ describe("a broadcast tree", () => {
   });
 
   it("reaches more survivors than plain gossip, whose peers are mostly down", async () => {
-    const [tree, gossip] = [
-      await broadcast({}, crash(0.8)),
-      await broadcast({ spread: GOSSIP }, crash(0.8)),
-    ];
+    const tree = await broadcast({}, crash(0.8));
+    const gossip = await broadcast({ spread: GOSSIP }, crash(0.8));
     expect(gossip.deliveryLeast).toBeLessThan(0.5);
     expect(tree.deliveryLast).toBeGreaterThan(gossip.deliveryLast!);
   });

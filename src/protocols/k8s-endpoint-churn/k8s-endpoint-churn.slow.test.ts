@@ -6,7 +6,9 @@ import type { EnvironmentSpec } from "../../simulator/network/environment.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 const TICK_MS = 5;
-const [WATCH, GOSSIP, CONSUL] = [0, 1, 2];
+const WATCH = 0;
+const GOSSIP = 1;
+const CONSUL = 2;
 
 interface Setting {
   readonly mode: number;

@@ -50,10 +50,8 @@ it("has the sizes of dht.proto, and stores a record at the nearest 20", async ()
 it("waits for all of the nearest 20 with the follow-up", async () => {
   const stale = { after: 1000, lookups: 40 };
   const late = { outages: [{ from: "500 ms", share: 0.1 }] } as const;
-  const [short, full] = [
-    await measured(stale, late),
-    await measured({ ...stale, followUp: 1 }, late),
-  ];
+  const short = await measured(stale, late);
+  const full = await measured({ ...stale, followUp: 1 }, late);
   // One of 20 nodes is down with probability 1 - 0.9^20 = 0.88, and one of 3 with 0.27.
   expect(short.lookupMs).toBeLessThan(5000);
   expect(full.lookupMs).toBeGreaterThan(7500);
@@ -63,7 +61,8 @@ it("waits for all of the nearest 20 with the follow-up", async () => {
 it("refreshes in cycles, and pings only contacts that were silent for several cycles", async () => {
   const cycle = { upkeep: 4, refreshMs: 60_000, lookups: 1, k: 4, alpha: 2, settled: 0 };
   // With K = 4 and alpha = 2 the limit is 2 cycles. At the start a contact is at most one cycle old.
-  const [first, third] = [await measured(cycle), await measured(cycle, {}, 3)];
+  const first = await measured(cycle);
+  const third = await measured(cycle, {}, 3);
   expect(first.messagesFindNode).toBeGreaterThan(20);
   expect(first.messagesPing).toBeLessThan(0.1);
   expect(third.messagesPing).toBeGreaterThan(1);

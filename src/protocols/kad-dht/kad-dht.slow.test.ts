@@ -38,10 +38,8 @@ const FIGURES = ["success", "hops", "queries", "roundsPerLookup", "lookupMs"] as
 
 describe("lazy tables", () => {
   it("give the same results as full stored tables", async () => {
-    const [kept, sampled] = [
-      await measured({ nodes: 700 }),
-      await measured({ nodes: 700, parameters: LAZY }),
-    ];
+    const kept = await measured({ nodes: 700 });
+    const sampled = await measured({ nodes: 700, parameters: LAZY });
     for (const name of FIGURES) expect(sampled.last[name], name).toBe(kept.last[name]);
     expect(kept.last.success).toBe(1);
   });
@@ -50,10 +48,8 @@ describe("lazy tables", () => {
     const churn = { law: "exponential", session: "1 h", downtime: "20 min" } as const;
     const setting = { nodes: 600, environment: { churn } };
     const after = 3_600_000;
-    const [kept, sampled] = [
-      await measured({ ...setting, parameters: { after } }),
-      await measured({ ...setting, parameters: { after, ...LAZY } }),
-    ];
+    const kept = await measured({ ...setting, parameters: { after } });
+    const sampled = await measured({ ...setting, parameters: { after, ...LAZY } });
     expect(kept.last.silentShare).toBeGreaterThan(0.05);
     expect(kept.last.success).toBeGreaterThan(0.99);
     expect(sampled.last.success).toBeGreaterThan(0.99);
@@ -82,10 +78,8 @@ describe("after half of the nodes are gone", () => {
 
 it("keeps the same tables when node ids need more bits", async () => {
   const parameters = { k: 4, upkeep: 3, refreshMs: 30_000, lookups: 500 };
-  const [few, many] = [
-    await measured({ nodes: FEW_NODES - 1, parameters }),
-    await measured({ nodes: FEW_NODES, parameters }),
-  ];
+  const few = await measured({ nodes: FEW_NODES - 1, parameters });
+  const many = await measured({ nodes: FEW_NODES, parameters });
   expect(few.last.upkeep).toBeGreaterThan(0);
   for (const name of ["upkeep", "contacts", "hops"]) {
     expect(Math.abs(many.last[name]! / few.last[name]! - 1), name).toBeLessThan(0.05);

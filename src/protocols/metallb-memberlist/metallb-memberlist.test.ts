@@ -36,7 +36,8 @@ describe("an address", () => {
   it("of a crashed speaker has no owner until the speaker is declared dead, and then one again", async () => {
     const { unownedAddresses, doublyOwnedAddresses, subjectsKnownByAll, subjectsDown } =
       await runTrial({ outages: [{ from: "10 s", first: 0, count: 8 }] }, 50);
-    const [none, two] = [unownedAddresses!, doublyOwnedAddresses!];
+    const none = unownedAddresses!;
+    const two = doublyOwnedAddresses!;
     // A third of the speakers: about the same share of the addresses, which have random orders.
     const lost = none[stepOf(11)]!;
     expect(lost).toBeGreaterThan(ADDRESSES / 8);

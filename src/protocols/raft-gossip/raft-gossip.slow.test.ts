@@ -56,7 +56,8 @@ describe("plain Raft", () => {
     const trial = await runTrial({ nodes: 5, parameters: plain });
     expect(sum(trial.series.sent)).toBe(20 * 4);
     const steps = trial.series.requests;
-    const [answers, heartbeats] = [20 * 4, sum(steps) - 20 * 4];
+    const answers = 20 * 4;
+    const heartbeats = sum(steps) - 20 * 4;
     expect(answers % 4).toBe(0);
     // Each heartbeat and its answer, 75 ms apart over the trial.
     expect(heartbeats / 8).toBeCloseTo((trial.rounds * 1000) / 75, -1);

@@ -98,7 +98,8 @@ describe("a crash of a master", () => {
         (_, seed) => summaryOf(trial.runTrial(seed + 1)).firstDetectionSteps!,
       );
     };
-    const [redis, valkey] = [await detections(0), await detections(1)];
+    const redis = await detections(0);
+    const valkey = await detections(1);
     expect(valkey.filter((steps, trial) => steps > redis[trial]! || steps < 19)).toEqual([]);
     expect(mean(valkey)).toBeLessThan(mean(redis));
   });
@@ -282,7 +283,8 @@ describe("failure reports", () => {
     for (const reportMegabytes of Object.values(FORMS)) {
       const parameters = { reportMegabytes, nodeTimeout: 5000 };
       const settings = { nodes: 60, seconds: 30, environment: { outages }, parameters };
-      const [wasm, ts] = [await executor(settings), await executor(settings, "ts")];
+      const wasm = await executor(settings);
+      const ts = await executor(settings, "ts");
       const result = wasm.runTrial(1);
       expect(summaryOf(result).falsePfails).toBeGreaterThan(0);
       expect(ts.runTrial(1).digest).toBe(result.digest);
@@ -302,7 +304,8 @@ describe("tracked subjects", () => {
         rate: mean(results.map((result) => pingRate(result, 64, 15))),
       };
     };
-    const [tracked, exact] = [await trialsWith(32), await trialsWith(64)];
+    const tracked = await trialsWith(32);
+    const exact = await trialsWith(64);
     expect(ksDistance(tracked.times, exact.times)).toBeLessThan(ksDistanceMax(0.001, 40, 40));
     expect(tracked.rate / exact.rate).toBeGreaterThan(0.85);
     expect(tracked.rate / exact.rate).toBeLessThan(1.25);
@@ -319,7 +322,8 @@ describe("tracked subjects", () => {
         (_, seed) => summaryOf(trial.runTrial(1 + seed)).falsePfails!,
       );
     };
-    const [tracked, exact] = [await trialsWith(32), await trialsWith(64)];
+    const tracked = await trialsWith(32);
+    const exact = await trialsWith(64);
     expect(mean(exact)).toBeGreaterThan(10);
     const apart = Math.abs(mean(tracked) - mean(exact));
     expect(apart).toBeLessThan(3 * Math.hypot(errorOf(tracked), errorOf(exact)));

@@ -7,7 +7,8 @@ function columnOf(state: RoleState<Name>, node: number): number {
   const columns = columnsOf(state);
   if (columns === state.nodes) return node;
   // The nodes of the columns ascend.
-  let [first, end] = [0, columns];
+  let first = 0;
+  let end = columns;
   while (first < end) {
     const middle = (first + end) >>> 1;
     if (state.member("columnNodes", middle) < node) first = middle + 1;

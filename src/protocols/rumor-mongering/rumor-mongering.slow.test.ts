@@ -5,7 +5,8 @@ import type { TrialSeries } from "../../simulator/engine/results/series.js";
 import type { Network } from "../../simulator/network/network.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-const [PULL, BOTH] = [1, 2];
+const PULL = 1;
+const BOTH = 2;
 const BLIND = { interest: 1 };
 const COIN = { removal: 1 };
 const SEQUENTIAL = { judgement: 1 };

@@ -17,7 +17,10 @@ import { WorkerPool } from "../../simulator/workers/pool.js";
 import { sample } from "../../../test/sample.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-const [EXACT, SPLIT_BLOCK, CLASSIC, ROTATING] = [0, 1, 2, 3];
+const EXACT = 0;
+const SPLIT_BLOCK = 1;
+const CLASSIC = 2;
+const ROTATING = 3;
 const NODES = 2000;
 
 type Rule = Readonly<Record<string, number>>;

@@ -84,7 +84,8 @@ async function both(settings: ExactSettings, runs = RUNS): Promise<Pair> {
   return { model: await modelRuns(settings, runs), exact: exactRuns(settings, runs) };
 }
 function expectAgreement({ model, exact }: Pair, figure: (run: ExactOutcome) => number): void {
-  const [ours, theirs] = [model.map(figure), exact.map(figure)];
+  const ours = model.map(figure);
+  const theirs = exact.map(figure);
   const sides = `${String(ours)} against ${String(theirs)}`;
   expect(ksDistance(ours, theirs), sides).toBeLessThan(DISTANCE_MAX);
 }

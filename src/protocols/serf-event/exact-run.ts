@@ -187,9 +187,11 @@ class ExactRun {
 
   #exchange(member: Member, self: number): void {
     const [partner] = this.#others(self, 1);
-    const [clock, events] = [member.clock, bufferedBy(member)];
+    const clock = member.clock;
+    const events = bufferedBy(member);
     this.#later(() => {
-      const [itsClock, its] = [partner!.clock, bufferedBy(partner!)];
+      const itsClock = partner!.clock;
+      const its = bufferedBy(partner!);
       this.#later(() => {
         this.#merge(member, itsClock, its);
       });

@@ -67,7 +67,8 @@ const LEAVE_TALLIES = ["leavesSent", "leaveWaits", "leaveTimeouts", "leavesEnded
 const SHARES = ["50", "99", "99_9", "100"] as const;
 const SPREAD_TALLIES = SHARES.flatMap((share) => [`spread${share}`, `reached${share}`]);
 const SPREADS = 2 + TALLIES.length;
-const [OWN, GOSSIP_INTERVAL] = [SPREADS + 2 * SHARES.length, 2];
+const OWN = SPREADS + 2 * SHARES.length;
+const GOSSIP_INTERVAL = 2;
 
 const named: Measures["named"] = {
   spreadMsTo50: measure("ms", "from an event until 50 % of the members have it", "lower", {
@@ -146,7 +147,8 @@ const measures: Measures = {
     const periodMs = parameters[GOSSIP_INTERVAL]!;
     const [sent = 0, waits = 0, timeouts = 0, left = 0, unaware = 0] = cells.slice(OWN + SLOTS_MAX);
     const spreads = SHARES.map((share, index) => {
-      const [sum, count] = [cells[SPREADS + 2 * index]!, cells[SPREADS + 2 * index + 1]!];
+      const sum = cells[SPREADS + 2 * index]!;
+      const count = cells[SPREADS + 2 * index + 1]!;
       return [`spreadMsTo${share}`, (sum / count) * periodMs];
     });
     return {

@@ -35,7 +35,9 @@ export function gathered(of: Gathered, values: Float64Array): number {
 
 /** The number of runs of equal values, and the length of the longest. */
 function runsOf(sorted: Float64Array): { count: number; longest: number } {
-  let [count, longest, length] = [0, 0, 0];
+  let count = 0;
+  let longest = 0;
+  let length = 0;
   for (let index = 0; index < sorted.length; index++) {
     length = index > 0 && sorted[index] === sorted[index - 1] ? length + 1 : 1;
     if (length === 1) count++;

@@ -190,7 +190,8 @@ export const pbftShared = {
   roles,
   roleSizes: (given, nodes) => ({ leader: 1, primary: 1, backups: validatorsOf(nodes, given) - 1 }),
   knows: (state) => {
-    const [view, decided] = [state.member("view"), state.member("decided")];
+    const view = state.member("view");
+    const decided = state.member("decided");
     return view < 0 ? { decided } : { view, decided, next: nextEntry(decided, state) };
   },
   eventually: decisionsArrive("validators", (count, { parameters }) =>

@@ -88,7 +88,8 @@ describe("spreading", () => {
           (result) => result.rounds,
         ),
       );
-    const [full, lossy] = [await rounds(0), await rounds(0.3)];
+    const full = await rounds(0);
+    const lossy = await rounds(0.3);
     expect(full).toBeGreaterThan(5);
     expect(full).toBeLessThan(14);
     expect(lossy).toBeGreaterThan(full);

@@ -126,7 +126,8 @@ describe("false alarms", () => {
       suspicionMaxTimeoutMult: 1,
     };
     const lifeguard = { ...plain, awarenessMaxMultiplier: 8, nacks: 1, buddy: 1 };
-    let [without, having] = [0, 0];
+    let without = 0;
+    let having = 0;
     for (let seed = 1; seed <= 8; seed++) {
       without += last((await runTrial({ ...rest, parameters: plain }, seed)).healthyAccused);
       const dogpile = { ...lifeguard, suspicionMaxTimeoutMult: 6 };

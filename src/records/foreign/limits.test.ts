@@ -12,7 +12,8 @@ function read<T>(
   fileOf: (input: T) => unknown = (input) => input,
 ): Promise<string> {
   return outcomesOf(inputs, (input) => {
-    const [file, reported] = [fileOf(input), [] as string[]];
+    const file = fileOf(input);
+    const reported = [] as string[];
     const { benches, machine, createdAt } = readForeign(
       "f",
       typeof file === "string" ? file : JSON.stringify(file),

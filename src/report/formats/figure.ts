@@ -150,7 +150,8 @@ function legend(series: readonly FigureSeries[], top: number, hasRows: boolean):
   if (series.length === 0) return ["", top];
   const widest = Math.max(...series.map(({ label }) => label.length)) * CHARACTER + SWATCH + 6;
   const columns = Math.max(1, Math.floor((WIDTH - 4) / widest));
-  let [y, bottom] = [top, top];
+  let y = top;
+  let bottom = top;
   const entries = series.map(({ label, isLoose = hasRows }, style) => {
     if (style % columns === 0) y = bottom;
     const x = 4 + (style % columns) * widest;

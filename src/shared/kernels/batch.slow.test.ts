@@ -33,7 +33,9 @@ beforeAll(() => {
 
 it("takes peers up to the first group of four that has a biased word", () => {
   const { memory, takeAnyPeers } = kernels;
-  const [first, count, others] = [65_536, 12, 1000];
+  const first = 65_536;
+  const count = 12;
+  const others = 1000;
   const column = (offset: number): Uint32Array =>
     new Uint32Array(memory.buffer, first + offset, count);
   // -1: no word is biased.
@@ -55,7 +57,8 @@ it("takes peers up to the first group of four that has a biased word", () => {
 });
 
 describe.each(["wasm", "ts"])("roundExponentials in %s", (backend) => {
-  const [first, count] = [65_536, 256];
+  const first = 65_536;
+  const count = 256;
 
   /** The results that are not 0, each beside the exact one. */
   function results(words: readonly number[], mean: number): [number, number][] {

@@ -13,7 +13,8 @@ function dense(a: Arena, bytes: number): number {
 
 it("hashes of keys", () => {
   const digest = onTwins([0, 1, 9], (a, count) => {
-    const [keys, hashes] = [a.noise(400), a.noise(8 * count)];
+    const keys = a.noise(400);
+    const hashes = a.noise(8 * count);
     a.kernels.hashKeys32(keys, count, hashes);
     a.kernels.hashKeys64(keys, count, hashes);
     a.kernels.hashKeyBytes(keys, a.put(span(1, count + 1).map((i) => 3 * i * i)), count, hashes);
@@ -28,8 +29,11 @@ it("the bytes of a split block", () => {
 it("split-block filters", () => {
   const digest = onTwins(grid(COUNTS, [1, 37], [false, true]), (a, [count, blocks, isDense]) => {
     const make = (): number => (isDense ? dense(a, 32 * blocks) : a.zeros(32 * blocks));
-    const [one, two, active] = [make(), make(), make()];
-    const [hashes, results] = [a.noise(8 * count), a.noise(count)];
+    const one = make();
+    const two = make();
+    const active = make();
+    const hashes = a.noise(8 * count);
+    const results = a.noise(count);
     a.kernels.splitQuery(one, blocks, hashes, count, results);
     a.kernels.splitInsert(one, blocks, hashes, Math.ceil(count / 2));
     a.kernels.splitQuery(one, blocks, hashes, count, results);
@@ -44,7 +48,8 @@ it("split-block filters", () => {
 
 it("blocked and classic filters", () => {
   const digest = onTwins(grid(COUNTS, span(1, 9)), (a, [count, probes]) => {
-    const [hashes, results] = [a.noise(8 * count), a.noise(count)];
+    const hashes = a.noise(8 * count);
+    const results = a.noise(count);
     const few = Math.min(count, 5);
     for (const shift of [6, 9]) {
       const bytes = 7 << (shift - 3);
@@ -59,7 +64,8 @@ it("blocked and classic filters", () => {
 
 it("whole filters: ones, union, clearing", () => {
   const digest = onTwins(span(0, 13), (a, longs) => {
-    const [into, from] = [a.noise(8 * longs), a.noise(8 * longs)];
+    const into = a.noise(8 * longs);
+    const from = a.noise(8 * longs);
     a.kernels.filterOnes(into, 8 * longs);
     a.kernels.filterUnion(into, from, 8 * longs);
     a.kernels.filterClear(from, 8 * longs);
@@ -70,7 +76,8 @@ it("whole filters: ones, union, clearing", () => {
 it("filters of a population", () => {
   const digest = onTwins(grid(COUNTS, [1, 3], [false, true]), (a, [count, blocks, hasOther]) => {
     const bytes = 5 * 32 * blocks;
-    const [active, other] = [dense(a, bytes), hasOther ? dense(a, bytes) : 0];
+    const active = dense(a, bytes);
+    const other = hasOther ? dense(a, bytes) : 0;
     const pairs = [a.put(a.words(count, () => a.below(5))), a.noise(4 * count), count] as const;
     const results = a.noise(count);
     a.kernels.populationInsert(a.zeros(bytes), blocks, ...pairs);
@@ -82,7 +89,8 @@ it("filters of a population", () => {
 
 it("counting filters, with counters from 0 to 15", () => {
   const digest = onTwins(grid(COUNTS, [1, 3], [6, 400]), (a, [count, probes, size]) => {
-    const [hashes, results] = [a.noise(8 * count), a.noise(count)];
+    const hashes = a.noise(8 * count);
+    const results = a.noise(count);
     for (const filter of [a.zeros(size / 2), a.noise(size / 2)]) {
       a.kernels.countingInsert(filter, size, probes, hashes, count >> 1);
       a.kernels.countingQuery(filter, size, probes, hashes, count, results);
@@ -96,7 +104,8 @@ it("counting filters, with counters from 0 to 15", () => {
 it("stable filters, with fading across the end", () => {
   const cases = grid([0, 1, 40], [1, 10, 15, 16, 17, 35], [36, 90]);
   const digest = onTwins(cases, (a, [count, fade, cells]) => {
-    const [hashes, results] = [a.noise(8 * count), a.noise(count)];
+    const hashes = a.noise(8 * count);
+    const results = a.noise(count);
     for (const most of [2, 200]) {
       const filter = a.put(Uint8Array.from(a.words(cells, () => a.below(most + 1))));
       a.kernels.stableAddUnseen(filter, cells, 3, most, fade, a.word(), 5, hashes, count, results);
@@ -111,7 +120,8 @@ it("the exact set, with items that share a word", () => {
   const digest = onTwins([0, 1, 8, 8, 8, 8, 8, 8, 8, 8, 15, 15], (a, count) => {
     const pairs = grid([0, 1, 2, 0xffffffff], [0, 1, 2, 0x80000000]).slice(1);
     const table = a.zeros(8 * 16);
-    const [items, all] = [span(1, count).flatMap(() => a.oneOf(pairs)), pairs.flat()];
+    const items = span(1, count).flatMap(() => a.oneOf(pairs));
+    const all = pairs.flat();
     a.kernels.seenAdd(table, 15, a.put(items), count, a.noise(count));
     a.kernels.seenQuery(table, 15, a.put(all), pairs.length, a.noise(pairs.length));
   });
@@ -125,7 +135,9 @@ it("cuckoo filters, until they are full", () => {
     const low = (): number => (a.below(2) * 2 ** (bits - 1) + a.below(6)) * 2 ** (32 - bits);
     const count = 4 * buckets + 40;
     const hashes = a.put(a.words(2 * count, (i) => (areClose && i % 2 === 0 ? low() : a.word())));
-    const [filter, path, results] = [a.zeros((buckets * bits) / 2), a.noise(2000), a.noise(count)];
+    const filter = a.zeros((buckets * bits) / 2);
+    const path = a.noise(2000);
+    const results = a.noise(count);
     a.kernels.cuckooInsert(filter, buckets, bits, hashes, buckets, path);
     a.kernels.cuckooQuery(filter, buckets, bits, hashes, count, results);
     a.kernels.cuckooInsert(filter, buckets, bits, hashes + 8 * buckets, count - buckets, path);
@@ -139,10 +151,13 @@ it("cuckoo filters, until they are full", () => {
 it("xor and binary fuse filters, with keys that can and cannot be separated", () => {
   const filled = new Set<number>();
   const digest = onTwins(grid([1, 30, 60, 95], [0, 1, 7]), (a, [count, seed]) => {
-    const [hashes, results] = [a.noise(8 * 120), a.noise(120)];
-    const [places, prints] = [a.noise(12 * count), a.noise(count)];
+    const hashes = a.noise(8 * 120);
+    const results = a.noise(120);
+    const places = a.noise(12 * count);
+    const prints = a.noise(count);
     const peeled = (): number => {
-      const [filter, scratch] = [a.zeros(96), a.zeros(4 * (3 * 96 + count))];
+      const filter = a.zeros(96);
+      const scratch = a.zeros(4 * (3 * 96 + count));
       filled.add(a.kernels.peelTriples(filter, 96, places, prints, count, scratch));
       return filter;
     };

@@ -4,7 +4,8 @@ import { grid, span } from "../../../test/random.js";
 import { onTwins } from "../../../test/engine/twins.js";
 
 const SIZES = [...span(1, 18), 31, 32, 33, 63, 64, 65, 127, 128];
-const [FLAG, OTHER_FLAG] = [0x40000000, 0x20000000];
+const FLAG = 0x40000000;
+const OTHER_FLAG = 0x20000000;
 
 it("rows of versions", () => {
   const digest = onTwins(grid([...span(1, 9), 31, 32], span(1, 6)), (a, [count]) => {
@@ -17,7 +18,8 @@ it("rows of versions", () => {
     }
     for (const mask of [1, 0x3fc0000]) a.kernels.otherBits(heard, received, mask, count);
     a.kernels.knownBits(heard, version(), count);
-    const [out, chosen] = [a.noise(4 * count), a.word()];
+    const out = a.noise(4 * count);
+    const chosen = a.word();
     a.kernels.writeVersions(out, heard, count);
     a.kernels.writeChosen(out, heard, count, chosen, FLAG, a.word() & ~chosen, OTHER_FLAG);
   });
@@ -27,7 +29,8 @@ it("rows of versions", () => {
 it("a subject is silent from one tick above its limit, at each place of a row", () => {
   const digest = onTwins(grid([1, 3, 4, 7, 8, 9], span(0, 9)), (a, [count, place]) => {
     // The silence at the limit is 6 * (sum + 40) / (samples + 4).
-    const [samples, silence] = [2 + 6 * a.below(3), 200_000 + a.below(100_000)];
+    const samples = 2 + 6 * a.below(3);
+    const silence = 200_000 + a.below(100_000);
     const window = samples * 2 ** 22 + (silence * (samples + 4)) / 6 - 40;
     const then = a.below(2 ** 22);
     // Other subjects are unknown. The subject may also be beyond the end of the row.

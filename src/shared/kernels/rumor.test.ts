@@ -27,7 +27,8 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
 
   it("every word is in a digest, and its place counts", () => {
     const owner = {};
-    const [at, stateAt] = [space.allocate(owner, 32), space.allocate(owner, 16)];
+    const at = space.allocate(owner, 32);
+    const stateAt = space.allocate(owner, 16);
     const digestWithWordSet = (word: number): string => {
       space.u32.fill(0, at / 4, at / 4 + 8);
       space.u32.fill(0, stateAt / 4, stateAt / 4 + 4);
@@ -51,9 +52,12 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     isInformed: (node: number) => boolean,
   ): { next: Uint32Array; pushed: number; replied: number; lost: number } {
     // The buckets are full after three of the five blocks.
-    const [nodes, fanout, capacity] = [5000, 2, 3072];
+    const nodes = 5000;
+    const fanout = 2;
+    const capacity = 3072;
     const owner = {};
-    const [informedAt, nextAt] = [space.allocate(owner, 1024), space.allocate(owner, 1024)];
+    const informedAt = space.allocate(owner, 1024);
+    const nextAt = space.allocate(owner, 1024);
     const scratchAt = space.allocate(owner, (fanout + 2) * BLOCK_BYTES);
     const resultAt = space.allocate(owner, 64);
     const bucketsAt = space.allocate(owner, 64 + 5 * capacity * (4 + 1 / 8));

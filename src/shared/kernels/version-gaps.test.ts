@@ -12,7 +12,9 @@ describe.each(["wasm", "ts"] as const)("gaps of versions on %s", (backend) => {
   const owner = {};
   const at = space.allocate(owner, 768);
   afterAll(() => space.release(owner));
-  const [row, digest, gaps] = [at, at + 256, at + 512];
+  const row = at;
+  const digest = at + 256;
+  const gaps = at + 512;
   const version = fc.oneof(fc.nat(3), fc.nat(0xffff), fc.constant(0xffff));
   const pairs = fc.array(fc.tuple(version, version), { minLength: 1, maxLength: 32, size: "max" });
   const halves = (count: number): number[] => [...new Uint16Array(space.u8.buffer, digest, count)];

@@ -2,13 +2,16 @@
 import { u16, u32 } from "./memory.js";
 
 export function writeDigest(digest: number, row: number, count: number): void {
-  const [to, from] = [digest >>> 1, row >>> 1];
+  const to = digest >>> 1;
+  const from = row >>> 1;
   for (let i = 0; i < count; i++) u16[to + i] = u16[from + i]!;
   if ((count & 1) !== 0) u16[to + count] = 0;
 }
 
 export function writeGaps(gaps: number, row: number, digest: number, count: number): number {
-  const [to, own, theirs] = [gaps >>> 2, row >>> 1, digest >>> 1];
+  const to = gaps >>> 2;
+  const own = row >>> 1;
+  const theirs = digest >>> 1;
   let sum = 0;
   for (let i = 0; i < count; i++) {
     const gap = Math.max(0, u16[own + i]! - u16[theirs + i]!);
@@ -21,7 +24,9 @@ export function writeGaps(gaps: number, row: number, digest: number, count: numb
 export function gapsBelow(out: number, row: number, count: number, newest: number): void {
   const versions = u16;
   const first = row >>> 1;
-  let [sum, number, widest] = [0, 0, 0];
+  let sum = 0;
+  let number = 0;
+  let widest = 0;
   for (let i = 0; i < count; i++) {
     const gap = newest - versions[first + i]!;
     if (gap <= 0) continue;

@@ -12,7 +12,10 @@ describe.each(["wasm", "ts"] as const)("versions on %s", (backend) => {
   const owner = {};
   const at = space.allocate(owner, 1024);
   afterAll(() => space.release(owner));
-  const [heard, words, last, windows] = [at, at + 256, at + 512, at + 768];
+  const heard = at;
+  const words = at + 256;
+  const last = at + 512;
+  const windows = at + 768;
 
   const version = fc.oneof(fc.integer({ min: 0, max: 3 }), fc.integer({ min: 0, max: MASK }));
   const subject = fc.record({
@@ -60,7 +63,8 @@ describe.each(["wasm", "ts"] as const)("versions on %s", (backend) => {
 
   test.prop([subjects, fc.nat(), fc.nat()])("writes those that are chosen", (row, one, other) => {
     write(row);
-    const [chosen, others] = [one, other & ~one];
+    const chosen = one;
+    const others = other & ~one;
     kernels.writeChosen(words, heard, row.length, chosen, 0x40000000, others, 0x20000000);
     const flags = row.map((_, i) =>
       ((chosen >>> i) & 1) === 1 ? 0x40000000 : ((others >>> i) & 1) * 0x20000000,

@@ -9,7 +9,8 @@ const SUM_MASK = 0x3fffff;
 
 export function laterBits(heard: number, words: number, flags: number, count: number): number {
   const memory = u32;
-  const [known, given] = [heard >>> 2, words >>> 2];
+  const known = heard >>> 2;
+  const given = words >>> 2;
   let bits = 0;
   for (let i = 0; i < count; i++) {
     const word = memory[given + i]!;
@@ -22,7 +23,8 @@ export function laterBits(heard: number, words: number, flags: number, count: nu
 
 export function earlierBits(heard: number, words: number, flags: number, count: number): number {
   const memory = u32;
-  const [known, given] = [heard >>> 2, words >>> 2];
+  const known = heard >>> 2;
+  const given = words >>> 2;
   let bits = 0;
   for (let i = 0; i < count; i++) {
     const word = memory[given + i]!;
@@ -35,7 +37,8 @@ export function earlierBits(heard: number, words: number, flags: number, count: 
 
 export function otherBits(heard: number, words: number, mask: number, count: number): number {
   const memory = u32;
-  const [known, given] = [heard >>> 2, words >>> 2];
+  const known = heard >>> 2;
+  const given = words >>> 2;
   let bits = 0;
   for (let i = 0; i < count; i++) {
     const version = memory[known + i]! >>> TIME_BITS;
@@ -54,7 +57,8 @@ export function knownBits(heard: number, least: number, count: number): number {
 
 export function writeVersions(to: number, heard: number, count: number): void {
   const memory = u32;
-  const [at, known] = [to >>> 2, heard >>> 2];
+  const at = to >>> 2;
+  const known = heard >>> 2;
   for (let i = 0; i < count; i++) memory[at + i] = memory[known + i]! >>> TIME_BITS;
 }
 
@@ -68,7 +72,8 @@ export function writeChosen(
   otherFlag: number,
 ): void {
   const memory = u32;
-  const [at, known] = [to >>> 2, heard >>> 2];
+  const at = to >>> 2;
+  const known = heard >>> 2;
   for (let i = 0; i < count; i++) {
     const version = memory[known + i]! >>> TIME_BITS;
     if (((chosen >>> i) & 1) === 1) memory[at + i] = flag | version;
@@ -86,8 +91,11 @@ export function isAnySilent(
   priorSum: number,
   limit: number,
 ): number {
-  const [words, halves] = [u32, u16];
-  const [known, low, intervals] = [heard >>> 2, last >>> 1, windows >>> 2];
+  const words = u32;
+  const halves = u16;
+  const known = heard >>> 2;
+  const low = last >>> 1;
+  const intervals = windows >>> 2;
   for (let i = 0; i < count; i++) {
     const word = words[known + i]!;
     if (word >>> TIME_BITS === 0) continue;

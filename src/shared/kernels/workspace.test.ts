@@ -22,7 +22,8 @@ it("grows by 1 MiB, by half, or by the missing pages", () => {
 
 it("zeroes reused memory, and releases all memory of one owner", () => {
   const space = new Workspace("wasm", loadLibrary);
-  const [owner, other] = [{}, {}];
+  const owner = {};
+  const other = {};
   const at = space.allocate(owner, 200);
   space.allocate(other, 1);
   space.allocate(owner, 1);
@@ -41,7 +42,9 @@ it.each([2 ** 32 - 64 * KIB + 1, NaN])("refuses %d bytes", (bytes) => {
 });
 
 it("finds the steps of a protocol, which needs both loops", () => {
-  const [receive, act, never] = [() => 1, () => 2, () => 3];
+  const receive = () => 1;
+  const act = () => 2;
+  const never = () => 3;
   const steps = findSteps({ aReceive: receive, aAct: act, aNever: never }, "a");
   expect(steps).toStrictEqual({ receive, act, never });
   for (const exports of [{ aReceive: receive }, { aAct: act }]) {

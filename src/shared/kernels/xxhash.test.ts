@@ -74,7 +74,8 @@ describe.each(["wasm", "ts"] as const)("XXH64 on %s", (backend) => {
     "short forms equal the long form",
     (bytes, seed) => {
       const { kernels } = space;
-      const [first, second] = [wordAt(bytes, 0), wordAt(bytes, 8)];
+      const first = wordAt(bytes, 0);
+      const second = wordAt(bytes, 8);
       const of8 = kernels.xxh64Of8(low(first), high(first), low(seed), high(seed)) >>> 0;
       const of8High = kernels.xxh64High() >>> 0;
       const long8 = hash(space, bytes.slice(0, 8), seed);

@@ -153,7 +153,8 @@ function breaksOf(
 ): readonly (ChangePoint & { readonly isLong: boolean })[] {
   const segments = starts.map((start, at) => points.slice(start, starts[at + 1]));
   return starts.slice(1).map((index, at) => {
-    const [old, young] = [segments[at]!, segments[at + 1]!];
+    const old = segments[at]!;
+    const young = segments[at + 1]!;
     return {
       index,
       size: levelOf(young) - levelOf(old),
@@ -173,8 +174,10 @@ function levelOf(points: readonly SeriesPoint[]): number {
 /** Two-sided p of equal means with unequal variances; 1 where a side has a single value. */
 export function welchP(a: readonly number[], b: readonly number[]): number {
   if (a.length < 2 || b.length < 2) return 1;
-  const [first, second] = [momentsOf(a), momentsOf(b)];
-  const [u, v] = [first.variance / a.length, second.variance / b.length];
+  const first = momentsOf(a);
+  const second = momentsOf(b);
+  const u = first.variance / a.length;
+  const v = second.variance / b.length;
   const difference = first.mean - second.mean;
   if (u + v === 0) return difference === 0 ? 1 : 0;
   const freedom = (u + v) ** 2 / (u ** 2 / (a.length - 1) + v ** 2 / (b.length - 1));

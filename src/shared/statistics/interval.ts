@@ -38,7 +38,8 @@ export function binomialInterval(seen: number, count: number, level = 0.95): [nu
 /** The upper end alone, as a one-sided bound. It is found by bisection, and is too high by at most `error`. */
 export function highestChance(seen: number, count: number, level: number, error: number): number {
   if (seen === count) return 1;
-  let [low, high] = [seen / count, 1];
+  let low = seen / count;
+  let high = 1;
   while (high - low > error) {
     const middle = (low + high) / 2;
     if (regularizedBeta(middle, seen + 1, count - seen) < level) low = middle;

@@ -30,7 +30,8 @@ export function trimmedEstimate(values: readonly number[]): MeanEstimate {
   const sorted = values.toSorted((a, b) => a - b);
   const cut = Math.floor(TRIM * values.length);
   const kept = sorted.slice(cut, values.length - cut);
-  const [low, high] = [kept[0]!, kept.at(-1)!];
+  const low = kept[0]!;
+  const high = kept.at(-1)!;
   const winsorized = values.map((value) => Math.min(high, Math.max(low, value)));
   const spread = meanInterval(winsorized).stddev ?? NaN;
   const count = kept.length;

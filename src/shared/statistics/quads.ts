@@ -9,7 +9,8 @@ interface TimedQuad {
 
 /** ln(head / base) of a quad: half the sum over B's blocks minus that over A's. */
 export function quadLogRatio({ order, ns }: TimedQuad): number {
-  const [outer, inner] = [Math.log(ns[0] * ns[3]), Math.log(ns[1] * ns[2])];
+  const outer = Math.log(ns[0] * ns[3]);
+  const inner = Math.log(ns[1] * ns[2]);
   return (order === "ABBA" ? inner - outer : outer - inner) / 2;
 }
 

@@ -60,7 +60,9 @@ export function ksDistance(first: readonly number[], second: readonly number[]):
     number[],
     number[],
   ];
-  let [i, j, most] = [0, 0, 0];
+  let i = 0;
+  let j = 0;
+  let most = 0;
   while (i < a.length && j < b.length) {
     // Both distributions step at a value that both samples have before they are compared.
     const value = Math.min(a[i]!, b[j]!);

@@ -123,7 +123,8 @@ describe("weighted least squares", () => {
       cloud,
       fc.double({ min: 1e-3, max: 1e3, noNaN: true }),
       (points, w) => {
-        const [xs, ys] = [points.map(([x]) => x), points.map(([, y]) => y)];
+        const xs = points.map(([x]) => x);
+        const ys = points.map(([, y]) => y);
         const plain = leastSquares(xs, ys)!;
         const line = weightedLeastSquares(xs, ys, xs.map(() => w))!; // prettier-ignore
         const scale = Math.max(1e-9, spread(ys) / spread(xs));

@@ -66,8 +66,10 @@ export function weightedLeastSquares(
   // Sums are taken over differences from the first value, so that equal values give exactly it.
   const meanOf = (values: readonly number[]): number =>
     values[0]! + sum(values.keys(), (i) => weights[i]! * (values[i]! - values[0]!)) / total;
-  const [meanX, meanY] = [meanOf(xs), meanOf(ys)];
-  let [spreadX, common] = [0, 0];
+  const meanX = meanOf(xs);
+  const meanY = meanOf(ys);
+  let spreadX = 0;
+  let common = 0;
   for (let i = 0; i < points; i++) {
     const dx = xs[i]! - meanX;
     spreadX += weights[i]! * dx * dx;

@@ -112,7 +112,8 @@ if fd == 0 && len(b) > 0 {
 async function writeOverlay(root: string, folder: string): Promise<string> {
   const replaced: Record<string, string> = {};
   for (const [name, patches] of Object.entries(PATCHES)) {
-    const [own, copy] = [join(root, "src", name), join(folder, basename(name))];
+    const own = join(root, "src", name);
+    const copy = join(folder, basename(name));
     const source = await readFile(own, "utf8");
     await writeFile(
       copy,

@@ -184,7 +184,8 @@ async function resolveImport(
     return isNeeded ? undefined : { path, namespace: SPACE.host };
   }
   if (found.path.endsWith(".node")) return { path: basename(found.path), namespace: SPACE.host };
-  const [own, other] = [packageFolder(importer), packageFolder(found.path)];
+  const own = packageFolder(importer);
+  const other = packageFolder(found.path);
   if (other === undefined || other === own || !isNative(other)) return undefined;
   const { name = path } = manifestOf(other);
   // An importer that can do without the package must see it fail, to use its other way.

@@ -43,7 +43,9 @@ it("a helper runs its own worker first, then the others, with the arguments of t
 function helpedShare(ownMs: number, helperMs: number): number {
   let helped = 0;
   const buffer = new SharedArrayBuffer(CONTROL_BYTES);
-  let [leaderNow, helperNow, waitMs] = [0, 0, 0];
+  let leaderNow = 0;
+  let helperNow = 0;
+  let waitMs = 0;
   // The wait for the helper passes between the two readings that follow the part of thread 0.
   const leader = new Team(buffer, 0, 2, () => {
     const now = leaderNow;

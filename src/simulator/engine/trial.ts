@@ -55,7 +55,8 @@ function loopOf(run: TrialRun, protocol: Protocol): () => PackedResult {
 
 /** Steps that run whole blocks of nodes: assembly/runtime/rumor/contacts.ts. */
 function contactSteps({ bitRounds }: Protocol, { kernels }: Backend): Steps {
-  const [pushes, pulls] = [Number(bitRounds?.push), Number(bitRounds?.pull)];
+  const pushes = Number(bitRounds?.push);
+  const pulls = Number(bitRounds?.pull);
   return {
     receive: (context) => kernels.receiveContacts(context),
     act: (context) => kernels.callPeers(context, pushes, pulls),

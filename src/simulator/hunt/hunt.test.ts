@@ -60,7 +60,8 @@ describe("random cases", () => {
       indicesOf("storm").filter((index) =>
         randomCase(each, 7, index).faults.some(({ kind }) => kinds.includes(kind)),
       ).length;
-    const [withDatagrams, withAll] = [weighted(space, ["connection", "file"]), weighted(space, [])];
+    const withDatagrams = weighted(space, ["connection", "file"]);
+    const withAll = weighted(space, []);
     expect(countIn(withDatagrams, ["reset", "split", "slowdisk"])).toBe(0);
     expect(countIn(withAll, ["reset"])).toBeGreaterThan(1.5 * countIn(space, ["reset"]));
     expect(new Set(withAll.kinds)).toEqual(new Set(FAULT_KINDS));

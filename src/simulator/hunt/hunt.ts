@@ -94,7 +94,8 @@ class Hunt {
     this.#options = options;
     this.#lanes = lanes;
     this.#tally = new Tally(space);
-    const [signal, { onEvent }] = [this.#orInterrupt(this.#shrinkEnd), options];
+    const signal = this.#orInterrupt(this.#shrinkEnd);
+    const { onEvent } = options;
     const setup = {
       subject,
       protocol,
@@ -218,14 +219,16 @@ class Hunt {
 
   async #search(examiner: Examiner): Promise<HuntResult["ended"]> {
     const { seed, cases, budgetMs, failFast, faults, onEvent } = this.#options;
-    const [protocol, failures] = [this.#protocol, this.#failures];
+    const protocol = this.#protocol;
+    const failures = this.#failures;
     const isBounded = (cases ?? budgetMs) !== undefined;
     const first = Promise.withResolvers<Outcome>();
     const spaceAt = async (index: number): Promise<Space> =>
       faults === undefined && isWeighted(index)
         ? weighted(this.#space, (await first.promise).untested)
         : this.#space;
-    let [done, lastNew] = [0, 0];
+    let done = 0;
+    let lastNew = 0;
     for await (const each of search({
       cases: cases ?? Infinity,
       chainLength: CHAIN_LENGTH,

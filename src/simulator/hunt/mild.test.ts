@@ -45,7 +45,8 @@ describe("the random cases", () => {
   });
 
   it("are run from the given seed on, and those with faults are counted", async () => {
-    const [seed, cases] = [3, 5];
+    const seed = 3;
+    const cases = 5;
     const faulty = casesOf(push, seed + cases)
       .slice(seed)
       .filter(({ environment, network }) => environment ?? network?.lossRatio).length;

@@ -54,7 +54,8 @@ function* lessLoad(current: Case, usual: Load): Generator<Case> {
 
 /** true when a reader prefers the first case. No chain of ever simpler cases is endless. */
 export function isSimpler(one: Case, other: Case): boolean {
-  const [costs, others] = [costsOf(one), costsOf(other)];
+  const costs = costsOf(one);
+  const others = costsOf(other);
   const at = costs.findIndex((cost, index) => cost !== others[index]);
   return at >= 0 && costs[at]! < others[at]!;
 }
@@ -131,7 +132,8 @@ function* fewerNodes(current: Case): Generator<Case> {
     for (const first of firsts) {
       const renamed = (node: number): number => node - Math.min(gone, Math.max(0, node - first));
       const group = (ids: Pick<Fault, "first" | "count">) => {
-        const [start, end] = [renamed(ids.first), renamed(ids.first + ids.count)];
+        const start = renamed(ids.first);
+        const end = renamed(ids.first + ids.count);
         // A fault whose nodes are gone moves to a neighbour.
         return { first: Math.min(start, left - 1), count: Math.max(1, end - start) };
       };

@@ -193,7 +193,8 @@ describe("load", () => {
       expect(load.topShare).toBeCloseTo(top === 0 ? 0 : top / sum(falling), 10);
       expect(load.bins.length).toBe(load.edges.length - 1);
       for (const [i, bin] of load.bins.entries()) {
-        const [from, to] = [Number(load.edges[i]), Number(load.edges[i + 1])];
+        const from = Number(load.edges[i]);
+        const to = Number(load.edges[i + 1]);
         expect(to).toBeGreaterThan(from);
         expect(bin).toBe([...counts].filter((count) => count >= from && count < to).length);
       }

@@ -124,7 +124,8 @@ function columnOf(
   );
   const word = words.find((each) => stems.includes(each));
   if (word === undefined) return undefined;
-  const [index, last] = [stems.indexOf(word), stems.lastIndexOf(word)];
+  const index = stems.indexOf(word);
+  const last = stems.lastIndexOf(word);
   if (last !== index) {
     throw new InputError(
       `${place}: columns ${index + 1} and ${last + 1} both mean ${word}; rename one of them`,

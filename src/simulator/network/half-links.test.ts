@@ -17,7 +17,8 @@ function sides(
     ends[places[entry]!] = places[mirrors[entry]!]!;
   });
   const rows = [...dialled].map((count, node) => {
-    const [first, end] = [offsets[node]!, offsets[node + 1]!];
+    const first = offsets[node]!;
+    const end = offsets[node + 1]!;
     return {
       dialled: [...peers.slice(first, first + count)],
       callers: [...peers.slice(first + count, end)],

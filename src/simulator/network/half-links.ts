@@ -34,7 +34,8 @@ export function halfLinks({ offsets, targets, callers }: Csr): HalfLinks {
   const dialled = new Uint32Array(nodes);
   const places = new Uint32Array(targets.length);
   for (let node = 0; node < nodes; node++) {
-    const [first, end] = [offsets[node]!, offsets[node + 1]!];
+    const first = offsets[node]!;
+    const end = offsets[node + 1]!;
     let place = first;
     for (let entry = first; entry < end; entry++) if (!isCaller(entry)) places[entry] = place++;
     dialled[node] = place - first;

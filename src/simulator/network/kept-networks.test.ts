@@ -156,7 +156,8 @@ it("an alias table of the weights 1, 2, 3, 2 is the table that Walker's method g
   rows.build(0, 0, () => 1);
   rows.build(1, 4, (place) => [1, 2, 3, 2][place]!);
   // Column 0 takes a half from column 3, which then takes a half from column 2.
-  const [half, full] = [2 ** 31, 2 ** 32 - 1];
+  const half = 2 ** 31;
+  const full = 2 ** 32 - 1;
   expect([...rows.table]).toEqual([0, 0, half, 3, full, 1, full, 2, half, 2]);
   expect(() => rows.build(0, 2, () => 0)).toThrow("do not add up");
   expect(() => rows.build(0, 2, () => Infinity)).toThrow("do not add up");
@@ -199,7 +200,8 @@ it("zones round their sizes up, and the last zone is shorter", () => {
 it("scenarios that differ only in loss share their graph", async () => {
   const build = networkBuilder();
   const spec = { ...PLAIN, topology: "k-out", degree: 2 } as const;
-  const [first, lossy] = [await build(spec, 9, 1), await build({ ...spec, lossRatio: 0.2 }, 9, 1)];
+  const first = await build(spec, 9, 1);
+  const lossy = await build({ ...spec, lossRatio: 0.2 }, 9, 1);
   expect(lossy.topology).toBe(first.topology);
   const alone = await buildNetwork({ ...spec, lossRatio: 0.2 }, 9, 1);
   expect(lossy).toMatchObject(alone);

@@ -93,7 +93,8 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
   const core = degree + 1;
   const count = scaleFreeEdges(nodes, degree);
   const ends = new Uint32Array(2 * count);
-  const [sources, targets] = [ends.subarray(0, count), ends.subarray(count)];
+  const sources = ends.subarray(0, count);
+  const targets = ends.subarray(count);
   const picked = new Uint32Array(degree);
   let edge = 0;
   for (let node = 1; node < core; node++) {

@@ -46,7 +46,8 @@ export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): Wo
  * @throws InputError when the modules throw, or export no node
  */
 export function loadAlone(bundle: NodeBundle, nodes: number): NodeProcess {
-  let [nowMs, alarm] = [0, 0];
+  let nowMs = 0;
+  let alarm = 0;
   let nextMs: number | undefined;
   const nodeProcess = new NodeProcess(bundle, 0, {
     ...idleWorld({ nodes, nowMs: () => nowMs, skewMs: () => 0 }),

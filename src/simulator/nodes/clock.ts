@@ -102,7 +102,8 @@ function timeAt(moment: Moment): number | undefined {
 
 function measure(name: string, given?: string | Span, endMark?: string): Entry {
   const span: Span = typeof given === "string" ? { start: given } : (given ?? {});
-  const [start, { duration, detail = null }] = [timeAt(span.start), span];
+  const start = timeAt(span.start);
+  const { duration, detail = null } = span;
   const isSized = start !== undefined && duration !== undefined;
   const end = timeAt(endMark ?? span.end) ?? (isSized ? start + duration : uptimeMs());
   const startTime = start ?? (duration === undefined ? 0 : end - duration);

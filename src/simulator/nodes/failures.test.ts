@@ -108,7 +108,9 @@ describe("what is not simulated", () => {
 
   it("opens no real socket, timer or job of the thread pool", async () => {
     const start: Start = async ({ id, addressOf }, need) => {
-      const [net, dgram, { promisify }] = [need("node:net"), need("node:dgram"), need("node:util")];
+      const net = need("node:net");
+      const dgram = need("node:dgram");
+      const { promisify } = need("node:util");
       const udp = dgram.createSocket("udp4", (bytes) => console.log(String(bytes))).bind(7000);
       net.createServer((socket) => socket.end("stream")).listen(7000);
       await need("node:timers/promises").setTimeout(1100);

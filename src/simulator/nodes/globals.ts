@@ -203,7 +203,8 @@ function streamOfBlob(this: Blob): ReadableStream {
 /** Settings of Node's modules that are no properties. */
 function snapshotSettings(patches: PatchSet): void {
   const { defaultMaxListeners, captureRejections } = EventEmitter;
-  const [bytes, objects] = [getDefaultHighWaterMark(false), getDefaultHighWaterMark(true)];
+  const bytes = getDefaultHighWaterMark(false);
+  const objects = getDefaultHighWaterMark(true);
   patches.snapshot(inspect.defaultOptions);
   patches.atRestore(() => {
     Object.assign(EventEmitter, { defaultMaxListeners, captureRejections });

@@ -9,7 +9,8 @@ type Log = (...words: unknown[]) => void;
 
 /** What one side of a case gets. It is copied into nodes as text. */
 function toolsOf(need: Need, log: Log, host: string, opened: object[] = []) {
-  const [net, dgram] = [need("node:net"), need("node:dgram")];
+  const net = need("node:net");
+  const dgram = need("node:dgram");
   const shown = (value: unknown): unknown => {
     if (!(value instanceof Error)) return Buffer.isBuffer(value) ? value.toString() : value;
     const { code, syscall } = value as NodeJS.ErrnoException;

@@ -204,11 +204,9 @@ describe("a trial", () => {
       process.rawListeners("unhandledRejection"),
     ];
     const before = real();
-    const [one, other, again] = [
-      await runNodes(meddling),
-      await runNodes(meddling, { seed: 2 }),
-      await runNodes(meddling),
-    ];
+    const one = await runNodes(meddling);
+    const other = await runNodes(meddling, { seed: 2 });
+    const again = await runNodes(meddling);
     expect(one.printed(0)[0]).toMatch(
       /^0\.\d+,0\.\d+,[-\da-f]{14}4[-\da-f]{21},false,undefined,,10,,,$/,
     );
@@ -259,10 +257,8 @@ describe("a trial", () => {
         util.inspect.defaultOptions.depth = 7;
       }, 1000);
     }`;
-    const [one, again] = [
-      await runNodes(start, { seconds: 3 }),
-      await runNodes(start, { seconds: 3 }),
-    ];
+    const one = await runNodes(start, { seconds: 3 });
+    const again = await runNodes(start, { seconds: 3 });
     for (const node of [0, 1])
       expect(one.printed(node)).toEqual([expect.stringMatching(/^0 \d+ \d+ 16 2 true$/), "true"]);
     expect(again.log).toEqual(one.log);

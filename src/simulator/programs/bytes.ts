@@ -24,7 +24,8 @@ export function copy(to: Bytes, at: number, from: Bytes, start: number, length: 
   let done = 0;
   // Shifts, because a division would use doubles.
   if (((at | start) & 3) === 0) {
-    const [into, out] = [to.words, from.words];
+    const into = to.words;
+    const out = from.words;
     const whole = length >>> 2;
     let place = at >>> 2;
     let word = start >>> 2;

@@ -54,11 +54,15 @@ function relayModule(): WebAssembly.Module {
 
 const MODULE = relayModule();
 const SP = 256;
-const [SEED, NODE] = [9, 2003];
+const SEED = 9;
+const NODE = 2003;
 /** A value of JavaScript as Go stores it: an id, and the bits of NaN with a type. */
 const ref = (id: number, type = 0): bigint => (BigInt(0x7ff80000 | type) << 32n) | BigInt(id);
 const float = (value: number): bigint => new BigUint64Array(Float64Array.of(value).buffer)[0]!;
-const [ZERO, NULL, GLOBAL, GO] = [ref(1), ref(2), ref(5, 1), ref(6, 1)];
+const ZERO = ref(1);
+const NULL = ref(2);
+const GLOBAL = ref(5, 1);
+const GO = ref(6, 1);
 
 function started() {
   const world = { us: 0, events: [] as unknown[], resume: (): void => undefined };
@@ -169,11 +173,9 @@ describe("values in Go", () => {
 
   it("are objects, lists and bytes of the node alone", () => {
     const { call, text, get, made, method, read, put, bytesAt, list } = started();
-    const [object, array, bytes] = [
-      made("Object"),
-      made("Array", float(3)),
-      made("Uint8Array", float(3)),
-    ];
+    const object = made("Object");
+    const array = made("Array", float(3));
+    const bytes = made("Uint8Array", float(3));
     call("valueSet", object, ...text("a"), float(4));
     expect([get(object, "a"), get(object, "constructor")]).toEqual([float(4), 0n]);
     call("valueDelete", object, ...text("a"));
@@ -207,7 +209,8 @@ describe("values in Go", () => {
 
   it("are random by the seed and the node", () => {
     const { call, made, method, get, read, put, bytesAt } = started();
-    const [to, bytes] = [put(new Uint8Array(2)), made("Uint8Array", float(2))];
+    const to = put(new Uint8Array(2));
+    const bytes = made("Uint8Array", float(2));
     call("getRandomData", ...to);
     method(get(GLOBAL, "crypto"), "getRandomValues", bytes);
     const wanted = [0, 1, 2, 3].map((random) => threefry(SEED, 0x80000002, NODE, random) & 255);

@@ -173,7 +173,8 @@ class GoRuntime {
         let at = ARGUMENTS_AT;
         const { args = [], env = [] } = this.#system ?? {};
         const put = (text: string): number => {
-          const [place, bytes] = [at, new TextEncoder().encode(text)];
+          const place = at;
+          const bytes = new TextEncoder().encode(text);
           new Uint8Array(go.mem.buffer).set(bytes, place);
           at += (bytes.length + 8) & ~7;
           return place;
@@ -204,7 +205,8 @@ class GoRuntime {
       throw fault;
     },
     "runtime.wasmWrite": (sp) => {
-      const [at, length] = [this.#int(sp + 16), this.#view.getInt32(sp + 24, true)];
+      const at = this.#int(sp + 16);
+      const length = this.#view.getInt32(sp + 24, true);
       this.#print(new Uint8Array(this.#exports.mem.buffer, at, length));
     },
     "runtime.resetMemoryDataView": () => {
@@ -338,7 +340,8 @@ class GoRuntime {
     at: { readonly args: number; readonly result: number },
   ): void {
     const isThere = typeof call === "function";
-    const [from, count] = [this.#int(at.args), this.#int(at.args + 8)];
+    const from = this.#int(at.args);
+    const count = this.#int(at.args + 8);
     const args = Array.from({ length: count }, (_, i) => this.#load(from + 8 * i));
     const value = isThere ? (call as Call)(...args) : absent(name);
     // The call may have called Go, whose stack has then moved.

@@ -25,7 +25,8 @@ it("a copy writes its bytes and no others, at any alignment", () => {
       [2, 4],
       [7, 7],
     ] as const) {
-      const [to, wanted] = [bytesOf(new ArrayBuffer(160)), new Uint8Array(160)];
+      const to = bytesOf(new ArrayBuffer(160));
+      const wanted = new Uint8Array(160);
       copy(to, at, from, start, length);
       wanted.set(from.bytes.subarray(start, start + length), at);
       expect(to.bytes).toEqual(wanted);
@@ -34,7 +35,8 @@ it("a copy writes its bytes and no others, at any alignment", () => {
 });
 
 it("payloads lie in blocks with space for a mark, and freed blocks are used again", () => {
-  const [payloads, from] = [new Payloads(), pattern(2 ** 20)];
+  const payloads = new Payloads();
+  const from = pattern(2 ** 20);
   const lengths = [0, 12, 13, 28, 29, 2 ** 20 - 4, 5];
   const places = lengths.map((length, index) => {
     const place = payloads.keep(from, index % 3, length);

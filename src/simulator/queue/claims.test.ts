@@ -69,7 +69,9 @@ describe("a runner", () => {
 
   it("takes trials while they fit into its memory, and gets the memory back", async () => {
     const { claims, finished } = runnerWith(1280, { "e/256": 1, "e/1024": 3, "e/4096": 1 });
-    const [small, large, none] = [await claims.take(), await claims.take(), await claims.take()];
+    const small = await claims.take();
+    const large = await claims.take();
+    const none = await claims.take();
     expect([small?.name, large?.name, none]).toEqual(["e/256", "e/1024", undefined]);
     await claims.end(small!, { failure: "" });
     expect(await claims.take()).toBeUndefined();

@@ -163,8 +163,10 @@ export function fitRanges(
     const isWrong = parameters[least]! > parameters[most]!;
     if (!isWrong || chosen.includes(least) === chosen.includes(most)) return [];
     const [given, other] = chosen.includes(least) ? [least, most] : [most, least];
-    const [from, to] = [protocol.parameters[given]!, protocol.parameters[other]!];
-    const [before, wanted] = [parameters[other]!, (parameters[given]! * to.default) / from.default];
+    const from = protocol.parameters[given]!;
+    const to = protocol.parameters[other]!;
+    const before = parameters[other]!;
+    const wanted = (parameters[given]! * to.default) / from.default;
     parameters[other] = Math.min(to.max, Math.max(to.min, Math.round(wanted)));
     return [
       `${given} ${parameters[given]} is beyond ${other} ${before}, so ${other} is ${parameters[other]}`,

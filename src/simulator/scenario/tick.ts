@@ -47,7 +47,8 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
   const bits = 8 * protocol.wireBytes(parameters).rumor;
   const isPlain = protocol.measures === undefined && protocol.program === undefined;
   const largestBits = isPlain ? bits : Math.max(bits, 8 * UNKNOWN_BYTES);
-  let [errorMs, hopMs] = [0, Math.max(tickMs, Math.min(...medians))];
+  let errorMs = 0;
+  let hopMs = Math.max(tickMs, Math.min(...medians));
   for (const direction of ["uplinkKbps", "downlinkKbps"] as const) {
     const all = (bandwidth.nodeRates ?? [bandwidth]).map((rates) => rates[direction]);
     const kbps = [...all, bandwidth.reachableKbps ?? 0].filter((rate) => rate > 0);

@@ -70,7 +70,8 @@ function compare(
 describe("lin-kv", () => {
   function registerHistory(random: Random): Operation[] {
     return times(random.int(1, 8), () => {
-      const [key, span] = [Number(random.chance(0.15)), spanIn(random, 9)];
+      const key = Number(random.chance(0.15));
+      const span = spanIn(random, 9);
       const [value, from, to] = times(3, () => random.below(2));
       const type = random.pick("read", "write", "write", "cas", "cas");
       if (type === "write") return op({ type, key, value }, span, {}, outcomeBy(random));

@@ -30,7 +30,8 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
     history.flatMap((op) =>
       op.request.type === "add" && op.outcome === outcome ? (op.request["delta"] as number) : [],
     );
-  const [certain, unknown] = [deltas("ok"), deltas("unknown")];
+  const certain = deltas("ok");
+  const unknown = deltas("unknown");
   // Bit k is set if some of the unknown additions raise the lowest possible sum by k.
   const lowest = sum(certain) + sum(unknown, (delta) => Math.min(0, delta));
   const sums = unknown.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);

@@ -70,7 +70,8 @@ function lastWriteWins(random: Random): Service {
   const replicas = [0, 1].map(() => ({ clock: 0, keys: new Map<string, Version>() }));
   return (_, request) => {
     const key = canonical(request["key"]);
-    const [from, to] = [replicas[random(2)]!, replicas[random(2)]!];
+    const from = replicas[random(2)]!;
+    const to = replicas[random(2)]!;
     to.clock = Math.max(to.clock, from.clock);
     for (const [name, version] of from.keys)
       if (version.stamp >= (to.keys.get(name)?.stamp ?? 0)) to.keys.set(name, version);

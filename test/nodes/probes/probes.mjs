@@ -518,7 +518,9 @@ export const probes = {
   },
   "performance: clocks agree": {
     client: async (t) => {
-      const [a, b, c] = [Date.now(), performance.now(), process.hrtime()];
+      const a = Date.now();
+      const b = performance.now();
+      const c = process.hrtime();
       await sleep(100);
       const h = process.hrtime(c);
       t.log(Math.abs(Date.now() - a - (performance.now() - b)) < 20);
@@ -744,7 +746,8 @@ export const probes = {
           ),
         );
       }
-      const [a, b] = [crypto.createECDH("prime256v1"), crypto.createECDH("prime256v1")];
+      const a = crypto.createECDH("prime256v1");
+      const b = crypto.createECDH("prime256v1");
       a.generateKeys();
       t.log(a.computeSecret(b.generateKeys()).equals(b.computeSecret(a.getPublicKey())));
       t.log(/^[\da-f-]{14}4/.test(crypto.randomUUID()));

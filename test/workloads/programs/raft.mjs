@@ -3,8 +3,16 @@
 import { createInterface } from "node:readline";
 
 const isStale = process.argv.includes("stale");
-let [self, peers, term, votedFor, leader, deadline] = ["", [], 0, null, null, Infinity];
-let [votes, next, match, committed] = [new Set(), {}, {}, 0];
+let self = "";
+let peers = [];
+let term = 0;
+let votedFor = null;
+let leader = null;
+let deadline = Infinity;
+let votes = new Set();
+let next = {};
+let match = {};
+let committed = 0;
 const log = [{ term: 0 }];
 const store = new Map();
 

@@ -2,7 +2,9 @@
 import { createInterface } from "node:readline";
 
 const [, , chosen] = process.argv;
-let [self, peers, count] = ["", [], 0];
+let self = "";
+let peers = [];
+let count = 0;
 const values = new Set();
 const waiting = new Map();
 const send = (dest, body) => console.log(JSON.stringify({ src: self, dest, body }));

@@ -168,7 +168,9 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
 function iterated(work: Work, get: (key: string) => unknown): NonNullable<SuiteTask["ownLoop"]> {
   const going = { done: false, value: undefined };
   return async (calls) => {
-    let [left, start, end] = [calls, 0, 0];
+    let left = calls;
+    let start = 0;
+    let end = 0;
     const next = (): object => {
       if (left === calls) start = performance.now();
       if (left-- > 0) return going;

@@ -31,7 +31,8 @@ function taskOf(name: string, mode: string, body: Body | undefined, isGroup: boo
 
 export function withoutVitest(): VitestRuntime {
   const top = taskOf("", "run", undefined, true);
-  let [group, runner] = [top, undefined as Runner | undefined];
+  let group = top;
+  let runner = undefined as Runner | undefined;
   const declarer = (isGroup: boolean): object => {
     const by =
       (mode: string) =>
@@ -41,7 +42,8 @@ export function withoutVitest(): VitestRuntime {
         group.tasks!.push(task);
         if (!isGroup) runner!.extendTaskContext(Object.assign(task.context, { task }));
       };
-    const [run, skip] = [by("run"), by("skip")];
+    const run = by("run");
+    const skip = by("skip");
     const missing = ["each", "for", "extend"].map(
       (name) => [name, () => needsVitest(`.${name}`)] as const,
     );
@@ -66,7 +68,8 @@ export function withoutVitest(): VitestRuntime {
     }
     return task.mode === "only" || (task.mode === "run" && chosen.length > 0);
   };
-  const [describe, test] = [declarer(true), declarer(false)];
+  const describe = declarer(true);
+  const test = declarer(false);
   const hooks = HOOKS.map((name) => [name, (hook: Body) => group.hooks[name].push(hook)] as const);
   const vi = new Proxy(
     {},

@@ -13,7 +13,8 @@ const MEMORY =
 const STRINGS =
   /^__l(ower|ift)String$|^(passStringToWasm|getStringFromWasm)\d*$|UTF8|^(encodeInto|encode|decode)$/;
 /** The names in the loop of ../inputs.ts: a timed call, and the copy before it, which is not timed. */
-const [TIMED, UNTIMED] = [/^run\d+$/, "beforeEach"];
+const TIMED = /^run\d+$/;
+const UNTIMED = "beforeEach";
 
 /** The clock measures the call of an empty function. One with arguments may cost this many times as much. */
 const CALLING_MARGIN = 3;

@@ -53,10 +53,8 @@ function joined(hunks: readonly Hunk[]): Hunk[] {
     const last = all.at(-1);
     if (last?.file !== hunk.file || last.line! + last.removed.length !== hunk.line) all.push(hunk);
     else {
-      const [removed, added] = [
-        [...last.removed, ...hunk.removed],
-        [...last.added, ...hunk.added],
-      ];
+      const removed = [...last.removed, ...hunk.removed];
+      const added = [...last.added, ...hunk.added];
       all[all.length - 1] = { ...hunk, line: last.line, removed, added };
     }
   }

@@ -90,7 +90,8 @@ export function adviceContent(
 /** The chart that answers the question is the first. */
 function chartsOf(record: AdviceRecord): ChartWithTable[] {
   const { goals } = record.answers;
-  const [times, pauses] = [timesChart(record), pauseChart(record)];
+  const times = timesChart(record);
+  const pauses = pauseChart(record);
   const isOfTimes = goals.length > 0 && goals.every(({ measure }) => measure !== "longestPause");
   return [tradeOffChart(record), ...(isOfTimes ? [times, pauses] : [pauses, times])].filter(
     isWorthDrawing,
@@ -201,7 +202,8 @@ function sectionsOf(
 
 /** What the headline and the facts leave out, and an operator must know. The page has the rest. */
 function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths): Block[] {
-  const [{ change }, { nameOf }] = [record, names];
+  const { change } = record;
+  const { nameOf } = names;
   const [lead, ...others] = changeLead(record) as [Block & { kind: "text" }, ...Block[]];
   const diff = diffBlocks(change?.diff ?? [], nameOf, patch);
   return [
@@ -218,7 +220,8 @@ function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths):
 function hostCases(record: AdviceRecord) {
   if (record.hosts === undefined) return [];
   const message = hostRiskTexts(record, { nameOf: () => undefined }).join(" ");
-  const [suite, name] = [record.read.system, "the loss of any one host is survived"];
+  const suite = record.read.system;
+  const name = "the loss of any one host is survived";
   return [{ suite, name, seconds: 0, outcome: message ? "failure" : "passed", message } as const];
 }
 

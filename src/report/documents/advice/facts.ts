@@ -92,7 +92,8 @@ function factMaker({ answers, change }: AdviceRecord) {
     better: "lower" | "higher",
     read: (side: Answers) => Reading | undefined,
   ): Fact[] => {
-    const [before, now] = [read(answers), read(last)];
+    const before = read(answers);
+    const now = read(last);
     if (now === undefined) return [];
     return [
       change === null || before === undefined

@@ -32,7 +32,8 @@ export function hostRiskTexts({ hosts }: AdviceRecord, names: Names): string[] {
   if (hosts === undefined) return [];
   const { risks, masters } = hosts;
   const texts = risks.slice(0, RISKS_MAX).map((risk) => {
-    const [address, place] = [addressAt(risk, names), placeText(risk, names.nameOf)];
+    const address = addressAt(risk, names);
+    const place = placeText(risk, names.nameOf);
     const host = address ? `host ${address.host} (${place})` : `the host of the node at ${place}`;
     const effects = [
       2 * risk.mastersUp <= masters &&

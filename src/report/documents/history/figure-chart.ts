@@ -46,7 +46,8 @@ function figureSummary(series: FigureSeries): string {
   const { points, changes } = series;
   const last = changes.at(-1);
   if (last === undefined) return `The same at ${plural(points.length, "commit")}.`;
-  const [before, after] = [points[last - 1]!, points[last]!];
+  const before = points[last - 1]!;
+  const after = points[last]!;
   const step = [before, after].map((point) => figureText(series, point)).join(" → ");
   const count = changes.length === 1 ? "One change" : `${changes.length} changes, the last`;
   return `${count}: ${step} ${rangeText(before.commit, after.commit)}.`;

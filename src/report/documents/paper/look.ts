@@ -19,7 +19,8 @@ export interface Look {
  * @throws InputError
  */
 export function withLook(given: Figure, look: Look): { figure: Figure; notes: string[] } {
-  const [x, y] = [axisLook("x", look.xTitle, look), axisLook("y", look.yTitle, look)];
+  const x = axisLook("x", look.xTitle, look);
+  const y = axisLook("y", look.yTitle, look);
   const { along, value } = given;
   if ("rows" in along && Object.keys(x).some((key) => key in y))
     throw new InputError("this figure has rows, and only one axis: set x or y, not both");

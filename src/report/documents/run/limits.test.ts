@@ -128,7 +128,8 @@ it("leaves out series of more than 500,000 numbers", () => {
     const series = { time: { length } as number[], coverage: [], messages: [], measures };
     return { ...RECORD, arms: [{ ...RECORD.arms[0]!, trials: [{ ...TRIAL, series }] }] };
   };
-  const [most, more] = [[recordOf(125_000, ["a"])], [recordOf(166_667, [])]];
+  const most = [recordOf(125_000, ["a"])];
+  const more = [recordOf(166_667, [])];
   expect([areSeriesLeftOut(most), areSeriesLeftOut(more)]).toEqual([false, true]);
   expect(withinPage(most)).toBe(most);
   expect(withinPage(more)[0]!.arms[0]!.trials[0]!.series).toEqual({
@@ -170,7 +171,8 @@ describe("curves", () => {
         style: 0,
         points: xs.map((x) => [x, x * x] as const),
       }));
-      const [x, y] = [zeroAxis("", format), zeroAxis("", "number")];
+      const x = zeroAxis("", format);
+      const y = zeroAxis("", "number");
       return withTable({ id: "", title: "", summary: "", kind: "lines", x, y, series })
         .table.rows.map((row) => row.map((cell) => wholeText(cell).replace(/,|\sms/g, "")))
         .join(" ");

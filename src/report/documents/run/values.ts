@@ -273,7 +273,8 @@ export function phraseOf(run: Measured, name: string, isFirst = false): string {
 /** The words for a value, and the text for their #. The values 0 and 1 need other words than the rest. */
 function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly [string, string] {
   const { name, unit, one, condition } = measure;
-  const [mean, text] = [meanOf(run, name), valueText(run, name)];
+  const mean = meanOf(run, name);
+  const text = valueText(run, name);
   const labelled = `${labelOf(measure)}: #`;
   const words = (isFirst ? measure.leads : undefined) ?? measure.says ?? labelled;
   const { measures = {} } = run.record;

@@ -176,7 +176,8 @@ function sharedAnswer(answers: readonly SweepAnswer[], condition: string): Sweep
 
 /** A setting that sends more in each round can send less in all, because its trial is shorter. */
 function totalNote(all: readonly Combination[], names: readonly string[]): string[] {
-  const [first, last] = [all[0]!, all.at(-1)!];
+  const first = all[0]!;
+  const last = all.at(-1)!;
   const cost = names.find(
     (name) => isCost(textOf(first.record, name)) && textOf(first.record, name).total === true,
   );

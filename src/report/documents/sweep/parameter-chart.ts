@@ -152,7 +152,8 @@ function linesOf(
 ): LineSeries[] {
   const others = ranged.filter((setting) => setting !== along);
   const colour = colourSetting(others);
-  const [ofColour, ofPanel] = [colour ? [colour] : [], others.filter((each) => each !== colour)];
+  const ofColour = colour ? [colour] : [];
+  const ofPanel = others.filter((each) => each !== colour);
   return groupedBy(ofPanel, all).flatMap((own) =>
     groupedBy(ofColour, own)
       .map((line): LineSeries => ({

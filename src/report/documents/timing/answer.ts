@@ -103,7 +103,8 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const code = all.filter(({ row }) => row.kind !== "cluster");
   const judged = judgedRows(all);
   const inState = (state: RowState) => judged.filter(({ row }) => stateOf(row) === state);
-  const [slower, faster] = [inState("regressed"), inState("improved").toReversed()];
+  const slower = inState("regressed");
+  const faster = inState("improved").toReversed();
   const clusters = [clusterWords(rows) ?? []].flat();
   const isClusterFirst = failedClusters(rows).length > 0;
   const wrong = code.filter(({ row }) => stateOf(row) === "wrong");

@@ -61,7 +61,8 @@ function judged(
       return ["passed", ""];
     case "regressed": {
       const excuse = accepted.find((one) => one.row === row && one.outcome === "accepted");
-      const [change, cause] = [changeText(verdict.delta), causeWords({ row })];
+      const change = changeText(verdict.delta);
+      const cause = causeWords({ row });
       const message =
         row.kind === "usage" || row.kind === "cluster"
           ? { usage: usageText, cluster: clusterText }[row.kind](row)

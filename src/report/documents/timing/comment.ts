@@ -143,7 +143,8 @@ function foldedTable(rows: readonly Measured[], room: number): string[] {
     return `<details><summary>All ${rows.length} rows</summary>\n\n${shown}${rest}\n\n</details>`;
   };
   // A binary search finds the most rows that fit.
-  let [fits, tooMany] = [0, rows.length + 1];
+  let fits = 0;
+  let tooMany = rows.length + 1;
   while (tooMany - fits > 1) {
     const count = (fits + tooMany) >> 1;
     if (render(count).length + 2 < room) fits = count;

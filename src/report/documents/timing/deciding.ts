@@ -26,7 +26,8 @@ export function decidingWords(rows: readonly Measured[]): string[] {
   // With too few rounds the budget is the cause, also in an unstable run.
   const isHopeless = ({ row, record }: Measured): boolean =>
     (isUnstable(row, record) && row.verdict.look > 0) || roundsFor(row) > ROUNDS_WORTH;
-  const [noisy, near] = [open.filter(isHopeless), open.filter((one) => !isHopeless(one))];
+  const noisy = open.filter(isHopeless);
+  const near = open.filter((one) => !isHopeless(one));
   // Counts help only where they differ.
   const counts = noisy.some(({ row: { work } }) => work?.isRepeatable === true && !work.isEqual)
     ? ", --count"
@@ -71,7 +72,8 @@ function roundsFor(row: TimingRow): number {
   const ratios = ratiosOf(row);
   if (row.work?.isUnedited === true && ratios.length < SHORT_ROUNDS) return SHORT_ROUNDS;
   const early = ratios.length < 2 ? null : trimmedEstimate(ratios);
-  const [mean, error] = [delta ?? early?.mean, standardError ?? early?.standardError];
+  const mean = delta ?? early?.mean;
+  const error = standardError ?? early?.standardError;
   if (mean === undefined || error === undefined) return ROUNDS_MIN;
   const distance = Math.max(1e-4, Math.abs(Math.abs(mean) - Math.log1p(floor)));
   const needed = rounds * ((2.5 * error) / distance) ** 2;

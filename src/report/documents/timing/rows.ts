@@ -74,7 +74,8 @@ export function measuredRows(
 export function rank(row: TimingRow): number {
   if (stateOf(row) === "wrong") return Infinity;
   if (row.verdict.state === "behaviour-changed") return 1e300;
-  const [{ delta }, { floor }] = [estimateOf(row), row.verdict];
+  const { delta } = estimateOf(row);
+  const { floor } = row.verdict;
   return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
 }
 

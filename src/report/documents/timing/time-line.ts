@@ -140,7 +140,8 @@ function thinned({ ns }: WarmUp): { readonly ns: number; readonly block: number 
 /** The middle 96 % of the timed blocks, with a margin: a few that are far off are at the edge. */
 function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
   const times = rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)).sort((a, b) => a - b);
-  const [low, high] = [quantile(times, 0.02), quantile(times, 0.98)];
+  const low = quantile(times, 0.02);
+  const high = quantile(times, 0.98);
   const spread = Math.max(quantile(times, 0.5) * 0.02, high - low);
   const [min, max] = roundEnds(low - spread / 2, high + spread);
   return [Math.max(0, min), max];

@@ -349,10 +349,8 @@ describe("raw times in a page", () => {
       return lineOf([packed.isExact, quads, warmUps]);
     };
     const whole = size(1e6);
-    const [twelve, next] = [
-      size(whole - 1, 12),
-      packRaw([record], whole - 1).packed.rows.slice(12),
-    ];
+    const twelve = size(whole - 1, 12);
+    const next = packRaw([record], whole - 1).packed.rows.slice(12);
     const allQuads = twelve + next.reduce((sum, { quads }) => sum + quads!.length, 0);
     const limits = [whole, whole - 1, allQuads, twelve + 300, twelve, 300];
     expect(limits.map(counts).join()).toBe(

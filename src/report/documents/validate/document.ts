@@ -72,7 +72,8 @@ function answerOf(
   const having = (...verdicts: string[]) =>
     judged.filter(({ verdict }) => verdicts.includes(verdict));
   const measured = having("pass", "open", "off", "fail");
-  const [passed, failed] = [having("pass"), having("fail")];
+  const passed = having("pass");
+  const failed = having("fail");
   const kinds = (["hard", "soft"] as const).flatMap((acceptance): Fact[] => {
     const own = measured.filter((each) => each.acceptance === acceptance);
     const value = passed.filter((each) => each.acceptance === acceptance).length;

@@ -27,7 +27,8 @@ export function sourceTable(ids: readonly string[], cases: readonly ValidatedCas
 
 /** One row per measure; a case that was not measured has one with its reason. */
 export function caseTable(id: string, cases: readonly ValidatedCase[], words: Words): Table {
-  const [expected, measured] = [words.expected.toLowerCase(), words.measured.toLowerCase()];
+  const expected = words.expected.toLowerCase();
+  const measured = words.measured.toLowerCase();
   const rows = cases.flatMap(
     (of): { of: ValidatedCase; one?: ValidatedCase["measures"][number] }[] =>
       of.note !== null && of.measures.length === 0

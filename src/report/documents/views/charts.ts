@@ -148,7 +148,8 @@ function summaryOf(
   const ends = series
     .map(({ label, points }) => ({ label, value: points.at(-1)![1] }))
     .sort((a, b) => a.value - b.value);
-  const [low, high] = [ends[0]!, ends.at(-1)!];
+  const low = ends[0]!;
+  const high = ends.at(-1)!;
   const text = (value: number): string => formatValue(value, format);
   const lowest = `At the end ${before} ${text(low.value)}${after} in ${low.label}`;
   if (low === high) return `${lowest}.`;

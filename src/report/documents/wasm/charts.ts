@@ -169,7 +169,8 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
   );
   const first = plotted[0];
   if (first === undefined) return undefined;
-  const [from, to] = [first.bytes, plotted.at(-1)!.bytes];
+  const from = first.bytes;
+  const to = plotted.at(-1)!.bytes;
   const times = plotted.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
   const x = spanAxis("bytes of a batch", "count", [from, to], 1.3);
   const y = logAxis("time of a call", "nanoseconds", times);

@@ -109,7 +109,8 @@ const PLAIN_FACT = "Speed of its line-by-line port";
 function factsOf(own: WasmFunction, points: Boundary["points"]): Fact[] {
   const { bytes, tsOverWasm } = points.at(-1)!;
   const at = `at ${sizeText(bytes, own.unit)}`;
-  const [found, plain] = [whyFacts(own), own.plain];
+  const found = whyFacts(own);
+  const plain = own.plain;
   const bound = boundFacts(points, own);
   const hasRoom = found.length + bound.length < FACTS_MAX - 1;
   return [

@@ -197,7 +197,8 @@ function signed(bytes: number): string {
  * known.
  */
 export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
-  const [now, before] = [partsOf(size), against && partsOf(against)];
+  const now = partsOf(size);
+  const before = against && partsOf(against);
   const rows = [...new Set([...now.keys(), ...(before?.keys() ?? [])])].map((name) => {
     return { name, is: now.get(name) ?? 0, was: before?.get(name) ?? 0 };
   });

@@ -27,14 +27,16 @@ export function compute(frame: Frame, node: Ast, sign: string, left: Value, righ
   if (!/^([-+*/%&|^]|\*\*|<<|>>>?)$/.test(sign)) frame.file.refuse(node);
   checkType(frame, node.left ?? node, a.type, "f64");
   checkType(frame, node.right ?? node, b.type, "f64");
-  const [type, acts] = [numberType([a, b]), anyActs(a, b)];
+  const type = numberType([a, b]);
+  const acts = anyActs(a, b);
   const exact = `(${floatOf(frame, a)} ${sign} ${floatOf(frame, b)})`;
   if (sign === "/") return { code: exact, type: "f64", acts, quotient: [a, b] };
   if (sign === "**") return power(frame, a, b);
   if (sign === "%") return remainder(frame, a, b);
   if (!"+-*".includes(sign)) return bitwise(frame, sign, a, b);
   if (type === "f64") return { code: exact, type, acts };
-  const [x, y] = [bitsOf(a, type), bitsOf(b, type)];
+  const x = bitsOf(a, type);
+  const y = bitsOf(b, type);
   const isCall = sign === "*" && (frame.result !== undefined || type === "i32");
   const code = isCall
     ? `$${type === "i32" ? "mulSigned" : "mul32"}(${x}, ${y})`
@@ -60,20 +62,20 @@ function compare(frame: Frame, node: Ast, sign: string, a: Value, b: Value): Val
   // A null may be compared with a number that has a sign: it equals none.
   const plain = (each: Value): Value =>
     wanted === "f64" || wanted === "i32" ? { ...each, type: withoutNull(each.type) } : each;
-  const [x, y] = [
-    convert(frame, node.left, plain(a), wanted),
-    convert(frame, node.right, plain(b), wanted),
-  ];
+  const x = convert(frame, node.left, plain(a), wanted);
+  const y = convert(frame, node.right, plain(b), wanted);
   return { code: `(${x} ${sign} ${y})`, type: "bool", acts: anyActs(a, b) };
 }
 
 function remainder(frame: Frame, a: Value, b: Value): Value {
-  const [type, acts] = [numberType([a, b]), anyActs(a, b)];
+  const type = numberType([a, b]);
+  const acts = anyActs(a, b);
   const exact = `modulo$(${floatOf(frame, a)}, ${floatOf(frame, b)})`;
   if (type === "f64") return { code: exact, type, acts };
   const plain = `((${bitsOf(a, type)} % ${bitsOf(b, type)}) ${type === "i32" ? "|" : ">>>"} 0)`;
   if (frame.file.wraps) return { code: plain, type, acts };
-  const [[least, most], [low, high]] = [rangeOf(a), rangeOf(b)];
+  const [least, most] = rangeOf(a);
+  const [low, high] = rangeOf(b);
   const isFinite = low >= 1 && most + high < Infinity;
   const range: Range = least < 0 ? ANY : [0, isFinite ? Math.min(most, high - 1) : Infinity];
   if (![a, b].every(isUnsigned)) return whole(frame, { ...fromFloat(exact, type, range), acts });
@@ -82,7 +84,8 @@ function remainder(frame: Frame, a: Value, b: Value): Value {
 }
 
 export function power(frame: Frame, a: Value, b: Value): Value {
-  const [base, acts] = [floatOf(frame, a), anyActs(a, b)];
+  const base = floatOf(frame, a);
+  const acts = anyActs(a, b);
   const exact = isUnsigned(b)
     ? `$power_f64(${base}, ${b.code})`
     : `power$(${base}, ${floatOf(frame, b)})`;
@@ -107,7 +110,8 @@ export function signed(frame: Frame, code: string, type: string, acts: boolean):
 
 function bitwise(frame: Frame, sign: string, a: Value, b: Value): Value {
   const acts = anyActs(a, b);
-  const [first, second] = [rangeOf(a), rangeOf(b)];
+  const first = rangeOf(a);
+  const second = rangeOf(b);
   const hasSign = (each: Value): boolean => each.type === "f64" || rangeOf(each)[0] < 0;
   const type = sign !== ">>>" && [a, b].some((each) => each.type === "i32") ? "i32" : "u32";
   const isSigned =
@@ -146,7 +150,8 @@ export function unary(frame: Frame, node: Ast): Value {
       ? { code: `(~${value.code} | 0)`, type: "i32", acts }
       : signed(frame, `(~${wordOf(value)} >>> 0)`, "u32", acts);
   }
-  const [exact, known] = [`(-${floatOf(frame, value)})`, constantOf(value)];
+  const exact = `(-${floatOf(frame, value)})`;
+  const known = constantOf(value);
   if (value.type === "f64") return { code: exact, type: "f64", acts };
   const range: Range = known === undefined || known === 0 ? ANY : [-known, -known];
   return whole(frame, { code: `(-${bitsOf(value, "i32")} | 0)`, type: "i32", exact, range, acts });

@@ -81,7 +81,8 @@ export function guarded(frame: Frame, node: Ast, owner: Value): Value {
 
 /** `test ? a : b`. */
 export function choose(frame: Frame, node: Ast, test: Value, a: Value, b: Value): Value {
-  const [type, acts] = [commonType(frame, node, a.type, b.type), anyActs(test, a, b)];
+  const type = commonType(frame, node, a.type, b.type);
+  const acts = anyActs(test, a, b);
   // After `<`, asc would read `(name ?` as the start of a function's type.
   const start = /^[\w$]+$/.test(test.code) ? "!!" : "";
   const either = (code: (value: Value) => string): string =>

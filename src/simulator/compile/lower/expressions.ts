@@ -168,7 +168,8 @@ function named(frame: Frame, node: Ast, call?: Ast): Value {
 }
 
 function ofJavaScript(frame: Frame, node: Ast, call: Ast | undefined): Value {
-  const [name, only] = [node.text, call?.args.length === 1 ? call.args[0] : undefined];
+  const name = node.text;
+  const only = call?.args.length === 1 ? call.args[0] : undefined;
   if (name === "Infinity" || name === "NaN") return { code: name, type: "f64" };
   if (name === "isNaN" || name === "isFinite") return math(frame, node, `Number.${name}`, call);
   if (name === "Number" && only) return numberOf(frame, only, expression(frame, only));
@@ -216,7 +217,8 @@ function use(frame: Frame, node: Ast, member: Member, self: Value, call: Ast | u
 
 /** A member of an enumeration of portable code, such as `Cell.sums`. */
 function enumerated({ file }: Frame, node: Ast, found: Declaration): Value {
-  const [name, known] = [node.property.text, found.node.values.map((each) => each.text)];
+  const name = node.property.text;
+  const known = found.node.values.map((each) => each.text);
   if (!known.includes(name))
     file.fail(node, `${node.expression.text} has no ${name}${meantName(name, known)}`);
   return { code: `(${file.source(node)} as u32)`, type: "u32" };
@@ -259,7 +261,8 @@ function called(frame: Frame, call: Ast, found: Declaration): Value {
   const name = call.expression.text;
   if (node.kind !== "FunctionDeclaration") frame.file.fail(call, `${name} is no function`);
   const takes = node.parameters.map((each) => {
-    const [type, given] = [file.parameterType(each), each.initializer];
+    const type = file.parameterType(each);
+    const given = each.initializer;
     if (given === null) return { name: each.name.text, type };
     const isLiteral = /^(\w+Literal|True|False|Null)$/.test(
       (given.sign === "-" ? (given.operand ?? given) : given).kind,

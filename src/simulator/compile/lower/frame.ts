@@ -110,7 +110,9 @@ export function shapeOf({ words }: Frame, type: string): Shape | undefined {
 /** Whether a null is possible where none may be is left to tsc, which follows conditions. */
 export function fits(frame: Frame, given: string, wanted: string): boolean {
   if (given === "null") return wanted.endsWith("?");
-  const [from, to, shape] = [withoutNull(given), withoutNull(wanted), shapeOf(frame, given)];
+  const from = withoutNull(given);
+  const to = withoutNull(wanted);
+  const shape = shapeOf(frame, given);
   if (from === "void" || shape?.isScope === true) return false;
   if (from === to) return true;
   if (from === "u32") return to === "f64" || to === "i32";

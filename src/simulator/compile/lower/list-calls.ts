@@ -30,7 +30,8 @@ export function withCallback(frame: Frame, call: Ast, { type, loop }: Member, se
 
 /** `list.push({ peer, age: 0 })`. Members that are left out are 0, false or null. */
 export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, self: Value): Value {
-  const [{ names, values }, { type }] = [call.args[0]!, takes![0]!];
+  const { names, values } = call.args[0]!;
+  const { type } = takes![0]!;
   const { members } = shapeOf(frame, type)!;
   const before: string[] = [];
   const list = hold(frame, call, self, before);

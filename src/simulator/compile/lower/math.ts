@@ -22,7 +22,8 @@ const ofFloat =
 
 function rounding(name: string): Rule {
   return (frame, [value], call) => {
-    const [x, acts] = [floatOf(frame, value!), anyActs(value!)];
+    const x = floatOf(frame, value!);
+    const acts = anyActs(value!);
     if (isUnsigned(value!)) return numberOf(frame, call, value!);
     const exact = `Math.${name}(${x})`;
     const [a, b] = value!.quotient ?? [];
@@ -49,7 +50,8 @@ function rounding(name: string): Rule {
 
 function extreme(name: "min" | "max"): Rule {
   return (frame, values) => {
-    const [type, acts] = [numberType(values), anyActs(...values)];
+    const type = numberType(values);
+    const acts = anyActs(...values);
     const ranges = values.map(rangeOf);
     const isOpen = ranges.some(([least, most]) => most - least === Infinity);
     const [least, most] = [0, 1].map((end) => Math[name](...ranges.map((each) => each[end]!)));
@@ -74,7 +76,8 @@ function extreme(name: "min" | "max"): Rule {
 }
 
 const absolute: Rule = (frame, [value]) => {
-  const [exact, acts] = [`Math.abs(${floatOf(frame, value!)})`, anyActs(value!)];
+  const exact = `Math.abs(${floatOf(frame, value!)})`;
+  const acts = anyActs(value!);
   if (value!.type === "f64" || (value!.type === "i32" && frame.file.wraps))
     return { code: exact, type: "f64", acts };
   if (frame.file.wraps) {

@@ -231,7 +231,8 @@ function walk(frame: Frame, node: Ast): string {
     return block(frame, node.body, new Map([[name, failedLocal(head)]]));
   const [over, each] = head;
   const isFixed = node.text === "const" || !isAssigned(node.body, name);
-  const [at, end] = [`${name}$$at`, `${name}$$end`];
+  const at = `${name}$$at`;
+  const end = `${name}$$end`;
   const self = over.code === "" ? over : { code: `${name}$$of`, type: over.type };
   const code = (template: string): string => fill(frame, node, template, self, [at, end]);
   const owner = self === over ? "" : `${self.code}: u32 = ${over.code}, `;

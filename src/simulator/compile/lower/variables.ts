@@ -173,7 +173,8 @@ function firstValue(frame: Frame, node: Ast, type: string): string {
 }
 
 function inferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean): string {
-  const [name, guess] = [node.name.text, guessOf(frame, node)];
+  const name = node.name.text;
+  const guess = guessOf(frame, node);
   if (value === null) guess.mayLack = true;
   // Nothing has read the variable in this pass, so what is learnt here needs no other.
   const { version } = frame.guesses;

@@ -2,7 +2,8 @@
 import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
 
-const [FIRST, END] = [contextWord("FIRST"), contextWord("END")];
+const FIRST = contextWord("FIRST");
+const END = contextWord("END");
 /** A draw has the same result each time in a tick, which checked steps report. */
 const DRAWN = { checkedSelf: "check$drawn($drawTick(c$), %0, %1, %p)" };
 const value = (type: string, get: string): Member => ({ type, get });

@@ -125,7 +125,8 @@ function ordering(
   moves("swap", ["a", "a + 1"], ["b", "b + 1"]);
   const sorted = (isBefore: string): string =>
     `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isBefore}; j--) ${call("swap")}(c$, list, j, j - 1);`;
-  const [later, earlier] = [get("j"), get("(j - 1)")];
+  const later = get("j");
+  const earlier = get("(j - 1)");
   const loop = {
     takes: [entry.type, entry.type],
     result: "f64",

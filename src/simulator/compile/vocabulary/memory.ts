@@ -57,7 +57,8 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
     type.start === 0 ? address : `(${address} + ${type.start})`;
   const entry = entryOf(draft, type.entry, from("%0"), "%1");
   if (type.length === undefined) return { members: { [INDEX]: entry } };
-  const [isBounded, most] = [type.start > 0, extentCode(draft, type.length)];
+  const isBounded = type.start > 0;
+  const most = extentCode(draft, type.length);
   const end = isBounded ? "$getU32(%0, 0)" : most;
   const raise = isBounded ? undefined : { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
   const merging = raise && {
@@ -91,7 +92,8 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
       : of === "subjects" && draft.model.measuredAs === "detector"
         ? "Subject"
         : (group ?? "u32");
-  const [bound, count] = [extentCode(draft, length), extentCode(draft, words)];
+  const bound = extentCode(draft, length);
+  const count = extentCode(draft, words);
   const one = (result: string, get: string): Member => ({
     ...method(result, get, "element u32"),
     bound,
@@ -155,7 +157,9 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   if (type.bits === (type.bytes as number) * 8 && bit % type.bits === 0) {
     return entryOf(draft, type, address, String(bit / type.bits));
   }
-  const [place, shift, mask] = [`${address}, ${bit >>> 5}`, bit & 31, 2 ** type.bits - 1];
+  const place = `${address}, ${bit >>> 5}`;
+  const shift = bit & 31;
+  const mask = 2 ** type.bits - 1;
   const word = `$getU${wordBits}(${place})`;
   const others = `(${word} & ${~(mask << shift) >>> 0})`;
   return {

@@ -66,7 +66,8 @@ export class AwakeMarks {
       this.#changed = changedIds(task.plan.environment.outages, tick, task.plan.nodes);
       this.#changedAt = tick;
     }
-    const [shardFirst, shardEnd] = [words[c + FIRST]!, words[c + END]!];
+    const shardFirst = words[c + FIRST]!;
+    const shardEnd = words[c + END]!;
     for (const ids of this.#changed) {
       const first = Math.max(shardFirst, 32 * Math.floor(ids.first / 32));
       const end = Math.min(shardEnd, 32 * Math.ceil(ids.end / 32));

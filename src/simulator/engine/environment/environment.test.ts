@@ -244,7 +244,8 @@ describe("the memory of an environment", () => {
   it("has the lengths of sessions in ticks: down, up, rest of down, rest of up", () => {
     const tables = [scaled(whole, 150), scaled(whole, 300), scaled(rest, 150), scaled(rest, 300)];
     expect(written({ churn: sessions(3) }, "sessions")).toEqual(tables.flat());
-    const [never, up] = [new Array<number>(SESSION_ENTRIES).fill(NEVER), scaled(whole, 300)];
+    const never = new Array<number>(SESSION_ENTRIES).fill(NEVER);
+    const up = scaled(whole, 300);
     expect(written({ churn: sessions(null) }, "sessions")).toEqual([never, up, never, up].flat());
   });
 

@@ -83,7 +83,8 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
     bandwidth,
     connections,
   } = network.environment ?? {};
-  const [ticks, kind] = [breakTicks(settings), breakKind(protocol)];
+  const ticks = breakTicks(settings);
+  const kind = breakKind(protocol);
   const hasCuts = partitions.some(cutsConnections);
   const resends = planResends(settings).first > 0;
   if (!hasCuts && !resends && kind === 0 && !stopsTransfers(settings)) return undefined;

@@ -57,7 +57,9 @@ it("runs a round of an overlay between two rounds, from the same views in each t
       network,
       maxRounds: 6,
     });
-    const [first, , again] = [runTrial(1), runTrial(2), runTrial(1)];
+    const first = runTrial(1);
+    runTrial(2);
+    const again = runTrial(1);
     expect(again).toEqual(first);
     const { viewMessagesPerNode = [], viewBytesPerNode } = first.series.measures;
     const messages = viewMessagesPerNode.map((count) => Math.round(count * nodes));

@@ -279,7 +279,8 @@ it.each([1, 3000, 5000, 800_000, 1e6, 2 ** 22 + 1, 1e9])(
       const shardOf = (node: number): number => Math.imul(node >>> 10, cut.shardScale) >>> 22;
       expect(firstNodeOf(cut, nodes, cut.shards)).toBe(nodes);
       for (let shard = 0; shard < cut.shards; shard++) {
-        const [first, end] = [firstNodeOf(cut, nodes, shard), firstNodeOf(cut, nodes, shard + 1)];
+        const first = firstNodeOf(cut, nodes, shard);
+        const end = firstNodeOf(cut, nodes, shard + 1);
         expect([shardOf(first), shardOf(end - 1)]).toEqual([shard, shard]);
         expect(end - first).toBeLessThanOrEqual(2 ** cut.shardShift);
         expect(end - first).toBeLessThanOrEqual((1.02 * nodes) / cut.shards + 2048);

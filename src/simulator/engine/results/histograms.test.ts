@@ -7,7 +7,8 @@ import { compileWasm, wasmBackend } from "../../../shared/kernels/wasm.js";
 import { createMemory } from "../../../shared/memory/memory.js";
 import { ShardedHistogram } from "./histograms.js";
 
-const [CONTEXT, TABLES] = [65_536, 131_072];
+const CONTEXT = 65_536;
+const TABLES = 131_072;
 const memory = createMemory(8 * 65_536);
 const backends = { wasm: wasmBackend(compileWasm(), memory), ts: await tsBackend(memory) };
 

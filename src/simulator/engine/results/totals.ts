@@ -103,7 +103,8 @@ export class Totals {
     for (let index = 0; index < this.#kinds.length; index++)
       this.#kinds[index]! += at(first + index);
     this.#noteKinds();
-    const [inFlight, copies] = [this.#inFlight, this.#copies];
+    const inFlight = this.#inFlight;
+    const copies = this.#copies;
     return { sent, requests, gained, active: at(ACTIVE), inFlight, copies, waiting: at(WAITING) };
   }
 

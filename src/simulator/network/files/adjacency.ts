@@ -41,7 +41,8 @@ export function adjacencyKinds(label: string, head: string, isWhole: boolean): A
 function isRagged(data: readonly string[]): boolean {
   const separator = separatorOf(data.slice(0, SAMPLE_LINES));
   if (endsByWord(cellsOf(data[0] ?? "", separator)) !== undefined) return false;
-  const [owners, lengths] = [new Set<string>(), new Set<number>()];
+  const owners = new Set<string>();
+  const lengths = new Set<number>();
   for (const line of data) {
     const cells = cellsOf(line, separator);
     if (owners.has(cells[0]!)) return false;

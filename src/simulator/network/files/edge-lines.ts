@@ -166,7 +166,8 @@ export class EdgeLineParser {
     if (cells === undefined || repeats(header, cells)) return;
     const nameIn = (column: number): string =>
       hasIds && cells[column] === "NA" ? "" : nodeName(cells[column] ?? "", place);
-    const [source, target] = [nameIn(ends[0]), nameIn(ends[1])];
+    const source = nameIn(ends[0]);
+    const target = nameIn(ends[1]);
     const surplus =
       columns === 2 && sections === undefined && cells.slice(2).some((cell) => cell !== "");
     if (cells.length < columns || columns < 2 || surplus) this.#fail(line);

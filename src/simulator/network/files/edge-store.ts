@@ -63,7 +63,8 @@ export class EdgeStore {
   /** An edge between two names; whole numbers are names, too. */
   addNamed(source: string, target: string, latencyMs: number): void {
     if (this.#numbers === undefined) {
-      const [from, to] = [idOf(source), idOf(target)];
+      const from = idOf(source);
+      const to = idOf(target);
       if (from !== undefined && to !== undefined) {
         this.add(from, to, latencyMs);
         return;

@@ -264,7 +264,8 @@ it("lists of GML may be 32 deep, and JSON must be complete", async () => {
 function zipOf(...names: string[]): Buffer {
   const text = Buffer.from("1 2\n");
   const words = (...values: number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
-  let [files, list] = [Buffer.alloc(0), Buffer.alloc(0)];
+  let files = Buffer.alloc(0);
+  let list = Buffer.alloc(0);
   for (const name of names) {
     const sizes = words(0, crc32(text), text.length, text.length, name.length);
     const entry = [words(0x02014b50, 0, 0), sizes, Buffer.alloc(10), words(files.length)];

@@ -98,7 +98,8 @@ describe("a matrix", () => {
 });
 
 describe("an edge list", () => {
-  const [composed, decomposed] = ["z\u00fcrich", "zu\u0308rich"];
+  const composed = "z\u00fcrich";
+  const decomposed = "zu\u0308rich";
 
   it.each([
     `from,to / a,${composed} / ${decomposed},b`,

@@ -4,10 +4,8 @@ import { expect, it } from "vitest";
 import { runNodes, type Start } from "../../../../bench/nodes/trial.js";
 
 async function twice(start: Start | string): Promise<string[]> {
-  const [one, again] = [
-    await runNodes(start, { seconds: 1, crash: ["1@0s"] }),
-    await runNodes(start, { seconds: 1, crash: ["1@0s"] }),
-  ];
+  const one = await runNodes(start, { seconds: 1, crash: ["1@0s"] });
+  const again = await runNodes(start, { seconds: 1, crash: ["1@0s"] });
   expect(one.crashes).toEqual([]);
   expect(again.log).toEqual(one.log);
   return one.printed(0);
@@ -106,7 +104,8 @@ async function webCalls(log: (...words: unknown[]) => void): Promise<void> {
   }
   for (const how of [{ name: "X25519" }, { name: "ECDH", namedCurve: "P-384" }]) {
     const pair = async () => (await subtle.generateKey(how, true, ["deriveBits"])) as CryptoKeyPair;
-    const [one, other] = [await pair(), await pair()];
+    const one = await pair();
+    const other = await pair();
     const raw = await subtle.exportKey("raw", other.publicKey);
     const copy = await subtle.importKey("raw", raw, how, true, []);
     const here = await subtle.deriveBits({ ...how, public: copy }, one.privateKey, 256);

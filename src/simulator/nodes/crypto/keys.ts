@@ -64,7 +64,10 @@ export function bytesOf(number: bigint, length = 0): Buffer {
 
 /** The inverse modulo a number, by the extended algorithm of Euclid. */
 export function inverse(number: bigint, modulus: bigint): bigint {
-  let [rest, nextRest, factor, nextFactor] = [modulus, number % modulus, 0n, 1n];
+  let rest = modulus;
+  let nextRest = number % modulus;
+  let factor = 0n;
+  let nextFactor = 1n;
   while (nextRest !== 0n) {
     const quotient = rest / nextRest;
     [rest, nextRest] = [nextRest, rest - quotient * nextRest];
@@ -114,7 +117,8 @@ function randomPrime(bits: number, exponent: bigint): bigint {
 
 /** RFC 8017, section 3.2. */
 function rsaKey(bits: number, e: bigint): KeyObject {
-  const [p, q] = [randomPrime(Math.ceil(bits / 2), e), randomPrime(bits >> 1, e)];
+  const p = randomPrime(Math.ceil(bits / 2), e);
+  const q = randomPrime(bits >> 1, e);
   const d = inverse(e, (p - 1n) * (q - 1n));
   const parts = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p) };
   const bytes = Object.entries(parts).map(([name, number]) => [name, bytesOf(number)] as const);

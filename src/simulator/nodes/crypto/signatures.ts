@@ -77,8 +77,10 @@ export function seededSign(
 
 /** crypto.createSign */
 export function seededSigner(name: string): Sign {
-  const [signer, hash] = [createSign(name), createHash(name)];
-  const [update, finish] = [signer.update.bind(signer), signer.sign.bind(signer)];
+  const signer = createSign(name);
+  const hash = createHash(name);
+  const update = signer.update.bind(signer);
+  const finish = signer.sign.bind(signer);
   return Object.assign(signer, {
     update: (...data: [string]) => (hash.update(...data), update(...data)),
     sign: (given: KeyObject, encoding?: "hex") => {

@@ -6,7 +6,8 @@ import { describe, expect, it } from "vitest";
 import { runNodes, type Need, type Start, type Trial } from "../../../../bench/nodes/trial.js";
 
 async function useFiles(need: Need, folder: string, log: (line: string) => void): Promise<void> {
-  const [fs, { promisify }] = [need("node:fs"), need("node:util")];
+  const fs = need("node:fs");
+  const { promisify } = need("node:util");
   const { pipeline } = need("node:stream/promises");
   const files = fs.promises;
   const isLinux = process.platform === "linux";
@@ -111,7 +112,8 @@ it("takes a few milliseconds for a call, in which a reader finds the file empty"
   const start: Start = async (_, need) => {
     const fs = need("node:fs");
     fs.writeFileSync("a", "old");
-    const [begin, seen] = [Date.now(), new Set()];
+    const begin = Date.now();
+    const seen = new Set();
     const timer = setInterval(() => seen.add(fs.readFileSync("a", "utf8")), 1);
     await fs.promises.writeFile("a", "new");
     clearInterval(timer);

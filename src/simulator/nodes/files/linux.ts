@@ -20,7 +20,8 @@ function fail(code: keyof typeof constants.errno, syscall: string, path?: string
 
 export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }): void {
   const { mkdirp, read, rename, rm, unlink } = core;
-  const [write, createNode] = [core.write.bind(core), core.createNode.bind(core)];
+  const write = core.write.bind(core);
+  const createNode = core.createNode.bind(core);
   const accessOf = (fd: number): number => core.getFileByFdOrThrow(fd, "fcntl").flags & ACCESS.mask;
   /** memfs would act on the target of a symbolic link. */
   const onLinkItself = (work: () => void): void => {

@@ -276,7 +276,8 @@ function streamOf(name: "ReadStream" | "WriteStream") {
   return Object.defineProperty(Stream, "name", { value: name });
 }
 
-const [ReadStream, WriteStream] = [streamOf("ReadStream"), streamOf("WriteStream")];
+const ReadStream = streamOf("ReadStream");
+const WriteStream = streamOf("WriteStream");
 const createReadStream = (path: unknown, options: unknown) => ReadStream(path, options);
 const createWriteStream = (path: unknown, options: unknown) => WriteStream(path, options);
 

@@ -86,7 +86,8 @@ export class Volume implements Files {
     const process = { cwd: () => "/", platform: "linux", env: {}, emitWarning: () => undefined };
     Object.assign(core, { process: { ...process, getuid: () => USER, getgid: () => USER } });
     behaveAsLinux(core);
-    const [createNode, write] = [core.createNode.bind(core), core.write.bind(core)];
+    const createNode = core.createNode.bind(core);
+    const write = core.write.bind(core);
     core.createNode = (mode) => this.#watchInode(createNode(mode));
     // A removed file may come back, so its number is not used again.
     core.deleteNode = () => undefined;
@@ -174,7 +175,8 @@ export class Volume implements Files {
   }
 
   #watchInode(inode: Inode): Inode {
-    const [write, truncate] = [inode.write.bind(inode), inode.truncate.bind(inode)];
+    const write = inode.write.bind(inode);
+    const truncate = inode.truncate.bind(inode);
     // Nothing reads this table, and it would hold each replaced file.
     delete this.#core.inodes[inode.ino];
     inode.write = (bytes, offset = 0, length = bytes.length, at = 0) => {
@@ -195,7 +197,8 @@ export class Volume implements Files {
   #noteData(inode: Inode, at: number, length: number): void {
     if (!this.#isRecording) return;
     if (this.#shared.delete(inode)) inode.buf = copyOf(inode.buf);
-    const [atMs, oldSize] = [nowMs(), inode.getSize()];
+    const atMs = nowMs();
+    const oldSize = inode.getSize();
     const end = length === 0 ? oldSize : Math.min(oldSize, at + length);
     const oldBytes = copyOf(inode.buf.subarray(at, end));
     const change = { atMs, inode, at, length, oldSize, oldBytes, isSynced: false };
@@ -208,7 +211,8 @@ export class Volume implements Files {
   }
 
   #watchFolder(folder: Link): void {
-    const [add, remove] = [folder.setChild.bind(folder), folder.deleteChild.bind(folder)];
+    const add = folder.setChild.bind(folder);
+    const remove = folder.deleteChild.bind(folder);
     const putBack = (name: string, link: Link): void => {
       Object.assign(link, { name, steps: [...folder.steps, name] });
       link.node.nlink ||= 1;
@@ -220,7 +224,8 @@ export class Volume implements Files {
       this.#noteName({ atMs: nowMs(), removed, undo: () => putBack(name, removed) });
     };
     folder.setChild = (name, given) => {
-      const [link, replaced] = [given!, folder.children.get(name)];
+      const link = given!;
+      const replaced = folder.children.get(name);
       if (replaced !== undefined) remove(replaced);
       if (link.node.isDirectory() && !Object.hasOwn(link, "setChild")) this.#watchFolder(link);
       // A rename removes and adds in one change.

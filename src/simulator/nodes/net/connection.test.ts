@@ -91,7 +91,8 @@ describe("a node that continues after a pause", () => {
 describe("flow control", () => {
   /** Each other node writes 1 MB to node 0, and waits whenever its socket is full. */
   const pipes: Start = ({ id, addressOf }, need) => {
-    const [net, { Readable }] = [need("node:net"), need("node:stream")];
+    const net = need("node:net");
+    const { Readable } = need("node:stream");
     const begin = Date.now();
     const say = (what: unknown) => console.log(what, Date.now() - begin);
     const server = net.createServer((socket) =>

@@ -342,7 +342,8 @@ export class Connection {
 
   /** Bytes that arrived before an end or a reset come first. @returns how many it has read */
   #read(): number {
-    const [owner, { world, failure }] = [this.owner!, running()];
+    const owner = this.owner!;
+    const { world, failure } = running();
     if (failure !== undefined) return 0;
     if (this.#unread.length > 0) {
       const length = world.streams.readBytes(Math.min(READ_BYTES_MAX, this.#unread.length));

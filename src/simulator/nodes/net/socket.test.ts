@@ -27,7 +27,8 @@ it("copies a buffer as it is written, and counts the idle time from the last byt
 
 it("ignores code that runs on after catching the error of process.exit", async () => {
   const { printed } = await runNodes(({ id, addressOf }, need) => {
-    const [net, udp] = [need("node:net"), need("node:dgram").createSocket("udp4")];
+    const net = need("node:net");
+    const udp = need("node:dgram").createSocket("udp4");
     udp.on("message", () => console.log("a late datagram")).bind(1);
     if (id === 1) {
       const socket = net.connect({ port: 1, host: addressOf(0) });

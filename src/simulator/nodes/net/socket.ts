@@ -156,7 +156,8 @@ export class Socket extends inheritable(Duplex) {
   }
 
   #dial(address: string, port: number, { localAddress, localPort: asked }: ConnectOptions): void {
-    const [peer, localPort] = [nodeOf(address), asked || freeStreamPort()];
+    const peer = nodeOf(address);
+    const localPort = asked || freeStreamPort();
     const fail = (code: "EISCONN" | "ENETUNREACH" | "EADDRNOTAVAIL"): void =>
       void this.destroy(systemError("connect", code, { address, port }));
     if (this.#connection !== undefined) return fail("EISCONN");

@@ -7,8 +7,11 @@ import { PatchSet } from "../patch-set.js";
 
 /** A server and its clients in one process. */
 async function useHttp(need: Need, log: (line: string) => void): Promise<void> {
-  const [http, net, zlib] = [need("node:http"), need("node:net"), need("node:zlib")];
-  const [{ once }, { text }] = [need("node:events"), need("node:stream/consumers")];
+  const http = need("node:http");
+  const net = need("node:net");
+  const zlib = need("node:zlib");
+  const { once } = need("node:events");
+  const { text } = need("node:stream/consumers");
   const limits = { headersTimeout: 40, requestTimeout: 80, connectionsCheckingInterval: 20 };
   const server = http.createServer(limits, (request, response) => {
     if (request.url === "/moved") response.writeHead(302, { location: "/" }).end();
@@ -75,7 +78,8 @@ it("has the answers, errors and timeouts of real Node, and starts no real work",
 describe("between nodes", () => {
   it("TLS passes the server's name, and agrees on a protocol, also in split reads", async () => {
     const start: Start = async ({ id }, need) => {
-      const [tls, { text }] = [need("node:tls"), need("node:stream/consumers")];
+      const tls = need("node:tls");
+      const { text } = need("node:stream/consumers");
       const server = tls.createServer({ ALPNProtocols: ["raft/2", "raft/1"] }, (socket) =>
         socket.end(`${socket.alpnProtocol} ${socket.servername}`),
       );
@@ -93,7 +97,9 @@ describe("between nodes", () => {
 
   it("https takes one more round trip, and a plain server is an error", async () => {
     const start: Start = async ({ id }, need) => {
-      const [http, https, { once }] = [need("node:http"), need("node:https"), need("node:events")];
+      const http = need("node:http");
+      const https = need("node:https");
+      const { once } = need("node:events");
       const answer: Parameters<typeof http.createServer>[1] = (request, response) =>
         response.end(String("encrypted" in request.socket));
       if (id === 0)
@@ -147,7 +153,9 @@ describe("between nodes", () => {
   it("a WebSocket has the same bytes in each trial of a seed", async () => {
     const logOf = async (seed: number) =>
       (await runNodes(webSockets, { nodes: 3, seconds: 2, seed })).log;
-    const [one, other, again] = [await logOf(1), await logOf(2), await logOf(1)];
+    const one = await logOf(1);
+    const other = await logOf(2);
+    const again = await logOf(1);
     expect(one).toEqual(Array(2).fill(expect.stringMatching(/node [12]: [\da-f]{8}$/)));
     expect(again).toEqual(one);
     expect(other).not.toEqual(one);

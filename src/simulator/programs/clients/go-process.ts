@@ -36,7 +36,8 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
   const files = new Files(isQuiet);
   const { argv, pid } = ownProcess() as NodeJS.Process;
   const micros = (ms: number): number => Math.round(ms * US_PER_MS);
-  let [lastUs, readings] = [0, 0];
+  let lastUs = 0;
+  let readings = 0;
   const clock = {
     /** Computing takes no time, but no two readings of a real clock are equal, and programs make ids of them. */
     now() {

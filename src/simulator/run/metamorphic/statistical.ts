@@ -50,12 +50,14 @@ function resolutionOf({ scenario }: Run, name: string): number {
 /** @param errors standard errors that are allowed too */
 function differingMean(one: Run, other: Run, errors: number): string | undefined {
   for (const name of mainNames(one)) {
-    const [all, others] = [valuesOf(one, name), valuesOf(other, name)];
+    const all = valuesOf(one, name);
+    const others = valuesOf(other, name);
     // The standard error of a difference of two counts of n trials is at most sqrt(n / 2).
     if (Math.abs(all.length - others.length) > errors * Math.sqrt(one.trials.length / 2))
       return `${others.length} of ${other.trials.length} trials have a ${name}, not ${all.length}`;
     if (all.length === 0 || others.length === 0) continue;
-    const [a, b] = [meanOf(all), meanOf(others)];
+    const a = meanOf(all);
+    const b = meanOf(others);
     const chance = errors === 0 ? 0 : errors * Math.hypot(a.error, b.error);
     const slight = SHARE_MAX * Math.max(Math.abs(a.mean), Math.abs(b.mean));
     if (Math.abs(a.mean - b.mean) > slight + resolutionOf(one, name) + chance)

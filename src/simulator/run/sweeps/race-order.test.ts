@@ -122,7 +122,8 @@ function twoLanes(log: string[]): RunTrials {
 }
 
 it("a sweep keeps a slot on its scenario, and lets free slots help at the end", async () => {
-  const [log, runs] = [[] as string[], [] as SweptRun[]];
+  const log = [] as string[];
+  const runs = [] as SweptRun[];
   const tasks = [
     taskOf("a", 10, 1),
     taskOf("b", 30, 5),

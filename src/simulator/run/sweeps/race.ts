@@ -153,7 +153,8 @@ export class Race {
 
   /** Standard deviation of the cost divided by its mean, pooled over all settings with two trials or more. */
   #spread(): number {
-    let [squares, freedom] = [0, 0];
+    let squares = 0;
+    let freedom = 0;
     for (const trials of this.#trials) {
       if (trials.length < 2) continue;
       const { mean, stddev } = meanInterval(trials.map(({ cost }) => cost ?? 0));

@@ -38,7 +38,8 @@ export const known = (run: Measured, name: string): Known => valueOf(run, name) 
 
 /** Whether two runs differ in a measure by more than chance. A value differs from none. */
 export function areApart(a: Measured, b: Measured, name: string): boolean {
-  const [one, other] = [meanOf(a, name), meanOf(b, name)];
+  const one = meanOf(a, name);
+  const other = meanOf(b, name);
   if (one === null || other === null) return one !== other;
   const both = [known(a, name), known(b, name)] as const;
   return both.every(isOneWhole) && textOf(a.record, name).unit !== "share"

@@ -31,7 +31,9 @@ export function changeAnswer<T extends Measured>(
   names: readonly string[],
 ): Answer<T> {
   const { runs, conditions = [] } = change;
-  const [first, last, main] = [runs[0]!, runs.at(-1)!, names[0]!];
+  const first = runs[0]!;
+  const last = runs.at(-1)!;
+  const main = names[0]!;
   const facts = comparedFacts(first, last, names);
   const proven = tileNames([last, first], names).filter((name) => isProven(first, last, name));
   const without = runs.filter((run) => meanOf(run, main) === null);
@@ -99,9 +101,11 @@ function effectOf<T extends Measured>(
   turn: T | undefined,
 ): string[] {
   const { runs, cause, setting = cause, nameOf } = change;
-  const [first, last] = [runs[0]!, runs.at(-1)!];
+  const first = runs[0]!;
+  const last = runs.at(-1)!;
   const label = `the ${labelOf(textOf(last.record, name))}`;
-  const [a, b] = [known(first, name), known(last, name)];
+  const a = known(first, name);
+  const b = known(last, name);
   const isOnce = runs.some((run) => known(run, name).count < 2);
   const lead = isOnce ? "in one trial, " : "";
   const claim = (verb: string, rest = ""): string =>
@@ -132,7 +136,8 @@ function effectOf<T extends Measured>(
 
 /** The larger end of the interval of their ratio, as a share; Infinity where it is open. */
 function mostApart(base: Measured, run: Measured, name: string): number {
-  const [a, b] = [known(base, name), known(run, name)];
+  const a = known(base, name);
+  const b = known(run, name);
   if (!(a.mean > 0 && b.mean > 0)) return Infinity;
   const [low, high] = ratioOfMeans(b, a).ci95;
   return low === null || high === null || low <= 0 ? Infinity : Math.max(high, 1 / low) - 1;
@@ -141,7 +146,8 @@ function mostApart(base: Measured, run: Measured, name: string): number {
 /** Undefined for a share, whose change in percent would be misread. */
 function ratioOf<T extends Measured>({ runs, cause }: Change<T>, name: string): Effect | undefined {
   const measure = textOf(runs.at(-1)!.record, name);
-  const [a, b] = [meanOf(runs[0]!, name)!, meanOf(runs.at(-1)!, name)!];
+  const a = meanOf(runs[0]!, name)!;
+  const b = meanOf(runs.at(-1)!, name)!;
   return measure.unit !== "share" && a > 0 && b > 0 ? { cause, measure, ratio: b / a } : undefined;
 }
 
@@ -157,7 +163,8 @@ export function effectText(effects: readonly Effect[]): string {
     const values = ratios.map((ratio) => Number(of(ratio).toPrecision(2)));
     return [...new Set([Math.min(...values), Math.max(...values)])].map(trimmed).join(" to ");
   };
-  const [label, percent] = [`the ${labelOf(measure)}`, range((ratio) => 100 * Math.abs(ratio - 1))];
+  const label = `the ${labelOf(measure)}`;
+  const percent = range((ratio) => 100 * Math.abs(ratio - 1));
   if (ratios.every((ratio) => ratio >= 1.5))
     return `${cause} multiplies ${label} by ${range(Number)}`;
   if (ratios.every((ratio) => ratio <= 0.1))

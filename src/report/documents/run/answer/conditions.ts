@@ -11,7 +11,8 @@ const GIVEN = ["lossRatio", "duplicateRatio", "partitions", "outages", "churn"] 
 
 /** Why two runs are not comparable, as a noun; undefined if they are. */
 function obstacleOf(a: Measured, b: Measured): string | undefined {
-  const [one, other] = [a.record.scenario, b.record.scenario];
+  const one = a.record.scenario;
+  const other = b.record.scenario;
   if (one.clock.kind !== other.clock.kind) return "clock";
   if (answerNames(a)[0] !== answerNames(b)[0] || !isSameMeasure(a, b, answerNames(a)[0] ?? ""))
     return "question";

@@ -81,7 +81,9 @@ export function goalAnswer<T extends Measured>(
 ): Answer<T> {
   const { all, names, cost, noun, nameOf } = judging;
   const having = (state: string): T[] => all.filter((run) => stateOf(run) === state);
-  const [met, missed, undecided] = [having("met"), having("missed"), having("undecided")];
+  const met = having("met");
+  const missed = having("missed");
+  const undecided = having("undecided");
   const found = contests.map((contest) => cheapestOf(contest, judging));
   const isCounted = found.every(({ group }) => group.length === 1);
   const open = (isCounted ? undecided : found.flatMap((each) => each.open)).filter(

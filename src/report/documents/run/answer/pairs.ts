@@ -35,7 +35,8 @@ function namesOf(pair: Pair): string[] {
     pair.every((run) => valueOf(run, name) !== undefined) &&
     !pair.some((run) => isMeaningless(run, name)) &&
     pair.some((run) => meanOf(run, name) !== null || lacks(run, name));
-  const [[asked = ""], names] = [answerNames(pair[0]), answerNames(pair[1])];
+  const [asked = ""] = answerNames(pair[0]);
+  const names = answerNames(pair[1]);
   // Where only the baseline's question has an answer in both runs, it is the question of the pair.
   const first = isShared(names[0] ?? "") || names.includes(asked) ? [] : [asked];
   return comparedNames(pair, [...first, ...names]).filter(isShared);

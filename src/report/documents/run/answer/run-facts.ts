@@ -95,7 +95,8 @@ export function factOf(run: Measured, name: string): Fact {
 /** The verdict on a change of a measure. Undefined where neither run has a result for it. */
 export function verdictOf(base: Measured, run: Measured, name: string): Verdict | undefined {
   const { better } = textOf(run.record, name);
-  const [was, is] = [meanOf(base, name), meanOf(run, name)];
+  const was = meanOf(base, name);
+  const is = meanOf(run, name);
   if (was === null || is === null) {
     const [without, other] = is === null ? [run, base] : [base, run];
     if (was === is || !lacks(without, name)) return undefined;
@@ -104,7 +105,8 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     const isSure = isFair && !lacks(other, name) && without.trials.length > 1;
     return !isSure ? "undecided" : without === run ? "worse" : "better";
   }
-  const [a, b] = [unseenRate(base, name), unseenRate(run, name)];
+  const a = unseenRate(base, name);
+  const b = unseenRate(run, name);
   if (a !== undefined && b !== undefined) return undefined;
   // The mean of the trials that have a value looks too good.
   if (lacks(base, name) || lacks(run, name)) return "undecided";

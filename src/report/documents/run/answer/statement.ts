@@ -43,7 +43,8 @@ export function lackText(run: Measured, name: string): string {
   if (some === "") return phraseOf(run, name, true);
   if (!lacks(run, name) || run.record.status === "partial")
     return `${some}, ${phraseOf(run, name, true)}`;
-  const [having, all] = [valueOf(run, name)!.count, run.trials.length];
+  const having = valueOf(run, name)!.count;
+  const all = run.trials.length;
   return `in ${all - having} of ${all} trials, ${missingPhrase(run, textOf(run.record, name))}`;
 }
 

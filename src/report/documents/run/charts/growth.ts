@@ -73,7 +73,8 @@ function fittedLine({ label, style, points, line }: Growth): ScatterLine {
 function knownCurve({ style, points, known }: Growth): ScatterLine[] {
   if (known === undefined) return [];
   const sizes = points.map(({ nodes }) => nodes);
-  const [low, high] = [Math.min(...sizes), Math.max(...sizes)];
+  const low = Math.min(...sizes);
+  const high = Math.max(...sizes);
   const places = Array.from(
     { length: CURVE_POINTS },
     (_, index) => low * (high / low) ** (index / (CURVE_POINTS - 1)),

@@ -58,8 +58,10 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const [sample] = runs;
   if (sample === undefined || runs.every((run) => meanOf(run, along) === null)) return undefined;
   const measure = (name: string): Measure => textOf(sample.record, name);
-  const [first, second] = [measure(along), measure(up)];
-  const [x, y] = [alongAxis(runs, first), upAxis(runs, second)];
+  const first = measure(along);
+  const second = measure(up);
+  const x = alongAxis(runs, first);
+  const y = upAxis(runs, second);
   const at = (run: Measured) =>
     [meanOf(run, along) ?? x.gutter?.at ?? 0, meanOf(run, up) || (y.gutter?.at ?? 0)] as const;
   const fault = names.slice(2).find((name) => isFault(sample, name));

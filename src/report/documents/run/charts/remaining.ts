@@ -39,7 +39,8 @@ function remainingSummary(runs: readonly Run[], clock: Clock): string {
   }
   const ends = runs
     .flatMap((run) => {
-      const [start, end] = [meanOf(run, "timeTo99"), meanOf(run, "timeTo100")];
+      const start = meanOf(run, "timeTo99");
+      const end = meanOf(run, "timeTo100");
       return start === null || end === null || lacks(run, "timeTo100")
         ? []
         : [{ label: run.label, took: end - start }];

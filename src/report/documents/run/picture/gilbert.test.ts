@@ -7,7 +7,8 @@ function jumps(width: number, height: number): { straight: number; diagonal: num
   const cells = gilbertCells(width, height);
   const count = { straight: 0, diagonal: 0, far: 0 };
   for (let i = 1; i < cells.length; i++) {
-    const [a, b] = [cells[i - 1]!, cells[i]!];
+    const a = cells[i - 1]!;
+    const b = cells[i]!;
     const across = Math.abs((a % width) - (b % width));
     const down = Math.abs(Math.floor(a / width) - Math.floor(b / width));
     if (across + down === 1) count.straight++;

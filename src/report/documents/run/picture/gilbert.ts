@@ -18,16 +18,20 @@ export function gilbertCells(width: number, height: number): Uint32Array {
   const fill = (x: number, y: number, ax: number, ay: number, bx: number, by: number): void => {
     const length = Math.abs(ax + ay);
     const breadth = Math.abs(bx + by);
-    const [alongX, alongY] = [Math.sign(ax), Math.sign(ay)];
-    const [acrossX, acrossY] = [Math.sign(bx), Math.sign(by)];
+    const alongX = Math.sign(ax);
+    const alongY = Math.sign(ay);
+    const acrossX = Math.sign(bx);
+    const acrossY = Math.sign(by);
     if (breadth === 1 || length === 1) {
       const [stepX, stepY] = breadth === 1 ? [alongX, alongY] : [acrossX, acrossY];
       const count = breadth === 1 ? length : breadth;
       for (let i = 0; i < count; i++) cells[place++] = (y + i * stepY) * width + x + i * stepX;
       return;
     }
-    let [halfAx, halfAy] = [Math.trunc(ax / 2), Math.trunc(ay / 2)];
-    let [halfBx, halfBy] = [Math.trunc(bx / 2), Math.trunc(by / 2)];
+    let halfAx = Math.trunc(ax / 2);
+    let halfAy = Math.trunc(ay / 2);
+    let halfBx = Math.trunc(bx / 2);
+    let halfBy = Math.trunc(by / 2);
     if (2 * length > 3 * breadth) {
       // Long block: two in a row, the first of even length, so that the curve leaves at its end.
       if (Math.abs(halfAx + halfAy) % 2 === 1 && length > 2) {
