@@ -24,6 +24,12 @@ export default {
       ":matches(ArrayExpression, CallExpression) > SpreadElement > ArrayExpression":
         "Write the elements themselves.",
     }),
+    "no-packed-declaration": forbid({
+      "VariableDeclarator[id.type='ArrayPattern'] > ArrayExpression:not(:has(> SpreadElement))":
+        "Declare one variable per line.",
+      "VariableDeclarator[id.type='ArrayPattern'] > TSAsExpression > ArrayExpression:not(:has(> SpreadElement))":
+        "Declare one variable per line.",
+    }),
     "no-current-date": forbid({
       "NewExpression[callee.name='Date'][arguments.length=0]": "Pass a clock in.",
     }),
