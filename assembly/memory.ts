@@ -99,7 +99,10 @@ export function toF64(value: u32): f64 {
 export function toU32(value: f64): u32 {
   return <u32>value;
 }
-/** Raises each of `count` words to that of another row where that is larger. @returns 1 when any was raised */
+/**
+ * Raises each of `count` words to that of another row where that is larger.
+ * @returns 1 when any was raised
+ */
 export function raiseU32(to: u32, from: u32, count: u32): u32 {
   let raised = i32x4.splat(0);
   const whole = to + ((count & ~3) << 2);

@@ -7,7 +7,10 @@ import { packageRoot } from "../src/shared/artifacts.js";
 
 const INSTALL_MS_MAX = 120_000;
 
-/** @param project a folder with a lockfile @returns the folder node_modules, which later runs use again, or why there is none */
+/**
+ * @param project a folder with a lockfile
+ * @returns the folder node_modules, which later runs use again, or why there is none
+ */
 export function installLocked(
   project: string,
 ): { readonly modules: string } | { readonly failure: string } {

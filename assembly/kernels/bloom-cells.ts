@@ -31,7 +31,10 @@ function setCounter(base: u32, place: u32, value: u32): void {
   store<u8>(at, <u8>((<u32>load<u8>(at) & ~(15 << shift)) | (value << shift)));
 }
 
-/** Raises the counters of each hash. @param filterAt u8[size / 2], two counters in a byte */
+/**
+ * Raises the counters of each hash.
+ * @param filterAt u8[size / 2], two counters in a byte
+ */
 export function countingInsert(
   filterAt: u32, size: u32, probes: u32, hashesAt: u32, count: u32,
 ): void {
@@ -106,7 +109,10 @@ export function stableAddUnseen(
   return unseen;
 }
 
-/** Writes 1 for each hash whose cells are all above 0, else 0. No cell fades. @returns number of ones */
+/**
+ * Writes 1 for each hash whose cells are all above 0, else 0. No cell fades.
+ * @returns number of ones
+ */
 export function stableQuery(
   filterAt: u32, cells: u32, probes: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
@@ -179,7 +185,10 @@ export function seenAdd(tableAt: u32, mask: u32, itemsAt: u32, count: u32, resul
   return unseen;
 }
 
-/** Writes 1 for each item that is in the set, else 0. @returns number of ones */
+/**
+ * Writes 1 for each item that is in the set, else 0.
+ * @returns number of ones
+ */
 export function seenQuery(tableAt: u32, mask: u32, itemsAt: u32, count: u32, resultAt: u32): u32 {
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {

@@ -44,7 +44,10 @@ function slotWith(filterAt: u32, bucket: u32, bits: u32, value: u32): u32 {
   return <u32>ctz<u64>((x - 0x0001000100010001) & ~x & 0x8000800080008000) >>> 4;
 }
 
-/** Replaces `value` in the bucket by `next`. @returns 1, or 0 when the bucket does not contain `value` */
+/**
+ * Replaces `value` in the bucket by `next`.
+ * @returns 1, or 0 when the bucket does not contain `value`
+ */
 function replaceInBucket(filterAt: u32, bucket: u32, bits: u32, value: u32, next: u32): u32 {
   const slot = slotWith(filterAt, bucket, bits, value);
   if (slot == 4) return 0;
@@ -54,8 +57,10 @@ function replaceInBucket(filterAt: u32, bucket: u32, bits: u32, value: u32, next
 
 /**
  * Inserts hashes until one finds no place. That hash leaves the filter unchanged.
- * @param filterAt u8 or u16[4 * buckets], four slots a bucket @param bits of a fingerprint: 8 or 16
- * @param pathAt u32[500], scratch @returns hashes inserted
+ * @param filterAt u8 or u16[4 * buckets], four slots a bucket
+ * @param bits of a fingerprint: 8 or 16
+ * @param pathAt u32[500], scratch
+ * @returns hashes inserted
  */
 export function cuckooInsert(
   filterAt: u32, buckets: u32, bits: u32, hashesAt: u32, count: u32, pathAt: u32,
@@ -96,7 +101,10 @@ function kick(
   return 0;
 }
 
-/** Removes hashes that were inserted. @returns number of hashes that were found */
+/**
+ * Removes hashes that were inserted.
+ * @returns number of hashes that were found
+ */
 export function cuckooRemove(
   filterAt: u32, buckets: u32, bits: u32, hashesAt: u32, count: u32,
 ): u32 {
@@ -113,7 +121,10 @@ export function cuckooRemove(
   return found;
 }
 
-/** Writes 1 for each hash that may be in the filter, else 0. @returns how many may be in */
+/**
+ * Writes 1 for each hash that may be in the filter, else 0.
+ * @returns how many may be in
+ */
 export function cuckooQuery(
   filterAt: u32, buckets: u32, bits: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
@@ -164,7 +175,8 @@ function fusePlace(hash: u64, start: u32, length: u32, part: u32): u32 {
 
 /**
  * Places and fingerprints of hashes, for peelTriples. Hashes in ascending order have first places in ascending order.
- * @param placesAt u32[3 * count] @param printsAt u8[count]
+ * @param placesAt u32[3 * count]
+ * @param printsAt u8[count]
  */
 export function xorPlaces(
   hashesAt: u32, count: u32, seed: u32, third: u32, placesAt: u32, printsAt: u32,
@@ -179,7 +191,10 @@ export function xorPlaces(
   }
 }
 
-/** The same for a binary fuse filter. @param length of a segment, a power of two */
+/**
+ * The same for a binary fuse filter.
+ * @param length of a segment, a power of two
+ */
 export function fusePlaces(
   hashesAt: u32, count: u32, seed: u32, length: u32, starts: u32, placesAt: u32, printsAt: u32,
 ): void {
@@ -256,7 +271,10 @@ function threeXored(filterAt: u32, a: u32, b: u32, c: u32): u32 {
   return <u32>load<u8>(filterAt + a) ^ <u32>load<u8>(filterAt + b) ^ <u32>load<u8>(filterAt + c);
 }
 
-/** Writes 1 for each hash that may be in the filter, else 0. @returns number of ones */
+/**
+ * Writes 1 for each hash that may be in the filter, else 0.
+ * @returns number of ones
+ */
 export function xorQuery(
   filterAt: u32, third: u32, seed: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {

@@ -7,7 +7,10 @@
 /** Bytes of the sixteen entries for four bits of the input. */
 const WINDOW_BYTES: u32 = 128;
 
-/** Writes the table of "times the element at factorAt". @param tableAt u64[256] */
+/**
+ * Writes the table of "times the element at factorAt".
+ * @param tableAt u64[256]
+ */
 export function gfTimesTable(tableAt: u32, factorAt: u32, bits: u32): void {
   const modulus = modulusOf(bits);
   let image = load<u64>(factorAt);
@@ -17,7 +20,10 @@ export function gfTimesTable(tableAt: u32, factorAt: u32, bits: u32): void {
   }
 }
 
-/** Writes the table of squaring, which is linear in characteristic 2. @param tableAt u64[256] */
+/**
+ * Writes the table of squaring, which is linear in characteristic 2.
+ * @param tableAt u64[256]
+ */
 export function gfSquareTable(tableAt: u32, bits: u32): void {
   const modulus = modulusOf(bits);
   let image: u64 = 1;

@@ -11,7 +11,10 @@ export function writeDigest(digest: u32, row: u32, count: u32): void {
   if ((count & 1) != 0) store<u16>(digest + (count << 1), 0);
 }
 
-/** Writes u32[count] to `gaps`: how far the row is ahead of the digest. @returns their sum */
+/**
+ * Writes u32[count] to `gaps`: how far the row is ahead of the digest.
+ * @returns their sum
+ */
 export function writeGaps(gaps: u32, row: u32, digest: u32, count: u32): u32 {
   let sums = i32x4.splat(0);
   let i: u32 = 0;

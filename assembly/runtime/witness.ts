@@ -9,7 +9,10 @@ export function isWatched(): bool {
 }
 /** A message, or a timer, is in the wheel, and due in `ticks`. */
 export function sawSent(c: u32, m: u32, ticks: u32): void {}
-/** The network loses a message as it is sent. @param kind the protocol's own, without flags */
+/**
+ * The network loses a message as it is sent.
+ * @param kind the protocol's own, without flags
+ */
 export function sawLost(c: u32, from: u32, to: u32, kind: u32): void {}
 /** The same for the push in `slot` of the peers that a node chose; only its sender knows its kind. */
 export function sawPushLost(c: u32, node: u32, slot: u32): void {}

@@ -25,7 +25,10 @@ interface Proof {
   readonly text: string;
   readonly goal: string;
   readonly lines: RegExp;
-  /** Milliseconds from each crash to the event of the goal. @param timeoutMs the predicted time, as a scale for waits */
+  /**
+   * Milliseconds from each crash to the event of the goal.
+   * @param timeoutMs the predicted time, as a scale for waits
+   */
   readonly crash: (
     fleet: Fleet,
     file: File,

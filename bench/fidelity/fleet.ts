@@ -95,7 +95,10 @@ export class Fleet {
     throw new Error(`${member} is not running`);
   }
 
-  /** SIGKILL: the process cannot announce that it leaves. @returns when it was sent */
+  /**
+   * SIGKILL: the process cannot announce that it leaves.
+   * @returns when it was sent
+   */
   kill(member: string): number {
     this.#members.get(member)?.kill("SIGKILL");
     this.#members.delete(member);

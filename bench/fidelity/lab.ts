@@ -47,7 +47,10 @@ export class Lab {
     this.#fleet = fleet;
   }
 
-  /** @param fleet keeps LAB_LINES, and has no other lab @param latencyMs from any host to any other */
+  /**
+   * @param fleet keeps LAB_LINES, and has no other lab
+   * @param latencyMs from any host to any other
+   */
   static async open(fleet: Fleet, hosts: number, latencyMs: number): Promise<Lab> {
     const lab = new Lab(fleet);
     const names = [SWITCH, ...Array.from({ length: hosts }, (_, host) => `host-${host}`)];
@@ -67,7 +70,10 @@ export class Lab {
     this.#start(`host-${host}`, member, program, args);
   }
 
-  /** Drops this share of the packets that reach a host. @param match of nftables, such as "tcp dport 80" */
+  /**
+   * Drops this share of the packets that reach a host.
+   * @param match of nftables, such as "tcp dport 80"
+   */
   async lose(host: number, match: string, ratio: number): Promise<void> {
     const below = Math.round(ratio * 1e6);
     await this.#nft(

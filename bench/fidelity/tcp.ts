@@ -26,7 +26,10 @@ const FIRST_PORT = 26_000;
 const CONNECTIONS = 10;
 const PATIENCE_MS = 60_000;
 
-/** All streams have the same latency, and run at the same time. @returns for each stream the delays of each connection */
+/**
+ * All streams have the same latency, and run at the same time.
+ * @returns for each stream the delays of each connection
+ */
 async function measureStreams(
   streams: readonly Stream[],
   signal: AbortSignal,

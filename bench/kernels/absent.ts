@@ -38,7 +38,10 @@ function stub(name: string): object {
   });
 }
 
-/** Runs a variant. @returns the package that it needs and that is not installed */
+/**
+ * Runs a variant.
+ * @returns the package that it needs and that is not installed
+ */
 export function runOrMiss(variant: { run(): void }): string | undefined {
   isRunning = true;
   try {

@@ -53,7 +53,10 @@ async function executorOf(
 }
 const last = ({ series }: TrialResult, name: string): number => series.measures[name]!.at(-1)!;
 
-/** Seconds until a share of the nodes has the only transaction. @param fromMs by default from the first inv on */
+/**
+ * Seconds until a share of the nodes has the only transaction.
+ * @param fromMs by default from the first inv on
+ */
 function secondsTo(
   result: TrialResult,
   share: number,

@@ -189,7 +189,10 @@ async function searched(
   return [{ ...found, outcome: isMet ? "changed" : "undecided", change }, best.study];
 }
 
-/** Adds the goal that stalls have by default. @throws InputError */
+/**
+ * Adds the goal that stalls have by default.
+ * @throws InputError
+ */
 function checked(question: Question, nodes: number): Question {
   const { goals, stalls, pauseMs, machines, configuration } = question;
   for (const goal of goals.filter(isNeedlessGoal)) {

@@ -139,7 +139,10 @@ export class Study {
     }));
   }
 
-  /** The goals on a crash. @param count use only this many trials, for a quick check */
+  /**
+   * The goals on a crash.
+   * @param count use only this many trials, for a quick check
+   */
   async goals(count = this.effort.crashes): Promise<GoalRecord[]> {
     const { setup, trials } = await this.#crashes(Math.min(count, this.effort.crashes));
     return goalResults(await this.#trials.scenario(setup), trials, { isLongEnough: true });

@@ -82,7 +82,10 @@ export class Trials {
     });
   }
 
-  /** Only the measures of a trial are kept, and its last time. @param trial counts from 0 */
+  /**
+   * Only the measures of a trial are kept, and its last time.
+   * @param trial counts from 0
+   */
   one(setup: Setup, trial: number): Promise<TrialRecord> {
     return this.#once.of(`${trial} ${JSON.stringify(setup)}`, async () =>
       withoutSeries(await this.#pool.run(await this.scenario(setup), trial)),

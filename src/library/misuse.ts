@@ -2,7 +2,10 @@
 import { meantName, shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
 
-/** The memory of a disposed object may belong to another object by now. @param what "filter", "tree" */
+/**
+ * The memory of a disposed object may belong to another object by now.
+ * @param what "filter", "tree"
+ */
 export function throwDisposed(what: string): never {
   throw new InputError(`this ${what} has been disposed of, and cannot be used any more`);
 }

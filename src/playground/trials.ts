@@ -115,7 +115,10 @@ function watched(
   };
 }
 
-/** Every message of the first seed, as the microscope records them. @param until end of the picture */
+/**
+ * Every message of the first seed, as the microscope records them.
+ * @param until end of the picture
+ */
 export async function messagesOf(scenario: Scenario, until: number): Promise<Messages> {
   const { stop, clock, seed } = scenario;
   const rounds = clock.kind === "event" ? until / (clock.tickMs * clock.periodTicks) : until;

@@ -56,7 +56,10 @@ export interface Slot {
 
 /** Resolves the names within a type. */
 export interface Names {
-  /** A record, another name for a type, or undefined for a kind of number. @throws for unknown names */
+  /**
+   * A record, another name for a type, or undefined for a kind of number.
+   * @throws for unknown names
+   */
   type(name: string): Type | undefined;
   length(name: string): Formula;
 }

@@ -13,7 +13,10 @@ export interface SystemKey {
   readonly accepts?: readonly [min: number, max: number];
   /** Converts a value of the key to that of the parameter, if they differ. */
   readonly convert?: (value: number) => number;
-  /** Other parameters that the system computes from the key. @param parameters the values, including that of this key */
+  /**
+   * Other parameters that the system computes from the key.
+   * @param parameters the values, including that of this key
+   */
   readonly implies?: (parameters: Values) => Values;
 }
 
@@ -35,7 +38,10 @@ export interface System {
   readonly refuses?: (parameters: Values) => string | undefined;
 }
 
-/** Keys in one section of a configuration. @param parameters the parameter of each key */
+/**
+ * Keys in one section of a configuration.
+ * @param parameters the parameter of each key
+ */
 export function section(
   name: string,
   parameters: Readonly<Record<string, string>>,

@@ -9,7 +9,10 @@ const POLL_MS = 10;
 /** A lock that is unchanged for this long was left by a killed process on another machine. */
 const STALE_MS = 10_000;
 
-/** Creates the folder. Calls must not be nested. @throws InputError when the folder cannot be written */
+/**
+ * Creates the folder. Calls must not be nested.
+ * @throws InputError when the folder cannot be written
+ */
 export function withFolderLock<T>(folder: string, work: () => T): T {
   const lock = join(folder, LOCK);
   writing(folder, () => {

@@ -13,7 +13,10 @@ export const JSON_CHARS_MAX = 2 ** 28;
 /** The characters that the message of V8 shows before an unexpected one. */
 const V8_CONTEXT_CHARS = 10;
 
-/** @param place names file and line in messages @throws InputError, one line */
+/**
+ * @param place names file and line in messages
+ * @throws InputError, one line
+ */
 export function parseJson(place: string, text: string): unknown {
   if (text.length > JSON_CHARS_MAX) {
     throw new InputError(`${place} has ${text.length} characters, ${JSON_CHARS_MAX} is the limit`);
@@ -79,7 +82,10 @@ function shapeOf(text: string): { readonly depth: number; readonly names: number
   return { depth: deepest, names };
 }
 
-/** @param start the index of the opening quote @returns the index of the closing quote */
+/**
+ * @param start the index of the opening quote
+ * @returns the index of the closing quote
+ */
 function endOfString(text: string, start: number): number {
   let at = start + 1;
   while (text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
@@ -94,7 +100,11 @@ function namesIn(value: unknown): number {
   return entries.reduce((sum: number, each) => sum + namesIn(each), entries.length);
 }
 
-/** The value, if it fits the schema. @param whole its name, in place of a field @throws InputError "PLACE: FIELD: PROBLEM" */
+/**
+ * The value, if it fits the schema.
+ * @param whole its name, in place of a field
+ * @throws InputError "PLACE: FIELD: PROBLEM"
+ */
 export function checked<T>(
   place: string,
   schema: ZodType<T>,

@@ -41,7 +41,10 @@ export function isStream(file: string): boolean {
   return found !== undefined && !found.isFile() && !found.isDirectory();
 }
 
-/** The target of a link, also when it does not exist yet. @throws ELOOP for a loop of links */
+/**
+ * The target of a link, also when it does not exist yet.
+ * @throws ELOOP for a loop of links
+ */
 function linkTarget(file: string): string {
   if (statSync(file, { throwIfNoEntry: false }) !== undefined) return realpathSync(file);
   const isLink = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() === true;
@@ -100,7 +103,10 @@ const swept = new Set<string>();
 /** Younger files may belong to a process on another machine. */
 const LEFT_MS = 3_600_000;
 
-/** Removes temporary files of killed processes, once per folder. @param now by the clock of the file system */
+/**
+ * Removes temporary files of killed processes, once per folder.
+ * @param now by the clock of the file system
+ */
 function sweepUnfinished(folder: string, now: number): void {
   if (swept.has(folder)) return;
   swept.add(folder);

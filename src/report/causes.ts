@@ -2,7 +2,10 @@
 import type { CountedCause } from "../simulator/metrics/causes.js";
 import { formatValue } from "./format.js";
 
-/** "No failover: the masters have no replicas." @param all the number of trials */
+/**
+ * "No failover: the masters have no replicas."
+ * @param all the number of trials
+ */
 export function causeText({ text, trials, lateMs }: CountedCause, all: number): string {
   const where = trials === all ? "" : ` in ${trials} of ${all} trials`;
   return lateMs === null

@@ -44,7 +44,10 @@ export function logAxis(label: string, format: Format, values: readonly number[]
   return { label, format, scale: "log", ...logBounds(values) } as const;
 }
 
-/** A log axis from the smallest to the largest value. @param margin a factor beyond both */
+/**
+ * A log axis from the smallest to the largest value.
+ * @param margin a factor beyond both
+ */
 export function spanAxis(label: string, format: Format, values: readonly number[], margin = 1) {
   const min = Math.min(...values) / margin;
   const max = Math.max(...values) * margin;

@@ -116,7 +116,10 @@ export function charts(layout: string, given: readonly (ChartWithTable | undefin
   return plotted.length === 0 ? [] : [{ kind: "charts", layout, charts: plotted }];
 }
 
-/** No section if there is nothing to show. @param names its name in the menu, and its title if that differs */
+/**
+ * No section if there is nothing to show.
+ * @param names its name in the menu, and its title if that differs
+ */
 export function section(
   id: string,
   names: string | readonly [name: string, title: string],

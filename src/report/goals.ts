@@ -31,7 +31,10 @@ export function factOfGoal({ text, state, value }: Goal, facts: readonly Fact[])
   return facts.find((fact) => fact.goal === text && fact.verdict === state && isSame(fact.value));
 }
 
-/** "✓ allKnow <= 20 s: met, 17.5 s". @param fact has the interval and the limits of the value */
+/**
+ * "✓ allKnow <= 20 s: met, 17.5 s".
+ * @param fact has the interval and the limits of the value
+ */
 export function goalText(goal: Goal, fact?: Fact): string {
   const { state, text, trials, trialsMissed, at = "" } = goal;
   const place = at === "" ? "" : ` (${at})`;

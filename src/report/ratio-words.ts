@@ -36,7 +36,10 @@ export function ratioFact(name: string, found: Ratio, note?: string): Fact {
   };
 }
 
-/** The columns of a ratio and of its interval. @param short their titles in the terminal */
+/**
+ * The columns of a ratio and of its interval.
+ * @param short their titles in the terminal
+ */
 export function ratioCells<Row>(
   title: string,
   of: (row: Row) => Ratio | null | undefined,

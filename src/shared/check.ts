@@ -46,7 +46,10 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
   return number;
 }
 
-/** The ms of a text such as "30 s", up to a day. @throws InputError also for a text without a unit */
+/**
+ * The ms of a text such as "30 s", up to a day.
+ * @throws InputError also for a text without a unit
+ */
 export function checkTime(field: string, text: string): number {
   const ms = quantityIn("ms", text) ?? NaN;
   if (ms >= 1 && ms <= 86_400_000) return ms;

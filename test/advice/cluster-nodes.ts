@@ -1,4 +1,7 @@
-/** The output of CONFIG GET and CLUSTER NODES. @param shards the host of each node, the master first; negative for a failed one */
+/**
+ * The output of CONFIG GET and CLUSTER NODES.
+ * @param shards the host of each node, the master first; negative for a failed one
+ */
 export function clusterNodes(shards: readonly (readonly number[])[]): string {
   const id = (shard: number, place: number): string => `${shard}${place}`.padStart(40, "a");
   const lines = shards.flatMap((hosts, shard) =>

@@ -75,7 +75,10 @@ function journalScript(cwd: string): string {
   return script;
 }
 
-/** Runs until it exits, or kills it `afterMs` after it printed `afterRounds` rounds. @returns what it printed */
+/**
+ * Runs until it exits, or kills it `afterMs` after it printed `afterRounds` rounds.
+ * @returns what it printed
+ */
 function killed(
   command: readonly string[],
   cwd: string,

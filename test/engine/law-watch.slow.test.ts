@@ -27,7 +27,10 @@ function written(name: string, text: string): string {
   return join(folder, name);
 }
 
-/** Three nodes, for ten rounds or periods. @param watches null: an ordinary trial */
+/**
+ * Three nodes, for ten rounds or periods.
+ * @param watches null: an ordinary trial
+ */
 async function run(given: Partial<ScenarioSettings>, watches: Watched | null = "states") {
   const settings = { nodes: 3, stop: { minRounds: 10, maxRounds: 10 }, ...given };
   const scenario = await resolveScenario([{ settings, label: (field) => field }]).build();

@@ -13,7 +13,10 @@ async function listed(cwd: string, note?: (line: string) => void): Promise<strin
   return benches.flatMap(({ id, batches }) => batches.flat().map((name) => `${id}/${name}`));
 }
 
-/** Prepares one task in a process of its own. @returns the lines that the file has added to "log" */
+/**
+ * Prepares one task in a process of its own.
+ * @returns the lines that the file has added to "log"
+ */
 async function logOf(
   root: string,
   suite: string,

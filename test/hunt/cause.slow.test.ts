@@ -60,7 +60,10 @@ function link(cwd: string, name: string): void {
   symlinkSync(target, join(cwd, "node_modules", name), "junction");
 }
 
-/** Starts Node. @returns all that it has printed so far */
+/**
+ * Starts Node.
+ * @returns all that it has printed so far
+ */
 function started(args: readonly string[], cwd: string, env = {}): [ChildProcess, () => string] {
   const own = Object.entries(process.env).filter(([name]) => !name.startsWith("VITEST"));
   const child = spawn(process.execPath, args, { cwd, env: { ...Object.fromEntries(own), ...env } });

@@ -73,7 +73,10 @@ export function transcript(
   return `\n${lines.join("\n")}\nallocated: ${bytes} bytes\n`;
 }
 
-/** Runs `action` with a guard after each allocation. @returns the sizes of all allocations, and of those that remain */
+/**
+ * Runs `action` with a guard after each allocation.
+ * @returns the sizes of all allocations, and of those that remain
+ */
 export function guarded(
   space: Workspace,
   action: () => void,

@@ -34,7 +34,10 @@ export function hasPostgres(what: string): boolean {
 }
 
 export interface PostgresServer {
-  /** A new empty database. @returns its address, with a password that nothing may print */
+  /**
+   * A new empty database.
+   * @returns its address, with a password that nothing may print
+   */
   database(): Promise<string>;
   /** Folder of its socket and its data. */
   readonly folder: string;
@@ -48,7 +51,10 @@ export const PASSWORD = "secret";
 /** The only user whose password the server checks. A test creates it. */
 export const CHECKED_USER = "ci@team";
 
-/** Runs statements on a connection of their own. @returns the rows of a single statement */
+/**
+ * Runs statements on a connection of their own.
+ * @returns the rows of a single statement
+ */
 export async function query(url: string, sql: string): Promise<Record<string, unknown>[]> {
   const client = new pg.Client(url);
   await client.connect();

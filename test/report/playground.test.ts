@@ -108,7 +108,10 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   const settled = (on = page) => on.waitForSelector('.pg[data-state]:not([data-state="running"])');
   const sentence = async () => (await page.textContent(".pg-sentence"))!;
   const hash = () => page.evaluate(() => location.hash.slice(1));
-  /** Opens an address, and waits within the page for its end. @returns the digest, or the message */
+  /**
+   * Opens an address, and waits within the page for its end.
+   * @returns the digest, or the message
+   */
   const open = (address: string): Promise<string> =>
     page.evaluate(async (text) => {
       history.replaceState(null, "", `#${text}`);

@@ -30,7 +30,10 @@ const CHECKS: readonly Check[] = [
   ["format", "oxfmt", "bin/oxfmt --check"],
 ];
 
-/** Prints the output of a check when it ends. @returns whether it passed */
+/**
+ * Prints the output of a check when it ends.
+ * @returns whether it passed
+ */
 function run([name, tool, command]: Check): Promise<boolean> {
   const [script, ...args] = command.split(" ");
   const start = performance.now();

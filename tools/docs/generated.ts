@@ -14,7 +14,10 @@ export function partOf(page: string, name: string): string {
   return found[1];
 }
 
-/** The page with another text in a part. @throws Error when it has no such part */
+/**
+ * The page with another text in a part.
+ * @throws Error when it has no such part
+ */
 export function withPart(page: string, name: string, text: string): string {
   partOf(page, name);
   return page.replace(PART, (old, each) => (each === name ? marked(name, text) : old));

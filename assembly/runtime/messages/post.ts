@@ -28,7 +28,10 @@ export function post(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes:
   return addPost(c, index, from, to, kind, payload, bytes);
 }
 
-/** Like `post`, for steps that track losses. @returns 0 when the message is lost as it leaves */
+/**
+ * Like `post`, for steps that track losses.
+ * @returns 0 when the message is lost as it leaves
+ */
 export function postNow(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const whole = wholeKind(c, kind);
   return postOne(c, from, to, whole, payload, bytes, NO_LINK, latencyOf(c, from, to, whole, NO_EDGE));

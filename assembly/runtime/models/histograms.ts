@@ -9,7 +9,10 @@ const FINE_UNITS: f64 = 4096.0;
 const FINE_GROUPS: u32 = 12;
 const VALUE_MAX: f64 = 4294967295.0;
 
-/** Adds a value from 0 to 2^32 to a histogram. @param histogram below `histograms` of the model's measures */
+/**
+ * Adds a value from 0 to 2^32 to a histogram.
+ * @param histogram below `histograms` of the model's measures
+ */
 export function noteValue(c: u32, histogram: u32, value: f64): void {
   const table = getU32(c, HISTOGRAMS_AT) + mul32(mul32(histogram, getU32(c, SHARDS)) + getU32(c, SHARD), HISTOGRAM_DOUBLES << 3);
   const kept: f64 = value > VALUE_MAX ? VALUE_MAX : value > 0.0 ? value : 0.0;

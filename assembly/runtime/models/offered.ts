@@ -30,7 +30,10 @@ export function noteFollower(c: u32, node: u32, leader: u32): void {
   raiseCell(c, MOST_LEADER, toF64(leader));
 }
 
-/** Counts what a node believes of a tracked node. @param verdicts the tracked nodes that it believed down at the last step */
+/**
+ * Counts what a node believes of a tracked node.
+ * @param verdicts the tracked nodes that it believed down at the last step
+ */
 export function noteVerdict(c: u32, trackedCount: u32, node: u32, s: u32, verdicts: u32, isDown: bool): void {
   if (getBit(verdicts, s) == 1) {
     countBeliever(c, trackedCount, s);

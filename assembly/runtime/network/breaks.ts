@@ -63,7 +63,10 @@ export function isHeldMessage(m: u32): bool {
   const info = getU32(m, MESSAGE_INFO);
   return (info & (MARKED | WAITED)) >>> 0 == MARKED && (info & COUNTING_FLAGS) != 0;
 }
-/** Removes the marks. @returns false when the connection broke while it held the message */
+/**
+ * Removes the marks.
+ * @returns false when the connection broke while it held the message
+ */
 export function release(c: u32, m: u32): bool {
   const isAbandoned = (messageFrom(m) & ABANDONED) != 0;
   setU32(m, MESSAGE_FROM, messageFrom(m) & ~ABANDONED);

@@ -16,7 +16,8 @@ import { stallOf } from "./stalls";
 
 /**
  * Called while ALL_CUTS is set.
- * @param first the tick at which the first byte arrives without a cut @param last the same for the last byte
+ * @param first the tick at which the first byte arrives without a cut
+ * @param last the same for the last byte
  * @param bytes that the receiver's downlink must take
  * @returns the tick at which the last byte arrives; or NEVER_COMPLETE and the tick of the break
  */

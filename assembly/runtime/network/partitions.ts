@@ -29,7 +29,10 @@ export function isCut(c: u32, from: u32, to: u32): bool {
   return getU32(c, FURTHER_CUTS) != 0 && crossesFurtherCut(c, from, to, PASSES_CONNECTIONS, PASSES_CONNECTIONS);
 }
 
-/** @param outward flags of a partition with which a message may leave it @param inward the same to enter it */
+/**
+ * @param outward flags of a partition with which a message may leave it
+ * @param inward the same to enter it
+ */
 function crossesFurtherCut(c: u32, from: u32, to: u32, outward: u32, inward: u32): bool {
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
     const cut = furtherCut(c, index);

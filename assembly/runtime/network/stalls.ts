@@ -31,12 +31,18 @@ export function stallOf(c: u32, connection: u32): u32 {
   return connection + getU32(c, CONNECTION_BYTES) - (STALL_WORDS << 2);
 }
 
-/** true when the connection has had to recover a segment. @param connection may be 0 */
+/**
+ * true when the connection has had to recover a segment.
+ * @param connection may be 0
+ */
 export function hasRecovered(c: u32, connection: u32): bool {
   return connection != 0 && getU32(stallOf(c, connection), RESUME) != 0;
 }
 
-/** true when the connection has lost a segment, also in the middle of a large message. @param connection may be 0 */
+/**
+ * true when the connection has lost a segment, also in the middle of a large message.
+ * @param connection may be 0
+ */
 export function hasLost(c: u32, connection: u32): bool {
   return hasRecovered(c, connection) || (connection != 0 && getU32(stallOf(c, connection), SHRUNK_WINDOW) != 0);
 }
@@ -131,7 +137,10 @@ function timeoutAt(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32
   return (excess >>> SMOOTHING_SHIFT) + (roundTrip + excess > usual ? roundTrip + excess : usual);
 }
 
-/** Applies a recovery that began at `start` to its connection. @returns true when the connection stalls because of it */
+/**
+ * Applies a recovery that began at `start` to its connection.
+ * @returns true when the connection stalls because of it
+ */
 function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, recovery: u32): bool {
   const begins = getU32(recovery, STOPS_SENDING);
   const end = getU32(recovery, ACKNOWLEDGED);
@@ -168,7 +177,10 @@ function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
   return NO_TICK;
 }
 
-/** The message is the first that waits for the end of the stall. @returns as joinWaiting */
+/**
+ * The message is the first that waits for the end of the stall.
+ * @returns as joinWaiting
+ */
 function waitFirst(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
   setU32(stall, FLUSH, getU32(stall, RESUME));
   setU32(stall, WAITING_SIZE, 0);

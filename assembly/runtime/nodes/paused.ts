@@ -30,7 +30,10 @@ export function openParked(c: u32): void {
   if (getU32(c, INBOX_PREVIEW) == 0) clearList(list);
 }
 
-/** Makes the next chunk of the open list the run of messages to read. @returns its first message */
+/**
+ * Makes the next chunk of the open list the run of messages to read.
+ * @returns its first message
+ */
 export function nextParked(c: u32): u32 {
   const read = getU32(c, INBOX_READ);
   const chunk = getU32(c, PARKED_CHUNK);

@@ -31,7 +31,10 @@ function poissonWait(c: u32, node: u32): u32 {
   return ticks == 0 ? 1 : ticks;
 }
 
-/** A wait longer than a message can store is cut into stages. @returns the first; the payload holds what remains */
+/**
+ * A wait longer than a message can store is cut into stages.
+ * @returns the first; the payload holds what remains
+ */
 export function firstStage(ticks: u32): u32 {
   return ticks < WAIT_MAX ? ticks : WAIT_MAX;
 }

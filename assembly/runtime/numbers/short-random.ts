@@ -29,12 +29,18 @@ export function shortWord(c: u32, a: u32, b: u32): u32 {
   return mixed(firstKey(c), secondKey(c), a, b);
 }
 
-/** A random word of the current message. @param purpose 0 is the loss of datagrams */
+/**
+ * A random word of the current message.
+ * @param purpose 0 is the loss of datagrams
+ */
 export function postWord(c: u32, from: u32, purpose: u32): u32 {
   return mixed(firstKey(c), secondKey(c) ^ mul32(purpose, 0xc2b2ae35), from, POST_NUMBERS | getU32(c, POSTED)) >>> 0;
 }
 
-/** An unbiased random number below `bound`. @param b its bits 8 .. 17 count attempts */
+/**
+ * An unbiased random number below `bound`.
+ * @param b its bits 8 .. 17 count attempts
+ */
 export function mixedBelow(first: u32, second: u32, a: u32, b: u32, bound: u32): u32 {
   let attempt: u32 = 0;
   while (true) {

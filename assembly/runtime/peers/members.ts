@@ -27,12 +27,18 @@ export function drawnMember(c: u32, purpose: u32, node: u32, attempt: u32): u32 
   return peer >= node ? peer + 1 : peer;
 }
 
-/** true once in `periods` periods, at the node's own phase. @param what gives each kind of event its own phase */
+/**
+ * true once in `periods` periods, at the node's own phase.
+ * @param what gives each kind of event its own phase
+ */
 export function isDue(c: u32, node: u32, periods: u32, what: u32): bool {
   if (periods <= 1) return periods == 1;
   return mulHigh(phaseWord(c, what, node), periods) == duePhase(c, periods, what);
 }
-/** Returns a bit for each node of a list: 1 when isDue is true. @param count 1 .. 32 */
+/**
+ * Returns a bit for each node of a list: 1 when isDue is true.
+ * @param count 1 .. 32
+ */
 export function dueBits(c: u32, list: u32, count: u32, periods: u32, what: u32): u32 {
   if (periods <= 1) return periods == 0 ? 0 : 0xffffffff >>> (32 - count);
   const phase = duePhase(c, periods, what);

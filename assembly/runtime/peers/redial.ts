@@ -80,7 +80,11 @@ export function redial(c: u32, node: u32, link: u32): u32 {
   return NOWHERE_TO;
 }
 
-/** Another node dialled this one. @param mirror the caller's end @returns false when the node has no free place */
+/**
+ * Another node dialled this one.
+ * @param mirror the caller's end
+ * @returns false when the node has no free place
+ */
 export function welcome(c: u32, node: u32, caller: u32, mirror: u32): bool {
   let link = endWith(c, node, caller, NOWHERE_TO);
   const end = endLink(c, node);

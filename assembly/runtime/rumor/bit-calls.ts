@@ -104,7 +104,10 @@ function isRepeated(cell: u32, slot: u32): bool {
   return repeats != 0;
 }
 
-/** Informs the peers of the callers. @returns how many of them are down */
+/**
+ * Informs the peers of the callers.
+ * @returns how many of them are down
+ */
 function informPeers(nextAt: u32, upAt: u32, calls: u32, callers: u32): u32 {
   let down: u32 = 0;
   for (let rest = callers; rest != 0; rest &= rest - 1) {

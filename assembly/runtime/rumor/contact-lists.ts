@@ -136,7 +136,10 @@ function addDelays(c: u32, drafts: u32, end: u32): void {
   }
 }
 
-/** The fast path of `place`. @returns the first draft that needs a new chunk or a later block */
+/**
+ * The fast path of `place`.
+ * @returns the first draft that needs a new chunk or a later block
+ */
 function appendNear(c: u32, first: u32, end: u32): u32 {
   const tick = getU32(c, TICK);
   const near = getU32(c, NEAR_END);

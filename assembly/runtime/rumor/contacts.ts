@@ -105,7 +105,10 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   addSent(c, SENT, toF64((hot & CARRIES) != 0 ? known : 0));
 }
 
-/** The `count` nodes in the list at `nodes` call. @returns how many of them know the rumor */
+/**
+ * The `count` nodes in the list at `nodes` call.
+ * @returns how many of them know the rumor
+ */
 function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   const drafts = getU32(c, SCRATCH_AT);
   const known = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, cold, hot);
@@ -119,7 +122,10 @@ function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   post(c, calls);
   return known;
 }
-/** Until its peer is chosen, a draft has the number of the random stream in its place. @returns as callBlock */
+/**
+ * Until its peer is chosen, a draft has the number of the random stream in its place.
+ * @returns as callBlock
+ */
 function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   const purpose = EVENT_PEER;
   let draft = drafts;
@@ -135,7 +141,10 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u3
   }
   return known;
 }
-/** Converts random words to peers, as mixedBelow does. @returns the first draft whose word may have to be replaced */
+/**
+ * Converts random words to peers, as mixedBelow does.
+ * @returns the first draft whose word may have to be replaced
+ */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
     const word = loadU32(draft + DRAFT_RANDOM);

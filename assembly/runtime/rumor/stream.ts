@@ -7,7 +7,10 @@ import { toF64, toU32 } from "../../memory";
 /** Ticks from here on are never reached. */
 const NEVER: u32 = 0x7fffffff;
 
-/** Tick in which a rumor is born. @param interval ticks between two births, above 0 */
+/**
+ * Tick in which a rumor is born.
+ * @param interval ticks between two births, above 0
+ */
 export function bornTick(rumor: u32, interval: f64): u32 {
   const at = toF64(rumor) * interval;
   return at < 2147483647.0 ? toU32(at) : NEVER;

@@ -38,7 +38,10 @@ export function defer(c: u32, from: u32, to: u32, kind: u32, ticks: u32): u32 {
   storeU32(item + POST_EDGE, entry);
   return item;
 }
-/** Defers a copy of the message `m`. @param kind its new flags of the header */
+/**
+ * Defers a copy of the message `m`.
+ * @param kind its new flags of the header
+ */
 export function deferCopy(c: u32, m: u32, kind: u32, ticks: u32): void {
   const item = defer(c, messageFrom(m), messageTo(m), kind, ticks);
   storeU32(item + POST_PAYLOAD, messagePayload(m));
@@ -58,7 +61,10 @@ function wordsOfItem(c: u32, item: u32): u32 {
   return getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS + mul32(item - firstDeferred(c), DEFERRED_BYTES >>> 2);
 }
 
-/** Entries of the outbox have moved: what was `entry` is now `kept`. @returns the first item behind that entry */
+/**
+ * Entries of the outbox have moved: what was `entry` is now `kept`.
+ * @returns the first item behind that entry
+ */
 export function moveDeferred(c: u32, from: u32, entry: u32, kept: u32): u32 {
   let item = from;
   for (; item != endOfDeferred(c) && entryAfter(item) == entry; item += 4) storeU32(item + POST_EDGE, kept);

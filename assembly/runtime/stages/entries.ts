@@ -6,7 +6,10 @@ import { ANY_PEER, COPY, HEADER_WORDS, MESSAGE_PAYLOAD, SAME_WORDS, SIZED, WITH_
 import { POST_BYTES, POST_EDGE, POST_KIND, POST_PAYLOAD } from "../layout/outbox";
 import { NO_EDGE } from "../layout/values";
 
-/** Writes the last entry of the outbox. @returns its row */
+/**
+ * Writes the last entry of the outbox.
+ * @returns its row
+ */
 export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const entry = getU32(c, OUTBOX_AT) + (index << 2);
   const row = wordsOfPost(c, index);

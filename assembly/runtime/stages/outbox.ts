@@ -17,7 +17,10 @@ import { sendInStages } from "./stages";
 /** With fewer messages than this, stages are not faster. */
 const FEW: u32 = 8;
 
-/** Sends the outbox when it has a full batch. @returns the index of the next entry */
+/**
+ * Sends the outbox when it has a full batch.
+ * @returns the index of the next entry
+ */
 export function makeRoom(c: u32): u32 {
   const count = getU32(c, OUTBOX_COUNT);
   if (count < BATCH) return count;

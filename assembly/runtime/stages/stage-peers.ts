@@ -67,7 +67,10 @@ function addFates(c: u32, first: u32, end: u32): void {
   }
 }
 
-/** Converts random words to peers. @returns the first entry whose word may have to be replaced */
+/**
+ * Converts random words to peers.
+ * @returns the first entry whose word may have to be replaced
+ */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
@@ -93,7 +96,10 @@ function choosePeerSlowly(c: u32, entry: u32, others: u32): void {
   }
 }
 
-/** A node with fewer neighbours than slots sends to all of them. Its other entries lose their kind. @returns true when none did */
+/**
+ * A node with fewer neighbours than slots sends to all of them. Its other entries lose their kind.
+ * @returns true when none did
+ */
 function chooseEdges(c: u32, first: u32, end: u32): bool {
   let isWhole = true;
   const slots = getU32(c, SLOTS);
@@ -118,7 +124,10 @@ function chooseEdgeSlowly(c: u32, entry: u32, slot: u32, degree: u32): u32 {
   return pickEdge(c, from, slot, loadU32(entry + POST_ROW), degree, entry - (slot << 2) + POST_EDGE);
 }
 
-/** Removes the entries without a kind. @returns the new end */
+/**
+ * Removes the entries without a kind.
+ * @returns the new end
+ */
 function dropSurplus(c: u32, first: u32, end: u32): u32 {
   let kept = first;
   let item = firstDeferred(c);

@@ -205,7 +205,10 @@ function etcdVersions(
     .sort((a, b) => a.minor - b.minor);
 }
 
-/** What is assumed about the release. @throws InputError when the input names releases with different defaults */
+/**
+ * What is assumed about the release.
+ * @throws InputError when the input names releases with different defaults
+ */
 function releaseNotes(
   unset: readonly string[],
   versions: readonly Version[],

@@ -20,7 +20,10 @@ const isShown = ({ origin, syntax, path }: Entry): boolean =>
     ? syntax === "word" && path.name.startsWith("ETCD_")
     : path.length === 1 && !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name));
 
-/** @param hasValue another key is set or stated. @throws InputError when nothing speaks for the defaults */
+/**
+ * @param hasValue another key is set or stated.
+ * @throws InputError when nothing speaks for the defaults
+ */
 export function checkDefaults(
   unset: readonly string[],
   reading: Reading,

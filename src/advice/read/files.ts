@@ -164,7 +164,10 @@ export class Reading {
     this.#starts.set(scope.member, clears ? { ...next, command: undefined } : next);
   }
 
-  /** Adds a file to `files`, without reading its entries. @param gap is added instead if the file cannot be read */
+  /**
+   * Adds a file to `files`, without reading its entries.
+   * @param gap is added instead if the file cannot be read
+   */
   loadReferred(path: string, gap: Gap): SourceFile | undefined {
     const failure = attempt(gap.name, () => void this.#load(path));
     if (failure === undefined) return this.#load(path);

@@ -45,7 +45,10 @@ export class Ledger {
   readonly #variables = new Set<string>();
   readonly #noted = new Map<string, Set<string>>();
 
-  /** @param ignore values of --ignore. @throws InputError for a wrong one */
+  /**
+   * @param ignore values of --ignore.
+   * @throws InputError for a wrong one
+   */
   constructor({ files, gaps }: Reading, ignore: readonly string[]) {
     for (const given of ignore) {
       const [, path = "", lines = "", column] =

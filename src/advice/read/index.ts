@@ -12,7 +12,10 @@ import { otherSystem } from "./recognize.js";
 /** The path of a file or a folder, or a text that was read already. */
 export type Input = string | { readonly name: string; readonly text: string };
 
-/** @param inputs where the system merges them, a later one wins. @throws InputError "FILE:LINE:COLUMN: …", without any text of the file */
+/**
+ * @param inputs where the system merges them, a later one wins.
+ * @throws InputError "FILE:LINE:COLUMN: …", without any text of the file
+ */
 export function readConfiguration(
   inputs: readonly Input[],
   options: ReadOptions = {},

@@ -110,13 +110,19 @@ function* commandsOf(source: Text): Generator<Command> {
   }
 }
 
-/** @param pattern with the flag "y" @returns -1 if it does not match */
+/**
+ * @param pattern with the flag "y"
+ * @returns -1 if it does not match
+ */
 function endOf(pattern: RegExp, text: string, from: number): number {
   pattern.lastIndex = from;
   return pattern.test(text) ? pattern.lastIndex : -1;
 }
 
-/** The word without its quotes, and its end. @throws InputError for a quote that is not closed */
+/**
+ * The word without its quotes, and its end.
+ * @throws InputError for a quote that is not closed
+ */
 function wordAt(source: Text, from: number): readonly [word: Text | undefined, end: number] {
   const { text } = source;
   const end = endOf(PLAIN, text, from);

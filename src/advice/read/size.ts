@@ -49,7 +49,10 @@ export function countOf(name: string, entry: Entry, variables: Variables): numbe
   return count;
 }
 
-/** The last of several lists. @throws InputError when their lengths differ */
+/**
+ * The last of several lists.
+ * @throws InputError when their lengths differ
+ */
 export function agreed<List extends Counted>(
   name: string,
   lists: readonly (List | undefined)[],
@@ -62,7 +65,10 @@ export function agreed<List extends Counted>(
   );
 }
 
-/** @param listed the members that the input lists. @throws InputError when a workload has another number */
+/**
+ * @param listed the members that the input lists.
+ * @throws InputError when a workload has another number
+ */
 export function sizeOf(found: Found, listed: Counted | undefined): Sized {
   const running = containersOf(found);
   if (listed === undefined) return { size: running, notes: sumNotes(running) };

@@ -99,7 +99,10 @@ export class Text {
     return `${pathLabel(this.file.path)}:${this.line}:${this.lineHead.length + 1}`;
   }
 
-  /** The same part with other characters. @param text of the same length */
+  /**
+   * The same part with other characters.
+   * @param text of the same length
+   */
   masked(text: string): Text {
     return new Text(this.file, text, this.#from, this.#offsets);
   }
@@ -309,7 +312,10 @@ export interface Sink {
   start(start: Start): void;
   /** A container sees the file or folder `source` at `target`. */
   mount(source: Text, target: string): void;
-  /** Declares that keys in this text have no effect. @param reason ends a note; undefined for text that sets nothing */
+  /**
+   * Declares that keys in this text have no effect.
+   * @param reason ends a note; undefined for text that sets nothing
+   */
   excuse(text: Text, reason?: string): void;
   within(scope: Partial<Scope>): Sink;
   /** A new number for a scope. The same name gives the same number. */

@@ -88,7 +88,10 @@ async function recordingOf(failure: Failure, recorded?: Recording): Promise<Reco
   }
 }
 
-/** A trial does not note that a law of `eventually` is late. @returns undefined for a trial with another end */
+/**
+ * A trial does not note that a law of `eventually` is late.
+ * @returns undefined for a trial with another end
+ */
 function withFailure(recording: Recording, failure: Failure): Recording | undefined {
   const { kind, law, at = 0, node } = failure;
   const { heading, events } = recording;

@@ -60,7 +60,10 @@ export function checkExports(flags: ExportFlags): void {
   }
 }
 
-/** @param what a command that makes no record @throws InputError */
+/**
+ * @param what a command that makes no record
+ * @throws InputError
+ */
 export function refuseExports(flags: ExportFlags, what: string): void {
   const key = KEYS.find((each) => flags[each] !== undefined);
   if (key !== undefined) throw new InputError(`--${key} needs a record, but ${what} writes none`);

@@ -55,7 +55,10 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
   return `${[...parts, ...project.warnings.map((line) => `warning: ${line}`)].join("\n\n")}\n`;
 }
 
-/** Looks for benchmarks as the gate's job will. @returns the warnings, as text to append */
+/**
+ * Looks for benchmarks as the gate's job will.
+ * @returns the warnings, as text to append
+ */
 export async function benchWarnings(flags: CiFlags, cwd = process.cwd()): Promise<string> {
   if (!wantsGate(flags) || flags.suite !== undefined || isOwnRepository(cwd)) return "";
   const warnings: string[] = [];

@@ -5,7 +5,10 @@ import { packageRoot, testedVersion } from "../../shared/artifacts.js";
 import { InputError } from "../../shared/errors.js";
 import { shellWord } from "../../shared/shell.js";
 
-/** @returns what to type next @throws InputError for a file that exists */
+/**
+ * @returns what to type next
+ * @throws InputError for a file that exists
+ */
 export function writeMaelstromProgram(name: string): string {
   const file = `${name.replace(/(\.node)?(\.[cm]?[jt]s)?$/, "")}.mjs`;
   if (existsSync(file)) throw new InputError(`NAME must be new, got ${file}, which exists`);

@@ -20,7 +20,10 @@ const STARTS = {
   ws: "--crash 0@5s..8s",
 } as const;
 
-/** @returns what to type next. @throws InputError for a file that exists */
+/**
+ * @returns what to type next.
+ * @throws InputError for a file that exists
+ */
 export function writeNode(name: string, from = "starter"): string {
   const starts = Object.keys(STARTS) as (keyof typeof STARTS)[];
   const start = checkChoice("--from", from, [...starts, "broadcast"]);

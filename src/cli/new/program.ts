@@ -54,7 +54,10 @@ const STARTS: Readonly<Record<string, Start>> = {
   },
 };
 
-/** @returns what to type next. @throws InputError for a folder that exists */
+/**
+ * @returns what to type next.
+ * @throws InputError for a folder that exists
+ */
 export function writeProgram(folder: string, from: string | undefined): string {
   const names = Object.keys(STARTS);
   if (from === undefined) {

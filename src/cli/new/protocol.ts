@@ -40,7 +40,10 @@ test("${title}", async () => {
 });
 `;
 
-/** @returns what to type next. @throws InputError for a name that exists */
+/**
+ * @returns what to type next.
+ * @throws InputError for a name that exists
+ */
 export function writeProtocol(path: string, from = "rumor"): string {
   const names = Object.keys(TEMPLATES) as (keyof typeof TEMPLATES)[];
   const template = TEMPLATES[checkChoice("--from", from, names)];

@@ -75,7 +75,10 @@ const FILES = {
   "wasm-inputs.ts": INPUTS,
 };
 
-/** @returns what to type next. @throws InputError for a folder that exists */
+/**
+ * @returns what to type next.
+ * @throws InputError for a folder that exists
+ */
 export function writeWasm(folder: string): string {
   if (existsSync(resolve(folder)))
     throw new InputError(`NAME must be new, got ${folder}, which exists`);

@@ -107,7 +107,10 @@ const DOCUMENTS: Documents = {
     (await import("../../report/documents/tasks/document.js")).timingContent(records, options),
 };
 
-/** The document that all formats render. @param found records of one kind, other than messages */
+/**
+ * The document that all formats render.
+ * @param found records of one kind, other than messages
+ */
 export function contentOf(found: readonly Found[], options: RenderOptions): Promise<ReportContent> {
   const make = DOCUMENTS[found[0]!.kind as keyof Documents];
   return make(recordsIn<never>(found), options);

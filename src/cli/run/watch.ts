@@ -15,7 +15,10 @@ export function refuseWatch(flags: RunFlags, other: string): void {
   if (watch !== undefined) throw new InputError(`--${watch} cannot be used with ${other}`);
 }
 
-/** The scenarios, with the flag in each that runs TypeScript nodes. @throws InputError where none does */
+/**
+ * The scenarios, with the flag in each that runs TypeScript nodes.
+ * @throws InputError where none does
+ */
 export function watched(scenarios: readonly Scenario[], flags: RunFlags): readonly Scenario[] {
   const watch = watchOf(flags);
   if (watch === undefined) return scenarios;

@@ -49,7 +49,10 @@ export class Cursor {
     for (let left = count; left > 0; left--) this.number();
   }
 
-  /** Reads a length, and skips that many bytes. @returns a cursor for them */
+  /**
+   * Reads a length, and skips that many bytes.
+   * @returns a cursor for them
+   */
   part(what: string): Cursor {
     const length = this.#count();
     const at = this.at;

@@ -2,7 +2,10 @@ import { expect, it } from "vitest";
 import type { MeasuredRound } from "../../records/timing/record.js";
 import { slowingFlaws } from "./slowing.js";
 
-/** A round whose base is flat. @param time of the head's block with this number */
+/**
+ * A round whose base is flat.
+ * @param time of the head's block with this number
+ */
 function roundOf(time: (block: number) => number): MeasuredRound {
   const warmUp = (of: typeof time) => ({
     state: "flat" as const,

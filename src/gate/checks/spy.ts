@@ -14,7 +14,10 @@ export interface SpiedTask {
   readonly dispose: () => Promise<void>;
 }
 
-/** Makes the first call. @param unnoted keeps the code of the loop out of the counts */
+/**
+ * Makes the first call.
+ * @param unnoted keeps the code of the loop out of the counts
+ */
 export async function spiedTask(
   task: SuiteTask,
   spy: Spy,

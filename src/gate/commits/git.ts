@@ -11,7 +11,10 @@ const run = promisify(execFile);
 /** Git before version 2.31 reads no settings from the environment. */
 const NO_HOOKS = ["-c", `core.hooksPath=${devNull}`];
 
-/** @param env more variables @returns its output */
+/**
+ * @param env more variables
+ * @returns its output
+ */
 export async function git(
   folder: string,
   args: readonly string[],
@@ -27,7 +30,10 @@ export async function gitList(folder: string, args: readonly string[]): Promise<
   return (await git(folder, args)).split(separator).filter((entry) => entry !== "");
 }
 
-/** The files below a folder that git tracks, or would track. @param paths git's patterns; none: all files */
+/**
+ * The files below a folder that git tracks, or would track.
+ * @param paths git's patterns; none: all files
+ */
 export function sourceFiles(folder: string, ...paths: readonly string[]): Promise<string[]> {
   const listing = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
   return gitList(folder, [...listing, "--", ...paths]);

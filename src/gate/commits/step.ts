@@ -10,7 +10,10 @@ export interface StepOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The step runs in a process group of its own, so that its compilers end with it. @throws Error with its output */
+/**
+ * The step runs in a process group of its own, so that its compilers end with it.
+ * @throws Error with its output
+ */
 export async function runStep(program: string, options: StepOptions): Promise<void> {
   const { cwd, env, args, signal } = options;
   const child = spawn(program, args ?? [], {

@@ -27,7 +27,10 @@ async function fillSubmodules(repository: string, root: string): Promise<string[
   return empty;
 }
 
-/** Makes `target` a checkout of a local repository, with its submodules. @returns as `fillSubmodules` */
+/**
+ * Makes `target` a checkout of a local repository, with its submodules.
+ * @returns as `fillSubmodules`
+ */
 export async function cloneAt(local: string, target: string, commit: string): Promise<string[]> {
   await checkOut(local, target, commit);
   return fillSubmodules(local, target);

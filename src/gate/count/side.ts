@@ -114,7 +114,10 @@ function timerCount(): number {
   return process.getActiveResourcesInfo().filter((kind) => kind === "Timeout").length;
 }
 
-/** Runs and counts what the calls have left to the event loop. @param timers their number before the calls */
+/**
+ * Runs and counts what the calls have left to the event loop.
+ * @param timers their number before the calls
+ */
 async function deferredWork(timers: number): Promise<Counts> {
   const end = performance.now() + TIMERS_MS.most;
   await nextTurn();

@@ -24,7 +24,10 @@ export class ThreadCounter {
   readonly #known = new WeakMap<Script, Known>();
   #random = uniform(1);
 
-  /** Code that was compiled before is not counted. @param root folder of the side */
+  /**
+   * Code that was compiled before is not counted.
+   * @param root folder of the side
+   */
   constructor(root: string) {
     const folder = new SideFolder(root);
     this.session.connect();

@@ -27,7 +27,10 @@ function openChannel(): threads.BroadcastChannel {
   return new threads.BroadcastChannel(NAME).unref();
 }
 
-/** Makes all workers of this thread count. @param entry path of a module that calls `countWorker` */
+/**
+ * Makes all workers of this thread count.
+ * @param entry path of a module that calls `countWorker`
+ */
 function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {
   const channel = openChannel();
   const report = (threadId: number, isLast: boolean): void =>

@@ -101,7 +101,10 @@ interface RunOutput {
 /** Protocols that a built folder lists by its own command line, or those of a user's repository. */
 type Whose = "ours" | "a user's";
 
-/** Runs a command line of hearsay. @returns its output */
+/**
+ * Runs a command line of hearsay.
+ * @returns its output
+ */
 export type Ask = (main: string, args: readonly string[]) => Promise<string>;
 
 /** Finds a user's protocols and programs below `root`. */

@@ -84,7 +84,10 @@ export interface ClusterPlan {
   readonly signal: AbortSignal;
 }
 
-/** Runs `hearsay run` on the file of a side. @throws Error whose message is the cause */
+/**
+ * Runs `hearsay run` on the file of a side.
+ * @throws Error whose message is the cause
+ */
 type Run = (side: keyof Roots, flags: readonly string[]) => Promise<RunRecord>;
 
 /** One row for each measure; one row in all when a side lacks the file or fails. */

@@ -26,7 +26,10 @@ const NAME_CHARS_MAX = 120;
 const HARNESS_SHARE_MAX = 0.15;
 const NO_INLINING = ["--no-turbo-inlining", "--no-maglev-inlining"];
 
-/** One after another, so that they do not disturb each other. @returns for each variant its profile, or why it has none */
+/**
+ * One after another, so that they do not disturb each other.
+ * @returns for each variant its profile, or why it has none
+ */
 export async function profileVariants(
   variants: readonly { readonly name: string; readonly source: VariantSource }[],
   { folder, signal, onVariant }: ProfilePlan,

@@ -57,7 +57,10 @@ export class Script {
     }
   }
 
-  /** Waits until Node would end. @returns false when the file keeps it running, as an open server does */
+  /**
+   * Waits until Node would end.
+   * @returns false when the file keeps it running, as an open server does
+   */
   async idle(): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
     const end = (isIdle: boolean): void => {

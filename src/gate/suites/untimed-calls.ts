@@ -59,7 +59,10 @@ export function costlyTaskNotes(): string[] {
     );
 }
 
-/** Called when the file has reached the timed task. @returns notes for the user */
+/**
+ * Called when the file has reached the timed task.
+ * @returns notes for the user
+ */
 export function forgetUntimedCalls(): string[] {
   isTaskAhead = false;
   if (interpreting === undefined) return [];

@@ -7,7 +7,10 @@ import { childSeed, uniform } from "../timing/random.js";
 
 const RESAMPLES = 2000;
 
-/** @param ns one sample of each process or round @param name seeds the resamples, together with the seed */
+/**
+ * @param ns one sample of each process or round
+ * @param name seeds the resamples, together with the seed
+ */
 export function sampled(ns: readonly number[], seed: number, name: string): Sampled {
   const random = uniform(childSeed(seed, name));
   const ci95: Sampled["ci95"] =

@@ -15,7 +15,10 @@ export interface Side {
 
 const sides = new Map<string, Side>();
 
-/** Compiles AssemblyScript now, so that `load` does only what a program would. @throws Error, one line */
+/**
+ * Compiles AssemblyScript now, so that `load` does only what a program would.
+ * @throws Error, one line
+ */
 export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
   const { file, name, ascFlags, afterCall, addedSource } = inputs;
   const key = JSON.stringify([variant, file, name, ascFlags, afterCall, addedSource]);

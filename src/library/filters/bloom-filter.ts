@@ -81,7 +81,10 @@ export class BloomFilter extends Filter {
     return cardinalityOf(this.shape, ones);
   }
 
-  /** Adds all keys of `other`. @throws InputError unless both filters have the same shape */
+  /**
+   * Adds all keys of `other`.
+   * @throws InputError unless both filters have the same shape
+   */
   union(other: BloomFilter): void {
     const own = shapeText(this.shape);
     const theirs = shapeText(other.shape);

@@ -79,7 +79,10 @@ export class CuckooFilter extends Filter {
     return this.removeMany([key]) === 1;
   }
 
-  /** Removes keys that were added. @returns number of keys that were in the filter */
+  /**
+   * Removes keys that were added.
+   * @returns number of keys that were in the filter
+   */
   removeMany(keys: FilterKeys): number {
     const buffer = keyBuffer(this.space);
     const before = this.#held;

@@ -130,7 +130,10 @@ export class FixedFilter {
     }
   }
 
-  /** Fills the table. @returns the seed with which this succeeded */
+  /**
+   * Fills the table.
+   * @returns the seed with which this succeeded
+   */
   #build(hashesAt: number, scratch: object): number {
     const { kernels } = this.#space;
     const { width, starts, places } = this.#shape;

@@ -64,7 +64,10 @@ export class MerklePopulation {
   readonly #formAt: number;
   readonly #treesAt: number;
 
-  /** Empty trees. @throws InputError naming the option, or when the memory would pass 4 GiB */
+  /**
+   * Empty trees.
+   * @throws InputError naming the option, or when the memory would pass 4 GiB
+   */
   constructor(options: MerklePopulationOptions) {
     warnOfUnknown("MerklePopulation", options, [
       "nodes",

@@ -49,7 +49,10 @@ export class Iblt {
   readonly #partCells: number;
   readonly #tableAt: number;
 
-  /** An empty table. @throws InputError naming the option */
+  /**
+   * An empty table.
+   * @throws InputError naming the option
+   */
   constructor(options: IbltOptions) {
     warnOfUnknown("Iblt", options, ["cells", "hashes", "seed", "backend"]);
     const { cells, hashes = 4, seed = 0, backend = "wasm" } = options;
@@ -79,7 +82,10 @@ export class Iblt {
     this.#space.kernels.ibltAdd(...this.#form(), idsAt, count, 1);
   }
 
-  /** Subtracts the ids of `other` from this table. @throws InputError unless both have the same form */
+  /**
+   * Subtracts the ids of `other` from this table.
+   * @throws InputError unless both have the same form
+   */
   subtract(other: Iblt): void {
     this.#checkAlike(other);
     this.#space.kernels.ibltSubtract(this.#tableAt, other.#tableAt, this.cells);
@@ -109,7 +115,10 @@ export class Iblt {
     return writer.word64(xxh64Of(body, this.#space)).finish();
   }
 
-  /** A table from its bytes. @throws InputError when they are truncated, altered or not of a table */
+  /**
+   * A table from its bytes.
+   * @throws InputError when they are truncated, altered or not of a table
+   */
   static load(bytes: Uint8Array, backend: BackendName = "wasm"): Iblt {
     const body = bytes.subarray(0, Math.max(0, bytes.length - 8));
     const reader = new MessageReader(body);

@@ -32,7 +32,10 @@ export interface IdSet {
   readonly checksum: bigint;
 }
 
-/** A sorted copy without repetitions. @throws InputError naming the invalid id */
+/**
+ * A sorted copy without repetitions.
+ * @throws InputError naming the invalid id
+ */
 export function sortedIds(field: string, ids: Ids): BigUint64Array {
   const sorted = idArray(field, ids).slice();
   if (sorted.length > IDS_MAX) {
@@ -46,7 +49,10 @@ export function sortedIds(field: string, ids: Ids): BigUint64Array {
   return sorted.subarray(0, kept);
 }
 
-/** The ids in their given order. A BigUint64Array is not copied. @throws InputError naming the invalid id */
+/**
+ * The ids in their given order. A BigUint64Array is not copied.
+ * @throws InputError naming the invalid id
+ */
 export function idArray(field: string, ids: Ids): BigUint64Array {
   if (ids instanceof BigUint64Array) return ids;
   const list: bigint[] = [];

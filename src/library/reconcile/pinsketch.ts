@@ -31,7 +31,10 @@ export class PinSketch {
   /** u64[capacity]: sums of the powers 1, 3, 5 .. of all elements. */
   readonly #syndromesAt: number;
 
-  /** An empty sketch. @throws InputError naming the option */
+  /**
+   * An empty sketch.
+   * @throws InputError naming the option
+   */
   constructor(options: PinSketchOptions) {
     warnOfUnknown("PinSketch", options, ["capacity", "bits", "backend"]);
     const { capacity, bits = 64, backend = "wasm" } = options;
@@ -63,7 +66,10 @@ export class PinSketch {
     space.release(owner);
   }
 
-  /** Adds the other sketch. Elements that are in both cancel out. @throws InputError unless both have the same form */
+  /**
+   * Adds the other sketch. Elements that are in both cancel out.
+   * @throws InputError unless both have the same form
+   */
   merge(other: PinSketch): void {
     if (other.#open === undefined) throwDisposed("sketch");
     for (const option of ["backend", "bits", "capacity"] as const) {
@@ -95,7 +101,10 @@ export class PinSketch {
     return this.syndromes(0, this.capacity);
   }
 
-  /** A sketch from the bytes of `serialise`. @throws InputError for another length */
+  /**
+   * A sketch from the bytes of `serialise`.
+   * @throws InputError for another length
+   */
   static load(bytes: Uint8Array, options: PinSketchOptions): PinSketch {
     const sketch = new PinSketch(options);
     sketch.setSyndromes(0, sketch.capacity, bytes);
@@ -112,7 +121,10 @@ export class PinSketch {
     return bytes;
   }
 
-  /** Sets syndromes that are 0. @throws InputError for another length */
+  /**
+   * Sets syndromes that are 0.
+   * @throws InputError for another length
+   */
   setSyndromes(from: number, end: number, bytes: Uint8Array): void {
     const wanted = sketchBytes(this.bits, end - from);
     if (bytes.length !== wanted) {

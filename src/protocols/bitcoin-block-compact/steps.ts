@@ -38,7 +38,10 @@ export function onBlocktxn(node: Node, m: Blocktxn): void {
 export function onBlock(node: Node, m: Block): void {
   if (isNew(node, m.link, m.found)) complete(node, m.link, m.found);
 }
-/** Notes that the peer knows a block. @returns true when the node lacks it */
+/**
+ * Notes that the peer knows a block.
+ * @returns true when the node lacks it
+ */
 function isNew(node: Node, link: Link, block: Found): bool {
   link.known.add(slotOf(block));
   return !node.have.has(slotOf(block));

@@ -24,7 +24,10 @@ export function onCallersClock(node: Node): void {
   for (const link of node.callers) if (announce(node, link)) isLeft = true;
   if (isLeft) runClocks(node);
 }
-/** One inv with the queue of a link. @returns true when the load limit leaves some ids in the queue */
+/**
+ * One inv with the queue of a link.
+ * @returns true when the load limit leaves some ids in the queue
+ */
 function announce(node: Node, link: Link): bool {
   if (!takeQueue(node, link, scratch.items)) return false;
   const isLeft = holdBack(node, link, scratch.items);

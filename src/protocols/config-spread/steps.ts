@@ -85,7 +85,10 @@ function someOf(node: Node, chunks: u32): u32 {
   return chosen;
 }
 
-/** A node takes a revision and chunks of its change. @returns whether either was new */
+/**
+ * A node takes a revision and chunks of its change.
+ * @returns whether either was new
+ */
 function take(node: Node, revision: u32, chunks: u32): bool {
   if (revision < node.newest || revision == 0) {
     count.wasted += popcount(chunks);
@@ -103,7 +106,10 @@ function take(node: Node, revision: u32, chunks: u32): bool {
   return isNewer || (chunks & ~held) != 0;
 }
 
-/** Counts chunks that are sent. @returns their size */
+/**
+ * Counts chunks that are sent.
+ * @returns their size
+ */
 function countedBytes(chunks: u32): u32 {
   count.chunks += popcount(chunks);
   return popcount(chunks) * sizes.chunkBytes;

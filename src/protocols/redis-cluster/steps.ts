@@ -29,7 +29,10 @@ export function onMessage(node: Node, m: Message): void {
   deliver(node, m);
 }
 
-/** clusterCron. @param run its number within the second */
+/**
+ * clusterCron.
+ * @param run its number within the second
+ */
 function cron(node: Node, run: u32): void {
   const time = tenths();
   ageReports(node, time);

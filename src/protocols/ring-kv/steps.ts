@@ -53,8 +53,8 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
 }
 
 /**
- * Removes expired tombstones, and finds instances that have been silent for too long. @returns entries with transmits
- * left
+ * Removes expired tombstones, and finds instances that have been silent for too long.
+ * @returns entries with transmits left
  */
 function review(node: Node, own: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
@@ -76,7 +76,10 @@ function review(node: Node, own: u32): u32 {
   return queued;
 }
 
-/** Sends the entries with transmits left, as many as fit into a packet. @param number the index of the packet in this turn */
+/**
+ * Sends the entries with transmits left, as many as fit into a packet.
+ * @param number the index of the packet in this turn
+ */
 function sendEntries(node: Node, peer: Node, number: u32, queued: u32): void {
   const usual = weight();
   // Heartbeats are not simultaneous, so an entry competes with all entries that the other tracked instances represent.

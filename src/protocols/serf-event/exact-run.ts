@@ -134,7 +134,10 @@ class ExactRun {
     if (every > 0 && (beat + member.exchangePhase) % every === 0) this.#exchange(member, self);
   }
 
-  /** Serf's handleUserEvent. @returns true for an event that is new */
+  /**
+   * Serf's handleUserEvent.
+   * @returns true for an event that is new
+   */
   #handle(member: Member, event: UserEvent): boolean {
     const { bufferTimes } = this.#settings;
     member.clock = Math.max(member.clock, event.time + 1);

@@ -67,7 +67,10 @@ export function onAck(node: Node, m: Gossip): void {
   takeCopies(node, m.over, m.events, false);
 }
 
-/** Takes up to `capacity` events from the queue into `scratch.packet`. @returns their bytes */
+/**
+ * Takes up to `capacity` events from the queue into `scratch.packet`.
+ * @returns their bytes
+ */
 function pack(node: Node, capacity: u32): u32 {
   const depth = depthOf(node);
   if (depth == 0) {

@@ -95,7 +95,10 @@ function named({ nodes, parameters }: MeasureSettings, names: readonly string[])
   return { nodes, parameters: values };
 }
 
-/** The same values, but a name that they lack throws. @param sort what a value is, for that message */
+/**
+ * The same values, but a name that they lack throws.
+ * @param sort what a value is, for that message
+ */
 export function guarded(known: Values, sort: string): Values {
   return new Proxy(known, {
     get(_, key) {

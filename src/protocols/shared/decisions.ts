@@ -122,7 +122,10 @@ const named: NonNullable<Measures["named"]> = {
   }),
 };
 
-/** Adds a model's own measures after the shared ones. @param own cells that sum over shards, with their names as measures */
+/**
+ * Adds a model's own measures after the shared ones.
+ * @param own cells that sum over shards, with their names as measures
+ */
 export function decisionMeasures(own: {
   readonly named?: Measures["named"];
   readonly tallies?: readonly string[];

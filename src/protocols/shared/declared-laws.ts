@@ -24,7 +24,10 @@ export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters
   ];
 }
 
-/** A law is known by its name. @throws InputError */
+/**
+ * A law is known by its name.
+ * @throws InputError
+ */
 export function checkLivenessNames(
   field: string,
   eventually: object = {},

@@ -4,8 +4,8 @@ import type { NodeState, Protocol } from "../protocol.js";
 type Knows = NonNullable<Protocol["knows"]>;
 
 /**
- * For a detector: what a node believes of each other node that is tracked. @param belief returns the belief about
- * tracked node `s`
+ * For a detector: what a node believes of each other node that is tracked.
+ * @param belief returns the belief about tracked node `s`
  */
 export function believes(belief: (state: NodeState, s: number) => string): Knows {
   return (state) => {

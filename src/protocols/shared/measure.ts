@@ -47,7 +47,10 @@ export function cellReader(cells: Measures["cells"]) {
   });
 }
 
-/** The value of a parameter. @param declared all parameters of the model, in their order */
+/**
+ * The value of a parameter.
+ * @param declared all parameters of the model, in their order
+ */
 export function parameterIn<Name extends string>(
   { parameters }: MeasureSettings,
   declared: Readonly<Record<Name, unknown>>,
@@ -82,7 +85,10 @@ export function finiteOrNull(value = NaN): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/** The cause of a failover that cannot come. @param deciders "masters" */
+/**
+ * The cause of a failover that cannot come.
+ * @param deciders "masters"
+ */
 export function noMajority(up: number, all: number, deciders: string): string {
   if (up === 0) return `none of the ${all} ${deciders} is up`;
   return `only ${up} of ${all} ${deciders} ${up === 1 ? "is" : "are"} up, which is no majority`;

@@ -75,8 +75,8 @@ export function memberBytes({ parameters }: Pick<ProtocolSettings, "parameters">
 }
 
 /**
- * memberlist's net.go refuses an exchange with too many members or bytes. @returns the limit if it is refused,
- * otherwise 0
+ * memberlist's net.go refuses an exchange with too many members or bytes.
+ * @returns the limit if it is refused, otherwise 0
  */
 export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameters">): number {
   const {

@@ -41,7 +41,10 @@ export function onAll(node: Node, m: Update): void {
   onNews(node, m);
 }
 
-/** Takes the newer records, and passes only those on, in a message of this kind. @returns their number */
+/**
+ * Takes the newer records, and passes only those on, in a message of this kind.
+ * @returns their number
+ */
 function takeNewer(node: Node, m: Update, kind: Kind): u32 {
   const known = node.versions;
   const news = scratch.records;
@@ -64,7 +67,10 @@ function computeRoutes(node: Node): void {
   if (node.routes <= now) node.routes = now + sizes.routesTicks;
 }
 
-/** Sends records as soon as the routes are up to date. @param source the neighbour that they came from */
+/**
+ * Sends records as soon as the routes are up to date.
+ * @param source the neighbour that they came from
+ */
 function passOn(node: Node, kind: Kind, records: Records, source: Node | null): void {
   if (node.routes <= now) gossip(node, kind, records, source);
   else node.inTicks.routesReady(node.routes - now, { sendAs: kind, source, records });
@@ -110,7 +116,10 @@ function bytesOf(records: Records): f64 {
 
 // --- The changes of the tracked links. They take the links in turn, and a link is down while its version is odd.
 
-/** Collects the node's own records whose links are gone. @returns true when there is one */
+/**
+ * Collects the node's own records whose links are gone.
+ * @returns true when there is one
+ */
 function findLostLinks(node: Node, lost: Records): bool {
   lost.clear();
   for (let record: u32 = 0; record < sizes.records; record++) {

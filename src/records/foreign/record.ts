@@ -63,7 +63,10 @@ export function fromStatistics(
   return { id, samplesNs: [], count, meanNs, stddevNs, medianNs, minNs, maxNs };
 }
 
-/** A bench from its samples. @param samplesNs at least one */
+/**
+ * A bench from its samples.
+ * @param samplesNs at least one
+ */
 export function fromSamples(id: string, samplesNs: readonly number[]): ForeignBench {
   const count = samplesNs.length;
   const meanNs = sum(samplesNs) / count;

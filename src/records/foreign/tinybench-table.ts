@@ -64,7 +64,10 @@ function benchOf(name: string, id: string, row: Row): ForeignBench {
   });
 }
 
-/** Null for few samples, where tinybench has other factors than 1.96. @param marginNs half of the mean's interval of 95 % */
+/**
+ * Null for few samples, where tinybench has other factors than 1.96.
+ * @param marginNs half of the mean's interval of 95 %
+ */
 function deviationOf(marginNs: number, count: number): number | null {
   return count > 31 && Number.isFinite(marginNs) ? (marginNs * Math.sqrt(count)) / 1.96 : null;
 }

@@ -23,7 +23,10 @@ export const INDEX_TABLES = {
 /** The tables that every version of the index has. */
 export const FIRST_TABLES = ["versions", "records", "points"] as const;
 
-/** @param name the name of the store @throws InputError for the index of a later version */
+/**
+ * @param name the name of the store
+ * @throws InputError for the index of a later version
+ */
 export function checkVersion(name: string, version: number): void {
   if (version <= INDEX_VERSION) return;
   throw new InputError(`${name} was written by a newer version of hearsay: update hearsay`);

@@ -58,7 +58,10 @@ interface Found {
   readonly current: string;
 }
 
-/** Writes nothing. @throws InputError for a store of a later version, and when the schema has tables of others */
+/**
+ * Writes nothing.
+ * @throws InputError for a store of a later version, and when the schema has tables of others
+ */
 export async function findLayout(database: Database): Promise<Layout> {
   let layout!: Layout;
   await database.transaction(async () => {
@@ -109,7 +112,10 @@ export async function prepareLayout(database: Database): Promise<string> {
   return at;
 }
 
-/** Prepares the first write. @returns the schema of the store from now on */
+/**
+ * Prepares the first write.
+ * @returns the schema of the store from now on
+ */
 async function settle(database: Database, { own, old, current }: Found): Promise<Schema> {
   const rights = await rightsIn(database, own.name);
   const tables = [...(old?.tables.values() ?? [])];

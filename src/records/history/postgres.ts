@@ -64,7 +64,10 @@ function databaseOf(client: Client): Database {
   };
 }
 
-/** Stores records as rows of the tables `archive`. @param places see Layout; a writer has one */
+/**
+ * Stores records as rows of the tables `archive`.
+ * @param places see Layout; a writer has one
+ */
 function tableArchive(database: Database, places: () => readonly string[]): Archive {
   const select = async (column: string, where = "", ...values: string[]): Promise<string[]> => {
     const found: SqlRow[][] = [];

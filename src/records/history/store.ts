@@ -24,7 +24,10 @@ export interface Place {
   readonly archive: Archive;
   /** The content of the index; empty when it is missing or has an older version. Writes nothing. */
   indexed(): Promise<readonly Findings[]>;
-  /** Creates or migrates the tables. @throws InputError when that would change what hearsay did not make */
+  /**
+   * Creates or migrates the tables.
+   * @throws InputError when that would change what hearsay did not make
+   */
   prepare(): Promise<IndexTables>;
   close(): Promise<void>;
 }
@@ -74,7 +77,10 @@ export class HistoryStore {
     );
   }
 
-  /** The record whose key or id has this prefix. @throws InputError when none or several do */
+  /**
+   * The record whose key or id has this prefix.
+   * @throws InputError when none or several do
+   */
   async find(prefix: string): Promise<HistoryEntry> {
     const found = (await this.entries()).filter(
       ({ key, id }) => key.startsWith(prefix) || id.startsWith(prefix),
@@ -96,7 +102,10 @@ export class HistoryStore {
     return (await this.#all()).flatMap(({ figures }) => figures.map(withoutPosition));
   }
 
-  /** Rebuilds the index from the records. @returns how many there are */
+  /**
+   * Rebuilds the index from the records.
+   * @returns how many there are
+   */
   async rebuild(): Promise<number> {
     const index = (this.#index ??= await this.#place.prepare());
     const all = await this.#collect([]);

@@ -23,7 +23,10 @@ function setCounter(base: number, place: number, value: number): void {
   u8[at] = (u8[at]! & ~(15 << shift)) | (value << shift);
 }
 
-/** Raises the counters of each hash. @param filterAt u8[size / 2], two counters in a byte */
+/**
+ * Raises the counters of each hash.
+ * @param filterAt u8[size / 2], two counters in a byte
+ */
 export function countingInsert(
   filterAt: number,
   size: number,
@@ -132,7 +135,10 @@ export function stableAddUnseen(
   return unseen;
 }
 
-/** Writes 1 for each hash whose cells are all above 0, else 0. No cell fades. @returns number of ones */
+/**
+ * Writes 1 for each hash whose cells are all above 0, else 0. No cell fades.
+ * @returns number of ones
+ */
 export function stableQuery(
   filterAt: number,
   cells: number,
@@ -196,7 +202,10 @@ export function seenAdd(
   return unseen;
 }
 
-/** Writes 1 for each item that is in the set, else 0. @returns number of ones */
+/**
+ * Writes 1 for each item that is in the set, else 0.
+ * @returns number of ones
+ */
 export function seenQuery(
   tableAt: number,
   mask: number,

@@ -29,7 +29,10 @@ function setSlot(filterAt: number, slot: number, bits: number, value: number): v
   else u16[(filterAt >>> 1) + slot] = value;
 }
 
-/** Replaces `value` in the bucket by `next`. @returns 1, or 0 when the bucket does not contain `value` */
+/**
+ * Replaces `value` in the bucket by `next`.
+ * @returns 1, or 0 when the bucket does not contain `value`
+ */
 function replaceInBucket(
   filterAt: number,
   bucket: number,
@@ -60,8 +63,10 @@ function isInBucket(filterAt: number, bucket: number, bits: number, fingerprint:
 
 /**
  * Inserts hashes until one finds no place. That hash leaves the filter unchanged.
- * @param filterAt u8 or u16[4 * buckets], four slots a bucket @param bits of a fingerprint: 8 or 16
- * @param pathAt u32[500], scratch @returns hashes inserted
+ * @param filterAt u8 or u16[4 * buckets], four slots a bucket
+ * @param bits of a fingerprint: 8 or 16
+ * @param pathAt u32[500], scratch
+ * @returns hashes inserted
  */
 export function cuckooInsert(
   filterAt: number,
@@ -116,7 +121,10 @@ function kick(
   return 0;
 }
 
-/** Removes hashes that were inserted. @returns number of hashes that were found */
+/**
+ * Removes hashes that were inserted.
+ * @returns number of hashes that were found
+ */
 export function cuckooRemove(
   filterAt: number,
   buckets: number,
@@ -138,7 +146,10 @@ export function cuckooRemove(
   return found;
 }
 
-/** Writes 1 for each hash that may be in the filter, else 0. @returns how many may be in */
+/**
+ * Writes 1 for each hash that may be in the filter, else 0.
+ * @returns how many may be in
+ */
 export function cuckooQuery(
   filterAt: number,
   buckets: number,
@@ -197,7 +208,8 @@ function fusePlace(low: number, high: number, start: number, length: number, par
 
 /**
  * Places and fingerprints of hashes, for peelTriples. Hashes in ascending order have first places in ascending order.
- * @param placesAt u32[3 * count] @param printsAt u8[count]
+ * @param placesAt u32[3 * count]
+ * @param printsAt u8[count]
  */
 export function xorPlaces(
   hashesAt: number,
@@ -219,7 +231,10 @@ export function xorPlaces(
   }
 }
 
-/** Like xorPlaces for a binary fuse filter. @param length the length of a segment, a power of two */
+/**
+ * Like xorPlaces for a binary fuse filter.
+ * @param length the length of a segment, a power of two
+ */
 export function fusePlaces(
   hashesAt: number,
   count: number,
@@ -307,7 +322,10 @@ function threeXored(filterAt: number, a: number, b: number, c: number): number {
   return u8[filterAt + a]! ^ u8[filterAt + b]! ^ u8[filterAt + c]!;
 }
 
-/** Writes 1 for each hash that may be in the filter, else 0. @returns number of ones */
+/**
+ * Writes 1 for each hash that may be in the filter, else 0.
+ * @returns number of ones
+ */
 export function xorQuery(
   filterAt: number,
   third: number,

@@ -11,7 +11,10 @@ const WINDOW_WORDS = 32;
 let low = 0;
 let high = 0;
 
-/** Writes the table of "times the element at factorAt". @param tableAt u64[256] */
+/**
+ * Writes the table of "times the element at factorAt".
+ * @param tableAt u64[256]
+ */
 export function gfTimesTable(tableAt: number, factorAt: number, bits: number): void {
   low = u32[factorAt >>> 2]!;
   high = u32[(factorAt >>> 2) + 1]!;
@@ -21,7 +24,10 @@ export function gfTimesTable(tableAt: number, factorAt: number, bits: number): v
   }
 }
 
-/** Writes the table of squaring, which is linear in characteristic 2. @param tableAt u64[256] */
+/**
+ * Writes the table of squaring, which is linear in characteristic 2.
+ * @param tableAt u64[256]
+ */
 export function gfSquareTable(tableAt: number, bits: number): void {
   low = 1;
   high = 0;

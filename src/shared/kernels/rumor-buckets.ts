@@ -85,7 +85,10 @@ function runContacts(informed: number, next: number, contacts: number, count: nu
   return answers;
 }
 
-/** Takes the answers to 32 callers, who come in the order of sortCalls. @returns bit i: peer i is informed */
+/**
+ * Takes the answers to 32 callers, who come in the order of sortCalls.
+ * @returns bit i: peer i is informed
+ */
 export function takeAnswers(at: number, calls: number): number {
   const words = u32;
   const head = at >>> 2;

@@ -42,8 +42,8 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
   });
 
   /**
-   * One round of 5000 nodes. Returns the newly informed nodes and the counts. @param isInformed the nodes informed at
-   * the start
+   * One round of 5000 nodes. Returns the newly informed nodes and the counts.
+   * @param isInformed the nodes informed at the start
    */
   function round(
     way: "plain" | "bucketed" | "marked",

@@ -19,7 +19,10 @@ let actor = NULL;
 const moves = new Uint32Array(2 * MOVES_MAX);
 let moveCount = 0;
 
-/** Starts anew. @returns the first warning of each kind and place since the last call, by a key for both */
+/**
+ * Starts anew.
+ * @returns the first warning of each kind and place since the last call, by a key for both
+ */
 export function takeWarnings(): Record<string, string> {
   const taken = warnings;
   [warnings, drawTick, actor] = [{}, -1, NULL];

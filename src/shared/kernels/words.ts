@@ -1,7 +1,10 @@
 /** Operations on words that several twins share; in AssemblyScript each is a line. */
 import { mulHigh } from "./memory.js";
 
-/** Bit-by-bit mix of a word (Appleby, MurmurHash3, fmix32). @returns u32 */
+/**
+ * Bit-by-bit mix of a word (Appleby, MurmurHash3, fmix32).
+ * @returns u32
+ */
 export function mixed(word: number): number {
   let h = word | 0;
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
@@ -9,7 +12,11 @@ export function mixed(word: number): number {
   return (h ^ (h >>> 16)) >>> 0;
 }
 
-/** floor(word * bound / 2^32). @param word any 32 bits @param bound u32 */
+/**
+ * floor(word * bound / 2^32).
+ * @param word any 32 bits
+ * @param bound u32
+ */
 export function scaled(word: number, bound: number): number {
   return mulHigh(word >>> 0, bound);
 }

@@ -16,7 +16,10 @@ export function isGoPackage(path: string): boolean {
   return path.endsWith(".go");
 }
 
-/** @param path the folder of a main package, or one file @throws InputError with what the compiler says */
+/**
+ * @param path the folder of a main package, or one file
+ * @throws InputError with what the compiler says
+ */
 export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
   const [cwd, target] = statSync(path).isDirectory()
     ? [path, "."]

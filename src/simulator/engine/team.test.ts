@@ -39,7 +39,10 @@ it("a helper runs its own worker first, then the others, with the arguments of t
   expect(threads[0]!.threads).toBe(40);
 });
 
-/** Share of jobs in which the helper runs its part. @param helperMs time of its part; that of thread 0 is `ownMs` */
+/**
+ * Share of jobs in which the helper runs its part.
+ * @param helperMs time of its part; that of thread 0 is `ownMs`
+ */
 function helpedShare(ownMs: number, helperMs: number): number {
   let helped = 0;
   const buffer = new SharedArrayBuffer(CONTROL_BYTES);

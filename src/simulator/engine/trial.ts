@@ -42,7 +42,10 @@ export function helpTrial(...[task, protocol, backend, memory]: Trial): void {
   run.team.serve(task.worker);
 }
 
-/** Defines the jobs of the trial's team. @returns the loop that runs them */
+/**
+ * Defines the jobs of the trial's team.
+ * @returns the loop that runs them
+ */
 function loopOf(run: TrialRun, protocol: Protocol): () => PackedResult {
   const { task, backend } = run;
   const { path } = task.plan;

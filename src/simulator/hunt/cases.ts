@@ -34,7 +34,10 @@ const RESET_WEIGHT = 3;
 export const isWeighted = (index: number): boolean =>
   Math.floor(index / (CHAIN_LENGTH * STYLES.length)) % EVEN_EVERY !== 0;
 
-/** Prefers the kinds of faults that act on what the nodes use. @param untested of the case without faults */
+/**
+ * Prefers the kinds of faults that act on what the nodes use.
+ * @param untested of the case without faults
+ */
 export function weighted(space: Space, untested: readonly Untested[] | undefined): Space {
   if (untested === undefined) return space;
   const connects = Number(!untested.includes("connection"));
@@ -318,7 +321,10 @@ class Schedule {
     return fault;
   }
 
-  /** Nodes in a row. @param node one of them */
+  /**
+   * Nodes in a row.
+   * @param node one of them
+   */
   #who(
     kind: FaultKind,
     node = this.#stream.below(this.case.nodes),

@@ -53,7 +53,10 @@ export class Failures {
     return [...this.#all.values()];
   }
 
-  /** Takes a kept case, which ran at full depth. @returns the index of its first failure */
+  /**
+   * Takes a kept case, which ran at full depth.
+   * @returns the index of its first failure
+   */
   addKept({ index, case: one, outcome }: Examined, protocol: string): number {
     const found = {
       case: one,

@@ -28,14 +28,20 @@ const WHOLE_EVERY = 5;
 /** Later failures are mostly effects of the first ones. */
 const FAILURES_MAX = 10;
 
-/** @param subject a built-in model, the folder of a protocol, a program or a node @throws InputError */
+/**
+ * @param subject a built-in model, the folder of a protocol, a program or a node
+ * @throws InputError
+ */
 export async function hunt(subject: string, options: HuntOptions): Promise<HuntResult> {
   const protocol = await openProtocol(subject);
   await watchSources(protocol);
   return huntIn(subject, protocol, options);
 }
 
-/** The same for a subject that is open. @param remote runs the random cases; the caller closes it */
+/**
+ * The same for a subject that is open.
+ * @param remote runs the random cases; the caller closes it
+ */
 export async function huntIn(
   subject: string,
   protocol: Protocol,
@@ -183,7 +189,10 @@ class Hunt {
     }
   }
 
-  /** A harmless edit moves the random latencies, and may hide a bug from one seed. @returns the first case that fails */
+  /**
+   * A harmless edit moves the random latencies, and may hide a bug from one seed.
+   * @returns the first case that fails
+   */
   async #withOtherSeeds(
     { index, case: kept }: Examined,
     protocol: string,

@@ -95,7 +95,10 @@ export async function checkProtocol(
   }
 }
 
-/** Case k has the settings of the seed `seed + k`. @returns the number of cases with faults */
+/**
+ * Case k has the settings of the seed `seed + k`.
+ * @returns the number of cases with faults
+ */
 async function checkCases(
   protocol: Protocol,
   { seed, cases, onNotes }: CheckOptions,

@@ -29,7 +29,10 @@ export interface Replay {
   readonly recording: Recording | undefined;
 }
 
-/** A case with a `stop` of its own lasts that long, so no law can be late in it. @throws InputError */
+/**
+ * A case with a `stop` of its own lasts that long, so no law can be late in it.
+ * @throws InputError
+ */
 export async function replay(
   subject: string,
   protocol: Protocol,

@@ -124,7 +124,10 @@ export class Tally {
     };
   }
 
-  /** Of a hunt without failures. @param isSearch false: only given cases ran, and they need not reach anything */
+  /**
+   * Of a hunt without failures.
+   * @param isSearch false: only given cases ran, and they need not reach anything
+   */
   doubts(isSearch: boolean): Doubt[] {
     const { always, eventually, sometimes } = this.laws;
     const [reason] = this.#refusedCases;

@@ -33,7 +33,10 @@ export function trafficMetrics(counts: TrialCounts, size: WireBytes, startSteps 
   };
 }
 
-/** bytesPerNodeSecond: what a node sent in a second of simulated time. @param ms the time in which it sent them */
+/**
+ * bytesPerNodeSecond: what a node sent in a second of simulated time.
+ * @param ms the time in which it sent them
+ */
 export function byteRate({ bytesPerNode }: Metrics, ms: number): Metrics {
   return { bytesPerNodeSecond: ms > 0 ? (Number(bytesPerNode) * MS_PER_SECOND) / ms : null };
 }

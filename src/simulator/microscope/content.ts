@@ -69,7 +69,10 @@ function textStart(body: Uint8Array): number | undefined {
   return [first, first + 1].find(isJson) ?? first;
 }
 
-/** A character that the limit cuts is left out. @returns undefined for bytes that are not UTF-8, if `fatal` */
+/**
+ * A character that the limit cuts is left out.
+ * @returns undefined for bytes that are not UTF-8, if `fatal`
+ */
 function decoded(bytes: Uint8Array, most: number, fatal: boolean): string | undefined {
   try {
     const decoder = new TextDecoder("utf-8", { fatal, ignoreBOM: true });

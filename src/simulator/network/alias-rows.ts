@@ -14,7 +14,10 @@ export class AliasRows {
   readonly #open: Uint32Array;
   readonly #rests: Float64Array;
 
-  /** @param items the items of all rows; @param longest the items of the longest row */
+  /**
+   * @param items the items of all rows;
+   * @param longest the items of the longest row
+   */
   constructor(items: number, longest: number) {
     this.table = new Uint32Array(2 * items);
     this.#open = new Uint32Array(longest);

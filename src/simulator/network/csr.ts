@@ -56,7 +56,10 @@ export function buildCsr(edges: Edges, options: { readonly symmetric: boolean })
   return { ...csr, latencyMs };
 }
 
-/** Appends each target to the row of its source. @param next the first free entry of each row; it is advanced */
+/**
+ * Appends each target to the row of its source.
+ * @param next the first free entry of each row; it is advanced
+ */
 function distribute(
   rows: Uint32Array,
   next: Uint32Array,

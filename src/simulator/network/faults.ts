@@ -77,7 +77,10 @@ function cutOff(
   throw new InputError(`${field("count")} must leave a node on the other side, got ${end - first}`);
 }
 
-/** The second group of a fault between two groups. @param own the ids of the first group, where they are known */
+/**
+ * The second group of a fault between two groups.
+ * @param own the ids of the first group, where they are known
+ */
 function othersOf(
   { otherFirst, otherCount }: Pick<PartitionSpec, "otherFirst" | "otherCount">,
   own: Partial<Ids>,

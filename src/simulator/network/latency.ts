@@ -35,7 +35,10 @@ export function logNormalLatency(options: { medianMs: number; sigma: number }): 
 
 /** SimBlock's distribution: Pareto with a shape of a fifth of the mean in ms, and no delay below the mean minus 5 ms. */
 export const PARETO_MS_MIN = 5.5;
-/** Each entry is the mean of its part of the distribution, so that the heavy tail counts in full. @param meanMs PARETO_MS_MIN or more */
+/**
+ * Each entry is the mean of its part of the distribution, so that the heavy tail counts in full.
+ * @param meanMs PARETO_MS_MIN or more
+ */
 export function paretoLatency(meanMs: number): Unbounded {
   const power = 1 - 1 / (0.2 * meanMs);
   const above = (entry: number): number => (1 - entry / QUANTILES_LENGTH) ** power;

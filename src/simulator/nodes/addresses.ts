@@ -67,7 +67,10 @@ export type Lookup = (
   done: (error: Error | null, found?: unknown) => void,
 ) => void;
 
-/** Calls `done` at once, unless the socket has a `lookup` of its own. @param done gets the address, or an error */
+/**
+ * Calls `done` at once, unless the socket has a `lookup` of its own.
+ * @param done gets the address, or an error
+ */
 export function lookUp(
   host: string,
   lookup: Lookup | undefined,

@@ -14,7 +14,10 @@ const READINGS_MAX = 1e7;
 
 const lastReading = perNode(() => ({ ms: 0, count: 0 }));
 
-/** The time of the trial, for a clock of the running node. @throws a refusal when the node polls it */
+/**
+ * The time of the trial, for a clock of the running node.
+ * @throws a refusal when the node polls it
+ */
 export function readTime(): number {
   const last = lastReading();
   const ms = running().world.nowMs();

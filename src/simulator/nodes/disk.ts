@@ -37,7 +37,10 @@ export class Disk implements NodeDisk {
     return bytes && (deserialize(Buffer.from(new Uint8Array(bytes).buffer)) as T);
   }
 
-  /** Stores at once. @throws Error for a value that `structuredClone` cannot copy */
+  /**
+   * Stores at once.
+   * @throws Error for a value that `structuredClone` cannot copy
+   */
   set(key: string, value: unknown): void {
     this.#beforeWrite?.();
     this.writes++;

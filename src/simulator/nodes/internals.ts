@@ -95,7 +95,10 @@ export const isServed = (socket: Served): boolean => Boolean(socket.parser);
 export const isAnswering = (socket: Served): boolean =>
   socket._httpMessage?.writableEnded === false;
 
-/** What a real http.Server has beyond a net.Server. @throws as Node does for wrong options */
+/**
+ * What a real http.Server has beyond a net.Server.
+ * @throws as Node does for wrong options
+ */
 export function serverFields(options: Http.ServerOptions): object {
   const model = new (http().Server)(options);
   const plain = new (process.getBuiltinModule("node:net").Server)();
@@ -141,7 +144,10 @@ function handles(): ZlibHandle[] {
     .map((create) => Object.getPrototypeOf(Reflect.get(create(), "_handle")) as ZlibHandle));
 }
 
-/** The step that zlib's streams do in the thread pool is done at once. @param later calls their answer */
+/**
+ * The step that zlib's streams do in the thread pool is done at once.
+ * @param later calls their answer
+ */
 export function replaceZlibWork(patches: PatchSet, later: (answer: () => void) => void): void {
   const answers = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
   for (const handle of handles()) {
@@ -211,7 +217,11 @@ export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = 
 };
 let isChecked = false;
 
-/** Call it before a trial. @param patches is restored afterwards @throws InputError */
+/**
+ * Call it before a trial.
+ * @param patches is restored afterwards
+ * @throws InputError
+ */
 export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHECKS): void {
   for (const [part, works] of Object.entries(checks)) {
     let cause: unknown;

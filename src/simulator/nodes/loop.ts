@@ -71,7 +71,10 @@ export function inContext<T extends (...values: never[]) => unknown>(callback: T
   return runningLoop?.keepsContext === true ? AsyncResource.bind(callback as never) : callback;
 }
 
-/** Declares state that each life of a node has for itself. @returns the state of the running node */
+/**
+ * Declares state that each life of a node has for itself.
+ * @returns the state of the running node
+ */
 export function perNode<T>(make: (loop: Loop) => T): () => T {
   const slot = slotCount++;
   return () => {

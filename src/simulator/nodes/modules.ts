@@ -167,7 +167,10 @@ function refusedModule(name: string): Members {
 let patches: PatchSet | undefined;
 let ownGlobal: (() => object) | undefined;
 
-/** Modules that nodes load from now on are restored with the trial's other objects. @param global of the running node */
+/**
+ * Modules that nodes load from now on are restored with the trial's other objects.
+ * @param global of the running node
+ */
 export function trackModules(ofTrial: PatchSet | undefined, global?: () => object): void {
   [patches, ownGlobal] = [ofTrial, global];
 }

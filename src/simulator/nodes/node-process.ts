@@ -127,7 +127,10 @@ export class NodeProcess {
     this.#inKernel(() => takeBackSegment(packet, fate));
   }
 
-  /** Breaks this node's ends of the connections to some peers, in the same way. @returns how many were in use */
+  /**
+   * Breaks this node's ends of the connections to some peers, in the same way.
+   * @returns how many were in use
+   */
   sever(isPeer: (peer: number) => boolean): number {
     const severed = () => remoteConnections().filter((each) => isPeer(each.peer) && each.sever());
     return this.#inKernel(severed).length;

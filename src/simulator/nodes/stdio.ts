@@ -36,7 +36,10 @@ class Stdio {
     return this.#outputs.length + this.#decoders.length > 0;
   }
 
-  /** The bytes arrive as input, later in this turn. @param data null ends the input */
+  /**
+   * The bytes arrive as input, later in this turn.
+   * @param data null ends the input
+   */
   feed(data: string | Uint8Array | null): void {
     const bytes = data === null ? null : Buffer.from(data);
     running().onInput(() => this.stdin.push(bytes));

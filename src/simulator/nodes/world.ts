@@ -41,7 +41,10 @@ export interface StreamRules {
   windowBytes(peer: number): number;
   /** How many of the waiting bytes the next read takes; at least one. */
   readBytes(waiting: number): number;
-  /** A system call has written bytes. @param addsSegment true: they share no segment with the write before them */
+  /**
+   * A system call has written bytes.
+   * @param addsSegment true: they share no segment with the write before them
+   */
   noteWrite(peer: number, addsSegment: boolean): void;
   /** The send buffer of a connection has bytes that wait for its window. */
   noteBuffered(end: number, bytes: number): void;

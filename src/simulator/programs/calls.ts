@@ -105,7 +105,10 @@ export class Calls {
     },
   };
 
-  /** A call to a node begins. @param from the sender of the message that the call delivers */
+  /**
+   * A call to a node begins.
+   * @param from the sender of the message that the call delivers
+   */
   open(node: number, from: number): void {
     this.#stage.self = node;
     this.#stage.from = from;
@@ -134,7 +137,10 @@ export class Calls {
     );
   }
 
-  /** Sends bytes that are kept at `place`. @param stream names the bytes that keep their order */
+  /**
+   * Sends bytes that are kept at `place`.
+   * @param stream names the bytes that keep their order
+   */
   post(to: number, place: number, length: number, how: number, stream: number): void {
     const { kernels, context, self, tick } = this.#stage;
     const { payloads } = this.#parts;

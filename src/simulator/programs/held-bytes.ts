@@ -54,7 +54,10 @@ export class HeldBytes {
     if (this.#stage.tick < this.#calmFrom) this.#buffered.set(stream, bytes);
   }
 
-  /** The running node has sent a packet. @param due the earliest tick at which it arrives */
+  /**
+   * The running node has sent a packet.
+   * @param due the earliest tick at which it arrives
+   */
   noteSent(to: number, place: number, length: number, stream: number, due: number): void {
     const { kernels, context, self, tick } = this.#stage;
     const buffered = this.#buffered.get(stream) ?? 0;

@@ -45,14 +45,20 @@ export interface RunnerOutput {
   readonly instanceBytes: number;
 }
 
-/** A packet in `Payloads`. @param how DATAGRAM or STREAM */
+/**
+ * A packet in `Payloads`.
+ * @param how DATAGRAM or STREAM
+ */
 type Packet = [place: number, length: number, how: number];
 
 /** A method that runs the node's code may throw what ends the node. The optional members need sockets, an event loop or a disk. */
 export interface Runner {
   start(node: number): void;
   message(node: number, from: number, ...packet: Packet): void;
-  /** A packet of a stream came back to its sender. @param isEarly true: its connection has not timed out */
+  /**
+   * A packet of a stream came back to its sender.
+   * @param isEarly true: its connection has not timed out
+   */
   returned?(node: number, place: number, length: number, isEarly: boolean): void;
   /** A packet of a stream reached a node that is up, but has not started yet. */
   early?(node: number, from: number, place: number, length: number): void;
@@ -75,7 +81,10 @@ export interface Runner {
   sentPacket(place: number, length: number): SentPacket;
   /** true when a running node gets this packet. */
   hears(node: number, ...packet: Packet): boolean;
-  /** undefined for an error that is not the node's. @param call the name of the call that threw */
+  /**
+   * undefined for an error that is not the node's.
+   * @param call the name of the call that threw
+   */
   deathOf(error: unknown, call: string): Death | undefined;
   output(): RunnerOutput;
 }

@@ -339,7 +339,10 @@ export class ScriptHost implements Runner {
     };
   }
 
-  /** A turn is over. @throws what ended the node, or the trial */
+  /**
+   * A turn is over.
+   * @throws what ended the node, or the trial
+   */
   #finishTurn(nodeProcess: NodeProcess): void {
     const { loop, bundle } = nodeProcess;
     const endMs = realMs();

@@ -39,7 +39,10 @@ export class Stage {
     this.#callAt = this.fieldAt("calls")!;
   }
 
-  /** Notes that the code of a node runs. @param kind one of CALL */
+  /**
+   * Notes that the code of a node runs.
+   * @param kind one of CALL
+   */
   openCall(node: number, kind: number): void {
     const { words } = this;
     const at = this.#callAt;

@@ -69,7 +69,10 @@ export class QueueDatabase implements QueueAccess {
     this.#boss = boss;
   }
 
-  /** Creates the queue when the database has none. @throws InputError, one line without the address */
+  /**
+   * Creates the queue when the database has none.
+   * @throws InputError, one line without the address
+   */
   static async open(address: string, user: QueueUser): Promise<QueueDatabase> {
     const { client, config } = await connect("--queue", address);
     try {

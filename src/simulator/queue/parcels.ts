@@ -47,7 +47,10 @@ export function packFolder(folder: string): Parcel {
   return packFiles(readdirSync(folder).map((name) => join(folder, name)));
 }
 
-/** @returns the folder with the files @throws InputError when the content does not match its id */
+/**
+ * @returns the folder with the files
+ * @throws InputError when the content does not match its id
+ */
 export function unpack({ id, files }: Parcel): string {
   const folder = cacheFolder("queue", id);
   if (existsSync(folder)) return folder;

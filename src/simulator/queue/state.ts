@@ -61,7 +61,10 @@ export async function connectedRunners(
   });
 }
 
-/** Cancels all trials that wait or run. @returns number of these trials */
+/**
+ * Cancels all trials that wait or run.
+ * @returns number of these trials
+ */
 export async function cancelAll(database: QueueAccess): Promise<number> {
   return each(database, ["waiting", "running"], async (name, jobs) => {
     const ids = jobs.map(({ id }) => id);
@@ -69,7 +72,10 @@ export async function cancelAll(database: QueueAccess): Promise<number> {
   });
 }
 
-/** Adds all failed and cancelled trials to the queue again. @returns number of these trials */
+/**
+ * Adds all failed and cancelled trials to the queue again.
+ * @returns number of these trials
+ */
 export async function retryAll(database: QueueAccess): Promise<number> {
   return each(database, ["failed", "cancelled"], async (name, jobs) => {
     const ids = jobs.map(({ id }) => id);

@@ -32,7 +32,10 @@ const COST_MS = {
 /** An overlay gossips for about this many rounds before its trial begins. */
 const OVERLAY_ROUNDS = 30;
 
-/** @param first the trials that the scenario names, of one backend @returns the trials in all, these included */
+/**
+ * @param first the trials that the scenario names, of one backend
+ * @returns the trials in all, these included
+ */
 export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): number {
   const { spareMs = 0, trials } = scenario;
   if (spareMs === 0 || first.length < trials) return trials;

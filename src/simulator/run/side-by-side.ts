@@ -41,8 +41,8 @@ export type RunTrials = <W extends WantedTrial>(
 export const SLOT_NODES_MAX = 10_000_000;
 
 /**
- * The number of trials that this machine runs in parallel, each on `workers` threads. @param nodesMax the nodes of the
- * largest trial
+ * The number of trials that this machine runs in parallel, each on `workers` threads.
+ * @param nodesMax the nodes of the largest trial
  */
 export function slotsFor(workers: number, nodesMax: number): number {
   if (nodesMax > SLOT_NODES_MAX) return 1;

@@ -2,7 +2,10 @@
 
 /** Jobs that are chosen when a slot is free, because they depend on earlier results. */
 interface Work<Job, Slot> {
-  /** Returns the next job of a free slot; undefined ends that slot. @param last the slot's previous job */
+  /**
+   * Returns the next job of a free slot; undefined ends that slot.
+   * @param last the slot's previous job
+   */
   readonly next: (last: Job | undefined) => Job | undefined;
   readonly run: (job: Job, slot: Slot) => Promise<void>;
 }

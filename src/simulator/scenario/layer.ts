@@ -1,7 +1,10 @@
 /** Settings from one source: a preset, a file, or the flags. */
 import type { ScenarioSettings } from "./schema.js";
 
-/** How messages name a field. @param field dotted path, such as "nodes", "network.degree", "parameters.fanout" */
+/**
+ * How messages name a field.
+ * @param field dotted path, such as "nodes", "network.degree", "parameters.fanout"
+ */
 export type Label = (field: string) => string;
 
 /** Settings from one place, and how messages name a field of that place ("--nodes", "a.yaml:3: nodes"). */

@@ -26,7 +26,10 @@ export interface WithFaults {
   readonly sources: ReadonlyMap<string, string>;
 }
 
-/** Appends the short faults to those of the environment. @throws InputError */
+/**
+ * Appends the short faults to those of the environment.
+ * @throws InputError
+ */
 export function withShortFaults(
   settings: ShortFaults & { readonly environment?: EnvironmentSpec | undefined },
   place: Place,

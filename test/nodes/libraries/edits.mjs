@@ -5,7 +5,10 @@ export function edits(edit) {
   for (let count = 0; count < EDITS; count++) setTimeout(edit, 1000 * (count + 1), count);
 }
 
-/** Views are numbers of edits. @param first 1 if the server keeps none */
+/**
+ * Views are numbers of edits.
+ * @param first 1 if the server keeps none
+ */
 export const allHave = (first = 0) => ({
   "all have all": (views) =>
     views.slice(first).every((count) => count === EDITS * (views.length - 1)),

@@ -4,7 +4,10 @@ import { join, posix } from "node:path";
 import { dependenciesOf, manifestIn, projectOf } from "../../../gate/commits/manifests.js";
 import { shellWord } from "../../../shared/shell.js";
 
-/** @param folder of the package, below `top` @returns undefined: nothing has a script "build" */
+/**
+ * @param folder of the package, below `top`
+ * @returns undefined: nothing has a script "build"
+ */
 export function buildLine(manager: string, top: string, folder: string): string | undefined {
   const hasBuild = (place: string): boolean =>
     manifestIn(join(top, place)).scripts?.["build"] !== undefined;

@@ -12,14 +12,20 @@ export function indented(blanks: number, text: string): string {
   return text.replaceAll("\n", `\n${" ".repeat(blanks)}`);
 }
 
-/** The project's `hearsay gate` for a change. @param lines of flags, as shell text */
+/**
+ * The project's `hearsay gate` for a change.
+ * @param lines of flags, as shell text
+ */
 export function gateCommand(project: Project, [first, ...others]: readonly string[]): string {
   const mode = project.counts ? "--count" : "--profile";
   const usage = project.measuresKernels ? "" : " --also usage";
   return measureCommand(project, [`gate ${first} ${mode}${usage}`, ...others]);
 }
 
-/** A command that builds the project's commits. @param lines the command and its flags, as shell text */
+/**
+ * A command that builds the project's commits.
+ * @param lines the command and its flags, as shell text
+ */
 export function measureCommand(
   { build, suites, hearsay, measuresKernels }: Project,
   [first, ...others]: readonly string[],

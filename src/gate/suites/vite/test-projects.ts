@@ -28,7 +28,10 @@ export type TestProject = Options & { readonly root: string; readonly configFile
 /** Reads the options in a project's own configuration file. */
 type Load = (configFile: string) => Promise<Options | undefined>;
 
-/** @param entries the value of `test.projects` @returns those that run the file in Node, with their place among all */
+/**
+ * @param entries the value of `test.projects`
+ * @returns those that run the file in Node, with their place among all
+ */
 export async function projectsOf(
   file: string,
   entries: readonly unknown[],

@@ -28,7 +28,10 @@ interface Frame {
   readonly isWasm: boolean;
 }
 
-/** @param outer the work of the caller; null: the harness @returns null for the harness */
+/**
+ * @param outer the work of the caller; null: the harness
+ * @returns null for the harness
+ */
 function partOf(
   { name, isWasm }: Frame,
   outer: TimePart | null,

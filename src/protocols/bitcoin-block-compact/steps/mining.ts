@@ -20,7 +20,10 @@ export function start(): void {
   shard.blocksFound = 0;
   shard.nextBlockAt = ticks(1000);
 }
-/** Fills `block` with the next block. All shards agree on it. @returns its miner; null when the miner is in another shard */
+/**
+ * Fills `block` with the next block. All shards agree on it.
+ * @returns its miner; null when the miner is in another shard
+ */
 export function findBlock(block: Found): Node | null {
   block.number = shard.blocksFound;
   block.born = now;

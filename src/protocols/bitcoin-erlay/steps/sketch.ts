@@ -3,7 +3,8 @@ import { toF64, toU32 } from "../../../../assembly/internal";
 
 /**
  * The capacity is the difference of the sizes, plus the share `q` of the smaller set, plus one.
- * @param a elements of one set @param b elements of the other
+ * @param a elements of one set
+ * @param b elements of the other
  */
 export function sketchCapacity(a: u32, b: u32, q: f64): u32 {
   const sizes: u32 = a > b ? a - b : b - a;

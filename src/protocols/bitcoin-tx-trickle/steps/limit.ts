@@ -9,7 +9,10 @@ import { Bucket, Items, Link, Node, c, now, scratch, settings, sizes } from "../
 /** A bucket counts thousandths of a transaction. */
 const MILLI: u32 = 1000;
 
-/** Moves the ids that are not released from `items` back to the queue of the link. @returns true when there are some */
+/**
+ * Moves the ids that are not released from `items` back to the queue of the link.
+ * @returns true when there are some
+ */
 export function holdBack(node: Node, link: Link, items: Items): bool {
   const isDialled = node.dialled.has(link);
   const perSecond = isDialled ? sizes.dialledLimit : sizes.callersLimit;

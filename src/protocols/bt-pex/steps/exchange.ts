@@ -77,7 +77,10 @@ function announce(node: Node): void {
 
 // --- Reports
 
-/** Writes the new connections to scratch.gained. @returns how many */
+/**
+ * Writes the new connections to scratch.gained.
+ * @returns how many
+ */
 function listGained(node: Node): u32 {
   let size = 0;
   for (const slot of node.slots) {
@@ -87,7 +90,10 @@ function listGained(node: Node): u32 {
   }
   return size;
 }
-/** Writes all connections except one to scratch.all. @returns how many */
+/**
+ * Writes all connections except one to scratch.all.
+ * @returns how many
+ */
 function listAll(node: Node, except: Slot): u32 {
   let size = 0;
   for (const slot of node.slots) {

@@ -148,7 +148,10 @@ export function wakeCandidates(node: Node): void {
     if (node.retries[i].failures < FAILURES_MAX && now >= node.retries[i].dueAt) wake(node, i);
   }
 }
-/** The index of a random known peer. @param number separates the random numbers of a tick */
+/**
+ * The index of a random known peer.
+ * @param number separates the random numbers of a tick
+ */
 export function pickCandidate(node: Node, number: u32): u32 {
   return seeded.below(CANDIDATE_STREAM, now ^ (number << 25), node, node.known);
 }

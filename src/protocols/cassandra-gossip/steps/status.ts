@@ -18,7 +18,10 @@ const EIGHTHS_MASK = 0x7fff;
 /** No verdicts for 5 s after a pause of more than 5 s. */
 const PAUSE_EIGHTHS = 40;
 
-/** Gives the verdicts of this period. @returns the node's view of the cluster, valid during its turn */
+/**
+ * Gives the verdicts of this period.
+ * @returns the node's view of the cluster, valid during its turn
+ */
 export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   const limit = settings.threshold * LN_10;
   const mayJudge = !wasPaused(node, time);

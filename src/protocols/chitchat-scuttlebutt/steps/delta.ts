@@ -6,7 +6,10 @@ import { widestGap, writeGaps } from "../../../../assembly/kernels/version-gaps"
 import { Node, Order, Syn, count, scratch, settings, sizes } from "../model";
 import { deletes, liveAgain } from "./tombstones";
 
-/** Chooses up to `capacity` entries that the sender of `m` lacks. @returns their number; `scratch.delta` then has them */
+/**
+ * Chooses up to `capacity` entries that the sender of `m` lacks.
+ * @returns their number; `scratch.delta` then has them
+ */
 export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   const chosen = scratch.chosen;
   const lacking = writeGaps(chosen, node.versions, m.versions, sizes.subjects);
@@ -37,7 +40,10 @@ function shareCapacity(capacity: u32): void {
   while (left > 0) left -= grant(widestGap(scratch.lacking, sizes.subjects), left);
 }
 
-/** Adds up to `most` entries of a writer. @returns how many */
+/**
+ * Adds up to `most` entries of a writer.
+ * @returns how many
+ */
 function grant(writer: u32, most: u32): u32 {
   const entries = Math.min(scratch.lacking[writer], most);
   scratch.lacking[writer] -= entries;

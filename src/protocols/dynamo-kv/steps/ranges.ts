@@ -42,7 +42,10 @@ export function candidateSlot(place: u32, candidate: u32): u32 {
   return ringRound(c, placeAfter(shard.ring, place, candidate)) * sizes.width + candidate;
 }
 
-/** A node is a member until its removal, or from its join on. @param changes the known ones; removals come first */
+/**
+ * A node is a member until its removal, or from its join on.
+ * @param changes the known ones; removals come first
+ */
 function isMember(node: Node, changes: u32): bool {
   const change = trackedIndex(c, sizes.changes, node);
   if (change == sizes.changes) return true;
@@ -71,7 +74,10 @@ export function isHome(look: Look, changes: u32): bool {
 
 // --- The keys of a range
 
-/** Merges a clock into a replica. @returns true when the replica changed */
+/**
+ * Merges a clock into a replica.
+ * @returns true when the replica changed
+ */
 export function takeClock(replica: Clocks, key: u32, clock: u32): bool {
   const merged = mergeClocks(replica[key], clock);
   if (merged == replica[key]) return false;

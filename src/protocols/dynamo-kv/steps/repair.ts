@@ -78,7 +78,8 @@ function reconcile(node: Node, replica: Clocks, m: Compare): f64 {
 
 /**
  * Both sides send the hashes of both children of each inner node above a differing leaf. Then they send all keys of such
- * a leaf with their versions, the equal ones too. @param differing a bit for each key; at least one is set
+ * a leaf with their versions, the equal ones too.
+ * @param differing a bit for each key; at least one is set
  */
 function treeBytes(node: Node, place: u32, differing: u32): f64 {
   const seed = getU32(c, SEED);

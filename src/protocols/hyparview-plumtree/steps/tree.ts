@@ -13,7 +13,10 @@ export const LATEST: u32 = 4;
 const HOPS_MAX: u32 = 255;
 const GOSSIP_PEER: u32 = 10;
 
-/** Forwards a broadcast that is new to the node. @param from null for the node's own broadcast */
+/**
+ * Forwards a broadcast that is new to the node.
+ * @param from null for the node's own broadcast
+ */
 export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null): void {
   const latest = broadcast % LATEST;
   node.received.add(broadcast);

@@ -53,7 +53,10 @@ export function randomActive(node: Node, except: Node | null, purpose: u32, salt
   const excepted = except != null && activeSlot(node, except) != null ? 1 : 0;
   return randomPeer(node, node.active as u32 as View, connections(node) - excepted, except, purpose, salt);
 }
-/** A new link is part of the tree. @returns false when the view is full */
+/**
+ * A new link is part of the tree.
+ * @returns false when the view is full
+ */
 export function connect(node: Node, peer: Node): bool {
   if (activeSlot(node, peer) != null) return true;
   const free = activeSlot(node, null);

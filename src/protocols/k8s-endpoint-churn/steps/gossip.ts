@@ -17,7 +17,10 @@ const REPORTER_STEP = 7919;
 /** Purpose of the random number that gives one of many records a place in a packet; its low bits number the change. */
 const PLACES = 0xf6300000;
 
-/** A node learns of a change. With gossip it queues the change for its packets. @returns whether it is new */
+/**
+ * A node learns of a change. With gossip it queues the change for its packets.
+ * @returns whether it is new
+ */
 export function learn(node: Node, change: u32): bool {
   if (node.heard.has(change)) return false;
   node.heard.add(change);
@@ -26,7 +29,10 @@ export function learn(node: Node, change: u32): bool {
   }
   return true;
 }
-/** Removes what the node knows from `changes`, and learns the rest. @returns whether there was any */
+/**
+ * Removes what the node knows from `changes`, and learns the rest.
+ * @returns whether there was any
+ */
 export function learnAll(node: Node, changes: Changes): bool {
   changes.deleteAll(node.heard);
   if (changes.isEmpty()) return false;
@@ -65,7 +71,8 @@ export function gossip(node: Node): void {
 
 /**
  * Chooses the changes of the next packet, starting at a word that moves with each interval. When more nodes are gone
- * than fit, a random number decides whether the news of the tracked node is included. @returns bytes; 0 for no packet
+ * than fit, a random number decides whether the news of the tracked node is included.
+ * @returns bytes; 0 for no packet
  */
 function fillPacket(node: Node): f64 {
   const limit = settings.packetBytes;

@@ -82,7 +82,10 @@ function watcherAt(hub: Node, index: u32): Node | null {
   return watcher < nodes.length ? nodes[watcher] : null;
 }
 
-/** Sends a change to the next watcher. @returns bytes */
+/**
+ * Sends a change to the next watcher.
+ * @returns bytes
+ */
 function sendChange(hub: Node, state: Hub, change: u32): f64 {
   const watcher = watcherAt(hub, state.nextWatcher);
   if (watcher == null) {
@@ -103,7 +106,10 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
   return uploaded(bytes);
 }
 
-/** Serves one of the waiting watchers. @returns bytes; 0 when none can be served now */
+/**
+ * Serves one of the waiting watchers.
+ * @returns bytes; 0 when none can be served now
+ */
 function sendList(hub: Node, state: Hub): f64 {
   for (let look = 0; state.waiting > 0 && look < LOOKS; look++) {
     const watcher = watcherAt(hub, state.nextListed);
@@ -127,7 +133,10 @@ function missedBytes(hub: Node): f64 {
   return first == null ? HEADER_BYTES : hub.heard.count() * watchBytes(first);
 }
 
-/** Measures a message of a hub. @returns its bytes with headers */
+/**
+ * Measures a message of a hub.
+ * @returns its bytes with headers
+ */
 function uploaded(bytes: f64): f64 {
   count.hubBytes += bytes + HEADER_BYTES;
   count.hubMessages++;

@@ -17,7 +17,11 @@ const CONTACT_STREAM: u32 = 0x62000000;
 const RANK_STREAM: u32 = 0x72000000;
 const CHECK_STREAM: u32 = 0x63000000;
 
-/** Writes the contacts to scratch.bucket. @param id of the node @returns how many there are */
+/**
+ * Writes the contacts to scratch.bucket.
+ * @param id of the node
+ * @returns how many there are
+ */
 export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
   const capacity = endPlace(bucket) - firstPlace(bucket);
   const first = firstRank(id, bucket);

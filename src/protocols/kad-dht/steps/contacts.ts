@@ -98,7 +98,10 @@ export function noteSilence(node: Node, peer: Node): void {
   const place = placeOf(node, bucketFor(node, peer), peer);
   if (place != null && failsForGood(node.contacts[place])) dropContact(node, node.contacts[place]);
 }
-/** Counts a failure. @returns true when the contact must go */
+/**
+ * Counts a failure.
+ * @returns true when the contact must go
+ */
 function failsForGood(contact: Contact): bool {
   contact.failures = Math.min(contact.failures + 1, FAILURES_MAX);
   return contact.failures >= settings.failures || !contact.hasAnswered;

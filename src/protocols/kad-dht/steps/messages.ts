@@ -31,7 +31,10 @@ function protobufSize(kind: Kind, nodes: u32): u32 {
   return PROTOBUF_BYTES + (kind == Kind.pong ? settings.k : nodes) * PEER_BYTES;
 }
 
-/** Bytes beyond the headers. @param nodes that an answer names */
+/**
+ * Bytes beyond the headers.
+ * @param nodes that an answer names
+ */
 export function sizeOf(kind: Kind, nodes: u32 = 0): u32 {
   if (isLibp2p()) return protobufSize(kind, nodes);
   if (kind == Kind.findNode) return FIND_NODE_BYTES;

@@ -95,7 +95,10 @@ export function fillTable(node: Node): void {
 
 // --- What a node knows near a target
 
-/** Writes the contacts of a bucket that did not fail lately to scratch.bucket. @returns how many there are */
+/**
+ * Writes the contacts of a bucket that did not fail lately to scratch.bucket.
+ * @returns how many there are
+ */
 function readBucket(node: Node, id: u32, bucket: u32): u32 {
   if (isLazy()) return computeBucket(node, id, bucket);
   const end = endPlace(bucket);
@@ -124,7 +127,10 @@ export function findNearest(node: Node, target: u32): u32 {
   for (let bucket = own; bucket > 0 && count < settings.k; bucket--) count = takeNearest(node, id, bucket - 1, target, count);
   return count;
 }
-/** Merges the contacts of a bucket into the `known` nearest. @returns their new number */
+/**
+ * Merges the contacts of a bucket into the `known` nearest.
+ * @returns their new number
+ */
 function takeNearest(node: Node, id: u32, bucket: u32, target: u32, known: u32): u32 {
   const k = settings.k;
   const nearest = scratch.nearest;

@@ -95,7 +95,10 @@ function campaign(replica: Replica): void {
   countVote(replica, replica.place);
 }
 
-/** Becomes a follower if the term is newer. @returns false for an older one */
+/**
+ * Becomes a follower if the term is newer.
+ * @returns false for an older one
+ */
 export function enterTerm(replica: Replica, term: u32): bool {
   if (term <= replica.term) return term == replica.term;
   if (replica.role == Role.leader) waitForLeader(replica);

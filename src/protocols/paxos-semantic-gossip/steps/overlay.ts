@@ -20,7 +20,10 @@ export function floodProposal(node: Node, source: Node, value: u32, ballot: u32,
   }
 }
 
-/** Passes on votes that are new to the node. @param before the number of votes that it had */
+/**
+ * Passes on votes that are new to the node.
+ * @param before the number of votes that it had
+ */
 export function passVotes(node: Node, source: Node, slot: Slot, voter: Acceptor, before: u32): void {
   if (settings.filter && before >= majority()) count.filteredVotes += slot.votes.count() - before;
   else if (settings.mergeWait > 0) {

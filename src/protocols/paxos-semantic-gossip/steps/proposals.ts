@@ -49,7 +49,10 @@ function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
   weigh(acceptor, slot);
 }
 
-/** Votes of an older ballot no longer count. @returns false for a ballot that is too old itself */
+/**
+ * Votes of an older ballot no longer count.
+ * @returns false for a ballot that is too old itself
+ */
 function openVotes(slot: Slot, ballot: u32, value: u32): bool {
   if (ballot <= slot.ballot) return ballot == slot.ballot;
   slot.ballot = ballot;

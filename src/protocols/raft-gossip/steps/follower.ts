@@ -38,7 +38,10 @@ export function onAppend(voter: Voter, m: Append): void {
   if (!fits && (isFirst || m.round == HELP)) refuse(voter, m, leader);
 }
 
-/** Later entries of the log stay, unless another leader wrote them. @returns whether any entry was new */
+/**
+ * Later entries of the log stay, unless another leader wrote them.
+ * @returns whether any entry was new
+ */
 function take(voter: Voter, m: Append): bool {
   const isNews = voter.last < m.last || !agreeAt(voter.lastTerm, m.lastTerm, m.last);
   if (isNews) {

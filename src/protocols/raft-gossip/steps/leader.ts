@@ -42,7 +42,10 @@ export function startBeats(leader: Voter): void {
   setAlarm(leader, leader.beatAt);
 }
 
-/** Clients find the newest leader at once, and repeat what an earlier one lost. @returns whether it took a request */
+/**
+ * Clients find the newest leader at once, and repeat what an earlier one lost.
+ * @returns whether it took a request
+ */
 export function serveClients(): bool {
   const leader = world.leader;
   if (leader == null || !leader.isAwake || leader.role != Role.leader || !takeRequests(leader)) return false;

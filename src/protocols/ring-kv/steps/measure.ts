@@ -38,7 +38,10 @@ export function measureRing(): void {
   addTallies();
 }
 
-/** Counts a node's verdicts, and its entries without a heartbeat. @returns the sum of its heartbeats */
+/**
+ * Counts a node's verdicts, and its entries without a heartbeat.
+ * @returns the sum of its heartbeats
+ */
 function countEntries(node: Node): u32 {
   const entries = node.entries;
   const subjects = settings.subjects;

@@ -16,7 +16,10 @@ export function previewMessages(batch: MessageBatch): void {
   readListed(readers);
 }
 
-/** Reads the rows of the members that may have a queue, or must still join. @returns a bit for each of them */
+/**
+ * Reads the rows of the members that may have a queue, or must still join.
+ * @returns a bit for each of them
+ */
 export function readBusy(batch: TurnBatch): u32 {
   const length = batch.length;
   let busy = 0;

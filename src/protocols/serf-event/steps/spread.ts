@@ -68,7 +68,10 @@ export function measureEvents(): void {
   addTallies();
 }
 
-/** A crash may delete a member's state, so members, events and queues are counted again. @returns members that are up */
+/**
+ * A crash may delete a member's state, so members, events and queues are counted again.
+ * @returns members that are up
+ */
 function recount(): u32 {
   shard.reached.clear();
   let live = 0;
@@ -94,7 +97,10 @@ function timeSpread(): void {
   }
   shard.lastStep = now;
 }
-/** Adds the age of an event to the time of each share that it has newly reached. @returns true when all members have it */
+/**
+ * Adds the age of an event to the time of each share that it has newly reached.
+ * @returns true when all members have it
+ */
 function timeEvent(event: u32, periods: f64): bool {
   const progress = shard.progress[slotOf(event)];
   if (progress.event != event) progress.shares = 0;

@@ -1,7 +1,10 @@
 /** A random number of a node in a tick, for an event with some probability. */
 import { NODES, SEED, TICK, drawBelow, getU32, threefry, toF64 } from "../../../../assembly/internal";
 
-/** Uniform from 0 to below 1. @param purpose separates the random numbers of one node and tick; see docs/engine.md */
+/**
+ * Uniform from 0 to below 1.
+ * @param purpose separates the random numbers of one node and tick; see docs/engine.md
+ */
 export function coin(c: u32, purpose: u32, node: u32): f64 {
   return toF64(threefry(getU32(c, SEED), purpose, getU32(c, TICK), node)) / 4294967296.0;
 }

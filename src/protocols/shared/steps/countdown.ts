@@ -4,7 +4,10 @@
  */
 import { getU32, setU32 } from "../../../../assembly/internal";
 
-/** Sets the number at `bit`. @param at u32[words], value < 2^words */
+/**
+ * Sets the number at `bit`.
+ * @param at u32[words], value < 2^words
+ */
 export function setCountdown(at: u32, words: u32, bit: u32, value: u32): void {
   for (let word: u32 = 0; word < words; word++) {
     const others = getU32(at, word) & ~bit;

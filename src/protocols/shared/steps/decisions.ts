@@ -49,7 +49,10 @@ export function sendNews(node: Node, to: Node, known: u32, decided: u32): void {
 export function spreadNews(node: Node, known: u32, decided: u32): void {
   for (const peer of node.choosePeers()) sendNews(node, peer, known, decided);
 }
-/** A node that lacks earlier entries asks the sender for them. @returns whether it has learned something */
+/**
+ * A node that lacks earlier entries asks the sender for them.
+ * @returns whether it has learned something
+ */
 export function takeNews(node: Node, m: News): bool {
   if (m.decided <= node.decided) countRedundant();
   else if (m.known <= node.decided) return learn(node, m.decided);

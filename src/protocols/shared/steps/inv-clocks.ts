@@ -40,13 +40,19 @@ export function restartDialledClocks(node: Node, clocks: u32): void {
   if (node.dialledClocks >= clocks) node.dialledClocks -= clocks;
   runDialledClocks(node);
 }
-/** The callers' clock has fired. At a node that is down it starts again. @returns whether the queues are sent */
+/**
+ * The callers' clock has fired. At a node that is down it starts again.
+ * @returns whether the queues are sent
+ */
 export function callersFire(node: Node): bool {
   node.hasCallersClock = false;
   if (!node.isUp) runClocks(node);
   return node.isUp;
 }
-/** Moves the queue of a link to `items`. @returns false when it is empty */
+/**
+ * Moves the queue of a link to `items`.
+ * @returns false when it is empty
+ */
 export function takeQueue(node: Node, link: Link, items: Items): bool {
   items.copy(node.have);
   items.deleteAll(link.known);

@@ -41,7 +41,10 @@ export function placeOf(phase: Phase, content: u32): u32 {
 export function votesOf(slot: Slot, phase: Phase, content: u32): Votes {
   return slot.votes[placeOf(phase, content)];
 }
-/** Discards the votes of an earlier view. @returns false when `view` itself is too old */
+/**
+ * Discards the votes of an earlier view.
+ * @returns false when `view` itself is too old
+ */
 export function openVotes(slot: Slot, view: u32): bool {
   if (view <= slot.votesView) return view == slot.votesView;
   slot.votesView = view;

@@ -12,7 +12,10 @@ import {
 
 // --- Proposals
 
-/** Contents differ by their view: each primary orders the requests in its own way. @param variant 1 only for a liar */
+/**
+ * Contents differ by their view: each primary orders the requests in its own way.
+ * @param variant 1 only for a liar
+ */
 function freshContent(view: u32, variant: u32): u32 {
   return 2 * (view + 1) + variant;
 }

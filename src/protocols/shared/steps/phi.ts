@@ -13,12 +13,18 @@ const FAR: f64 = 3.0;
 /** This many deviations below the mean, phi is less than 1e-6 and counts as 0. */
 const EARLY: f64 = -5.0;
 
-/** Intervals are exponential (Cassandra): phi = silence / (mean ln 10). @param mean in the unit of silence, > 0 */
+/**
+ * Intervals are exponential (Cassandra): phi = silence / (mean ln 10).
+ * @param mean in the unit of silence, > 0
+ */
 export function phiExponential(silence: f64, mean: f64): f64 {
   return silence / mean / LN_10;
 }
 
-/** Intervals are normal. @param deviation standard deviation, > 0 */
+/**
+ * Intervals are normal.
+ * @param deviation standard deviation, > 0
+ */
 export function phiNormal(silence: f64, mean: f64, deviation: f64): f64 {
   const z = (silence - mean) / deviation;
   if (z < EARLY) return 0.0;

@@ -61,7 +61,10 @@ export function goneBeyondTracked(c: u32, trackedCount: u32, node: u32): u32 {
   return NONE;
 }
 
-/** Nodes that some of these outages hit, counted again when they change. @param memo as in goneNodes */
+/**
+ * Nodes that some of these outages hit, counted again when they change.
+ * @param memo as in goneNodes
+ */
 export function hitNodes(c: u32, memo: u32, outages: u32): u32 {
   if (getU32(memo, COUNTED) == outages) return getU32(memo, HIT);
   const hits = getU32(c, OUTAGE_HITS_AT);

@@ -43,7 +43,10 @@ export function onGossipBeat(node: Node, m: GossipBeat): void {
     attach(node.send.gossip(scratch.peers[i], {}, { bytes }));
   }
 }
-/** Lists distinct members in `scratch.peers`. @returns how many */
+/**
+ * Lists distinct members in `scratch.peers`.
+ * @returns how many
+ */
 function choosePartners(node: Node): u32 {
   let chosen = 0;
   for (let attempt = 0; attempt < ATTEMPTS && chosen < sizes.gossipNodes; attempt++) {

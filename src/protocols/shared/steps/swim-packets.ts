@@ -23,7 +23,10 @@ export function pack(node: Node, ownBytes: u32, number: u32): u32 {
   scratch.packet.count = 0;
   return ownBytes;
 }
-/** The same for a node that probably has news. @returns bytes of the news alone */
+/**
+ * The same for a node that probably has news.
+ * @returns bytes of the news alone
+ */
 export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
   scratch.packet.count = 0;
   if (node.queued.isEmpty()) return 0;
@@ -48,7 +51,10 @@ export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
   return packed;
 }
 
-/** Lists the queued tracked nodes in `scratch.order`, by insertion. @returns how many */
+/**
+ * Lists the queued tracked nodes in `scratch.order`, by insertion.
+ * @returns how many
+ */
 function sortQueue(node: Node): u32 {
   let length = 0;
   for (const s of node.queued) {
@@ -67,7 +73,10 @@ function goesBefore(one: Member, other: Member): bool {
   return isLonger != (other.status == Status.alive) ? isLonger : one.since > other.since;
 }
 
-/** Lifeguard's buddy system: a ping to a suspect carries only the suspicion. @returns bytes, as `pack` does */
+/**
+ * Lifeguard's buddy system: a ping to a suspect carries only the suspicion.
+ * @returns bytes, as `pack` does
+ */
 export function packSuspicion(node: Node, ownBytes: u32, s: u32): u32 {
   scratch.packet.count = 0;
   addPiece(s, Status.suspect, node.members[s].incarnation, node & ACCUSER_MASK);

@@ -113,7 +113,10 @@ export function probeIndirectly(node: Node): void {
   probe.nacksDue = sizes.hasNacks == 1 ? helpers : 0;
   if (sizes.hasTcpPings == 1) node.send.tcpPing(probe.target, { sequence: probe.sequence }, { bytes: sizes.pingBytes });
 }
-/** Lists distinct members that the node believes alive in `scratch.peers`. @returns how many */
+/**
+ * Lists distinct members that the node believes alive in `scratch.peers`.
+ * @returns how many
+ */
 function chooseHelpers(node: Node, target: Node): u32 {
   let chosen = 0;
   for (let attempt = 0; attempt < ATTEMPTS && chosen < settings.indirectChecks; attempt++) {

@@ -118,7 +118,10 @@ function verdictOf(
   return { verdict: (less === now) === (better === "lower") ? "better" : "worse" };
 }
 
-/** The goal on a pause shows its risk, and not a length. @param side "with the change" */
+/**
+ * The goal on a pause shows its risk, and not a length.
+ * @param side "with the change"
+ */
 export function goalsOf({ goals, pause }: Answers, side?: string): Goal[] {
   return goals.map((goal) => {
     if (goal.measure !== "longestPause" || pause === undefined)

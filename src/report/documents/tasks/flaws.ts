@@ -16,7 +16,10 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
     `the head returns another value than the base: ${detail}. Broken code is often fast.`,
 };
 
-/** @param hasSides false: both sides run the same code @returns each warning with the name of its task or row */
+/**
+ * @param hasSides false: both sides run the same code
+ * @returns each warning with the name of its task or row
+ */
 export function flawWarnings(
   row: TimingRow,
   hasSides: boolean,

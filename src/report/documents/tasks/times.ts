@@ -54,7 +54,10 @@ export function isTimed(task: Task): task is TimedTask {
   return task.time !== null;
 }
 
-/** @param rows all with `tasks` @returns in the order of their file */
+/**
+ * @param rows all with `tasks`
+ * @returns in the order of their file
+ */
 export function tasksOf(rows: readonly TimingRow[]): Task[] {
   const files = new Set(rows.map(({ tasks }) => tasks!.head.file));
   const titleOf = ({ tasks }: TimingRow): string => {

@@ -138,7 +138,10 @@ export function profileBlocks(profiles: readonly ShownProfile[]): Block[] {
   ];
 }
 
-/** The page of `bench --profile`. @param profiles at least one */
+/**
+ * The page of `bench --profile`.
+ * @param profiles at least one
+ */
 export function profileContent(profiles: readonly ShownProfile[]): PageContent {
   const chart = profileChart(profiles[0]!, 0);
   return {

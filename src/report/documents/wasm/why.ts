@@ -38,7 +38,10 @@ export function advisedSteps({ why }: WasmFunction): Advised[] {
   });
 }
 
-/** It prefers the step that needs less work, if WASM wins with it. @returns null: no change was confirmed */
+/**
+ * It prefers the step that needs less work, if WASM wins with it.
+ * @returns null: no change was confirmed
+ */
 export function whyAnswer(own: WasmFunction): string | null {
   const steps = advisedSteps(own);
   const step = steps.find(({ tsOverWasm }) => (tsOverWasm.ci95[0] ?? 0) > 1) ?? steps.at(-1);

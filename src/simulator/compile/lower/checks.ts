@@ -55,7 +55,10 @@ export function placeCode({ file }: Frame, node: Ast, what = ""): string {
   return text.replaceAll("$", "\\x24").replaceAll("%", "\\x25").replaceAll("\u00a7", "\\xa7");
 }
 
-/** Passes a value through a check that may warn. @param more its arguments between the value and the place */
+/**
+ * Passes a value through a check that may warn.
+ * @param more its arguments between the value and the place
+ */
 export function warned(
   frame: Frame,
   node: Ast,

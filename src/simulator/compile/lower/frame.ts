@@ -50,7 +50,10 @@ export function outcome<T>({ errors }: Frame, lower: () => T): T | StepError {
   }
 }
 
-/** Like `outcome`. @returns undefined after an error */
+/**
+ * Like `outcome`.
+ * @returns undefined after an error
+ */
 export function attempt<T>(frame: Frame, lower: () => T): T | undefined {
   const result = outcome(frame, lower);
   return result instanceof StepError ? undefined : result;

@@ -143,7 +143,10 @@ export function startedAt({ file, words }: Frame) {
   );
 }
 
-/** A node starts with its first turn or message, also after a restart. @returns the statement for that, or "" */
+/**
+ * A node starts with its first turn or message, also after a restart.
+ * @returns the statement for that, or ""
+ */
 export function beginning(frame: Frame, node: string): string {
   const { get, set } = startedAt(frame) ?? {};
   if (get === undefined) return "";

@@ -11,7 +11,10 @@ function isStable({ code, local }: Value): boolean {
   );
 }
 
-/** Adds the evaluation of a value to `before`. @returns what stands for it from then on */
+/**
+ * Adds the evaluation of a value to `before`.
+ * @returns what stands for it from then on
+ */
 export function hold(frame: Frame, node: Ast, value: Value, before: string[]): Value {
   if (isStable(value)) return value;
   const types = frame.held ?? frame.file.fail(node, "this can be used only in functions");

@@ -88,7 +88,10 @@ function widened(frame: Frame, node: Ast, { type, mayLack }: Guess, given: strin
   return mayLack === true && shapeOf(frame, both) ? `${withoutNull(both)}?` : both;
 }
 
-/** Learns from a value that the variable gets. @returns the code of that value for it */
+/**
+ * Learns from a value that the variable gets.
+ * @returns the code of that value for it
+ */
 export function stored(
   frame: Frame,
   node: Ast,
@@ -133,7 +136,10 @@ export function read(
   return { code, type, range, exact: `\u00a7${guess.id}\u00a7` };
 }
 
-/** Adds a variable to the innermost scope. @returns its declaration, without `const` or `let` */
+/**
+ * Adds a variable to the innermost scope.
+ * @returns its declaration, without `const` or `let`
+ */
 export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
   const scope = frame.scopes.at(-1) ?? new Map<string, Local>();
   const code = outcome(frame, () => declaration(frame, node, scope, isFixed));
@@ -142,7 +148,10 @@ export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
   throw code;
 }
 
-/** In checked steps: a constant that refers to a record notes when it was made. @returns the declaration for that */
+/**
+ * In checked steps: a constant that refers to a record notes when it was made.
+ * @returns the declaration for that
+ */
 function referenceCheck(frame: Frame, name: string, scope: Map<string, Local>): string {
   const local = scope.get(name)!;
   const isRecord =

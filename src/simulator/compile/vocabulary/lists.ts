@@ -45,7 +45,10 @@ function toolsOf(
       const notes = ranges.map(([from, end]) => `check$moved(${address(from)}, ${address(end)});`);
       checkedFunctions[called] = functions[called]!.replace("{", () => `{ ${notes.join(" ")}`);
     },
-    /** A method that is a function of its own. @param takes each as "name type" */
+    /**
+     * A method that is a function of its own.
+     * @param takes each as "name type"
+     */
     define: (name: string, type: string, body: string, ...takes: string[]): Member => {
       const called = `${name}$${prefix}$`;
       const list = takes.map((each) => each.split(" "));

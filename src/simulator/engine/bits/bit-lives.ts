@@ -83,7 +83,10 @@ export class BitLives {
     if (this.#forgetting[2] !== 0) this.#forgetAll(this.#forgetting[2]);
   }
 
-  /** Copies the bits of the nodes that are up as the calls of this round leave. @param at bits[nodes] */
+  /**
+   * Copies the bits of the nodes that are up as the calls of this round leave.
+   * @param at bits[nodes]
+   */
   noteAwake(at: number): void {
     const first = this.#run.at("upBits") / 4;
     this.#run.words.copyWithin(at / 4, first, first + Math.ceil(this.#run.task.plan.nodes / 32));

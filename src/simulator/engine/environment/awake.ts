@@ -31,14 +31,20 @@ export class AwakeMarks {
     this.#until = new Float64Array(shards).fill(fields.awakeBits === undefined ? Infinity : 0);
   }
 
-  /** Call it when the context has the surroundings of the tick. @param mayChange false: no outage begins or ends now */
+  /**
+   * Call it when the context has the surroundings of the tick.
+   * @param mayChange false: no outage begins or ends now
+   */
   update(shard: number, tick: number, mayChange: boolean): void {
     const until = this.#until[shard]!;
     if (tick >= until) this.#markShard(shard, tick);
     else if (mayChange && until !== Infinity) this.#markChanged(tick, until);
   }
 
-  /** The nodes of the open shard lose their state. @param outages a bit for each outage that begins at this tick */
+  /**
+   * The nodes of the open shard lose their state.
+   * @param outages a bit for each outage that begins at this tick
+   */
   forget(tick: number, outages: number): void {
     const { kernels } = this.#run.backend;
     this.#eachChanged(tick, () => kernels.forgetHit(this.#context, outages));

@@ -52,7 +52,10 @@ export class ChangingHits {
     });
   }
 
-  /** Marks the outages that need their nodes before tick `until`. @param context of any worker */
+  /**
+   * Marks the outages that need their nodes before tick `until`.
+   * @param context of any worker
+   */
   pass(until: number, context: number): void {
     this.#outages.forEach((outage, index) => {
       const begins = this.#begins[index]!;

@@ -25,7 +25,10 @@ export function highestRatio(
   return either(effect === "lossy" ? lossRatio : duplicateRatio, ratios);
 }
 
-/** The bytes that a connection sends in a round trip under this loss. @param windowBytes 0 = no limit */
+/**
+ * The bytes that a connection sends in a round trip under this loss.
+ * @param windowBytes 0 = no limit
+ */
 export function lossWindowOf(lossRatio: number, windowBytes: number): number {
   const allowed = Math.round((SEGMENT_BYTES * MATHIS) / Math.sqrt(lossRatio));
   return Math.min(allowed, windowBytes || WINDOW_MAX);

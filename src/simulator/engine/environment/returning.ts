@@ -42,7 +42,10 @@ export class ReturningNodes {
     this.#words = words;
   }
 
-  /** Call it as each step closes. @param time the end of the step, in rounds or ticks */
+  /**
+   * Call it as each step closes.
+   * @param time the end of the step, in rounds or ticks
+   */
   count(time: number): Returning {
     const { clock, roundTicks, environment } = this.#plan;
     // The tick in which the nodes that are up are counted.

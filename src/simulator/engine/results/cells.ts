@@ -93,7 +93,10 @@ export class Cells implements Question {
     return this.#last;
   }
 
-  /** Points the context at the zeroed cells of a shard. @param parity of the step that is measured */
+  /**
+   * Points the context at the zeroed cells of a shard.
+   * @param parity of the step that is measured
+   */
   open(context: number, shard: number, parity: number): void {
     const first = this.#shards + (parity * this.#run.task.plan.shards + shard) * this.#count;
     this.#run.doubles.set(this.#neutral, first);
@@ -172,7 +175,10 @@ export class Cells implements Question {
     if (index < this.#names.length) this.#names.length = this.#columns.length = index;
   }
 
-  /** Writes the cells of all nodes into #last and into #table. @returns true when one has changed */
+  /**
+   * Writes the cells of all nodes into #last and into #table.
+   * @returns true when one has changed
+   */
   #combine(parity: number, indexes: Int32Array): boolean {
     const rows = this.#rows[parity]!;
     const cells = rows.length === 1 ? rows[0]! : this.#ofAllShards(rows);

@@ -64,7 +64,10 @@ function trial(changed: Partial<TrialPlan> = {}, reachable = NODES, question?: Q
     const activity = totals.close(step++, covered);
     return ending.after(totals.rounds, activity);
   };
-  /** Closes the given steps, and then steps with the counts `later`. @returns "quiescent in step 3" */
+  /**
+   * Closes the given steps, and then steps with the counts `later`.
+   * @returns "quiescent in step 3"
+   */
   const end = (steps: readonly Counts[], later: Counts = {}): string => {
     for (let index = 0; index < 400; index++) {
       const reason = close([steps[index] ?? later]);

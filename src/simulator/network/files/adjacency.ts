@@ -164,7 +164,10 @@ export class AdjacencyParser {
     if (this.#fits) this.#lines.push(chunk);
   }
 
-  /** @returns undefined when the file is not of this kind. @throws InputError when it has two readings, or latencies are asked for */
+  /**
+   * @returns undefined when the file is not of this kind.
+   * @throws InputError when it has two readings, or latencies are asked for
+   */
   finish(): FoundEdges | undefined {
     if (this.#fits) this.#lines.finish();
     if (!this.#fits || this.#check?.isComplete === false) return undefined;

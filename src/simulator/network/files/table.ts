@@ -98,7 +98,10 @@ export function repeats(header: readonly string[] | undefined, cells: readonly s
   return header?.every((name, column) => name === (cells[column] ?? "")) ?? false;
 }
 
-/** The cells of a line; undefined for a comment or an empty row. @throws InputError for a quote that does not end */
+/**
+ * The cells of a line; undefined for a comment or an empty row.
+ * @throws InputError for a quote that does not end
+ */
 export function rowCells(
   line: string,
   separator: Separator,
@@ -138,7 +141,10 @@ export function rowReader(
   return lines;
 }
 
-/** `FILE:3: column 5 ("oslo")`. @param column from 0 */
+/**
+ * `FILE:3: column 5 ("oslo")`.
+ * @param column from 0
+ */
 export function cellPlace(label: string, line: number, column: number, name = ""): string {
   return `${label}:${line}: column ${column + 1}${name === "" ? "" : ` (${shown(name)})`}`;
 }

@@ -56,7 +56,10 @@ export function curveOf(name: string | undefined): Curve {
 
 export const numberOf = (bytes: Buffer): bigint => BigInt(`0x0${bytes.toString("hex")}`);
 
-/** Big-endian. @param length default: as few bytes as possible */
+/**
+ * Big-endian.
+ * @param length default: as few bytes as possible
+ */
 export function bytesOf(number: bigint, length = 0): Buffer {
   const hex = number.toString(16);
   return Buffer.from(hex.padStart(Math.max(2 * length, hex.length + (hex.length % 2)), "0"), "hex");

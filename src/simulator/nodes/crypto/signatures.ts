@@ -23,7 +23,10 @@ function keyOf(given: unknown): KeyObject {
   return inner instanceof CryptoKey ? KeyObject.from(inner) : createPrivateKey(given as string);
 }
 
-/** @returns the key when it is one for ECDSA. @throws a refusal for other signatures that use chance */
+/**
+ * @returns the key when it is one for ECDSA.
+ * @throws a refusal for other signatures that use chance
+ */
 function ecdsaKey(given: unknown): KeyObject | undefined {
   const key = keyOf(given);
   const isPss = (given as KeyWithOptions).padding === constants.RSA_PKCS1_PSS_PADDING;

@@ -11,7 +11,10 @@ export class ByteQueue {
     this.length += bytes.length;
   }
 
-  /** Removes the first bytes. @param most fewer come when the queue has fewer */
+  /**
+   * Removes the first bytes.
+   * @param most fewer come when the queue has fewer
+   */
   take(most: number): Buffer {
     const parts = this.#parts;
     const length = Math.min(most, this.length);

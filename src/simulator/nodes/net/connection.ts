@@ -239,7 +239,10 @@ export class Connection {
     else if (kind !== PACKET.window) this.#takeReset();
   }
 
-  /** The fault `reset`. @returns false for a connection that still opens, which it spares */
+  /**
+   * The fault `reset`.
+   * @returns false for a connection that still opens, which it spares
+   */
   sever(): boolean {
     if (this.#state === "opening") return false;
     const wasUsed = this.#state === "open" && !this.#isClosed;
@@ -340,7 +343,10 @@ export class Connection {
     this.owner!.written();
   }
 
-  /** Bytes that arrived before an end or a reset come first. @returns how many it has read */
+  /**
+   * Bytes that arrived before an end or a reset come first.
+   * @returns how many it has read
+   */
   #read(): number {
     const owner = this.owner!;
     const { world, failure } = running();

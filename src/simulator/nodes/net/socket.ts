@@ -70,7 +70,10 @@ function writeError({ error, hasPeerEnded }: Connection): Error {
   return systemError("write", error === undefined || hasPeerEnded ? "EPIPE" : error);
 }
 
-/** Gives an accepted connection to a new socket. @param closed is called when the socket is destroyed */
+/**
+ * Gives an accepted connection to a new socket.
+ * @param closed is called when the socket is destroyed
+ */
 export let adopt: (socket: Socket, connection: Connection, closed: () => void) => void;
 
 export class Socket extends inheritable(Duplex) {

@@ -133,7 +133,10 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
   patches.atRestore(() => real.setMaxIdleHTTPParsers(IDLE_PARSERS));
 }
 
-/** The members for one node. @param own its finished module, whose `globalAgent` it may replace */
+/**
+ * The members for one node.
+ * @param own its finished module, whose `globalAgent` it may replace
+ */
 export function httpModule(name: Name, own: () => unknown): object {
   const real = realOf(name);
   const withOwnAgent = <T>(request: () => T): T => {

@@ -30,7 +30,10 @@ function compiled({ key, files }: NodeBundle, path: string): WebAssembly.Module 
   return modules.get(key)!;
 }
 
-/** Call it within a turn of the node. @param path of the module among the files of the bundle */
+/**
+ * Call it within a turn of the node.
+ * @param path of the module among the files of the bundle
+ */
 export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Stdin {
   const loop = running();
   const files = new Files(isQuiet);

@@ -34,11 +34,17 @@ export type Deliver = (request: Message) => void;
 
 /** What a server may ask of the clients. */
 export interface Desk {
-  /** Takes a message for a client. @param line what the node printed, if it is a program */
+  /**
+   * Takes a message for a client.
+   * @param line what the node printed, if it is a program
+   */
   reply(node: number, message: Message, line?: string): void;
   /** Checks the fields of a reply to a request of this type. false: it is malformed, and the trial will end. */
   accepts(node: number, reply: Body, type: string, line?: string): boolean;
-  /** Ends the trial. @param what follows "node 3" */
+  /**
+   * Ends the trial.
+   * @param what follows "node 3"
+   */
   mistake(node: number, what: string, line?: string): void;
 }
 

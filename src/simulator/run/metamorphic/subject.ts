@@ -93,7 +93,10 @@ export class Subject {
     this.#plain = merged(plain, more);
   }
 
-  /** Without a limit in `added`, the trials get one that leaves the model enough time. @returns undefined when the settings are refused */
+  /**
+   * Without a limit in `added`, the trials get one that leaves the model enough time.
+   * @returns undefined when the settings are refused
+   */
   run(added: Settings = {}): Promise<Run | undefined> {
     return unlessRefused(async () => {
       const asked = merged(this.#plain, added);

@@ -118,7 +118,10 @@ class Trials {
     this.#run = run;
   }
 
-  /** @param later added to the seed @returns undefined when the settings are refused */
+  /**
+   * @param later added to the seed
+   * @returns undefined when the settings are refused
+   */
   async with(added: Settings, later = 0): Promise<Trial | undefined> {
     const trial = await this.scenarioWith(added, later);
     return (

@@ -62,7 +62,10 @@ export function rankingTable(
   ]);
 }
 
-/** A row for each of these measures of one run. @param first the title of their names */
+/**
+ * A row for each of these measures of one run.
+ * @param first the title of their names
+ */
 export function meansTable(caption: string, first: string, run: Run, names: string[]): Table {
   const rows = names.map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]);
   return { caption, columns: figureColumns(first, "Mean"), rows };
