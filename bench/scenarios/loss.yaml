@@ -1,6 +1,6 @@
 # What does 1, 5, 20 % loss do? Modes that continue until all know need more rounds and messages. A
 # mode that sends a fixed number of messages misses more nodes. A mode with feedback sends more
-# automatically. See docs/guide/faults.md.
+# automatically. See docs/suites/faults.md.
 title: "What does 1, 5, 20 % loss do?"
 answer: [timeTo100, messagesPerNode]
 scenarios:

@@ -85,7 +85,7 @@ describe("gate --suite", () => {
 
 describe("suites", () => {
   it("are found in the examples of the guide, with all their tasks", async () => {
-    const guide = readFileSync(join(packageRoot, "docs", "your-benches.md"), "utf8");
+    const guide = readFileSync(join(packageRoot, "docs", "your-benchmarks.md"), "utf8");
     const files = [...guide.matchAll(/^```[jt]s\n\/\/ (\S+\.bench\.[jt]s)\n(.*?)^```$/gms)];
     const cwd = project(Object.fromEntries(files.map(([, name, text]) => [name!, text!])));
     const declared = await declaredSuites(cwd, cwd, ["bench/*"], () => undefined);

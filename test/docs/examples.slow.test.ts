@@ -107,10 +107,10 @@ it.each(sample(["docs/advise.md"], 0))("prints the lines that %s shows", async (
   expect(stdout.split("\n")).toEqual(expect.arrayContaining(shown.split("\n")));
 });
 
-describe("the guide", () => {
+describe("the index of suites", () => {
   it("lists every built-in suite that asks a question", async () => {
-    const index = read("docs/guide/README.md");
-    const questions = read("docs/guide/questions.md");
+    const index = read("docs/suites/README.md");
+    const questions = read("docs/suites/questions.md");
     for (const name of builtinNames()) {
       const { title } = await loadBuiltin(name);
       const isListed = index.includes(`\`${name}\``) || questions.includes(`run ${name}\n`);
@@ -119,7 +119,7 @@ describe("the guide", () => {
   });
 
   it("lists only suites that exist", () => {
-    const firstCells = read("docs/guide/README.md").match(/^\| `[^|]*/gm)!;
+    const firstCells = read("docs/suites/README.md").match(/^\| `[^|]*/gm)!;
     const names = firstCells.flatMap((cell) => cell.match(/(?<=`)[\w-]+(?=`)/g)!);
     expect(builtinNames()).toEqual(expect.arrayContaining(names));
   });

@@ -34,7 +34,7 @@ export function done(node: Node): bool { return node.age >= settings.from && nod
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "hearsay-questions-"));
   process.env["XDG_CACHE_HOME"] = join(folder, "cache");
-  const page = readFileSync(join(packageRoot, "docs", "own-questions.md"), "utf8");
+  const page = readFileSync(join(packageRoot, "docs", "custom-measures.md"), "utf8");
   const example = (file: string): string =>
     page.split(`\`\`\`ts\n// my-majority/${file}\n`)[1]!.split("```")[0]!;
   write("majority", example("protocol.ts"), example("steps.ts"));

@@ -18,7 +18,7 @@ const trustSchema = z.strictObject({
   /** The source of the model's rules. */
   basis: z.enum(["source code", "publication", "own design"]),
   leavesOut: z.string().min(1),
-  /** The running system and its size, as docs/fidelity.md has them. */
+  /** The running system and its size, as docs/real-system-validation.md has them. */
   comparedWith: z.string().min(1).optional(),
   /** What was fitted or chosen with a figure in view, in sentences. Fits to a published figure are in its case. */
   fitted: z.array(z.string()).optional(),
@@ -112,7 +112,7 @@ ${causes.join("\n")}
 `;
 }
 
-it("docs/trust.md has a row for each model", () => {
+it("docs/model-validation.md has a row for each model", () => {
   const rank = (level: string): number => Object.keys(LEVELS).indexOf(level);
   const rows = ids
     .map(trustOf)
@@ -125,7 +125,7 @@ it("docs/trust.md has a row for each model", () => {
 
 This table shows what each model was validated against, best validated first. Reports repeat the model's row under "Data and method".
 
-- **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](fidelity.md)).
+- **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](real-system-validation.md)).
   Its release is often older than the one that the model follows. Larger clusters were not measured.
 - **Published figures or formulas**: \`npx hearsay validate SOURCE\` prints each figure beside ours, also those that are off.
   Some sources are formulas that were derived from the rules ([the list](../bench/oracle/README.md)).
@@ -138,7 +138,7 @@ A comparison covers only its own figures. The README of each model has the whole
 ${rows.join("\n")}
 
 ${fitsAndMisses()}`;
-  expectGeneratedPage("docs/trust.md", page);
+  expectGeneratedPage("docs/model-validation.md", page);
 });
 
 it("the pages of runs have a line for each model", () => {

@@ -1,4 +1,4 @@
-/** The table of libraries in docs/node-world.md. Each runs as its README uses it, with a server and three clients. */
+/** The table of libraries in docs/node-apis.md. Each runs as its README uses it, with a server and three clients. */
 import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { installLocked } from "../install.js";
 import { EXAMPLES, recordOf, valuesOf } from "./project.js";
 
 const FOLDER = join(import.meta.dirname, "libraries");
-const PAGE = join(EXAMPLES, "../node-world.md");
+const PAGE = join(EXAMPLES, "../node-apis.md");
 const FILES = readdirSync(FOLDER).filter((name) => name.endsWith(".node.mjs"));
 
 it("the table has the versions that are tested", () => {

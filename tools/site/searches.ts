@@ -11,9 +11,9 @@ const SEARCHES: Readonly<Record<string, string>> = {
   invariant: "docs/hunt",
   linearizability: "docs/workloads",
   "deterministic simulation testing": "docs/hunt",
-  WebSocket: "docs/node-world",
+  WebSocket: "docs/node-apis",
   Maelstrom: "docs/workloads",
-  regression: "docs/measuring",
+  regression: "docs/regression-gate",
   "Bloom filter": "docs/kernels/filters",
 };
 const HITS = 3;

@@ -9,8 +9,8 @@ SCENARIO is one of these:
   - a built-in scenario (hearsay list scenarios)
   - a protocol with its defaults (hearsay list protocols)
   - the folder of your own protocol (hearsay new protocol NAME)
-  - your own TypeScript, with its packages (NAME.node.ts; docs/nodes.md)
-  - your own program, which runs as the nodes (node.wasm; docs/your-code.md)
+  - your TypeScript and its packages (NAME.node.ts; docs/typescript-nodes.md)
+  - your own program, which runs as the nodes (node.wasm; docs/c-rust-go.md)
   - with --workload, a Maelstrom program in JavaScript or Go (docs/workloads.md)
   - a scenario file (.yaml, .json, .ts, .js)
 

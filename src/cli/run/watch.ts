@@ -23,7 +23,9 @@ export function watched(scenarios: readonly Scenario[], flags: RunFlags): readon
   const watch = watchOf(flags);
   if (watch === undefined) return scenarios;
   if (scenarios.every(({ protocol }) => protocol.program?.declared === undefined))
-    throw new InputError(`--${watch} needs a TypeScript node (NAME.node.ts; docs/nodes.md)`);
+    throw new InputError(
+      `--${watch} needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)`,
+    );
   return scenarios.map((scenario) => {
     const { protocol } = scenario;
     const { program } = protocol;

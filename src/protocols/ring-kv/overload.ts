@@ -1,6 +1,6 @@
 /**
  * When queues overflow or packets are full, entries crowd each other out in bursts. A few tracked instances cannot show
- * these bursts; docs/reductions.md has the errors. So a small ring tracks all instances, and another prints that it cannot tell.
+ * these bursts; docs/tracked-nodes.md has the errors. So a small ring tracks all instances, and another prints that it cannot tell.
  */
 import type { Measures, Parameters, ProtocolSettings } from "../protocol.js";
 import { subjects } from "../shared/detector.js";

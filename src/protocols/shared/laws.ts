@@ -1,4 +1,4 @@
-/** Laws of `eventually` that several models promise. A hunt tests them; see docs/hunt-models.md. */
+/** Laws of `eventually` that several models promise. A hunt tests them; see docs/model-properties.md. */
 import type { Cluster, ClusterLaws } from "../laws.js";
 
 /** Once the faults are over, a detector takes back each wrong verdict. */

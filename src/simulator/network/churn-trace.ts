@@ -1,6 +1,6 @@
 /**
  * Recorded sessions of real hosts, from a table with the columns node, up_s and down_s: the times at which a host came
- * up and went down. docs/environment.md has the other names and units.
+ * up and went down. docs/faults-and-links.md has the other names and units.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

@@ -24,7 +24,7 @@ import {
 import type { Churn, Duration, Energy, Environment, Outage } from "./network.js";
 import { transportOf, type TransportSpec } from "./transport.js";
 
-/** Settings of a user (src/simulator/settings/environment.ts, docs/environment.md). */
+/** Settings of a user (src/simulator/settings/environment.ts, docs/faults-and-links.md). */
 export interface EnvironmentSpec extends TransportSpec {
   readonly partitions?: readonly PartitionSpec[] | undefined;
   readonly outages?: readonly OutageSpec[] | undefined;

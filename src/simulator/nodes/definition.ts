@@ -1,4 +1,4 @@
-/** What the file of a TypeScript node exports, and what its `start` gets. docs/nodes.md describes both. */
+/** What the file of a TypeScript node exports, and what its `start` gets. docs/typescript-nodes.md describes both. */
 import type { Workload } from "../workloads/workload.js";
 
 /** A store that survives a crash of its node. Values are copied as by `structuredClone`. */

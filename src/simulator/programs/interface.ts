@@ -1,5 +1,5 @@
 /**
- * What a module must have to be a node, and what it may ask of its host. docs/your-code.md describes the calls; the headers
+ * What a module must have to be a node, and what it may ask of its host. docs/c-rust-go.md describes the calls; the headers
  * in assembly/programs declare them.
  */
 import type { NodeBundle, Program } from "../../protocols/program.js";

@@ -128,7 +128,7 @@ function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string
     : [];
 }
 
-/** A sentence when the loss is beyond the one at which connections agree with real TCP; see docs/fidelity.md. */
+/** A sentence when the loss is beyond the one at which connections agree with real TCP; see docs/real-system-validation.md. */
 export function heavyLoss(settings: TrialSettings): string[] {
   if (planResends(settings).first === 0 || settings.network.lossRatio <= MEASURED_LOSS_MAX)
     return [];

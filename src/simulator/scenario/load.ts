@@ -42,7 +42,7 @@ export const SCENARIO_EXTENSIONS = [
 
 /** The message for a user who gives a script as the program of a node. */
 export const SCRIPT_IS_NO_NODE =
-  "A script runs as a node only if its name ends in .node.ts (docs/nodes.md)";
+  "A script runs as a node only if its name ends in .node.ts (docs/typescript-nodes.md)";
 
 /** true for the name of a JavaScript or TypeScript file. */
 export function isScript(name: string): boolean {
