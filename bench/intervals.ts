@@ -85,7 +85,7 @@ for (const [title, scenario, measures] of CASES) {
     const cells = [(trials / runs).toFixed(0), mean.toPrecision(3), `${(100 * held).toFixed(1)} %`];
     printRow(`  ${name}`, ...cells);
     if (held < AIM) {
-      const doubt = `${runs} runs cannot tell this from 90 %: chance moves it by ${(100 * chance).toFixed(1)}; raise --runs`;
+      const doubt = `${runs} runs cannot distinguish this from 90 %: the sampling error is ${(100 * chance).toFixed(1)}; raise --runs`;
       console.log(`    ${held < AIM - chance ? "too low" : doubt}`);
     }
     if (held < AIM - chance) process.exitCode = 1;

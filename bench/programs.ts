@@ -28,5 +28,5 @@ for (const [file, nodes] of RUNS) {
   const each = ((elapsedMs * 1000) / messages).toFixed(2);
   const seconds = (elapsedMs / 1000).toFixed(1);
   const what = `${scenario.protocol}, ${nodes.toLocaleString("en")} nodes`;
-  console.log(`${what}: ${each} µs a message, ${messages.toLocaleString("en")} in ${seconds} s`);
+  console.log(`${what}: ${each} µs per message, ${messages.toLocaleString("en")} in ${seconds} s`);
 }

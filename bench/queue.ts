@@ -93,7 +93,7 @@ async function measure(): Promise<void> {
     const overhead = ((queued.seconds - alone.seconds) * 1000 * count) / queued.trials;
     console.log(
       `${count} runner(s): ${queued.trials} trials in ${queued.seconds.toFixed(1)} s, without a queue ${alone.seconds.toFixed(1)} s: ` +
-        `${overhead.toFixed(1)} ms more a trial; digests ${queued.digests === alone.digests ? "equal" : "DIFFER"}`,
+        `${overhead.toFixed(1)} ms overhead per trial; digests ${queued.digests === alone.digests ? "equal" : "DIFFER"}`,
     );
   }
 }

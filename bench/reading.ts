@@ -43,7 +43,7 @@ const SHAPES: Readonly<Record<string, Shape>> = {
     "include: []\n",
   ],
   "redis.conf": [REDIS, (at) => `user name${at} on nopass ~keys:* +get\n`],
-  "one key again and again": [REDIS, (at) => `cluster-node-timeout ${1000 + (at % 1000)}\n`],
+  "one repeated key": [REDIS, (at) => `cluster-node-timeout ${1000 + (at % 1000)}\n`],
   script: ["", (at) => `T=2000\netcd --name node${at} --election-timeout=$T &\n`],
   HCL: ["retry_join = []\n", (at) => `service {\n  name = "web-${at}"\n  port = 80\n}\n`],
   "JSON on one line": ['{"retry_join":[],"a":[', (at) => `{"name":"web-${at}","port":80},`, "0]}"],

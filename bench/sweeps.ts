@@ -31,6 +31,6 @@ for (const sweep of SWEEPS) {
   const beside = 100 * (1 - trialsMs / wallMs);
   console.log(`hearsay run ${sweep}`);
   console.log(
-    `  ${runs.length} settings in ${seconds(wallMs)} on ${threads} threads, ${seconds((user + system) / 1000)} of processor time; beside trials ${beside.toFixed(0)} %\n`,
+    `  ${runs.length} settings in ${seconds(wallMs)} on ${threads} threads, ${seconds((user + system) / 1000)} of CPU time; outside trials ${beside.toFixed(0)} %\n`,
   );
 }

@@ -79,7 +79,7 @@ const { values: flags } = parseArgs({
 const count = Number(flags.runs);
 const least = flags["only-print"] ? 1 : RUNS_MIN;
 if (!Number.isInteger(count) || count < least) {
-  console.error(`--runs must be a whole number from ${least} on, got ${flags.runs}`);
+  console.error(`--runs must be an integer of at least ${least}, got ${flags.runs}`);
   process.exit(2);
 }
 

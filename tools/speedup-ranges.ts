@@ -68,7 +68,7 @@ ${rows.join("\n")}`;
 /** A run is precise enough if its interval lies within this share of its speed-up. */
 const REACH_MAX = 0.1;
 
-/** Each run's interval of the whole round, and how many of them are narrow and hold the median of all runs. */
+/** Each run's interval of the whole round, and how many of them are narrow and contain the median of all runs. */
 export function intervalLines(
   demos: readonly { readonly record: RunRecord; readonly seconds: number }[],
 ): string[] {
@@ -92,6 +92,6 @@ export function intervalLines(
   const good = runs.filter(({ isGood }) => isGood).length;
   return [
     ...runs.map(({ line }) => line),
-    `${good} of ${runs.length} intervals are within ±${100 * REACH_MAX} % and hold the median, ${median.toFixed(2)}.`,
+    `${good} of ${runs.length} intervals are within ±${100 * REACH_MAX} % and contain the median, ${median.toFixed(2)}.`,
   ];
 }

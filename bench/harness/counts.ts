@@ -168,7 +168,7 @@ interface Part {
 
 const COST: Readonly<Record<string, Part>> = {
   twice: {
-    goal: "a row that takes twice as long is confirmed",
+    goal: "a 2x slowdown is confirmed",
     share: 1,
     seconds: 15,
     run(folder, run) {
@@ -181,7 +181,7 @@ const COST: Readonly<Record<string, Part>> = {
     },
   },
   harmless: {
-    goal: "a commit of comments and documents passes, with 20 benches",
+    goal: "a commit that changes only comments and docs passes, with 20 benchmarks",
     share: 1,
     seconds: 15,
     run(folder, run) {
@@ -190,23 +190,23 @@ const COST: Readonly<Record<string, Part>> = {
       commit(folder, { "lib.js": commented, "README.md": "# Jobs\n" });
       const { code, rows, seconds } = gate(folder, "--strict");
       const same = rows.filter(({ verdict }) => verdict.reason === "same-work").length;
-      return [code === 0, seconds, `${same} of ${rows.length} rows do the same work`];
+      return [code === 0, seconds, `${same} of ${rows.length} benchmarks do the same work`];
     },
   },
   percent: {
-    goal: "1 % more work in one of 20 benches is found by --count --floor 0.5",
+    goal: "1 % more work in one of 20 benchmarks is found by --count --floor 0.5",
     share: 1,
     seconds: Infinity,
     run: (folder, run) => slowdown(folder, run, 0.01, ["--count", "--floor", "0.5"]),
   },
   equal: {
-    goal: `${values.rows} rows of equal code give no false alarm`,
+    goal: `${values.rows} unchanged benchmarks raise no false alarm`,
     share: 1,
     seconds: Infinity,
     run: (folder, run) => equalCode(folder, run, []),
   },
   "equal-count": {
-    goal: `${values.rows} rows of equal code give no false alarm with --count`,
+    goal: `${values.rows} unchanged benchmarks raise no false alarm with --count`,
     share: 1,
     seconds: Infinity,
     run: (folder, run) => equalCode(folder, run, ["--count"]),
@@ -216,7 +216,7 @@ const COST: Readonly<Record<string, Part>> = {
 const PARTS: Readonly<Record<string, Part>> = {
   ...COST,
   docs: {
-    goal: "this repository, only docs changed: all rows decided",
+    goal: "this repository, only docs changed: all benchmarks decided",
     share: 1,
     seconds: 120,
     run(folder) {
@@ -226,11 +226,11 @@ const PARTS: Readonly<Record<string, Part>> = {
       commit(folder, { "README.md": readFileSync(join(folder, "README.md"), "utf8") });
       const { code, rows, seconds } = gate(folder, "--strict");
       const same = rows.filter(({ verdict }) => verdict.reason === "same-work").length;
-      return [code === 0, seconds, `${same} of ${rows.length} rows do the same work`];
+      return [code === 0, seconds, `${same} of ${rows.length} benchmarks do the same work`];
     },
   },
   count: {
-    goal: "5 % more work in one of 20 benches: --count names the function",
+    goal: "5 % more work in one of 20 benchmarks: --count names the function",
     share: 1,
     seconds: 60,
     run: (folder, run) => slowdown(folder, run, 0.05, ["--count"]),
@@ -251,7 +251,7 @@ const PARTS: Readonly<Record<string, Part>> = {
     },
   },
   time: {
-    goal: "10 % more work in one of 20 benches is confirmed by time",
+    goal: "10 % more work in one of 20 benchmarks is confirmed by time",
     share: 0.9,
     seconds: 180,
     run: (folder, run) => slowdown(folder, run, 0.1, ["--budget", "170s"]),

@@ -121,7 +121,7 @@ const TOOLS: Readonly<Record<string, (base: string, head: string, folder: string
   },
 };
 const hasHyperfine = spawnSync("hyperfine", ["--version"]).status === 0;
-if (!hasHyperfine) console.log("hyperfine is not installed (apt install hyperfine): left out");
+if (!hasHyperfine) console.log("hyperfine is not installed (apt install hyperfine), skipping it");
 const tools = Object.keys(TOOLS).filter((name) => name !== "hyperfine" || hasHyperfine);
 /** Calls for a quarter of a second, so that the start of Node is a small part of the process. */
 let hyperfineCalls = 1;
@@ -178,7 +178,7 @@ for (const [column, change] of changes.entries()) {
 }
 console.log(`called slower, of ${runs} runs of ${values.only}`);
 const columns = changes.map((change) => `+${change} %`.padStart(8)).join("");
-console.log(`${"".padEnd(12)}${columns}   s a run`);
+console.log(`${"".padEnd(12)}${columns} s per run`);
 for (const [name, counts] of reds) {
   const each = (seconds.get(name)! / (runs * changes.length)).toFixed(1);
   const cells = counts.map((count) => String(count).padStart(8)).join("");

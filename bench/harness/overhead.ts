@@ -38,15 +38,17 @@ try {
   // The time of a block includes its loop and one reading of the clock.
   const share = overhead + clockNs / (blockMs * 1e6);
   console.log(
-    `block ${blockMs.toFixed(2)} ms of ${calls} calls; half of it takes ${halving.toFixed(3)} of it`,
+    `block ${blockMs.toFixed(2)} ms of ${calls} calls; half the calls take ${halving.toFixed(3)} of that time`,
   );
   console.log(`empty loop ${(100 * overhead).toFixed(4)} % of a block`);
   console.log(
-    `clock ${clockNs.toFixed(0)} ns a reading; monotonic clock ${monotonicNs.toFixed(0)} ns, outside`,
+    `clock ${clockNs.toFixed(0)} ns per read; monotonic clock ${monotonicNs.toFixed(0)} ns, not timed`,
   );
-  console.log(`message and reply ${median(turns).toFixed(3)} ms a block, outside`);
+  console.log(`message and reply ${median(turns).toFixed(3)} ms per block, not timed`);
   const verdict = share < GOAL ? "less than" : "NOT less than";
-  console.log(`in all ${(100 * share).toFixed(4)} % of a block: ${verdict} ${100 * GOAL} %`);
+  console.log(
+    `total overhead ${(100 * share).toFixed(4)} % of a block: ${verdict} ${100 * GOAL} %`,
+  );
   process.exitCode = share < GOAL ? 0 : 1;
 } finally {
   child.stop();

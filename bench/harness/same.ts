@@ -105,7 +105,7 @@ for (const seed of left) {
   finished.push(run);
   const wrong = [...run.slower.map((id) => `▲ ${id}`), ...run.faster.map((id) => `▼ ${id}`)];
   console.log(
-    `run ${seed}: ${run.seconds} s, ${run.judged} of ${run.rows} rows reached a look, ` +
+    `run ${seed}: ${run.seconds} s, ${run.judged} of ${run.rows} benchmarks were evaluated, ` +
       `${run.equivalent} equivalent, ${run.suspected.length} suspected` +
       `${run.moved ? "; a canary moved" : ""}${wrong.length === 0 ? "" : `; wrong: ${wrong.join(", ")}`}`,
   );
@@ -117,18 +117,18 @@ const having = (of: (run: Run) => readonly string[]) =>
 const judgedShare = sum(({ judged }) => judged) / sum(({ rows }) => rows);
 const redShare = finished.filter(({ slower }) => slower.length > 0).length / finished.length;
 console.log(
-  `${sum(({ judged }) => judged)} of ${sum(({ rows }) => rows)} rows reached a look, ` +
+  `${sum(({ judged }) => judged)} of ${sum(({ rows }) => rows)} benchmarks were evaluated, ` +
     `${sum(({ equivalent }) => equivalent)} were equivalent; ${sum(({ timed }) => timed)} had a round, ` +
     `${sum(({ open }) => open.length)} of them seemed changed and were not decided`,
 );
 console.log(
-  `runs with a row called slower: ${having(({ slower }) => slower)} (goal: at most 5 %), ` +
-    `before its confirmation: ${having(({ suspected }) => suspected)}, called faster: ${having(({ faster }) => faster)}; ` +
+  `runs with a benchmark reported slower: ${having(({ slower }) => slower)} (goal: at most 5 %), ` +
+    `before its confirmation: ${having(({ suspected }) => suspected)}, reported faster: ${having(({ faster }) => faster)}; ` +
     `runs in which a canary moved: ${sum(({ moved }) => Number(moved))}`,
 );
 if (judgedShare < JUDGED_MIN) {
   console.log(
-    `fewer than ${100 * JUDGED_MIN} % of rows reached a look: too few for a conclusion; give more time`,
+    `fewer than ${100 * JUDGED_MIN} % of benchmarks were evaluated: too few for a conclusion; give more time`,
   );
 }
 process.exitCode = redShare > 0.05 ? 1 : judgedShare < JUDGED_MIN ? 3 : 0;

@@ -15,7 +15,7 @@ const NOISE = [
   ["SD 1 %, the same, lasting bias of SD 1 %", { sd: 0.01, noisyShare: 0.1, biasSd: 0.01 }],
 ] as const;
 const share = (value: number) => `${(100 * value).toFixed(1)} %`.padStart(8);
-console.log(`${"noise of a round".padEnd(42)} red naive    +3 %    +5 %    +8 %   (${runs} runs)`);
+console.log(`${"noise per round".padEnd(42)} red naive    +3 %    +5 %    +8 %   (${runs} runs)`);
 for (const [name, noise] of NOISE) {
   const at = (change: number) => simulate(noise, { runs, rows: 50, change, seed: 11 });
   const none = at(0);

@@ -76,12 +76,12 @@ function find({ file, name }: Pick<Bug, "file" | "name">, ...more: string[]): Hu
 }
 
 function printAim(text: string, isMet: boolean): void {
-  console.log(`${text}: ${isMet ? "aim met" : "AIM MISSED"}\n`);
+  console.log(`${text}: ${isMet ? "target met" : "TARGET MISSED"}\n`);
   if (!isMet) process.exitCode = 1;
 }
 
-const HEAD = ["bug", "found in", "cases", "shrunk by", "nodes", "faults"];
-const NOTE = "smallest schedule, and what breaks";
+const HEAD = ["bug", "found in", "cases", "total time", "nodes", "faults"];
+const NOTE = "minimal schedule and violated property";
 
 function measureBugs(bugs: readonly Bug[]): void {
   printHead(HEAD, NOTE);
@@ -175,11 +175,11 @@ function writePart(part: string): void {
 const known = [...PARTS, ...[...BUGS, ...LIBRARY_BUGS, ...FIXED_BUGS].map(({ name }) => name)];
 const unknown = names.find((name) => !known.includes(name));
 if (unknown !== undefined) {
-  console.error(`no part or bug ${unknown}; there are ${known.join(", ")}`);
+  console.error(`unknown group or bug ${unknown}; choose from ${known.join(", ")}`);
   process.exit(2);
 }
 if (flags.write === true && names.some((name) => !PARTS.includes(name))) {
-  console.error(`--write needs whole parts: ${PARTS.join(", ")}`);
+  console.error(`--write requires group names, not single bugs: ${PARTS.join(", ")}`);
   process.exit(2);
 }
 const isChosen = (...any: string[]): boolean =>
@@ -188,7 +188,7 @@ const own = BUGS.filter(({ name }) => isChosen("bugs", name));
 const ofLibraries = LIBRARY_BUGS.filter(({ name }) => isChosen("libraries", name));
 const fixed = FIXED_BUGS.filter(({ name }) => isChosen("fixed", name));
 
-const machine = `${availableParallelism()} cores of ${cpus()[0]?.model.trim()}, Node ${process.version}`;
+const machine = `${availableParallelism()} cores (${cpus()[0]?.model.trim()}), Node ${process.version}`;
 const setting = `Seed ${flags.seed}, ${WORKERS} workers, ${machine}`;
 console.log(`${setting}\n`);
 if (own.length > 0) measureBugs(own);

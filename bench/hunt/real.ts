@@ -74,7 +74,7 @@ async function freePort(): Promise<number> {
 
 async function until(what: string, holds: () => boolean): Promise<void> {
   for (let waitedMs = 0; !holds(); waitedMs += LOOK_MS) {
-    if (waitedMs > PATIENCE_MS) throw new Error(`waited in vain until ${what}`);
+    if (waitedMs > PATIENCE_MS) throw new Error(`timed out waiting until ${what}`);
     await pause(LOOK_MS);
   }
 }

@@ -10,11 +10,11 @@ import { bundleNode } from "../../src/simulator/compile/node-bundle.js";
 import { runNodes } from "./trial.js";
 
 const UNITS = {
-  packetUs: "µs a packet",
-  nodeMs: "ms a node",
+  packetUs: "µs per packet",
+  nodeMs: "ms per node",
   cpuS: "s",
-  heapMb: "MB of heap a node",
-  peakMb: "MB at the peak",
+  heapMb: "MB of heap per node",
+  peakMb: "MB peak",
 };
 type Figures = Record<keyof typeof UNITS, number>;
 

@@ -53,7 +53,7 @@ export function roundsAgainst(folder: string, { nodes = 1e6, pairs }: Sizes): Ta
   return {
     caption:
       `This build compared with ${folder} and C, with ${count(nodes)} nodes and one worker (${runsText(pairs)}). ` +
-      "The times of push-pull are per node per period.",
+      "Push-pull times are per node per period.",
     head: ["", "this", "other", "C", "this / other", "this / C"],
     rows: works(nodes).flatMap((work) => rowsOf(work, folder, pairs)),
   };

@@ -38,7 +38,11 @@ export function hunts({ pairs }: Sizes, other?: string): Table {
   });
   return {
     caption: `Cases per second of CPU time, in hunts of ${CASES} cases with one worker (${runsText(runs)}).`,
-    head: ["node", "cases", ...(other === undefined ? [] : ["other copy", "this / other"])],
+    head: [
+      "node",
+      "cases per second",
+      ...(other === undefined ? [] : ["other copy", "this / other"]),
+    ],
     rows,
   };
 }

@@ -1,15 +1,15 @@
-/** The library as a program calls it: single calls and small sizes, beside the fastest other way to do the same. */
+/** The library as a program calls it: single calls and small sizes, compared with the fastest alternative. */
 import { execFileSync } from "node:child_process";
 import { BloomFilter as NpmFilter } from "bloomfilter";
 import type * as Suite from "../kernels/suite.js";
-import { loadBuilt, root, type Library } from "../built.ts";
+import { loadBuilt, median, root, type Library } from "../built.ts";
 import { figure, inTurn, ratio, runsText, type Sizes, type Table } from "./table.ts";
 
 /** A side does `operations` operations, and returns a number that depends on their results. */
 type Side = () => number;
 interface Row {
   readonly work: string;
-  readonly beside: string;
+  readonly baseline: string;
   readonly operations: number;
   readonly sides: readonly [ours: Side, theirs: Side];
 }
@@ -27,7 +27,7 @@ function filterRows({ BloomFilter }: Library): Row[] {
   const theirs = (items: number) => NpmFilter.withTargetError(items, RATE);
   const row = (work: string, keys: readonly string[], items: number): Row => ({
     work,
-    beside: "bloomfilter",
+    baseline: "bloomfilter",
     operations: 2 * keys.length || 1,
     // Each side has its own loop, so that its calls have one target.
     sides: [
@@ -50,11 +50,11 @@ function filterRows({ BloomFilter }: Library): Row[] {
   });
   return [
     row("Bloom filter of 1,000 keys: `add` or `has`", keysOf("message", 1000), 1000),
-    row("the same with 50,000 keys", keysOf("message", 50_000), 50_000),
+    row("the same, 50,000 keys", keysOf("message", 50_000), 50_000),
     row("the same, keys with one é", keysOf("méssage", 50_000), 50_000),
     row("the same, Cyrillic keys", keysOf("сообщение", 50_000), 50_000),
     row("the same, Chinese keys", keysOf("消息编号", 50_000), 50_000),
-    row("a new filter for 1,000 keys", [], 1000),
+    row("creating a filter for 1,000 keys", [], 1000),
   ];
 }
 
@@ -81,11 +81,16 @@ function peerRows({ PeerSampler }: Library): Row[] {
       for (let i = 0; i < NODES; i++) last = plain((i * stride) % NODES);
       return last[0]!;
     };
-    return { work, beside: "a loop over `Math.random`", operations: NODES, sides: [ours, theirs] };
+    return {
+      work,
+      baseline: "a loop over `Math.random`",
+      operations: NODES,
+      sides: [ours, theirs],
+    };
   };
   return [
-    row("3 peers for one node, node after node", 1),
-    row("the same, nodes in any order", 7919),
+    row("sampling 3 peers, nodes in sequence", 1),
+    row("the same, nodes in scattered order", 7919),
   ];
 }
 
@@ -107,8 +112,8 @@ function treeRow({ MerkleTree }: Library): Row {
   };
   const byTrees = (): number => mine.tree.differingKeys(other.tree).length;
   if (byTrees() !== byMaps()) throw new Error("the trees and the maps find different keys");
-  const work = "the 10 differing keys of two trees of 50,000";
-  return { work, beside: "comparing two Maps", operations: 1, sides: [byTrees, byMaps] };
+  const work = "finding 10 differences between two 50,000-key trees";
+  return { work, baseline: "comparing two Maps", operations: 1, sides: [byTrees, byMaps] };
 }
 
 /** Milliseconds that an import takes in a new process, without a cache of compiled code. */
@@ -118,11 +123,20 @@ function importTime(name: string): number {
   return Number(execFileSync(process.execPath, ["--input-type=module", "-e", code], options));
 }
 
+/** Formats the median of times in nanoseconds, in a unit that suits its size. */
+function timeText(timesNs: readonly number[]): string {
+  const ns = median(timesNs);
+  if (!Number.isFinite(ns)) return figure([ns]);
+  if (ns >= 1e6) return `${figure([ns / 1e6])} ms`;
+  if (ns >= 1e3) return `${figure([ns / 1e3])} µs`;
+  return `${figure([ns])} ns`;
+}
+
 export async function libraryCalls({ pairs }: Sizes): Promise<Table> {
   const library = await loadBuilt<Library>("index.js");
   const { timeFunctions } = await loadBuilt<typeof Suite>("bench/kernels.js");
   const rows: string[][] = [];
-  for (const { work, beside, operations, sides } of [
+  for (const { work, baseline, operations, sides } of [
     ...filterRows(library),
     ...peerRows(library),
     treeRow(library),
@@ -131,7 +145,7 @@ export async function libraryCalls({ pairs }: Sizes): Promise<Table> {
     const [ours, theirs] = timed.map(({ ns, isSettled }) =>
       ns.map((each) => (isSettled ? each / operations : NaN)),
     );
-    rows.push([work, figure(ours!), beside, figure(theirs!), ratio(ours!, theirs!)]);
+    rows.push([work, timeText(ours!), baseline, timeText(theirs!), ratio(ours!, theirs!)]);
   }
   const imports = Array.from({ length: pairs }, (_, turn) =>
     inTurn(turn, {
@@ -152,8 +166,8 @@ export async function libraryCalls({ pairs }: Sizes): Promise<Table> {
     ]);
   }
   return {
-    caption: `Nanoseconds per call (${runsText(pairs)}).`,
-    head: ["work", "hearsay", "baseline", "baseline time", "hearsay / baseline"],
+    caption: `Time per call (${runsText(pairs)}).`,
+    head: ["operation", "hearsay", "baseline", "baseline time", "hearsay / baseline"],
     rows,
   };
 }

@@ -167,13 +167,13 @@ export async function pushPullAgainst(folder: string, { pairs }: Sizes): Promise
     rows.push([`push-pull, ${clock}`, ...BOTH.map((backend) => ratio(...times[backend]))]);
   }
   return {
-    caption: `Processor time of a trial, this build / ${folder} (${runsText(pairs)}). Below 1 is faster.`,
+    caption: `CPU time per trial, this build / ${folder} (${runsText(pairs)}). Below 1 is faster.`,
     head: ["", "WASM", "TypeScript"],
     rows,
   };
 }
 
-/** It reads the peak memory of the process, so no other large trial may have run in it. */
+/** It reads the peak process memory, so no other large trial may have run in it. */
 export async function largeTrials({ nodes = 1e6 }: Sizes): Promise<Table> {
   const library = await loadBuilt<Library>("index.js");
   const rows: string[][] = [];
@@ -191,8 +191,8 @@ export async function largeTrials({ nodes = 1e6 }: Sizes): Promise<Table> {
     rows.push([count(size), figure([wasm.nsMedian]), `${count(peakMb)} MB`]);
   }
   return {
-    caption: `Push-pull in rounds with two workers and WASM. The first row is the median of ${SMALL_TRIALS} trials, and the others have one.`,
-    head: ["nodes", "ns per node per round", "peak memory of the process"],
+    caption: `Push-pull in rounds with two workers and WASM. The first row is the median of ${SMALL_TRIALS} trials; the others are single trials.`,
+    head: ["nodes", "ns per node per round", "peak process memory"],
     rows,
   };
 }

@@ -69,7 +69,7 @@ function rowsOf(own: string): Row[] {
       graph,
     })),
     // All rounds cost about the same here.
-    { name: "on Cyclon, with its exchange of views", flags: "--network cyclon --max-rounds 3" },
+    { name: "on Cyclon, including view exchanges", flags: "--network cyclon --max-rounds 3" },
   ];
 }
 
@@ -99,7 +99,7 @@ export async function roundClock({ nodes = 1e6, pairs }: Sizes): Promise<Table> 
   }
   return {
     caption: `Push-pull with ${count(nodes)} nodes, one worker and WASM (${runsText(pairs)}). The graphs have degree ${DEGREE}.`,
-    head: ["", "ns per node per round", "relative to plain", "time to build the graph, once"],
+    head: ["", "ns per node per round", "relative to plain", "graph build time"],
     rows,
   };
 }

@@ -26,7 +26,7 @@ const IN_JAVASCRIPT: readonly Row[] = [
 export const COMPARED: readonly Row[] = [LOSS, CRASHED];
 const ROWS: readonly Row[] = [
   ...IN_JAVASCRIPT,
-  ["with links of 10 Mbit/s", UNIFORM, undefined, RATES],
+  ["with 10 Mbit/s links", UNIFORM, undefined, RATES],
   ["with Poisson timers", UNIFORM, undefined, POISSON],
   ["with fan-out 3", `${UNIFORM} --set fanout=3`, "fanout"],
   ["between cities", "--latency cities", "cities"],

@@ -25,7 +25,7 @@ export async function twoWorkers({ nodes = 1e6, pairs }: Sizes): Promise<Table> 
   }
   return {
     caption: `Speed-up of two cores over one, on WASM (${runsText(pairs)}).`,
-    head: ["", "nodes", "two workers share a trial", "two trials side by side"],
+    head: ["", "nodes", "two workers share a trial", "two trials in parallel"],
     rows,
   };
 }

@@ -30,7 +30,7 @@ function rowOf({ kind, size, unit }: Port, record: WasmRecord): string {
 const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(PORTS);
 process.chdir(temporaryFolder("ports"));
 writeFileSync("package.json", '{ "type": "module" }');
-console.log("| function | direct port | best build | what gave it | without copying |");
+console.log("| function | direct port | best build | changes applied | without copying |");
 console.log("|---|--:|--:|---|--:|");
 const loads: number[] = [];
 for (const name of names) {

@@ -19,7 +19,7 @@ const text = (letters: string): string =>
 
 export const PORTS: Readonly<Record<string, Port>> = {
   matrix: {
-    kind: "product of matrices",
+    kind: "matrix multiplication",
     size: 48,
     unit: "rows",
     input:

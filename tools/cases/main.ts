@@ -73,7 +73,7 @@ function lineOf({ declaration: { file, start, end }, error }: Place): string {
 if (names.length === 0) throw new Error("name at least one protocol");
 for (const name of names) {
   const protocol = findProtocol(name);
-  if (protocol === undefined) throw new Error(`no protocol is called ${name}`);
+  if (protocol === undefined) throw new Error(`unknown protocol ${name}`);
   await addCases(protocol);
 }
 for (const [failure, settings] of search.failures) {
