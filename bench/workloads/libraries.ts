@@ -28,7 +28,7 @@ function figuresOf(library: string, nodes: number, isCut: boolean): string[] {
   const cut = isCut ? ["--partition", `${0.6 * nodes}..${nodes - 1}@9s..11s`] : [];
   const args = ["run", file, "--nodes", nodes, ...cut, ...SHARED.split(" "), "--out", out];
   const { code, stdout, stderr } = runHearsay(args);
-  if (stderr.includes('"no value is lost" is broken')) return ["loses values", "", "", "", ""];
+  if (stderr.includes('"no value is lost" was violated')) return ["loses values", "", "", "", ""];
   if (code !== 0) throw new Error(`${library} has no valid result: ${stderr}`);
   const { metrics, cpuMsPerNode } = (JSON.parse(stdout) as RunRecord).arms[0]!.trials[0]!;
   const traffic = ["messagesPerOperation", "bytesPerOperation"].map((name) =>

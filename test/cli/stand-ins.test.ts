@@ -114,7 +114,7 @@ it("check reports its result", async () => {
     /\nTypeError: a bug\n +at /,
   );
   const broken =
-    'hearsay: push breaks a law: a law\n  with: {"nodes":3}\n  repeat: hearsay check push --seed 9 --cases 1';
+    'hearsay: push violates an invariant: a law\n  with: {"nodes":3}\n  repeat: hearsay check push --seed 9 --cases 1';
   expect(await output("check push --seed 0")).toContain(
     `exit 4 \n${broken}\n  --microscope shows every message of it\n`,
   );

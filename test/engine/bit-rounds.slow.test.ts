@@ -54,6 +54,6 @@ it("refuses a declaration that a first small trial contradicts", async () => {
 
 it("finds a declaration that only larger trials contradict", async () => {
   const { code, stderr } = await check("large", PUSH, "node < 120");
-  expect(stderr.replaceAll(/\s+/g, " ")).toContain(`breaks a law: ${MESSAGE}`);
+  expect(stderr.replaceAll(/\s+/g, " ")).toContain(`violates an invariant: ${MESSAGE}`);
   expect(code).toBe(4);
 });

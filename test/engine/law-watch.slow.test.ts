@@ -248,7 +248,7 @@ it("ends any run of a protocol whose `always` is false, and shows it no node bef
   for (const watches of [null, "laws"] as const) {
     await expect(run({ protocol, stop }, watches)).rejects.toMatchObject({
       message: expect.stringMatching(
-        /^always "all have fuel" is broken after round \d+ \(seed 1\); node 0: fuel: 0/,
+        /^invariant "all have fuel" was violated after round \d+ \(seed 1\); node 0: fuel: 0/,
       ) as string,
       broken: { law: "all have fuel" },
     });

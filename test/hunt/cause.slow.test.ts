@@ -257,7 +257,9 @@ describe("a failure outside a hunt", () => {
     const { stderr } = await run(`${line} --no-report`);
     const repeat = repeatIn(stderr);
     expect(repeat[0]).toBe("replay");
-    expect((await run([...repeat, "--no-report"])).stdout).toContain('the law "young" is broken');
+    expect((await run([...repeat, "--no-report"])).stdout).toContain(
+      'invariant "young" was violated',
+    );
   });
 });
 
@@ -356,7 +358,7 @@ it("a breakpoint binds in the node's own file, once for each call, and time stan
   await expect.poll(printed).toContain("Waiting for the debugger to disconnect");
   socket.close();
   await expect.poll(() => child.exitCode).toBe(4);
-  expect(printed()).toContain('the law "one start" is broken');
+  expect(printed()).toContain('invariant "one start" was violated');
   // Node 0 greets at 1, 2 and 3 s. Node 1 does once before its crash.
   expect(stops).toEqual(["0 true", "1 true", "0 true", "0 true"]);
 });
@@ -385,5 +387,7 @@ it("the test of `new node` runs again in watch mode after an edit of a file that
   );
   await expect.poll(printed, { timeout: 90_000 }).toMatch(/1 passed[^]*Waiting for file changes/);
   writeFileSync(join(cwd, "limit.ts"), "export const limit = 1;");
-  await expect.poll(printed, { timeout: 90_000 }).toMatch(/RERUN[^]*the law "small" is broken/);
+  await expect
+    .poll(printed, { timeout: 90_000 })
+    .toMatch(/RERUN[^]*invariant "small" was violated/);
 });

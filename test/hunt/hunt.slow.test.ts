@@ -51,7 +51,7 @@ describe("a failure", () => {
     );
     expect(first.code).toBe(4);
     expect(first.stdout).toMatch(
-      /1\. the law "few starts" is broken\n {3}\d nodes start\.\n {3}At 1 s, node \d crashes\. It restarts at 2 s\.\n {3}At 2\.1 s, the law is false\.\n/,
+      /1\. invariant "few starts" was violated\n {3}\d nodes start\.\n {3}At 1 s, node \d crashes\. It restarts at 2 s\.\n {3}At 2\.1 s, the invariant is false\.\n/,
     );
     const repeat = argumentsOf(/repeat: (.*)/.exec(first.stdout)![1]!);
     for (const word of words(own)) expect(repeat).toContain(word);
@@ -173,7 +173,7 @@ describe("a hunt without a failure", () => {
   });
 
   it.each([
-    ["always: {}", "No law was seen"],
+    ["always: {}", "No properties were found"],
     [
       `${FINE}, sometimes: { "pigs fly": () => false }`,
       '"pigs fly" should happen sometimes, but did in no case',

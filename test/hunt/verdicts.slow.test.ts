@@ -215,7 +215,9 @@ describe("a failure", () => {
 
   it("is printed as soon as it is shrunk", async () => {
     const { stderr } = await project(client(few)).run("hunt", "--seed 1 --cases 8 --faults reset");
-    expect(stderr).toMatch(/shrunk: the law "no error" is broken\n {2}hearsay replay .* --reset /);
+    expect(stderr).toMatch(
+      /shrunk: invariant "no error" was violated\n {2}hearsay replay .* --reset /,
+    );
   });
 
   it("that is kept is found again with another seed, also by --cases 0", async () => {

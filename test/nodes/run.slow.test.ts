@@ -89,7 +89,7 @@ describe("conditions", () => {
     );
     expect(code).toBe(4);
     expect(stderr).toMatch(
-      /always "is early" is broken after 3\.1 s \(seed 1\).*node 0: \{ id: 0, ms: 3099 \}/,
+      /invariant "is early" was violated after 3\.1 s \(seed 1\).*node 0: \{ id: 0, ms: 3099 \}/,
     );
   });
 

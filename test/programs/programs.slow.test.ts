@@ -172,7 +172,7 @@ describe("faults", () => {
   it("ends the trial for a broken law and for a call that does not return", async () => {
     const law = await run(file("faults"), "--set", "fault=4");
     expect(law.code).toBe(4);
-    expect(law.stderr).toContain("node 3 reports that its law 7 is broken");
+    expect(law.stderr).toContain("node 3 reports that invariant 7 was violated");
     vi.stubEnv("HEARSAY_CALL_SECONDS", "0.5");
     const loop = await run(file("faults"), "--set", "fault=2");
     vi.unstubAllEnvs();

@@ -12,7 +12,11 @@ const cwd = mkdtempSync(join(tmpdir(), "hearsay-hunt-"));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));
 
 const MOMENTS = [
-  { now: /breaks a law: at most one leader/, known: /0leader.*1leader/, log: /taking over$/ },
+  {
+    now: /violates an invariant: at most one leader/,
+    known: /0leader.*1leader/,
+    log: /taking over$/,
+  },
   { now: /"all hear all" misses its deadline/, known: /1follower20$/, log: /start <b>2<\/b>$/ },
   { now: /Node 1 dies: .* <old> state/, known: /1 ✕follower3/, log: /lead\.node\.ts:\d+/ },
 ];
@@ -28,13 +32,13 @@ it("links each failure to its moment, on a phone in the dark", async (context) =
   const phone = { viewport: { width: 390, height: 800 }, colorScheme: "dark" } as const;
   const { page, complaints } = await openFile(await launch(chromium), file, phone);
   expect([await axeViolations(page), await sidewaysPixels(page)]).toEqual([[], 0]);
-  expect(await page.textContent("h1")).toBe('The law "at most one leader" is broken.');
+  expect(await page.textContent("h1")).toBe('Invariant "at most one leader" was violated.');
   for (const part of [".story", ".sequence", ".tail"]) {
     const { y } = (await page.locator(`#failure-1 ${part}`).boundingBox())!;
     expect(y, part).toBeLessThan(phone.viewport.height - 60);
   }
   expect(await page.textContent("#failure-1 .sequence")).toMatch(
-    /role leader[^]*the law is broken$/m,
+    /role leader[^]*the invariant is violated$/m,
   );
   // What a node prints stays text.
   expect(await page.textContent("#failure-2 .tail")).toContain("start <b>2</b>");

@@ -116,7 +116,7 @@ describe.skipIf(chromium === undefined)("the microscope", () => {
         const [name, blob] = await saved(byId(id));
         const text = id === "save-png" ? JSON.stringify(await pixelsOf(blob)) : await blob.text();
         const sized = text.replaceAll(String(width), "W").replaceAll(String(height), "H");
-        all.push(`${name} ${blob.type} ${sized.slice(0, 128)} ${text.includes(">law broken<")}`);
+        all.push(`${name} ${blob.type} ${sized.slice(0, 128)} ${text.includes(">violation<")}`);
       }
       return all;
     });

@@ -71,7 +71,9 @@ it("reports what happened, for the index too", async () => {
   const broken = { at: crash.heading.until, node: 3, broken: "<b>two</b> leaders" };
   const page = renderMicroscope({ ...crash, events: [...crash.events, broken] }, AT);
   expect(readHeading(page)).toMatchObject({ state: "wrong" });
-  expect(page).toContain("Node 3 breaks a law after 10\u202fs: &lt;b&gt;two&lt;/b&gt; leaders.");
+  expect(page).toContain(
+    "Node 3 violates an invariant after 10\u202fs: &lt;b&gt;two&lt;/b&gt; leaders.",
+  );
 });
 
 describe.skipIf(chromium === undefined)("in a browser", () => {

@@ -42,7 +42,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
     const checks = ["check", name, "--seed", String(error.seed), "--cases", "1"];
     const again = error.replay ?? checks;
     const exit = inLines(TrialFailure, [
-      `${protocol.id} ${error.isError ? "fails" : "breaks a law"}: ${error.law}`,
+      `${protocol.id} ${error.isError ? "fails" : "violates an invariant"}: ${error.law}`,
       ...nodeNoteLines(notes),
       `with: ${error.given}`,
       `repeat: ${commandText(again)}`,

@@ -68,7 +68,7 @@ import { test } from "vitest";
 export const sources = () => import(${path});
 
 // The failures that "hearsay hunt --keep" has stored run first, then the random cases.
-test("keeps its laws under faults", { timeout: 300_000 }, async ({ signal }) => {
+test("satisfies its properties under faults", { timeout: 300_000 }, async ({ signal }) => {
   await check(new URL(${path}, import.meta.url), { cases: 20, signal });
 });
 `;

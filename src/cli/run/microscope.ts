@@ -63,7 +63,10 @@ export async function runMicroscope(
     const last = recording.events.at(-1);
     if (last === undefined || !("broken" in last)) continue;
     const again = commandText(trialArguments(scenario, scenario.seed, last.at)!);
-    broken.push(`a law is broken in ${scenario.name}: ${last.broken}`, `repeat: ${again}`);
+    broken.push(
+      `an invariant was violated in ${scenario.name}: ${last.broken}`,
+      `repeat: ${again}`,
+    );
   }
   const stories = (): string[] =>
     stored.map(({ recording }) => {

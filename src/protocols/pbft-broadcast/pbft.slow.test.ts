@@ -101,7 +101,7 @@ describe.each(Object.entries(models))("the law of %s under faults and lies", (na
   });
 });
 
-describe("the law is broken by", () => {
+describe("the invariant is violated by", () => {
   const rows = "shared/steps/pbft-rows.ts";
   it.each<[string, BrokenRule]>([
     [

@@ -204,7 +204,7 @@ export class Calls {
       this.endLine();
       const last = this.log.at(-1);
       throw new BrokenLaw(
-        `node ${self} reports that its law ${about} is broken, after ${this.#stage.now / US_PER_MS} ms ` +
+        `node ${self} reports that invariant ${about} was violated after ${this.#stage.now / US_PER_MS} ms ` +
           `(seed ${this.#stage.seed})${last === undefined ? "" : `; last log: ${last}`}`,
         { law: lawName(about), node: self, at: this.#stage.now / US_PER_MS },
       );

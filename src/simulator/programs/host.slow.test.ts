@@ -277,7 +277,9 @@ describe("a node dies", () => {
         for (let line = 0; line < lines; line++) api.log(line, 2);
         return api.report(4, 7);
       });
-    expect(breaks(0)).toThrow(/^node 0 reports that its law 7 is broken, after 20 ms \(seed 3\)$/);
+    expect(breaks(0)).toThrow(
+      /^node 0 reports that invariant 7 was violated after 20 ms \(seed 3\)$/,
+    );
     expect(breaks(2)).toThrow(/\(seed 3\); last log: 0\.020 s node 0: bc$/);
   });
 });

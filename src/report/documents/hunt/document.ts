@@ -33,7 +33,7 @@ export function huntContent(
   const [first, ...others] = failures;
   return {
     kind: "hunt",
-    question: `Does ${subject} keep its laws under faults?`,
+    question: `Does ${subject} satisfy its properties under faults?`,
     ...(first === undefined
       ? {
           answer: `${headline(result)}.`,
@@ -113,15 +113,18 @@ function triedSection(result: HuntResult): Section {
     ...result.doubts.flatMap((doubt) =>
       doubt.kind === "lost again"
         ? [
-            text(`This command repeats the case that loses ${JSON.stringify(doubt.law)}:`, "note"),
+            text(
+              `This command repeats the case that keeps violating ${JSON.stringify(doubt.law)}:`,
+              "note",
+            ),
             text(commandText(doubt.repeat), "command"),
           ]
         : [],
     ),
     text(triedLines(result)[0]!),
     ...table(
-      tableOf("Laws", rows, [
-        ["Law", ([law, kind]) => `${kind}: ${law}`],
+      tableOf("Properties", rows, [
+        ["Property", ([law, kind]) => `${kind}: ${law}`],
         ["Result", ([, , outcome]) => outcome, "text"],
       ]),
     ),

@@ -49,9 +49,9 @@ export function headline(result: HuntResult): string {
 
 export function failureTitle({ kind, law }: Finding): string {
   const name = JSON.stringify(law);
-  if (kind === "always") return `the law ${name} is broken`;
-  if (kind === "slow") return `slow: ${name} comes true too late`;
-  if (kind === "stuck") return `stuck: ${name} does not come true`;
+  if (kind === "always") return `invariant ${name} was violated`;
+  if (kind === "slow") return `slow: ${name} becomes true too late`;
+  if (kind === "stuck") return `stuck: ${name} does not become true`;
   if (kind === "unstable") return `unstable: ${name} does not stay true`;
   return kind === "throws" ? `a node dies: ${law}` : law;
 }
@@ -118,7 +118,9 @@ function breachLines(failure: Failure): string[] {
   const [cause, ...operations] = failure.proof ?? [];
   if (cause !== undefined) return [`${when}, the check fails: ${cause}.`, ...operations];
   if (kind === "always")
-    return [`${when}, ${node === undefined ? "the law is false" : `node ${node} breaks the law`}.`];
+    return [
+      `${when}, ${node === undefined ? "the invariant is false" : `node ${node} violates the invariant`}.`,
+    ];
   if (kind === "slow")
     return [
       `${when}, the liveness property misses its deadline. It only becomes true at ${waited}.`,
@@ -129,7 +131,7 @@ function breachLines(failure: Failure): string[] {
   }
   if (kind === "unstable")
     return [
-      `${when}, the law is lost again. It had to stay true from ${timeText(failure.due!, unit)} on.`,
+      `${when}, the property becomes false again. It had to stay true from ${timeText(failure.due!, unit)} on.`,
     ];
   if (kind === "throws")
     return [`${when}, node ${node} dies.`, ...stack.map((place) => `at ${place}`)];
@@ -256,7 +258,7 @@ function doubtText(doubt: Doubt): string {
     return `${plural(doubt.cases, "case")} could not run: ${doubt.reason}`;
   return {
     "no law":
-      "No law was seen, so only errors and endless loops could fail. Declare always, eventually or sometimes.",
+      "No properties were found, so only errors and endless loops could fail. Declare always, eventually or sometimes.",
     "no case": "No case ran to its end. A longer --budget, or fewer --nodes, may help.",
     "no fault": "No case had a fault.",
     "no effect": "No fault had an effect on the nodes. Add other kinds to --faults.",

@@ -336,7 +336,7 @@ export class Drawing {
       const isLast = x > this.#viewport.width - 90;
       const place: Point = [isLast ? x - 10 : x + 10, y + (this.#viewport.isTall ? 4 : -7)];
       const look = { colour, size: 12, align: isLast ? "right" : "left" };
-      this.#text("broken" in step ? "law broken" : "down", place, look);
+      this.#text("broken" in step ? "violation" : "down", place, look);
     }
   }
 

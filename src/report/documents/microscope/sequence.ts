@@ -168,7 +168,7 @@ function wordsOf(step: Step): [look: string, name: string, rest?: string] {
     ];
   if ("is" in step)
     return [step.is === "up" ? "change" : "bad", step.cause === undefined ? step.is : "dies"];
-  return ["bad", "the law is broken"];
+  return ["bad", "the invariant is violated"];
 }
 
 /** The rows in which a node is down, paused or cut off. */

@@ -91,7 +91,9 @@ export function briefContent(message: SeenMessage): string {
 }
 
 function breakerText(node: number | undefined): string {
-  return node === undefined ? "The cluster breaks a law" : `Node ${node} breaks a law`;
+  return node === undefined
+    ? "The cluster violates an invariant"
+    : `Node ${node} violates an invariant`;
 }
 
 /** "4,115 ms  node 2  elected". */
