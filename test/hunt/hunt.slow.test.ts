@@ -56,7 +56,7 @@ describe("a failure", () => {
     const repeat = argumentsOf(/repeat: (.*)/.exec(first.stdout)![1]!);
     for (const word of words(own)) expect(repeat).toContain(word);
     const again = await run([...repeat, "--no-report"]);
-    const story = (text: string): string => /1\. the law[^]*node 1: .*/.exec(text)![0];
+    const story = (text: string): string => /1\. invariant[^]*node 1: .*/.exec(text)![0];
     expect([again.code, story(again.stdout)]).toEqual([4, story(first.stdout)]);
     expect((await run([...repeat, "--set", "limit=2", "--no-report"])).code).toBe(0);
   });
