@@ -42,14 +42,14 @@ interface Flag {
 }
 
 /** What may follow a command: the names it takes, and its flags. */
-interface Words {
+interface CommandCompletions {
   readonly command: string;
   readonly summary: string;
   readonly names: readonly string[];
   readonly flags: readonly Flag[];
 }
 
-async function wordsOf(program: Command): Promise<readonly Words[]> {
+async function wordsOf(program: Command): Promise<readonly CommandCompletions[]> {
   const { names, values } = await namesOf();
   return program.commands.map((command) => {
     // A command with subcommands offers their names, and all their flags.
@@ -98,7 +98,7 @@ async function namesOf(): Promise<{ readonly names: Names; readonly values: Name
 }
 
 /** bash and zsh share the code that chooses words. If no word matches, the shell offers files. */
-function shellScript(all: readonly Words[], shell: "bash" | "zsh"): string {
+function shellScript(all: readonly CommandCompletions[], shell: "bash" | "zsh"): string {
   const commands = all.map(({ command }) => command).join(" ");
   const afterFlag = all.flatMap(({ command, flags }) =>
     flags.flatMap(({ name, values }) =>
@@ -110,7 +110,7 @@ function shellScript(all: readonly Words[], shell: "bash" | "zsh"): string {
     return `    ${command}) list="${words}" ;;`;
   });
   return [
-    "# place of the word, command, word before it",
+    "# Arguments: word position, command, previous word",
     "_hearsay_list() {",
     `  if [ "$1" -eq 1 ]; then list="${commands} --help --version"; return; fi`,
     '  case "$2 $3" in',
@@ -158,7 +158,7 @@ const FILES = [
   "report",
 ];
 
-function fishScript(all: readonly Words[]): string {
+function fishScript(all: readonly CommandCompletions[]): string {
   const quoted = (text: string): string => `'${text.replace(/[\\']/g, "\\$&")}'`;
   const lines = all.flatMap(({ command, summary, names, flags }) => {
     const after = `complete -c hearsay -n "__fish_seen_subcommand_from ${command}"`;

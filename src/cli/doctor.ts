@@ -1,4 +1,4 @@
-/** `hearsay doctor`: check whether this machine can measure times well, one line each. */
+/** `hearsay doctor`: checks whether this machine is suitable for benchmarking. */
 import type { Finding } from "../gate/doctor/doctor.js";
 import { EXIT } from "./terminal/exit.js";
 import { renderTable } from "../report/formats/text-table.js";
@@ -7,7 +7,7 @@ import { printableLines } from "../report/escape.js";
 import type { CommandDefinition } from "./frame/command.js";
 
 const HELP = `
-It takes half a second. Each check is ok, warn or bad.
+Takes about half a second. Each check reports ok, warn or bad.
 
 Examples:
   hearsay doctor
@@ -16,7 +16,7 @@ Examples:
 
 export const doctorCommand: CommandDefinition = {
   name: "doctor",
-  summary: "check whether this machine can measure times well",
+  summary: "check whether this machine is fit for benchmarking",
   description: "Check CPU speed, cores, quotas, memory, clock and flags. Print what to fix.",
   flags: (command) => command.option("--strict", "exit 3 when a check is bad"),
   common: ["json"],

@@ -240,7 +240,7 @@ it("finds no timer that replaces a master without replicas", async () => {
 
 it.each([
   [["--stalls", "metrics"], "--stalls-over 7d"],
-  [["--stalls-over", "7d"], "needs --stalls"],
+  [["--stalls-over", "7d"], "requires --stalls"],
   [["--goal", "needlessPerWeek <= 1"], "needs --stalls"],
   [["--goal", "needlessFailovers >= 1"], '"needlessPerWeek <= 1"'],
   [["--zones", "4"], "at most the 3 nodes"],

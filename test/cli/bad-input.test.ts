@@ -108,7 +108,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["wasm --only size --against gone.wasm", /--against must be a file that can be read.*ENOENT/],
   ["compare ts wsm", /"wsm" is not a variant \(wasm, ts\)/],
   ["compare ts wasm --out a-file", /--out must be a folder that can be written, got "a-file"/],
-  ["compare ts wasm --past gone.jsonl", /--past needs --shard/],
+  ["compare ts wasm --past gone.jsonl", /--past requires --shard/],
   ["compare ts wasm --budget 5", /--budget must be a time from 1s to 24h, e\.g\. 5m, got "5"/],
   ["gate", /git knows no commit "HEAD" in .*: it is no git repository/],
   ["merge gone.jsonl -o whole.jsonl", /there is no record "gone\.jsonl"/],

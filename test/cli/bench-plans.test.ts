@@ -47,7 +47,7 @@ it.each([
   [
     "blom",
     2,
-    `FILTER must be kernels, one of bloom, reconcile, or part of a bench's name, got "blom"; did you mean bloom?`,
+    `FILTER must be kernels, one of bloom, reconcile, or part of a benchmark name, got "blom"; did you mean bloom?`,
   ],
 ])("bench %s exits with %i", async (line, code, text) => {
   const outcome = await hearsayHere(

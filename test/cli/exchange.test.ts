@@ -340,7 +340,7 @@ describe("comparing", () => {
     const asked = await hearsayHere(["compare", "here.jsonl", "there.jsonl", "--cross-class"], cwd);
     expect(asked.code).toBe(0);
     expect(asked.stdout).toContain(
-      "Two classes of machine: a change may come from the machines, not from the code.",
+      "Different machine classes: a change may come from the machines, not from the code.",
     );
   });
 

@@ -116,7 +116,7 @@ it("check reports its result", async () => {
   const broken =
     'hearsay: push violates an invariant: a law\n  with: {"nodes":3}\n  repeat: hearsay check push --seed 9 --cases 1';
   expect(await output("check push --seed 0")).toContain(
-    `exit 4 \n${broken}\n  --microscope shows every message of it\n`,
+    `exit 4 \n${broken}\n  add --microscope to see every message\n`,
   );
   expect(await output("check push --seed 0 --microscope -o case")).toContain(
     `${broken}\nwrote case`,

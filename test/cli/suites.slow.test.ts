@@ -300,7 +300,7 @@ describe("bad input", () => {
     ["compare . . --suite /x.bench.js", /--suite must be a path below each side's folder/],
     ["compare . . --suite throws.js", /"throws.js" cannot be loaded: no luck/],
     ["compare . b --suite x.bench.js", /two folders or two tasks; "." is a folder, "b" is not/],
-    ["compare a z --suite x.bench.js", /no bench has both "a" and "z"; tasks are "a", "b"/],
+    ["compare a z --suite x.bench.js", /no benchmark has both "a" and "z"; tasks are "a", "b"/],
   ])("%s", (command, message) => {
     const cwd = project({
       "throws.js": "throw new Error('no luck');",

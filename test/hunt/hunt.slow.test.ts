@@ -222,12 +222,12 @@ describe("a hunt without a failure", () => {
 it.each([
   ["--budget 1m", "--budget needs --hunt"],
   ["--set fanout=2", "--set needs --hunt"],
-  ["--hunt --crash 1@2s", "--crash is a flag of hearsay replay"],
+  ["--hunt --crash 1@2s", "--crash only applies to hearsay replay"],
   ["--hunt --faults crush", '"crush"'],
   ["--hunt --faults wipe", "--faults wipe needs a TypeScript node, got push"],
   ["--hunt --set fanout=1..3", "--set fanout must have one value"],
   ["--hunt --with [", "--with must be JSON"],
-  ["--replay", "replay needs --nodes"],
+  ["--replay", "replay requires --nodes"],
   ["--replay --nodes 3 --crash 7@1", "--crash 7@1"],
 ])("check push %s is refused", async (flags, message) => {
   const { code, stderr } = await hearsayHere(words(`check push ${flags}`), emptyFolder());

@@ -1,4 +1,4 @@
-/** The work of `hearsay advise`. Only the terminal gets the names of the user's files, and the addresses of hosts. */
+/** Implements `hearsay advise`. File names and host addresses are printed, but never stored. */
 import { advise } from "../../advice/advise.js";
 import { layoutOf, lossesOf, nodesOf } from "../../advice/layout.js";
 import { patchPathsOf } from "../../advice/patch.js";
@@ -45,7 +45,7 @@ export async function runAdvise(
   const hasGoal = goals.length > 0 || (pauseMs ?? stalls) !== undefined;
   if (flags.check === true && !hasGoal && machines.layout === undefined) {
     throw new InputError(
-      "--check needs --goal, --longest-pause or --stalls, or the whole output of CLUSTER NODES with the real address of each node",
+      "--check requires --goal, --longest-pause or --stalls, or the whole output of CLUSTER NODES with the real address of each node",
     );
   }
   const targets = recordTargets(
@@ -102,10 +102,10 @@ async function stallsOf(
   paths: readonly string[],
 ): Promise<Stalls | undefined> {
   if (path === undefined && stallsOver === undefined) return undefined;
-  if (path === undefined) throw new InputError("--stalls-over needs --stalls FILE");
+  if (path === undefined) throw new InputError("--stalls-over requires --stalls FILE");
   if (stallsOver === undefined) {
     throw new InputError(
-      "--stalls needs the time that the file covers, such as --stalls-over 7d; for /metrics it is the uptime",
+      "--stalls requires the period that the file covers, such as --stalls-over 7d; for /metrics it is the uptime",
     );
   }
   const limits = { bytesMax: STALLS_BYTES_MAX };

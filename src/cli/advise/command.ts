@@ -8,10 +8,10 @@ import { appendFlag, numberFlag, seedFlag, timeFlag } from "../frame/flags.js";
 import { PLACEMENTS, POOLS, SYSTEMS, type AdviseFlags } from "./flags.js";
 
 const HELP = `
-CONFIG is a file or a folder of Consul, Redis, Valkey, etcd or Cassandra; also
-a Kubernetes or Compose file, a systemd unit, an env file, or the output of
-redis-cli. "-" is stdin. hearsay never changes your files, and never prints
-or stores a secret from them.
+CONFIG is a configuration file or folder for Consul, Redis, Valkey, etcd or
+Cassandra. It can also be a Kubernetes or Compose file, a systemd unit, an env
+file, redis-cli output, or "-" for stdin. hearsay never modifies your files,
+and never prints or stores their secrets.
 
 A goal can use allKnow, promotedFirst (Redis), leaderlessMs (etcd, Consul's
 servers), needlessPerWeek (with --stalls), or any other measure of hearsay run.
@@ -19,7 +19,7 @@ servers), needlessPerWeek (with --stalls), or any other measure of hearsay run.
 Exit codes:
   0  your settings meet the goals, or the proposed change does
   1  no valid values meet them; with --check: your settings miss a goal,
-     or the loss of one host of CLUSTER NODES stops a shard or the cluster
+     or the loss of one host in CLUSTER NODES stops a shard or the cluster
   3  undecided: use more --trials or a longer --budget
 
 Examples:
@@ -54,31 +54,31 @@ export const adviseCommand: CommandDefinition = {
   name: "advise",
   summary: "read your cluster's configuration, and propose a change",
   description:
-    "Read a cluster's configuration. Print how soon a crash is detected, the risk that a pause causes an alarm, what the loss of a zone does, and the smallest change that meets your goals.",
+    "Read a cluster's configuration. Report the crash detection time, the risk of false alarms from pauses, the effect of losing a zone, and the smallest change that meets your goals.",
   flags: (command) =>
     command
       .argument("<config...>", "files or folders; later ones override earlier ones")
       .option(
         "--nodes <count>",
-        "size of the cluster, if the files do not give it",
+        "cluster size, if the files do not specify it",
         whole("--nodes", 1, 1e9),
       )
-      .option("--goal <text>", '"allKnow <= 12 s"; repeatable', appendFlag)
+      .option("--goal <text>", 'a goal, e.g. "allKnow <= 12 s"; repeatable', appendFlag)
       .option(
         "--longest-pause <time>",
-        "a node must survive a pause of this length, e.g. 8s",
+        "longest pause that a node must survive, e.g. 8s",
         pauseFlag,
       )
       .option(
         "--stalls <file>",
         "measured stalls: a column of durations, or a Prometheus histogram",
       )
-      .option("--stalls-over <time>", "the time that this file covers, e.g. 7d", overFlag)
-      .option("--zones <count>", "zones that the nodes lie in; default 3", whole("--zones", 1, 1e9))
-      .option("--hosts <count>", "hosts, if several nodes share one", whole("--hosts", 1, 1e9))
+      .option("--stalls-over <time>", "period covered by the --stalls file, e.g. 7d", overFlag)
+      .option("--zones <count>", "number of zones (default: 3)", whole("--zones", 1, 1e9))
+      .option("--hosts <count>", "number of hosts, if nodes share them", whole("--hosts", 1, 1e9))
       .option(
         "--placement <name>",
-        "Redis: replicas lie apart from their master (default), or together",
+        "Redis: place replicas apart from their master (default), or together",
         (text) => checkChoice("--placement", text.toLowerCase(), PLACEMENTS),
       )
       .option("--check", "only check your settings; exit 1 if they miss a goal")
@@ -88,26 +88,22 @@ export const adviseCommand: CommandDefinition = {
       .option("--pool <name>", "Consul: lan, wan, or raft for the servers' elections", (text) =>
         checkChoice("--pool", text.toLowerCase(), POOLS),
       )
-      .option("--replicas <count>", "Redis: replicas of each master", whole("--replicas", 0, 15))
-      .option("--env <name=value>", "the value of a placeholder; repeatable", appendFlag)
-      .option(
-        "--set <key=value>",
-        "the value of a key, whatever the files have; repeatable",
-        appendFlag,
-      )
+      .option("--replicas <count>", "Redis: replicas per master", whole("--replicas", 0, 15))
+      .option("--env <name=value>", "fill in a placeholder; repeatable", appendFlag)
+      .option("--set <key=value>", "override a configuration key; repeatable", appendFlag)
       .option(
         "--ignore <file:line>",
-        "a line that has no effect on the cluster; repeatable",
+        "skip a line that does not affect the cluster; repeatable",
         appendFlag,
       )
       .option(
         "--trials <count>",
-        "trials with a crash; 30, or fewer in large clusters. Other trials grow with it",
+        "number of crash trials; other trials scale with it (default: 30, fewer in large clusters)",
         whole("--trials", 2, 1000),
       )
       .option("--seed <number>", "seed of the first trial", seedFlag, 1)
       .addOption(
-        new Option("--budget <time>", "end the search within this time")
+        new Option("--budget <time>", "time limit for the search")
           .argParser(timeFlag("--budget"))
           .default(300_000, "5m"),
       ),

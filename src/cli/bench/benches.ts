@@ -1,4 +1,7 @@
-/** The work of `hearsay bench`: choose, measure, write the record and its page. */
+/**
+ * Implements `hearsay bench` for the built-in kernels: selects, measures and records the
+ * benchmarks.
+ */
 import { availableParallelism } from "node:os";
 import { freeBytes } from "../../shared/free-memory.js";
 import { formatCount } from "../../shared/units.js";
@@ -39,7 +42,7 @@ const OVERVIEW = "overview";
 /** Long enough for a p99 of each kernel. */
 const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
 
-/** Names of `list kernels` that their benches' ids do not contain, with the beginnings of those ids. */
+/** Maps a kernel's name to the id prefixes of its benchmarks, where the ids do not contain the name. */
 const KERNEL_BENCHES = new Map([
   // Only the engine can call these two.
   ["batch", ["rounds/"]],
@@ -74,7 +77,9 @@ export async function runKernelBenches(
   const rounds = flags.rounds ?? effort.rounds;
   const targets = recordTargets("bench", filter, flags);
   if (filter === "kernels") {
-    context.note(`Timing all ${ids.length} benches. For a summary, run: hearsay bench ${OVERVIEW}`);
+    context.note(
+      `Timing all ${ids.length} benchmarks. For a summary, run: hearsay bench ${OVERVIEW}`,
+    );
   }
   const rows: BenchRow[] = [];
   const isWhole = await context.watch(async ({ progress, signal }) => {
@@ -139,7 +144,7 @@ export function chosenIds(filter: string, ids: readonly string[]): readonly stri
   const families = [...new Set(ids.map((id) => id.split("/")[0]!))];
   const hint = meantName(wanted, [...families, OVERVIEW]);
   throw new InputError(
-    `FILTER must be kernels, one of ${families.join(", ")}, or part of a bench's name, ` +
+    `FILTER must be kernels, one of ${families.join(", ")}, or part of a benchmark name, ` +
       `got ${shown(filter)}${hint}`,
   );
 }

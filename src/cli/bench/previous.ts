@@ -32,7 +32,7 @@ export function withPrevious(record: BenchRecord, folder: string): BenchRecord {
   return { ...record, rows, previous };
 }
 
-/** The same machine, method and effort, and all rows of the new record. */
+/** Whether `other` used the same machine, method and effort, and covers every row of `record`. */
 function isComparable(record: BenchRecord, other: BenchRecord): boolean {
   return (
     other.status === "complete" &&

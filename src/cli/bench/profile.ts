@@ -1,4 +1,7 @@
-/** `hearsay bench --profile`: after the times, a profile of each task or variant, with a page of its own. */
+/**
+ * `hearsay bench --profile`: profiles each task or variant after timing it, and writes a separate
+ * page.
+ */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { artifact, packageRoot } from "../../shared/artifacts.js";

@@ -4,14 +4,14 @@ import { RECORD_FLAGS, type CommandDefinition } from "../frame/command.js";
 import { buildFlag, countFlag, timingFlags, ownBenchesFlag } from "../gate/flags.js";
 
 const HELP = `
-Each step takes a commit between the last good and the first bad one. It
-compares that commit with the last good one, until the row is regressed or
-equivalent. It skips commits that do not build, do not load, or lack the row.
+Each step picks a commit between the last good and the first bad one, and
+compares it with the last good one until the verdict is regressed or equivalent.
+Commits that fail to build or load, or that lack the benchmark, are skipped.
 
 Exit codes:
   0  the commit was found
-  1  the row is not slower at --bad
-  3  the range cannot be made smaller
+  1  the benchmark is not slower at --bad
+  3  the range cannot be narrowed further
 
 Examples:
   hearsay bisect random/raw-words/wasm --good v1.0 --bad HEAD
@@ -21,13 +21,13 @@ Examples:
 
 export const bisectCommand: CommandDefinition = {
   name: "bisect",
-  summary: "find the commit that made one row slower",
-  description: "Find the commit that made one row slower, by binary search.",
+  summary: "find the commit that made a benchmark slower",
+  description: "Find the commit that made a benchmark slower, by binary search.",
   flags: (command) =>
     ownBenchesFlag(countFlag(buildFlag(timingFlags(command))))
-      .argument("<row>", "full name of a row in a record")
-      .requiredOption("--good <ref>", "a commit where the row is fast")
-      .requiredOption("--bad <ref>", "a later commit where the row is slow"),
+      .argument("<row>", "full benchmark name, as shown in a report")
+      .requiredOption("--good <ref>", "a commit where the benchmark is fast")
+      .requiredOption("--bad <ref>", "a later commit where the benchmark is slow"),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, row: string, flags: BisectFlags) =>

@@ -4,8 +4,8 @@ import { judgeFlags, buildFlag } from "../gate/flags.js";
 import type { TimingFlags } from "../gate/timing.js";
 
 const HELP = `
-A floor is the smallest change that counts. Measured floors are used after ten
-runs on one class of machine.
+Changes below a benchmark's noise floor are ignored. Measured floors take effect
+after ten runs on the same machine class.
 
 Examples:
   hearsay calibrate --budget 10m
@@ -13,8 +13,9 @@ Examples:
 
 export const calibrateCommand: CommandDefinition = {
   name: "calibrate",
-  summary: "measure HEAD against itself; write floors",
-  description: "Build HEAD twice, and record how much the times of equal code differ here.",
+  summary: "measure noise floors by comparing HEAD with itself",
+  description:
+    "Build HEAD twice, and record how much the timings of identical code vary on this machine.",
   flags: (command) => buildFlag(judgeFlags(command)),
   common: RECORD_FLAGS,
   help: HELP,

@@ -1,4 +1,7 @@
-/** `hearsay hunt`: from flags to the options of a hunt, and from its result to text and exit code. */
+/**
+ * Implements `hearsay hunt`: turns flags into hunt options, and the result into text and an exit
+ * code.
+ */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult } from "../../records/hunt/record.js";
 import { readKept } from "../../records/hunt/kept.js";
@@ -64,7 +67,7 @@ export function verdictOf(result: HuntResult): Result {
   };
 }
 
-/** @throws InputError before any trial, for a file that could not be written after it */
+/** @throws InputError if an output file is not writable, so that no trial is wasted */
 export function checkWritable(name: string, flags: CheckFlags): void {
   if (flags.report !== false || flags.microscope === true) checkFolderWritable("--out", flags.out);
   if (flags.keep === true) checkRecordWritable("--keep", readKept(name).file);

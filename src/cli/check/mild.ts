@@ -1,4 +1,4 @@
-/** Plain `hearsay check`: mild cases against the laws that all protocols must keep. */
+/** Implements plain `hearsay check`: tests the invariants common to all protocols under mild faults. */
 import type { Protocol } from "../../protocols/protocol.js";
 import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
@@ -27,8 +27,9 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
       warnings = [],
     } = await checkProtocol(protocol, { seed, cases, onNotes });
     const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
-    const but = warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
-    const passed = `${protocol.id} passed ${counted} (--seed ${seed})${but}`;
+    const warningCount =
+      warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
+    const passed = `${protocol.id} passed ${counted} (--seed ${seed})${warningCount}`;
     const lines = [
       passed,
       ...nodeNoteLines(notes).map((line) => wrapped(printable(line))),
@@ -48,7 +49,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
       `repeat: ${commandText(again)}`,
       ...(flags.microscope === true || again !== checks
         ? []
-        : ["--microscope shows every message of it"]),
+        : ["add --microscope to see every message"]),
     ]);
     const failure = { message: error.law, settings: error.settings, repeat: again };
     const json = (): string =>
@@ -63,7 +64,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
 function warningLines({ claim, difference, settings }: MetamorphicWarning): string[] {
   const { protocol: _, ...given } = settings;
   return [
-    wrapped(`warning: it should hold that ${claim}, but ${difference}`),
+    wrapped(`warning: expected that ${claim}, warningCount ${difference}`),
     `  with: ${JSON.stringify(given)}`,
   ];
 }

@@ -1,4 +1,7 @@
-/** The pages of a hunt: its own, and for each failure a microscope that opens at its moment. */
+/**
+ * Builds a hunt's report page, and a microscope page for each failure that opens at the time it
+ * occurred.
+ */
 import { basename, join } from "node:path";
 import type { Failure, HuntResult } from "../../records/hunt/record.js";
 import { RECORDED_NODES_MAX, type Recording } from "../../records/microscope/record.js";
@@ -34,7 +37,7 @@ export async function huntPages(
   const files: { file: string; text: Iterable<string> }[] = [];
   const pages: Page[] = [];
   const store = (recording: Recording, name: string): string => {
-    // The page of an earlier hunt keeps its link: other events get another name.
+    // The name depends on the content, so that links in earlier reports stay valid.
     const hash = sha256(JSON.stringify(recording));
     const stem = join(out, `${id}-${name}-${hash.slice(0, 6)}`);
     const file = pageName(`${stem}.html`);
@@ -65,21 +68,24 @@ export async function huntPages(
 async function recordingOf(failure: Failure, recorded?: Recording): Promise<Recording | string> {
   const { kind, at, settings, repeats } = failure;
   if (kind === "hangs") return "the trial does not end";
-  if (!repeats) return "the case does not repeat";
-  if (failure.case.nodes > RECORDED_NODES_MAX) return `it shows up to ${RECORDED_NODES_MAX} nodes`;
+  if (!repeats) return "the case is not reproducible";
+  if (failure.case.nodes > RECORDED_NODES_MAX)
+    return `it is limited to ${RECORDED_NODES_MAX} nodes`;
   if (kind === "error" && recorded === undefined)
-    return "an error ends the trial; hearsay replay shows it up to there";
+    return "an error ends the trial; hearsay replay shows the events before it";
   try {
     const scenario = await scenarioOf(settings);
-    // A law that was lost again is due only after the trial of a replay. The last tick of a trial lies before its end.
+    // A liveness property may stop holding after the replay's recording ends. Allow one tick,
+    // because a trial's last tick comes before its end.
     const isEnough =
       recorded !== undefined && recorded.heading.until + scenario.clock.tickMs >= (at ?? 0);
-    // A law of `always` ends the trial itself, at the end of its step.
+    // An invariant violation stops the trial by itself, at the end of its step.
     const whole = isEnough
       ? recorded
       : await recordEnd(scenario, scenario.seed, kind === "always" ? undefined : at);
     const { heading, events } = withFailure(whole, failure) ?? {};
-    if (heading === undefined || events === undefined) return "a recorded trial did not show it";
+    if (heading === undefined || events === undefined)
+      return "the failure did not recur while recording";
     const notes = [doneLines(failure).join(" ")];
     return { heading: { ...heading, notes, command: commandText(failure.repeat) }, events };
   } catch (error) {
@@ -89,8 +95,8 @@ async function recordingOf(failure: Failure, recorded?: Recording): Promise<Reco
 }
 
 /**
- * A trial does not note that a law of `eventually` is late.
- * @returns undefined for a trial with another end
+ * Adds a liveness failure to the recording, because trials do not record those.
+ * @returns undefined if the recorded trial did not end in this failure
  */
 function withFailure(recording: Recording, failure: Failure): Recording | undefined {
   const { kind, law, at = 0, node } = failure;
@@ -102,7 +108,7 @@ function withFailure(recording: Recording, failure: Failure): Recording | undefi
   if (kind === "throws")
     return events.some((event) => "cause" in event && event.node === node) ? recording : undefined;
   if (kind !== "slow" && kind !== "stuck" && kind !== "unstable") return recording;
-  const how = kind === "unstable" ? "is lost again" : "misses its deadline";
+  const how = kind === "unstable" ? "no longer holds" : "misses its deadline";
   const late = { at, broken: `${JSON.stringify(law)} ${how}` };
   const before = events.filter((event) => event.at <= at);
   return { heading: { ...heading, until: at }, events: [...before, late] };

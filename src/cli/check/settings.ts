@@ -1,4 +1,4 @@
-/** The settings that the flags of a hunt give to its cases. */
+/** Turns a hunt's flags into the settings that all its cases share. */
 import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { mappingIn } from "../../shared/json.js";
@@ -8,7 +8,7 @@ import type { CheckFlags } from "./flags.js";
 
 const GROUPS = ["parameters", "network", "environment", "clock"] as const;
 
-/** Without size and seed, which each case has of its own. Flags replace what `--with` sets. */
+/** Omits cluster size and seed, which vary per case. Flags override `--with`. */
 export function givenSettings(flags: CheckFlags): PlainSettings {
   const typed = flagLayer({ ...flags, observe: true }).settings;
   const { nodes: _nodes, seed: _seed, workers: _workers, stop: _stop, ...others } = typed;

@@ -5,7 +5,7 @@ import { refuseExports } from "../gate/exports.js";
 import type { TimingFlags } from "../gate/timing.js";
 
 const EXAMPLES = `
---also adds rows:
+Extra measurements with --also:
   usage   CPU time and heap
   tails   latency at half load: p50, p90 and p99, from when a message was due
   growth  how the time grows when the size doubles
@@ -26,10 +26,10 @@ export const compareCommand: CommandDefinition = {
     judgeFlags(command)
       .argument(
         "<A>",
-        "built folder, a variant (wasm, ts), a task of --suite, a record, or results of another tool",
+        "built folder, a variant (wasm, ts), a --suite task, a record, or another tool's results",
       )
-      .argument("<B>", "of the same kind as A")
-      .option("--cross-class", "allow stored times from two classes of machine"),
+      .argument("<B>", "what to compare with A; must be of the same kind")
+      .option("--cross-class", "allow stored results from different machine classes"),
   common: RECORD_FLAGS,
   help: `${VERDICT_HELP}${EXAMPLES}`,
   run: async (context, a: string, b: string, flags: TimingFlags & { crossClass?: true }) => {

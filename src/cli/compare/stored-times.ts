@@ -31,7 +31,7 @@ export function loadTimes(path: string): StoredTimes {
     return ofBench(path, checked(shown(path), benchRecordSchema, JSON.parse(text)));
   if (kind === "run") {
     throw new InputError(
-      `${shown(path)} is a record of run: hearsay report A B shows two runs on one page`,
+      `${shown(path)} is a run record: use hearsay report A B to compare two runs`,
     );
   }
   return loadForeign(path);

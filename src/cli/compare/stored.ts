@@ -32,7 +32,7 @@ export function runForeignCompare(
   const head = loadTimes(b);
   if (base.tool !== head.tool) {
     throw new InputError(
-      `${shown(a)} is from ${base.tool}, ${shown(b)} from ${head.tool}: compare needs two results of one tool`,
+      `${shown(a)} is from ${base.tool}, ${shown(b)} from ${head.tool}: both results must come from the same tool`,
     );
   }
   checkClasses(base, head, flags.crossClass === true);
@@ -66,9 +66,13 @@ function comparisonBlocks(
     ...table(changes),
     ...(isSameClass(base, head)
       ? []
-      : [text("Two classes of machine: a change may come from the machines, not from the code.")]),
+      : [
+          text(
+            "Different machine classes: a change may come from the machines, not from the code.",
+          ),
+        ]),
     text(
-      `Low quality: order lost. ${base.tool} measured one side after the other, so a change includes any drift of the machine. No row can fail a gate.`,
+      `Advisory only: ${base.tool} measured one side after the other, so changes include any drift in machine speed. These results cannot fail a gate.`,
     ),
   ];
 }

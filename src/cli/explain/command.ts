@@ -3,11 +3,11 @@ import type { CommandDefinition } from "../frame/command.js";
 
 export const explainCommand: CommandDefinition = {
   name: "explain",
-  summary: "show how the verdict of one row was computed",
-  description: "Print how the verdict of a row follows from its measured times.",
+  summary: "show how a benchmark's verdict was reached",
+  description: "Show how a benchmark's verdict follows from its measured times.",
   flags: (command) =>
     command
-      .argument("<id>", "row, or part of its name")
+      .argument("<id>", "benchmark name, or part of it")
       .argument("<record>", "file written by compare, gate or calibrate"),
   help: "\nExamples:\n  hearsay explain raw-words reports/gate-1234abcd.jsonl\n",
   run: async (context, id: string, file: string) =>

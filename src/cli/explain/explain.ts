@@ -12,7 +12,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
   const { record, partial } = loadTiming(file);
   if (partial !== null) context.note(partial);
   const { header, rows } = record;
-  const meant = rowsMeant(rows, id);
+  const meant = matchingRows(rows, id);
   if (meant.length !== 1) {
     // Canaries come first in a record, but users rarely want them.
     const others = rows.toSorted(
@@ -20,7 +20,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
     );
     const names = (meant.length === 0 ? others : meant).map(rowName).slice(0, 5);
     throw new InputError(
-      `${shown(id)} matches ${meant.length} rows of the record; its rows are ${names.map(shown).join(", ")} ...`,
+      `${shown(id)} matches ${meant.length} benchmarks in the record; choose one of ${names.map(shown).join(", ")} ...`,
     );
   }
   const lines = explainLines(rows, meant[0]!, header);
@@ -28,7 +28,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
 }
 
 /** Finds rows by the full name, else by a part of it. Prefers times to other figures of the row. */
-function rowsMeant(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
+function matchingRows(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
   const found = rows.filter((row) => rowName(row) === id);
   if (found.length > 0) return found;
   const parts = rows.filter((row) => rowName(row).includes(id));

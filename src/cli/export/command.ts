@@ -5,13 +5,13 @@ import type { ExportFlags } from "./export.js";
 export const exportCommand: CommandDefinition = {
   name: "export",
   summary: "export times for Bencher or github-action-benchmark",
-  description: "Print the times of the head in the format of a benchmark tracking service.",
+  description: "Print the head commit's timings in the format of a benchmark tracking service.",
   flags: (command) =>
     command
       .argument("<record>", "file written by compare, gate, calibrate or merge")
       .option("--bencher", "Bencher Metric Format")
-      .option("--github-action-benchmark", "customSmallerIsBetter of github-action-benchmark")
-      .option("-o, --output <file>", "output file; stdout by default"),
+      .option("--github-action-benchmark", "the action's customSmallerIsBetter format")
+      .option("-o, --output <file>", "output file (default: stdout)"),
   common: ["quiet"],
   help: "\nExamples:\n  hearsay export reports/gate-1234abcd.jsonl --bencher\n",
   run: async (context, file: string, flags: ExportFlags) =>

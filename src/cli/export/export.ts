@@ -28,10 +28,11 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   const { record, partial } = loadTiming(file);
   if (partial !== null) throw new InputError(`${partial}: export needs a complete record`);
   const { text, omitted, untimed } = FORMATS[chosen[0]!](record);
-  if (omitted > 0) context.note(`${omitted} rows have no time for the head and are left out`);
+  if (omitted > 0)
+    context.note(`omitted ${plural(omitted, "result")} without a timing for the head`);
   if (untimed > 0) {
     context.stderr.write(
-      `  ${plural(untimed, "row")} did the same work, so no time is known: gate --no-count times every row\n`,
+      `  ${plural(untimed, "benchmark")} did the same work and went untimed: use gate --no-count to time everything\n`,
     );
   }
   return flags.output === undefined ? { output: text } : { files: [{ file: flags.output, text }] };

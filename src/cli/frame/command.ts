@@ -14,10 +14,10 @@ import type { Host } from "./host.js";
 import { deliver, type OutputFlags, type Result } from "./result.js";
 
 const COMMON_FLAGS = {
-  out: ["-o, --out <folder>", "folder for records and pages", "reports"],
-  report: ["--no-report", "write no HTML page"],
+  out: ["-o, --out <folder>", "output folder for records and reports", "reports"],
+  report: ["--no-report", "do not write an HTML report"],
   json: ["--json", "print only JSON on stdout"],
-  quiet: ["--quiet", "no progress, no summary"],
+  quiet: ["--quiet", "suppress progress and summary"],
 } as const satisfies Record<string, readonly [flag: string, help: string, byDefault?: string]>;
 
 /** The commands whose results would describe an old build after an edit. `gate` makes its own builds. */
@@ -58,11 +58,14 @@ export interface CommandDefinition {
   readonly common?: readonly CommonFlag[];
   /** Subcommands, of a command without `run`. */
   readonly commands?: readonly CommandDefinition[];
-  /** Gets the arguments in their order, then the flags. It imports its work when called, so that help starts fast. */
+  /**
+   * Receives the arguments, then the flags. It imports its implementation lazily, so that help
+   * starts fast.
+   */
   readonly run?: (context: Context, ...given: never[]) => Result | Promise<Result>;
 }
 
-/** One start of the program. */
+/** One run of the CLI. */
 export interface Invocation {
   /** The command line, without node and script. */
   readonly args: readonly string[];

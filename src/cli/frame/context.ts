@@ -7,10 +7,11 @@ export interface Context extends Host {
   readonly args: readonly string[];
   /** Prints a line on stderr, unless --quiet is given. */
   readonly note: (line: string) => void;
-  /** A new display of progress, for work that Ctrl-C may end at once. */
+  /** A new progress display, for work that Ctrl-C may end at once. */
   readonly progress: () => Progress;
   /**
-   * Runs long work with a display of progress. The first Ctrl-C aborts `signal`, the second ends the process.
+   * Runs long work with a progress display. The first Ctrl-C aborts `signal`, the second ends the
+   * process.
    * @param stopping printed at the first Ctrl-C
    */
   readonly watch: <T>(work: (watched: Watched) => Promise<T>, stopping?: string) => Promise<T>;

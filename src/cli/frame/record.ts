@@ -1,4 +1,7 @@
-/** For commands that make one record and one page: the first fields, the files, and the result. */
+/**
+ * Shared by commands that write one record and one page: the record's header, the file names and
+ * the result.
+ */
 import { join } from "node:path";
 import { RECORD_SCHEMA } from "../../records/head.js";
 import type { RecordFlags } from "./command.js";

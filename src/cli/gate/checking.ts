@@ -1,11 +1,11 @@
-/** The check before timing that each row measures what it claims. */
+/** Checks benchmarks for flaws, such as work that is optimised away, before they are timed. */
 import { isUsersTask } from "../../gate/checks/pair.js";
 import type { Target } from "../../gate/timing/row.js";
 import { Interrupted } from "../../shared/errors.js";
 import type { Context } from "../frame/context.js";
 import { isKnown } from "./usage.js";
 
-/** The share of the remaining budget that it may take. */
+/** The share of the remaining budget that this check may use. */
 const CHECK_SHARE = 0.25;
 
 /** @returns the targets with their flaws. Rows that do the same work need no check. */
@@ -27,7 +27,7 @@ export async function withChecks(
       onFile: (file, done, files) => progress.step(`checking ${file}`, done, files),
     });
     if (signal.aborted) throw new Interrupted("stopped before anything was timed");
-    if (ends[0]?.aborted) progress.note("  the budget ended the check of the benches early");
+    if (ends[0]?.aborted) progress.note("  the budget ran out before all benchmarks were checked");
     return flaws;
   });
   return all.map((target) => {

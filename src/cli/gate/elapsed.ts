@@ -1,10 +1,10 @@
-/** Progress for a phase whose steps cannot be seen, such as a build. */
+/** Progress for a phase that reports no steps, such as a build. */
 import type { Context } from "../frame/context.js";
 
 /** A shorter phase prints nothing. */
 const SILENT_SECONDS = 3;
 
-/** Shows the name of the phase and its seconds so far, until `work` settles. */
+/** Shows the phase's name and elapsed time until `work` settles. */
 export async function showElapsed<T>(
   phase: string,
   work: Promise<T>,

@@ -36,7 +36,9 @@ it("compares named files together with any bench, but not with other exact rows"
   const size = ["a.js"];
   expect(await asked({ only: "random", size })).toHaveLength(3);
   expect(await asked({ only: "size/a", size })).toHaveLength(3);
-  await expect(asked({ only: "size/b", size })).rejects.toThrow('--only "size/b" matches no row');
+  await expect(asked({ only: "size/b", size })).rejects.toThrow(
+    '--only "size/b" matches no benchmark',
+  );
 });
 
 it("takes a limit in percent, and accepts growth by exactly that much", async () => {
@@ -47,7 +49,7 @@ it("takes a limit in percent, and accepts growth by exactly that much", async ()
 
 it("refuses a limit that applies to no file", async () => {
   const flags = { only: "", suite: ["x.bench.js"], sizeLimit: 5 };
-  await expect(asked(flags)).rejects.toThrow("--size-limit needs a file");
+  await expect(asked(flags)).rejects.toThrow("--size-limit requires --size FILE");
 });
 
 it("times the messages of a program that a commit changed, on the side that has it", async () => {

@@ -1,4 +1,7 @@
-/** A measured record as files for CI: --markdown, --junit, --openmetrics, --csv, and the summary of a GitHub step. */
+/**
+ * Writes a timing record for CI: --markdown, --junit, --openmetrics, --csv and the GitHub step
+ * summary.
+ */
 import { appendFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Command } from "commander";
@@ -23,10 +26,10 @@ const KEYS = Object.keys(FORMATS) as (keyof ExportFlags)[];
 
 export function exportFlags(command: Command): Command {
   return command
-    .option("--markdown <file>", "a comment for a pull request, under 60 000 characters")
-    .option("--junit <file>", "JUnit XML; a regression is a failure")
-    .option("--openmetrics <file>", "OpenMetrics text, for Prometheus and GitLab")
-    .option("--csv <file>", "comma-separated values, one line per row");
+    .option("--markdown <file>", "write a pull request comment (under 60,000 characters)")
+    .option("--junit <file>", "write JUnit XML, with regressions as failures")
+    .option("--openmetrics <file>", "write OpenMetrics text for Prometheus and GitLab")
+    .option("--csv <file>", "write CSV, one line per result");
 }
 
 /**
@@ -46,17 +49,17 @@ export function withoutExports(args: readonly string[]): string[] {
  * @throws InputError
  */
 export function checkExports(flags: ExportFlags): void {
-  const places = new Map<string, string>();
+  const flagByPath = new Map<string, string>();
   for (const key of KEYS) {
     const file = flags[key];
     if (file === undefined) continue;
     checkFileWritable(`--${key}`, file);
-    const place = resolve(file);
-    const other = places.get(place);
+    const absolutePath = resolve(file);
+    const other = flagByPath.get(absolutePath);
     if (other !== undefined) {
-      throw new InputError(`--${key} and --${other} must be two files, both got ${shown(file)}`);
+      throw new InputError(`--${key} and --${other} cannot both write to ${shown(file)}`);
     }
-    places.set(place, key);
+    flagByPath.set(absolutePath, key);
   }
 }
 

@@ -29,7 +29,7 @@ export function loadWholeTiming(file: string): TimingRecord {
 function measuredText(file: string): string {
   const text = readRecordText(file);
   if (!/^[{[]\s*\n/.test(text)) return text;
-  throw new InputError(`${shown(file)} is not a record of compare, gate, calibrate or merge`);
+  throw new InputError(`${shown(file)} was not written by compare, gate, calibrate or merge`);
 }
 
 /** @throws InputError, one line, when it cannot be read or is too large */

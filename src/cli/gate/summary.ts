@@ -17,5 +17,5 @@ export function renderTimingSummary(
     ({ kind, scope, rounds }) => kind === "wall" && scope !== "canary" && rounds.length > 0,
   );
   if (!isTimed || file === undefined) return summary;
-  return `${summary}\ndetails of a row: hearsay explain ID ${shownPath(file)}`;
+  return `${summary}\nfor details, run: hearsay explain ID ${shownPath(file)}`;
 }

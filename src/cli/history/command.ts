@@ -10,7 +10,7 @@ const LAST = { min: 1, max: 1000, integer: true };
 const HELP = `
 A history is an append-only folder of records with an index, or a PostgreSQL
 database (npm install pg). Each commit is compared with a pinned reference
-build. So a trend continues when the machine changes.
+build, so trends stay comparable when the machine changes.
 
 Examples:
   hearsay history measure --last 20 --count
@@ -21,8 +21,8 @@ Examples:
 
 const addCommand: CommandDefinition = {
   name: "add",
-  summary: "add records of gate, compare, merge ...",
-  description: "Add complete records. Records that are already there do not change.",
+  summary: "add records from gate, compare, merge ...",
+  description: "Add complete records. Records that are already stored are skipped.",
   flags: (command) =>
     storeFlag(command).argument("<record...>", "files written by gate, compare, calibrate, merge"),
   common: ["quiet"],
@@ -69,12 +69,12 @@ const rebuildCommand: CommandDefinition = {
 
 const trendCommand: CommandDefinition = {
   name: "trend",
-  summary: "show where each row's time changed",
-  description: "Print each row's time, its changes, and the commits that caused them.",
+  summary: "show where each benchmark's time changed",
+  description: "Print each benchmark's time, its changes, and the commits that caused them.",
   flags: (command) =>
     storeFlag(command)
-      .argument("[part]", "only rows with this text in their name", "")
-      .option("-o, --output <file>", "write a page with a chart for each row"),
+      .argument("[part]", "only benchmarks whose name contains this text", "")
+      .option("-o, --output <file>", "write a page with one chart per benchmark"),
   common: ["json"],
   run: async (context, part: string, flags: TrendFlags) =>
     (await import("./history.js")).runHistoryTrend(part, flags, context),
@@ -84,7 +84,7 @@ const measureCommand: CommandDefinition = {
   name: "measure",
   summary: "measure commits against the pinned reference",
   description:
-    "Compare HEAD with the pinned reference, and add the record. With --last or a range: measure each commit that has no record, with the current benches, and write trend.html.",
+    "Compare HEAD with the pinned reference, and add the record. With --last or a range: measure each commit that has no record, with the current benchmarks, and write trend.html.",
   flags: (command) =>
     storeFlag(ownBenchesFlag(countFlag(buildFlag(timingFlags(command)))))
       .argument("[range]", "commits, e.g. v1.0..HEAD")
@@ -112,8 +112,9 @@ const anchorCommand: CommandDefinition = {
 
 export const historyCommand: CommandDefinition = {
   name: "history",
-  summary: "keep records; show how times changed over commits",
-  description: "Store timing records, and show how each row's time changed from commit to commit.",
+  summary: "store results and track performance across commits",
+  description:
+    "Store timing records, and show how each benchmark's time changed from commit to commit.",
   help: HELP,
   commands: [
     addCommand,
@@ -130,7 +131,7 @@ export const historyCommand: CommandDefinition = {
 function storeFlag(command: Command): Command {
   return command.option(
     "--store <where>",
-    "folder of the history, or postgres://user@host/database",
+    "history folder, or postgres://user@host/database",
     "reports/history",
   );
 }

@@ -127,7 +127,7 @@ async function trendResult(
   const points = (await history.points()).filter(({ row }) => row.includes(part));
   const figures = (await history.figures()).filter((row) => rowName(row).includes(part));
   if (part !== "" && points.length + figures.length === 0) {
-    throw new InputError(`${shown(part)} matches no row of ${shown(history.name)}`);
+    throw new InputError(`${shown(part)} matches no benchmark in ${shown(history.name)}`);
   }
   const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
   const byKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
@@ -191,13 +191,13 @@ export async function runHistoryMeasure(
     }
     if (past !== undefined) {
       const plan = { commits: past.commits, reference: reference ?? past.from };
-      return measuredPast(plan, history, flags, context);
+      return measurePastWithTrend(plan, history, flags, context);
     }
     if (reference === undefined) {
       throw new InputError("the history has no reference yet: pin one with --reference REF");
     }
     const head = await resolveCommit(process.cwd(), "HEAD");
-    return measured("history", [reference, head], history, flags, context);
+    return measureAndStore("history", [reference, head], history, flags, context);
   });
 }
 
@@ -214,43 +214,51 @@ export async function runHistoryAnchor(
     const { resolveCommit } = await context.git();
     const next = await resolveCommit(process.cwd(), reference);
     if (next === old) throw new InputError(`${shown(reference)} is already the reference`);
-    return measured("anchor", [old, next], history, flags, context);
+    return measureAndStore("anchor", [old, next], history, flags, context);
   });
 }
 
-async function measured(
+async function measureAndStore(
   purpose: "history" | "anchor",
   commits: readonly [string, string],
   history: HistoryStore,
   flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
-  const timingFlags = await completed(flags, commits[1], context);
+  const timingFlags = await withHistoryDefaults(flags, commits[1], context);
   const { record, file } = await runCommits(purpose, commits, timingFlags, context);
   if (record.header.status === "partial") return { exit: EXIT.interrupted };
   const { entry } = await history.add(record);
   return {
     written: [file],
     json: () => renderTimingRecord(record),
-    summary: () => `${renderTimingSummary(record, file)}\nadded to ${entry.key} of the history`,
+    summary: () => `${renderTimingSummary(record, file)}\nadded to the history as ${entry.key}`,
     exit: isSound(record) ? EXIT.fine : EXIT.wrong,
   };
 }
 
 /** Adds the benches of a commit, and the default rounds of a history, to the flags. */
-function completed(flags: TimingFlags, commit: string, context: Context): Promise<TimingFlags> {
+function withHistoryDefaults(
+  flags: TimingFlags,
+  commit: string,
+  context: Context,
+): Promise<TimingFlags> {
   const rounds = flags.count === true ? {} : { rounds: flags.rounds ?? ROUNDS };
   return withBenches({ ...flags, ...rounds }, commit, context);
 }
 
-async function measuredPast(
+async function measurePastWithTrend(
   plan: PastPlan,
   history: HistoryStore,
   flags: HistoryTimingFlags,
   context: Context,
 ): Promise<Result> {
   const { resolveCommit } = await context.git();
-  const chosen = await completed(flags, await resolveCommit(process.cwd(), "HEAD"), context);
+  const chosen = await withHistoryDefaults(
+    flags,
+    await resolveCommit(process.cwd(), "HEAD"),
+    context,
+  );
   const { added, known, skipped, isInterrupted } = await measurePast(
     plan,
     history,
@@ -265,7 +273,7 @@ async function measuredPast(
   const isWrong = added.some(({ record }) =>
     record.rows.some(({ status }) => status === "incorrect"),
   );
-  const done = `${plural(added.length, "commit")} measured, ${known} had a record, ${skipped} skipped`;
+  const done = `${plural(added.length, "commit")} measured, ${known} already recorded, ${skipped} skipped`;
   return {
     ...trend,
     summary: async () => `${await trend.summary!()}\n${done}.`,
