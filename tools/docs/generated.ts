@@ -1,4 +1,4 @@
-/** The parts of the docs that a program writes. Each stands between `<!-- generated: NAME -->` and `<!-- end -->`. */
+/** Reads and replaces the generated parts of the docs, between `<!-- generated: NAME -->` and `<!-- end -->`. */
 
 const PART = /^<!-- generated: (.*) -->\n([^]*?)\n*^<!-- end -->$/gm;
 
@@ -15,7 +15,7 @@ export function partOf(page: string, name: string): string {
 }
 
 /**
- * The page with another text in a part.
+ * Returns the page with one part's text replaced.
  * @throws Error when it has no such part
  */
 export function withPart(page: string, name: string, text: string): string {

@@ -18,13 +18,13 @@ const SEARCHES: Readonly<Record<string, string>> = {
 };
 const HITS = 3;
 
-/** Only `npm run site` installs it, so the type checker must not look for it. */
+/** Only `npm run site` installs this package, so the type checker must not look for it. */
 const MINISEARCH: string = "minisearch";
 interface MiniSearch {
   loadJSON(index: string, options: object): { search(text: string): { id: string }[] };
 }
 
-/** Those of the search box in VitePress's default theme. */
+/** The options of the search box in VitePress's default theme. */
 const OPTIONS = {
   fields: ["title", "titles", "text"],
   searchOptions: { fuzzy: 0.2, prefix: true, boost: { title: 4, text: 2, titles: 1 } },

@@ -1,0 +1,25 @@
+/** The old address of a renamed page leads to its new one. */
+import { runInNewContext } from "node:vm";
+import { expect, it } from "vitest";
+import { pageFiles } from "./pages.ts";
+import { MOVED_PAGES, redirectPages } from "./redirects.ts";
+
+const SITE = "https://example.org/base/";
+
+it("redirects only to pages that exist, and hides none", () => {
+  const pages = pageFiles();
+  expect(Object.values(MOVED_PAGES).filter((file) => !pages.includes(file))).toEqual([]);
+  expect(Object.keys(MOVED_PAGES).filter((file) => pages.includes(file))).toEqual([]);
+});
+
+it.each([
+  ["docs/nodes.html", "#the-file", "docs/typescript-nodes.html#the-file"],
+  ["docs/guide/faults.html", "#loss", "docs/suites/faults.html#loss"],
+  ["docs/guide/index.html", "", "docs/suites/index.html"],
+])("redirects %s%s to %s", (page, hash, expected) => {
+  const script = /<script>(.*)<\/script>/.exec(redirectPages().get(page)!)![1]!;
+  const visited: string[] = [];
+  const replace = (url: string): number => visited.push(new URL(url, SITE + page).href);
+  runInNewContext(script, { location: { search: "", hash, replace } });
+  expect(visited).toEqual([SITE + expected]);
+});
