@@ -1,7 +1,7 @@
 /**
  * `npm run hunt -- [NAME ...] [--seed N] [--cases N] [--write]`: how long `hearsay hunt` needs for each known bug, and
  * whether the same nodes pass without one. A name is a bug, or `bugs`, `libraries`, `fixed` or `sound`. `--write` puts the
- * tables of these four parts into docs/hunt-results.md. Exit code 1: an aim was missed.
+ * tables of the first three parts into docs/hunt-results.md. Exit code 1: an aim was missed.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, loadavg } from "node:os";
@@ -195,7 +195,6 @@ if (own.length > 0) measureBugs(own);
 writePart("bugs");
 if (ofLibraries.length > 0) measureLibraries(ofLibraries);
 writePart("libraries");
-if (isChosen("sound")) measureSound();
-writePart("sound");
 if (fixed.length > 0) measureFixed(fixed);
 writePart("fixed");
+if (isChosen("sound")) measureSound();

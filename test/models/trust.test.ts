@@ -121,17 +121,17 @@ it("docs/model-validation.md has a row for each model", () => {
       const model = `[${id}](../src/protocols/${id}/README.md)`;
       return `| ${[model, trust, figures.join(", ") || "none", follows, leavesOut].join(" | ")} |`;
     });
-  const page = `# How far each model can be trusted
+  const page = `# Model validation
 
 This table shows what each model was validated against, best validated first. Reports repeat the model's row under "Data and method".
 
 - **Running system**: \`npm run fidelity\` measures the real program on one machine ([figures](real-system-validation.md)).
   Its release is often older than the one that the model follows. Larger clusters were not measured.
-- **Published figures or formulas**: \`npx hearsay validate SOURCE\` prints each figure beside ours, also those that are off.
+- **Published figures or formulas**: \`npx hearsay validate SOURCE\` prints each figure next to ours, including those that disagree.
   Some sources are formulas that were derived from the rules ([the list](../bench/oracle/README.md)).
 - **Source code, or a description**: the rules were taken from it. No source of \`validate\` has figures for the model.
 
-A comparison covers only its own figures. The README of each model has the whole list of what it leaves out.
+A comparison covers only its own figures. Each model's README lists everything that it leaves out.
 
 | model | trust | sources of \`validate\` | follows | leaves out |
 |---|---|---|---|---|
