@@ -30,7 +30,7 @@ export function partLines(value: unknown): string[] {
 }
 
 function headLines({ answer, state, status, notes }: PageContent): string[] {
-  return [answer, `${state}: ${status}`, ...notes];
+  return [answer, `${state}: ${[status].flat().join("\n")}`, ...notes];
 }
 
 /** One report, whole. */

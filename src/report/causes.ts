@@ -1,4 +1,4 @@
-/** Why a failover did not come, or came late, in words. */
+/** Describes why a failover was late or did not happen. */
 import type { CountedCause } from "../simulator/metrics/causes.js";
 import { formatValue } from "./format.js";
 

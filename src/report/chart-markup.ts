@@ -41,7 +41,7 @@ ${plotMarkup(model)}
 <p class="reading" id="${id}-reading" aria-live="polite"></p>`;
   return `<figure class="${isRace ? "stage-figure" : "chart-figure"}" id="${id}">
 ${shown}
-<details class="data" id="${id}-data"><summary>Figures of this chart<span class="unseen">: ${escape(title)}</span></summary>
+<details class="data" id="${id}-data"><summary>Chart data<span class="unseen">: ${escape(title)}</span></summary>
 ${htmlTable(table)}
 </details>
 <script type="application/json" data-model="${id}">${escapeJson(model)}</script>

@@ -1,4 +1,4 @@
-/** The one rule for all charts of all pages: a chart must give the eye something to compare. */
+/** Decides whether a chart has enough data to be worth drawing. */
 import type { ChartModel, ChartWithTable } from "./chart.js";
 
 /** False for a single mark, and for marks that are all 0. A tile or a table shows such values better. */

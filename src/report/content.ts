@@ -32,7 +32,8 @@ export interface PageContent {
    * partial: trials are missing.
    */
   readonly state: Exclude<PageAbout["state"], "met">;
-  readonly status: string;
+  /** How complete the run is, and how it was measured. A list is shown one entry per line. */
+  readonly status: string | readonly string[];
   readonly origins: readonly Origin[];
   /** Markup right below the headline, in place of the chart. The command then comes last. */
   readonly opening?: string | undefined;

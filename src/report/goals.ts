@@ -54,7 +54,7 @@ export function whyUndecided({
   value,
   limit,
 }: Goal): string {
-  if (unsure === true) return "the model cannot tell it";
+  if (unsure === true) return "the model cannot determine this";
   if (lowerBound === true) return "the value is only a lower bound";
   if (cutShort === true) return "a higher --max-rounds would decide it";
   if (trialsNeeded !== undefined) return `about ${plural(trialsNeeded, "trial")} would decide it`;

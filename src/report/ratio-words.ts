@@ -7,7 +7,7 @@ import { formatRange, formatValue } from "./format.js";
 import type { Cell } from "./table.js";
 
 /** The rule behind every count of faster and slower runs. */
-export const DECIDED_BY = "A difference counts when its 95 % interval does not include 1.";
+export const DECIDED_BY = "A ratio is significant if its 95 % confidence interval excludes 1.";
 
 export interface NamedRatio {
   readonly name: string;

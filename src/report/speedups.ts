@@ -34,11 +34,11 @@ export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
 /** @param method describes what was timed */
 export function speedupsChart(ratios: readonly NamedRatio[], method: string) {
   const summary = `${method} White lines are 95\u00a0% intervals.`;
-  const title = "How many times as fast WASM is";
+  const title = "WASM speed-up over TypeScript";
   return withTable(speedupDots(ratios, { id: "kernel-speedups", title, summary }), "Work");
 }
 
-export const SPEEDUP_AXIS = "time of TypeScript ÷ time of WASM";
+export const SPEEDUP_AXIS = "TypeScript time ÷ WASM time";
 
 /** More rows get thin marks instead of large bars. */
 const BARS_MAX = 6;

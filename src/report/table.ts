@@ -152,7 +152,7 @@ function renderLegend({ caption, columns, rows }: Table): string {
     .join("")}</dl>`;
   return words.length <= LEGEND_MAX
     ? `\n${list}`
-    : `\n<details class="data"><summary>Legend of this table</summary>${list}</details>`;
+    : `\n<details class="data"><summary>Table legend</summary>${list}</details>`;
 }
 
 /** A name such as merkle/build/fanout-2 breaks between its parts. */

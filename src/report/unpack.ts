@@ -8,6 +8,8 @@ export function unpack(field: string, data: string, bytesMax: number): Buffer {
     return inflateRawSync(Buffer.from(data, "base64"), { maxOutputLength: bytesMax + 1 });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    throw new InputError(`${field} must be base64 of raw deflate of ${bytesMax} bytes (${code})`);
+    throw new InputError(
+      `${field} must be ${bytesMax} bytes, compressed with raw deflate and base64-encoded (${code})`,
+    );
   }
 }

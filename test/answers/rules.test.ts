@@ -277,7 +277,7 @@ describe("a comparison", () => {
       parameters: { fanout },
     }));
     expect(output(await runOf(dying, ...slow))).toMatch(
-      /^“Fanout 2” is the fastest of the 2 runs without a missed node.*\nDying is faster .* worse in the share of nodes not reached/s,
+      /^“Fanout 2” is the fastest of the 2 runs without a missed node.*\nDying is faster .* worse on share of nodes not reached/s,
     );
   });
 

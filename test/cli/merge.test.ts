@@ -22,7 +22,7 @@ describe("merge", () => {
     const parts = ["part-2-of-2.jsonl", "part-1-of-2.jsonl"];
     const { code, stdout } = await hearsayHere(["merge", ...parts, "-o", "whole.jsonl"], cwd);
     expect(code).toBe(1);
-    expect(stdout).toContain("\n2 rows: 1 regressed, 1 equivalent.\n");
+    expect(stdout).toContain("\n2 benchmarks: 1 regressed, 1 equivalent.\n");
     expect(readFileSync(join(cwd, "whole.jsonl"))).toEqual(readFileSync(join(cwd, "run.jsonl")));
     const missing = await hearsayHere(["merge", parts[0]!, "-o", "other.jsonl"], cwd);
     expect(missing).toEqual({ code: 2, stdout: "", stderr: "hearsay: shard 1 of 2 is missing\n" });

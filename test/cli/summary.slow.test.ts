@@ -59,11 +59,9 @@ describe("the summary of a run", () => {
     const args = ["run", "valkey", "--trials", "1", "--backend", "wasm", "--no-report"];
     const run = async (...more: string[]): Promise<string> =>
       (await hearsayHere([...args, ...more], emptyFolder())).stdout.replace(/\s+/g, " ");
-    expect(await run("--crash", "1@2s..3s")).toMatch(
-      /A limit of the model: a real replica must copy/,
-    );
+    expect(await run("--crash", "1@2s..3s")).toMatch(/Model limitation: a real replica must copy/);
     expect(await run("--crash", "1@2s..3s", "--json")).toMatch(/"outsideDomain": ?"a real replica/);
-    expect(await run("--crash", "1@2s")).not.toMatch(/limit of the model/);
+    expect(await run("--crash", "1@2s")).not.toMatch(/Model limitation/);
   });
 
   it("keeps the page of another size, and replaces that of the same command", async () => {

@@ -56,7 +56,7 @@ describe("merge", () => {
       });
     expect(await run(join(cwd, "summary.md"))).toEqual({ code: 1, stdout: "", stderr: "" });
     expect(readFileSync(join(cwd, "summary.md"), "utf8")).toMatch(
-      /^before\n<!-- hearsay[^]*Repeat it/,
+      /^before\n<!-- hearsay[^]*To reproduce/,
     );
     const { code, stderr } = await run(cwd);
     expect(code).toBe(1);

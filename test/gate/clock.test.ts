@@ -161,7 +161,7 @@ it("starts the output and the comment with an undecided row that looks slower", 
   const record = { header: { ...header, ...rule, rows: 2 }, rows };
   const terminal = terminalText(pairedContent([record]));
   const comment = renderTimingComment([record]);
-  expect(terminal).toMatch(/^\? Row slow may be slower \(\+[34]\d/);
+  expect(terminal).toMatch(/^\? Benchmark slow may be slower \(\+[34]\d/);
   expect(comment.split("\n\n")[1]).toMatch(/^### \? slow may be slower/);
   expect(terminal + comment).not.toMatch(/No benchmark|No regression/);
 });

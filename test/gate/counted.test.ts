@@ -99,11 +99,11 @@ it("shows the estimate so far of a row with too few rounds, and the budget that 
   const timed = { ...header, command: "hearsay gate --budget 1m", looks: [8], setupMs: 100_000 };
   const text = terminalText(pairedContent([{ header: timed, rows }]));
   expect(text).toMatch(/^a +\d+ ns +\d+ ns +\+(10|9\.9)[\d.]* % +\+\d.* to \+\d.*inconclusive$/m);
-  expect(text).toContain("To decide 1 row: --budget 3m.");
+  expect(text).toContain("To decide 1 benchmark, use --budget 3m.");
   const note = "unstable: other machines took 1.3 % of the time";
   const disturbed = rows.map((row) => ({ ...row, verdict: { ...row.verdict, note } }));
   expect(terminalText(pairedContent([{ header: timed, rows: disturbed }]))).toContain(
-    "To decide 1 row: --budget 3m.",
+    "To decide 1 benchmark, use --budget 3m.",
   );
 });
 

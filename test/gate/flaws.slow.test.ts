@@ -138,7 +138,7 @@ test("bench takes folders, a name and flags for Node, and gives a flawed task no
   expect((await hearsayHere(args, cwd)).stderr).toContain("--node-flag=--allow-natives-syntax");
   const { stdout, code } = await hearsayHere([...args, "--node-flag=--allow-natives-syntax"], cwd);
   expect(stdout).toContain("The time of x lazy is misleading: its work is unfinished.");
-  expect(stdout).toContain("Warning: x lazy: it returns an iterator that nobody reads");
+  expect(stdout).toContain("Warning: x lazy: it returns an iterator that is never consumed");
   expect(stdout).not.toMatch(/times as fast|other/);
   expect(code).toBe(0);
   const wrong = await hearsayHere([...args, "--node-flag=--version"], cwd);

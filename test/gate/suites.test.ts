@@ -178,7 +178,7 @@ describe("the document of tasks", () => {
   it("has items and bytes a second, NODE_ENV and the pinning", async () => {
     const text = await textOf({ a: { items: 2500, nodeEnv: "test" }, b: { bytes: 1074 } });
     expect(text).toContain("a 1 µs ±0.0 % 2.5 G – 24 B b 1 µs ±0.0 % – 1,020 MiB 24 B");
-    expect(text).toContain("NODE_ENV=test; not pinned to a core");
+    expect(text).toContain("NODE_ENV=test. Not pinned to a core.");
   });
 
   it.each([

@@ -55,7 +55,7 @@ test("a rise is always shown, belongs to its own task, and fails with --also usa
 
   const plain = await repository.hearsay("gate", "--base", "HEAD~1", "--count", "--only", "wasm");
   expect(plain.stdout).toMatch(/a\/wasm held: memory that stays \S+ KiB → 10\.\d MiB/);
-  expect(plain.stdout).toContain("fails with --also usage");
+  expect(plain.stdout).toMatch(/add\s--also\susage\sto\sfail/);
   expect(plain.code).toBe(0);
 });
 

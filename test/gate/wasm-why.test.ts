@@ -102,7 +102,7 @@ it("combines the best change of each group, and prints its edits and prices", as
   expect(content.facts!.map(({ value }) => Number(Number(value).toFixed(2)))).toEqual([
     0.5, 1.5, 2.16,
   ]);
-  expect(text.replaceAll(/Put into\s+\S*\//g, "Put into ")).toMatchSnapshot();
+  expect(text.replaceAll(/Add to\s+\S*\//g, "Add to ")).toMatchSnapshot();
 });
 
 it("tries the bounds checks again when another cost is gone", async () => {

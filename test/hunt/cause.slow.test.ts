@@ -111,7 +111,7 @@ describe("a replay", () => {
     const second = await run(`replay ./a.node.ts ${CASE} --trace --keep --no-report`);
     expect(second.stdout).toContain(`ms  node 1 gets from 0: ${JSON.stringify(json)}\n`);
     expect(second.stdout).toContain("2,000 ms  fault: node 1 crashes. It restarts at 3 s\n");
-    expect(second.stdout).toContain("has this case already");
+    expect(second.stdout).toContain("already contains this case");
     const hunted = await run("hunt ./a.node.ts --fail-fast --no-report");
     expect(hunted.stdout).toContain("has 1 failure in 1 kept case");
   });

@@ -176,7 +176,7 @@ describe("a hunt without a failure", () => {
     ["always: {}", "No properties were found"],
     [
       `${FINE}, sometimes: { "pigs fly": () => false }`,
-      '"pigs fly" should happen sometimes, but did in no case',
+      '"pigs fly" should happen sometimes, but never did',
     ],
   ])("is undecided with %s", async (laws, doubt) => {
     const { code, stdout } = await project(nodeWith(laws)).check(

@@ -146,7 +146,7 @@ describe("a law of liveness", () => {
     const replayed = await run("replay", "--nodes 2 --reset 1@2s");
     expect(replayed.code).toBe(3);
     expect(replayed.stdout).toMatch(
-      /lost again and again[^]*repeat: hearsay replay .*--reset 1@2s/,
+      /keeps becoming false[^]*repeat: hearsay replay .*--reset 1@2s/,
     );
     const restless = `eventually: { even: () => Math.floor(Date.now() / 1000) % 2 === 0 }`;
     expect((await project(client(restless)).json("hunt", "--cases 10 --faults reset")).code).toBe(

@@ -92,7 +92,7 @@ describe("the example of the docs", () => {
     await store("one.json", "./majority --nodes 300 --trials 5");
     await hearsay("report one.json -o one.html");
     const page = visible(read("one.html"));
-    for (const title of ["Blank nodes", "Colours in use", "Changes of colour, in all"])
+    for (const title of ["Blank nodes", "Colours in use", "Changes of colour, cumulative"])
       expect(page).toContain(`${title}, by round`);
     expect(page).toContain("A trial that has ended keeps its last value");
     expect(page).not.toMatch(/rumor|leader|informed/i);

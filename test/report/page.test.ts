@@ -99,7 +99,7 @@ describe("the markup", () => {
   it("has the simulator's speed only where the command asks for it", () => {
     const shownText = (file: string): string =>
       readFileSync(file, "utf8").replace(/<(script|style)[^]*?<\/\1>/g, "");
-    expect(shownText(files.demo)).toMatch(/WASM beside TypeScript/);
+    expect(shownText(files.demo)).toMatch(/WASM compared with TypeScript/);
     expect(shownText(files.many)).not.toMatch(/TypeScript|Speed-up|took to simulate/);
   });
 
@@ -341,7 +341,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await visible("canvas, button, select, input")).toBe(0);
     expect(await visible("#ranking table")).toBe(1);
     expect(await visible("#speedup .race li")).toBe(4);
-    await page.click("text=Times until other shares know");
+    await page.click("text=Time to other coverage levels");
     expect(await visible("#spread table")).toBe(2);
     await page.click("text=Every metric");
     expect(await visible("#data table")).toBe(0);
@@ -421,7 +421,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await row("Time until 99")).toMatch(/×▲ higher, which is worse$/);
     expect(await row("Share of nodes that know")).toMatch(/= the same$/);
     expect(await row("Time that this machine took to simulate a trial")).toMatch(
-      /not compared: other machine$/,
+      /not compared: different machine$/,
     );
   });
 

@@ -88,11 +88,11 @@ describe("the markup", () => {
     const html = readFileSync(files.large, "utf8");
     expect(html.length).toBeLessThan(PAGE_BYTES_MAX);
     expect(readHeading(html)?.answer).toMatch(
-      /^Row family-1\/bench-1\/ts is slower: \+[78]\S*\u00a0% time \(.+ → .+\)\.$/,
+      /^Benchmark family-1\/bench-1\/ts is slower: \+[78]\S*\u00a0% time \(.+ → .+\)\.$/,
     );
-    expect(html).toMatch(/Row family-3\/bench-3\/ts is faster: −[56]/);
-    expect(html).toContain("200 rows: 1 regressed, 1 improved, 198 equivalent.");
-    expect(readFileSync(files.partial, "utf8")).toContain("interrupted: the results are valid");
+    expect(html).toMatch(/Benchmark family-3\/bench-3\/ts is faster: −[56]/);
+    expect(html).toContain("200 benchmarks: 1 regressed, 1 improved, 198 equivalent.");
+    expect(readFileSync(files.partial, "utf8")).toContain("Interrupted: the results are valid");
     expect(readFileSync(files.small, "utf8")).not.toContain("interrupted");
   });
 });

@@ -86,15 +86,15 @@ describe("trendContent", () => {
   it("claims no level of a row that has too few points to show a change", () => {
     for (const points of [1, 5]) {
       expect(pageOf(["x/y"], points)).toMatch(/There are too few points to detect a change/);
-      expect(pageOf(["x/y", "z"], points)).not.toMatch(/No change of time/);
+      expect(pageOf(["x/y", "z"], points)).not.toMatch(/No change in time/);
     }
-    expect(pageOf(["x/y"], 12, {}, 0)).toContain("No change of time was found in x/y.");
+    expect(pageOf(["x/y"], 12, {}, 0)).toContain("No change in time was found in x/y.");
   });
 
   it("is a page before anything was measured", () => {
     const html = pageOf([], 0);
-    expect(html).toContain("Nothing was measured against a reference yet.");
-    expect(html).toContain("0 records, 0 rows, 0 points.");
+    expect(html).toContain("Nothing has been measured against a reference yet.");
+    expect(html).toContain("0 records, 0 benchmarks, 0 points.");
   });
 
   it("is valid HTML in every state, with hostile names too", async () => {

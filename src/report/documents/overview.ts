@@ -31,7 +31,7 @@ export function overviewContent(
     notes: parts.filter((part) => part !== lead).map(({ answer }) => answer),
     goals: parts.flatMap(({ goals }) => goals),
     state: worst ?? "fine",
-    status: (worst ? [lead] : parts).map(({ status }) => status).join(" "),
+    status: (worst ? [lead] : parts).flatMap(({ status }) => status),
     origins: parts.flatMap(({ origins }) => origins),
     sections: parts.map((part, index) =>
       sectionOf(part === lead ? { ...part, facts: [] } : part, index),

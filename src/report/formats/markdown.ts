@@ -16,7 +16,7 @@ export function renderMarkdown(content: PageContent & Pick<ReportContent, "table
     ...(goals.length === 0
       ? []
       : [goals.map(({ text, state }) => `- ${escapeMarkdown(text)}: ${state}`).join("\n")]),
-    escapeMarkdown(status),
+    ...[status].flat().map(escapeMarkdown),
     ...tables.map(
       ([heading, table]) => `## ${escapeMarkdown(heading)}\n\n${renderMarkdownTable(table)}`,
     ),

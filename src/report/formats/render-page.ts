@@ -60,6 +60,10 @@ function isRace(chart: PageContent["chart"]): boolean {
   return isWorthDrawing(chart) && chart.model.kind === "dots" && chart.model.look === "race";
 }
 
+function statusMarkup(status: PageContent["status"]): string {
+  return [status].flat().map(escape).join("<br>\n");
+}
+
 /** The summary for a reader in a hurry, without the chart. */
 function renderTop(content: PageContent, generatedAt: string): string {
   const { question, answer, notes, state, status } = content;
@@ -68,7 +72,7 @@ function renderTop(content: PageContent, generatedAt: string): string {
   const warning =
     state === "fine"
       ? ""
-      : `<p class="status ${state}"><span aria-hidden="true">${MARKS[state]}</span> ${escape(status)}</p>`;
+      : `<p class="status ${state}"><span aria-hidden="true">${MARKS[state]}</span> ${statusMarkup(status)}</p>`;
   return `<header>
 <p class="brand">hearsay <span><time datetime="${escape(generatedAt)}">${escape(minuteText(generatedAt))}</time></span></p>
 <p class="ask">${escape(question)}</p>
@@ -141,7 +145,7 @@ function renderText(words: string, look: TextLook | undefined): string {
 function renderOrigin({ origins, status }: PageContent): string {
   return `<section id="made">
 <details><summary>How this page was made</summary>
-<p>${escape(status)}</p>
+<p>${statusMarkup(status)}</p>
 ${machineLines(origins)
   .map((line) => `<p class="note">${escape(line)}</p>`)
   .join("\n")}

@@ -34,7 +34,7 @@ export function renderTerminal(content: TerminalContent, screen: Screen): string
   const ending = [
     styleText("bold", wrapped(answer), { stream: screen }),
     ...factLines(facts),
-    ...[...notes, status].filter(isNew).map(wrapped),
+    ...notes.concat(status).filter(isNew).map(wrapped),
   ];
   return [
     goals.map((goal) => wrapped(goalText(goal, factOfGoal(goal, facts)))).join("\n"),

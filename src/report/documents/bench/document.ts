@@ -1,4 +1,4 @@
-/** The report of kernel benches: ratios first, then times by size, and the method. */
+/** The report of the kernel benchmarks: speed-ups, times by size, and the method. */
 import {
   charts,
   folded,
@@ -78,7 +78,7 @@ export function benchContent(
     ...section(
       "throughput",
       "Time and throughput",
-      isShort || times.length === 0 ? times : [folded("All benches", times)],
+      isShort || times.length === 0 ? times : [folded("All benchmarks", times)],
     ),
     ...kernelSections(records, others, hasMain),
     ...section("method", "Data and method", methodOf(records)),
@@ -96,7 +96,7 @@ export function benchContent(
     status:
       wrong.length > 0
         ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
-        : `${plural(rows.length, "row")}${isPartial ? ", interrupted" : ""}; ${comparedWords(rows)}.`,
+        : `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}; ${comparedWords(rows)}.`,
     chart: hasMain
       ? speedupsChart(
           main,
@@ -144,7 +144,7 @@ function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "fa
   if (all.length === 0) {
     return rows.some(({ arms }) => arms.some(isUnsettled))
       ? { answer: "Cannot tell whether WASM or TypeScript is faster." }
-      : { answer: "TypeScript was not timed beside WASM." };
+      : { answer: "WASM was not compared with TypeScript." };
   }
   if (all.length === 1) return kernelsAnswer(all, "");
   const sure = all.filter(isSure).length;
@@ -153,12 +153,12 @@ function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "fa
   return {
     answer:
       sure === 0
-        ? `Too few rounds to decide whether WASM is faster in ${all.length} benches.`
-        : `In the median of ${all.length} benches, ${winnerText({ ratio })}.`,
+        ? `Too few rounds to decide whether WASM is faster in ${all.length} benchmarks.`
+        : `${winnerText({ ratio })} (median of ${all.length} benchmarks).`,
     facts: [
-      ratioFact("Highest speed of WASM", all.at(-1)!, all.at(-1)!.name),
-      ratioFact("Lowest speed of WASM", all[0]!, all[0]!.name),
-      { name: "Benches that are decided", unit: "count", value: sure, total: all.length },
+      ratioFact("Highest WASM speed-up", all.at(-1)!, all.at(-1)!.name),
+      ratioFact("Lowest WASM speed-up", all[0]!, all[0]!.name),
+      { name: "Benchmarks with a clear result", unit: "count", value: sure, total: all.length },
     ],
   };
 }
@@ -166,9 +166,9 @@ function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "fa
 /** States which results were compared. A single variant has nothing to be compared with. */
 function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
-  if (compared.length === rows.length) return "all results were compared before times were taken";
-  if (compared.length === 0) return "one variant ran, so no results were compared";
-  return `results were compared in ${compared.length} of them before times were taken`;
+  if (compared.length === rows.length) return "all results were compared before timing";
+  if (compared.length === 0) return "only one variant ran, so no results were compared";
+  return `results were compared in ${compared.length} of them before timing`;
 }
 
 /** @param byFamily true: each family has its own chart of ratios, since the first chart shows only the main benches */
@@ -186,11 +186,11 @@ function kernelSections(
     ...section(
       "overview",
       "Overview",
-      closed("All benches", [...table(overviewTable(rows)), ...table(baselineTable(rows))]),
+      closed("All benchmarks", [...table(overviewTable(rows)), ...table(baselineTable(rows))]),
     ),
     ...section(
       "sets",
-      ["Differences of sets", "Finding the difference of two sets"],
+      ["Set reconciliation", "Finding the difference of two sets"],
       charts("wide", [curve]),
     ),
     ...[...families].flatMap(([family, own]) => {
@@ -199,7 +199,7 @@ function kernelSections(
       return section(family, family, [
         ...(byFamily ? charts("wide", [kernelRatioChart(own, `ratios-${family}`)]) : []),
         ...charts(plotted.length === 1 ? "wide" : "narrow", plotted),
-        ...closed(`Times of ${family}`, table(benchTable(family, own))),
+        ...closed(`Times for ${family}`, table(benchTable(family, own))),
       ]);
     }),
   ];
@@ -209,11 +209,11 @@ function methodOf([first]: readonly BenchRecord[]): Block[] {
   if (first === undefined) return [];
   const { rounds, blockMs, rows } = first;
   const sentences = [
-    "The results of a bench's variants were compared before timing.",
+    "The results of each benchmark's variants were compared before timing.",
     rows.some(({ busyShare }) => busyShare !== undefined) &&
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
     `In each of ${plural(rounds, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
-    "Ratios are geometric means over rounds, with intervals by Student's t.",
+    "Ratios are geometric means over rounds, with Student's t confidence intervals.",
     "The intervals do not include the differences between processes, which hearsay compare wasm ts measures.",
     wholeRounds(rows).length > 0 &&
       "The whole round is replica-sync with 4 updates and 10 % loss, timed in pairs of trials after a warm-up. Different sizes and numbers of workers are not paired.",

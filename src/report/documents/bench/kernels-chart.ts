@@ -1,4 +1,4 @@
-/** Charts of a bench: ratios to WASM at the headline sizes, times against size. */
+/** Charts of the kernel benchmarks: time relative to WASM at the headline sizes, and time by size. */
 import type { BenchRow } from "../../../records/bench/record.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
@@ -53,13 +53,13 @@ export function kernelRatioChart(
   if (series.length === 0) return undefined;
   const ts = tsRatios(rows);
   const faster = ts.filter((each) => isSure(each) && each.ratio > 1).length;
-  const summary = `WASM is faster than TypeScript in ${faster} of ${ts.length} benches. ${DECIDED_BY}`;
-  const texts = { id, title: "How many times as long as WASM", summary };
+  const summary = `WASM is faster than TypeScript in ${faster} of ${ts.length} benchmarks. ${DECIDED_BY}`;
+  const texts = { id, title: "Time relative to WASM", summary };
   const model = ratioDots(
     { ...texts, rows: judged.map((row) => row.id), series },
-    "time ÷ time of WASM",
+    "time ÷ WASM time",
   );
-  return withTable(model, "Bench");
+  return withTable(model, "Benchmark");
 }
 
 /** The ratio of TypeScript to WASM in each bench, at its headline size. */

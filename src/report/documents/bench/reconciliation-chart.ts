@@ -26,7 +26,7 @@ export function reconciliationChart(rows: readonly ReconcileRow[]): ChartWithTab
       summary: reconcileSummary(plotted),
       kind: "lines",
       x: spanAxis("differences", "count", counts),
-      y: logAxis("bytes both ways", "bytes", bytes),
+      y: logAxis("bytes exchanged", "bytes", bytes),
       series,
     },
     table: reconcileTable(rows),

@@ -1,4 +1,4 @@
-/** The tables of a bench's page, as data. */
+/** The tables of the kernel benchmark report. */
 import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount, formatNodes, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
@@ -50,9 +50,9 @@ export function isChance({ status, overWasm }: BenchVariant): boolean {
 
 /** A row for each bench and size: the time of WASM, and how many times as long the others take. */
 export function overviewTable(rows: readonly BenchRow[]): Table {
-  const caption = `Time per operation in WASM, and how many times as long the others take. ${CHANCE} means ${CHANCE_MEANING}`;
+  const caption = `Time per operation in WASM, and the other variants' times relative to it. ${CHANCE} means ${CHANCE_MEANING}`;
   return tableOf(caption, rows, [
-    ["Bench", ({ id }) => id, "text", "bench"],
+    ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
     ["WASM", wasmTime, "figure", "WASM"],
     ["TypeScript ÷ WASM", (row) => ratioText(named(row, "ts")), "figure", "TS/WASM"],
@@ -70,7 +70,7 @@ function wasmTime(row: BenchRow): string {
 /** The fastest package or plain implementation, for the benches that have one. */
 export function baselineTable(rows: readonly BenchRow[]): Table {
   return tableOf("The fastest other implementation in JavaScript", rows.filter(bestPackage), [
-    ["Bench", ({ id }) => id, "text", "bench"],
+    ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
     ["Fastest baseline", (row) => bestPackage(row)!.name, "text", "fastest baseline"],
     ["Baseline ÷ WASM", (row) => ratioText(bestPackage(row)), "figure", "baseline/WASM"],
@@ -85,7 +85,7 @@ function ratioText(variant: BenchVariant | undefined): string {
 
 /** Every variant of every bench of one family. */
 export function benchTable(family: string, rows: readonly BenchRow[]): Table {
-  const caption = `${family}: nanoseconds per operation, median over rounds, and how many times as long as WASM`;
+  const caption = `${family}: nanoseconds per operation, median over rounds, and time relative to WASM`;
   const variants = rows.flatMap((row) => row.arms.map((variant) => ({ ...variant, row })));
   const interval = ({ name, overWasm }: BenchVariant): string => {
     const [low, high] = (name === "wasm" ? undefined : overWasm?.ci95) ?? [null, null];
@@ -94,7 +94,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
       : formatRange([low, high], "ratio");
   };
   return tableOf(caption, variants, [
-    ["Bench", ({ row }) => row.id],
+    ["Benchmark", ({ row }) => row.id],
     ["Size", ({ row }) => formatNodes(row.size)],
     [
       "Variant",
@@ -106,7 +106,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
     ["Min", ({ summary }) => formatValue(summary?.min, "number")],
     ["Max", ({ summary }) => formatValue(summary?.max, "number")],
     [
-      "Over WASM",
+      "Relative to WASM",
       ({ name, overWasm }) => formatValue(name === "wasm" ? 1 : overWasm?.ratio, "ratio"),
     ],
     ["95 % interval", interval],
@@ -116,7 +116,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
 }
 
 export function reconcileTable(rows: readonly ReconcileRow[]): Table {
-  return tableOf("Finding the difference of two sets: bytes both ways and round trips", rows, [
+  return tableOf("Finding the difference of two sets: bytes exchanged and round trips", rows, [
     ["Method", ({ method }) => method],
     ["Items", ({ items }) => formatCount(items)],
     ["Differences", ({ differences }) => formatCount(differences)],

@@ -25,7 +25,7 @@ export function trendChart(series: TrendSeries, id: string, name: string): Chart
       kind: "scatter",
       isFine,
       x: { ...commitAxis(points), min: 0, max: points.length + 1 },
-      y: { label: "time against the reference", format: "change", scale: "linear" },
+      y: { label: "time relative to the reference", format: "change", scale: "linear" },
       series: [
         {
           label: "measured commit",
@@ -83,12 +83,12 @@ function levelOf(points: readonly TrendPoint[]): number {
 }
 
 function trendSummary({ points, breaks, floor }: TrendSeries): string {
-  const count = `${plural(points.length, "point")}; smallest change that counts ±${formatValue(Math.expm1(floor), "percent")}`;
-  if (breaks.length === 0) return `No change of level in ${count}.`;
+  const count = `${plural(points.length, "point")} (threshold ±${formatValue(Math.expm1(floor), "percent")})`;
+  if (breaks.length === 0) return `No step change in ${count}.`;
   const changes = breaks.map(
     ({ size, lastGood, firstBad }) => `${changeText(size)} ${rangeText(lastGood, firstBad)}`,
   );
-  return `Changes of level: ${changes.join("; ")}. ${count}.`;
+  return `Step changes: ${changes.join("; ")}. ${count}.`;
 }
 
 /** Where a level changed: a range of commits, or the machine when the commit is the same. */
@@ -100,14 +100,14 @@ export function rangeCell(lastGood: string, firstBad: string): CellText {
   return lastGood === firstBad
     ? {
         text: `within ${shortCommit(firstBad)}`,
-        detail: ": the machine or its packages, not the code",
+        detail: ": caused by the machine or its packages, not the code",
       }
     : `since ${shortCommit(firstBad)} (unchanged until ${shortCommit(lastGood)})`;
 }
 
 function pointsTable({ points, breaks }: TrendSeries, name: string): Table {
   const starts = new Set(breaks.map(({ index }) => index));
-  return tableOf(`${name}: time against the reference, by commit`, points, [
+  return tableOf(`${name}: time relative to the reference, by commit`, points, [
     ["Commit", ({ commit }) => shortCommit(commit)],
     ["Measured", ({ createdAt }) => minuteText(createdAt)],
     ["Change", ({ value }) => changeText(value)],

@@ -57,9 +57,9 @@ export function trendContent(
   const isCounted = named.length === 0 && work.length > 0;
   const found = isCounted ? workAnswer(work, options.timingOf) : answerOf(named);
   const sections = [
-    ...section("changes", ["Changes", "Changes of level"], changeBlocks(named, options)),
+    ...section("changes", ["Changes", "Step changes"], changeBlocks(named, options)),
     ...section("trends", "Trends", charts("narrow", trends.slice(1))),
-    ...section("rows", "Every row", table(rowsTable(named))),
+    ...section("rows", "All benchmarks", table(rowsTable(named))),
     ...section("work", "Counted work", [
       ...(isCounted ? [] : [text(COUNT_LIMITS, "lead")]),
       ...table(workTable(work, options.timingOf)),
@@ -134,32 +134,33 @@ function largestChange({ series }: NamedSeries): number {
 
 function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "facts" | "notes"> {
   if (named.length === 0)
-    return { answer: "Nothing was measured against a reference yet.", notes: [] };
+    return { answer: "Nothing has been measured against a reference yet.", notes: [] };
   const changes = changesOf(named);
   const judged = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
   const short = named.length - judged;
   const counts: Fact[] = [
     {
-      name: "Changes of level",
+      name: "Step changes",
       unit: "count",
       value: judged === 0 ? null : changes.length,
       missing: "cannot tell",
     },
-    { name: "Rows with enough points", unit: "count", value: judged, total: named.length },
+    { name: "Benchmarks with enough points", unit: "count", value: judged, total: named.length },
   ];
-  const notes = short === 0 ? [] : [`A row needs at least ${POINTS_MIN} points to show a change.`];
+  const notes =
+    short === 0 ? [] : [`A benchmark needs at least ${POINTS_MIN} points to show a change.`];
   const [first] = changes;
   if (first === undefined) {
     const rows =
       short > 0
-        ? `${judged} of ${named.length} rows`
+        ? `${judged} of ${named.length} benchmarks`
         : judged === 1
           ? named[0]!.name
-          : `${judged} rows`;
+          : `${judged} benchmarks`;
     const answer =
       judged === 0
         ? "There are too few points to detect a change."
-        : `No change of time was found in ${rows}.`;
+        : `No change in time was found in ${rows}.`;
     return { answer, facts: counts, notes };
   }
   const facts = changes.slice(0, FACTS_MAX - 1).map(({ name, change }): Fact => ({
@@ -171,8 +172,7 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
   }));
   const { size, lastGood, firstBad } = first.change;
   const amount = formatValue(Math.abs(Math.expm1(size)), "percent");
-  const when =
-    lastGood === firstBad ? "without a change of the code" : `since ${shortCommit(firstBad)}`;
+  const when = lastGood === firstBad ? "without any code change" : `since ${shortCommit(firstBad)}`;
   const answer = `${first.name} takes ${amount} ${size > 0 ? "more" : "less"} time ${when}.`;
   return { answer, facts: [...facts, counts[0]!], notes };
 }
@@ -181,16 +181,16 @@ function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntr
   const series = [...trend.series, ...trend.figures.filter(isWork)];
   const points = sum(series, (each) => each.points.length);
   const last = references.at(-1);
-  const against = last === undefined ? "" : `; reference ${shortCommit(last.commit)}`;
-  return `${plural(entries.length, "record")}, ${plural(series.length, "row")}, ${plural(points, "point")}${against}.`;
+  const against = last === undefined ? "" : `, reference ${shortCommit(last.commit)}`;
+  return `${plural(entries.length, "record")}, ${plural(series.length, "benchmark")}, ${plural(points, "point")}${against}.`;
 }
 
 function changeBlocks(
   named: readonly NamedSeries[],
   { suiteFlags = () => [] }: TrendOptions,
 ): readonly Block[] {
-  const changes = tableOf("Changes of level, slower first", changesOf(named), [
-    ["Row", ({ name }) => name],
+  const changes = tableOf("Step changes, largest slowdown first", changesOf(named), [
+    ["Benchmark", ({ name }) => name],
     ["Change", ({ change }) => changeText(change.size)],
     ["p (Welch)", ({ change }) => (change.p < 1e-4 ? "< 0.0001" : change.p.toFixed(4))],
     ["Where", ({ change }) => rangeCell(change.lastGood, change.firstBad), "text"],
@@ -201,7 +201,7 @@ function changeBlocks(
       "text",
     ],
   ]);
-  return table(withShort(changes, { Row: "Row", Change: "Change", Where: "Where" }));
+  return table(withShort(changes, { Benchmark: "Benchmark", Change: "Change", Where: "Where" }));
 }
 
 /**
@@ -224,7 +224,7 @@ function figureSection(trend: Trend): readonly Section[] {
   const plotted = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
   return section("figures", "Sizes and behaviour", [
     text(
-      `${plural(figures.length, "figure")} of built files and of protocols under a fixed seed, ${changed.length} of them changed. They are exact: every difference counts.`,
+      `${plural(figures.length, "figure")} tracked, ${changed.length} changed. File sizes and protocol results with a fixed seed are exact, so every difference counts.`,
       "lead",
     ),
     ...charts(
@@ -256,10 +256,10 @@ function methodBlocks({ others }: Trend): readonly Block[] {
   return [
     { kind: "downloads" },
     text(
-      "Each commit was measured in one session beside the pinned reference build, in rounds of fresh processes that take turns block by block; a point is the mean log ratio of its rounds with its 95 % interval. A session that measured both references links a new one to the old one. Rows of different classes of machine are never mixed.",
+      "Each commit was measured in the same session as the pinned reference build, interleaved block by block in fresh processes. A point is the mean log ratio of its rounds with its 95 % interval. A session that measured both references links a new one to the old one. Results from different machine classes are never mixed.",
     ),
     text(
-      "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and it is larger than the row's floor and than one and a half standard deviations of the noise.",
+      "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and it is larger than the benchmark's floor and than one and a half standard deviations of the noise.",
     ),
     ...(others === 0
       ? []

@@ -45,7 +45,7 @@ export function figureChart(series: FigureSeries, id: string): ChartWithTable {
 function figureSummary(series: FigureSeries): string {
   const { points, changes } = series;
   const last = changes.at(-1);
-  if (last === undefined) return `The same at ${plural(points.length, "commit")}.`;
+  if (last === undefined) return `Unchanged across ${plural(points.length, "commit")}.`;
   const before = points[last - 1]!;
   const after = points[last]!;
   const step = [before, after].map((point) => figureText(series, point)).join(" → ");

@@ -25,7 +25,7 @@ export interface FigurePoint {
   readonly value: number;
 }
 
-interface Growing {
+interface SeriesDraft {
   readonly row: string;
   readonly unit: string;
   readonly points: Map<string, FigurePoint>;
@@ -40,14 +40,14 @@ export function figureTrends(
   // A record has a module's sections and functions only if they changed, so they form no series.
   const whole = figures.filter((figure) => !isPartOfFile(figure));
   const byKey = Map.groupBy(whole, ({ key }) => key);
-  const found = new Map<string, Growing>();
+  const found = new Map<string, SeriesDraft>();
   for (const entry of entries) {
     for (const figure of byKey.get(entry.key) ?? []) {
       const { unit } = figure;
       const row = rowName(figure);
       // Values with different units, such as two kinds of digest, form different series.
       const series = JSON.stringify([row, unit]);
-      const growing: Growing = found.get(series) ?? { row, unit, points: new Map() };
+      const growing: SeriesDraft = found.get(series) ?? { row, unit, points: new Map() };
       found.set(series, growing);
       // The count of the reference changes only with the bench or with Node. Then later counts keep the first scale.
       const first = unit === WORK_UNIT ? growing.points.get(entry.base!)?.value : undefined;

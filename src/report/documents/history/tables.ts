@@ -21,11 +21,11 @@ export const RECORD_CELLS: readonly Cell<HistoryEntry>[] = [
 ];
 
 export function rowsTable(named: readonly NamedSeries[]): Table {
-  return tableOf("Every row: its level now, against the reference", named, [
-    ["Row", ({ name }) => name],
-    ["Level now", ({ series }) => changeText(presentLevel(series))],
+  return tableOf("Current time of each benchmark, relative to the reference", named, [
+    ["Benchmark", ({ name }) => name],
+    ["Current", ({ series }) => changeText(presentLevel(series))],
     ["Changes", ({ series }) => String(series.breaks.length)],
-    ["Counts from", ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`],
+    ["Threshold", ({ series }) => `±${formatValue(Math.expm1(series.floor), "percent")}`],
     ["Points", ({ series }) => formatValue(series.points.length, "count")],
     ["Machine", ({ series }) => series.class],
   ]);
@@ -37,7 +37,7 @@ export function rowsTable(named: readonly NamedSeries[]): Table {
 export function figuresTable(figures: readonly FigureSeries[]): Table {
   const pointAt = ({ points, changes }: FigureSeries, before: number) =>
     changes.length === 0 ? undefined : points[changes.at(-1)! - before];
-  return tableOf("Every figure, changed ones first", figures, [
+  return tableOf("All figures, changed ones first", figures, [
     ["Exact figure", ({ row }) => row],
     [
       "Before",
@@ -47,6 +47,6 @@ export function figuresTable(figures: readonly FigureSeries[]): Table {
       },
     ],
     ["Now", (series) => figureText(series, series.points.at(-1)!)],
-    ["Last change by", (series) => shortCommit(pointAt(series, 0)?.commit ?? "")],
+    ["Last changed in", (series) => shortCommit(pointAt(series, 0)?.commit ?? "")],
   ]);
 }

@@ -117,9 +117,9 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
     ({ purpose, base }) => purpose !== "calibrate" && base !== null && pinned.includes(base),
   );
   const byKey = Map.groupBy(points, ({ key }) => key);
-  const found = new Map<string, Growing[]>();
+  const found = new Map<string, SeriesDraft[]>();
   for (const entry of used) {
-    for (const point of byKey.get(entry.key) ?? []) grow(found, entry, point, pinned);
+    for (const point of byKey.get(entry.key) ?? []) addPoint(found, entry, point, pinned);
   }
   const series = [...found.values()]
     .flat()
@@ -134,7 +134,7 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
 }
 
 /** A series under construction, oldest point first. */
-interface Growing {
+interface SeriesDraft {
   readonly row: string;
   readonly class: string;
   readonly restartsAt?: string;
@@ -145,8 +145,8 @@ interface Growing {
 }
 
 /** @param pinned the references, oldest first */
-function grow(
-  found: Map<string, Growing[]>,
+function addPoint(
+  found: Map<string, SeriesDraft[]>,
   entry: HistoryEntry,
   point: HistoryPoint,
   pinned: readonly string[],
@@ -182,7 +182,7 @@ function grow(
 }
 
 function finished(
-  { points, floor, offsets: _, ...identity }: Growing,
+  { points, floor, offsets: _, ...identity }: SeriesDraft,
   orderOf: OrderOf,
 ): TrendSeries {
   const ordered = inOrder(points, orderOf);

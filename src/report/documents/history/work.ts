@@ -9,7 +9,7 @@ import { changeText } from "../timing/rows.js";
 import { figureChart } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
 
-interface Step {
+interface WorkChange {
   readonly name: string;
   readonly series: FigureSeries;
   /** The index of the point after the change. */
@@ -39,9 +39,9 @@ export function isWork({ unit }: FigureSeries): boolean {
 }
 
 /** Commits that change the steps, or only the time. The largest growth comes first. */
-function stepsOf(all: readonly FigureSeries[], timingOf: TimingOf = () => undefined): Step[] {
+function stepsOf(all: readonly FigureSeries[], timingOf: TimingOf = () => undefined): WorkChange[] {
   const steps = all.flatMap((series) =>
-    series.points.flatMap((after, index): Step[] => {
+    series.points.flatMap((after, index): WorkChange[] => {
       const before = series.points[index - 1];
       if (before === undefined) return [];
       const [from, to] = [before, after].map(({ commit }) => timingOf(series.row, commit));
@@ -56,13 +56,13 @@ function stepsOf(all: readonly FigureSeries[], timingOf: TimingOf = () => undefi
 }
 
 /** true when the time clearly moved, but not as the steps did; or the steps moved much, and the time did not follow. */
-function isUnexplained({ size, time }: Step): boolean {
+function isUnexplained({ size, time }: WorkChange): boolean {
   if (time === null) return false;
   if (Math.abs(time) > TIME_STEP) return Math.sign(time) * size < Math.abs(time) / 4;
   return Math.abs(size) > 2 * TIME_STEP && Math.sign(size) * time < TIME_STEP / 2;
 }
 
-function growthOf(step: Step): number {
+function growthOf(step: WorkChange): number {
   return isUnexplained(step) ? step.time! : step.size;
 }
 
@@ -89,10 +89,10 @@ export function workAnswer(
     };
   });
   const commits = Math.max(...all.map(({ points }) => points.length));
-  const count: Fact = { name: "Changes of counted work", unit: "count", value: steps.length };
+  const count: Fact = { name: "Changes in counted work", unit: "count", value: steps.length };
   const [first] = largest;
   if (first === undefined) {
-    const answer = `The counted work of ${plural(all.length, "row")} has not changed in ${plural(commits, "commit")}.`;
+    const answer = `The counted work of ${plural(all.length, "benchmark")} has not changed in ${plural(commits, "commit")}.`;
     return {
       answer,
       facts: [count, { name: "Commits", unit: "count", value: commits }],
@@ -112,8 +112,8 @@ export function workAnswer(
 export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Table {
   const steps = stepsOf(all, timingOf);
   const isTimed = steps.some(({ time }) => time !== null);
-  return tableOf("Changes of counted work, more work first", steps, [
-    ["Row", ({ name }) => name, "text", "Row"],
+  return tableOf("Changes in counted work, largest increase first", steps, [
+    ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Steps before", ({ series, index }) => formatValue(series.points[index - 1]!.value, "count")],
     [
       "Steps after",
@@ -123,7 +123,7 @@ export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Ta
     ],
     ["Work", ({ size }) => changeText(size), "figure", "Work"],
     isTimed && ["Time", ({ time }) => changeText(time), "figure", "Time"],
-    ["By", ({ series, index }) => shortCommit(series.points[index]!.commit), "text", "By"],
+    ["Commit", ({ series, index }) => shortCommit(series.points[index]!.commit), "text", "Commit"],
   ]);
 }
 

@@ -63,8 +63,8 @@ function stateOf(result: HuntResult): Pick<PageContent, "state" | "status"> {
     return { state: "wrong", status: `Failure 1 of ${failures.length}` };
   }
   if (ended === "interrupt") return { state: "partial", status: "The hunt was interrupted." };
-  if (verdict === "undecided") return { state: "undecided", status: "The hunt is undecided." };
-  return { state: "fine", status: "The hunt has passed." };
+  if (verdict === "undecided") return { state: "undecided", status: "The hunt is inconclusive." };
+  return { state: "fine", status: "The hunt passed." };
 }
 
 function factsOf({ failures, tried, kept }: HuntResult): Fact[] {
@@ -129,14 +129,14 @@ function triedSection(result: HuntResult): Section {
       ]),
     ),
     ...table(
-      tableOf("Faults in all cases, without those of shrinking", faults, [
+      tableOf("Faults injected across all cases, excluding shrinking", faults, [
         ["Fault", ([kind]) => capitalised(faultWords(kind)[1])],
-        ["Number", ([, count]) => formatCount(count)],
+        ["Count", ([, count]) => formatCount(count)],
       ]),
     ),
     ...table(
       tableOf(
-        `Kept cases of ${result.keptIn?.file}`,
+        `Kept cases in ${result.keptIn?.file}`,
         result.keptIn === undefined || result.keptIn.isReplay ? [] : kept,
         [
           ["Case", (_, index) => String(index + 1)],
@@ -144,7 +144,7 @@ function triedSection(result: HuntResult): Section {
             "Result",
             (each) =>
               each.outcome === "fails"
-                ? `has failure ${each.failure + 1}`
+                ? `reproduces failure ${each.failure + 1}`
                 : each.outcome === "passes"
                   ? "passes"
                   : `no longer applies: ${each.reason}`,

@@ -34,12 +34,12 @@ export function failureMarkup(failure: Failure, closeup: Closeup): string {
   const moments =
     "page" in closeup
       ? `<p class="note">The last moments. <a href="${escape(encodeURIComponent(closeup.page))}">Open the microscope${when}</a></p>\n${sequenceMarkup(trace!, faultMarks(failure.case))}`
-      : `<p class="note">There is no microscope: ${escape(closeup.missing)}.</p>`;
+      : `<p class="note">The microscope is not available: ${escape(closeup.missing)}.</p>`;
   return `<div class="failure">
 <div class="story"><ul>${story.join("")}</ul>${listing("", details)}</div>
 <div class="moments">${moments}</div>
-<div class="evidence">${listing("The last lines of the log", log, "tail")}${listing(`The views${when}`, views)}
-<p class="note">This command repeats it:</p>
+<div class="evidence">${listing("The last lines of the log", log, "tail")}${listing(`Node views${when}`, views)}
+<p class="note">To reproduce:</p>
 ${commandMarkup(commandText(failure.repeat))}
 ${foundLines(failure)
   .map((line) => `<p class="note">${escape(line)}</p>`)

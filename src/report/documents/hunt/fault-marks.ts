@@ -4,7 +4,7 @@ import { faultName, FAULTS, whoText } from "../../../shared/fault-kinds.js";
 import type { FaultMark } from "../microscope/sequence.js";
 import { faultText } from "./words.js";
 
-/** A recording has events that show all of these. */
+/** Faults that already appear as events in a recording, and so need no mark. */
 const RECORDED: readonly string[] = ["crash", "stop", "partition", "pause"];
 
 type Group = Pick<Fault, "first" | "count">;

@@ -17,7 +17,7 @@ import {
 } from "./words.js";
 
 const INDENT = "   ";
-/** The page and --json have all states, and all of each. */
+/** Limits on the node states printed. The page and --json show them in full. */
 const STATES = { count: 8, chars: 200 } as const;
 
 const wrap = (text: string, mark = ""): string[] =>
@@ -56,7 +56,7 @@ function failureLines(failure: Failure, index: number): string[] {
   return [
     ...wrap(failureTitle(failure), `${index + 1}. `),
     ...indented(doneLines(failure).concat(broke)),
-    // A diff has meaning in its blanks.
+    // Not wrapped, because whitespace is significant in a diff.
     ...details.map((line) => `${INDENT}${printable(line)}`.trimEnd()),
     ...stateLines(failure),
     ...indented(foundLines(failure)),

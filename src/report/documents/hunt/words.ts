@@ -50,7 +50,7 @@ export function headline(result: HuntResult): string {
 export function failureTitle({ kind, law }: Finding): string {
   const name = JSON.stringify(law);
   if (kind === "always") return `invariant ${name} was violated`;
-  if (kind === "slow") return `slow: ${name} becomes true too late`;
+  if (kind === "slow") return `slow: ${name} bebecomes true too late`;
   if (kind === "stuck") return `stuck: ${name} does not become true`;
   if (kind === "unstable") return `unstable: ${name} does not stay true`;
   return kind === "throws" ? `a node dies: ${law}` : law;
@@ -82,22 +82,22 @@ export function faultText(
   const texts: Record<FaultKind, string> = {
     crash: restarts,
     wipe: `${restarts} with ${by("an empty disk", "empty disks")}`,
-    stop: `${who} ${by("crashes", "crash")} for good`,
+    stop: `${who} ${by("crashes", "crash")} permanently`,
     partition: `${who} ${by("is", "are")} cut off from the others until ${end}`,
     cut:
       direction === "out"
         ? `${who} can receive, but not send to the others, until ${end}`
         : `${who} can send, but not receive from the others, until ${end}`,
     pause: `${who} ${by("is", "are")} paused until ${end}`,
-    slow: `messages from and to ${who} take ${size} longer, until ${end}`,
+    slow: `messages to and from ${who} take ${size} longer, until ${end}`,
     loss: `the network loses ${amount}\u00a0% of the packets, until ${end}`,
     duplicates: `${amount}\u00a0% of the datagrams arrive twice, until ${end}`,
-    skew: `the clock of ${who} jumps ${size} ${amount > 0 ? "ahead" : "back"}. It is right again at ${end}`,
+    skew: `the clock of ${who} jumps ${size} ${amount > 0 ? "ahead" : "back"}. It is corrected at ${end}`,
     partial: `${who} ${by("is", "are")} cut off from ${peers} until ${end}. The other nodes reach both sides`,
     kill: `the ${by("process", "processes")} of ${who} ${by("is killed. It restarts", "are killed. They restart")} at ${end}`,
     reset: `the connections of ${who}${peers === undefined ? "" : ` to ${peers}`} are reset`,
     split: `${who} ${by("reads its", "read their")} streams in pieces of any size, until ${end}`,
-    slowdisk: `each file operation of ${who} takes ${size} longer, until ${end}`,
+    slowdisk: `each file operation on ${who} takes ${size} longer, until ${end}`,
   };
   return texts[kind];
 }
@@ -126,7 +126,10 @@ function breachLines(failure: Failure): string[] {
       `${when}, the liveness property misses its deadline. It only becomes true at ${waited}.`,
     ];
   if (kind === "stuck") {
-    const later = waitedUntil > at! ? `It is still false at ${waited}.` : "No longer trial ran.";
+    const later =
+      waitedUntil > at!
+        ? `It is still false at ${waited}.`
+        : "It was not retried with a longer trial.";
     return [`${when}, the liveness property misses its deadline. ${later}`];
   }
   if (kind === "unstable")
@@ -155,15 +158,15 @@ export function foundLines({
 }: Failure): string[] {
   if (found.isKept) return [];
   const { nodes, faults } = found.case;
-  const others = count === 1 ? "" : ` ${plural(count - 1, "other case")} had it too.`;
+  const others = count === 1 ? "" : ` ${plural(count - 1, "other case")} failed the same way.`;
   return [
     `Found in case ${formatCount(found.number)}, with ${plural(nodes, "node")} and ${plural(faults.length, "fault")}.${others}`,
-    ...(repeats && !isSmallest
-      ? ["Shrinking ended early, so a smaller case may have it too."]
-      : []),
+    ...(repeats && !isSmallest ? ["Shrinking ended early, so a smaller case may also fail."] : []),
     ...(repeats
       ? []
-      : ["A second run did not show it: the nodes depend on something that is not simulated."]),
+      : [
+          "A second run did not reproduce it: the nodes depend on something that is not simulated.",
+        ]),
     ...(excluded.length === 0
       ? []
       : [`excludedFaults lists ${excluded.join(", ")}, but --faults overrides it.`]),
@@ -187,7 +190,7 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
     names.length === 0 ? [] : [`${title}: ${names.join(", ")}.`];
   const quoted = (names: readonly string[]): string[] => names.map((name) => JSON.stringify(name));
   const end = ended === "interrupt" ? " The hunt was interrupted." : "";
-  if (nodes.max === 0) return [`No case ended in ${formatDuration(elapsedMs)}.${end}`];
+  if (nodes.max === 0) return [`No case finished in ${formatDuration(elapsedMs)}.${end}`];
   return [
     `Tried: ${sizes} nodes, ${spanText(simulated, unit)} of simulated time, in ${formatDuration(elapsedMs)}.${end}`,
     ...(refused === 0 ? [] : [`The code under test refused ${plural(refused, "more case")}.`]),
@@ -219,11 +222,13 @@ export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   if (isReplay)
     return [
       failures.length > 0
-        ? `${file} has this case already.`
-        : "--keep stores only a case that fails.",
+        ? `${file} already contains this case.`
+        : "--keep only saves failing cases.",
     ];
   const failing = kept.flatMap((each, index) =>
-    each.outcome === "fails" ? [`Kept case ${index + 1} has failure ${each.failure + 1}.`] : [],
+    each.outcome === "fails"
+      ? [`Kept case ${index + 1} reproduces failure ${each.failure + 1}.`]
+      : [],
   );
   const place = olderFile === undefined ? file : `${olderFile}, and newer ones go into ${file}`;
   const hasNew = failures.some(({ found, repeats }) => repeats && !found.isKept);
@@ -237,17 +242,17 @@ export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   ];
 }
 
-/** Why a hunt without failures is no pass. */
+/** The reasons why a hunt that found no failure is still inconclusive. */
 export const doubtLines = ({ doubts }: HuntResult): string[] => doubts.map(doubtText);
 
 function doubtText(doubt: Doubt): string {
   if (doubt.kind === "never happened")
-    return `${JSON.stringify(doubt.law)} should happen sometimes, but did in no case.`;
+    return `${JSON.stringify(doubt.law)} should happen sometimes, but never did.`;
   if (doubt.kind === "lost again") {
     const at = (time: number): string => timeText(time, doubt.case.unit);
     return (
-      `${JSON.stringify(doubt.law)} is lost again and again, still at ${at(doubt.last)}, although the faults were over at ${at(doubt.settled)}. ` +
-      "Without them it stays true. If it must, move it to eventuallyAlways, and a hunt shrinks the case."
+      `${JSON.stringify(doubt.law)} keeps becoming false, as late as ${at(doubt.last)}, although the faults ended at ${at(doubt.settled)}. ` +
+      "Without faults it stays true. To treat this as a failure and shrink the case, move it to eventuallyAlways."
     );
   }
   if (doubt.kind === "kept case")
@@ -259,7 +264,7 @@ function doubtText(doubt: Doubt): string {
   return {
     "no law":
       "No properties were found, so only errors and endless loops could fail. Declare always, eventually or sometimes.",
-    "no case": "No case ran to its end. A longer --budget, or fewer --nodes, may help.",
+    "no case": "No case ran to completion. A longer --budget, or fewer --nodes, may help.",
     "no fault": "No case had a fault.",
     "no effect": "No fault had an effect on the nodes. Add other kinds to --faults.",
     "no message": "No node sent a message in any case. hearsay run with --log may show why.",

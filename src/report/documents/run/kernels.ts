@@ -94,7 +94,7 @@ export function kernelRatios(run: Run): NamedRatio[] {
 
 export function kernelChart(run: Run): ChartWithTable {
   const pairs = plural(speedupOf(run)!.rounds, "pair");
-  const turns = run.record.comparison.speedup?.inLockstep ? ", taking turns by round" : "";
+  const turns = run.record.comparison.speedup?.inLockstep ? ", interleaved round by round" : "";
   const { model } = speedupsChart(kernelRatios(run), `${capitalised(pairs)} of trials${turns}.`);
   return { model, table: kernelTable(run) };
 }
@@ -120,8 +120,8 @@ export function plainNote(): string {
   const { processor, sampling, whole } = PLAIN_GAIN;
   return (
     "TypeScript runs the same engine and random generator. " +
-    `Against a plain JavaScript loop, WASM was ${whole.toFixed(1)}× as fast in the round and ${sampling.toFixed(1)}× in peer sampling. ` +
-    `That is from an earlier measurement (${processor}, npm run bench -- --kernels).`
+    `Compared with a plain JavaScript loop, WASM was ${whole.toFixed(1)}× as fast in the round and ${sampling.toFixed(1)}× in peer sampling. ` +
+    `These figures are from an earlier measurement (${processor}, npm run bench -- --kernels).`
   );
 }
 
@@ -129,7 +129,7 @@ export function kernelTable(run: Run): Table {
   const variants = run.record.arms.filter(({ trials }) => trials.length > 0);
   const isCompared = speedupOf(run) !== null;
   return {
-    caption: `${run.label}: time of a trial by kernel, geometric mean`,
+    caption: `${run.label}: time per trial by kernel, geometric mean`,
     columns: figureColumns(
       "Part",
       ...variants.map(({ backend }) => BACKEND_LOOKS[backend].label),
@@ -188,9 +188,9 @@ export function threadsChart(run: Run, alone: Run | undefined): ChartWithTable |
   ];
   const texts = {
     id: "threads-time",
-    title: "Time of a trial on WASM",
+    title: "Time per trial on WASM",
     summary: threadsSentence(run, alone),
   };
-  const x = zeroAxis("wall time of a trial", "duration");
+  const x = zeroAxis("wall time per trial", "duration");
   return withTable({ ...texts, kind: "bars", x, rows, parts }, "Threads");
 }

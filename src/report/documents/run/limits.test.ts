@@ -76,7 +76,7 @@ describe("a picture", () => {
     [
       { data: packed(1, 2, 3, 0, 0, 0) },
       undefined,
-      "data must be base64 of raw deflate of 4 bytes",
+      "data must be 4 bytes, compressed with raw deflate and base64-encoded",
     ],
     [{ data: packed(1, 2, 4, 0) }, undefined, "values from 0 to 3 (steps), got 4"],
     [
@@ -89,7 +89,7 @@ describe("a picture", () => {
       undefined,
       "4 nodes in places of 8 bytes, got 4",
     ],
-    [{ places: packed(...times(34, () => 0)) }, undefined, "raw deflate of 32 bytes"],
+    [{ places: packed(...times(34, () => 0)) }, undefined, "32 bytes, compressed with raw deflate"],
     [{}, { lost: packed(0) }, "lost must contain 4 bytes, got 1"],
     [{}, cut({ end: 3 }), "cuts must lie within 4 nodes and 3 steps"],
     [{}, cut({ end: 5 }), "cuts must lie within 4 nodes and 3 steps"],
@@ -97,7 +97,7 @@ describe("a picture", () => {
     [{}, { changes: packed(4, 0, 0, 0, 0) }, "changes must contain steps from 0 to 3, got 4"],
     [{}, { changes: packed(0, 0, 0) }, "the changes of 4 nodes, got 3"],
     [{}, { changes: packed(0, 0, 0, 0, 1) }, "the changes of 4 nodes, got 4"],
-    [{}, { changes: packed(...times(38, () => 0)) }, "raw deflate of 36 bytes"],
+    [{}, { changes: packed(...times(38, () => 0)) }, "36 bytes, compressed with raw deflate"],
   ])("is refused, case %#", (picture, losses, message) => {
     expect(() => read(pictured(picture, losses))).toThrow(message);
   });
@@ -118,7 +118,7 @@ describe("a picture", () => {
     );
     expect(kept).toEqual([true, false, true, null]);
     const { sections } = runContent(runs.map(({ record }) => record));
-    expect(JSON.stringify(sections)).toContain("it leaves out the pictures of push (2).");
+    expect(JSON.stringify(sections)).toContain("it omits the pictures of push (2).");
   });
 });
 

@@ -19,7 +19,7 @@ export function trySection(
     .filter(({ record }) => !gone.includes(record.scenario.protocol))
     .flatMap(({ record }) => addressOf(record) ?? []);
   const html = `<p class="lead">This page contains the simulator. Move sliders and crash nodes in this browser: nothing is fetched and nothing is sent.</p>
-${goneNote(gone)}<p class="note scripts-only">This page was opened with scripts off: trials cannot be run in it.</p>
+${goneNote(gone)}<p class="note scripts-only">Enable JavaScript to run trials on this page.</p>
 <div class="try-run live-only"><button type="button" class="primary" id="try-run" data-address="${escape(addressText(start))}">Run in this browser</button></div>
 <div id="try-result"></div>
 ${packedEngine(own)}`;

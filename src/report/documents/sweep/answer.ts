@@ -35,7 +35,7 @@ export function answerOf(
   all: readonly Combination[],
   names: readonly string[],
 ): SweepAnswer {
-  if (all.length === 0) return { sentence: "no combination was finished", facts: [], notes: [] };
+  if (all.length === 0) return { sentence: "no combination finished", facts: [], notes: [] };
   const ranged = rangedOf(record);
   const nameOf = (some: readonly Combination[]): string => nameOfSome(ranged, some, all);
   const oneGraph = oneGraphNotes(all, nameOf);
@@ -54,7 +54,9 @@ export function answerOf(
   const where = late.length === all.length ? "" : `with ${nameOf(late)}, `;
   const early = late.length === 0 ? [] : [where + LATE];
   const isOnce = all.every(({ run }) => run.trials === 1);
-  const lone = isOnce ? ["One trial gives no interval, so any difference may be chance"] : [];
+  const lone = isOnce
+    ? ["One trial gives no confidence interval, so any difference may be chance"]
+    : [];
   return {
     ...found,
     notes: [

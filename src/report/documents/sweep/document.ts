@@ -68,7 +68,7 @@ export function sweepContent(
   const chart = (facts[0]?.measure === "elapsedMs" && ofSpeed.pop()) || moreCharts.shift();
   const repeating = repeatBlocks(record);
   const results = resultsTable(record, all, names);
-  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? "; interrupted: the same command continues" : ""}.`;
+  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? ". Interrupted: run the same command to resume" : ""}.`;
   const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
   const sections = [
     ...section(
@@ -84,7 +84,7 @@ export function sweepContent(
       [...repeating, ...table(results)],
     ),
     ...section("data", "Data", [
-      text(`Each combination has seeds from ${record.scenario.seed} on.`),
+      text(`Each combination uses seeds starting at ${record.scenario.seed}.`),
       { kind: "downloads" },
     ]),
   ];
@@ -115,7 +115,7 @@ export function sweepContent(
 function repeatBlocks({ tune }: SweepRecord): Block[] {
   const repeat = tune?.repeat ?? null;
   if (repeat === null) return [];
-  return [text("This command repeats the choice:", "lead"), text(repeat, "command")];
+  return [text("To run the chosen setting:", "lead"), text(repeat, "command")];
 }
 
 /** Only comparable combinations share a front. */
@@ -169,7 +169,7 @@ function casesOf({ scenario }: SweepRecord, all: readonly Combination[]): JunitC
 
 function firstRows(results: Table, most: number): Block[] {
   const more = results.rows.length - most;
-  const rest = more > 0 ? " The page has all rows." : "";
+  const rest = more > 0 ? " See the report for all rows." : "";
   return [
     ...table({ ...results, rows: results.rows.slice(0, most) }),
     text(`${results.caption}.${rest}`, "note"),

@@ -24,7 +24,7 @@ export function timedCombinations(all: readonly Combination[]): Timed[] {
 
 export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): Table {
   const usesFewer = timed.some((each) => each.workers < Number(each.settings.get("workers")));
-  const table = tableOf("Mean time of a trial, ± 95 % confidence interval, and its memory", timed, [
+  const table = tableOf("Mean time per trial, ± 95 % confidence interval, and memory use", timed, [
     ...settings.map((setting, at): Cell<Timed> => [
       setting.name,
       ({ run }) => bareValue(setting, run.values[at]!),
@@ -80,7 +80,7 @@ function timeDots(timed: readonly Timed[]): DotsModel {
   return {
     id: "sweep-times",
     kind: "dots",
-    title: "Time of a trial",
+    title: "Time per trial",
     summary: "Lines run from the fastest trial to the slowest.",
     x: fittingAxis("wall time", "duration", times),
     rows: timed.map(({ label }) => label),
@@ -121,7 +121,7 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
   };
   const before = readingOf(line[0]!);
   const after = readingOf(line.at(-1)!);
-  const name = `Time of a trial on ${BACKEND_LOOKS[backend].label}`;
+  const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
   // The times are unpaired, and other load slows more workers down more.
   const hadFreeCores = [line[0]!, line.at(-1)!].every((each) => each.waitedShare === undefined);
   const isBelow = (low: typeof before, high: typeof before): boolean =>
@@ -139,9 +139,7 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
         ? "the trials cannot tell whether more workers are faster"
         : `more workers are ${verdict === "better" ? "faster" : "slower"}: a trial goes from ${times.join(" to ")}`,
     facts: [fact],
-    notes: [
-      "each number of workers ran at a different time, so other load can distort the comparison",
-    ],
+    notes: ["each worker count ran at a different time, so other load can distort the comparison"],
   };
 }
 

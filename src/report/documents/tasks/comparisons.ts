@@ -41,7 +41,7 @@ function comparisonOf(best: TimedTask, other: TimedTask): Comparison {
       ? claim
       : `There is no clear difference between ${best.name} and ${other.name}`,
     fact: {
-      name: "Ratio of their times",
+      name: "Time ratio",
       unit: "ratio",
       value: ratio,
       digits: ratio < 2 ? 3 : 2,

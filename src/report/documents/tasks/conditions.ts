@@ -1,4 +1,4 @@
-/** Names the conditions that change what a user's task does: NODE_ENV, and the cores that it may use. */
+/** Describes the conditions that affect a user's task, one sentence each: NODE_ENV and CPU pinning. */
 
 /** A value is undefined where the record does not have it. */
 export function conditionTexts(
@@ -7,7 +7,10 @@ export function conditionTexts(
 ): string[] {
   const modes = [...new Set(nodeEnvs)]
     .filter((mode) => mode !== undefined)
-    .map((mode) => (mode === null ? "NODE_ENV is not set" : `NODE_ENV=${mode}`));
+    .map((mode) => (mode === null ? "NODE_ENV is not set." : `NODE_ENV=${mode}.`));
   if (isPinned === undefined) return modes;
-  return [...modes, isPinned ? "pinned to one core (--no-pin uses all)" : "not pinned to a core"];
+  return [
+    ...modes,
+    isPinned ? "Pinned to one core (--no-pin uses all cores)." : "Not pinned to a core.",
+  ];
 }

@@ -65,7 +65,7 @@ export function tasksContent(
   const isPartial = header.status === "partial";
   const [chart, ...more] = [...sizeCharts(sized), ...timesChart(timed)];
   const fastest = tableOf(
-    "The fastest task of each group against the others, with 95 % intervals",
+    "The fastest task in each group compared with the others, with 95 % confidence intervals",
     comparisons,
     [
       ["Group", ({ title }) => title],
@@ -74,24 +74,20 @@ export function tasksContent(
   );
   return {
     kind: "measure",
-    question: options.title ?? `How fast are the tasks of ${header.commits.head}?`,
+    question: options.title ?? `How fast are the tasks in ${header.commits.head}?`,
     answer: answerOf(tasks, comparisons),
     facts: factsOf(timed, comparisons),
     notes: [...problems, ...warnings.map((line) => `Warning: ${line}`)],
     // The status warns of the intervals of one round.
-    aside: rows.some(({ rounds }) => rounds.length > 1) ? [] : [statusOf(records[0]!)],
+    aside: rows.some(({ rounds }) => rounds.length > 1) ? [] : statusOf(records[0]!),
     goals: [],
     state: problems.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
     status: statusOf(records[0]!),
     origins: [header],
     chart,
     sections: [
-      ...section(
-        "tasks",
-        ["Tasks", "Every task"],
-        [...table(timesTable(tasks)), ...table(fastest)],
-      ),
-      ...section("charts", ["Charts", "Further charts"], charts("wide", more)),
+      ...section("tasks", ["Tasks", "All tasks"], [...table(timesTable(tasks)), ...table(fastest)]),
+      ...section("charts", ["Charts", "More charts"], charts("wide", more)),
       ...section(
         "method",
         ["Method", "Machine and method"],
@@ -100,7 +96,7 @@ export function tasksContent(
     ],
     // The answer has the comparison of two tasks.
     terminal: () => table(terminalTable(tasks, tasks.length === 2 ? [] : comparisons)),
-    tables: [["Every task", timesTable(tasks)]],
+    tables: [["All tasks", timesTable(tasks)]],
     // The script of the page reads this list. It has nothing to add from the rounds.
     data: { records: [] },
     client: "client",
@@ -112,7 +108,7 @@ export function tasksContent(
 }
 
 const METHOD =
-  "Each task took turns with the first task of its group, in blocks of many calls. The time of the first task is its median block. The other times follow from their ratio to it, which is more exact than a time.";
+  "Each task was interleaved with the first task in its group, in blocks of many calls. The first task's time is the median of its blocks. The other times are derived from their ratio to it, because paired ratios are more precise than absolute times.";
 
 function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): string {
   const timed = tasks.filter(isTimed);
@@ -154,11 +150,11 @@ function factsOf(timed: readonly TimedTask[], comparisons: readonly Comparison[]
   if (sorted.length === 1) {
     const { ns } = sorted[0]!.time;
     const calls: Fact = {
-      name: "Calls a second",
+      name: "Calls per second",
       unit: "count",
       value: Number((1e9 / ns).toPrecision(3)),
     };
-    return [factOf("time of a call", sorted[0]!), calls];
+    return [factOf("time per call", sorted[0]!), calls];
   }
   return [
     ...(isOneGroup && comparisons.length === 1 ? [comparisons[0]!.fact] : []),
@@ -167,24 +163,23 @@ function factsOf(timed: readonly TimedTask[], comparisons: readonly Comparison[]
   ];
 }
 
-function statusOf({ header, rows }: TimingRecord): string {
+function statusOf({ header, rows }: TimingRecord): string[] {
   const rounds = Math.max(0, ...rows.map((row) => row.rounds.length));
   const loaders = [...new Set(rows.map(({ tasks }) => tasks!.head.loader))].join(" and ");
-  const parts = [
-    header.status === "partial" && "Interrupted: tasks or rounds are missing",
+  return [
+    header.status === "partial" && "Interrupted: tasks or rounds are missing.",
     rounds === 1 &&
       (isOneProcess(rows)
-        ? "One process is not enough for a verdict: the intervals are too narrow, and tasks change each other's compiled code"
-        : "One round of new processes is not enough for a verdict: the intervals are too narrow"),
-    rounds > 1 && `${rounds} rounds of new processes`,
-    loaders !== "" && `loaded by ${loaders}`,
+        ? "One process is not enough for a verdict: the intervals are too narrow, and tasks affect each other's compiled code."
+        : "One round is not enough for a verdict: the intervals are too narrow."),
+    rounds > 1 && `${rounds} rounds, each in fresh processes.`,
+    loaders !== "" && `Loaded by ${loaders}.`,
     ...conditionTexts(
       rows.flatMap(({ tasks }) => [tasks!.base.nodeEnv, tasks!.head.nodeEnv]),
       isPinned(rows),
     ),
     ...digestLines(rows.filter(({ tasks }) => tasks!.base.name !== tasks!.head.name)),
-  ];
-  return `${parts.filter(Boolean).join("; ")}.`;
+  ].filter((line) => line !== false);
 }
 
 function timesTable(tasks: readonly Task[]): Table {
@@ -193,16 +188,20 @@ function timesTable(tasks: readonly Task[]): Table {
   const rates = rateCells(tasks, (task) => task.time?.ns);
   const calls = of(({ ns }) => formatValue(Number((1e9 / ns).toPrecision(3)), "count"));
   const bytes = of(({ allocated }) => formatValue(allocated && Math.round(allocated), "bytes"));
-  return tableOf("Time of a call, its 95 % interval, and the bytes that a call allocates", tasks, [
-    ["Group", ({ title }) => title, "text", { title: "", isHeading: true }],
-    ["Task", ({ name }) => name, "text", "task"],
-    ["Time", of(({ ns }) => timeText(ns)), "figure", "time"],
-    ["Interval", of(({ reach }) => reachText(reach)), "figure", "95 %"],
-    // 80 columns have no room for both.
-    ["Calls a second", calls, "figure", rates.length === 0 ? "calls/s" : undefined],
-    ...rates,
-    ["Allocated", bytes, "figure", "allocated"],
-  ]);
+  return tableOf(
+    "Time per call, its 95 % confidence interval, and bytes allocated per call",
+    tasks,
+    [
+      ["Group", ({ title }) => title, "text", { title: "", isHeading: true }],
+      ["Task", ({ name }) => name, "text", "task"],
+      ["Time", of(({ ns }) => timeText(ns)), "figure", "time"],
+      ["Interval", of(({ reach }) => reachText(reach)), "figure", "95 %"],
+      // 80 columns have no room for both.
+      ["Calls per second", calls, "figure", rates.length === 0 ? "calls/s" : undefined],
+      ...rates,
+      ["Allocated", bytes, "figure", "allocated"],
+    ],
+  );
 }
 
 /** A wide interval is not symmetric, so it is a factor in both directions. */
@@ -245,9 +244,9 @@ function timesChart(tasks: readonly TimedTask[]): ChartWithTable[] {
   const model: DotsModel = {
     id: "task-times",
     kind: "dots",
-    title: "Time of a call",
-    summary: "Each task with the 95 % interval. Further left is faster.",
-    x: logAxis("time of a call", "nanoseconds", values.flat()),
+    title: "Time per call",
+    summary: "Whiskers are 95 % confidence intervals. Further left is faster.",
+    x: logAxis("time per call", "nanoseconds", values.flat()),
     rows: tasks.map(({ title, name }) => (isOneGroup ? name : `${title} > ${name}`)),
     series: [{ label: "time", style: 0, values }],
   };

@@ -1,4 +1,4 @@
-/** The warnings for rows that do not measure what they claim. Each names the cause, and what to do. */
+/** Warnings for benchmarks that do not measure what they claim to. Each gives the cause and the remedy. */
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 
@@ -7,13 +7,13 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
   slowing: (detail) =>
     `each call is slower than the last: ${detail}. Reset the state that the calls add to.`,
   iterator: () =>
-    "it returns an iterator that nobody reads, so that work is not timed. Read it in the task.",
+    "it returns an iterator that is never consumed, so its work is not timed. Consume it in the task.",
   open: (detail) =>
-    `each call leaves ${detail} open, so the time may lack that work. Await it in the task.`,
+    `each call leaves ${detail} open, so the time may not include that work. Await it in the task.`,
   foreign: (detail) =>
-    `no row loads code of the repository besides benches, but ${detail}. Does an import lead to an installed copy?`,
+    `no benchmark loads any of the repository's source code, although ${detail}. Does an import resolve to an installed copy?`,
   result: (detail) =>
-    `the head returns another value than the base: ${detail}. Broken code is often fast.`,
+    `the head returns a different value from the base: ${detail}. Broken code is often fast.`,
 };
 
 /**

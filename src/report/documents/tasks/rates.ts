@@ -1,4 +1,4 @@
-/** Columns of items and bytes a second, for calls that declare how many they work through. */
+/** Throughput columns (items/s and bytes/s) for tasks that declare how much each call processes. */
 import type { Amounts } from "../../../records/timing/task-facts.js";
 import { formatBytes, trimmed } from "../../../shared/units.js";
 import type { Cell } from "../../table.js";
@@ -32,6 +32,6 @@ export function rateCells<Row extends Amounts>(
       const rate = ((row[key] ?? NaN) * 1e9) / (nsOf(row) ?? NaN);
       return Number.isFinite(rate) ? TEXTS[key](Number(rate.toPrecision(3))) : "–";
     };
-    return [`${title} a second`, text, "figure", `${side ? `${side[1]} ` : ""}${key}/s`];
+    return [`${title} per second`, text, "figure", `${side ? `${side[1]} ` : ""}${key}/s`];
   });
 }

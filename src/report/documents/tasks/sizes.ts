@@ -67,7 +67,7 @@ export function sizeCharts(sized: readonly SizedTask[]): ChartWithTable[] {
       title: heading,
       summary: `At n = ${formatValue(best.size, "count")}, ${best.name} ${lines.length > 1 ? "is the fastest and " : ""}takes ${bestTime}.`,
       x: spanAxis("size n", "count", sizes),
-      y: logAxis("time of a call", "nanoseconds", times),
+      y: logAxis("time per call", "nanoseconds", times),
       series: lines.map(([label, line], style) => ({
         label,
         style,

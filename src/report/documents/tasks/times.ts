@@ -1,4 +1,4 @@
-/** The tasks of a record of `hearsay bench FILE`: its rows are pairs, and readers want a time for each task. */
+/** Derives a time per task from a `hearsay bench FILE` record, whose rows compare pairs of tasks. */
 import { blocksOfSide, pairEstimate, timeEstimate } from "../../../records/timing/estimate.js";
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import type { TimingRow } from "../../../records/timing/record.js";
@@ -39,7 +39,7 @@ export const timeText = (ns: number | undefined): string => formatValue(ns, "nan
  */
 const LEAST_NS = { step: 1 / 150, builtIn: 2 };
 
-/** true: no processor does the counted work in this time. */
+/** Whether the time is too short for any CPU to have done the counted work. */
 export function isTooFast({ counted }: TaskFacts, ns: number): boolean {
   if (counted === undefined || counted === null) return false;
   return ns < counted.steps * LEAST_NS.step + counted.builtIns * LEAST_NS.builtIn;

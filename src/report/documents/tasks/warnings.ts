@@ -54,7 +54,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     ),
     ...named(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
-      "about as fast as an empty call, so the time means nothing. The optimiser may have removed the work.",
+      "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.",
     ),
     ...byTask.flatMap((all) => {
       const task = all.at(-1)!;
@@ -65,7 +65,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     }),
     ...named(
       ({ counted }) => counted === null,
-      "the steps could not be counted, so work that the optimiser has removed would not be noticed.",
+      "the steps could not be counted, so work removed by the optimiser would go unnoticed.",
     ),
     ...withNames(
       byTask
@@ -102,16 +102,16 @@ function withNames(names: readonly string[], line: string): string[] {
 function tooFastText({ counted }: TaskFacts, ns: number): string {
   const { steps, builtIns } = counted!;
   const count = (value: number): string => formatValue(Number(value.toPrecision(2)), "count");
-  const calls = builtIns < 1 ? "" : ` and ${count(builtIns)} calls of built-in functions`;
+  const calls = builtIns < 1 ? "" : ` and ${count(builtIns)} calls to built-in functions`;
   return `${timeText(ns)} is too short for ${count(steps)} steps${calls}. The optimiser has probably removed work, or moved it out of a loop. Use varying inputs, and return what is computed.`;
 }
 
 function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): string {
   const every = everyCalls && formatValue(Number(everyCalls.toPrecision(2)), "count");
-  const found = every ? `about one call in ${every} takes long` : "a few calls take long";
+  const found = every ? `about one call in ${every} is slow` : "a few calls are slow";
   const times = `mean ${timeText(meanNs)}, median ${timeText(medianNs)}`;
-  const effect = isIncluded ? "includes these rare long calls" : "leaves these rare long calls out";
-  return `${found} (${times}). Its time ${effect}.`;
+  const effect = isIncluded ? "includes these slow calls" : "excludes these slow calls";
+  return `${found} (${times}). The reported time ${effect}.`;
 }
 
 /** Long calls that are too rare for the search before the first round may still fall into a timed block. */
@@ -122,5 +122,5 @@ function unevenText(rounds: readonly (readonly number[])[]): string | null {
   if (uneven.length < Math.max(2, rounds.length / 2)) return null;
   const usual = median(rounds.flat());
   const times = `mean ${timeText(usual * mean(shares))}, median ${timeText(usual)}`;
-  return `a few blocks took much longer (${times}). Its time leaves them out. The cause is rare long calls, or other programs.`;
+  return `a few blocks took much longer (${times}). The reported time excludes them. They come from occasional slow calls or from other programs.`;
 }

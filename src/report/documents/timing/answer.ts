@@ -1,4 +1,4 @@
-/** The sentences about timing records: the question, the answer, and how far it can be trusted. */
+/** The headline, findings and notes of a timing report. */
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingHeader, TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -64,7 +64,7 @@ export function wordsOf(
       ...(counted.some(
         ({ row }) => row.verdict.reason === "clock" && stateOf(row) === "inconclusive",
       )
-        ? ["To decide a row whose time differs from its counts, measure without --count."]
+        ? ["Where time and counts disagree, run without --count to get a verdict."]
         : []),
     ],
   };
@@ -116,7 +116,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const serious = [
     isClusterFirst && clusters,
     wrong.length > 0 &&
-      `base and head give different results in ${wrong[0]!.name}${wrong.length > 1 ? ` and ${plural(wrong.length - 1, "more row")}` : ""}`,
+      `base and head give different results in ${wrong[0]!.name}${wrong.length > 1 ? ` and ${plural(wrong.length - 1, "more benchmark")}` : ""}`,
     !isAccepted && changeWords(slower, "slower"),
     growthWords(rows, "regressed"),
     suspectWords(all),
@@ -124,23 +124,23 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     flawWords(judged, "may be broken", resultFlaw),
     isAccepted && changeWords(slower, "slower"),
     grown &&
-      `row ${grown.id} needs more ${formatOf(grown) === "bytes" ? "memory" : "time"}: ${usageText(grown)}`,
+      `benchmark ${grown.id} needs more ${formatOf(grown) === "bytes" ? "memory" : "time"}: ${usageText(grown)}`,
     isUnsteady &&
-      `this run cannot judge times: ${moved.id}, which compares equal code, changed by ${changeText(moved.delta)}`,
+      `this run is too noisy for a verdict: ${moved.id}, which compares identical code, changed by ${changeText(moved.delta)}`,
     behaviourWords(rows),
   ].flatMap((each) => each || []);
   const isSound =
     code.length > 0 && slower.length + wrong.length + suspectsOf(all).length === 0 && !isUnsteady;
   return [
     ...serious,
-    ...(isSound ? [calmWords(judged)] : []),
+    ...(isSound ? [noRegressionWords(judged)] : []),
     ...growthWords(rows, "advisory"),
     ...changeWords(faster, "faster"),
     ...(isClusterFirst ? [] : clusters),
   ];
 }
 
-/** "row a was not compared: its work is unfinished". */
+/** "benchmark a was not compared: its work is unfinished". */
 function flawWords(
   rows: readonly Measured[],
   state: string,
@@ -149,15 +149,15 @@ function flawWords(
   const [first, ...others] = rows.filter(({ row }) => flawOf(row) !== undefined);
   if (first === undefined) return null;
   const more =
-    others.length === 0 ? "" : `; see the remarks for ${plural(others.length, "more row")}`;
-  return `row ${first.name} ${state}: ${causeOfFlaw(flawOf(first.row)!)}${more}`;
+    others.length === 0 ? "" : `; see the remarks for ${plural(others.length, "more benchmark")}`;
+  return `benchmark ${first.name} ${state}: ${causeOfFlaw(flawOf(first.row)!)}${more}`;
 }
 
-/** The finding for rows of which none is, or looks, slower. */
-function calmWords(rows: readonly Measured[]): string {
-  if (rows.length === 0) return "no row was timed";
+/** The finding when no benchmark is slower or suspected to be. */
+function noRegressionWords(rows: readonly Measured[]): string {
+  if (rows.length === 0) return "no benchmark was timed";
   if (rows.every(({ row }) => row.verdict.reason === "same-work"))
-    return `${rows.length === 1 ? "the benchmark does" : `all ${rows.length} benchmarks do`} the same work, by equal counts`;
+    return `${rows.length === 1 ? "the benchmark does" : `all ${rows.length} benchmarks do`} the same work (counts are identical)`;
   const isCount = rows.every(({ row }) => isOfSteps(row));
   const open = rows.filter(({ row }) => !["equivalent", "improved"].includes(stateOf(row))).length;
   if (open > 0) return `${open} of ${plural(rows.length, "benchmark")} stayed undecided`;
@@ -172,8 +172,8 @@ function changeWords(rows: readonly Measured[], word: "slower" | "faster"): stri
     const [one, many] = isOfSteps(row) ? ["does", "do"] : ["is", "are"];
     const how = isOfSteps(row) ? `${word === "slower" ? "more" : "less"} work` : word;
     return rows.length === 1
-      ? `row ${name} ${one} ${how}: ${amount}`
-      : `${rows.length} rows ${many} ${how}; the ${word === "slower" ? "worst" : "best"} is ${name}: ${amount}`;
+      ? `benchmark ${name} ${one} ${how}: ${amount}`
+      : `${rows.length} benchmarks ${many} ${how}; the ${word === "slower" ? "worst" : "best"} is ${name}: ${amount}`;
   });
 }
 
@@ -206,19 +206,19 @@ export function countsOf(rows: readonly Measured[], least = 1): readonly string[
   ];
 }
 
-/** "12 rows: 1 regressed, 2 improved, 9 equivalent", and whether anything is missing. */
-export function statusOf(all: readonly Measured[], isPartial: boolean): string {
+/** "12 benchmarks: 1 regressed, 2 improved, 9 equivalent", and whether anything is missing. */
+export function statusOf(all: readonly Measured[], isPartial: boolean): string[] {
   const rows = judgedRows(all);
   const counts = countsOf(rows);
-  return `${[
+  return [
     ...(rows.length === 0 && all.some(({ row }) => row.kind === "cluster")
       ? []
-      : [`${plural(rows.length, "row")}${counts.length === 0 ? "" : `: ${counts.join(", ")}`}`]),
-    ...listingsOf(all.map(({ row }) => row)).map(({ name, summary }) =>
-      name === "Memory and loading" ? `of memory and loading, ${summary}` : summary,
-    ),
-    ...(isPartial ? ["interrupted: the results are valid, but rounds are missing"] : []),
-  ].join("; ")}.`;
+      : [
+          `${plural(rows.length, "benchmark")}${counts.length === 0 ? "" : `: ${counts.join(", ")}`}.`,
+        ]),
+    ...listingsOf(all.map(({ row }) => row)).map(({ name, summary }) => `${name}: ${summary}.`),
+    ...(isPartial ? ["Interrupted: the results are valid, but rounds are missing."] : []),
+  ];
 }
 
 /** States whether the machine was steady, from the canaries. */
@@ -232,5 +232,5 @@ export function canaryWords(canaries: TimingHeader["canaries"]): string {
   }
   return isSteady(canaries)
     ? `Noise check: identical code was equally fast in ${canaries.length} of ${canaries.length} comparisons.`
-    : "Noise check: too much scatter to show whether the machine was steady.";
+    : "Noise check: too much variance to show whether the machine was steady.";
 }

@@ -78,7 +78,7 @@ function judged(
     case "inconclusive":
     case "advisory": {
       const { detectable } = verdict;
-      const finds = detectable === null ? "" : `finds ${formatValue(detectable, "percent")}`;
+      const finds = detectable === null ? "" : `can detect ${formatValue(detectable, "percent")}`;
       return ["skipped", [verdict.state, reason, finds].filter((text) => text !== "").join(": ")];
     }
   }
@@ -86,9 +86,9 @@ function judged(
 
 /** Outcomes that no case of a row shows. */
 const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
-  interrupted: ["error", "interrupted: rows or rounds are missing"],
-  wrong: ["error", "rows are missing, or nothing could be timed"],
-  undecided: ["failure", "a row stayed inconclusive or a canary moved (--strict)"],
+  interrupted: ["error", "interrupted: benchmarks or rounds are missing"],
+  wrong: ["error", "benchmarks are missing, or nothing could be timed"],
+  undecided: ["failure", "a benchmark was inconclusive or the noise check failed (--strict)"],
   missing: ["failure", "the head lacks a benchmark (--require-all)"],
 };
 

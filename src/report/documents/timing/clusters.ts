@@ -1,4 +1,4 @@
-/** Describes the rows of clusters of TypeScript nodes. */
+/** Reports the gate's results for simulated clusters of TypeScript nodes. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural, type Format } from "../../format.js";
@@ -58,13 +58,12 @@ export function clusterWords(all: readonly TimingRow[]): string | undefined {
   const [first, ...others] = failedClusters(all);
   if (first !== undefined) {
     const verb = first.status === "failed" ? "fails" : "regressed";
-    const more =
-      others.length === 0 ? "" : `${others.length + 1} measures of clusters are worse, and `;
+    const more = others.length === 0 ? "" : `${others.length + 1} cluster measures are worse, and `;
     return `${more}the ${first.id.replace("/", " ")} ${verb}: ${clusterText(first)}`;
   }
   const open = rows.filter((row) => stateOf(row) === "inconclusive").length;
-  if (open === 0) return `no measure of a cluster rose (${rows.length} compared)`;
-  return `${open} of ${rows.length} measures of clusters could not be decided`;
+  if (open === 0) return `no cluster measure rose (${rows.length} compared)`;
+  return `${open} of ${rows.length} cluster measures could not be decided`;
 }
 
 export function clusterListing(all: readonly TimingRow[]): Listing[] {
@@ -84,8 +83,8 @@ export function clusterSection(all: readonly TimingRow[], summary: string): Sect
     [row.status === "measured" ? STATE_WORDS[stateOf(row)] : row.status, row.verdict.note ?? []]
       .flat()
       .join(": ");
-  const measures = tableOf("Means over the seeds, the worst change first", worstFirst(all), [
-    ["Row", ({ id }) => id],
+  const measures = tableOf("Means over the seeds, worst change first", worstFirst(all), [
+    ["Benchmark", ({ id }) => id],
     ["Measure", ({ metric }) => metric, "text"],
     ["Base", (row) => clusterValue(row, "base")],
     ["Head", (row) => clusterValue(row, "head")],

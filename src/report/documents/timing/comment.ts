@@ -1,5 +1,5 @@
 /**
- * Records of paired measuring as one Markdown comment for a pull request. It always fits: GitHub refuses a
+ * Renders timing records as one Markdown comment for a pull request. It always fits: GitHub refuses a
  * comment of more than 65 536 characters, so each text has a limit, and the full table takes what is left.
  */
 import { escapeMarkdown, printable } from "../../escape.js";
@@ -119,9 +119,18 @@ function mostMoved(rows: readonly Measured[]): readonly Measured[] {
 function verdictTable(rows: readonly Measured[]): Table {
   const work = isCounted(rows) ? ["Work"] : [];
   const timed = tableOf(
-    "Rows by their change in units of their floor. Detectable: the change that would have been found with 80 % power",
+    "Benchmarks, sorted by change relative to their floor. Detectable: the smallest change this run could detect with 80 % power",
     rows,
-    cellsOf("Row", "Base", "Head", ...work, "Change", "95 % interval", "Detectable", "Verdict"),
+    cellsOf(
+      "Benchmark",
+      "Base",
+      "Head",
+      ...work,
+      "Change",
+      "95 % interval",
+      "Detectable",
+      "Verdict",
+    ),
   );
   const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timed;
   const short = table.rows.map((cells) =>
@@ -138,9 +147,9 @@ function foldedTable(rows: readonly Measured[], room: number): string[] {
     const rest =
       missing === 0
         ? ""
-        : `\n\n${plural(missing, "row")} left out to keep this short: the record has them.`;
+        : `\n\n${plural(missing, "benchmark")} omitted for length. See the record.`;
     const shown = renderMarkdownTable({ ...table, rows: table.rows.slice(0, count) });
-    return `<details><summary>All ${rows.length} rows</summary>\n\n${shown}${rest}\n\n</details>`;
+    return `<details><summary>All ${rows.length} benchmarks</summary>\n\n${shown}${rest}\n\n</details>`;
   };
   // A binary search finds the most rows that fit.
   let fits = 0;
@@ -166,11 +175,11 @@ function commandBlocks(all: readonly string[]): string[] {
     .slice(0, COMMANDS_MAX)
     .map((command) =>
       command.length > COMMAND_CHARS_MAX
-        ? `The command has ${command.length} characters: the record has it.`
+        ? `The command is too long to show (${command.length} characters). See the record.`
         : codeBlock(command),
     );
   const others = commands.length - blocks.length;
-  return ["Repeat it:", ...blocks, ...(others === 0 ? [] : [`and ${others} more commands`])];
+  return ["To reproduce:", ...blocks, ...(others === 0 ? [] : [`and ${others} more commands`])];
 }
 
 /** The first texts, and the number of the others. */

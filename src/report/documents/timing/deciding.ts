@@ -33,7 +33,7 @@ export function decidingWords(rows: readonly Measured[]): string[] {
     ? ", --count"
     : "";
   const sentence = ({ length }: readonly Measured[], way: () => string): string[] =>
-    length === 0 ? [] : [`To decide ${plural(length, "row")}: ${way()}.`];
+    length === 0 ? [] : [`To decide ${plural(length, "benchmark")}, use ${way()}.`];
   return [
     ...sentence(near, () =>
       flagsFor(
@@ -41,7 +41,7 @@ export function decidingWords(rows: readonly Measured[]): string[] {
         near.map(({ row }) => row),
       ),
     ),
-    ...sentence(noisy, () => `a quieter machine (hearsay doctor)${counts}, or longer benches`),
+    ...sentence(noisy, () => `a quieter machine (hearsay doctor)${counts}, or longer benchmarks`),
   ];
 }
 
@@ -50,7 +50,7 @@ function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
   return verdict.obstacle === "unstable" || header.canaries.some(({ stable }) => !stable);
 }
 
-/** More rounds do not show work that a call leaves for later, and do not mend a bench. */
+/** Whether more rounds could decide the row. They cannot reveal deferred work or fix a flawed benchmark. */
 function isOpen(row: TimingRow): boolean {
   const isHopeless = isDeferring(row.work) || voidingFlaw(row) !== undefined;
   // The note of a skipped row has its own advice.
@@ -66,7 +66,7 @@ function ratiosOf({ rounds }: TimingRow): number[] {
   return rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
 }
 
-/** The error falls with the root of the rounds; 2.5 errors from the nearer edge of the floor are enough. */
+/** Estimates the rounds needed to put the change 2.5 standard errors from the floor. The error shrinks as 1 / sqrt(rounds). */
 function roundsFor(row: TimingRow): number {
   const { delta, standardError, floor, rounds, obstacle } = row.verdict;
   const ratios = ratiosOf(row);

@@ -75,8 +75,8 @@ export function pairedContent(
         ...section("differences", "What differs", table(differencesTable(records))),
         ...workSection(all),
         ...profileSection(profilesOf(all)),
-        ...section("changes", ["Changes", "Further rows"], charts("wide", others)),
-        ...section("verdicts", "Every row", [
+        ...section("changes", ["Changes", "More benchmarks"], charts("wide", others)),
+        ...section("verdicts", "All benchmarks", [
           ...table(verdictTable(timed)),
           ...table(countTable(counted)),
           ...workRemarks(all).map((line) => text(line)),
@@ -94,7 +94,7 @@ export function pairedContent(
       ];
     },
     terminal: () => terminalBlocks(records, all, accepted),
-    tables: [["Every row", counted.length > 0 ? countTable(counted) : verdictTable(timed)]],
+    tables: [["All benchmarks", counted.length > 0 ? countTable(counted) : verdictTable(timed)]],
     get data() {
       return { measured: raw().packed };
     },
@@ -109,7 +109,7 @@ export function pairedContent(
 function environmentSection(records: readonly TimingRecord[], isCount: boolean): Section[] {
   const lead = isCount
     ? "Base and head were counted with the same Node and flags."
-    : "Base and head of a row took turns. Both had the same machine, Node and flags.";
+    : "Base and head were interleaved on the same machine, with the same Node and flags.";
   return section(
     "environment",
     ["Environment", "Base, head, environment"],
@@ -146,12 +146,12 @@ function rowSection(
     .filter(({ row }) => hasQuads(row))
     .slice(0, ROUND_TABLES)
     .map(({ row, name }) => folded(`Rounds of ${name}`, table(roundsTable(row, name))));
-  const choice = `<p class="row-choice live-only"><label for="row-name">Row</label> <select id="row-name">${options.join("")}</select> <button type="button" id="row-before">Previous</button> <button type="button" id="row-next">Next</button></p>
+  const choice = `<p class="row-choice live-only"><label for="row-name">Benchmark</label> <select id="row-name">${options.join("")}</select> <button type="button" id="row-before">Previous</button> <button type="button" id="row-next">Next</button></p>
 <div class="charts live-only" id="row-charts"></div>
 <p class="note" id="row-note"></p>`;
-  return section("row", "One row in detail", [
+  return section("row", "One benchmark in detail", [
     text(
-      "Base and head take turns, four blocks at a time, each of many calls: such a quad gives one change. Every round does this in two fresh processes.",
+      "Base and head alternate in blocks of many calls. A group of four blocks, called a quad, gives one estimate of the change. Each round uses two fresh processes.",
       "lead",
     ),
     { kind: "html", html: choice },
@@ -174,7 +174,7 @@ function exactSections(all: readonly Measured[]): readonly Section[] {
     return section(name.toLowerCase(), name, [
       text(`${summary}. This is exact, and independent of speed.`, "lead"),
       ...table(exactTable(`${name}: what changed`, changed)),
-      folded(`${same.length} the same`, table(exactTable(`${name}: what is the same`, same))),
+      folded(`${same.length} unchanged`, table(exactTable(`${name}: unchanged`, same))),
     ]);
   });
 }
@@ -188,11 +188,11 @@ function dataBlocks(
   const count = packed.rows.length;
   const extent =
     warmUps === count
-      ? `The raw quads and warm-ups of all ${count} rows are in this page`
-      : `Of ${count} rows the page has the raw quads of ${quads} and the warm-ups of ${warmUps}, the most important first; the rest is in the record`;
+      ? `The raw quads and warm-ups of all ${count} benchmarks are in this page`
+      : `The record has all ${count} benchmarks. This page includes raw quads for the ${quads} most important and warm-ups for ${warmUps}`;
   const precision = packed.isExact
     ? "exactly as in the record"
-    : "times of a block rounded to the nanosecond";
+    : "with block times rounded to the nanosecond";
   const isTimed = records.some(({ rows }) =>
     rows.some(({ kind, rounds }) => kind !== "exact" && rounds.length > 0),
   );
@@ -204,9 +204,9 @@ function dataBlocks(
     html: `<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button>${quadsButton}</p>`,
   };
   const counting =
-    "Both sides made the same calls, and every step of JavaScript and WebAssembly was counted. A row regresses when its steps grew by more than its floor.";
+    "Both sides made the same calls, and every step of JavaScript and WebAssembly was counted. A benchmark regresses when its step count grows by more than its floor.";
   const checking =
-    "Each row that changed was also timed briefly. It stays undecided if the time contradicts the counts, and regresses if it takes twice as long.";
+    "Each benchmark that changed was also timed briefly. It stays undecided if the time contradicts the counts, and regresses if it takes twice as long.";
   if (isCount)
     return [downloads, text(counting), text(COUNT_LIMITS), ...(isTimed ? [text(checking)] : [])];
   if (!isTimed) return [downloads, text("Nothing was timed.")];
@@ -214,7 +214,7 @@ function dataBlocks(
     downloads,
     text(`${extent}, ${precision}.`),
     text(
-      "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. A quad's change is half the difference of the logarithms of its blocks; the median of a round's quads is one sample, and the mean of the rounds with Student's interval is the change of the row. A row regresses when it is slower than its floor at a false discovery rate of 5 % over all rows, and again in new rounds. A large change that each round shows needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
+      "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
     ),
   ];
 }

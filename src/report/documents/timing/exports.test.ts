@@ -85,7 +85,7 @@ describe("the comment", () => {
     );
     expect(text).toContain("Node 26.0.0 (V8 14) · Linux x64");
     expect(text).toContain("\nNoise check: identical code was equally fast in 1 of 1 comparisons.");
-    expect(text).toMatch(/Repeat it:\n\n```sh\nhearsay compare a b\n```\n$/);
+    expect(text).toMatch(/To reproduce:\n\n```sh\nhearsay compare a b\n```\n$/);
     expect(text).not.toContain("<details>");
     const canaries = [{ id: "canary/x", delta: 0.05, stable: false }];
     const moved = { ...record, header: { ...record.header, canaries } };
@@ -97,7 +97,7 @@ describe("the comment", () => {
     const unsure = renderTimingComment([{ ...record, header: noisy }]);
     expect(unsure).not.toContain("held");
     expect(unsure).toContain(
-      "Noise check: too much scatter to show whether the machine was steady.",
+      "Noise check: too much variance to show whether the machine was steady.",
     );
   });
 
@@ -126,7 +126,7 @@ describe("the comment", () => {
   it("reports changed behaviour separately from speed", () => {
     const text = renderTimingComment([changed]);
     expect(text).toContain(
-      "#### Behaviour: 0 protocol metrics the same, 1 changed\n\n- a/new/ts: sent 41 → 43 messages\n",
+      "#### Behaviour: 0 protocol metrics unchanged, 1 changed\n\n- a/new/ts: sent 41 → 43 messages\n",
     );
     expect(renderTimingComment([record])).not.toContain("Behaviour");
   });
@@ -142,9 +142,9 @@ describe("the comment", () => {
     expect(shownRows(text)).toHaveLength(20);
     // The far one is an improvement: it is last, and is not crowded out.
     expect(shownRows(text).at(-1)).toContain("far/ts");
-    const [, folded] = text.split("<details><summary>All 201 rows</summary>\n\n");
+    const [, folded] = text.split("<details><summary>All 201 benchmarks</summary>\n\n");
     for (let index = 0; index < 200; index++) expect(folded).toContain(`| b/${index}/ts |`);
-    expect(folded).not.toContain("left out");
+    expect(folded).not.toContain("omitted");
   });
 
   it("stays below its limit, and reports what it left out, with any names of 200 rows", () => {
@@ -184,7 +184,7 @@ describe("the comment", () => {
       const [, folded] = text.split("<details>");
       const kept = folded!.split("</details>")[0]!.match(/^\| \d/gm)?.length ?? 0;
       const printed = Number(
-        /\n\n(\d+) rows left out to keep this short: the record/.exec(text)?.[1] ?? 0,
+        /\n\n(\d+) benchmarks omitted for length\. See the record/.exec(text)?.[1] ?? 0,
       );
       expect(printed, character).toBe(200 - kept);
       if (character === "&") expect(printed).toBeGreaterThan(0);
@@ -273,7 +273,7 @@ describe("JUnit", () => {
     expect(junit([missing])).toContain('<error message="rows are missing');
     const rows = [...record.rows, open.rows.at(-1)!];
     const strict = junit([{ header: open.header, rows }], { accepted, strict: true });
-    expect(strict).toContain('<failure message="a row stayed inconclusive');
+    expect(strict).toContain('<failure message="a benchmark was inconclusive');
     const gone = withRow({ status: "missing-head", note: "not there" });
     expect(junit([gone])).toContain('<skipped message="missing-head: not there"/>');
     const wanted = junit([gone], { requireAll: true });

@@ -50,7 +50,7 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
   // Next to a regression, "0 of 140" would read as if every row were slower.
   if (fine === 0 && inState("regressed").length > 0) return changes.slice(0, FACTS_MAX);
   const count: Fact = {
-    name: "Rows that are not slower",
+    name: "Benchmarks that are not slower",
     unit: "count",
     value: fine,
     total: rows.length,

@@ -1,4 +1,4 @@
-/** Measured rows for machines: a line of CSV each, and gauges of OpenMetrics. */
+/** Exports timing records as CSV rows and OpenMetrics gauges. */
 import {
   verdictStateSchema,
   type TimingHeader,

@@ -42,10 +42,10 @@ export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[
     const to = Math.min(rows.length, from + (from === 0 ? FIRST_ROWS : NEXT_ROWS));
     const title =
       to === rows.length && from === 0
-        ? "Change of every row"
+        ? "Change by benchmark"
         : from === 0
-          ? `The ${to} of ${rows.length} rows that changed most`
-          : `Rows ${from + 1} to ${to} of ${rows.length}`;
+          ? `The ${to} of ${rows.length} benchmarks that changed most`
+          : `Benchmarks ${from + 1} to ${to} of ${rows.length}`;
     const shown = rows.slice(from, to).toSorted((a, b) => rank(b.row) - rank(a.row));
     charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, reach));
     from = to;
@@ -66,9 +66,9 @@ function forestChart(
       title,
       summary: [
         countsOf(rows).join(", "),
-        "the band is the smallest change that counts",
+        "Changes within the band are ignored",
         ...(beyond === 0 ? [] : [`${plural(beyond, "mark")} at the edge, outside the scale`]),
-      ].join("; "),
+      ].join(". "),
       kind: "forest",
       x: {
         label: axisLabel(rows),
@@ -83,17 +83,17 @@ function forestChart(
     table: tableOf(
       `${title}: change and floor`,
       rows,
-      cellsOf("Row", "Change", "95 % interval", "Floor", "Verdict"),
+      cellsOf("Benchmark", "Change", "95 % interval", "Floor", "Verdict"),
     ),
   };
 }
 
 function axisLabel(rows: readonly Measured[]): string {
   const counted = rows.filter(({ row }) => isOfSteps(row)).length;
-  if (counted === 0) return "change of time, head over base; right is slower";
+  if (counted === 0) return "change in time from base to head (right is slower)";
   return counted === rows.length
-    ? "change of counted work, head over base; right is more"
-    : "change of counted work; of time where there is an interval";
+    ? "change in counted work from base to head"
+    : "change in counted work (in time if an interval is shown)";
 }
 
 function forestRow(measured: Measured): ForestRow {

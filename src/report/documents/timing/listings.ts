@@ -40,7 +40,7 @@ function behaviourOf(all: readonly TimingRow[]): Listing[] {
   return [
     {
       name: "Behaviour",
-      summary: `${plural(byState.get("same")?.length ?? 0, "protocol metric")} the same, ${changed.length} changed${rest}`,
+      summary: `${plural(byState.get("same")?.length ?? 0, "protocol metric")} unchanged, ${changed.length} changed${rest}`,
       changes: [...changes, ...new Set(missing.flatMap(({ note }) => note ?? []))],
     },
   ];
@@ -63,7 +63,7 @@ function sizesOf(all: readonly TimingRow[]): Listing[] {
   const files = wholeFiles(all);
   if (files.length === 0) return [];
   const changed = files.filter(({ verdict }) => verdict.state !== "same");
-  const summary = `${plural(files.length, "built file")}: ${files.length - changed.length} of the same size, ${changed.length} changed`;
+  const summary = `${plural(files.length, "built file")}: ${files.length - changed.length} unchanged, ${changed.length} changed`;
   return [{ name: "Sizes", summary, changes: changed.map((file) => fileText(file, all)) }];
 }
 
@@ -72,7 +72,7 @@ function fileText(file: TimingRow, all: readonly TimingRow[]): string {
   const sign = STATE_WORDS[stateOf(file)].slice(0, 1);
   if (file.status !== "measured") {
     const side = file.status === "missing-head" ? "base" : "head";
-    return `${sign} ${fileName(file)}: only the ${side} has it`;
+    return `${sign} ${fileName(file)}: only in the ${side}`;
   }
   const parts = all.filter(({ kind, id }) => kind === "size" && id === file.id);
   const compressed = parts.filter(({ metric }) => metric === "gzip" || metric === "brotli");

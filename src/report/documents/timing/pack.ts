@@ -17,7 +17,7 @@ import {
 const RAW_MAX = 1_200_000;
 const WHOLE_ROWS = 12;
 
-interface Place {
+interface LocatedRow {
   readonly record: number;
   readonly place: number;
   readonly name: string;
@@ -47,10 +47,10 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
   const calls = (row: TimingRow): number => (isExact ? 0 : row.blockCalls);
   const quads = new Map<number, string | null>();
   const warmUps = new Map<number, string | null>();
-  const addQuads = ({ row }: Place, index: number): void => {
+  const addQuads = ({ row }: LocatedRow, index: number): void => {
     if (!quads.has(index)) quads.set(index, fit(pack(slimRow(row, calls(row)))));
   };
-  const addWarmUps = ({ row }: Place, index: number): void => {
+  const addWarmUps = ({ row }: LocatedRow, index: number): void => {
     if (quads.get(index) === null || warmUps.has(index)) return;
     warmUps.set(index, fit(pack(warmUpsOf(row, calls(row)))));
   };
@@ -76,7 +76,7 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
 }
 
 /** Every row with its position in its record. Canaries come last. */
-function placesOf(records: readonly TimingRecord[]): Place[] {
+function placesOf(records: readonly TimingRecord[]): LocatedRow[] {
   const judged = byWeight(measuredRows(records)).map(({ row, record, name }) => ({
     record: records.indexOf(record),
     place: record.rows.indexOf(row),

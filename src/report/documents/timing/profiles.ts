@@ -17,14 +17,14 @@ import { placeText } from "./work.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { zeroAxis } from "../../chart-axes.js";
 
-type Place = Pick<FunctionWork, "name" | "file" | "line">;
+type FunctionLocation = Pick<FunctionWork, "name" | "file" | "line">;
 
 export interface ShownProfile {
   readonly name: string;
   /** "Base" and "Head", or one name. */
   readonly sides: readonly string[];
   /** The longest first, with the nanoseconds of a call on each side. */
-  readonly functions: readonly (Place & { readonly ns: readonly number[] })[];
+  readonly functions: readonly (FunctionLocation & { readonly ns: readonly number[] })[];
   /** Paths of the .cpuprofile files. */
   readonly files: readonly string[];
 }
@@ -55,8 +55,8 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
 }
 
 function profileTable({ name, sides, functions }: ShownProfile, count = Infinity): Table {
-  type One = ShownProfile["functions"][number];
-  const cells = sides.flatMap((side, at): Cell<One>[] => {
+  type ProfiledFunction = ShownProfile["functions"][number];
+  const cells = sides.flatMap((side, at): Cell<ProfiledFunction>[] => {
     const all = sum(functions, ({ ns }) => ns[at]!);
     return [
       [side, ({ ns }) => formatValue(ns[at], "nanoseconds")],
@@ -66,7 +66,7 @@ function profileTable({ name, sides, functions }: ShownProfile, count = Infinity
       ],
     ];
   });
-  return tableOf(`${name}: own time of each function in one call`, functions.slice(0, count), [
+  return tableOf(`${name}: self time per call, by function`, functions.slice(0, count), [
     ["Function", placeText],
     ...cells,
   ]);
@@ -89,7 +89,7 @@ function profileChart(profile: ShownProfile, index: number): ChartWithTable {
       title: name,
       summary,
       kind: "dots",
-      x: zeroAxis("own time in one call", "nanoseconds"),
+      x: zeroAxis("self time per call", "nanoseconds"),
       rows: shown.map((one) => one.name || placeText(one)),
       series: sides.map((label, at) => ({
         label,
@@ -111,13 +111,13 @@ export function profileSection(
     ["Profiles", "Time by function"],
     [
       text(
-        "V8 sampled the main thread for half a second, in a separate process. The time of a built-in function belongs to its caller. Samples show where time goes; they decide no verdict.",
+        "V8 sampled the main thread for half a second, in a separate process. Time in built-in functions is attributed to the caller. Profiles do not affect the verdict.",
         "lead",
       ),
       ...charts("wide", profiles.slice(0, CHART_ROWS_MAX).map(profileChart).slice(firstChart)),
       ...table(
         tableOf("Flame graphs: open these files in VS Code or in Chrome's DevTools", files, [
-          ["Row", ({ name }) => name],
+          ["Benchmark", ({ name }) => name],
           ["File", ({ path }) => path, "text"],
         ]),
       ),
@@ -146,7 +146,7 @@ export function profileContent(profiles: readonly ShownProfile[]): PageContent {
   const chart = profileChart(profiles[0]!, 0);
   return {
     kind: "profile",
-    question: "Which functions take the time?",
+    question: "Which functions take the most time?",
     answer: `In ${profiles[0]!.name}, ${chart.model.summary}.`,
     notes: [],
     goals: [],

@@ -26,7 +26,7 @@ export function terminalBlocks(
   const listed = byWeight(judgedRows(all)).filter(isNotable);
   const exact = listingsOf(records.flatMap((record) => record.rows)).flatMap(
     ({ name, summary, changes }) => [
-      text(`${name}: ${summary}`),
+      text(`${name}: ${summary}.`),
       ...changes.slice(0, CHANGES_MAX).map((change) => text(change, "note")),
       ...(changes.length > CHANGES_MAX
         ? [text(`and ${changes.length - CHANGES_MAX} more`, "note")]
@@ -65,7 +65,7 @@ export function remarkBlocks(judged: readonly Measured[], accepted: readonly Acc
     ...accepted.map(acceptedText),
     ...(rows.every(({ row }) => row.overhead === null)
       ? []
-      : [`A block's empty loop took at most ${(100 * overhead).toFixed(2)} % of it.`]),
+      : [`Loop overhead was at most ${(100 * overhead).toFixed(2)} % of the measured time.`]),
   ].map((line) => text(line));
 }
 
@@ -77,7 +77,7 @@ function reasonLines(rows: readonly Measured[]): string[] {
     row.note ?? (isByCounts(row) || voidingFlaw(row) !== undefined ? null : row.verdict.note);
   const byReason = Map.groupBy(rows, reasonOf);
   return [...byReason].flatMap(([reason, { length, 0: first }]) =>
-    reason === null ? [] : [`${length === 1 ? first!.name : `${length} rows`}: ${reason}`],
+    reason === null ? [] : [`${length === 1 ? first!.name : `${length} benchmarks`}: ${reason}`],
   );
 }
 
@@ -97,5 +97,7 @@ export function digestLines(rows: readonly TimingRow[]): string[] {
     (row) => row.rounds.length > 0 && row.digests.head === null && !resultFlaw(row),
   );
   if (bare.length === 0) return [];
-  return [`results of ${plural(bare.length, "row")} were not compared: no digest is given`];
+  return [
+    `Results of ${plural(bare.length, "benchmark")} were not compared: no digest is defined.`,
+  ];
 }

@@ -30,7 +30,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       y: shareAxis("share of quads at or below"),
       series: [
         { label: "quads", style: 0, points: steps(quads, low, high) },
-        { label: "medians of rounds", style: 1, points: steps(medians, low, high) },
+        { label: "round medians", style: 1, points: steps(medians, low, high) },
         ...floors.map((at) => ({ label: "floor", style: 6, points: vertical(at) })),
       ],
     },
@@ -38,10 +38,10 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       "Quantiles of the changes",
       [
         { name: "quads", values: quads },
-        { name: "medians of rounds", values: medians },
+        { name: "round medians", values: medians },
       ],
       [
-        ["Of", ({ name }) => name],
+        ["Sample", ({ name }) => name],
         ...SHOWN_QUANTILES.map((at): Cell<{ readonly values: readonly number[] }> => [
           formatValue(at, "percent"),
           ({ values }) => formatValue(quantile(values, at), "change"),
@@ -52,7 +52,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
 }
 
 function changeAxis(min: number, max: number): Axis {
-  return { label: "change, head over base", format: "change", scale: "linear", min, max };
+  return { label: "change from base to head", format: "change", scale: "linear", min, max };
 }
 
 function vertical(x: number): [number, number][] {
@@ -105,8 +105,8 @@ export function differencesChart(row: TimingRow): ChartWithTable {
         { label: "quads", style: 0, points: points(false) },
         ...(confirming.length === 0
           ? []
-          : [{ label: "quads of the confirmation", style: 2, points: confirming }]),
-        { label: "medians of rounds", style: 1, points: medians, isLarge: true },
+          : [{ label: "confirmation quads", style: 2, points: confirming }]),
+        { label: "round medians", style: 1, points: medians, isLarge: true },
       ],
       lines: [0, ...floorsOf(verdict)].map((y) => ({
         label: "no change, and the floor",
@@ -120,15 +120,15 @@ export function differencesChart(row: TimingRow): ChartWithTable {
 }
 
 /** One line per round. The table is in the page even without scripts. */
-export function roundsTable({ rounds }: TimingRow, name = "this row"): Table {
+export function roundsTable({ rounds }: TimingRow, name = "this benchmark"): Table {
   return tableOf(`Rounds of ${name}`, rounds, [
     ["Round", (_, index) => String(index + 1)],
     ["Quads", ({ quads }) => String(quads.length)],
     ["Change", (round) => changeText(roundLogRatio(round))],
-    ["For", ({ confirms }) => (confirms ? "confirmation" : "verdict"), "text"],
+    ["Purpose", ({ confirms }) => (confirms ? "confirmation" : "verdict"), "text"],
     ["Warm-up, base", ({ warmUp }) => warmUp.base.state, "text"],
     ["Warm-up, head", ({ warmUp }) => warmUp.head.state, "text"],
-    ["Took", ({ costMs }) => formatValue(costMs, "duration")],
+    ["Duration", ({ costMs }) => formatValue(costMs, "duration")],
   ]);
 }
 

@@ -1,4 +1,4 @@
-/** How a page shows measured rows: their states in words and shapes, their order, their times. */
+/** The state, sort order and formatted times of the benchmarks (rows) in a timing record. */
 import type {
   TimingRecord,
   TimingRow,
@@ -27,7 +27,7 @@ export type RowState = VerdictState | "wrong";
 
 /** Each state has its own shape, so that none depends on colour alone. */
 export const STATE_WORDS: Readonly<Record<RowState, string>> = {
-  wrong: "✗ other results",
+  wrong: "✗ results differ",
   regressed: "▲ regressed",
   improved: "▼ improved",
   equivalent: "= equivalent",
@@ -189,7 +189,7 @@ export function changeText(logRatio: number | null): string {
 export function intervalText(ci95: readonly [number, number] | null): string {
   if (ci95 === null) return "–";
   if (Math.max(-ci95[0], ci95[1]) > Math.log(10) && ci95[1] - ci95[0] > Math.log(10))
-    return "beyond tenfold";
+    return "wider than 10×";
   return ci95.map(changeText).join(" to ");
 }
 
@@ -207,7 +207,7 @@ export function isSteady(canaries: readonly { readonly delta: number }[]): boole
 /** The rows of one kind that are not times, in a few lines. */
 export interface Listing {
   readonly name: "Memory and loading" | "Behaviour" | "Sizes" | "Clusters";
-  /** "12 protocol metrics the same, 1 changed". */
+  /** "12 protocol metrics unchanged, 1 changed". */
   readonly summary: string;
   /** What changed, an entry for each protocol or file. */
   readonly changes: readonly string[];

@@ -56,11 +56,11 @@ function hasEvidence({ work, rounds, verdict }: TimingRow): boolean {
   return low > 0 || ratios.every((ratio) => ratio > Math.log(LARGE.always));
 }
 
-/** "row a may be slower (+40 % time, undecided)"; null: no undecided row looks slower. */
+/** "benchmark a may be slower (+40 % time, undecided)"; null: no undecided row looks slower. */
 export function suspectWords(all: readonly Measured[]): string | null {
   const [first, ...others] = suspectsOf(all);
   if (first === undefined) return null;
-  const more = others.length === 0 ? "" : `, and so may ${plural(others.length, "more row")}`;
+  const more = others.length === 0 ? "" : `, and so may ${plural(others.length, "more benchmark")}`;
   const change = `${changeText(first.change)} ${first.isTime ? "time" : "steps"}`;
-  return `row ${first.name} may be slower (${change}, undecided)${more}`;
+  return `benchmark ${first.name} may be slower (${change}, undecided)${more}`;
 }

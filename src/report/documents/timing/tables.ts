@@ -1,4 +1,4 @@
-/** The tables of paired measuring, as data. */
+/** The tables of a timing report. */
 import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
@@ -34,7 +34,7 @@ const timeText = ({ row }: Measured, side: "base" | "head"): string =>
 
 /** All columns of a row that was timed. Each format takes the columns that it has room for. */
 const CELLS: readonly Cell<Measured>[] = [
-  ["Row", ({ name }) => name],
+  ["Benchmark", ({ name }) => name],
   ["Base", (measured) => timeText(measured, "base")],
   ["Head", (measured) => timeText(measured, "head")],
   ["Work", workText],
@@ -88,7 +88,7 @@ const FIGURES_WIDTH_MAX = 64;
 
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
-    "Every row, the slowest in units of its floor first: time of one call, change with its 95 % interval, the change that would have been found with 80 % power, one-sided p-values",
+    "Time per call and its change, sorted by slowdown relative to the floor. The p-values are one-sided",
     rows,
     CELLS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
@@ -103,7 +103,10 @@ export function verdictTable(rows: readonly Measured[]): Table {
   );
   // A second table would part the verdicts from the times. The facts below it have the intervals of changed rows.
   const short = titles.filter((title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval");
-  return withShort(table, Object.fromEntries(["Row", ...short].map((title) => [title, title])));
+  return withShort(
+    table,
+    Object.fromEntries(["Benchmark", ...short].map((title) => [title, title])),
+  );
 }
 
 export function isCounted(rows: readonly Measured[]): boolean {
@@ -113,9 +116,9 @@ export function isCounted(rows: readonly Measured[]): boolean {
 /** The table for `--count`. */
 export function countTable(rows: readonly Measured[]): Table {
   const isTimed = rows.some(({ row }) => row.rounds.length > 0);
-  const caption = `Counted work of every row, the largest growth first: steps of one call${isTimed ? ", and the change of time in a short timing" : ""}`;
+  const caption = `Counted steps per call, largest increase first${isTimed ? ", with the change in time from a short timed run" : ""}`;
   return tableOf(caption, rows, [
-    ["Row", ({ name }) => name, "text", "Row"],
+    ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Base steps", ({ row }) => formatValue(row.work?.base, "count")],
     ["Head steps", ({ row }) => formatValue(row.work?.head, "count"), "figure", "Steps"],
     ["Work", workText, "figure", "Work"],
@@ -133,7 +136,7 @@ function probability(p: number | null): string {
 /** Exact metrics, of protocols or of files: one value per side. */
 export function exactTable(caption: string, rows: readonly Measured[]): Table {
   return tableOf(caption, rows, [
-    ["Of", ({ row }) => (row.kind === "size" ? fileName(row) : row.id)],
+    ["Subject", ({ row }) => (row.kind === "size" ? fileName(row) : row.id)],
     ["Metric", ({ row }) => row.metric, "text"],
     ["Base", ({ row }) => formatValue(row.exact?.base, "count")],
     ["Head", ({ row }) => formatValue(row.exact?.head, "count")],
@@ -164,17 +167,17 @@ export function canaryTable(records: readonly TimingRecord[]): Table {
     header.canaries.map((canary) => ({ ...canary, record: header.id })),
   );
   return tableOf(
-    "Noise check: each canary is a small kernel that is compared with itself",
+    "Noise check: small kernels compared with themselves, which should show no change",
     canaries,
     [
-      ["Canary", ({ id }) => id],
+      ["Kernel", ({ id }) => id],
       ["Record", ({ record }) => record, "text"],
       ["Moved by", ({ delta }) => changeText(delta)],
       [
         "State",
         (canary) =>
           !canary.stable
-            ? "✗ moved: times decide nothing"
+            ? "✗ moved: timings are unreliable"
             : isSteady([canary])
               ? "= held"
               : "? open",
@@ -212,7 +215,7 @@ function factsOf(header: TimingRecord["header"]): ReadonlyMap<string, string> {
     ["purpose", purpose],
     ["base", titled("base")],
     ["head", titled("head")],
-    ["looks after rounds", looks.join(", ")],
+    ["verdicts checked after rounds", looks.join(", ")],
     ["quads per round", String(quads)],
     ["seed", String(seed)],
     ["shard", `${shard.index} of ${shard.count}`],

@@ -18,7 +18,7 @@ describe("the time line of blocks", () => {
 
   it("uses the unit of the row", () => {
     const { model, table } = timeLineChart({ ...plain!, metric: "heap", unit: "bytes/call" });
-    expect((model as ScatterModel).y.label).toBe("bytes of one call");
+    expect((model as ScatterModel).y.label).toBe("bytes per call");
     expect(seriesOf({ ...plain!, unit: "bytes/call" })[0]!.points[0]!.words[1]).toMatch(/B$/);
     expect(table.rows[0]!.at(-1)).toMatch(/B$/);
   });
@@ -45,7 +45,7 @@ describe("the time line of blocks", () => {
     });
     const [base, head, collected, settled] = series;
     expect(collected!.points.map(({ words }) => words.at(-1))).toEqual(
-      [1, 2, 3].map(() => "a full garbage collection ran in it"),
+      [1, 2, 3].map(() => "a full garbage collection ran during this block"),
     );
     for (const [index, { x }] of collected!.points.entries()) {
       const block = head!.points.find((point) => point.x === x)!;

@@ -27,12 +27,12 @@ const EVENTS = {
   collected: {
     label: "full garbage collection",
     style: 4,
-    words: "a full garbage collection ran in it",
+    words: "a full garbage collection ran during this block",
   },
   settled: {
-    label: "compiling is finished here (seen in a probe process)",
+    label: "compilation finished (observed in a probe process)",
     style: 2,
-    words: "a probe saw no compiling from here on",
+    words: "a probe process saw no compilation after this point",
   },
 } as const;
 
@@ -59,12 +59,12 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
   });
   const [min, max] = scaleOf(row);
   const beyond = blocks.filter(({ y }) => y > max || y < min).length;
-  const edge = beyond === 0 ? "" : `; ${plural(beyond, "block")} beyond the scale at its edge`;
+  const edge = beyond === 0 ? "" : `; ${plural(beyond, "block")} out of range, drawn at the edge`;
   const pointsOf = (isShown: (block: Block) => boolean): ScatterPoint[] =>
     blocks
       .filter(isShown)
       .map(({ x, y, words }) => ({ x, y: Math.min(max, Math.max(min, y)), words }));
-  const label = row.unit.replace("/call", " of one call");
+  const label = row.unit.replace("/call", " per call");
   return {
     model: {
       id: "row-blocks",
@@ -150,7 +150,7 @@ function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
 function mediansTable(row: TimingRow): Table {
   const medianOf = (round: MeasuredRound, side: Block["side"]): string =>
     formatValue(sideTime({ ...row, rounds: [round] }, side), formatOf(row));
-  return tableOf("Median of the blocks by round", row.rounds, [
+  return tableOf("Median block time by round", row.rounds, [
     ["Round", (_, index) => String(index + 1)],
     ["Warm-up blocks, base", ({ warmUp }) => String(warmUp.base.ns.length)],
     ["Warm-up blocks, head", ({ warmUp }) => String(warmUp.head.ns.length)],

@@ -1,4 +1,4 @@
-/** Describes the rows of memory and loading. */
+/** Reports the gate's results for memory use and load time. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
 import { formatValue, plural } from "../../format.js";
@@ -55,13 +55,13 @@ export function usageListing(all: readonly TimingRow[]): Listing[] {
     const sign = STATE_WORDS[state === "advisory" ? "regressed" : state].slice(0, 1);
     return `${sign} ${row.id} ${row.metric}: ${usageText(row)}${note === null ? "" : `; ${note}`}`;
   });
-  const summary = `${counts.join(", ")}${isAdvice ? " (a rise fails with --also usage)" : ""}`;
+  const summary = `${counts.join(", ")}${isAdvice ? " (add --also usage to fail on an increase)" : ""}`;
   return [{ name: NAME, summary, changes }];
 }
 
 export function usageSection(all: readonly TimingRow[], summary: string): Section[] {
-  const figures = tableOf("Figures of memory and loading, the worst first", worstFirst(all), [
-    ["Row", ({ id, metric }) => `${id} ${metric}`],
+  const figures = tableOf("Memory use and load time, worst first", worstFirst(all), [
+    ["Benchmark", ({ id, metric }) => `${id} ${metric}`],
     ["Figure", ({ metric }) => USAGE_METRICS[metric as UsageName].title, "text"],
     ["Base", (row) => formatValue(row.exact?.base, formatOf(row))],
     ["Head", (row) => formatValue(row.exact?.head, formatOf(row))],

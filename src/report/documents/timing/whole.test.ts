@@ -177,7 +177,7 @@ describe("a report", () => {
         comments,
       ),
     ).toMatchSnapshot();
-    expect(canaryWords(moved.slice(0, 1))).toMatch(/too much scatter/);
+    expect(canaryWords(moved.slice(0, 1))).toMatch(/too much variance/);
   });
 
   it("names an undecided slower row first when the other slowdown is accepted", () => {
@@ -197,8 +197,12 @@ describe("a report", () => {
       },
     ];
     const { answer, notes } = pairedContent([record], { accepted });
-    expect([answer, notes[0]].join(" ")).toMatch(/^Row b may be slower.*\. Row a is slower/);
-    expect(renderTimingSummary(record, undefined, accepted, PIPE)).toMatch(/^\? Row b may be/);
+    expect([answer, notes[0]].join(" ")).toMatch(
+      /^Benchmark b may be slower.*\. Benchmark a is slower/,
+    );
+    expect(renderTimingSummary(record, undefined, accepted, PIPE)).toMatch(
+      /^\? Benchmark b may be/,
+    );
   });
 
   it("reports how many rounds would decide the open rows", () => {
@@ -212,7 +216,7 @@ describe("a report", () => {
       )[0];
     // 8 rounds with an error of 0.4 % need 8 (2.5 x 0.4 / 1)^2 = 8 rounds at a distance of 1 %.
     expect(way({ standardError: 0.0039 }, { standardError: 0.0042 })).toBe(
-      "To decide 2 rows: --rounds 10 --budget 1m.",
+      "To decide 2 benchmarks, use --rounds 10 --budget 1m.",
     );
     expect(way({ standardError: 0.0109 })).toContain("--rounds 60 ");
     expect(way({ delta: Math.log1p(0.02), floor: 0.02, standardError: 0.0000799 })).toContain(
@@ -225,7 +229,7 @@ describe("a report", () => {
     const ten = Math.log(10);
     expect(
       [intervalText([-ten, ten]), intervalText([-2.31, 0]), intervalText([0, 2.31])].map(
-        (text) => text === "beyond tenfold",
+        (text) => text === "wider than 10×",
       ),
     ).toEqual([false, true, true]);
   });
@@ -281,7 +285,7 @@ describe("long lists", () => {
       return texts
         .map(
           (text) =>
-            `${text.length} characters, ${text.match(/and \d+ more.*|\d+ rows left out|All \d+ rows/g)?.join("; ")}`,
+            `${text.length} characters, ${text.match(/and \d+ more.*|\d+ benchmarks omitted|All \d+ benchmarks/g)?.join("; ")}`,
         )
         .join("\n");
     });

@@ -23,12 +23,12 @@ export interface Finding {
 type OfRow = Pick<Measured, "row">;
 
 export const COUNT_LIMITS =
-  "Counts are not times. They do not see the inside of built-in functions, native add-ons, caches, garbage collection or the optimiser.";
+  "Counts are not times. They do not reflect built-in functions, native add-ons, caches, garbage collection or the optimiser.";
 
 export const CLOCK_CHECK =
-  "A short timing checked the counts of each row that changed. It can miss a change of a few per cent.";
+  "Each changed benchmark was also timed briefly to check its counts. This can miss a change of a few per cent.";
 
-const UNSTEADY = "not repeatable, because two counts of one commit differ";
+const UNSTEADY = "not repeatable, because two counts of the same commit differ";
 
 /**
  * The limits on rows, and on functions per row, in the terminal and in a comment. The page has all.
@@ -118,7 +118,9 @@ export function workFindings(all: readonly Measured[]): readonly Finding[] {
   const rest = rows.length - ROWS_MAX;
   return [
     ...rows.slice(0, ROWS_MAX).map(findingOf),
-    ...(rest > 0 ? [{ heading: `The page has ${plural(rest, "more row")}.`, lines: [] }] : []),
+    ...(rest > 0
+      ? [{ heading: `See the report for ${plural(rest, "more benchmark")}.`, lines: [] }]
+      : []),
   ];
 }
 
@@ -159,17 +161,17 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
   return [...Map.groupBy(remarks, ({ remark }) => remark)].map(([remark, rows]) => {
     const names = rows.map(({ measured }) => measured.name);
     if (names.length === 1) return `${names[0]}: ${remark}`;
-    return `${names.length} rows: ${remark}${remark === UNSTEADY ? `: ${namesText(names)}` : ""}`;
+    return `${names.length} benchmarks: ${remark}${remark === UNSTEADY ? `: ${namesText(names)}` : ""}`;
   });
 }
 
 function benchRemarks({ row: { bench } }: Measured): string[] {
   const { shared, differs, renamedFrom } = bench ?? {};
   return [
-    renamedFrom && `seems renamed from ${renamedFrom}`,
+    renamedFrom && `probably renamed from ${renamedFrom}`,
     shared && `${shared} changed, so both sides ran the head's version`,
     differs &&
-      `the bench differs between the sides (${namesText(differs)}), so their inputs may differ too`,
+      `the benchmark differs between base and head (${namesText(differs)}), so their inputs may differ too`,
   ].filter((line) => typeof line === "string");
 }
 
@@ -193,7 +195,7 @@ function countRemarks(measured: Measured): string[] {
     if (rounds.length === 0) return [];
     if (verdict.reason === "counts")
       return [
-        `${reasonToTime(work)}, but no edited function ran, and a short timing found no change`,
+        `${reasonToTime(work)}, but no edited function ran, and a short timed run found no change`,
       ];
   }
   if (!work.isRepeatable) return [UNSTEADY];
@@ -206,7 +208,7 @@ function countRemarks(measured: Measured): string[] {
   const isTimed = rounds.length > 0;
   const edited = work.functions.filter(({ isEdited }) => isEdited).map(placeText);
   if (isPassed && !isTimed && edited.length > 0) {
-    return [`${namesText(edited)} was edited; only time can judge all of it`];
+    return [`${namesText(edited)} was edited; only timing can show the full effect`];
   }
   // The lines below a changed row name its files already.
   if (!work.isEqual || directionOf(measured) !== 0) return [];
@@ -223,13 +225,13 @@ function functionsTable(rows: readonly Measured[]): Table {
   const functions = rows.flatMap((measured) =>
     measured.row.work!.functions.map((one) => ({ ...one, measured })),
   );
-  return tableOf("Functions whose work changed: steps in one call of the row", functions, [
-    ["Row", ({ measured }) => measured.name],
+  return tableOf("Functions whose work changed: steps per call", functions, [
+    ["Benchmark", ({ measured }) => measured.name],
     ["Function", placeText, "text"],
     ["Base", ({ base }) => formatValue(base, "count")],
     ["Head", ({ head }) => formatValue(head, "count")],
     [
-      "Of the row's work",
+      "Effect on total",
       ({ base, head, measured }) =>
         formatValue((head - base) / (measured.row.work!.base || 1), "change"),
     ],
@@ -242,10 +244,10 @@ export function workSection(all: readonly Measured[]): readonly Section[] {
   const others = ownRows(all).filter((one) => one.row.work !== undefined && !changed.includes(one));
   return section(
     "functions",
-    ["Functions", "Functions that do more or less"],
+    ["Functions", "Functions whose work changed"],
     [
       text(
-        "A step is a token of JavaScript in a block that ran, or an instruction of WebAssembly. Both sides made the same calls, at the smallest size of the bench.",
+        "A step is a JavaScript token in an executed block, or a WebAssembly instruction. Both sides made the same calls, at the benchmark's smallest size.",
         "lead",
       ),
       ...table(functionsTable([...changed, ...others])),

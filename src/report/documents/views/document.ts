@@ -179,7 +179,7 @@ export function viewsSection(records: readonly ViewsRecord[]): Section[] {
     [
       text(answer, "lead"),
       { kind: "facts", facts },
-      text(status, state === "wrong" ? "wrong" : "note"),
+      ...[status].flat().map((line) => text(line, state === "wrong" ? "wrong" : "note")),
       ...charts("narrow", [chart]),
       ...sections.flatMap(({ blocks }) => blocks).filter(({ kind }) => kind !== "downloads"),
     ],

@@ -1,4 +1,4 @@
-/** Charts of WASM beside TypeScript: what a start takes, ratios by scope, time against bytes. */
+/** Charts that compare WASM with TypeScript: start-up time, speed-up by scope, and time by input size. */
 import {
   WASM_SCOPES,
   type Boundary,
@@ -51,10 +51,10 @@ export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
     const own = starts.filter((start) => start.kernel === kernel);
     const model: BarsModel = {
       id: `start-${kernel}`,
-      title: `From bytes to the first result: ${kernel}`,
-      summary: `${firstResultText(own)}. Medians of cold processes; a warm call is in the table.`,
+      title: `Time to first result: ${kernel}`,
+      summary: `${firstResultText(own)}. Times are medians over cold starts. See the table for warm calls.`,
       kind: "bars",
-      x: zeroAxis("time, medians added", "duration"),
+      x: zeroAxis("time (sum of medians)", "duration"),
       rows: own.map(startLabel),
       parts: START_PARTS.map(({ label, phases }) => ({
         label,
@@ -78,7 +78,7 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
   const whole = headlineScopes(scopes);
   const faster = whole.filter(({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1).length;
   const summary = `End to end, WASM is faster in ${faster} of ${whole.length} kernels. ${DECIDED_BY}`;
-  const texts = { id: "scopes-ratios", title: "How many times as long as WASM, by scope", summary };
+  const texts = { id: "scopes-ratios", title: "WASM speed-up by scope", summary };
   return withTable(ratioDots({ ...texts, rows: kernels, series }, SPEEDUP_AXIS), "Kernel");
 }
 
@@ -92,7 +92,7 @@ export function kernelsChart(boundary: readonly Boundary[]): ChartWithTable | un
 type RatioPoint = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
 
 /**
- * How many times as fast WASM is, by size. A log axis cannot show size 0.
+ * WASM speed-up by size. A log axis cannot show size 0.
  * @param breakEven a size to mark
  */
 export function ratioChart(
@@ -133,7 +133,7 @@ export function ratioChart(
   return {
     model: {
       id,
-      title: "How many times as fast WASM is, by size",
+      title: "WASM speed-up by size",
       summary: "Above 1, WASM is faster. Below 1, TypeScript is. Whiskers are 95 % intervals.",
       kind: "scatter",
       x,
@@ -143,7 +143,7 @@ export function ratioChart(
       goals,
     },
     table: {
-      caption: `Time of TypeScript divided by time of WASM: ${lines.map(({ label }) => label).join(", ")}`,
+      caption: `WASM speed-up over TypeScript: ${lines.map(({ label }) => label).join(", ")}`,
       columns: figureColumns(`Size in ${unit}`, ...lines.map(({ label }) => label)),
       rows: sizes.map((size) => [
         formatValue(size, "count"),
@@ -172,14 +172,14 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
   const from = first.bytes;
   const to = plotted.at(-1)!.bytes;
   const times = plotted.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
-  const x = spanAxis("bytes of a batch", "count", [from, to], 1.3);
-  const y = logAxis("time of a call", "nanoseconds", times);
+  const x = spanAxis("bytes per batch", "count", [from, to], 1.3);
+  const y = logAxis("time per call", "nanoseconds", times);
   const at = breakEven?.bytes ?? 0;
   const label = `break-even, ${formatBytes(Math.ceil(at))}`;
   const model: ScatterModel = {
     id: `boundary-${kernel}`,
-    title: `Time against bytes: ${kernel}`,
-    summary: `${boundarySummary(each)}. Lines are c0 + c1 × bytes; 0 bytes is in the table.`,
+    title: `Time by batch size: ${kernel}`,
+    summary: `${boundarySummary(each)}. Lines are c0 + c1 × bytes. See the table for empty batches.`,
     kind: "scatter",
     x,
     y,
@@ -224,14 +224,14 @@ function boundarySummary(each: Boundary): string {
   const { wasm, ts, breakEven } = each;
   if (wasm === null || ts === null || breakEven === null) return boundaryFinding(each);
   const line = ({ c0, c1 }: BoundaryLine): string =>
-    `${timeText(Math.max(0, c0))} a call and ${formatValue(c1, "nanoseconds")} a byte`;
+    `${timeText(Math.max(0, c0))} per call and ${formatValue(c1, "nanoseconds")} per byte`;
   return `${boundaryFinding(each)}. WASM costs ${line(wasm)}, TypeScript ${line(ts)}`;
 }
 
 /** At which sizes WASM is faster. */
 export function boundaryFinding(each: Boundary): string {
   const { breakEven, points } = each;
-  if (breakEven === null) return "Too few sizes for a line";
+  if (breakEven === null) return "Too few sizes to fit a line";
   const where = {
     always: "WASM is faster at every size",
     never: "TypeScript is faster at every size",
@@ -243,7 +243,9 @@ export function boundaryFinding(each: Boundary): string {
     breakEven.wasmFaster === "never"
       ? !points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1)
       : each.surelyFasterFrom === null;
-  const open = isOpen ? ", only by the fitted lines: the measured ratios are undecided" : "";
+  const open = isOpen
+    ? " according to the fitted lines, but the measured ratios are undecided"
+    : "";
   return where + open;
 }
 
@@ -256,6 +258,6 @@ function pointsTable({ kernel, points, wasm, ts }: Boundary): Table {
     ["WASM fitted", ({ bytes }) => fitted(wasm, bytes)],
     ["TypeScript", ({ arms: variants }) => timeText(variants[1].median)],
     ["TypeScript fitted", ({ bytes }) => fitted(ts, bytes)],
-    ...ratioCells<RatioPoint>("TypeScript over WASM", (point) => point.tsOverWasm),
+    ...ratioCells<RatioPoint>("Speed-up", (point) => point.tsOverWasm),
   ]);
 }

@@ -66,8 +66,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
   const parts = partsOf(records.filter((record) => record.function === undefined));
   const isPartial = records.some(({ status }) => status === "partial");
   const timed = parts.scopes.length + parts.starts.length + parts.boundary.length;
-  const compared =
-    timed === 0 ? "no times were taken" : "all results were equal before times were taken";
+  const compared = timed === 0 ? "nothing was timed" : "all results matched before timing";
   const sections = sectionsOf(parts);
   return {
     ...ofRecords(records, sections),
@@ -126,12 +125,12 @@ function terminalBlocks(parts: WasmParts): Block[] {
     ...table({ ...sizes, rows: sizes.rows.slice(0, TERMINAL_SIZES) }),
     ...table({ ...functions, rows: functions.rows.slice(0, TERMINAL_FUNCTIONS) }),
     ...(against !== null && functions.rows.length === 0
-      ? [text("No function changed its size.")]
+      ? [text("No function changed in size.")]
       : []),
   ];
 }
 
-/** It prefers the end-to-end figures. */
+/** The headline and facts, from the end-to-end figures if there are any. */
 function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
   const { scopes, size, starts, boundary } = parts;
   const named = (rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[]) =>
@@ -148,7 +147,7 @@ function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
     const [raw, brotli] = [size.rawBytes, size.brotliBytes].map((bytes) =>
       formatValue(bytes, "bytes"),
     );
-    return { answer: `The module has ${raw}, ${brotli} with brotli.` };
+    return { answer: `The module is ${raw} (${brotli} with brotli).` };
   }
   if (starts.length > 0) {
     const own = starts.filter(({ kernel }) => kernel === starts[0]!.kernel);
@@ -191,22 +190,22 @@ function batchSections({ scopes, boundary }: WasmParts): Section[] {
 
 function startSections({ starts, variants, samples }: WasmParts): Section[] {
   return [
-    ...section("phases", "Phases of a start", [
+    ...section("phases", "Start-up phases", [
       text(
-        `${samples} fresh ${samples === 1 ? "process" : "processes"} for every start. Cold and warm times are shown beside each other and are never averaged.`,
+        `${samples} fresh ${samples === 1 ? "process" : "processes"} per configuration. Cold and warm times are shown side by side and are never averaged.`,
         "lead",
       ),
       ...charts("", startCharts(starts)),
       ...table(phasesTable(starts)),
       text(
-        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, compile means to load and run the bundle (which reads it once more), and instantiate means to bind a memory. By default V8 compiles a function of WASM at its first call, so that the first call pays for it; lazy-off pays for all functions at once.",
+        "Bytes are compiled synchronously by new WebAssembly.Module. For TypeScript, compile means to load and run the bundle (which reads it once more), and instantiate means to bind a memory. By default V8 compiles a WASM function on first use, so the first call pays for it; lazy-off pays for all functions at once.",
       ),
     ]),
     ...section("tiers", "Tiers", [
       ...table(tiersTable(starts, variants)),
       ...variants.map(({ name, note }) => text(`${name}: ${note}.`)),
       text(
-        "Flags that change the tiers of WASM do not affect JavaScript, and nobody uses them in production. So starts with such flags have no ratio to TypeScript. The tier was read in a separate process, with V8's natives on.",
+        "WASM tiering flags do not affect JavaScript and are not used in production, so runs with these flags are not compared with TypeScript. The tier was read in a separate process, with V8's natives syntax enabled.",
       ),
     ]),
   ];
@@ -217,10 +216,10 @@ function spaceSections({ memory, size, against }: WasmParts): Section[] {
     ...section("memory", "Memory", [
       ...table(memoryTable(memory)),
       text(
-        "Both backends work on a shared WebAssembly memory, which grows in place and detaches no view; V8 does not count it as external. It grows by half at least, and never shrinks. After dispose the allocator keeps the buffers that all objects share.",
+        "Both backends work on a shared WebAssembly memory, which grows in place and detaches no view; V8 does not count it as external. It grows by at least half, and never shrinks. After dispose the allocator keeps the buffers that all objects share.",
       ),
     ]),
-    ...section("size", "Size of the module", size === null ? [] : moduleBlocks(size, against)),
+    ...section("size", "Module size", size === null ? [] : moduleBlocks(size, against)),
   ];
 }
 
@@ -238,7 +237,7 @@ function methodOf({ samples, rounds }: WasmParts): Block[] {
       ? []
       : [
           text(
-            `Scopes and sizes: in each of ${plural(rounds, "round")} either side had a new process, and blocks took turns, ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with Student's interval. Lines are least squares with weights 1 / variance; their intervals widen where points do not lie on a line.`,
+            `Scopes and sizes: in each of ${plural(rounds, "round")} each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with a Student's t confidence interval. Lines are least squares with weights 1 / variance; their intervals widen where points do not lie on a line.`,
           ),
         ]),
   ];

@@ -71,7 +71,7 @@ function answerWithoutSplit(
   const at = `at ${sizeText(sizes.at(-1)!, unit)}`;
   const verdicts = functions.flatMap((each) => verdictsAt(each, sizes.at(-1)!));
   const decided = verdicts.filter(({ side }) => side !== null);
-  if (decided.length === 0) return `No side is clearly faster ${at}; more rounds may decide.`;
+  if (decided.length === 0) return `Neither side is clearly faster ${at}; more rounds may decide.`;
   if (isSplit(verdicts)) return `The faster side ${at} depends on the kernel.`;
   const side = decided[0]!.side!;
   if (decided.length < verdicts.length) {

@@ -1,4 +1,4 @@
-/** The figures of WASM beside TypeScript for machines: one row per sample, and medians as metrics. */
+/** Exports WASM comparison records as CSV (one row per sample), JUnit cases and OpenMetrics gauges. */
 import type { Csv } from "../../formats/csv.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";

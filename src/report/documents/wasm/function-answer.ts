@@ -24,15 +24,15 @@ export function winnerText({ ratio }: Pick<Ratio, "ratio">): string {
   return `${side} is ${factorText(Math.max(ratio, 1 / ratio))} times as fast as ${other}`;
 }
 
-/** It uses measured ratios and no fitted line, because the time of a function need not be linear in its size. */
+/** The headline. It uses measured ratios rather than a fitted line, because the time of a function need not be linear in its size. */
 export function functionAnswer(points: readonly Point[], unit: string): string {
   const decided = points.findLast((point) => fasterSide(point) !== null);
-  if (decided === undefined) return "No side is clearly faster; more rounds may decide.";
+  if (decided === undefined) return "Neither side is clearly faster; more rounds may decide.";
   const rest = decided === points.at(-1) ? "" : "; larger sizes are undecided";
   return `${winnerText(decided.tsOverWasm)} at ${sizeText(decided.bytes, unit)}${rest}.`;
 }
 
-/** The size from which on the winner of the largest size wins; null: there is no such pair of decided neighbours. */
+/** The size at which the faster side last changes, or null unless the sizes on both sides of it have a clear winner. */
 export function breakEvenOf(points: readonly Point[]): number | null {
   const side = points.length === 0 ? null : fasterSide(points.at(-1)!);
   const before = points.findLastIndex((point) => fasterSide(point) !== side);
@@ -82,7 +82,7 @@ export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmF
       name: "WASM cannot win",
       unit: "count",
       value: `at ${list} ${unit}`,
-      note: `crossing the boundary alone takes longer than TypeScript's call (${bound})`,
+      note: `crossing the boundary alone takes longer than the TypeScript call (${bound})`,
     },
   ];
 }

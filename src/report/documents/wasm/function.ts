@@ -34,13 +34,16 @@ import {
 import { moduleBlocks } from "./tables.js";
 import { adviceBlocks, advisedSteps, percent, profileBlocks, whyAnswer, whyFacts } from "./why.js";
 
-type Own = Pick<
+type FunctionContent = Pick<
   ReportContent,
   "question" | "answer" | "facts" | "status" | "chart" | "sections" | "terminal" | "notes"
 >;
 
 /** @param records all with a function. The last one gives the answer; each has its sections. */
-export function functionsContent(records: readonly WasmRecord[], title: string | undefined): Own {
+export function functionsContent(
+  records: readonly WasmRecord[],
+  title: string | undefined,
+): FunctionContent {
   const record = records.at(-1)!;
   const own = record.function!;
   const { name, unit, notes, sizes, loader, why } = own;
@@ -48,25 +51,26 @@ export function functionsContent(records: readonly WasmRecord[], title: string |
   const inputs = Math.min(...sizes.map((size) => size.inputs));
   const compared =
     sizes.length === 0
-      ? "No results were compared"
-      : `Results were equal for ${inputs} inputs at each size`;
+      ? "No results were compared."
+      : `Results were equal for ${inputs} inputs at each size.`;
   const rounds = Math.min(...points.map(({ arms: variants }) => variants[0].ns.length));
   const facts = points.length === 0 ? [] : factsOf(own, points);
   const status = [
-    record.status === "partial" && "Interrupted: parts are missing",
+    record.status === "partial" && "Interrupted: parts are missing.",
     compared,
-    points.length > 0 &&
-      [
-        `${rounds} ${rounds === 1 ? "round" : "rounds"} of new processes, loaded by ${loader}`,
-        ...conditionTexts([own.nodeEnv], own.isPinned),
-      ].join("; "),
+    ...(points.length === 0
+      ? []
+      : [
+          `${rounds} ${rounds === 1 ? "round" : "rounds"} in fresh processes, loaded by ${loader}.`,
+          ...conditionTexts([own.nodeEnv], own.isPinned),
+        ]),
     own.plain &&
       facts.every(({ name: fact }) => fact !== PLAIN_FACT) &&
-      `The line-by-line port has ${ratioText(own.plain.ratio)} the speed of TypeScript`,
-    own.isResident && "The data stayed in the module: no copy was timed",
+      `The line-by-line port runs at ${ratioText(own.plain.ratio)} the speed of TypeScript.`,
+    own.isResident && "The data stayed in the module, so copying was not timed.",
   ];
   const last = points.at(-1);
-  const next = last && why === undefined && !wins(last.tsOverWasm) && ` ${whyHint(own)}`;
+  const next = last && why === undefined && !wins(last.tsOverWasm) && whyHint(own);
   const marks = advisedSteps(own).map(({ label, tsOverWasm }) => {
     return { label, points: [{ bytes: why!.size, tsOverWasm }] };
   });
@@ -77,7 +81,7 @@ export function functionsContent(records: readonly WasmRecord[], title: string |
       : `${name} was not timed by size.`,
     facts,
     notes: notes.map((line) => `Warning: ${line}`),
-    status: `${status.filter(Boolean).join(". ")}.${next || ""}`,
+    status: [...status, next].filter((line) => typeof line === "string"),
     chart: ratioChart(
       "ratio-by-size",
       [{ label: name, points }, ...marks],
@@ -104,7 +108,7 @@ function whyHint({ path, folder }: WasmFunction): string {
 }
 
 /** When the facts have no room for it, the status has this ratio. */
-const PLAIN_FACT = "Speed of its line-by-line port";
+const PLAIN_FACT = "Speed-up of line-by-line port";
 
 function factsOf(own: WasmFunction, points: Boundary["points"]): Fact[] {
   const { bytes, tsOverWasm } = points.at(-1)!;
@@ -114,7 +118,7 @@ function factsOf(own: WasmFunction, points: Boundary["points"]): Fact[] {
   const bound = boundFacts(points, own);
   const hasRoom = found.length + bound.length < FACTS_MAX - 1;
   return [
-    ratioFact(own.why ? "Speed of WASM as written" : "Speed of WASM", tsOverWasm, at),
+    ratioFact(own.why ? "WASM speed-up as written" : "WASM speed-up", tsOverWasm, at),
     ...found,
     ...(plain && hasRoom ? [ratioFact(PLAIN_FACT, plain)] : []),
     ...(found.length === 0 ? rangeFacts(points, own.unit) : []),
@@ -144,7 +148,7 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
       ...table(ratesTable(record)),
       text(SHARES),
     ]),
-    ...part("start", "Start", [...table(startsTable(record)), text(START)]),
+    ...part("start", "Start-up", [...table(startsTable(record)), text(START)]),
     ...part("space", "Memory and module", [
       ...table(spaceTable(record)),
       ...(size === null ? [] : moduleBlocks(size.module, size.against)),
@@ -153,7 +157,7 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
 }
 
 const SHARES =
-  "Computing is the time within the module. Calling is the cost of entering it. Copying is all that the glue does: it converts and copies arguments and results, and allocates memory for them. The shares are measured in a separate process, and are estimates below 100 ns. The best possible ratio is that of a module that computes in no time.";
+  "Computing is the time within the module. Calling is the cost of entering it. Copying is everything the glue code does: it converts and copies arguments and results, and allocates memory for them. The shares are measured in a separate process, and are estimates below 100 ns. The best possible ratio assumes that computing takes no time.";
 const START =
   "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes removing the types.";
 const PARTS = ["computing", "copying", "calling"] as const;
@@ -164,16 +168,11 @@ function sizesTable({ boundary, function: own }: WasmRecord): Table {
   const { sizes, unit } = own!;
   const rows = sizes.map((size, at) => ({ ...size, point: boundary[0]?.points[at] }));
   type Row = (typeof rows)[number];
-  return tableOf(`Time of a call by size in ${unit}, and the shares of the time of WASM`, rows, [
+  return tableOf(`Time per call by size in ${unit}, with a breakdown of the WASM time`, rows, [
     ["Size", ({ size }) => formatCount(size), "text", "size"],
     ["TypeScript", ({ point }) => timeText(point?.arms[1].median), "figure", "ts"],
     ["WASM", ({ point }) => timeText(point?.arms[0].median), "figure", "wasm"],
-    ...ratioCells<Row>(
-      "TypeScript over WASM",
-      (row) => row.point?.tsOverWasm,
-      "ts/wasm",
-      "95 % interval",
-    ),
+    ...ratioCells<Row>("Speed-up", (row) => row.point?.tsOverWasm, "ts/wasm", "95 % interval"),
     ["Computing", ({ shares }) => percent(shares?.computing), "figure", "compute"],
     ["Copying", ({ shares }) => percent(shares?.copying), "figure", "copy"],
     ["Calling", ({ shares }) => percent(shares?.calling), "figure", "call"],
@@ -192,7 +191,7 @@ function ratesTable({ boundary, function: own }: WasmRecord): Table | undefined 
     rateCells(rows, ({ arms }) => arms[0].median, ["WASM", "wasm"]),
   ];
   if (sides[0]!.length === 0) return undefined;
-  return tableOf(`Work in a second, by size in ${own!.unit}`, rows, [
+  return tableOf(`Throughput by size in ${own!.unit}`, rows, [
     ["Size", ({ size }) => formatCount(size), "text", "size"],
     ...sides.flat(),
   ]);
@@ -200,7 +199,7 @@ function ratesTable({ boundary, function: own }: WasmRecord): Table | undefined 
 
 function startsTable({ function: own }: WasmRecord): Table {
   const at = `at ${sizeText(own!.firstCallSize ?? own!.sizes[0]?.size ?? 0, own!.unit)}`;
-  return tableOf("Time to start: medians of new processes", own!.starts.toReversed(), [
+  return tableOf("Start-up time: median over fresh processes", own!.starts.toReversed(), [
     ["Side", ({ arm: backend }) => BACKEND_LOOKS[backend].label, "text", "start"],
     ["Load", ({ load }) => timeText(load?.median), "figure", "load"],
     [
@@ -222,11 +221,11 @@ function spaceTable({ function: own, size }: WasmRecord): Table {
     [`module ${size?.against?.file}`, size?.against?.rawBytes],
     ["linear memory at the start", memory?.startBytes],
     ["linear memory after all sizes", memory?.endBytes],
-    [`JavaScript heap, a TypeScript call ${at}`, largest?.allocated?.ts],
-    [`JavaScript heap, a WASM call ${at}`, largest?.allocated?.wasm],
+    [`JavaScript heap per TypeScript call ${at}`, largest?.allocated?.ts],
+    [`JavaScript heap per WASM call ${at}`, largest?.allocated?.wasm],
   ] as const;
   const known = rows.filter(([, bytes]) => bytes !== undefined);
-  return tableOf("Size of the module, and memory", known, [
+  return tableOf("Module size and memory use", known, [
     ["Part", ([name]) => name, "text", "space"],
     ["Size", ([, bytes]) => formatBytes(Math.round(bytes!)), "figure", ""],
   ]);
@@ -243,10 +242,10 @@ function timesChart(
   return withTable({
     id: `times-by-size${suffix}`,
     kind: "lines",
-    title: "Time of a call, by size",
-    summary: "The lower line is faster. The time of WASM includes its glue.",
+    title: "Time per call, by size",
+    summary: "The lower line is faster. WASM times include the glue code.",
     x: spanAxis(`size in ${unit}`, "count", [points[0]!.bytes, points.at(-1)!.bytes]),
-    y: logAxis("time of a call", "nanoseconds", times),
+    y: logAxis("time per call", "nanoseconds", times),
     series: Object.values(BACKEND_LOOKS).map((look, at) => ({
       ...look,
       points: points.map((point) => [point.bytes, point.arms[at]!.median] as const),
@@ -263,7 +262,7 @@ function sharesChart({ sizes, unit }: WasmFunction, suffix: string): ChartWithTa
   const model: BarsModel = {
     id: `shares${suffix}`,
     kind: "bars",
-    title: "Where the time of WASM goes",
+    title: "Where WASM spends its time",
     summary: `At ${last.label}, ${percent(last.computing)} of it is computing.`,
     x: shareAxis("share of a call"),
     rows: known.map(({ label }) => label),

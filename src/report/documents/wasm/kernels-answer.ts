@@ -10,7 +10,7 @@ export function kernelsAnswer(
 ): { readonly answer: string; readonly facts: readonly Fact[] } {
   const facts = ratios
     .slice(0, FACTS_MAX)
-    .map((each) => ratioFact(`Speed of WASM in ${each.name}`, each));
+    .map((each) => ratioFact(`WASM speed-up in ${each.name}`, each));
   const kernels = ratios.length === 1 ? ratios[0]!.name : plural(ratios.length, "kernel");
   const end = `${kernels}${scope === "" ? "" : `, ${scope}`}.`;
   if (!ratios.some(isSure)) {

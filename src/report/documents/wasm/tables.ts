@@ -1,4 +1,4 @@
-/** The tables of WASM beside TypeScript, as data. */
+/** The tables that compare WASM with TypeScript. */
 import { moversOf } from "../../../records/wasm/movers.js";
 import {
   WASM_PHASES,
@@ -55,7 +55,7 @@ export function startLabel({ arm: backend, variant }: Pick<WasmStart, "arm" | "v
 
 export function phasesTable(starts: readonly WasmStart[]): Table {
   const caption =
-    "Phases of a start: median over processes, 95 % interval (BCa). Steady is a warm batch of 16 KiB, the first call the same batch when cold";
+    "Start-up phases: median over processes, 95 % interval (BCa). First call and Steady time the same 16 KiB batch, cold and warm";
   const cell = (name: WasmPhase): Cell<WasmStart> => {
     const text = ({ phases }: WasmStart): MarkedText => {
       const { median, ci95 } = phases.find(({ phase }) => phase === name)!;
@@ -73,7 +73,7 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
 
 export function tiersTable(starts: readonly WasmStart[], variants: readonly WasmVariant[]): Table {
   const caption =
-    "Tiers of V8: steady time over that of default, paired by round. A ratio to TypeScript is shown only for the flags of production";
+    "V8 tiers: steady-state time relative to the default, paired by round. Only production flags are compared with TypeScript";
   const own = starts.filter(({ arm: backend }) => backend === "wasm");
   const flags = ({ variant }: WasmStart): string =>
     variants.find(({ name }) => name === variant)?.flags.join(" ") || "none";
@@ -85,38 +85,30 @@ export function tiersTable(starts: readonly WasmStart[], variants: readonly Wasm
     ["Flags", flags, "text"],
     ["Tier when warm", ({ tier }) => tier ?? "–", "text", "tier when warm"],
     ["Steady", ({ phases }) => timeText(phases.find(({ phase }) => phase === "steady")!.median)],
-    ...ratioCells("Over default", overDefault, "steady/default"),
-    [
-      "TypeScript over it",
-      ({ tsOver }) => (tsOver ? formatValue(tsOver.ratio, "ratio") : "not comparable"),
-    ],
-    ["95 % interval of that", ({ tsOver }) => formatRange(tsOver?.ci95, "ratio")],
+    ...ratioCells("Relative to default", overDefault, "steady/default"),
+    ["Speed-up", ({ tsOver }) => (tsOver ? formatValue(tsOver.ratio, "ratio") : "not comparable")],
+    ["Speed-up, 95 % interval", ({ tsOver }) => formatRange(tsOver?.ci95, "ratio")],
   ]);
 }
 
 export function scopesTable(scopes: readonly ScopeRow[]): Table {
   const caption =
-    "Three scopes of one batch: median block over rounds; the ratio is paired block by block. End to end decides";
+    "Median time per batch in three scopes. Speed-ups are paired block by block, and the headline uses end to end";
   return tableOf(caption, scopes, [
     KERNEL,
     ["Scope", ({ scope }) => SCOPE_LABELS[scope], "text", "scope"],
     ["Batch", ({ bytes }) => formatBytes(bytes)],
     ["WASM", (row) => timeText(row.arms[0].median), "figure", "wasm"],
-    ["95 % of WASM", (row) => timeRange(row.arms[0].ci95)],
+    ["WASM, 95 % interval", (row) => timeRange(row.arms[0].ci95)],
     ["TypeScript", (row) => timeText(row.arms[1].median), "figure", "ts"],
-    ["95 % of TypeScript", (row) => timeRange(row.arms[1].ci95)],
-    ...ratioCells<ScopeRow>(
-      "TypeScript over WASM",
-      (row) => row.tsOverWasm,
-      "ts/wasm",
-      "95 % interval",
-    ),
+    ["TypeScript, 95 % interval", (row) => timeRange(row.arms[1].ci95)],
+    ...ratioCells<ScopeRow>("Speed-up", (row) => row.tsOverWasm, "ts/wasm", "95 % interval"),
   ]);
 }
 
 /** "from 312 B", "always", "below 4 KiB". */
 export function breakEvenText({ breakEven }: Pick<Boundary, "breakEven">): string {
-  if (breakEven === null) return "no line";
+  if (breakEven === null) return "no fit";
   const { wasmFaster, bytes } = breakEven;
   if (bytes === null) return wasmFaster;
   return `${wasmFaster} ${formatBytes(Math.ceil(bytes))}`;
@@ -124,7 +116,7 @@ export function breakEvenText({ breakEven }: Pick<Boundary, "breakEven">): strin
 
 export function boundaryTable(boundary: readonly Boundary[]): Table {
   const caption =
-    "Time of a call against its bytes, t = c0 + c1 × bytes: intervals at 95 %; misfit is about 1 where a line fits; exponent b of t ~ bytes^b from 1 KiB on";
+    "Time per call, fitted as t = c0 + c1 × bytes. The exponent is b in t ~ bytes^b, for 1 KiB and above";
   const rows = boundary.flatMap((each) =>
     (["wasm", "ts"] as const).map((side) => ({ ...each, side, line: each[side] })),
   );
@@ -140,10 +132,10 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
   return tableOf(caption, rows, [
     KERNEL,
     ["Backend", ({ side }) => BACKEND_LOOKS[side].label, "text", "backend"],
-    ["c0, a call", ({ line }) => (line ? timeText(cost(line.c0)!) : "–"), "figure", "a call"],
-    ["95 % of c0", ({ line }) => formatRange(line?.c0Ci95.map(cost), "nanoseconds")],
-    ["c1, a byte", ({ line }) => formatValue(line?.c1, "nanoseconds"), "figure", "a byte"],
-    ["95 % of c1", ({ line }) => timeRange(line?.c1Ci95)],
+    ["c0, per call", ({ line }) => (line ? timeText(cost(line.c0)!) : "–"), "figure", "per call"],
+    ["c0, 95 % interval", ({ line }) => formatRange(line?.c0Ci95.map(cost), "nanoseconds")],
+    ["c1, per byte", ({ line }) => formatValue(line?.c1, "nanoseconds"), "figure", "per byte"],
+    ["c1, 95 % interval", ({ line }) => timeRange(line?.c1Ci95)],
     ["Misfit", ({ line }) => formatValue(line?.chiSquare, "number")],
     ["Exponent", exponent],
     [
@@ -152,24 +144,24 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
       "figure",
       "wasm is faster",
     ],
-    ["Surely faster from", surely, "figure", "surely from"],
+    ["Clearly faster from", surely, "figure", "clear from"],
   ]);
 }
 
 export function memoryTable(memory: readonly MemoryRow[]): Table {
   const caption =
-    "Memory of one batch of 8 MiB through the class: pages of 64 KiB, what the allocator holds, buffers outside the JavaScript heap (linear memory is not among them)";
+    "Memory use for one 8 MiB batch, end to end. Pages are 64 KiB. External means buffers outside the JavaScript heap, excluding linear memory";
   return tableOf(caption, memory, [
     KERNEL,
     ["Backend", ({ backend }) => BACKEND_LOOKS[backend].label, "text", "backend"],
     ["Pages before", (row) => formatCount(row.pagesBefore), "figure", "pages"],
     ["Pages after", (row) => formatCount(row.pagesAfter), "figure", "after"],
-    ["Growths", (row) => formatCount(row.grows), "figure", "grows"],
-    ["Time of all growths", (row) => timeText(row.grow.median), "figure", "time"],
-    ["Allocator at work", (row) => formatBytes(row.liveBytes), "figure", "live"],
+    ["Grow calls", (row) => formatCount(row.grows), "figure", "grows"],
+    ["Total grow time", (row) => timeText(row.grow.median), "figure", "time"],
+    ["Allocated in use", (row) => formatBytes(row.liveBytes), "figure", "live"],
     ["After dispose", (row) => formatBytes(row.liveBytesEnd)],
     ["External before", (row) => formatBytes(row.externalBefore)],
-    ["External at work", (row) => formatBytes(row.externalAfter), "figure", "external"],
+    ["External in use", (row) => formatBytes(row.externalAfter), "figure", "external"],
   ]);
 }
 
@@ -203,7 +195,7 @@ export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
     return { name, is: now.get(name) ?? 0, was: before?.get(name) ?? 0 };
   });
   return tableOf(
-    `Size of ${size.file} in bytes${against ? `, against ${against.file}` : ""}`,
+    `Size of ${size.file} in bytes${against ? `, compared with ${against.file}` : ""}`,
     rows,
     [
       ["Part", ({ name }) => name, "text", "part"],
@@ -221,7 +213,7 @@ export function functionsTable({ functions, file, rawBytes }: ModuleSize): Table
     `Largest ${shown.length} of ${formatCount(functions.length)} functions of ${file}`,
     shown,
     [
-      ["Function", ({ name }) => name ?? "(without a name)", "text", "largest functions"],
+      ["Function", ({ name }) => name ?? "(unnamed)", "text", "largest functions"],
       ["Bytes", ({ bytes }) => formatCount(bytes), "figure", "bytes"],
       ["Share", ({ bytes }) => formatValue(bytes / rawBytes, "percent")],
     ],
@@ -231,7 +223,7 @@ export function functionsTable({ functions, file, rawBytes }: ModuleSize): Table
 export function moversTable(before: ModuleSize, after: ModuleSize): Table {
   const movers = moversOf(before, after);
   const shown = movers.slice(0, TOP);
-  const caption = `Functions that moved from ${before.file} to ${after.file}: the first ${shown.length} of ${formatCount(movers.length)}`;
+  const caption = `Functions that changed size from ${before.file} to ${after.file}: the first ${shown.length} of ${formatCount(movers.length)}`;
   return tableOf(caption, shown, [
     ["Function", ({ name }) => name, "text", "function"],
     ["Before", (row) => formatCount(row.before), "figure", "before"],

@@ -1,4 +1,4 @@
-/** What `hearsay wasm --why` has found: the confirmed edits with their price, all variants, and where the time goes. */
+/** Reports the findings of `hearsay wasm --why`: confirmed edits and their trade-offs, all variants tried, and profiles. */
 import {
   TIME_PARTS,
   type Ratio,
@@ -48,7 +48,7 @@ export function whyAnswer(own: WasmFunction): string | null {
   if (step === undefined) return null;
   const { tsOverWasm, tried } = step;
   const changes = tried.length > 2 ? plural(tried.length, "change") : titlesOf(step);
-  const result = isSure(tsOverWasm) ? winnerText(tsOverWasm) : "no side is clearly faster";
+  const result = isSure(tsOverWasm) ? winnerText(tsOverWasm) : "neither side is clearly faster";
   const start = isSure(tsOverWasm) && tsOverWasm.ratio < 1 ? "Even with" : "With";
   return `${start} ${changes}, ${result} at ${sizeText(own.why!.size, own.unit)}.`;
 }
@@ -58,7 +58,7 @@ export function whyFacts(own: WasmFunction): Fact[] {
   if (why === undefined) return [];
   const steps = advisedSteps(own).map((step) =>
     ratioFact(
-      step.isResident ? "Speed without copying" : "Speed of the best build",
+      step.isResident ? "Speed-up without copying" : "Speed-up of the best build",
       step.tsOverWasm,
       titlesOf(step),
     ),
@@ -68,7 +68,7 @@ export function whyFacts(own: WasmFunction): Fact[] {
   const most = TIME_PARTS.toSorted((a, b) => parts[b] - parts[a])[0]!;
   return [
     {
-      name: "Largest share of its time",
+      name: "Largest share of WASM time",
       unit: "share",
       value: parts[most],
       note: PART_NAMES[most],
@@ -83,7 +83,7 @@ export function adviceBlocks(own: WasmFunction): Block[] {
   const failures = why.tried.flatMap((one) => {
     const failure = one.failure ?? stepOf(why, one)?.failure;
     // The price of a variant is the usual cause of its failure.
-    const price = one.price === null ? "" : `. Its price: ${one.price}`;
+    const price = one.price === null ? "" : `. Trade-off: ${one.price}`;
     return failure ? [text(`${one.title}: ${failure}${price}`, "note")] : [];
   });
   const nothing =
@@ -101,7 +101,7 @@ export function adviceBlocks(own: WasmFunction): Block[] {
 }
 
 const METHOD =
-  "A gain of 2× halves the time. The first look times each change alone, and may be chance. New rounds then add one change after another to those that were kept.";
+  "A gain of 2× halves the time. Screening times each change on its own, so its result may be noise. New rounds then test the changes one by one, on top of those already kept.";
 
 /** @param before the step that was advised before it: its prices are not repeated */
 function stepBlocks(step: Advised, before: Advised | undefined): Block[] {
@@ -116,10 +116,10 @@ function stepBlocks(step: Advised, before: Advised | undefined): Block[] {
       "lead",
     ),
     ...[...Map.groupBy(edits, ({ file }) => file)].flatMap(([file, lines]) => [
-      text(`Put into ${file}:`),
+      text(`Add to ${file}:`),
       ...lines.map(({ line }) => text(line, "command")),
     ]),
-    ...prices.map((price) => text(`Price: ${price}`)),
+    ...prices.map((price) => text(`Trade-off: ${price}`)),
   ];
 }
 
@@ -144,7 +144,7 @@ function variantsTable(why: Why, unit: string): Table {
   const gain = (one: TriedChange) => stepOf(why, one)?.gain;
   return tableOf(`Gain of each variant at ${sizeText(why.size, unit)}`, tried, [
     ["Variant", ({ title }) => title, "text", "variant"],
-    ["First look", ({ firstGain }) => ratioText(firstGain), "figure", "first look"],
+    ["Screening", ({ firstGain }) => ratioText(firstGain), "figure", "screening"],
     ...ratioCells("Gain in new rounds", gain, "gain", "95 % interval"),
     ["Outcome", (one) => outcomeOf(why, one), "text", ""],
   ]);
@@ -183,7 +183,7 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
     profiles[side] ? [{ label, ...profiles[side] }] : [],
   );
   const parts = TIME_PARTS.filter((part) => sides.some((side) => side.parts[part] >= SHARE_MIN));
-  const caption = `Shares of the time of each side as written, at ${sizeText(size, unit)}`;
+  const caption = `Time breakdown for each side as written, at ${sizeText(size, unit)}`;
   const shares = tableOf(caption, parts, [
     ["Work", (part) => PART_NAMES[part], "text", "where the time goes"],
     ["TypeScript", (part) => percent(profiles.ts?.parts[part]), "figure", "ts"],
@@ -201,13 +201,13 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
     ["Function", ({ name }) => (isPage ? name : shortened(name)), "text", "hottest functions"],
     ["Share", ({ share }) => percent(share), "figure", "share"],
     ["Work", ({ part }) => PART_NAMES[part], "text"],
-    ["Place", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],
+    ["Location", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],
   ]);
   const model = {
     id: `time-parts${suffix}`,
     kind: "bars",
-    title: "Where the time of each side goes",
-    summary: `From samples of the stack at ${sizeText(size, unit)}.`,
+    title: "Where each side spends its time",
+    summary: `From stack samples at ${sizeText(size, unit)}.`,
     x: shareAxis("share of a call"),
     rows: sides.map(({ label }) => label),
     parts: TIME_PARTS.filter((part) => sides.some((side) => side.parts[part] > 0)).map((part) => ({

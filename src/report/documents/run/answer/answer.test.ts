@@ -67,7 +67,7 @@ describe("failure detectors", () => {
   it("have notes on the cheapest, the next faster one, and the limits of a short run", () => {
     expect(notes[0]).toBe("Phi 8 is cheaper: 4.2 KiB/s per node instead of 166 KiB/s.");
     expect(notes[1]).toBe(
-      "SWIM 75 is faster (1.57 s), but worse in the false alarms per node and hour (0.55).",
+      "SWIM 75 is faster (1.57 s), but worse on false alarms per node and hour (0.55).",
     );
     expect(facts[1]).toMatch(/^False alarms .* none seen \(up to [\d,.]+ possible\)$/);
   });
@@ -285,7 +285,7 @@ describe("what is not certain", () => {
     expect(answer([partialRecord()]).sentence).toBe(
       "The run was interrupted before there was an answer.",
     );
-    expect(answer([]).sentence).toMatch(/^No trial was finished/);
+    expect(answer([]).sentence).toMatch(/^No trial finished/);
   });
 
   it("lets runs share the first place", () => {
@@ -315,7 +315,7 @@ describe("charts of cost", () => {
     const { summary } = bytesChart(
       prepareRuns([timed("short", 2048, 1e5), timed("long", 1024, 1e6)]),
     )!.model;
-    expect(summary).toContain("long sends 1 KiB per node and second; short sends 2 KiB");
+    expect(summary).toContain("long sends 1 KiB per node per second; short sends 2 KiB");
   });
 
   it("count one copy per informed node, and not those in flight", () => {

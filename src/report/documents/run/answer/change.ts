@@ -63,7 +63,7 @@ export function changeAnswer<T extends Measured>(
     proven.find((each) => isFault(last, each) && verdictOf(first, last, each) === "worse") ??
     (turn === undefined && isSettled ? proven[0] : undefined) ??
     main;
-  // A fault that never began makes the effect one for another question, so the effect is only a note.
+  // If the fault never began, the effect was measured without it, so it is only a note.
   const isLate = runs.every((run) => run.isLate === true);
   const exception = isLate ? "" : exceptionOf(runs.toReversed(), [name, ...names]);
   const [text, ...notes] = effectOf(change, name, exception, name === main ? turn : undefined);

@@ -112,7 +112,7 @@ export function bestOf<T extends Measured>(
   const losers = runs.filter((run) => !pool.includes(run));
   const next = others[0] ?? placed(losers, main)[0] ?? runs.find((run) => run !== best)!;
   const [most, more] = superlative(best, main);
-  const field = most === "best" ? ` in the ${labelOf(textOf(best.record, main))}` : "";
+  const field = most === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
   const first = `the ${most} of ${words && "the "}${plural(pool.length, noun)}${words || field}`;
   const [own, other] = [best, next].map((run) => labelIn(run, noun));
   let claim = `${own} is ${rivals.length > 0 ? "among " : ""}${first}`;
@@ -226,7 +226,7 @@ function faultyNote(
     .slice(0, 1)
     .map(
       (run) =>
-        `${run.label} is ${superlative(run, main)[1]} (${valueText(run, main)}), but worse in the ${label} (${valueText(run, fault)})`,
+        `${run.label} is ${superlative(run, main)[1]} (${valueText(run, main)}), but worse on ${label} (${valueText(run, fault)})`,
     );
 }
 

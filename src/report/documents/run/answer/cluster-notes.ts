@@ -17,7 +17,7 @@ export function clusterNotes(runs: readonly Run[]): string[] {
       if (text === undefined) return [];
       const where =
         hit.length === runs.length ? "" : ` (${hit.map(({ label }) => label).join("; ")})`;
-      return [`A limit of the model${where}: ${text}.`];
+      return [`Model limitation${where}: ${text}.`];
     },
   );
   return [...causes.slice(0, CAUSES_MAX), ...omissions];

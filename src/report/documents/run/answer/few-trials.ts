@@ -31,5 +31,5 @@ function equalNote(run: Measured, trials: number): string {
   });
   if (name === undefined || trials >= UNANIMOUS_TRIALS_MIN) return "";
   const head = headOf(textOf(run.record, name));
-  return `${head}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further ones may differ`;
+  return `${head}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further trials may differ`;
 }

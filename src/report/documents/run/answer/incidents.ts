@@ -24,7 +24,7 @@ export function vacancyText({ trials }: Run): string {
   const roles = [...new Set(vacant.flatMap(({ vacantRoles = [] }) => vacantRoles))].join(" or ");
   const some =
     vacant.length === trials.length ? "" : ` in ${vacant.length} of ${trials.length} trials`;
-  return `no node had the role ${roles} at that time${some}, so the fault hit nobody`;
+  return `no node had the role ${roles} at that time${some}, so the fault had no effect`;
 }
 
 function untrackedText({ trials }: Run): string {
@@ -33,7 +33,7 @@ function untrackedText({ trials }: Run): string {
   const roles = [...new Set(blind.flatMap(({ untrackedRoles = [] }) => untrackedRoles))].join(
     " or ",
   );
-  return `in ${blind.length} of ${trials.length} trials the fault of the role ${roles} hit only nodes that the model does not track, so nobody detects it; raise the parameter subjects`;
+  return `in ${blind.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the subjects parameter`;
 }
 
 function unsureText({ trials }: Run): string {
@@ -44,13 +44,13 @@ function dropsText({ trials }: Run): string {
   const drops = sum(trials.map(({ queueDrops = 0 }) => queueDrops));
   if (drops === 0) return "";
   const each = Math.ceil(drops / trials.length);
-  return `full queues dropped ${formatCount(each)} ${each === 1 ? "message" : "messages"} in a trial; environment.queueMs sets how long a message may wait for a link`;
+  return `full queues dropped ${formatCount(each)} ${each === 1 ? "message" : "messages"} per trial. environment.queueMs sets how long a message may wait for a link`;
 }
 
 function closedText({ trials }: Run): string {
   const closed = Math.ceil(sum(trials.map(({ busyClosed = 0 }) => busyClosed)) / trials.length);
   if (closed === 0) return "";
-  return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} in a trial, so some messages may arrive too early or too late; raise environment.keptConnections`;
+  return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} per trial, so some messages may arrive too early or too late. Increase environment.keptConnections`;
 }
 
 /** The note on settings without effect. A setting that acted in at least one trial is not listed. */

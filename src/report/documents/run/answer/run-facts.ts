@@ -1,4 +1,4 @@
-/** The measures of a run as facts, alone or beside those of another run. */
+/** Turns a run's measures into facts (tiles), optionally compared with another run. */
 import type { GoalRecord } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
 import { simulatedHours } from "../../../../simulator/metrics/measures.js";

@@ -7,7 +7,7 @@ import { stateOf } from "./goal-answer.js";
 
 /** "4 runs, all complete; both backends gave equal digests." */
 export function statusText(runs: readonly Run[]): string {
-  if (runs.length === 0) return "No record of a run was given; hearsay run demo writes some.";
+  if (runs.length === 0) return "No run records were given. Create some with hearsay run demo.";
   const partial = runs.filter(({ record }) => record.status === "partial");
   const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
   const compared = runs.filter(
@@ -29,7 +29,7 @@ export function statusText(runs: readonly Run[]): string {
       : compared.length > 0
         ? `; both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`
         : runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
-          ? "; one backend ran, so there was nothing to compare"
+          ? "; only one backend ran, so there was nothing to compare"
           : "";
   return `${parts.join(", ")}${state}.`;
 }

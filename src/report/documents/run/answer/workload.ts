@@ -7,7 +7,7 @@ import { withNotes, type CourseChart } from "../questions/over-time.js";
 import { quoted, type Run } from "../runs.js";
 import { answerNames } from "../values.js";
 
-/** A subject that broke a law. It has no record. */
+/** A subject that violated a property. It has no record. */
 export interface Invalid {
   readonly name: string;
   readonly message: string;

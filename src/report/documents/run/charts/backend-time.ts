@@ -1,4 +1,4 @@
-/** The time of a trial, and that of a node's round, on each backend. */
+/** Charts of the wall time per trial, and per node per round, on each backend. */
 import type { RunVariant } from "../../../../records/run/record.js";
 import { logAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
@@ -7,8 +7,8 @@ import { BACKEND_LOOKS } from "../../../speedups.js";
 import { variantOf, type Run } from "../runs.js";
 
 const CHARTS = [
-  ["nsPerNodeRound", "nanoseconds", "time-per-node", "Time per node and round"],
-  ["elapsedMs", "duration", "time-per-trial", "Time of one trial"],
+  ["nsPerNodeRound", "nanoseconds", "time-per-node", "Time per node per round"],
+  ["elapsedMs", "duration", "time-per-trial", "Time per trial"],
 ] as const;
 
 export function backendTimeCharts(runs: readonly Run[]): ChartWithTable[] {
@@ -22,7 +22,8 @@ export function backendTimeCharts(runs: readonly Run[]): ChartWithTable[] {
       .filter(({ values }) => values.some(Boolean));
     const all = series.flatMap(({ values }) => values.flatMap((value) => value ?? []));
     const x = logAxis("wall time", format, all.length === 0 ? [1] : all);
-    const summary = "Means over the trials. From two trials on, whiskers are 95 % intervals.";
+    const summary =
+      "Means over the trials. With two or more trials, whiskers are 95 % confidence intervals.";
     return withTable({
       id,
       title,

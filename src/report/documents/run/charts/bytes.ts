@@ -15,7 +15,7 @@ function lastsSetTime({ record: { scenario }, trials }: Run): boolean {
 export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const isTimed =
     runs.some(lastsSetTime) && runs.every(({ record }) => record.scenario.clock.kind === "event");
-  const per = isTimed ? "per node and second" : "per node";
+  const per = isTimed ? "per node per second" : "per node";
   const rows = runs.flatMap((run) => {
     const value = meanOf(run, isTimed ? "bytesPerNodeSecond" : "bytesPerNode");
     return value === null ? [] : [{ run, label: run.label, value }];
@@ -32,7 +32,7 @@ export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
       ? ""
       : `; ${most.label} sends ${bytes(most.value)}${factor > 0 ? `, ${formatValue(factor, "number")} times as much` : ""}`;
   const views = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
-    ? " Exchanges of views do not count."
+    ? " View exchanges are excluded."
     : "";
   return withTable({
     id: "bytes",

@@ -13,7 +13,7 @@ const WORDS = {
   lower: "▼ lower",
   same: "= the same",
   open: "undecided",
-  "not compared": "not compared: other machine",
+  "not compared": "not compared: different machine",
 } as const;
 
 /** @param labels the labels of the two runs */
@@ -33,7 +33,7 @@ export function changesChart(
   const summary = isMeasured
     ? `Of ${all}, in ${labels[1]}: higher ${count("higher")}, lower ${count("lower")}, the same ${count("same")}, undecided ${count("open")}. ${DECIDED_BY}`
     : `Too few trials for intervals: any of these ${all} may differ by chance.`;
-  const texts = { id: "change-ratios", title: `${labels[1]} over ${labels[0]}`, summary };
+  const texts = { id: "change-ratios", title: `${labels[1]} relative to ${labels[0]}`, summary };
   const series = [
     { label: isMeasured ? "ratio with its 95 % interval" : "ratio", style: 0, values },
   ];

@@ -35,7 +35,7 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
     })
     .sort((a, b) => a.at - b.at);
   const band = runs.some(({ trials }) => trials.length > 1)
-    ? " Lines are medians over the trials; bands reach from the 10th to the 90th percentile."
+    ? " Lines are medians over the trials; bands span the 10th to the 90th percentile."
     : "";
   const first = reached[0];
   if (first === undefined) return `${reachWords(runs).noneHas("99 %")}${band}`;
@@ -44,7 +44,7 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
   const last = reached.at(-1)!;
   if (runs.some(hasStream)) {
     const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${timeText(last.at)}`;
-    return `Each node counts with its share of the items. In ${quoted(first.label)} 99 % of the deliveries arrive within ${timeText(first.at)} after their item was created${slowest}.${band}`;
+    return `Each node is weighted by the share of items it has. In ${quoted(first.label)} 99 % of the deliveries arrive within ${timeText(first.at)} after their item was created${slowest}.${band}`;
   }
   if (reached.length === 1)
     return `${quoted(first.label)} reaches 99 % at ${timeText(first.at)}.${band}`;

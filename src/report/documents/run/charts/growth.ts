@@ -19,7 +19,7 @@ export function growthChart(growths: readonly Growth[]): ChartWithTable | undefi
   return {
     model: {
       id: `growth-${clock}`,
-      title: isRound ? "Rounds against the number of nodes" : "Time against the number of nodes",
+      title: isRound ? "Rounds by number of nodes" : "Time by number of nodes",
       summary: growthSummary(growths),
       kind: "scatter",
       x: spanAxis("nodes", "nodes", sizes, 1.5),
@@ -54,8 +54,8 @@ function growthSummary(growths: readonly Growth[]): string {
   const theory =
     known.length === 0
       ? ""
-      : ` Leading terms of theory: ${known.join(", ")}; thin dashes are the whole formula.`;
-  return `${slopes.join("; ")}.${theory} Whiskers are 95 % intervals of the means, by the spread of all trials around the line.`;
+      : ` Theory (leading terms): ${known.join(", ")}. Dashed lines show the full formula.`;
+  return `${slopes.join("; ")}.${theory} Whiskers are 95 % intervals of the means, based on the spread of all trials around the line.`;
 }
 
 function fittedLine({ label, style, points, line }: Growth): ScatterLine {
@@ -100,7 +100,7 @@ function pointWords({ clock }: Growth, { mean, low, high, trials }: GrowthPoint)
 function pointsTable(growths: readonly Growth[]): Table {
   const { clock, percent } = growths[0]!;
   const format = clock === "round" ? "number" : "duration";
-  const caption = `${clock === "round" ? "Rounds" : "Time"} until ${percent} % of the nodes are informed, by their number: mean over trials`;
+  const caption = `${clock === "round" ? "Rounds" : "Time"} until ${percent} % of the nodes are informed, by number of nodes: mean over trials`;
   const rows = growths.flatMap((of) => of.points.map((point) => ({ ...point, of })));
   return tableOf(caption, rows, [
     ["Runs", ({ of }) => of.label],
@@ -129,7 +129,7 @@ export function slopeTable(growths: readonly Growth[]): Table | undefined {
     ["95 % from", ({ line }) => text(line.ci95[0])],
     ["95 % to", ({ line }) => text(line.ci95[1])],
     [
-      "Leading terms of theory",
+      "Theory (leading terms)",
       ({ known }) => (known ? `${known.slopeText} = ${text(known.slope)}` : "–"),
     ],
     [

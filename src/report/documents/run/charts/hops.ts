@@ -27,14 +27,14 @@ const DISTRIBUTIONS: readonly Distribution[] = [
   },
   {
     id: "lookup-hops",
-    title: "Hops of a lookup",
+    title: "Hops per lookup",
     x: "hops until a lookup ends",
     y: "share of the lookups",
     histogram: lookupHops,
   },
   {
     id: "degrees",
-    title: "Neighbours of a node, at the start",
+    title: "Initial neighbours per node",
     x: "neighbours that send to a node",
     y: "share of the nodes",
     histogram: ({ record }) => record.observed?.degreeHistogram,

@@ -11,9 +11,9 @@ import { lacks, meanOf, textOf } from "../values.js";
 import type { Clock } from "./over-time.js";
 
 const CHARTS = [
-  ["time", "timeTo100", "Time against loss"],
-  ["copies", "messagesPerNode", "Messages against loss"],
-  ["residue", "residue", "Nodes missed against loss"],
+  ["time", "timeTo100", "Time by loss rate"],
+  ["copies", "messagesPerNode", "Messages by loss rate"],
+  ["residue", "residue", "Nodes missed by loss rate"],
 ] as const;
 
 /** null unless every trial has a value. */

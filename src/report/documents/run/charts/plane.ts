@@ -1,4 +1,4 @@
-/** Runs as points in the plane of two measures, with the line of those that no other run beats in both. */
+/** A scatter plot of runs by two measures, with their Pareto front. */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { fittingAxis, logAxis } from "../../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../../chart.js";
@@ -76,14 +76,15 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   }));
   const front = frontOf(runs, along, up);
   const line = {
-    label: "none is better in both",
+    label: "Pareto front",
     style: FRONT_STYLE,
     points: stairs(front.map(at)),
   };
   const answers = runs
     .filter((run) => chosen.some(({ variant }) => variant === run.variant))
     .map(at);
-  const key = fault && rings.some(Boolean) && `A ring is worse in the ${labelOf(measure(fault))}.`;
+  const key =
+    fault && rings.some(Boolean) && `Rings mark runs that are worse on ${labelOf(measure(fault))}.`;
   const way = `Further ${first.better === "higher" ? "right" : "left"} and further down is better.`;
   const title = `${headOf(first)} against ${labelOf(second)}${condition && `, ${condition}`}`;
   const summary = [way, key, answers.length > 0 ? "The circle marks the answer." : ""]
@@ -96,7 +97,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
     table: tableOf(title, runs, [
       ["Run", ({ label }) => label],
       ...names.map((name): Cell<Measured> => [headOf(measure(name)), (run) => cellText(run, name)]),
-      ["None is better in both", (run) => (front.includes(run) ? "yes" : ""), "text"],
+      ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
     ]),
   };
 }

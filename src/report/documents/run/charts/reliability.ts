@@ -119,12 +119,12 @@ function reliabilitySummary(found: readonly Reliability[]): string {
       const interval = ci95.includes(null) ? "" : ` (${formatRange(ci95, "number")})`;
       return `${formatValue(slope, "number")}${interval} in ${label}`;
     });
-  return `Each further 9 of reliability costs this many rumor messages per node (95 % interval of the fitted line): ${texts.join(", ")}.`;
+  return `Extra rumor messages per node for each additional 9 of reliability (95 % interval of the fitted line): ${texts.join(", ")}.`;
 }
 
 function reliabilityTable(found: readonly Reliability[]): Table {
   const rows = found.flatMap((of) => of.points.map((point) => ({ ...point, of })));
-  return tableOf("Rumor messages and nodes missed along a parameter: means over trials", rows, [
+  return tableOf("Rumor messages and nodes missed, by parameter value: means over trials", rows, [
     ["Runs", ({ of }) => of.label],
     ["Parameter", ({ of, value }) => `${of.parameter} ${value}`],
     ["Rumor messages per node", ({ copies }) => trimmed(copies)],

@@ -1,5 +1,5 @@
 /**
- * The time per node and round by number of nodes, on both backends. It rises when the state
+ * The time per node per round by number of nodes, on both backends. It rises when the state
  * outgrows a cache.
  */
 import { logAxis, spanAxis } from "../../../chart-axes.js";
@@ -56,11 +56,11 @@ export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefin
   const times = curves.flatMap(({ points }) => points.flatMap(({ low, high }) => [low, high]));
   return withTable({
     id: "scaling",
-    title: "Time of a node's round against size",
+    title: "Time per node per round, by network size",
     kind: "lines",
     summary: summaryOf(curves),
     x: spanAxis("nodes", "nodes", sizes),
-    y: logAxis("wall time per node and round", "nanoseconds", times),
+    y: logAxis("wall time per node per round", "nanoseconds", times),
     series,
   });
 }
@@ -100,10 +100,10 @@ function summaryOf(curves: readonly Curve[]): string {
   );
   const steepest = steps.reduce((most, step) => (step.growth > most.growth ? step : most));
   if (steepest.growth < GROWTH_MIN) {
-    return "These trials do not show that the time per node and round rises with size.";
+    return "These trials do not show that the time per node per round rises with size.";
   }
   const { label, from, to, growth } = steepest;
   const size = (point: Point): string =>
     `${formatValue(point.nodes, "count")} (${formatValue(point.memoryBytes, "bytes")})`;
-  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}: ${formatValue(growth, "ratio")} the time per node and round.`;
+  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}: ${formatValue(growth, "ratio")} the time per node per round.`;
 }

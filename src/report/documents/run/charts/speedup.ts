@@ -24,6 +24,6 @@ export function speedupChart(runs: readonly Run[]): ChartWithTable {
     ? asSentence(`${parts.join("; ")}. ${DECIDED_BY}`)
     : "Too few pairs of trials for an interval: this may be chance.";
   return withTable(
-    speedupDots(rows, { id: "speedup", title: "Speed-up of WASM over TypeScript", summary }),
+    speedupDots(rows, { id: "speedup", title: "WASM speed-up over TypeScript", summary }),
   );
 }

@@ -1,4 +1,4 @@
-/** The planes of a page of runs: speed against cost, and detection time against false alarms. */
+/** Scatter plots of trade-offs between runs: speed against cost, and detection time against false alarms. */
 import { formatCount } from "../../../../shared/units.js";
 import type { ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";

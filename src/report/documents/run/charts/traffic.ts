@@ -15,7 +15,7 @@ export function trafficChart(runs: readonly Run[], clock: Clock): ChartWithTable
     style: run.index,
     ...trafficCurve(run.trials, { nodes: run.record.scenario.nodes, perSecond: !isRound }),
   }));
-  const unit = `per node and ${isRound ? "round" : "second"}`;
+  const unit = `per node per ${isRound ? "round" : "second"}`;
   return timeChart(own, clock, series, {
     id: `traffic-${clock}`,
     title: `Rumor messages, by ${isRound ? "round" : "simulated time"}`,
@@ -36,7 +36,7 @@ function trafficSummary(series: readonly LineSeries[], isRound: boolean): string
     ? `round ${formatValue(top.at, "number")}`
     : formatValue(top.at, "duration");
   const copies = formatValue(top.value, "number");
-  const rate = `${copies} ${copies === "1" ? "rumor message" : "rumor messages"} per node and ${isRound ? "round" : "second"}`;
+  const rate = `${copies} ${copies === "1" ? "rumor message" : "rumor messages"} per node per ${isRound ? "round" : "second"}`;
   const lead =
     peaks.length === 1 ? "Traffic is highest" : `Traffic is highest in ${quoted(top.label)}`;
   return `${lead} at ${place}: ${rate}.`;

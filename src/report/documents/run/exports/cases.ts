@@ -1,4 +1,4 @@
-/** Runs as cases of JUnit. */
+/** Exports runs as JUnit test cases. */
 import type { JunitCase } from "../../../formats/junit.js";
 import type { Run } from "../runs.js";
 import { sum } from "../../../../shared/statistics/sum.js";

@@ -1,4 +1,4 @@
-/** Runs as families of OpenMetrics. */
+/** Exports runs as OpenMetrics metric families. */
 import type { Family } from "../../../formats/openmetrics.js";
 import type { RunRecord } from "../../../../records/run/record.js";
 import { mean } from "../../../../shared/statistics/sum.js";
@@ -51,7 +51,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
     },
     {
       name: "hearsay_run_node_round_seconds",
-      help: "Wall time per node and round, mean over trials.",
+      help: "Wall time per node per round, mean over trials.",
       samples: variants.map(({ labels, trials }) => ({
         labels,
         value: trials.length === 0 ? null : mean(trials, (trial) => trial.nsPerNodeRound / 1e9),

@@ -37,7 +37,7 @@ export function remainingCurve(trials: readonly TrialRecord[]): Curve {
   );
 }
 
-/** Copies sent per node and round, or per second where `perSecond`. */
+/** Copies sent per node per round, or per second where `perSecond`. */
 export function trafficCurve(
   trials: readonly TrialRecord[],
   { nodes, perSecond }: { nodes: number; perSecond: boolean },

@@ -34,7 +34,7 @@ describe("a crowded chart", () => {
   it("reports how many lines are faint, and leaves none out", () => {
     const own = runs.filter(({ record }) => record.scenario.clock.kind === "round");
     const { model } = coverageChart(runs, "round")!;
-    expect(model.summary).toContain(`${own.length - 6} of ${own.length} runs are faint`);
+    expect(model.summary).toContain(`${own.length - 6} of ${own.length} runs are greyed out`);
     expect((model as LinesModel).series).toHaveLength(own.length);
   });
 

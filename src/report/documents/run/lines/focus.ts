@@ -24,7 +24,7 @@ export function focused(model: LinesModel, runs: readonly Measured[]): LinesMode
   const others = series
     .filter(({ label }) => !focus.includes(label))
     .map(({ band: _, ...each }) => ({ ...each, isFaint: true }));
-  const note = `${others.length} of ${series.length} runs are faint: point at a line for its name.`;
+  const note = `${others.length} of ${series.length} runs are greyed out. Hover over a line to see its name.`;
   return { ...model, summary: `${summary} ${note}`, series: [...chosen, ...others] };
 }
 

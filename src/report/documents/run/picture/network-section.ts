@@ -20,7 +20,7 @@ export function networkSection(runs: readonly Run[]): Section[] {
     return `<figure class="network">${drawing(links, informed, text)}<figcaption>${escape(text)}</figcaption></figure>`;
   });
   const lead =
-    "Each dot is a node, each line a link at the start of the trial. The stronger the colour of a dot, the earlier the rumor came; an empty one was never reached.";
+    "Each dot is a node, each line a link at the start of the trial. The stronger the colour of a dot, the earlier the rumor arrived. A hollow dot was never reached.";
   const html = `<p class="lead">${lead}</p>\n<div class="networks">${figures.join("\n")}</div>`;
   return section("network", ["Network", "The network"], [{ kind: "html", html }]);
 }

@@ -35,7 +35,7 @@ export function pictureMarkup({ shown, leftOut }: Pictures, isFirst = false): st
   const omitted =
     leftOut.length === 0
       ? ""
-      : `<p class="note">To keep this page small it leaves out the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. A report of only these records shows them.</p>`;
+      : `<p class="note">To keep this page small, it omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. A report of only these records shows them.</p>`;
   const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(first.picture.nodes)}</span> nodes</h2>\n`;
   return `<div class="stage-figure"${isFirst ? ' id="picture"' : ""}>
 <div class="stage picture" id="picture-panel"${isFirst ? " data-plays" : ""}>
@@ -51,8 +51,8 @@ ${CONTROLS}
 <p class="note scripts-only">Scripts are off, so the picture is not shown. Its figures are below.</p>
 ${shown.map(pictureDetails).join("\n")}
 <details class="data"><summary>How to read the picture</summary>
-<p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor came early, dark when it came late. The bars under it count the nodes that each step informs.</p>
-${hasPlaces ? PLACES : `<p class="note">The nodes are in the order of their numbers. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
+<p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor arrived early, dark when it arrived late. The bars under it count the nodes that each step informs.</p>
+${hasPlaces ? PLACES : `<p class="note">The nodes are ordered by ID. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
 </details>
 <button type="button" class="live-only" id="picture-save">Save as PNG</button> <button type="button" class="live-only" id="losses-save">Save the second picture</button>
 ${omitted}
@@ -61,7 +61,7 @@ ${omitted}
 }
 
 /** Notes for runs whose nodes have places, one for each layout. */
-const PLACES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel. It shows the middle one of them, and in the second picture the worst one.</p>
+const PLACES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel. It shows the median node, and in the second picture the worst one.</p>
 <p class="note plain-note">The nodes follow a Hilbert curve: neighbours on the map are neighbours here. In each city the first informed nodes come first.</p>`;
 
 /** The second picture. It has the slider of the first one. */
@@ -78,7 +78,7 @@ const CONTROLS = `<div class="picture-time">
 
 function pictureDetails(picture: RunPicture): string {
   const { index, label } = picture.run;
-  return `<details class="data picture-table" id="picture-table-${index}"><summary>Figures of the picture: ${escape(label)}</summary>
+  return `<details class="data picture-table" id="picture-table-${index}"><summary>Picture data: ${escape(label)}</summary>
 <p class="summary" id="picture-summary-${index}">${escape(pictureSummary(picture))}</p>
 ${lossWords(picture)}
 ${htmlTable(pictureTable(picture))}
@@ -116,13 +116,13 @@ function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): 
     formatCount(counts.reduce((max, count) => Math.max(max, count), 0));
   const parts = [
     `${formatCount(everDown)} of ${formatCount(nodes)} nodes were down at some time, at most ${most(down)} at once`,
-    `at most ${most(cut)} were cut off`,
-    `at ${formatCount(losing)} nodes a message was lost because a node was down, cut off or its link full, at most ${formatCount(lostMax)} at one; messages that links lose by chance are not in this picture`,
+    `At most ${most(cut)} were cut off`,
+    `${formatCount(losing)} nodes lost messages (at most ${formatCount(lostMax)} each) to an outage, a partition or a full link. Random packet loss is not shown`,
     ...(cutNodes === 0
       ? []
-      : [`of ${formatCount(cutNodes)} nodes only the first 8 changes are kept`]),
+      : [`For ${formatCount(cutNodes)} nodes, only the first 8 changes are kept`]),
   ];
-  return `<p class="summary">${parts.join("; ")}.</p>`;
+  return `<p class="summary">${parts.join(". ")}.</p>`;
 }
 
 function pictureTable({

@@ -1,4 +1,4 @@
-/** What a time alone would hide of a named condition: that it held from the start, or that it was lost again. */
+/** Notes for a named condition whose time alone would mislead: it held from the start, or it later stopped holding. */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { conditionNames } from "../../../../shared/condition-names.js";
 import { plural } from "../../../format.js";
@@ -21,7 +21,7 @@ export function lossText(run: Measured, name: string, isNamed = true): string {
   if (condition?.part !== "first") return "";
   const { gone, isLost } = courseOf(run, condition);
   const named = isNamed ? "this" : `“${condition.meaning}”`;
-  if (gone === 0) return isLost ? `, but ${named} is lost again for a time` : "";
+  if (gone === 0) return isLost ? `, but ${named} temporarily stops holding` : "";
   return `, but ${named} does not ${gone < run.trials.length ? "always " : ""}last`;
 }
 
@@ -52,7 +52,7 @@ function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[
     ...(min === 0 && !isHeadline
       ? [`${words} holds from the start${max === 0 ? "" : " in some trials"}`]
       : []),
-    ...(isLost ? [`${words} held and was lost again; ${end}`] : []),
+    ...(isLost ? [`${words} held, then stopped holding; ${end}`] : []),
   ];
 }
 
@@ -80,6 +80,8 @@ function conditionNotes(runs: readonly Measured[]): string[] {
     ...all
       .slice(0, RUNS_MAX)
       .flatMap(({ label, notes }) => notes.map((note) => `${label}: ${note}`)),
-    ...(more > 0 ? [`In ${more} more, a condition holds from the start or is lost again`] : []),
+    ...(more > 0
+      ? [`In ${more} more, a condition holds from the start or later stops holding`]
+      : []),
   ];
 }

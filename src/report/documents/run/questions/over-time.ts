@@ -41,7 +41,7 @@ function curveIn(run: Measured, name: string, pointsMax: number): TimeCurve | un
 function valuesOf(measure: Measure): Measure {
   const { name, condition, total } = measure;
   if (condition === undefined)
-    return total === true ? { ...measure, label: `${labelOf(measure)}, in all` } : measure;
+    return total === true ? { ...measure, label: `${labelOf(measure)}, cumulative` } : measure;
   const label =
     condition.share === undefined
       ? `trials in which ${condition.meaning}`
@@ -116,10 +116,10 @@ export function isExponential(courses: readonly Course<Measured>[]): boolean {
 }
 
 export const BANDS =
-  "Lines are medians over the trials; bands reach from the 10th to the 90th percentile.";
+  "Lines are medians over the trials; bands span the 10th to the 90th percentile.";
 export const ENDS = "Trials end at different times. A trial that has ended keeps its last value.";
 const STOPS = "A line stops when more than half of its trials have ended.";
-export const GAPS = "A curve has no point while a trial has no finite value.";
+export const GAPS = "A curve has a gap wherever a trial has no finite value.";
 
 /** What lines and bands are, and what follows the end of a trial. */
 export function courseNotes(courses: readonly Course<Measured>[]): string[] {

@@ -1,4 +1,4 @@
-/** The words for covered nodes. Only a rumor informs them; an estimate has a condition of its own. */
+/** The wording for coverage. Rumor models say "informed"; models that define their own coverage supply their own labels. */
 import { capitalised } from "../../../../shared/capital.js";
 import { labelOf } from "../../../measure-words.js";
 import { textOf, type Measured } from "../values.js";
@@ -25,7 +25,7 @@ const OF_RUMOR: ReachWords = {
   reached: "Nodes informed",
   left: "Nodes still to inform",
   section: "Spread",
-  otherTimes: "Times until other shares know",
+  otherTimes: "Time to other coverage levels",
   until: "a share of all nodes is informed",
   atEnd: "Informed at the end",
   noneHas: (share) => `No run informed ${share} of its nodes.`,
@@ -48,8 +48,8 @@ export function reachWords(runs: readonly Measured[]): ReachWords {
     reached: capitalised(covered),
     left: capitalised(uncovered),
     section: "Progress",
-    otherTimes: "Times until other shares of the nodes",
-    until: `there is a ${covered}`,
+    otherTimes: "Time to other coverage levels",
+    until: `the ${covered} reaches each level`,
     atEnd: "Share at the end",
     noneHas: (share) => `No run reached ${share} of its nodes.`,
     between: "99 % are reached",

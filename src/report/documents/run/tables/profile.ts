@@ -15,12 +15,12 @@ export function profileTables(runs: readonly Run[]): Table[] {
       .map((same) => ({ ...same[0]!, share: sum(same, ({ share }) => share) / trials.length }))
       .sort((a, b) => b.share - a.share)
       .slice(0, ROWS_MAX);
-    const caption = `Where the time of ${label} goes. A function includes the built-in functions that it calls`;
+    const caption = `Where ${label} spends its time. A function includes the built-in functions that it calls`;
     return tableOf(caption, rows, [
       ["Function", ({ name }) => name],
       ["Time", ({ share }) => formatValue(share, "percent")],
       // The name of a package is enough to find it.
-      ["Place", ({ place }) => place.replace(/^.*node_modules\//, ""), "text"],
+      ["Location", ({ place }) => place.replace(/^.*node_modules\//, ""), "text"],
     ]);
   });
 }

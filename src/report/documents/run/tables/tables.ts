@@ -150,31 +150,25 @@ export function backendTable(runs: readonly Run[]): Table {
   };
   const compared = (text: (ratio: Ratio) => string) => (run: Run) =>
     speedupOf(run) ? text(speedupOf(run)!) : "–";
-  return tableOf(
-    "Time of one trial on each backend: mean over trials, with its 95 % interval",
-    runs,
+  return tableOf("Time per trial on each backend: mean over trials, with its 95 % interval", runs, [
+    ["Run", ({ label }) => label, "text", "Run"],
+    ["Speed-up", compared(speedupText), "figure", "Speed-up"],
+    ["95 % interval", compared(intervalText), "figure", "95 % interval"],
+    ["WASM", time("wasm", "elapsedMs", "duration"), "figure", "WASM"],
+    ["TypeScript", time("ts", "elapsedMs", "duration"), "figure", "TypeScript"],
+    ["WASM / node·round", time("wasm", "nsPerNodeRound", "nanoseconds")],
+    ["TypeScript / node·round", time("ts", "nsPerNodeRound", "nanoseconds")],
     [
-      ["Run", ({ label }) => label, "text", "Run"],
-      ["Speed-up", compared(speedupText), "figure", "Speed-up"],
-      ["95 % interval", compared(intervalText), "figure", "95 % interval"],
-      ["WASM", time("wasm", "elapsedMs", "duration"), "figure", "WASM"],
-      ["TypeScript", time("ts", "elapsedMs", "duration"), "figure", "TypeScript"],
-      ["WASM / node·round", time("wasm", "nsPerNodeRound", "nanoseconds")],
-      ["TypeScript / node·round", time("ts", "nsPerNodeRound", "nanoseconds")],
-      [
-        "Same state",
-        ({ record }) =>
-          agreementText(hasBothBackends(record) ? record.agreement.digestsEqual : null),
-      ],
-      ["Pairs", (run) => formatValue(speedupOf(run)?.rounds, "count")],
-      ["Workers", ({ record }) => formatValue(record.arms[0]?.workers, "count")],
-      [
-        "Memory per node",
-        (run) =>
-          formatValue((variantOf(run, "wasm") ?? variantOf(run, "ts"))?.bytesPerNode, "bytes"),
-      ],
+      "Same state",
+      ({ record }) => agreementText(hasBothBackends(record) ? record.agreement.digestsEqual : null),
     ],
-  );
+    ["Pairs", (run) => formatValue(speedupOf(run)?.rounds, "count")],
+    ["Workers", ({ record }) => formatValue(record.arms[0]?.workers, "count")],
+    [
+      "Memory per node",
+      (run) => formatValue((variantOf(run, "wasm") ?? variantOf(run, "ts"))?.bytesPerNode, "bytes"),
+    ],
+  ]);
 }
 
 function agreementText(digestsEqual: boolean | null): string {
@@ -220,7 +214,7 @@ function isUsers({ record }: Run, name: string): boolean {
 
 export function detailTable(run: Run): Table {
   const names = detailNames(run);
-  const zeros = names.some((name) => isUsers(run, name)) ? "" : ", without those that are 0";
+  const zeros = names.some((name) => isUsers(run, name)) ? "" : ", excluding zeros";
   return meansTable(`Other measures of this run${zeros}`, "Other measures", run, names);
 }
 
