@@ -1,5 +1,5 @@
 # Written by `hearsay new ci github --history`. Measures each push against a reference commit, and adds
-# the record to a branch. There is no concurrency group: GitHub would cancel runs that wait in it.
+# the record to a branch. There is no concurrency group: GitHub would cancel queued runs.
 name: hearsay-history
 on:
   push:
@@ -62,7 +62,7 @@ jobs:
           fi
           cd "$store"
           mkdir -p records
-          # Each record is a file of its own, so the commits of two runs never conflict. The project's hooks are not for them.
+          # Each record is a separate file, so concurrent runs never conflict. Skip the project's git hooks.
           git add --force records
           git -c core.hooksPath=/dev/null commit --quiet --allow-empty -m "history: ${GITHUB_SHA::12}"
           for _ in $(seq 20); do

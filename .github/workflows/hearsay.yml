@@ -1,14 +1,14 @@
-# Written by `hearsay new ci github`. Measures each pull request against what it would be merged into.
+# Written by `hearsay new ci github`. Benchmarks each pull request against its target branch.
 name: hearsay
 on:
   pull_request:
-  # A merge queue waits for required checks of its own.
+  # Required checks must also run in the merge queue.
   merge_group:
 
 permissions:
   contents: read
 
-# A newer push cancels the measurement of the same change.
+# A new push cancels the previous run for the same change.
 concurrency:
   group: hearsay-${{ github.ref }}
   cancel-in-progress: true
@@ -22,7 +22,7 @@ jobs:
         with:
           # Both commits are built from this clone.
           fetch-depth: 0
-          # Code of the pull request runs here, and must not find a token.
+          # The pull request's code runs here, so it must not have access to a token.
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
@@ -47,13 +47,13 @@ jobs:
           overwrite: true
 
   comment:
-    # The token of a pull request from a fork cannot write: see `hearsay new ci github --forks`.
+    # Pull requests from forks get a read-only token: see `hearsay new ci github --forks`.
     if: >-
       ${{ !cancelled() && github.event_name == 'pull_request'
       && github.event.pull_request.head.repo.full_name == github.repository }}
     needs: hearsay
     runs-on: ubuntu-latest
-    # This job may write, so it runs no code of the pull request.
+    # This job has write access, so it runs no code from the pull request.
     permissions:
       pull-requests: write
     env:
@@ -65,14 +65,14 @@ jobs:
         continue-on-error: true
         with:
           name: hearsay
-      - name: Keep one comment
+      - name: Create or update the comment
         run: |
           {
             echo '<!-- hearsay: paired measuring -->'
             if [ -s comment.md ]; then
               tail -n +2 comment.md
             else
-              printf '\n%s\n' '### ✗ Nothing was measured: see the log of the job'
+              printf '\n%s\n' '### ✗ Nothing was measured: see the job log'
             fi
           } > post.md
           MARKER=$(head -n 1 post.md)

@@ -1,4 +1,4 @@
-# Written by `hearsay new ci gitlab`. Measures each change against what it would be merged into.
+# Written by `hearsay new ci gitlab`. Benchmarks each change against its target branch.
 hearsay:
   # Every project has this stage, and GitLab creates no pipeline for it alone. In another stage the job could become
   # the only job of a merge request pipeline, and "Pipelines must succeed" would then ignore your tests.
@@ -50,7 +50,7 @@ hearsay:
       # Shown in merge requests by GitLab Premium.
       metrics: "hearsay/metrics.txt"
 
-# This job has a token that can write, so it checks out and installs nothing.
+# This job has a token with write access, so it checks out and installs nothing.
 hearsay-comment:
   stage: .post
   needs: [hearsay]
@@ -84,7 +84,7 @@ hearsay-comment:
         if [ -s comment.md ]; then
           tail -n +2 comment.md
         else
-          printf '\n%s\n' '### ✗ Nothing was measured: see the log of the job'
+          printf '\n%s\n' '### ✗ Nothing was measured: see the job log'
         fi
       } > post.md
       node --input-type=module <<'END'

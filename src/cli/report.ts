@@ -1,4 +1,4 @@
-/** `hearsay report`: a page, or another format, from stored records. */
+/** `hearsay report`: renders stored records as an HTML page or in another format. */
 import { dirname, extname, join } from "node:path";
 import { replaceWhole } from "../records/whole-file.js";
 import { InputError } from "../shared/errors.js";
@@ -11,7 +11,7 @@ import {
   rendererOf,
   renderRunsWithViews,
   type Format,
-  type Found,
+  type TaggedRecord,
 } from "./records/kinds.js";
 import { partsOf, renderJoined, renderOverview } from "./records/mixed.js";
 import type { Choice } from "../report/documents/paper/figure.js";
@@ -30,7 +30,7 @@ type Output = Format | PaperFormat;
 const UNWRITABLE: readonly (readonly [RegExp, string])[] = [
   [
     /^(pdf|png|jpe?g|gif|webp|bmp|tiff?|e?ps|svgz)$/,
-    "write an .svg and convert it, as with rsvg-convert",
+    "write an .svg and convert it, e.g. with rsvg-convert",
   ],
   [/^(xlsx?|ods|tsv|parquet|feather)$/, "write a .csv, with --tidy for one row per trial"],
   [/^(docx?|odt|rtf|pptx?)$/, "write an .html, .md or .tex"],
@@ -57,16 +57,16 @@ interface ReportFlags extends Partial<Record<Output, true>>, Choice {
 }
 
 const HELP = `
-RECORD is a file that run, bench, validate, compare, gate or calibrate has
-written, or - for stdin. A file may contain a list of records. Results of other
-tools work too: see hearsay import --help.
+RECORD is a file written by run, bench, validate, compare, gate or calibrate,
+or - for stdin. A file may contain a list of records. Results from other tools
+work too: see hearsay import --help.
 
 Without a format flag, the extension of the output file decides. The default is
 HTML. Without -o, a page goes to reports/report.html, and other formats go to
 stdout.
 
 A figure, a LaTeX table and a tidy CSV can combine runs and sweeps. By default
-they show the measures of the answer. Settings have the names of their flags:
+they show the run's main measures. Settings are named after their flags:
 nodes, loss, protocol, scenario, or a parameter such as fanout. --x time plots a
 gauge, a count, a condition or the coverage over time, as SVG or CSV.
 
@@ -97,7 +97,7 @@ const axes =
 export const reportCommand: CommandDefinition = {
   name: "report",
   summary: "build a report from saved results",
-  description: "Make one offline HTML page, or another format, from stored records.",
+  description: "Render saved records as a self-contained HTML page, or in another format.",
   flags: (command) =>
     command
       .argument("<record...>", "record files, or - for stdin")
@@ -109,19 +109,19 @@ export const reportCommand: CommandDefinition = {
       .option("--tidy", "CSV with a row per trial and a column per setting")
       .option("--svg", "a figure for a paper")
       .option("--tex", "a LaTeX table, with booktabs")
-      .option("--measure <names>", "measures of a figure, table or tidy CSV", names)
-      .option("--x <setting>", "the x axis of a figure, or time; columns of a table")
-      .option("--by <settings>", "the lines of a figure; the rows of a table", names)
+      .option("--measure <names>", "measures to show in a figure, table or tidy CSV", names)
+      .option("--x <setting>", "setting (or time) for the x axis or table columns")
+      .option("--by <settings>", "settings for a figure's lines or a table's rows", names)
       .option("--x-title <text>", "title of a figure's x axis")
       .option("--y-title <text>", "title of a figure's y axis")
-      .option("--legend <old=new>", "rename a line of a figure; repeatable", appendFlag)
+      .option("--legend <old=new>", "rename a legend entry; repeatable", appendFlag)
       .option("--log <axes>", "log scale for x, y or x,y", axes("--log"))
       .option("--linear <axes>", "linear scale for x, y or x,y", axes("--linear"))
-      .option("--mean", "with --x time: lines are means, not medians")
+      .option("--mean", "with --x time: plot means instead of medians")
       .option("--json", "JSON")
       .option("--junit", "JUnit XML: wrong results are failures")
       .option("--openmetrics", "OpenMetrics text, for Prometheus")
-      .option("--open", "show the page in the browser"),
+      .option("--open", "open the page in a browser"),
   common: ["quiet"],
   help: HELP,
   run: (context, files: string[], flags: ReportFlags) => report(files, flags, context),
@@ -191,7 +191,7 @@ function namedFormat(flags: ReportFlags): Output | undefined {
 }
 
 async function render(
-  found: readonly Found[],
+  found: readonly TaggedRecord[],
   format: Format,
   title: string | undefined,
   now: Date,
@@ -218,7 +218,7 @@ async function render(
     return renderJoined(parts, format, options);
   }
   const isTrials = format === "csv" && kinds.every((each) => each === "run" || each === "sweep");
-  const advice = isTrials ? "add --tidy, or make a report of each" : "make a report of each";
+  const advice = isTrials ? "add --tidy, or report them separately" : "report them separately";
   if (kinds.length > 1 && format !== "json") {
     const where = kinds.includes("messages") ? "" : ` for --${format}`;
     throw new InputError(
@@ -231,12 +231,14 @@ async function render(
     );
   }
   if (kind === "messages" && format === "html" && found.length > 1) {
-    throw new InputError(`RECORD must be one file of messages, got ${found.length}`);
+    throw new InputError(`RECORD must be a single message recording, got ${found.length}`);
   }
   const renderer = rendererOf(kind, format);
   if (renderer === undefined) {
     const known = formatsOf(kind).map((each) => `--${each}`);
-    throw new InputError(`records of ${kind} become ${known.join(" or ")}, got --${format}`);
+    throw new InputError(
+      `${kind} records can only be rendered with ${known.join(" or ")}, got --${format}`,
+    );
   }
   return renderer(found, options);
 }

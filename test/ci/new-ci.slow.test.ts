@@ -124,7 +124,7 @@ describe("GitHub", () => {
   it("comments on the pull request of a fork from a workflow without its code", async () => {
     const { top, workflow } = generate("github", NPM);
     expect(writeCi("github", { forks: true }, top)).toMatch(
-      /hearsay.yml exists: it was not changed\n\nwrote .*forks/,
+      /hearsay.yml already exists and was not changed\n\nwrote .*forks/,
     );
     expect(JSON.stringify(workflow("hearsay-forks"))).not.toContain("actions/checkout");
     const { world, calls } = await worldOf(NPM, { stubCode: 0 });

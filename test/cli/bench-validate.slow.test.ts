@@ -73,7 +73,7 @@ describe.each(Object.entries(COMMANDS))("hearsay %s", (kind, args) => {
 
   it.each([
     [["--quick", "--full"], "--quick and --full cannot be used together"],
-    [["--out", join(process.execPath, "below")], "--out must be a folder that can be written"],
+    [["--out", join(process.execPath, "below")], "--out must be a writable folder"],
   ])("refuses %j in one line, with exit code 2", async (flags, text) => {
     const cwd = emptyFolder();
     const { code, stdout, stderr } = await hearsayHere([...args.slice(0, 2), ...flags], cwd);

@@ -11,7 +11,7 @@ it("writes a clean repository, whose last commit does more work in one function"
   writeFileSync(join(cwd, ".gitconfig"), "[commit]\ngpgSign = true\n");
   const env = { HOME: cwd, GIT_DIR: join(cwd, "another") };
   expect(hearsay(["new", "gate-example"], { cwd, env }).stdout).toContain("cd gate-example\n");
-  expect(hearsay(["new", "gate-example"], { cwd }).stderr).toContain("which exists");
+  expect(hearsay(["new", "gate-example"], { cwd }).stderr).toContain("gate-example already exists");
   const example = { cwd: join(cwd, "gate-example"), encoding: "utf8" } as const;
   const { code, stdout } = hearsay(["gate", "--base", "HEAD~1", "--count"], example);
   expect(code).toBe(1);

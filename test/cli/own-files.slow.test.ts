@@ -64,7 +64,7 @@ it("refuses a folder behind a broken link before it runs", async (context) => {
   expect(await run(`run push ${SMALL} -o reports/usb/new`)).toEqual({
     code: 2,
     stdout: "",
-    stderr: 'hearsay: --out must be a folder that can be written, got "reports/usb/new" (ENOENT)\n',
+    stderr: 'hearsay: --out must be a writable folder, got "reports/usb/new" (ENOENT)\n',
   });
 });
 

@@ -65,7 +65,7 @@ it("the microscope prints JSON lines, and refuses flags that it cannot use", asy
   expect(stderr).toMatch(/^wrote reports.push-messages\.jsonl\n$/);
   expect(JSON.parse(stdout.split("\n")[0]!)).toMatchObject({ command: `hearsay ${start} --json` });
   expect((await run(`${start} --strict`)).stderr).toBe(
-    "hearsay: --microscope does not work with --strict: leave it out\n",
+    "hearsay: --microscope cannot be used with --strict\n",
   );
 });
 

@@ -45,7 +45,7 @@ it("times each number of workers on both backends, and reports what it measured"
 it.each([
   [
     "tune push --nodes 100 --workers 1,2 --least rounds --goal rounds<9",
-    "tune takes one number of workers",
+    "tune takes a single --workers value",
   ],
   [
     "run push --nodes 100 --workers 1,2 --queue postgres://127.0.0.1:1/none",

@@ -75,7 +75,7 @@ describe("merge", () => {
       expect(readdirSync(cwd).sort()).toEqual(["file", "folder", "run.jsonl"]);
     };
     const good = ["--markdown", "good.md"];
-    await refused(/--csv: its folder must be a folder that can/, ...good, "--csv", "file/rows.csv");
+    await refused(/--csv: its folder must be a writable folder/, ...good, "--csv", "file/rows.csv");
     await refused(/--junit must be a file, got the folder/, ...good, "--junit", "folder");
     await refused(/--junit and --markdown cannot both write to/, ...good, "--junit", "./good.md");
     await refused(/--markdown needs a record, but --split writes none/, ...good, "--split", "2");

@@ -7,7 +7,7 @@
  * "slow table" marks a command that takes more than about 3 s. The author writes the head of the table.
  */
 import { findProtocol } from "../../src/protocols/registry.js";
-import type { Found } from "../../src/cli/records/kinds.js";
+import type { TaggedRecord } from "../../src/cli/records/kinds.js";
 import { labelOf, resultsOf, separating } from "../../src/report/documents/paper/results.js";
 import { someTrials, valueOf, valueText } from "../../src/report/documents/run/values.js";
 import type { Result } from "../../src/report/documents/paper/results.js";
@@ -42,7 +42,11 @@ export function findTables(page: string): DocTable[] {
 }
 
 /** The page with new rows in every table of this command. */
-export function fillTables(page: string, command: string, records: readonly Found[]): string {
+export function fillTables(
+  page: string,
+  command: string,
+  records: readonly TaggedRecord[],
+): string {
   const fill = (text: string, table: DocTable): string =>
     withPart(text, table.name, [...table.head, formatRows(table, records)].join("\n"));
   return findTables(page)
@@ -50,7 +54,10 @@ export function fillTables(page: string, command: string, records: readonly Foun
     .reduce(fill, page);
 }
 
-function formatRows({ command, measures, scenarios }: DocTable, records: readonly Found[]): string {
+function formatRows(
+  { command, measures, scenarios }: DocTable,
+  records: readonly TaggedRecord[],
+): string {
   const runs = records.flatMap((each) => (each.kind === "run" ? [each.record] : []));
   const sweeps = records.flatMap((each) => (each.kind === "sweep" ? [each.record] : []));
   const results = resultsOf(runs, sweeps, (field, protocol) =>

@@ -5,7 +5,12 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { contentOf, rendererOf, type Format, type Found } from "../../src/cli/records/kinds.js";
+import {
+  contentOf,
+  rendererOf,
+  type Format,
+  type TaggedRecord,
+} from "../../src/cli/records/kinds.js";
 import { readRecords } from "../../src/cli/records/read.js";
 import { unescape } from "../../src/report/escape.js";
 import { formatValue, type Format as Unit } from "../../src/report/format.js";
@@ -20,17 +25,17 @@ const AT = { generatedAt: "2026-03-14T09:20:00.000Z" };
 const STORED = join(import.meta.dirname, "../promises/stored");
 const SEEDS = [1, 2, 3, 4, 5, 6];
 
-type Case = readonly [name: string, found: readonly Found[]];
+type Case = readonly [name: string, found: readonly TaggedRecord[]];
 
 const stored = await Promise.all(
   readdirSync(STORED)
     .filter((name) => /-\d+\.jsonl?$/.test(name) && !name.startsWith("messages"))
     .map(async (name): Promise<Case> => [name, await readRecords(join(STORED, name))]),
 );
-const of = <K extends Found["kind"]>(
+const of = <K extends TaggedRecord["kind"]>(
   kind: K,
-  records: readonly Extract<Found, { kind: K }>["record"][],
-): Found[] => records.map((record) => ({ kind, record }) as Found);
+  records: readonly Extract<TaggedRecord, { kind: K }>["record"][],
+): TaggedRecord[] => records.map((record) => ({ kind, record }) as TaggedRecord);
 const CASES: readonly Case[] = [
   ...stored,
   ["verdicts of each kind", of("measure", [measured()])],
@@ -45,11 +50,11 @@ const CASES: readonly Case[] = [
   ]),
 ];
 
-async function textOf(found: readonly Found[], format: Format): Promise<string> {
+async function textOf(found: readonly TaggedRecord[], format: Format): Promise<string> {
   return (await rendererOf(found[0]!.kind, format)!(found, AT)) as string;
 }
 
-async function terminalOf(found: readonly Found[], columns?: number): Promise<string> {
+async function terminalOf(found: readonly TaggedRecord[], columns?: number): Promise<string> {
   return terminalText(await contentOf(found, AT), columns);
 }
 
@@ -124,7 +129,8 @@ it("finds a figure that differs, or that is in another row", async () => {
   expect(strangeLines(terminal.replace("+4.99", "+3.98"), html)).toHaveLength(1);
 });
 
-const storedCase = (name: string): readonly Found[] => stored.find(([each]) => each === name)![1];
+const storedCase = (name: string): readonly TaggedRecord[] =>
+  stored.find(([each]) => each === name)![1];
 
 /** Values of the samples whose line fits. */
 function samplesOf(metrics: string, pattern: RegExp): number[] {
@@ -259,7 +265,7 @@ it.each(RAW)(
 );
 
 it("views has the geometric mean of the ratios in every format", async () => {
-  const [{ record }] = storedCase("views-2.json") as [Extract<Found, { kind: "views" }>];
+  const [{ record }] = storedCase("views-2.json") as [Extract<TaggedRecord, { kind: "views" }>];
   const [overlay] = record.overlays;
   const trials = [2, 8].map((ratio) => ({
     ...overlay!.trials[0]!,

@@ -8,7 +8,12 @@ import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
 import { renderTimingSummary } from "../../src/cli/gate/summary.js";
 import { readRecords } from "../../src/cli/records/read.js";
-import { formatsOf, rendererOf, type Format, type Found } from "../../src/cli/records/kinds.js";
+import {
+  formatsOf,
+  rendererOf,
+  type Format,
+  type TaggedRecord,
+} from "../../src/cli/records/kinds.js";
 import { runContent } from "../../src/report/documents/run/document.js";
 import { sweepContent } from "../../src/report/documents/sweep/document.js";
 import {
@@ -34,10 +39,10 @@ const AT = { generatedAt: "2026-03-14T09:20:00.000Z" };
 const ROWS_MAX = 3;
 const stored = join(import.meta.dirname, "../promises/stored");
 
-const runs = (records: ReturnType<typeof demoRecords>): Found[] =>
+const runs = (records: ReturnType<typeof demoRecords>): TaggedRecord[] =>
   records.map((record) => ({ kind: "run", record }));
 
-const FIXTURES: Readonly<Record<string, () => Found[]>> = {
+const FIXTURES: Readonly<Record<string, () => TaggedRecord[]>> = {
   "a comparison": () => runs(demoRecords(3000, 4)),
   "a run without an end": () => runs([partialRecord()]),
   "a suite": () => runs(suiteRecords()),
@@ -90,7 +95,7 @@ const SHORTEN: Readonly<Partial<Record<Format, (text: string) => string>>> = {
 /** No terminal: texts without colours. */
 const PIPE = new PassThrough() as unknown as NodeJS.WriteStream;
 
-function terminal(found: readonly Found[]): string {
+function terminal(found: readonly TaggedRecord[]): string {
   const { kind, record } = found[0]!;
   switch (kind) {
     case "run":
@@ -118,7 +123,7 @@ function terminal(found: readonly Found[]): string {
 
 /** The first record of a file has every format. Later ones have only the lines of text that are new. */
 async function textOf(
-  cases: readonly (readonly [name: string, found: Found[]])[],
+  cases: readonly (readonly [name: string, found: TaggedRecord[]])[],
 ): Promise<string> {
   const parts: string[] = [];
   const seen = new Set<string>();

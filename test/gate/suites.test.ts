@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
-import type { Found } from "../../src/cli/records/kinds.js";
+import type { TaggedRecord } from "../../src/cli/records/kinds.js";
 import { partsOf } from "../../src/cli/records/mixed.js";
 import type { ListedBench } from "../../src/gate/suites/list.js";
 import { providerOn, type ProviderOptions } from "../../src/gate/suites/provider.js";
@@ -108,7 +108,7 @@ describe.each([1, 2])("a file with %s rounds", (rounds) => {
 
   it("gets a section of its own on a page of several records", async () => {
     const { content } = await printed((world) => ({ g: [world.task("a", 1), world.task("b", 2)] }));
-    const found = { kind: "measure", record: content.records[0] } as Found;
+    const found = { kind: "measure", record: content.records[0] } as TaggedRecord;
     expect([true, false].map((isPage) => partsOf([found, found], isPage).length)).toEqual([2, 1]);
   });
 

@@ -220,8 +220,8 @@ describe("a hunt without a failure", () => {
 });
 
 it.each([
-  ["--budget 1m", "--budget needs --hunt"],
-  ["--set fanout=2", "--set needs --hunt"],
+  ["--budget 1m", "--budget requires --hunt"],
+  ["--set fanout=2", "--set requires --hunt"],
   ["--hunt --crash 1@2s", "--crash only applies to hearsay replay"],
   ["--hunt --faults crush", '"crush"'],
   ["--hunt --faults wipe", "--faults wipe needs a TypeScript node, got push"],

@@ -201,7 +201,7 @@ describe("a message", () => {
   it("reports which folder lacks which file, and which name exists", async () => {
     mkdirSync(join(folder, "empty"));
     await expect(loadProtocol(join(folder, "empty"))).rejects.toThrow("has no protocol.ts");
-    expect(() => writeProtocol(own)).toThrow("which exists");
+    expect(() => writeProtocol(own)).toThrow("already exists");
     expect(() => writeProtocol(join(folder, "push"))).toThrow("a built-in protocol");
   });
 

@@ -96,7 +96,7 @@ it.each([
   ["push,pull", "needs one built-in scenario"],
   ["push --set fanout=1..2", "needs one value for each setting"],
   ["push --network playground.html", "cannot include the file"],
-  ["push --nodes 5 --microscope", "does not work with --link"],
+  ["push --nodes 5 --microscope", "cannot be used with --link"],
   [`push${" --crash 1@1".repeat(900)}`, "an address may have 8,000 characters"],
 ])("refuses a link (%#)", async (args, message) => {
   expect((await hearsay(`run ${args} --link p.html`)).stderr).toContain(message);

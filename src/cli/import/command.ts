@@ -3,9 +3,9 @@ import type { CommandDefinition } from "../frame/command.js";
 import type { ImportFlags } from "./import.js";
 
 const HELP = `
-Reads JSON of Google Benchmark, hyperfine, pytest-benchmark, tinybench, vitest
-and Criterion.rs (messages of cargo-criterion, or the folder target/criterion).
-hearsay compare BEFORE AFTER and hearsay report take such files too.
+Reads JSON from Google Benchmark, hyperfine, pytest-benchmark, tinybench, vitest
+and Criterion.rs (cargo-criterion messages, or the target/criterion folder).
+hearsay compare and hearsay report also accept these files directly.
 
 Examples:
   hearsay import hyperfine.json -o reports/import.json
@@ -13,12 +13,12 @@ Examples:
 
 export const importCommand: CommandDefinition = {
   name: "import",
-  summary: "make a record of another tool's results",
-  description: "Convert results of another tool. They lack the order of the samples.",
+  summary: "import results from another benchmarking tool",
+  description: "Convert another tool's results to a record. They do not preserve the sample order.",
   flags: (command) =>
     command
-      .argument("<file...>", "results, or a folder of Criterion.rs")
-      .option("-o, --output <file>", "output file; stdout by default"),
+      .argument("<file...>", "result files, or a Criterion.rs folder")
+      .option("-o, --output <file>", "output file (default: stdout)"),
   common: ["quiet"],
   help: HELP,
   run: async (context, files: string[], flags: ImportFlags) =>

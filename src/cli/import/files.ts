@@ -32,7 +32,7 @@ export function loadForeign(path: string): ForeignRun {
   }
   const folders = criterionFolders(path);
   if (folders.length === 0) {
-    throw new InputError(`${shown(path)} contains no NAME/new/benchmark.json of Criterion.rs`);
+    throw new InputError(`${shown(path)} contains no NAME/new/benchmark.json from Criterion.rs`);
   }
   const files = folders.map((folder) => filesOf(path, folder));
   return { ...readForeignFolder(shown(path), files), source: path };
@@ -45,7 +45,7 @@ function criterionFolders(path: string): string[] {
   for (let seen = 0; left.length > 0; seen++) {
     if (seen > FOLDERS_MAX) {
       throw new InputError(
-        `${shown(path)} has more than ${FOLDERS_MAX} folders: no result of ${FOREIGN_TOOLS}`,
+        `${shown(path)} has more than ${FOLDERS_MAX} folders: expected results from ${FOREIGN_TOOLS}`,
       );
     }
     const folder = left.shift()!;

@@ -1,4 +1,4 @@
-/** The work of `hearsay import`: results of another tool become a record. */
+/** Implements `hearsay import`: converts another tool's results to a record. */
 import { checkRecordWritable } from "../terminal/files.js";
 import { loadForeign } from "./files.js";
 import { type Result, jsonText } from "../frame/result.js";

@@ -5,9 +5,9 @@ import { appendFlag } from "../frame/flags.js";
 import type { MaelstromFlags } from "./translate.js";
 
 const HELP = `
-The flags and their defaults are Maelstrom's. The command prints the hearsay run
-that they stand for, and runs it. --bin is a program in JavaScript or
-TypeScript, or the folder of one in Go (docs/workloads.md).
+The flags and their defaults are Maelstrom's. This prints the equivalent
+hearsay run command, and runs it. --bin is a JavaScript or TypeScript program,
+or the folder of a Go program (docs/workloads.md).
 
 Examples:
   hearsay maelstrom test -w echo --bin ./echo.js --node-count 1 --time-limit 10
@@ -19,22 +19,22 @@ const UNUSED = ["consistency-models", "key-count", "max-txn-length", "max-writes
 
 function addFlags(command: Command): Command {
   command
-    .argument("[args...]", "arguments of the program")
-    .requiredOption("--bin <file>", "the program")
-    .option("-w, --workload <name>", "the workload", "lin-kv")
-    .option("--node-count <count>", "number of nodes; default 5")
-    .option("--concurrency <count>", "clients; 3n is three for each node")
-    .option("--time-limit <seconds>", "how long the load lasts", "60")
-    .option("--rate <count>", "operations a second", "5")
+    .argument("[args...]", "arguments for the program")
+    .requiredOption("--bin <file>", "program to test")
+    .option("-w, --workload <name>", "workload to run", "lin-kv")
+    .option("--node-count <count>", "number of nodes (default: 5)")
+    .option("--concurrency <count>", "number of clients; 3n means three per node")
+    .option("--time-limit <seconds>", "duration of the workload", "60")
+    .option("--rate <count>", "operations per second", "5")
     .option("--latency <ms>", "mean latency", "0")
     .option("--latency-dist <kind>", "constant, uniform or exponential", "constant")
     .option("--topology <name>", "grid, line, total, tree2, tree3 or tree4")
-    .option("--nemesis <faults>", "partition")
-    .option("--nemesis-interval <seconds>", "mean time between its changes", "10")
+    .option("--nemesis <faults>", "faults to inject: partition")
+    .option("--nemesis-interval <seconds>", "mean time between fault changes", "10")
     .option("--availability <share>", "operations that must succeed: 0 to 1, or total")
-    .option("--test-count <count>", "trials", "1")
-    .option("--log-stderr", "print what the nodes log")
-    .option("--seed <number>", "not of Maelstrom: another run", "1");
+    .option("--test-count <count>", "number of trials", "1")
+    .option("--log-stderr", "print the nodes' log output")
+    .option("--seed <number>", "random seed (not a Maelstrom flag)", "1");
   const hidden = [
     new Option("-n, --node <name>").argParser(appendFlag),
     ...["--nodes <names>", "--log-net-send", "--log-net-recv"].map((flag) => new Option(flag)),
@@ -47,7 +47,7 @@ function addFlags(command: Command): Command {
 const test: CommandDefinition = {
   name: "test",
   summary: "simulate one test",
-  description: "Simulate a test of Maelstrom, given by its own command line.",
+  description: "Simulate a Maelstrom test, using Maelstrom's own flags.",
   flags: addFlags,
   common: RECORD_FLAGS,
   help: HELP,
@@ -57,8 +57,8 @@ const test: CommandDefinition = {
 
 export const maelstromCommand: CommandDefinition = {
   name: "maelstrom",
-  summary: "run a command line of Maelstrom in the simulator",
-  description: "Run the tests of Maelstrom and Gossip Glomers in the simulator.",
+  summary: "run a Maelstrom command line in the simulator",
+  description: "Run Maelstrom and Gossip Glomers tests in the simulator.",
   commands: [test],
   help: HELP,
 };

@@ -32,7 +32,7 @@ const NODES = 5;
 /** The default of the parameter `warmup`. */
 const LOAD_FROM_MS = 2000;
 const AVAILABILITY_NOTE =
-  "A test below --availability misses the goal. An undecided goal means that none was.";
+  "The goal is missed if any test falls below --availability. If it is undecided, no test did.";
 const COUNT = { min: 1, max: 1e6, integer: true };
 const SECONDS = { min: 0.1, max: 86_400 };
 
@@ -114,7 +114,9 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
     notes: [
       ...notes,
       ...(least ? [AVAILABILITY_NOTE] : []),
-      ...(logsNet ? ["Messages are not logged. The line above with --microscope shows them."] : []),
+      ...(logsNet
+        ? ["Messages are not logged. To see them, add --microscope to the command above."]
+        : []),
     ],
   };
 }

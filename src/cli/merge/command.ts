@@ -9,20 +9,20 @@ const SPLIT = { min: 2, max: SHARDS_MAX, integer: true };
 
 export const mergeCommand: CommandDefinition = {
   name: "merge",
-  summary: "merge the shards of a run and judge all rows again",
-  description: "Merge the shards of a run into one record. Exit codes are those of gate.",
+  summary: "merge the shards of a run and recompute the verdicts",
+  description: "Merge the shards of a run into one record. Exit codes are the same as for gate.",
   flags: (command) =>
     exportFlags(command)
       .argument("<part...>", "records of all shards, in any order")
       .requiredOption("-o, --output <file>", "file for the merged record")
       .option(
         "--split <count>",
-        "instead, split one record into parts",
+        "split one record into parts instead of merging",
         numberFlag("--split", SPLIT),
       )
       .option("--accept <file>", "file of accepted slowdowns (hearsay.accept.yaml)")
-      .option("--strict", "exit 3 when a row stays inconclusive")
-      .option("--require-all", "exit 5 when the head lacks a bench"),
+      .option("--strict", "exit 3 when a result is inconclusive")
+      .option("--require-all", "exit 5 when a benchmark is missing from the head"),
   common: ["quiet"],
   help: "\nExamples:\n  hearsay merge shard-*.jsonl -o run.jsonl\n",
   run: async (_, files: string[], flags: MergeFlags) =>

@@ -20,7 +20,7 @@ export interface CiFlags {
   readonly forks?: true;
   readonly history?: true;
   readonly count?: true;
-  /** What to hunt in. */
+  /** The nodes, programs or protocols to test. */
   readonly hunt?: readonly string[];
 }
 
@@ -46,7 +46,8 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
     const exists = lstatSync(path, { throwIfNoEntry: false }) !== undefined;
     return { ...file, path, exists, label: relative(join(project.top, project.folder), path) };
   });
-  const kept = ({ label }: { label: string }): string => `${label} exists: it was not changed`;
+  const kept = ({ label }: { label: string }): string =>
+    `${label} already exists and was not changed`;
   if (files.every(({ exists }) => exists)) throw new InputError(kept(files.at(-1)!));
   for (const { path, text, exists } of files) if (!exists) replaceWhole(path, text);
   const parts = files.map((file) =>

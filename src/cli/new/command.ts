@@ -9,11 +9,11 @@ const HELP = `
 KIND is one of these. Except for node and ci, NAME is a new folder.
   protocol  A working protocol, with a test. --from chooses the template:
             rumor (the default), detector, counter or election.
-  node      NAME.node.ts: TypeScript that runs as the nodes, and a vitest test.
+  node      NAME.node.ts: a node writeTemplate in TypeScript, and a vitest test.
             --from chooses an example with a library (swim, gossipsub, yjs or
             ws), or one with a bug to find (election).
             --from broadcast writes a Maelstrom program for that workload.
-  program   A program that runs as the nodes, with its host calls and its build
+  program   A node that compiles to WebAssembly, with host bindings and a build
             command. --from chooses a language (c, rust, go or typescript) or a
             library (foca, memberlist or pittacus).
   wasm      One function in TypeScript and in AssemblyScript, to compare them.
@@ -51,20 +51,20 @@ export const newCommand: CommandDefinition = {
     command
       .argument("<kind>", KINDS.join(", "))
       .argument("[name]", "the new folder or file; for ci: github or gitlab")
-      .option("--from <start>", "the template: a kind of protocol, a language or a library")
+      .option("--from <start>", "template: a protocol type, a language or a library")
       .option("--action <owner/repo@ref>", "ci github: measure with this action")
-      .option("--suite <file>", "ci: a file of benches, or a pattern in quotes", appendFlag)
+      .option("--suite <file>", "ci: a benchmark file or a quoted glob", appendFlag)
       .option("--hunt <file>", "ci: hunt for bugs in this node or protocol", appendFlag)
-      .option("--count", "ci: count the work instead of timing")
+      .option("--count", "ci: decide by work counts instead of timings")
       .option("--history", "ci github: also keep a history of the default branch")
       .option("--forks", "ci github: also comment on pull requests from forks"),
   help: HELP,
   run: async (_, kind: string, name: string | undefined, flags: NewFlags) => ({
-    output: await written(kind, name, flags),
+    output: await writeTemplate(kind, name, flags),
   }),
 };
 
-async function written(
+async function writeTemplate(
   kind: string,
   name: string | undefined,
   { from, ...flags }: NewFlags,
@@ -75,12 +75,12 @@ async function written(
       `--from can only be used for a protocol, a node or a program, got ${chosen}`,
     );
   }
-  const ofCi = (["action", "suite", "history", "forks", "count", "hunt"] as const).find(
+  const ciFlag = (["action", "suite", "history", "forks", "count", "hunt"] as const).find(
     (flag) => flag in flags,
   );
-  if (ofCi !== undefined && chosen !== "ci") {
+  if (ciFlag !== undefined && chosen !== "ci") {
     throw new InputError(
-      `--${ofCi} can only be used with ci${["suite", "count", "hunt"].includes(ofCi) ? "" : " github"}`,
+      `--${ciFlag} can only be used with ci${["suite", "count", "hunt"].includes(ciFlag) ? "" : " github"}`,
     );
   }
   if (chosen === "gate-example") {

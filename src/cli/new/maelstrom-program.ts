@@ -11,7 +11,7 @@ import { shellWord } from "../../shared/shell.js";
  */
 export function writeMaelstromProgram(name: string): string {
   const file = `${name.replace(/(\.node)?(\.[cm]?[jt]s)?$/, "")}.mjs`;
-  if (existsSync(file)) throw new InputError(`NAME must be new, got ${file}, which exists`);
+  if (existsSync(file)) throw new InputError(`${file} already exists: choose another NAME`);
   const text = readFileSync(join(packageRoot, "docs", "nodes", "broadcast.mjs"), "utf8");
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text, { flag: "wx", mode: 0o755 });

@@ -11,7 +11,7 @@ import { writeMaelstromProgram } from "./maelstrom-program.js";
 const FOLDER = join(packageRoot, "docs", "nodes");
 
 /** The examples, each with the flags of a first run. */
-const STARTS = {
+const EXAMPLES = {
   starter: "--nodes 200 --loss 0.05 --crash 17@10s..20s",
   election: "--crash 0@2s..3s",
   swim: "--nodes 32 --crash 17@20s",
@@ -25,14 +25,14 @@ const STARTS = {
  * @throws InputError for a file that exists
  */
 export function writeNode(name: string, from = "starter"): string {
-  const starts = Object.keys(STARTS) as (keyof typeof STARTS)[];
+  const starts = Object.keys(EXAMPLES) as (keyof typeof EXAMPLES)[];
   const start = checkChoice("--from", from, [...starts, "broadcast"]);
   if (/(^|[/\\])\.*$/.test(name))
     throw new InputError(`NAME must be a name such as members, got ${shown(name)}`);
   if (start === "broadcast") return writeMaelstromProgram(name);
   const file = isNodeFile(name) ? name : `${name.replace(/(\.node)?(\.ts)?$/, "")}.node.ts`;
   if (!file.endsWith("ts")) throw new InputError(`NAME must end in .node.ts, got ${shown(name)}`);
-  if (existsSync(file)) throw new InputError(`NAME must be new, got ${file}, which exists`);
+  if (existsSync(file)) throw new InputError(`${file} already exists: choose another NAME`);
   const text = readFileSync(join(FOLDER, `${start}.node.ts`), "utf8");
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text, { flag: "wx" });
@@ -52,7 +52,7 @@ export function writeNode(name: string, from = "starter"): string {
     hasTest ? `left ${test} as it is` : `wrote ${test}`,
     "",
     ...(packages.length === 0 ? [] : [install]),
-    `Benchmark it: hearsay run ${path} ${STARTS[start]}`,
+    `Benchmark it: hearsay run ${path} ${EXAMPLES[start]}`,
     `Hunt for bugs: hearsay hunt ${path}`,
     `Test it in watch mode: npx vitest ${shellWord(test)}`,
     "",
@@ -64,10 +64,10 @@ function testText(file: string): string {
   return `import { check } from "hearsay";
 import { test } from "vitest";
 
-// Never called: it shows "vitest related" and "vitest --changed" which files this test depends on.
+// Never called: it tells "vitest related" and "vitest --changed" which files this test depends on.
 export const sources = () => import(${path});
 
-// The failures that "hearsay hunt --keep" has stored run first, then the random cases.
+// Failures saved by "hearsay hunt --keep" run first, then the random cases.
 test("satisfies its properties under faults", { timeout: 300_000 }, async ({ signal }) => {
   await check(new URL(${path}, import.meta.url), { cases: 20, signal });
 });

@@ -9,7 +9,7 @@ import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { shellWord } from "../../shared/shell.js";
 
-interface Start {
+interface ProgramTemplate {
   /**
    * For a library's adapter: the language whose host calls are copied into the folder `hearsay`.
    */
@@ -22,7 +22,7 @@ interface Start {
 const CARGO = "cargo build --release --target wasm32-unknown-unknown";
 const RELEASE = "target/wasm32-unknown-unknown/release";
 
-const STARTS: Readonly<Record<string, Start>> = {
+const TEMPLATES: Readonly<Record<string, ProgramTemplate>> = {
   c: {
     build:
       "clang --target=wasm32 -mbulk-memory -O2 -nostdlib " +
@@ -59,13 +59,13 @@ const STARTS: Readonly<Record<string, Start>> = {
  * @throws InputError for a folder that exists
  */
 export function writeProgram(folder: string, from: string | undefined): string {
-  const names = Object.keys(STARTS);
+  const names = Object.keys(TEMPLATES);
   if (from === undefined) {
     throw new InputError(`--from must be a language or a library: ${names.join(", ")}`);
   }
   const name = checkChoice("--from", from, names);
-  const { calls, build, module } = STARTS[name]!;
-  if (existsSync(folder)) throw new InputError(`NAME must be new, got ${folder}, which exists`);
+  const { calls, build, module } = TEMPLATES[name]!;
+  if (existsSync(folder)) throw new InputError(`${folder} already exists: choose another NAME`);
   const copy = (from: string, to: string): void => {
     cpSync(join(packageRoot, "assembly", "programs", from), to, { recursive: true });
   };
@@ -74,6 +74,6 @@ export function writeProgram(folder: string, from: string | undefined): string {
   return `wrote ${folder}
 
 Build it${process.platform === "win32" ? ", in Git Bash" : ""}: cd ${shellWord(folder, "linux")} && ${build}
-Then, there: hearsay run ./${module} --nodes 200
+Then, in that folder: hearsay run ./${module} --nodes 200
 `;
 }

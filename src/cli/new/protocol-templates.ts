@@ -35,7 +35,7 @@ export default defineProtocol({
     messages: { offer: {}, request: {}, rumor: { hops: "u16" } },
     copies: ["rumor"],
     timers: { timeout: {} },
-    counts: { timeouts: "requests without an answer" },
+    counts: { timeouts: "unanswered requests" },
   },
 });
 `,
@@ -100,8 +100,8 @@ export default defineProtocol({
   summary: "nodes gossip heartbeats, and ping a node whose heartbeat has stopped",
   parameters: {
     fanout: { ...fanout, default: 2 },
-    silence: { description: "time without a new heartbeat", unit: "ms", default: 3000, min: 1, max: 600_000 },
-    timeout: { description: "time to wait for the answer to a ping", unit: "ms", default: 500, min: 1, max: 60_000 },
+    silence: { description: "time without a heartbeat before a ping", unit: "ms", default: 3000, min: 1, max: 600_000 },
+    timeout: { description: "time to wait for a ping reply", unit: "ms", default: 500, min: 1, max: 60_000 },
   },
   model: {
     measuredAs: "detector",
@@ -110,7 +110,7 @@ export default defineProtocol({
     scratch: { beats: "u32[subjects]" },
     messages: { beats: { beats: "u32[subjects]" }, ping: { about: "Subject" }, ack: "ping" },
     timers: { timeout: { about: "Subject" } },
-    counts: { pings: "pings of silent nodes" },
+    counts: { pings: "pings sent to silent nodes" },
   },
 });
 `,
@@ -132,7 +132,7 @@ export function onTurn(node: Node): void {
     node.send.ping(subject.node, { about: subject });
     node.later.timeout(settings.timeout, { about: subject });
   }
-  // A real message has a heartbeat of every node.
+  // A real message carries a heartbeat for every node.
   node.gossip.beats({ beats: scratch.beats }, { bytes: 4 * nodes.length });
 }
 
@@ -166,7 +166,7 @@ function hear(node: Node, subject: Subject, beat: u32): void {
   member.heardAt = now;
 }
 `,
-  comparison: (own) => `title: Do gossiped heartbeats find a crash as soon as SWIM?
+  comparison: (own) => `title: Do gossiped heartbeats detect a crash as quickly as SWIM?
 scenarios:
   - name: heartbeats
     protocol: ${own}
@@ -182,7 +182,7 @@ scenarios:
     trials: 5
 `,
   test: [
-    "finds a crash after the silence of 3 s and the time that the last heartbeat spreads",
+    "detects a crash 3 s after the last heartbeat has spread",
     '{ nodes: 100, crash: ["17@20s"] }',
     "allKnow",
     3000,
@@ -191,17 +191,17 @@ scenarios:
 };
 
 const counter: Template = {
-  rule: `Nodes count themselves by extrema propagation (Baquero, Almeida, Menezes, Jesus 2012). Each node picks \`samples\` exponential
-numbers, and all learn the least of each by gossip. The least of n such numbers is 1 / n on average. A node stops sending
+  rule: `Nodes count themselves by extrema propagation (Baquero, Almeida, Menezes, Jesus 2012). Each node draws \`samples\` exponential
+random values, and gossips the element-wise minimum. The minimum of n such values is 1 / n on average. A node stops sending
 when nothing has changed for \`quiet\` ms.`,
   declaration: `import { defineProtocol, fanout, tolerance } from "hearsay/protocol";
 
 export default defineProtocol({
-  summary: "nodes estimate their number from the least of their random numbers",
+  summary: "nodes estimate the cluster size from the minima of their random values",
   parameters: {
     fanout,
-    samples: { description: "random numbers of a node", default: 128, min: 3, max: 256 },
-    quiet: { description: "time without a change until a node stops", unit: "ms", default: 3000, min: 1, max: 600_000 },
+    samples: { description: "random values per node", default: 128, min: 3, max: 256 },
+    quiet: { description: "idle time before a node stops sending", unit: "ms", default: 3000, min: 1, max: 600_000 },
     tolerance: { ...tolerance, default: 0.3 },
   },
   model: {
@@ -209,7 +209,7 @@ export default defineProtocol({
     node: { least: "f32[samples]", version: "u32", isQuiet: "bool" },
     messages: { least: { values: "f32[samples]" } },
     timers: { quiet: { version: "u32" } },
-    gauges: { changes: "messages that lower a number of a node" },
+    gauges: { changes: "messages that lower a node's minima" },
   },
 });
 `,
@@ -254,7 +254,7 @@ export function changes(node: Node): u32 {
   return node.version;
 }
 `,
-  comparison: (own) => `title: Do minima count the nodes sooner than push-sum?
+  comparison: (own) => `title: Do minima count the nodes faster than push-sum?
 scenarios:
   - name: minima
     protocol: ${own}
@@ -276,7 +276,7 @@ scenarios:
 const election: Template = {
   rule: `The node with the lowest id leads. In each period a node sends its leader, and the time of that leader's latest heartbeat, to
 \`fanout\` random peers. A node that has no heartbeat younger than \`timeout\` ms takes the lead itself, until it hears of a lower id.
-The clocks of the nodes agree.`,
+Clocks are assumed to be synchronised.`,
   declaration: `import { defineProtocol, fanout } from "hearsay/protocol";
 
 export default defineProtocol({
@@ -291,7 +291,7 @@ export default defineProtocol({
     node: { leader: "Node?", beat: "u32" },
     messages: { alive: { leader: "Node", beat: "u32" } },
     timers: { silence: { leader: "Node", beat: "u32" } },
-    counts: { candidacies: "times that a node takes the lead after a silence" },
+    counts: { candidacies: "leadership claims after a timeout" },
   },
 });
 `,
@@ -324,7 +324,7 @@ export function leaderOf(node: Node): Node | null {
   return node.leader;
 }
 `,
-  comparison: (own) => `title: Is a leader replaced as soon as in Raft?
+  comparison: (own) => `title: Is a leader replaced as quickly as in Raft?
 answer: [leaderlessMs, bytesPerNodeSecond]
 scenarios:
   - name: lowest-id

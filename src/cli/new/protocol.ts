@@ -14,8 +14,8 @@ const readme = (name: string, { rule }: Template): string => `# ${name}
 ${rule}
 
 - \`protocol.ts\` declares parameters, state, messages, timers and measures.
-- \`steps.ts\` has the rules of a node.
-- \`model.ts\` has the types that follow from the declaration; hearsay writes it.
+- \`steps.ts\` implements a node's behaviour.
+- \`model.ts\` contains the types that hearsay generates from the declaration.
 - \`compare.yaml\` compares the protocol with built-in ones.
 
 \`\`\`sh
@@ -50,12 +50,14 @@ export function writeProtocol(path: string, from = "rumor"): string {
   const folder = resolve(path);
   const name = basename(folder);
   if (!PROTOCOL_NAME.test(name)) {
-    throw new InputError(`NAME must have only lowercase letters, digits and -, got ${shown(name)}`);
+    throw new InputError(
+      `NAME must contain only lowercase letters, digits and -, got ${shown(name)}`,
+    );
   }
   if (protocols.some(({ id }) => id === name)) {
-    throw new InputError(`NAME must be new, got ${name}, a built-in protocol`);
+    throw new InputError(`${name} is a built-in protocol: choose another NAME`);
   }
-  if (existsSync(folder)) throw new InputError(`NAME must be new, got ${path}, which exists`);
+  if (existsSync(folder)) throw new InputError(`${path} already exists: choose another NAME`);
   const files = {
     "protocol.ts": template.declaration,
     "steps.ts": template.steps,

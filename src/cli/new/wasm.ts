@@ -20,7 +20,7 @@ export function countBits(words: Uint32Array): number {
 
 const ASSEMBLYSCRIPT = `// The same function in AssemblyScript. hearsay compiles it. Arrays and strings are copied in and out.
 
-// WASM wins with what JavaScript lacks, such as 64-bit integers, SIMD, or one instruction that counts bits.
+// WASM wins by using features that JavaScript lacks, such as 64-bit integers, SIMD or popcnt.
 export function countBits(words: Uint32Array): u32 {
   let count: u64 = 0;
   let at = words.dataStart;
@@ -31,7 +31,7 @@ export function countBits(words: Uint32Array): u32 {
 }
 
 // A line-by-line port usually loses: it does the same work, checks every index, and pays for the copy.
-// It is optional. hearsay times it too, because its name is that of the function plus "Plain".
+// This export is optional. hearsay times it too, because it has the same name with the suffix "Plain".
 export function countBitsPlain(words: Uint32Array): u32 {
   let count: u32 = 0;
   for (let i = 0; i < words.length; i++) {
@@ -49,12 +49,12 @@ const INPUTS = `import type { countBits } from "./function.js";
 /** The function that both sides export. */
 export const name = "countBits";
 export const ts = "./function.ts";
-/** AssemblyScript (*.as.ts), a .wasm file, or a module with glue, as from wasm-pack or Emscripten. */
+/** AssemblyScript (*.as.ts), a .wasm file, or a JS glue module from wasm-pack or Emscripten. */
 export const wasm = "./function.as.ts";
 
 export const sizes = [4, 64, 1024, 16_384];
 export const unit = "words";
-/** Optional: the bytes of one call, for a table of bytes a second. Or export items. */
+/** Optional: bytes processed per call, to report throughput. You can export "items" instead. */
 export const bytes = (size: number): number => 4 * size;
 
 /** The arguments of one call. The same size and seed must give the same arguments. */
@@ -81,7 +81,7 @@ const FILES = {
  */
 export function writeWasm(folder: string): string {
   if (existsSync(resolve(folder)))
-    throw new InputError(`NAME must be new, got ${folder}, which exists`);
+    throw new InputError(`${folder} already exists: choose another NAME`);
   mkdirSync(folder, { recursive: true });
   for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text);
   const hasCompiler = findCompiler(resolve(folder, "function.as.ts")) !== null;

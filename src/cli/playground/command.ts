@@ -2,8 +2,8 @@
 import type { CommandDefinition } from "../frame/command.js";
 
 const HELP = `
-The page is one file. It works from a disk and on any static host, without a
-network. Its URL contains the arguments of hearsay run:
+The page is a single file that works offline, from disk or on any static host.
+Its URL holds the arguments for hearsay run:
 
   playground.html#consul-lan&nodes=500&crash=17@10s
 
@@ -19,7 +19,7 @@ export const playgroundCommand: CommandDefinition = {
   flags: (command) =>
     command
       .option("-o, --output <file>", "output file", "playground.html")
-      .option("--docs <url>", "where the link Docs leads; default: the installed README"),
+      .option("--docs <url>", "target of the Docs link (default: the installed README)"),
   common: ["quiet"],
   help: HELP,
   run: async (_, { output, docs }: { readonly output: string; readonly docs?: string }) =>

@@ -12,7 +12,7 @@ Examples:
 export const queueCommand: CommandDefinition = {
   name: "queue",
   summary: "show, cancel or retry the trials in a queue",
-  description: "Show the trials and runners of a queue in PostgreSQL. Cancel or retry trials.",
+  description: "Show the trials and runners of a PostgreSQL queue. Cancel or retry trials.",
   flags: (command) =>
     command
       .requiredOption(QUEUE_FLAG, "postgres://USER@HOST/DATABASE")

@@ -16,7 +16,7 @@ export interface QueueFlags {
   readonly retry?: true;
 }
 
-/** Connects to a queue for the time of the work. */
+/** Connects to a queue, runs `work`, and disconnects. */
 export async function asSender<T>(
   url: string,
   submission: Pick<Submission, "note" | "wasmHash"> & { readonly signal: AbortSignal },
@@ -74,7 +74,7 @@ async function changeQueue(
   const database = await open(flags.queue, { name: "viewer", engine, note, signal });
   try {
     if (flags.cancel === true) note(`cancelled ${plural(await cancelAll(database), "trial")}`);
-    if (flags.retry === true) note(`put back ${plural(await retryAll(database), "trial")}`);
+    if (flags.retry === true) note(`requeued ${plural(await retryAll(database), "trial")}`);
   } finally {
     await database.close();
   }
@@ -83,7 +83,7 @@ async function changeQueue(
 function renderVersions(versions: readonly VersionState[]): string {
   if (versions.length === 0) return "the queue is empty";
   const columns = [
-    { title: "trials of version", align: "left" as const },
+    { title: "trials by version", align: "left" as const },
     ...STATES.map((title) => ({ title, align: "right" as const })),
   ];
   const rows = versions.map(({ version, counts }) => [

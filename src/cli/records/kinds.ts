@@ -25,7 +25,7 @@ export interface RenderOptions extends TimingOptions {
 
 /** Returns a text, or its pieces if it may exceed the maximum length of a string. */
 type Renderer = (
-  found: readonly Found[],
+  found: readonly TaggedRecord[],
   options: RenderOptions,
 ) => Promise<string | Iterable<string>>;
 
@@ -45,13 +45,13 @@ interface Records {
 export type Kind = keyof Records;
 
 /** A record with its kind. */
-export type Found = { [K in Kind]: { readonly kind: K; readonly record: Records[K] } }[Kind];
+export type TaggedRecord = { [K in Kind]: { readonly kind: K; readonly record: Records[K] } }[Kind];
 
-/** The caller knows the kind. */
-const recordsIn = <K extends Kind>(found: readonly Found[]): Records[K][] =>
+/** Unwraps records whose kind the caller already knows. */
+const recordsIn = <K extends Kind>(found: readonly TaggedRecord[]): Records[K][] =>
   found.map(({ record }) => record as Records[K]);
 
-/** All formats follow from the document. */
+/** The default renderers, which derive each format from the record's document. */
 const BY_CONTENT: Readonly<Record<Format, Renderer>> = {
   html: async (found, options) =>
     (await import("../../report/formats/render-page.js")).renderPage(
@@ -111,7 +111,10 @@ const DOCUMENTS: Documents = {
  * The document that all formats render.
  * @param found records of one kind, other than messages
  */
-export function contentOf(found: readonly Found[], options: RenderOptions): Promise<ReportContent> {
+export function contentOf(
+  found: readonly TaggedRecord[],
+  options: RenderOptions,
+): Promise<ReportContent> {
   const make = DOCUMENTS[found[0]!.kind as keyof Documents];
   return make(recordsIn<never>(found), options);
 }
@@ -159,7 +162,7 @@ export function rendererOf(kind: Kind, format: Format): Renderer | undefined {
 
 /** The one page that shows two kinds: runs, and the overlays that such runs may sample their peers from. */
 export async function renderRunsWithViews(
-  found: readonly Found[],
+  found: readonly TaggedRecord[],
   options: RenderOptions,
 ): Promise<string> {
   const { renderReport } = await import("../../report/documents/run/page.js");

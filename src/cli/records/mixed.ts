@@ -1,19 +1,19 @@
 /** One report from records of different kinds. */
 import { FIRST_TASK } from "../../records/timing/estimate.js";
-import { contentOf, type Found, type RenderOptions } from "./kinds.js";
+import { contentOf, type TaggedRecord, type RenderOptions } from "./kinds.js";
 
 /**
  * Groups records into documents: one for each kind, but one for each sweep.
  * @param isPage true: also one for each record of `bench FILE`, whose rows compare tasks, not commits
  */
-export function partsOf(found: readonly Found[], isPage: boolean): Found[][] {
-  const isAlone = ({ kind, record }: Found): boolean =>
+export function partsOf(found: readonly TaggedRecord[], isPage: boolean): TaggedRecord[][] {
+  const isAlone = ({ kind, record }: TaggedRecord): boolean =>
     kind === "sweep" || (isPage && kind === "measure" && record.header.commits.base === FIRST_TASK);
   return [...Map.groupBy(found, (each, index) => (isAlone(each) ? index : each.kind)).values()];
 }
 
 export async function renderOverview(
-  parts: readonly Found[][],
+  parts: readonly TaggedRecord[][],
   format: "html" | "md",
   { generatedAt, title }: { readonly generatedAt: string; readonly title?: string },
 ): Promise<string> {
@@ -27,9 +27,9 @@ export async function renderOverview(
     : (await import("../../report/formats/render-page.js")).renderPage(content, generatedAt);
 }
 
-/** The cases or the gauges of all parts, in one file. */
+/** Joins the JUnit cases or OpenMetrics gauges of all parts into one file. */
 export async function renderJoined(
-  parts: readonly Found[][],
+  parts: readonly TaggedRecord[][],
   format: "junit" | "openmetrics",
   options: RenderOptions,
 ): Promise<string> {

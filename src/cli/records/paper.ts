@@ -13,14 +13,14 @@ import { renderLatex } from "../../report/formats/latex.js";
 import { InputError } from "../../shared/errors.js";
 import { listInWords } from "../../shared/words.js";
 import { rangeTitle } from "../../simulator/scenario/ranges.js";
-import { contentOf, type Found } from "./kinds.js";
+import { contentOf, type TaggedRecord } from "./kinds.js";
 
 /** "csv" is only for curves over time. Without `--x` that format has the columns of its kind of record. */
 export type PaperFormat = "svg" | "tex" | "tidy" | "csv";
 
 /** @param note receives a line for each thing that the output cannot show */
 export async function renderForPaper(
-  found: readonly Found[],
+  found: readonly TaggedRecord[],
   format: PaperFormat,
   choice: Choice,
   note: (line: string) => void,
@@ -31,8 +31,7 @@ export async function renderForPaper(
   const others = new Set(
     found.map(({ kind }) => kind).filter((kind) => !/^(run|sweep)$/.test(kind)),
   );
-  if (others.size > 0)
-    note(`left out: records of ${listInWords([...others])}, which have no trials`);
+  if (others.size > 0) note(`skipping ${listInWords([...others])} records, which have no trials`);
   for (const { id, status } of [...runs, ...sweeps])
     if (status === "partial") note(`record ${id} was interrupted, so trials are missing`);
   const results = resultsOf(runs, sweeps, (field, protocol) =>
@@ -41,18 +40,18 @@ export async function renderForPaper(
   const isTime = isOverTime(results, choice);
   if (format === "svg") {
     const { figure, notes } = (isTime ? timeFigure : figureOf)(results, choice);
-    return drawn(figure, choice, note, notes);
+    return drawFigure(figure, choice, note, notes);
   }
   if (format === "tex" && isTime) throw new InputError("--x time needs --svg or --csv, got --tex");
   if (format === "tex") return renderLatex(paperTable(results, choice), choice.title);
   if (choice.x === undefined) return csvText(tidyCsv(results, choice.measure));
-  if (!isTime) throw new InputError(`--x of a CSV must be time, got ${choice.x}`);
+  if (!isTime) throw new InputError(`for CSV output, --x must be time, got ${choice.x}`);
   const { csv, notes } = timeCsv(results, choice, format === "tidy");
   notes.forEach(note);
   return csvText(csv);
 }
 
-function drawn(
+function drawFigure(
   given: Figure,
   look: Look,
   note: (line: string) => void,
@@ -65,7 +64,7 @@ function drawn(
 
 /** Other kinds have no settings to choose from. They give the first chart or table of their page. */
 async function renderFirstOfPage(
-  found: readonly Found[],
+  found: readonly TaggedRecord[],
   format: PaperFormat,
   { title, measure, x, by, ...look }: Choice,
   note: (line: string) => void,
@@ -74,10 +73,10 @@ async function renderFirstOfPage(
   const got = `got ${listInWords(kinds)}`;
   const flag =
     format === "tidy" ? format : Object.entries({ measure, x, by }).find(([, value]) => value)?.[0];
-  if (flag !== undefined) throw new InputError(`--${flag} needs records of runs or sweeps, ${got}`);
+  if (flag !== undefined) throw new InputError(`--${flag} requires run or sweep records, ${got}`);
   if (kinds.length > 1 || kinds[0] === "messages")
     throw new InputError(
-      `RECORD must be runs and sweeps, or results of one kind, for --${format}, ${got}`,
+      `--${format} requires runs and sweeps, or records of a single kind, ${got}`,
     );
   const { chart, sections, tables } = await contentOf(found, { generatedAt: "" });
   const charts = sections.flatMap(({ blocks }) =>
@@ -86,7 +85,7 @@ async function renderFirstOfPage(
   const first = chart ?? charts[0];
   const figure = first && chartFigure(first.model, title);
   if (format === "svg" && figure !== undefined && figure.series.length > 0)
-    return drawn(figure, look, note);
+    return drawFigure(figure, look, note);
   if (format === "tex" && tables[0] !== undefined) return renderLatex(tables[0][1], title);
   throw new InputError(`RECORD has no ${format === "svg" ? "chart" : "table"} for --${format}`);
 }

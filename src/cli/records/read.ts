@@ -1,4 +1,4 @@
-/** The records of a file or of stdin, each checked against the schema of its kind. */
+/** Reads records from a file or stdin, and validates each against the schema of its kind. */
 import { statSync } from "node:fs";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -6,10 +6,10 @@ import { isMapping, mappingIn } from "../../shared/json.js";
 import { readTextStream } from "../../shared/text/file.js";
 import { parseToolJson } from "../../records/json-text.js";
 import { readRecordText } from "../gate/files.js";
-import type { Found } from "./kinds.js";
+import type { TaggedRecord } from "./kinds.js";
 
 /** @throws InputError, one line, for input that is not a record */
-export async function readRecords(file: string): Promise<Found[]> {
+export async function readRecords(file: string): Promise<TaggedRecord[]> {
   const name = file === "-" ? "stdin" : file;
   const { loadForeign } = await import("../import/files.js");
   if (file !== "-" && statSync(file, { throwIfNoEntry: false })?.isDirectory() === true) {
@@ -41,7 +41,7 @@ export async function readRecords(file: string): Promise<Found[]> {
     if (result.success) {
       // The facts that --json prints are derived again, so that they cannot be stale.
       const { facts: _, ...record } = result.data as { facts?: unknown };
-      return { kind: as, record } as Found;
+      return { kind: as, record } as TaggedRecord;
     }
     const { path, message } = result.error.issues[0]!;
     const field = path.length === 0 ? "the file" : path.map(String).join(".");
@@ -74,8 +74,8 @@ export async function schemasByKind() {
   } as const;
 }
 
-/** One record, or several, one after another. */
-async function readMeasured(name: string, text: string): Promise<Found[]> {
+/** Parses one timing record, or several concatenated ones. */
+async function readMeasured(name: string, text: string): Promise<TaggedRecord[]> {
   const { parseTimingRecord } = await import("../../records/timing/record.js");
   const starts: string[][] = [];
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {

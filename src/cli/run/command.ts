@@ -39,12 +39,12 @@ export const runCommand: CommandDefinition = {
       addScenarioFlags(
         command.argument(
           "<scenario>",
-          "built-in scenario, protocol, its folder, program, or scenario file",
+          "built-in scenario, protocol name or folder, program, or scenario file",
         ),
       ),
     )
       .option(QUEUE_FLAG, "run on the runners of this queue: postgres://USER@HOST/DB")
-      .option("--dry-run", "only print the runs, their memory and their estimated time")
+      .option("--dry-run", "only estimate the number of runs, memory and time")
       .option("--microscope", "run one trial of up to 100 nodes, and show every message")
       .option("--link <base>", "print the URL of this run in the playground at BASE")
       .option("--strict", "exit 3 when the trials leave a goal undecided")
@@ -53,9 +53,9 @@ export const runCommand: CommandDefinition = {
         "run another program on some nodes: old.wasm:30%; repeatable",
         appendFlag,
       )
-      .option("--log", "print what programs and nodes log, also in a trial that fails")
-      .option("--profile", "name the functions in which TypeScript nodes spend their time")
-      .option("--count", "count the blocks of code that TypeScript nodes run"),
+      .option("--log", "print the nodes' log output, even if the trial fails")
+      .option("--profile", "show time per function for TypeScript nodes")
+      .option("--count", "count the code blocks that TypeScript nodes execute"),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, scenario: string, flags: RunFlags) => {

@@ -1,4 +1,4 @@
-/** Adds to the failure of a trial the command that repeats it, and prints its log. */
+/** When a trial fails, prints its log and adds the command that reproduces it to the error. */
 import { commandText } from "../../report/command-text.js";
 import { printable } from "../../report/escape.js";
 import { inLines, TrialFailure } from "../../shared/errors.js";

@@ -17,7 +17,7 @@ const BUDGET_MS = 20_000;
 const PART_MS = 1000;
 const GROWTH = 3;
 
-interface Sized {
+interface SizedScenario {
   readonly scenario: Scenario;
   readonly bytes: number;
 }
@@ -33,11 +33,11 @@ export async function forecast(
   const trials = sum(sized, ({ scenario }) => scenario.trials);
   const largest = sized.at(-1)!;
   const lines = [
-    `${plural(sized.length, "run")}, ${plural(trials, "trial")} in all`,
-    `memory: up to ${formatBytes(largest.bytes)} a trial, ${formatCount(slots)} at a time on this machine`,
+    `${plural(sized.length, "run")}, ${plural(trials, "trial")} in total`,
+    `memory: up to ${formatBytes(largest.bytes)} per trial, ${formatCount(slots)} at a time on this machine`,
   ];
-  const wanted = chosen(sized);
-  const samples = await timed(wanted);
+  const wanted = pickSamples(sized);
+  const samples = await timeSamples(wanted);
   const finished = sum(samples, ({ simulatedMs }) => simulatedMs);
   const total = sum(sized, (each) => each.scenario.trials * timeOf(each, samples));
   const isWhole = samples.length === wanted.length;
@@ -54,7 +54,7 @@ export async function forecast(
 }
 
 /** The smallest, the largest, and some between. */
-function chosen(sized: readonly Sized[]): readonly Sized[] {
+function pickSamples(sized: readonly SizedScenario[]): readonly SizedScenario[] {
   const last = sized.length - 1;
   const places = Array.from({ length: SAMPLES }, (_, at) =>
     Math.round((at * last) / (SAMPLES - 1)),
@@ -70,7 +70,7 @@ interface Sample {
 }
 
 /** Times the samples, smallest first, until the budget is used up. */
-async function timed(sized: readonly Sized[]): Promise<readonly Sample[]> {
+async function timeSamples(sized: readonly SizedScenario[]): Promise<readonly Sample[]> {
   const signal = AbortSignal.timeout(BUDGET_MS);
   const samples: Sample[] = [];
   for (const { scenario, bytes } of sized) {
@@ -128,7 +128,7 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
  * Interpolates between two samples by memory, which grows with the nodes. Beyond the last sample it
  * scales linearly.
  */
-function timeOf({ bytes }: Sized, samples: readonly Sample[]): number {
+function timeOf({ bytes }: SizedScenario, samples: readonly Sample[]): number {
   // Settings such as the fan-out change the time, but not the memory.
   const alike = samples.filter((sample) => sample.bytes === bytes);
   if (alike.length > 0) return mean(alike, ({ ms }) => ms);

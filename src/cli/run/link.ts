@@ -40,11 +40,11 @@ export function checkLinkable(
     [!isShipped(name), `needs one built-in scenario, protocol or preset, got ${shown(name)}`],
     [
       name === "demo",
-      "does not work with demo, whose sizes depend on the machine: name a protocol",
+      "cannot be used with demo, whose sizes depend on the machine: name a protocol",
     ],
     [file !== undefined, `cannot include the file ${shown(file)}: name a topology`],
     [isSweep, "needs one value for each setting, got a list"],
-    [dryRun === true, "does not work with --dry-run: leave it out"],
+    [dryRun === true, "cannot be used with --dry-run"],
   ] as const;
   const [, reason] = reasons.find(([applies]) => applies) ?? [];
   if (reason !== undefined) throw new InputError(`--link ${reason}`);

@@ -44,7 +44,7 @@ export async function runMicroscope(
   flags: RunFlags,
   context: Context,
 ): Promise<Result> {
-  checkAlone(flags);
+  refuseIncompatibleFlags(flags);
   refuseWatch(flags, "--microscope");
   const suite = await openSuite(name, flags.mix, undefined, workloadChoice(flags));
   const flagged = flagLayer(flags);
@@ -56,7 +56,7 @@ export async function runMicroscope(
   for (const { nodes } of scenarios) checkRecordable(nodes);
   checkFolderWritable("--out", flags.out);
   const broken: string[] = [];
-  const stored: Stored[] = [];
+  const stored: StoredRecording[] = [];
   for (const scenario of scenarios) {
     const recording = await recordOnce(scenario, commandText(context.args));
     stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
@@ -83,7 +83,7 @@ export async function runMicroscope(
 }
 
 /** Refuses flags that do not work here: one trial runs in this process, and gives no verdict. */
-function checkAlone({ queue, dryRun, goal, strict, link }: RunFlags): void {
+function refuseIncompatibleFlags({ queue, dryRun, goal, strict, link }: RunFlags): void {
   const others = {
     "--queue": queue,
     "--dry-run": dryRun,
@@ -92,8 +92,7 @@ function checkAlone({ queue, dryRun, goal, strict, link }: RunFlags): void {
     "--link": link,
   };
   const [other] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
-  if (other !== undefined)
-    throw new InputError(`--microscope does not work with ${other}: leave it out`);
+  if (other !== undefined) throw new InputError(`--microscope cannot be used with ${other}`);
 }
 
 /** The smallest case that breaks a law, as `hearsay check` found it. */
@@ -136,7 +135,7 @@ async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   }
 }
 
-interface Stored {
+interface StoredRecording {
   readonly recording: Recording;
   readonly file: string;
   readonly page: Page;
@@ -146,7 +145,7 @@ interface Stored {
  * Writes the messages at once, so that a later scenario that fails does not lose them.
  * @param stem the common start of both file names
  */
-function storeRecording(recording: Recording, stem: string, { now }: Context): Stored {
+function storeRecording(recording: Recording, stem: string, { now }: Context): StoredRecording {
   const file = ownName(`${stem}-messages.jsonl`, isRecordFile);
   replaceWhole(file, recordingLines(recording));
   const html = (): string => renderMicroscope(recording, now().toISOString());

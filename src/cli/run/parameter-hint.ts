@@ -6,7 +6,8 @@ import { InputError } from "../../shared/errors.js";
 
 /**
  * @param args the command line, in which commander found an unknown option
- * @returns the error that names `--set`; undefined if the option is no parameter, or the command has no `--set`
+ * @returns the error that names `--set`; undefined if the option is not a parameter, or the command
+ * has no `--set`
  */
 export function parameterHint(
   program: Command,

@@ -118,7 +118,7 @@ it("reports the parts of a disconnected network", () => {
 
 it.each([
   [10, "0 1 2 3 4 5 6 7 8 9"],
-  [12, "0 1 2 3 4 5 6 7 8 9 2 more notes like these"],
+  [12, "0 1 2 3 4 5 6 7 8 9 2 similar notes omitted"],
 ])("a sweep prints ten of %d notes", (count, text) => {
   const lines: string[] = [];
   const scenario = resolved(...Array.from({ length: count }, (_, at) => String(at)));

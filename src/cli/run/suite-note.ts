@@ -27,5 +27,5 @@ export function suiteNote(args: readonly string[], runs: number): string | undef
   );
   if (at < 0) return undefined;
   const command = commandText(args.toSpliced(at, 1, ...clusterWords(args[at]!)));
-  return `${args[at]} is a suite of ${runs} runs with faults of their own, and your flags apply to each. For one cluster: ${command}`;
+  return `${args[at]} is a suite of ${runs} runs with their own faults, and your flags apply to each. For one cluster: ${command}`;
 }

@@ -1,4 +1,4 @@
-/** The flags that put a subject under a workload. Those of its load are short forms of `--set`. */
+/** The workload flags. --rate, --time-limit and --topology are shorthands for `--set`. */
 import type { Command } from "commander";
 import { InputError } from "../../shared/errors.js";
 import type { WorkloadChoice } from "../../simulator/run/own-workload.js";
@@ -17,16 +17,16 @@ const LOAD = ["rate", "timeLimit", "topology"] as const;
 
 export function addWorkloadFlags(command: Command): Command {
   return command
-    .option("--workload <name>", "clients and their checker: broadcast, lin-kv ...")
-    .option("--rate <count>", "workload: operations a second; default 20")
-    .option("--time-limit <time>", "workload: how long the load lasts; default 20s")
+    .option("--workload <name>", "run and check a client workload: broadcast, lin-kv ...")
+    .option("--rate <count>", "workload: operations per second (default: 20)")
+    .option("--time-limit <time>", "workload: duration (default: 20s)")
     .option("--topology <name>", "broadcast: grid, line, total, tree2, tree3, tree4")
-    .option("--arg <text>", "workload: an argument of the program; repeatable", appendFlag);
+    .option("--arg <text>", "workload: argument for the program; repeatable", appendFlag);
 }
 
 export function workloadChoice({ workload, arg, log }: WorkloadFlags): WorkloadChoice | undefined {
   if (workload !== undefined) return { name: workload, args: arg, logs: log };
-  if (arg !== undefined) throw new InputError("--arg needs --workload");
+  if (arg !== undefined) throw new InputError("--arg requires --workload");
   return undefined;
 }
 

@@ -8,7 +8,7 @@ import type { CommandDefinition } from "../frame/command.js";
 const HELP = `
 Start one runner on each machine. It runs trials on all cores. Ctrl-C returns
 unfinished trials to the queue. Anybody who can write to the database can run
-code on this machine. Put the password into PGPASSWORD.
+code on this machine. Put the password in PGPASSWORD.
 
 Examples:
   hearsay runner --queue postgres://hearsay@db/hearsay
@@ -17,17 +17,17 @@ Examples:
 
 export const runnerCommand: CommandDefinition = {
   name: "runner",
-  summary: "run trials that other machines put into a queue",
-  description: "Take trials out of a queue in PostgreSQL and run them on this machine.",
+  summary: "run trials queued by other machines",
+  description: "Take trials from a PostgreSQL queue and run them on this machine.",
   flags: (command) =>
     command
       .requiredOption(QUEUE_FLAG, "postgres://USER@HOST/DATABASE")
       .option(
         "--memory <size>",
-        "memory limit, e.g. 8GiB; default: most of the free memory",
+        "memory limit, e.g. 8GiB (default: most of the free memory)",
         memoryOf,
       )
-      .option("--threads <count>", "trials at the same time; default: one per core", threadsOf)
+      .option("--threads <count>", "trials to run in parallel (default: one per core)", threadsOf)
       .option("--until-empty", "exit when the queue is empty"),
   common: ["quiet"],
   help: HELP,

@@ -38,7 +38,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
     try {
       checkVersion(engine, await versionStates(database));
       note(
-        `runs trials of version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
+        `running trials for version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
       );
       let count = 0;
       await serveQueue(database, {
@@ -70,7 +70,7 @@ function checkVersion(engine: string, states: readonly VersionState[]): void {
   const waiting = states.filter(({ counts }) => counts.waiting > 0).map(({ version }) => version);
   if (waiting.length === 0 || waiting.includes(engine)) return;
   throw new InputError(
-    `the runs in the queue are for version ${waiting.join(", ")}, and this is ${engine}: ` +
+    `the runs in the queue are for version ${waiting.join(", ")}, but this is ${engine}: ` +
       "install the version that queued them",
   );
 }

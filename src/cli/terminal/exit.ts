@@ -43,7 +43,7 @@ export function errorLine(error: unknown): string {
   const refused = systemText(error);
   if (refused !== undefined) return `hearsay: ${oneLine(refused)}`;
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  return `hearsay: unexpected: ${oneLine(text)} (HEARSAY_DEBUG=1 shows where)`;
+  return `hearsay: unexpected: ${oneLine(text)} (set HEARSAY_DEBUG=1 for a stack trace)`;
 }
 
 /**

@@ -24,9 +24,7 @@ export function checkFolderWritable(flag: string, folder: string): void {
     rmSync(probe);
   } catch (error) {
     const { code = "an error" } = error as NodeJS.ErrnoException;
-    throw new InputError(
-      `${flag} must be a folder that can be written, got ${shown(folder)} (${code})`,
-    );
+    throw new InputError(`${flag} must be a writable folder, got ${shown(folder)} (${code})`);
   }
 }
 

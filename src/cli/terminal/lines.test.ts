@@ -156,7 +156,7 @@ it("cuts the line of an error after 1000 characters", () => {
   expect(lineOf(`a${"\n".repeat(7998)}bc`)).toBe("hearsay: a b");
   expect([new TypeError("a"), "b"].map(errorLine)).toEqual(
     ["TypeError: a", "b"].map(
-      (text) => `hearsay: unexpected: ${text} (HEARSAY_DEBUG=1 shows where)`,
+      (text) => `hearsay: unexpected: ${text} (set HEARSAY_DEBUG=1 for a stack trace)`,
     ),
   );
 });

@@ -1,4 +1,4 @@
-/** Shows a file with the program that the desktop has for it. */
+/** Opens a file in the desktop's default application. */
 import { spawn } from "node:child_process";
 import { resolve } from "node:path";
 

@@ -14,7 +14,7 @@ fixed length, a total such as bytesPerNode is compared by its rate.
 Exit codes:
   0  a setting was chosen
   1  no setting meets all goals
-  3  the budget was too short to find one; with --strict, also when it was too
+  3  the budget was too short to find one or, with --strict, too
      short to rule out a cheaper one
 
 Examples:
@@ -27,7 +27,7 @@ Examples:
 export const tuneCommand: CommandDefinition = {
   name: "tune",
   summary: "find the cheapest settings that meet your goals",
-  description: "Find the settings that meet all goals and are best in one measure.",
+  description: "Find the settings that meet all goals and optimise one measure.",
   flags: (command) =>
     addScenarioFlags(
       addWorkloadFlags(command)
@@ -37,7 +37,7 @@ export const tuneCommand: CommandDefinition = {
           "the measure to minimize, or to maximize if higher is better",
         )
         .addOption(
-          new Option("--budget <time>", "end within this time, e.g. 90s")
+          new Option("--budget <time>", "time limit, e.g. 90s")
             .argParser(timeFlag("--budget"))
             .default(300_000, "5m"),
         ),

@@ -1,4 +1,7 @@
-/** The work of `hearsay tune`: a race between all combinations, its record, and the choice in plain words. */
+/**
+ * Implements `hearsay tune`: races all combinations of settings against each other, and records the
+ * winner.
+ */
 import { join } from "node:path";
 import { firstNames, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -52,12 +55,12 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     throw new InputError("tune needs settings with a range, such as --set fanout=1..8, got none");
   }
   if (sweepsWorkers(ranged)) {
-    throw new InputError("tune takes one number of workers: use hearsay run to compare several");
+    throw new InputError("tune takes a single --workers value: use hearsay run to compare several");
   }
-  const sweep = accepted(ranged, context);
+  const sweep = withoutRefusedValues(ranged, context);
   const trialsMin =
     layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
-  context.note(rangesText(sweep, `; the choice has at least ${plural(trialsMin, "trial")}`));
+  context.note(rangesText(sweep, `; the winner gets at least ${plural(trialsMin, "trial")}`));
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);
@@ -131,7 +134,7 @@ function withText(
 }
 
 /** Keeps only the values that the real system accepts. */
-function accepted({ ranges, variants }: Sweep, context: Context): Sweep {
+function withoutRefusedValues({ ranges, variants }: Sweep, context: Context): Sweep {
   const kept = variants.filter(({ scenario }) => scenario.refusal === undefined);
   const refusal = variants.find((variant) => !kept.includes(variant))?.scenario.refusal;
   if (refusal === undefined) return { ranges, variants };
@@ -187,7 +190,7 @@ async function search(
 }
 
 function stateText(race: Race): string {
-  const found = race.choice() === undefined ? "no choice yet" : "a choice found";
+  const found = race.choice() === undefined ? "no candidate yet" : "candidate found";
   return `settings decided, ${plural(race.trials, "trial")}, ${found}`;
 }
 

@@ -25,7 +25,7 @@ export const validateCommand: CommandDefinition = {
   description: "Reproduce published figures. Print expected and measured values, and a verdict.",
   flags: (command) =>
     command
-      .argument("[source]", "a source or part of its name; default: all", "")
+      .argument("[source]", "a source or part of its name (default: all)", "")
       .option("--quick", "few runs, small sizes: under a minute")
       .option("--full", "as many runs as the tolerances need, sizes up to 1e8"),
   common: RECORD_FLAGS,

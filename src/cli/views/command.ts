@@ -31,14 +31,14 @@ function number(flag: keyof typeof RANGES): (text: string) => number {
 
 export const viewsCommand: CommandDefinition = {
   name: "views",
-  summary: "run overlays of peer sampling and record them",
-  description: "Run overlays of the peer sampling service: degrees, paths, healing.",
+  summary: "simulate peer-sampling overlays",
+  description: "Simulate peer-sampling overlays, and measure degrees, path lengths and healing.",
   flags: (command) =>
     command
       .argument("[overlay...]", "the overlays to run")
-      .option("--nodes <count>", "nodes of each overlay", number("nodes"), 10_000)
+      .option("--nodes <count>", "nodes per overlay", number("nodes"), 10_000)
       .option("--rounds <count>", "rounds before the crash", number("rounds"), 50)
-      .option("--crash <share>", "share of the nodes that crash; 0 = none", number("crash"), 0.5)
+      .option("--crash <share>", "fraction of nodes that crash; 0 for none", number("crash"), 0.5)
       .option("--heal <count>", "rounds after the crash", number("heal"), 30)
       .option("--trials <count>", "trials, with consecutive seeds", number("trials"), 3)
       .option("--seed <number>", "seed of the first trial", seedFlag, 1)

@@ -12,18 +12,18 @@ or a module with glue code. Without FOLDER, hearsay measures its own kernels:
 peer-sampling, bloom-dedup and merkle-diff. Each name also works as FOLDER.
 
 --why times variants of your function: without bounds checks, with other
-runtimes and levels of optimisation, and without copying. It prints the edits
-that it has confirmed, their price, and where the time goes.
+runtimes and optimisation levels, and without copying. It prints the edits that
+proved faster, their trade-offs, and where the time goes.
 
 --engine times both sides in installed engines: node, bun, chromium, firefox,
 the path of such a program, or all. It needs esbuild, and downloads nothing.
 
 --only chooses one part:
-  phases    the steps of a start, on every tier of V8
+  phases    start-up phases, on every V8 tier
   scopes    the kernel alone, with copying, and as a user calls it
   boundary  nanoseconds per call and per byte, and the break-even size
   memory    memory in use
-  size      size of the module; --against compares it function by function
+  size      module size; --against compares it function by function
 
 Results are compared first. Then WASM and TypeScript take turns, so ratios are
 more reliable than times. --quick is too short for a reliable result. With
@@ -43,23 +43,28 @@ Examples:
 export const wasmCommand: CommandDefinition = {
   name: "wasm",
   summary: "compare WASM with TypeScript: your function, or our kernels",
-  description: "Compare WASM with TypeScript: speed by size, copying, start, memory, size.",
+  description:
+    "Compare WASM with TypeScript: speed by input size, copying, start-up, memory and module size.",
   flags: (command) =>
     command
-      .argument("[folder]", "folder of your function")
+      .argument("[folder]", "folder that contains your function")
       .option("--engine <list>", "compare in these engines, such as node,firefox")
       .option("--only <part>", "measure only this part")
-      .option("--why", "find the cause of the ratio, and try faster builds")
+      .option("--why", "explain the speed difference, and try faster builds")
       .option("--quick", "fewer processes and rounds")
       .option(
         "--samples <count>",
-        "processes per start (20; FOLDER: 7)",
+        "start-up samples (default: 20; 7 with FOLDER)",
         numberFlag("--samples", SAMPLES),
       )
-      .option("--rounds <count>", "rounds per row (8; FOLDER: 6)", numberFlag("--rounds", SAMPLES))
+      .option(
+        "--rounds <count>",
+        "rounds per benchmark (default: 8; 6 with FOLDER)",
+        numberFlag("--rounds", SAMPLES),
+      )
       .option("--against <file>", "module or record to compare sizes with")
       .option("--no-pin", "let both sides use all cores")
-      .option("--seed <number>", "seed of the random orders", seedFlag, 1),
+      .option("--seed <number>", "seed for the random run order", seedFlag, 1),
   common: RECORD_FLAGS,
   help: HELP,
   run: async (context, folder: string | undefined, flags: WasmFlags) => {

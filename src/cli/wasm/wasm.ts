@@ -79,7 +79,7 @@ export function chosenParts(flags: WasmFlags): readonly WasmPart[] {
     throw new InputError(`--against compares sizes: it cannot be used with --only ${flags.only}`);
   }
   if (flags.why === true && !parts.includes("boundary")) {
-    throw new InputError(`--why needs the times: it cannot be used with --only ${flags.only}`);
+    throw new InputError(`--why requires timings: it cannot be used with --only ${flags.only}`);
   }
   return parts;
 }
@@ -146,24 +146,26 @@ async function measure(
   let done = 0;
   const onStep = (name: string): void => progress.step(name, done++, steps);
   const plan = { seed, signal, onStep, ask };
-  const after = (warmUpMs: number) => {
+  const warmUpPlan = (warmUpMs: number) => {
     return {
       warmUpMs,
       length: { blockNs: blockMs * 1e6, settledNs: warmUpMs * 1e6 },
       inspects: false,
     };
   };
-  const cold = { ...after(coldMs), holdMs: HOLD_MS };
-  const rowsPlan = { ...plan, rounds, quads, machine, cold, warm: after(warmMs) };
-  const of = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
+  const cold = { ...warmUpPlan(coldMs), holdMs: HOLD_MS };
+  const rowsPlan = { ...plan, rounds, quads, machine, cold, warm: warmUpPlan(warmMs) };
+  const measurePart = async <T>(part: WasmPart, work: () => Promise<T[]>): Promise<T[]> =>
     parts.includes(part) && !signal.aborted ? work() : [];
   const variants = parts.includes("phases") ? readVariants() : [];
-  const starts = await of("phases", () =>
+  const starts = await measurePart("phases", () =>
     measureStarts({ ...plan, variants, samples, warmUpMs: startMs }),
   );
-  const scopes = await of("scopes", () => measureScopes(rowsPlan));
-  const boundary = await of("boundary", () => measureBoundary(rowsPlan));
-  const memory = await of("memory", () => measureMemory({ ...plan, rounds: memoryRounds }));
+  const scopes = await measurePart("scopes", () => measureScopes(rowsPlan));
+  const boundary = await measurePart("boundary", () => measureBoundary(rowsPlan));
+  const memory = await measurePart("memory", () =>
+    measureMemory({ ...plan, rounds: memoryRounds }),
+  );
   const status = signal.aborted ? "partial" : "complete";
   return { status, variants, starts, scopes, boundary, memory };
 }
@@ -197,7 +199,7 @@ export async function readAgainst(file: string, { moduleSize }: Sampler): Promis
     bytes = readFileSync(file);
   } catch (error) {
     const { code = "an error" } = error as NodeJS.ErrnoException;
-    throw new InputError(`--against must be a file that can be read, got ${shown(file)} (${code})`);
+    throw new InputError(`--against must be a readable file, got ${shown(file)} (${code})`);
   }
   if (!/^\s*[[{]/.test(bytes.subarray(0, 64).toString("latin1"))) {
     return { ...moduleSize(`--against ${basename(file)}`, bytes), file: basename(file) };
@@ -206,7 +208,9 @@ export async function readAgainst(file: string, { moduleSize }: Sampler): Promis
   const found = records.flatMap(({ record, kind }) => (kind === "wasm" ? (record.size ?? []) : []));
   const last = found.at(-1);
   if (last === undefined) {
-    throw new InputError(`--against must be a module or a record of sizes, got ${shown(file)}`);
+    throw new InputError(
+      `--against must be a module or a record that contains sizes, got ${shown(file)}`,
+    );
   }
   return { ...last.module, file: basename(file) };
 }

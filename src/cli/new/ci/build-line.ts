@@ -9,11 +9,13 @@ import { shellWord } from "../../../shared/shell.js";
  * @returns undefined: nothing has a script "build"
  */
 export function buildLine(manager: string, top: string, folder: string): string | undefined {
-  const hasBuild = (place: string): boolean =>
-    manifestIn(join(top, place)).scripts?.["build"] !== undefined;
+  const hasBuild = (packageFolder: string): boolean =>
+    manifestIn(join(top, packageFolder)).scripts?.["build"] !== undefined;
   const workspace = projectOf(top, folder);
   const needed = neededPackages(top, workspace, folder);
-  const names = [...needed].flatMap(([name, place]) => (hasBuild(place) ? [name] : []));
+  const names = [...needed].flatMap(([name, packageFolder]) =>
+    hasBuild(packageFolder) ? [name] : [],
+  );
   const lines = [
     ...dependencyLines(manager, names),
     ...(hasBuild(folder) ? [`${manager} run build`] : []),
@@ -42,18 +44,20 @@ function neededPackages(top: string, workspace: string, folder: string): Map<str
   const cwd = join(top, workspace);
   const members = globSync("**/package.json", { cwd, exclude: ["**/node_modules/**"] })
     .map((file) => posix.join(workspace, posix.dirname(file.replaceAll("\\", "/"))))
-    .filter((place) => projectOf(top, place) === workspace);
-  const places = new Map(members.map((place) => [manifestIn(join(top, place)).name, place]));
+    .filter((packageFolder) => projectOf(top, packageFolder) === workspace);
+  const folderByName = new Map(
+    members.map((packageFolder) => [manifestIn(join(top, packageFolder)).name, packageFolder]),
+  );
   const needed = new Map<string, string>();
   const seen = new Set([folder]);
   const visit = (from: string): void => {
     const manifest = manifestIn(join(top, from));
     for (const name of Object.keys({ ...manifest.peerDependencies, ...dependenciesOf(manifest) })) {
-      const place = places.get(name);
-      if (place === undefined || seen.has(place)) continue;
-      seen.add(place);
-      visit(place);
-      needed.set(name, place);
+      const packageFolder = folderByName.get(name);
+      if (packageFolder === undefined || seen.has(packageFolder)) continue;
+      seen.add(packageFolder);
+      visit(packageFolder);
+      needed.set(name, packageFolder);
     }
   };
   visit(folder);

@@ -71,7 +71,7 @@ function submodules(top: string): string {
   return existsSync(join(top, ".gitmodules")) ? "\n    GIT_SUBMODULE_STRATEGY: recursive" : "";
 }
 
-/** They end in the folder of the package. */
+/** The install commands. They leave the shell in the package's folder. */
 function installLines({ folder, installFolder, install }: Project): string {
   const cd = (to: string): string[] => (to === "" ? [] : [`cd ${word(`./${to}`)}`]);
   const before = [
@@ -86,7 +86,7 @@ function installLines({ folder, installFolder, install }: Project): string {
 function jobText(project: Project): string {
   const { name, folder } = project;
   const results = (file: string): string => JSON.stringify(posix.join(folder, "hearsay", file));
-  return `# Written by \`hearsay new ci gitlab\`. Measures each change against what it would be merged into.
+  return `# Written by \`hearsay new ci gitlab\`. Benchmarks each change against its target branch.
 ${name}:
   # Every project has this stage, and GitLab creates no pipeline for it alone. In another stage the job could become
   # the only job of a merge request pipeline, and "Pipelines must succeed" would then ignore your tests.
@@ -140,7 +140,7 @@ ${gate}`;
 function commentJob(project: Project): string {
   const { name, folder } = project;
   const comment = `"$CI_PROJECT_DIR"/${word(posix.join(folder, "hearsay", "comment.md"))}`;
-  return `# This job has a token that can write, so it checks out and installs nothing.
+  return `# This job has a token with write access, so it checks out and installs nothing.
 ${name}-comment:
   stage: .post
   needs: [${name}]

@@ -8,8 +8,8 @@ export function word(text: string): string {
 }
 
 /** Indents all lines of `text` but the first. */
-export function indented(blanks: number, text: string): string {
-  return text.replaceAll("\n", `\n${" ".repeat(blanks)}`);
+export function indented(spaces: number, text: string): string {
+  return text.replaceAll("\n", `\n${" ".repeat(spaces)}`);
 }
 
 /**
@@ -54,7 +54,7 @@ export function huntScript({ build, hunted, hearsay }: Project, event: string): 
   # A new seed each time.
   limits="--budget=${HUNT_MINUTES.schedule}m"
 else
-  # One seed, so that a change does not fail by chance.
+  # A fixed seed, so that a change does not fail by chance.
   limits="--seed=1 --cases=300 --budget=${HUNT_MINUTES.change}m"
 fi
 worst=0
@@ -78,7 +78,7 @@ export function commentScript({ folder, name }: Project): string {
   if [ -s comment.md ]; then
     tail -n +2 comment.md
   else
-    printf '\\n%s\\n' '### ✗ Nothing was measured: see the log of the job'
+    printf '\\n%s\\n' '### ✗ Nothing was measured: see the job log'
   fi
 } > post.md`;
 }

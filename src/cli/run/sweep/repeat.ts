@@ -1,4 +1,4 @@
-/** The command that runs one combination of a search again, and nothing else. */
+/** Builds the `hearsay run` command that repeats the combination that `tune` chose. */
 import { commandText } from "../../../report/command-text.js";
 import type { Range, Value } from "../../../simulator/scenario/ranges.js";
 import type { PlainSettings } from "../../../simulator/scenario/schema.js";

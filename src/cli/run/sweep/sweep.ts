@@ -97,7 +97,9 @@ export async function runSweep(
 /** Runners are other machines and run several trials at once, so only a local sweep is timed. */
 function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
   if (queue !== undefined && sweepsWorkers(sweep))
-    throw new InputError("a list of workers times this machine, so it cannot be used with --queue");
+    throw new InputError(
+      "a sweep over --workers benchmarks this machine, so it cannot be used with --queue",
+    );
   const isWanted = sweepsWorkers(sweep) || tasks.some(({ scenario }) => asksForTime(scenario));
   return isWanted && queue === undefined ? tasks.map(timedTask) : tasks;
 }
