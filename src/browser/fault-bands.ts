@@ -1,4 +1,4 @@
-/** Faults on an axis of time that is made of elements: the sliders under pictures. */
+/** Marks faults on the time sliders below pictures, using DOM elements. */
 import type { Shade } from "../report/chart.js";
 import { make } from "./dom.js";
 

@@ -43,7 +43,9 @@ async function mountRows(): Promise<void> {
       showChart(places.appendChild(make("div")), chart),
     );
     note.textContent =
-      source.warmUps === null ? "The warm-up times of this row are only in the record file." : "";
+      source.warmUps === null
+        ? "The warm-up times for this benchmark are only in the record file."
+        : "";
   };
   const move = (step: number): void => {
     const count = choice.options.length;

@@ -12,7 +12,7 @@ export function mountSaves(id: string, svg: () => string): void {
   const saveSvg = (): void => saveBlob(new Blob([svg()], { type: "image/svg+xml" }), `${id}.svg`);
   const png = button("", "Save chart as PNG", () => void savePng(svg(), id));
   const vectors = button("", "Save chart as SVG", saveSvg);
-  const figures = button("", "Save figures as CSV", () => saveCsv(details, id));
+  const figures = button("", "Save data as CSV", () => saveCsv(details, id));
   details.append(make("p.downloads", {}, png, " ", vectors, " ", figures));
 }
 

@@ -63,7 +63,9 @@ export function faultMarks(shades: readonly Shade[], edge: Edge, theme: Theme): 
       ctx.save();
       ctx.textBaseline = "middle";
       ctx.lineJoin = "round";
-      [ctx.fillStyle, ctx.strokeStyle, ctx.lineWidth] = [theme.wrong, theme.paper, 3];
+      ctx.fillStyle = theme.wrong;
+      ctx.strokeStyle = theme.paper;
+      ctx.lineWidth = 3;
       for (const { name, left, top } of faultNames(chart, shades, edge, theme)) {
         ctx.strokeText(name, left, top + LINE_HEIGHT / 2);
         ctx.fillText(name, left, top + LINE_HEIGHT / 2);

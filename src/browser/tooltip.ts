@@ -27,7 +27,7 @@ export function tooltip(
 ): TooltipOptions {
   const words = pointWords(where, value);
   return {
-    ...look(theme),
+    ...tooltipStyle(theme),
     filter: ({ datasetIndex }: TooltipItem<"line">) => isShown(datasetIndex),
     callbacks: {
       title: (items: TooltipItem<"line">[]) =>
@@ -44,7 +44,7 @@ export function textTooltip(
   isShown: (datasetIndex: number) => boolean,
 ): TooltipOptions {
   return {
-    ...look(theme),
+    ...tooltipStyle(theme),
     usePointStyle: false,
     displayColors: false,
     filter: ({ datasetIndex }: TooltipItem<"line">) => isShown(datasetIndex),
@@ -56,7 +56,7 @@ export function textTooltip(
   } as unknown as TooltipOptions;
 }
 
-function look(theme: Theme): object {
+function tooltipStyle(theme: Theme): object {
   return {
     animation: false,
     backgroundColor: theme.paper,

@@ -1,4 +1,4 @@
-/** The picture of a model with state: reads what the nodes know, at moments of a running trial. */
+/** Samples the nodes' state while a trial runs, and turns the samples into the playground's animation (a `Film`). */
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film } from "../browser/playground/jobs.js";
 import type { Known } from "../records/microscope/record.js";
 import type { Kernels } from "../shared/kernels/functions.js";
@@ -91,7 +91,7 @@ export class Camera {
    * Called when all nodes have acted in a tick. The end is not known, so moments are thinned out
    * along the way.
    */
-  look(context: number, tick: number, isLast = false): void {
+  capture(context: number, tick: number, isLast = false): void {
     if (tick > this.#lastTick && this.#moments.length > 0) return;
     const { environment } = this.#trial.plan;
     const isEvent = tick >= this.#nextEvent;
@@ -199,14 +199,14 @@ export class Camera {
     const [hit] = others.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
     if (hit !== undefined) {
       return {
-        caption: `What each node believes of node ${hit}`,
+        caption: `What each node believes about node ${hit}`,
         read: (known) => known[hit],
         isBelief: true,
       };
     }
     const worst = (known: Known): Value =>
       Object.values(known).reduce((a, b) => (lookOf(b) > lookOf(a) ? b : a), undefined as Value);
-    return { caption: "The worst that each node believes of another", read: worst, isBelief: true };
+    return { caption: "Each node's worst view of any peer", read: worst, isBelief: true };
   }
 }
 

@@ -12,7 +12,7 @@ import { readCommand } from "./read.js";
 import { messagesOf, Trials, type OnProgress } from "./trials.js";
 import { CAN_WATCH } from "./stand-ins/ts.js";
 
-/** A run that needs more memory waits for a click, because it may end the browser's tab. Time stops no run. */
+/** A run that needs more memory waits for a click, because it may crash the tab. There is no time limit. */
 const BYTES_MAX = 512 * 2 ** 20;
 /** The network of this many nodes is small enough to be built before its size is known. */
 const NODES_UNASKED = 20_000;
@@ -80,7 +80,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
 /** @throws Waiting if the run is large, or its size is not known */
 function askForMemory(bytes: number | undefined, nodes: number): void {
   if (bytes === undefined) {
-    throw new Waiting(`This run has ${formatCount(nodes)} nodes, and may need much memory.`);
+    throw new Waiting(`This run has ${formatCount(nodes)} nodes and may need a lot of memory.`);
   }
   if (bytes > BYTES_MAX) throw new Waiting(`This run needs about ${formatBytes(bytes)} of memory.`);
 }

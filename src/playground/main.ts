@@ -29,7 +29,7 @@ async function answer(job: Job): Promise<Reply> {
     const { message } = error as Error;
     if (error instanceof Waiting) return { kind: "waiting", text: message };
     const isMemory = error instanceof RangeError && /memory|alloc/i.test(message);
-    const text = isMemory ? "this browser has too little memory: use fewer nodes" : message;
+    const text = isMemory ? "this browser ran out of memory: use fewer nodes" : message;
     return { kind: "failed", text };
   }
 }

@@ -22,7 +22,7 @@ import { compileWasm, wasmBackend } from "./stand-ins/wasm.js";
 
 const now = (): number => performance.now();
 /** Reading the clock in every tick would slow small trials. */
-const NODE_TICKS_PER_LOOK = 20_000;
+const NODE_TICKS_PER_REPORT = 20_000;
 
 /** @param share the finished share of the trial, roughly */
 export type OnProgress = (share: number) => void;
@@ -67,15 +67,15 @@ export class Trials {
       let work = 0;
       const backend = watched(plain, prepared, (c, tick) => {
         [context, last] = [c, tick];
-        camera?.look(c, tick);
-        if ((work += nodes + 100) < NODE_TICKS_PER_LOOK) return;
+        camera?.capture(c, tick);
+        if ((work += nodes + 100) < NODE_TICKS_PER_REPORT) return;
         work = 0;
         // News spreads exponentially, so the logarithm of the informed nodes grows evenly.
         if (plan.endless) onProgress(tick / (stop.maxRounds * clock.periodTicks));
         else onProgress(Math.log1p(progress[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
       });
       const result = runInline({ ...prepared, backend }, seed, { now });
-      camera?.look(context, last, true);
+      camera?.capture(context, last, true);
       const film = camera?.film() ?? rumorFilm(settings, prepared, result.series.time.at(-1) ?? 0);
       return { result, film };
     }, this.#capacity);
@@ -83,7 +83,8 @@ export class Trials {
 
   #prepare(seed: number, capacity: number, observe: boolean): Prepared {
     if (capacity !== this.#capacity || observe !== this.#isTraced) this.#prepared = undefined;
-    [this.#capacity, this.#isTraced] = [capacity, observe];
+    this.#capacity = capacity;
+    this.#isTraced = observe;
     this.#prepared ??= prepareTrial({ ...this.#scenario, observe, capacity });
     return (this.#prepared = prepareGraph(this.#prepared, seed));
   }

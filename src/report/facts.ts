@@ -1,7 +1,4 @@
-/**
- * The facts of an answer, as data, and the words for their values. A page shows a fact as a tile. The terminal and
- * Markdown show it as a line.
- */
+/** The key figures (facts) below a headline, and their formatting. A page shows each as a tile; the terminal and Markdown as a line. */
 import type { Measure } from "../simulator/metrics/common.js";
 import { trimmed } from "../shared/units.js";
 import { escape } from "./escape.js";

@@ -1,4 +1,4 @@
-/** Where a report comes from: machines, commands, and the signs of its state. */
+/** Formats a report's provenance (machines and commands), and defines its status symbols. */
 import type { Environment } from "../records/head.js";
 import { formatBytes } from "../shared/units.js";
 import { argumentsOf } from "./command-text.js";

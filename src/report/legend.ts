@@ -21,8 +21,8 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "In-degree sd": "standard deviation of the number of nodes that know a node",
   Clustering: "how many neighbours of a node know each other, 0 to 1",
   "Path length": "links between two nodes, on average",
-  "Healed after rounds": "rounds until no link leads to a crashed node",
-  "Largest part": "live nodes that are still connected",
+  "Rounds to heal": "rounds until no link leads to a crashed node",
+  "Largest component": "live nodes that are still connected",
   // Benches and measuring
   Base: "the build that the head is compared with",
   Head: "the build under test",

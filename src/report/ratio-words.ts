@@ -1,4 +1,4 @@
-/** Ratios of two times: whether they are decided, and their facts, cells and marks. */
+/** Time ratios: whether one is significant, and how it appears in tiles, tables and charts. */
 import type { Interval } from "../shared/statistics/interval.js";
 import { logAxis } from "./chart-axes.js";
 import type { DotsModel } from "./chart.js";

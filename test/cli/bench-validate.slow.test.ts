@@ -128,7 +128,7 @@ describe("bad names", () => {
     writeFileSync(join(cwd, "both.json"), `[${records.join(",")}]`);
     const { stdout } = await hearsayHere(["report", "both.json", "--md"], cwd);
     expect(stdout).toMatch(/^# 2 reports\n/);
-    expect(stdout.match(/^## (?!How to repeat)/gm)).toHaveLength(2);
+    expect(stdout.match(/^## (?!How to reproduce)/gm)).toHaveLength(2);
     const { code, stderr } = await hearsayHere(["report", "both.json", "--csv"], cwd);
     expect(code).toBe(2);
     expect(stderr).toContain("records of one kind for --csv, got bench and validate");

@@ -357,7 +357,7 @@ describe("comparing", () => {
     const reported = await hearsayHere(["compare", "a", "b"], cwd);
     expect(reported).toMatchObject({ code: 0, stderr: "" });
     expect(reported.stdout).toMatch(/\+200 % .* slower/);
-    expect(reported.stdout).toContain("order lost");
+    expect(reported.stdout).toContain("sample order is unknown");
     expect(reported.stdout).not.toContain("\u001b");
     const { stdout } = await hearsayHere(["compare", "a", "b"], cwd, { NO_COLOR: "1" }, 80);
     expect(

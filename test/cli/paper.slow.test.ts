@@ -157,7 +157,7 @@ it.each([
   ["run.json timed.json -o out.svg", "timeTo99 in rounds (push) and ms (push-pull)"],
   ["sweep.json -o out.svg --x node", "did you mean nodes?"],
   ["sweep.json -o out.svg --x nodes --by nodes", "must differ"],
-  ["sweep.json -o out.svg --measure timeTo99,residue", "one measure for a figure"],
+  ["sweep.json -o out.svg --measure timeTo99,residue", "a figure takes only one --measure"],
   ["sweep.json -o out.tex --measure allKnow", "--measure must be one of"],
   ["sweep.json -o out.html --by loss", "--by needs --svg or --tex"],
   ["sweep.json -o out.tex --tidy", "--tidy is a form of --csv"],

@@ -52,7 +52,7 @@ it("views runs consecutive seeds, and the backends in turns", async () => {
 it("views runs all overlays on one backend, and refuses what the service refuses", async () => {
   const all = await run("views --nodes 100 --rounds 0 --crash 0 --trials 1 --backend wasm");
   expect(all.stdout).toMatch(
-    /\n7 overlays; one backend ran\.\n\nwrote .*\nwrote reports.views-all\.html\n$/,
+    /\n7 overlays\.\nOnly one backend ran\.\n\nwrote .*\nwrote reports.views-all\.html\n$/,
   );
   const refused = await run("views cyclon --nodes 2 --crash 0.99 --quiet");
   expect([refused.code, refused.files]).toEqual([2, []]);

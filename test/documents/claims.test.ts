@@ -120,7 +120,7 @@ describe("a claim needs evidence", () => {
       () => pageOf(benchContent([sureBench])),
     ],
     [
-      /all results were compared/,
+      /All results were compared/,
       () => pageOf(benchContent([lone])),
       () => pageOf(benchContent([bench])),
     ],

@@ -114,7 +114,7 @@ it("names and shades only the nodes that are cut off", () => {
           .includes(0.13),
     );
   const trace = cutOff([0, 1, 2, 5]);
-  expect(stepText(trace, trace.steps[0]!)).toContain("nodes 0 to 2, 5 and all others");
+  expect(stepText(trace, trace.steps[0]!)).toContain("nodes 0 to 2, 5 and the rest");
   expect(bandsOf([0, 1, 2, 5])).toEqual([...bandsOf([0, 1, 2]), ...bandsOf([5])]);
   expect(bandsOf([0, 1, 2, 5])).toHaveLength(2);
 });

@@ -97,7 +97,7 @@ it.each([
   ["push --set fanout=1..2", "needs one value for each setting"],
   ["push --network playground.html", "cannot include the file"],
   ["push --nodes 5 --microscope", "cannot be used with --link"],
-  [`push${" --crash 1@1".repeat(900)}`, "an address may have 8,000 characters"],
+  [`push${" --crash 1@1".repeat(900)}`, "the URL can have at most 8,000 characters"],
 ])("refuses a link (%#)", async (args, message) => {
   expect((await hearsay(`run ${args} --link p.html`)).stderr).toContain(message);
 });
@@ -188,7 +188,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     expect(await page.textContent(".pg-digest")).toContain("✓ The same digest as the link.");
     await open(`${address}&seed=2&v=0.0.1`);
     expect(await page.textContent(".pg-status")).toContain(
-      "made with 0.0.1, and this version gives another",
+      "made with 0.0.1, and this version gives a different",
     );
   });
 
@@ -232,7 +232,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
   it("shows who believes what and every message, and crashes the node under the pointer", async () => {
     await open("consul-lan&nodes=4&crash=2@1s&trials=1&at=2s");
     expect(await page.textContent(".pg-caption")).toContain(
-      "believes of node 2, and every message",
+      "believes about node 2, and every message",
     );
     expect(await page.textContent(".pg-key")).toMatch(/alive.*suspected.*dead.*down.*ping/);
     const { width } = (await page.locator(".pg-canvas canvas").boundingBox())!;
@@ -267,7 +267,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await settled();
     expect(await hash()).toBe("swim-basic&nodes=15&crash=14@2s&trials=1");
     expect(await open("swim-basic&nodes=15&trials=0")).toMatch(/^hearsay: /);
-    expect(await page.textContent(".pg-caption")).toContain("believes of node 14");
+    expect(await page.textContent(".pg-caption")).toContain("believes about node 14");
   });
 
   it("undoes a typed value with Back, also in the field that has the focus", async () => {
@@ -294,7 +294,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
 
   it("refuses a long address, and runs the next one", async () => {
     expect(await open(`push${"&vs=set=a=1".repeat(20_000)}`)).toBe(
-      "hearsay: an address may have 8,000 characters after the #, got 220,004",
+      "hearsay: the URL can have at most 8,000 characters after the #, got 220,004",
     );
     expect(await open("push&nodes=20&trials=1")).toMatch(/^[\da-f]{16}$/);
   });
@@ -345,7 +345,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     await report.page.click("#try-run");
     await settled(report.page);
     expect(await report.page.textContent(".pg-digest")).toContain(
-      "✓ The same digest as the run of this report.",
+      "✓ The same digest as the run in this report.",
     );
     expect([...report.requests, ...report.complaints]).toEqual([]);
     await report.page.context().close();

@@ -99,7 +99,7 @@ describe("a report of runs and overlays", () => {
     expect(html).toContain('href="#views">Views<');
     expect(html).toContain("hearsay run demo");
     expect(html).toContain("hearsay views cyclon");
-    expect(html).toContain("both backends gave the same final views");
+    expect(html).toContain("Both backends gave the same final views");
   });
 
   it("reports when the backends gave different final views", () => {
@@ -138,7 +138,7 @@ describe.skipIf(executable === undefined)("the page", () => {
       const rows = await page.locator(`#${canvas.id}-data tbody tr`).count();
       expect(rows, canvas.id).toBeGreaterThan(5);
     }
-    expect(await page.textContent("#views")).toContain("Healed after rounds");
+    expect(await page.textContent("#views")).toContain("Rounds to heal");
     expect(await sidewaysPixels(page)).toBe(0);
     expect(await axeViolations(page)).toEqual([]);
     expect([...requests, ...complaints]).toEqual([]);

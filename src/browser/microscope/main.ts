@@ -37,7 +37,7 @@ class Microscope {
   }
 
   /**
-   * The step in the URL, or else the most interesting one: a broken law, a death, a crash, or the first
+   * The step in the URL, or else the most interesting one: a violated invariant, a death, a crash, or the first
    * news.
    */
   #firstStep(): number {

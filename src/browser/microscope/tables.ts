@@ -42,8 +42,7 @@ export class KnownTable {
     const fresh = "knows" in step ? step : undefined;
     for (const [node, row] of this.#rows.entries()) {
       const fate = fates[node]!;
-      row.title =
-        fate === "up" ? "" : `node ${node} ${fate === "down" ? "is down" : "stands still"}`;
+      row.title = fate === "up" ? "" : `node ${node} ${fate === "down" ? "is down" : "is paused"}`;
       row.cells[0]!.textContent =
         fate === "up" ? String(node) : `${node} ${fate === "down" ? "✕" : "┈"}`;
       for (const [index, name] of this.#names.entries()) {
@@ -78,7 +77,7 @@ export function mountMessages(table: HTMLElement, { lines, heading }: Trace): vo
     const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
     const titles = [
       "Sent",
-      "Under way",
+      "Latency",
       "From",
       "To",
       "Kind",

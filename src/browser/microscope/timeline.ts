@@ -17,7 +17,7 @@ import { saveBlob, saveCanvas } from "../download.js";
 import { SvgContext } from "../../report/svg-context.js";
 
 /** Rendering more messages than this takes longer than a frame. */
-const IN_SIGHT_MAX = 2000;
+const VISIBLE_MESSAGES_MAX = 2000;
 /** Messages that the first viewport shows at most, on a phone and on a wide screen. More arrows cannot be told apart. */
 const IN_SIGHT_FIRST = { tall: 40, wide: 80 } as const;
 /** A first viewport has this many messages, and a usual message is this many pixels long where that is possible. */
@@ -42,7 +42,7 @@ export class Timeline {
   #colours!: Colours;
   #shown: Shown = { kinds: [] };
   #zoom = 1;
-  #asked = 0;
+  #pendingFrame = 0;
 
   constructor(frame: HTMLElement, space: HTMLElement, canvas: HTMLElement, trace: Trace) {
     this.#window = frame;
@@ -51,12 +51,12 @@ export class Timeline {
     this.#trace = trace;
     frame.classList.toggle("crowded", trace.heading.nodes > CROWDED_NODES);
     this.resize();
-    this.#zoom = this.#least();
-    this.#lay();
+    this.#zoom = this.#initialZoom();
+    this.#sizeScrollArea();
     new ResizeObserver(() => this.resize()).observe(frame);
     frame.onscroll = () => {
-      this.#asked ||= requestAnimationFrame(() => {
-        this.#asked = 0;
+      this.#pendingFrame ||= requestAnimationFrame(() => {
+        this.#pendingFrame = 0;
         this.draw(this.#shown);
       });
     };
@@ -90,7 +90,7 @@ export class Timeline {
   /**
    * The zoom of the first viewport, which limits the number of visible messages.
    */
-  #least(): number {
+  #initialZoom(): number {
     const { length } = this.#trace.lines;
     return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_FIRST.tall : IN_SIGHT_FIRST.wide));
   }
@@ -130,20 +130,20 @@ export class Timeline {
     this.#canvas.style.width = `${width}px`;
     this.#canvas.style.height = `${height}px`;
     this.#colours = coloursOf(getComputedStyle(document.documentElement));
-    this.#lay();
+    this.#sizeScrollArea();
     this.draw(this.#shown);
   }
 
   /** @param time the time that stays visible */
   zoom(factor: number, time: number): void {
-    const least = Math.max(1, this.#trace.lines.length / IN_SIGHT_MAX);
+    const least = Math.max(1, this.#trace.lines.length / VISIBLE_MESSAGES_MAX);
     this.#zoom = Math.min(Math.max(ZOOM_MAX, least), Math.max(least, this.#zoom * factor));
-    this.#lay();
+    this.#sizeScrollArea();
     this.#scrollTo(time);
     this.draw(this.#shown);
   }
 
-  #lay(): void {
+  #sizeScrollArea(): void {
     const { isTall, scale, width, height } = this.#viewport;
     const length =
       (this.#trace.heading.until || 1) * scale + END + (isTall ? START.tall : START.wide);

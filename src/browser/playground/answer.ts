@@ -72,7 +72,7 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
   }
   if (!spreadsNothing(run!)) return of("Nodes informed", true, (each) => seriesCurve(trials(each)));
   const perSecond = clock.kind === "event";
-  const traffic = of(`Messages per node and ${perSecond ? "second" : "round"}`, false, (each) =>
+  const traffic = of(`Messages per node per ${perSecond ? "second" : "round"}`, false, (each) =>
     trafficCurve(trials(each), { nodes: each.scenario.nodes, perSecond }),
   );
   if (traffic.own.points.some(([, sent]) => sent > 0)) return traffic;

@@ -23,7 +23,7 @@ interface Card {
 export const CARDS: readonly Card[] = [
   {
     title: "A million nodes hear a rumor",
-    text: "Push-pull gossip between the world's cities, with delays from distance.",
+    text: "Push-pull gossip between the world's cities, with latency based on distance.",
     address: "push-pull&nodes=1e6&latency=cities&trials=1",
     small: "nodes=20000",
   },
@@ -35,7 +35,7 @@ export const CARDS: readonly Card[] = [
   },
   {
     title: "Raft loses its leader",
-    text: "Five members with the timers of etcd. See every message of the election.",
+    text: "Five members with etcd's default timers. See every message of the election.",
     address: "etcd&nodes=5&crash=0@1s",
     small: "",
   },
@@ -65,10 +65,10 @@ export class Cards {
   readonly element = make("ul.pg-cards");
   readonly #runner = new Runner();
   /** Cards whose picture has not run yet. */
-  readonly #left: { readonly card: Card; readonly link: HTMLElement }[];
+  readonly #pending: { readonly card: Card; readonly link: HTMLElement }[];
 
   constructor() {
-    this.#left = CARDS.flatMap((card) => {
+    this.#pending = CARDS.flatMap((card) => {
       const content = card.small === undefined ? openRace() : make("canvas");
       const picture = make("div.stage.pg-thumb", { "aria-hidden": "true" }, content);
       const parts = [picture, make("h2", {}, card.title), make("p", {}, card.text)];
@@ -80,7 +80,7 @@ export class Cards {
 
   /** Runs the remaining pictures, one after the other. */
   start(): void {
-    const [next] = this.#left;
+    const [next] = this.#pending;
     this.element.dataset["state"] = next === undefined ? "done" : "running";
     if (next === undefined) return;
     const { card, link } = next;
@@ -91,7 +91,7 @@ export class Cards {
       if (reply.kind === "messages") painter!.messages = reply.messages;
       if (!isEnd(reply)) return;
       if (painter !== undefined) animate(link, painter);
-      this.#left.shift();
+      this.#pending.shift();
       this.start();
     });
   }

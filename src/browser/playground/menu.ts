@@ -11,19 +11,19 @@ export const MENU: Readonly<
     ["Flooding on a grid", "flood&nodes=10000&network=grid"],
     ["Rumor mongering", "rumor-mongering&nodes=10000"],
   ],
-  "Notice a crash": [
+  "Detect a crash": [
     ["SWIM", "swim-basic&nodes=50&crash=7@2s"],
     ["Consul and Serf", "consul-lan&nodes=200&crash=17@2s"],
     ["Cassandra", "cassandra-gossip&nodes=50&crash=7@5s"],
     ["Akka Cluster", "akka&nodes=20&crash=7@5s"],
     ["Redis Cluster", "redis-cluster&nodes=12&crash=0@2s"],
   ],
-  Agree: [
+  "Reach consensus": [
     ["Raft, as in etcd", "etcd&nodes=5&crash=0@1s"],
     ["PBFT", "pbft-broadcast&nodes=7"],
     ["CometBFT", "cometbft&nodes=20"],
   ],
-  "Keep replicas equal": [
+  "Keep replicas in sync": [
     ["Anti-entropy", "anti-entropy&nodes=500"],
     ["Dynamo", "dynamo-kv&nodes=20"],
     ["Scuttlebutt, as in Quickwit", "chitchat&nodes=30"],
@@ -36,7 +36,7 @@ export const MENU: Readonly<
     ["Plumtree", "hyparview-plumtree&nodes=30"],
     ["Lookups in Kademlia", "kad-dht&nodes=40"],
   ],
-  "Compute together": [
+  "Compute aggregates": [
     ["An average, by push-sum", "push-sum&nodes=500"],
     ["Count the nodes", "sketch&nodes=500"],
     ["Quantiles", "quantile&nodes=500"],

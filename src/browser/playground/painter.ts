@@ -128,7 +128,8 @@ export class Painter {
     if (this.marked === undefined) return;
     ctx.beginPath();
     ctx.arc(xy[2 * this.marked]!, xy[2 * this.marked + 1]!, radius + 4, 0, 2 * Math.PI);
-    [ctx.strokeStyle, ctx.lineWidth] = ["#fff", 2];
+    ctx.strokeStyle = "#fff";
+    ctx.lineWidth = 2;
     ctx.stroke();
   }
 
@@ -138,7 +139,9 @@ export class Painter {
     const ctx = this.#ctx;
     const spans = timers.flatMap((ends, at) => ends.map((end) => end - times[at]!));
     const longest = Math.max(0, ...spans.filter(Number.isFinite));
-    [ctx.strokeStyle, ctx.lineWidth, ctx.lineCap] = [TIMER_COLOUR, 3, "butt"];
+    ctx.strokeStyle = TIMER_COLOUR;
+    ctx.lineWidth = 3;
+    ctx.lineCap = "butt";
     for (const [dot, end] of (timers[this.#momentAt(time)] ?? []).entries()) {
       if (states[dot] === STATE.down || end === Infinity || end <= time) continue;
       const top = -Math.PI / 2;
@@ -285,7 +288,8 @@ export class Painter {
       line.lineTo(...point(share));
       addShape(tip, isLost ? STATE.down : STATE.good, ...point(share), head * (isLost ? 1.5 : 1));
       ctx.fillStyle = ctx.strokeStyle = isLost ? colourOf(STATE.down) : kindColour(kind);
-      [ctx.lineWidth, ctx.globalAlpha] = [head / 2, 0.55 * strength * fading];
+      ctx.lineWidth = head / 2;
+      ctx.globalAlpha = 0.55 * strength * fading;
       ctx.stroke(line);
       ctx.globalAlpha = strength * fading;
       if (isLost) ctx.stroke(tip);
@@ -309,10 +313,10 @@ function chordsOf({ ids, layout }: Film, { xy }: Positions): Path2D {
 
 function addShape(path: Path2D, state: number, x: number, y: number, radius: number): void {
   if (state === STATE.down) {
-    const variant = radius * 0.75;
-    for (const side of [-variant, variant]) {
-      path.moveTo(x - variant, y - side);
-      path.lineTo(x + variant, y + side);
+    const arm = radius * 0.75;
+    for (const side of [-arm, arm]) {
+      path.moveTo(x - arm, y - side);
+      path.lineTo(x + arm, y + side);
     }
   } else if (state === STATE.bad) {
     const reach = radius * 1.2;

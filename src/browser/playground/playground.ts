@@ -21,7 +21,7 @@ import type { Description, End, Film, Reply } from "./jobs.js";
 import { raceOf } from "./race.js";
 import { digestOf, Receipt, verdictOf } from "./receipt.js";
 import { isEnd, Runner } from "./runner.js";
-import { Stage } from "./stage.js";
+import { NetworkView } from "./stage.js";
 import { Timeline } from "./timeline.js";
 
 export interface Host {
@@ -71,9 +71,9 @@ export class Playground {
   readonly #notes = make("ul.pg-notes");
   readonly #chips = make("div.pg-chips");
   readonly #pin = button("pg-pin", "", () => this.#togglePin());
-  readonly #stage = new Stage((node) => this.#toggleCrash(node));
+  readonly #network = new NetworkView((node) => this.#toggleCrash(node));
   readonly #timeline = new Timeline(
-    (time) => this.#stage.paint(time),
+    (time) => this.#network.paint(time),
     () => this.#keepMoment(),
   );
   readonly #controls = new Controls((key, text) => this.#set(key, text === "" ? [] : [text]));
@@ -99,7 +99,7 @@ export class Playground {
     this.#host = host;
     this.#sentence = make<"h1">(`${host.heading as "h1"}.pg-sentence`, { "aria-live": "polite" });
     const top = make("div.pg-top", {}, this.#ask, this.#sentence, this.#status);
-    const view = make("div.pg-view", {}, this.#stage.element, this.#timeline.element);
+    const view = make("div.pg-view", {}, this.#network.element, this.#timeline.element);
     const { element: sliders, fold } = this.#controls;
     const side = [sliders, this.#chips, this.#pin, fold, this.#receipt.element];
     this.element.append(top, this.#facts, view, make("div.pg-side", {}, ...side), this.#notes);
@@ -137,7 +137,7 @@ export class Playground {
     this.#halt();
     this.#address = { name: "", flags: [] };
     this.#timeline.hide();
-    this.#stage.cover("");
+    this.#network.cover("");
   }
 
   /** Shows why an address is not run. */
@@ -272,7 +272,7 @@ export class Playground {
       return this.#showProgress();
     } else if (reply.kind === "film") return this.#showFilm(reply.film);
     else if (reply.kind === "messages") {
-      return this.#stage.addMessages(reply.messages, (time) => this.#timeline.timeText(time));
+      return this.#network.addMessages(reply.messages, (time) => this.#timeline.timeText(time));
     } else if (reply.kind === "described") {
       const { title, nodes } = (this.#description = reply.description);
       const count = formatCount(nodes);
@@ -288,7 +288,7 @@ export class Playground {
     const { at } = this.#address;
     const moment = at === undefined ? undefined : (quantityIn("ms", at) ?? Number(at));
     const isStill = Number.isFinite(moment) || prefersStillness();
-    this.#stage.show(film);
+    this.#network.show(film);
     this.#timeline.pause();
     this.#timeline.show(film);
     const start = Math.min(this.#resumeAt, film.until) - film.until / 20;
@@ -308,22 +308,23 @@ export class Playground {
     this.#progress = Math.max(this.#progress, done);
     if (isRunning) this.#showProgress();
     else {
-      this.#stage.progress(undefined);
+      this.#network.progress(undefined);
       this.#status.replaceChildren(...this.#statusOf(done));
     }
     this.#sentence.classList.toggle("pg-wrong", end?.kind === "failed");
     if (end?.kind === "failed") {
       this.#sentence.textContent = `hearsay: ${end.text}`;
       this.#clearResult();
-      this.#stage.overlay();
+      this.#network.overlay();
     } else if (record !== undefined) {
-      this.#stage.overlay();
+      this.#network.overlay();
       this.#showResult(record, isRunning);
     } else if (end?.kind === "waiting") {
       this.#sentence.textContent = end.text;
       this.#clearResult();
-      this.#stage.overlay(button("primary", "Run it", () => this.#start(true)));
-    } else this.#stage.overlay(...(this.#stage.isEmpty ? [make("span.pg-hint", {}, BUSY)] : []));
+      this.#network.overlay(button("primary", "Run it", () => this.#start(true)));
+    } else
+      this.#network.overlay(...(this.#network.isEmpty ? [make("span.pg-hint", {}, BUSY)] : []));
   }
 
   #clearResult(): void {
@@ -334,7 +335,7 @@ export class Playground {
     const { trials = 1 } = this.#description ?? {};
     const share = Math.min(1, this.#progress / trials);
     const trial = Math.floor(this.#progress) + 1;
-    this.#stage.progress(share);
+    this.#network.progress(share);
     this.#progressText.textContent =
       this.#description === undefined || trial > trials
         ? "Running … "
@@ -375,6 +376,6 @@ export class Playground {
     this.#notes.replaceChildren(...all.map((note) => make("li", {}, note)));
     if (ratios === undefined) return this.#timeline.draw(curvesFor(record, pinned));
     this.#timeline.hide();
-    this.#stage.cover("Speed on this device: a longer bar is faster", raceOf(ratios));
+    this.#network.cover("Speed on this device: a longer bar is faster", raceOf(ratios));
   }
 }

@@ -1,4 +1,4 @@
-/** WASM beside TypeScript, in the large bars of a report. */
+/** Shows WASM speed-ups over TypeScript, using the same large bars as a report. */
 import { raceMarkup } from "../../report/race.js";
 import type { NamedRatio } from "../../report/ratio-words.js";
 import { KERNEL_NAMES, speedupsChart } from "../../report/speedups.js";
@@ -13,7 +13,7 @@ export function raceOf(ratios: readonly NamedRatio[]): HTMLElement {
     ratios.every((ratio) => ratio.name !== name),
   );
   if (untimed.length > 0) {
-    const why = "less time than this browser's clock can measure. More nodes take longer.";
+    const why = "less time than this browser's clock can measure. Try more nodes.";
     element.append(make("p", {}, `${capitalised(listInWords(untimed))} took ${why}`));
   }
   return element;

@@ -19,14 +19,14 @@ export interface Verdict {
 
 /** @param version of this page; undefined in a report, where the address comes from a record */
 export function verdictOf(digest: string, address: Address, version: string | undefined): Verdict {
-  const source = version === undefined ? "the run of this report" : "the link";
+  const source = version === undefined ? "the run in this report" : "the link";
   if (address.digest === undefined) {
     return { state: "plain", text: "This command gives the same digest on any machine." };
   }
   if (address.digest === digest) return { state: "fine", text: `✓ The same digest as ${source}.` };
   const isOther = version !== undefined && (address.version ?? version) !== version;
   const text = isOther
-    ? `This link was made with ${address.version}, and this version gives another result.`
+    ? `This link was made with ${address.version}, and this version gives a different result.`
     : `This result differs from that of ${source}, whose digest is ${address.digest}.`;
   return { state: "wrong", text: `✕ ${text}` };
 }
@@ -48,7 +48,7 @@ export class Receipt {
   readonly element = make(
     "div.pg-receipt",
     {},
-    make("small", {}, "The same as a command. Edit it, and press Enter."),
+    make("small", {}, "The equivalent command. Edit it and press Enter."),
     this.#line,
     this.#digest,
   );

@@ -1,4 +1,4 @@
-/** The picture with its caption and its key. A click on a node, or Enter on the marked one, picks it. */
+/** The network canvas with its caption and legend. Clicking a node, or pressing Enter on the highlighted one, selects it. */
 import { formatCount, trimmed } from "../../shared/units.js";
 import { make } from "../dom.js";
 import { cssColour, RAMP } from "../raster.js";
@@ -22,7 +22,7 @@ const MOVES: Readonly<Record<string, number>> = {
 /** All further kinds of messages share the last colour. */
 const KINDS_NAMED = 6;
 
-export class Stage {
+export class NetworkView {
   readonly #canvas = make("canvas", { tabindex: 0, role: "application", "aria-label": HELP });
   readonly #caption = make("span");
   readonly #hint = make("span.pg-hint", { "aria-live": "polite" });

@@ -1,4 +1,4 @@
-/** The curve under the picture, and the slider of time that lies on it. It replays the film. */
+/** The playback controls below the picture: a time slider drawn over the run's curve. */
 import type { Curve } from "../../report/documents/run/lines/curves.js";
 import { formatDuration, trimmed } from "../../shared/units.js";
 import { button, make, svg } from "../dom.js";
@@ -44,7 +44,8 @@ export class Timeline {
 
   /** @param onRest called when the reader has chosen a moment */
   constructor(onTime: (time: number) => void, onRest: () => void) {
-    [this.#onTime, this.#onRest] = [onTime, onRest];
+    this.#onTime = onTime;
+    this.#onRest = onRest;
     this.#plot.setAttribute("aria-hidden", "true");
     this.#slider.addEventListener("input", () => {
       this.pause();

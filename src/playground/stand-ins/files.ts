@@ -40,7 +40,7 @@ export function loadSuite(path: string): Promise<LoadedSuite> {
 }
 
 export function readEdgeList(): never {
-  throw new InputError("the playground reads no files: run this on the command line");
+  throw new InputError("the playground cannot read files: run this on the command line");
 }
 export const readChurnTrace = readEdgeList;
 

@@ -42,7 +42,7 @@ export interface FigurePoint {
   readonly value: number;
   readonly low: number;
   readonly high: number;
-  /** Why the value is no plain result. Such a point is hollow. */
+  /** Why the value needs a caveat. Such a point is hollow. */
   readonly doubt?: keyof typeof DOUBTS | undefined;
 }
 
@@ -64,7 +64,7 @@ const DOUBTS = {
 
 /** Markup, and the height at which the next part begins. */
 type Part = readonly [svg: string, bottom: number];
-type Place = (at: number, value: number, series: number) => readonly [x: number, y: number];
+type ToPosition = (at: number, value: number, series: number) => readonly [x: number, y: number];
 
 export function renderFigure(figure: Figure): string {
   const { along, value, series, title = "" } = figure;
@@ -212,7 +212,7 @@ function linePlot(figure: Figure, along: FigureAxis, scale: Scale, top: number):
     left,
     base,
   );
-  const place: Place = (at, amount) => [xOf(at), yOf(amount)];
+  const place: ToPosition = (at, amount) => [xOf(at), yOf(amount)];
   const tick = (at: number, length: number) => segment(left - length, yOf(at), left, yOf(at), AXIS);
   const turned = `${MIDDLE} transform="rotate(-90)"`;
   const parts = [
@@ -248,7 +248,7 @@ function rowPlot(
   });
   const base = y + 1;
   const { svg, bottom, xOf } = bottomAxis(value, scale, 8, base);
-  const place: Place = (at, amount, style) => {
+  const place: ToPosition = (at, amount, style) => {
     const { first, own } = placed[at]!;
     return [xOf(amount), first + own.indexOf(series[style]!) * 6];
   };
@@ -261,7 +261,7 @@ function vertical(x: number, top: number, base: number): string {
   return `<path d="M${round(x)} ${round(top)}V${round(base)}" stroke="#666" stroke-width="0.4" stroke-dasharray="1 1.5"/>`;
 }
 
-function bandsOf(series: readonly FigureSeries[], place: Place): string[] {
+function bandsOf(series: readonly FigureSeries[], place: ToPosition): string[] {
   return series.flatMap(({ band = [] }, style) => {
     const edge = [
       ...band.map(({ at, low }) => place(at, low, style)),
@@ -277,7 +277,7 @@ function bandsOf(series: readonly FigureSeries[], place: Place): string[] {
 const CURVE_MARKERS = 6;
 
 /** Lines, error bars and markers. */
-function marks(series: readonly FigureSeries[], place: Place, hasRows: boolean): string[] {
+function marks(series: readonly FigureSeries[], place: ToPosition, hasRows: boolean): string[] {
   const [capX, capY] = hasRows ? [0, 2] : [2, 0];
   return series.flatMap(({ points: given, band, isLoose = hasRows }, style) => {
     const points = given.toSorted((a, b) => a.at - b.at);

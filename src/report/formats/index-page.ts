@@ -48,7 +48,7 @@ export function renderIndex(entries: readonly IndexEntry[]): string {
 </header>
 <main>
 ${items.length > 1 ? renderFinder(entries) : ""}
-${items.length === 0 ? "<p>Nothing was run yet: <code>hearsay run demo</code> makes the first report.</p>" : `<ul class="index">\n${items.join("\n")}\n</ul>`}
+${items.length === 0 ? "<p>No reports yet. Run <code>hearsay run demo</code> to create one.</p>" : `<ul class="index">\n${items.join("\n")}\n</ul>`}
 </main>`;
   const script = items.length > 1 ? { script: clientScript("index") } : {};
   return renderDocument({ title: INDEX_TITLE, body, ...script });

@@ -20,7 +20,7 @@ export function renderMarkdown(content: PageContent & Pick<ReportContent, "table
     ...tables.map(
       ([heading, table]) => `## ${escapeMarkdown(heading)}\n\n${renderMarkdownTable(table)}`,
     ),
-    ...(commands.length === 0 ? [] : ["## How to repeat it"]),
+    ...(commands.length === 0 ? [] : ["## How to reproduce"]),
     ...commands.map((command) => codeBlock(command)),
     ...machineLines(origins).map(escapeMarkdown),
   ];

@@ -47,7 +47,7 @@ const ADDRESS_MAX = 8000;
 /** The message for an address that is too long to be read; undefined for any other. */
 export function lengthError({ length }: string): string | undefined {
   if (length <= ADDRESS_MAX) return undefined;
-  return `an address may have ${formatCount(ADDRESS_MAX)} characters after the #, got ${formatCount(length)}`;
+  return `the URL can have at most ${formatCount(ADDRESS_MAX)} characters after the #, got ${formatCount(length)}`;
 }
 
 /** @param text what follows the #; see lengthError */

@@ -12,7 +12,7 @@ export function renderPlayground(docs: string): string {
 <div id="welcome">
 <h1>Gossip protocols, running in your browser</h1>
 <p>Move a slider, crash a node, and send the link. Every run is simulated on this device, and gives the same result as the command line.</p>
-<p class="scripts-only">Scripts are off, so nothing can run here.</p>
+<p class="scripts-only">Enable JavaScript to use the playground.</p>
 <p class="pg-foot">hearsay ${version}. This page is one file: nothing is fetched, and nothing is sent. Cities: GeoNames, CC BY 4.0. Coasts: Natural Earth.</p>
 </div>
 </main>

@@ -1,4 +1,4 @@
-/** The change of an advice as a unified diff that `patch` and `git apply` take. */
+/** Formats the advised change as a unified diff for `patch` and `git apply`. */
 import type { Hunk } from "../../../records/advice/record.js";
 import { printable } from "../../escape.js";
 import { text, type Block } from "../../content.js";
@@ -14,7 +14,7 @@ export interface PatchPaths {
 }
 
 const NO_NEWLINE = "\\ No newline at end of file";
-const REMARKS = { value: "the rest of the line stays", variable: "set this where it is set" };
+const REMARKS = { value: "keep the rest of the line", variable: "change this where it is defined" };
 
 /** Hunks of whole lines come first. The others have no header of a file, so both programs skip them. */
 export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
@@ -92,7 +92,7 @@ export function diffBlocks(hunks: readonly Hunk[], nameOf: NameOf, patch?: Patch
   const lines = diffLines(hunks, pathOf).map((line) => text(line, "patch"));
   if (hunks.some(({ kind }) => kind !== "lines")) {
     const isHidden = hunks.some(({ kind, file }) => kind === "value" && file !== null);
-    const why = isHidden ? " hearsay prints no line that may hold a secret." : "";
+    const why = isHidden ? " hearsay does not print lines that may contain secrets." : "";
     return [...lines, text(`Make this change by hand.${why}`, "lead")];
   }
   if (patch === undefined || hunks.some(({ file }) => !patch.paths.has(file!))) return lines;

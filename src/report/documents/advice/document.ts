@@ -1,4 +1,4 @@
-/** An advice as a report: the answer, the change, what was read, and growth. */
+/** The report of `hearsay advise`: the answer, the advised change, the settings read, and how they scale. */
 import type { AdviceRecord } from "../../../records/advice/record.js";
 import { InputError } from "../../../shared/errors.js";
 import { formatCount } from "../../../shared/units.js";
@@ -44,7 +44,8 @@ export function adviceContent(
   records: readonly AdviceRecord[],
   { title, files, patch, addresses }: Options = {},
 ): ReportContent {
-  if (records.length > 1) throw new InputError(`a report shows one advice, got ${records.length}`);
+  if (records.length > 1)
+    throw new InputError(`a report can show only one advice record, got ${records.length}`);
   const record = records[0]!;
   const { read, outcome, status, answers, change } = record;
   const nameOf: FileName = (file) => files?.[file - 1] ?? record.fileNames?.[file - 1] ?? undefined;
@@ -66,7 +67,7 @@ export function adviceContent(
   return {
     ...ofRecords(records, sections),
     kind: "advise",
-    question: title ?? `What do these settings of ${read.system} mean for ${cluster}?`,
+    question: title ?? `What do these ${read.system} settings mean for ${cluster}?`,
     answer,
     facts: factsOf(record),
     notes: [...explanations, ...causeNotes(record), ...stallNotes(record), ...notes],
@@ -187,14 +188,14 @@ function sectionsOf(
       ...table(readTable(record, nameOf)),
       ...unmodelledBlocks(record, nameOf),
       text(
-        "Files are numbered in the order in which they were read. This page shows only usual names, such as etcd.yaml.",
+        "Files are numbered in the order in which they were read. This page shows only standard file names, such as etcd.yaml.",
         "note",
       ),
     ]),
     part("method", "Data and method", [
       { kind: "downloads" },
       text(
-        `One ${words.victim} stops after a warm-up, and its connections stay silent. A pause is safe when the timers prove it, without loss of messages. For longer pauses the trials give the risk and its bounds. Bytes and alarms come from runs without a crash. Rows of growth that are marked "formula" are extrapolated from the largest simulated size.`,
+        `One ${words.victim} stops after a warm-up, and its connections stay silent. A pause is safe when the timers prove it, assuming no message loss. For longer pauses the trials give the risk and its bounds. Bytes and alarms come from runs without a crash. Growth rows marked "formula" are extrapolated from the largest simulated size.`,
       ),
     ]),
   ];

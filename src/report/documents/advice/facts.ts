@@ -1,4 +1,4 @@
-/** The tiles and the goals of an advice. With a change they show both sides. */
+/** The tiles and goals of an advice report. If a change is advised, they show the values before and after it. */
 import type { AdviceRecord, Answers } from "../../../records/advice/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { FACTS_MAX, type Fact, type Reading } from "../../facts.js";
@@ -20,7 +20,7 @@ export function factsOf(record: AdviceRecord): Fact[] {
   return [
     ...fact(
       {
-        name: `${capitalised(words.needless ?? "")} a week`,
+        name: `${capitalised(words.needless ?? "")} per week`,
         unit: "number",
         measure: "needlessPerWeek",
       },
@@ -63,7 +63,7 @@ export function factsOf(record: AdviceRecord): Fact[] {
           firstLoss,
         )),
     ...fact(
-      { name: "A node sends", unit: "bytes/s", measure: "bytesPerNodeSecond" },
+      { name: "Sent per node", unit: "bytes/s", measure: "bytesPerNodeSecond" },
       "lower",
       (side) => ({ value: side.bytesPerNodeSecond }),
     ),

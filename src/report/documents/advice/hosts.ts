@@ -5,11 +5,11 @@ import { text, type Block } from "../../content.js";
 import { plural } from "../../format.js";
 import { placeText, timeText, type FileName } from "./words.js";
 
-type Place = Pick<HostRisk, "file" | "line">;
+type SourceLine = Pick<HostRisk, "file" | "line">;
 
 export interface Address {
   /** The line of the node in CLUSTER NODES. */
-  readonly at: Place;
+  readonly at: SourceLine;
   readonly host: string;
   readonly port: string;
 }
@@ -22,7 +22,7 @@ export interface Names {
 const RISKS_MAX = 3;
 
 /** In a string of JSON, several nodes share a line. */
-function addressAt({ file, line }: Place, { addresses = [] }: Names): Address | undefined {
+function addressAt({ file, line }: SourceLine, { addresses = [] }: Names): Address | undefined {
   const found = addresses.filter(({ at }) => at.file === file && at.line === line);
   return found.length === 1 ? found[0] : undefined;
 }
@@ -37,7 +37,7 @@ export function hostRiskTexts({ hosts }: AdviceRecord, names: Names): string[] {
     const host = address ? `host ${address.host} (${place})` : `the host of the node at ${place}`;
     const effects = [
       2 * risk.mastersUp <= masters &&
-        `${risk.mastersUp} of ${plural(masters, "master")} would be left, which is no majority`,
+        `${risk.mastersUp} of ${plural(masters, "master")} would be left, which is not a majority`,
       risk.shardsLost > 0 && `${plural(risk.shardsLost, "shard")} would have no node left`,
     ];
     return `Do not lose ${host}: ${effects.filter(Boolean).join(", and ")}.`;
@@ -57,7 +57,7 @@ export function hostNotes({ hosts, read }: AdviceRecord): string[] {
     hosts.masters === read.nodes &&
       "The list shows only masters. If it was filtered, pass the complete output of CLUSTER NODES.",
     count === 1 &&
-      "All nodes have one address. Behind a proxy or NAT, they may be on several machines.",
+      "All nodes have the same address. Behind a proxy or NAT, they may be on several machines.",
     count === read.nodes &&
       "Each address counts as a host. If these are containers, several may share a machine.",
   ].filter((note) => note !== false);

@@ -47,7 +47,7 @@ export function clearPoint({ pause, longestPauseMs }: Answers): PausePoint | und
 function pauseTable(record: AdviceRecord): Table {
   const rows = sidesOf(record).flatMap(([side, { pause }]) => [
     ...(pause?.safeMs
-      ? [[side, `up to ${timeText(pause.safeMs)}`, "", "none, by the timers"]]
+      ? [[side, `up to ${timeText(pause.safeMs)}`, "", "none, proved by the timers"]]
       : []),
     ...(pause?.points ?? []).map((point) => [
       side,
@@ -93,7 +93,7 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
       title: `Risk that a pause of ${victimText(record)} causes ${record.words.alarm}`,
       summary:
         "Lines are the share of the trials with an alarm. Bands are the bounds that the trials support.",
-      x: { ...zeroAxis("length of the pause", "duration"), max: 1.08 * Math.max(...lengths) },
+      x: { ...zeroAxis("pause length", "duration"), max: 1.08 * Math.max(...lengths) },
       y: shareAxis("pauses with an alarm"),
       series,
       ...(asked && { goals: [{ axis: "x", at: asked, label: "your pause" }] }),
@@ -106,11 +106,15 @@ const ROLES = { today: "today", advised: "advised", other: "" } as const;
 
 export function tradeOffTable({ tradeOff, words, answers }: AdviceRecord): Table | undefined {
   if (tradeOff === undefined) return undefined;
-  return tableOf(`Fewer ${words.needless} cost time after a real crash`, tradeOff.points, [
-    [tradeOff.key.replace(/.*\./, ""), ({ value, role }) => `${value} ${ROLES[role]}`.trim()],
-    [capitalised(answers.times[0]!.label), ({ ms }) => timeText(ms)],
-    [`${capitalised(words.needless!)} a week`, needlessText],
-  ]);
+  return tableOf(
+    `Fewer ${words.needless} mean a slower response to a real crash`,
+    tradeOff.points,
+    [
+      [tradeOff.key.replace(/.*\./, ""), ({ value, role }) => `${value} ${ROLES[role]}`.trim()],
+      [capitalised(answers.times[0]!.label), ({ ms }) => timeText(ms)],
+      [`${capitalised(words.needless!)} per week`, needlessText],
+    ],
+  );
 }
 
 export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined {
@@ -139,7 +143,7 @@ export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined 
         words: [
           `${key} ${point.value}`,
           `${label} after ${timeText(point.ms)}`,
-          `${needlessText(point)} a week`,
+          `${needlessText(point)} per week`,
         ],
       }));
     return points.length === 0 ? [] : [{ label: name, style, points }];
@@ -156,10 +160,10 @@ export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined 
   const model: ScatterModel = {
     kind: "scatter",
     id: "trade-off",
-    title: `${capitalised(words.needless!)} against the time after a real crash`,
+    title: `${capitalised(words.needless!)} against the response time to a real crash`,
     summary: `Each mark is a value of ${key}. Lower and further left is better.`,
     x: { ...zeroAxis(`time until ${label}`, "duration"), max: 1.08 * longest },
-    y: zeroAxis(`${words.needless} a week`, "number"),
+    y: zeroAxis(`${words.needless} per week`, "number"),
     series,
     lines: [
       { label: "", style: 2, points: known.map(({ ms, perWeek }) => [ms, perWeek] as const) },
@@ -183,11 +187,11 @@ export function stallNotes({ stalls, answers, change, words }: AdviceRecord): st
   const { needless, pause } = (change ?? { answers }).answers;
   const isAssumed = needless !== undefined && needless.harmlessMs > (pause?.safeMs ?? 0);
   return [
-    `Read ${plural(Math.round(count), "stall")} of ${plural(nodes, "node")} in ${spanText(overMs)}, ${longest}. hearsay assumes that ${who} as often as ${nodes === 1 ? "that node" : "one of them"}.`,
+    `Read ${plural(Math.round(count), "stall")} from ${plural(nodes, "node")} in ${spanText(overMs)}, ${longest}. hearsay assumes that ${who} as often as ${nodes === 1 ? "that node" : "one of them"}.`,
     unbounded > 0
       ? "Stalls above the last bucket count as alarms, because their length is unknown."
       : // When three events are expected, the chance to see none is 5 %.
-        `The file may lack longer stalls that are rare. It shows only that the cluster has fewer than ${weekText(3 * weekly)} of them a week.`,
+        `The file may have missed rare, longer stalls. It shows only that the cluster has fewer than ${weekText(3 * weekly)} of them per week.`,
     form === "histogram" &&
       "The estimate spreads the stalls of a bucket evenly. The bounds put them at its ends.",
     isAssumed &&

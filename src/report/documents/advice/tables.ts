@@ -1,4 +1,4 @@
-/** The tables and charts of an advice. */
+/** The tables and charts of an advice report. */
 import type { AdviceRecord, Answers, Loss } from "../../../records/advice/record.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
 import { capitalised } from "../../../shared/capital.js";
@@ -60,7 +60,7 @@ export function answersTable(record: AdviceRecord): Table {
     ...lossRows(answers),
     ...pauseRows(record),
     ...(isTelling ? alarms : []),
-    ["A node sends", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
+    ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
   ];
   return sidesTable(`Times are means from the crash of one ${words.victim}`, rows, record);
 }
@@ -119,7 +119,7 @@ function pauseRows({ answers, words }: AdviceRecord): Row[] {
     return point === undefined ? (side.longestPauseMs ? "none" : "") : riskText(point);
   };
   const needless: Row = [
-    `${capitalised(words.needless!)} a week`,
+    `${capitalised(words.needless!)} per week`,
     (side) => needlessText(side.needless!),
   ];
   return [
@@ -148,7 +148,7 @@ export function growthTable({ growth, answers }: AdviceRecord): Table {
       ({ longestPauseMs: ms, pauseTrials, by }) =>
         `${pauseText(ms)}${ms !== null && pauseTrials && by === "trials" ? ` (0 of ${pauseTrials})` : ""}`,
     ],
-    ["A node sends", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
+    ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
     ["From", ({ by }) => by, "text"],
   ]);
 }
@@ -180,7 +180,7 @@ export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
       kind: "dots",
       id: "times",
       title: `Time after one ${words.victim} stops`,
-      summary: `Marks are means of ${answers.trials} trials. Lines reach from the fastest trial to the slowest.`,
+      summary: `Marks are means of ${answers.trials} trials. Lines run from the fastest trial to the slowest.`,
       x: zeroAxis("time", "duration"),
       rows,
       series,

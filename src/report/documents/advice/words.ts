@@ -1,4 +1,4 @@
-/** The sentences of an advice. */
+/** The headline and notes of an advice report. */
 import type { AdviceRecord, Answers, Hunk, Loss } from "../../../records/advice/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
@@ -102,12 +102,12 @@ function certaintyTexts(
   const confirmed =
     outcome === "changed"
       ? "The change met the goals again on new seeds."
-      : "The change missed no goal on new seeds, but too few trials fit to decide all goals; more --trials would.";
+      : "The change missed no goal on new seeds, but there were too few trials to decide all goals. Try more --trials.";
   if (margin === undefined) return [confirmed];
   const spare =
     margin > 0
       ? `It has a margin of ${formatShare(margin)} on pauses and times.`
-      : "It has no margin, because no value with one meets the goals.";
+      : "It has no margin, because no value with a margin meets the goals.";
   return [`${confirmed} ${spare}`];
 }
 
@@ -119,12 +119,12 @@ function undecidedTexts(
   if (undecidedBy === "seeds") {
     return [
       "No change was confirmed.",
-      "Each value that the search found failed on new seeds. More --trials, or a wider goal, would help.",
+      "Each value that the search found failed on new seeds. More --trials, or a looser goal, would help.",
     ];
   }
   if (undecidedBy === "stalls") {
     return [
-      "The histogram does not show how long the longest stalls are, so no value is sure.",
+      "The histogram does not show how long the longest stalls are, so no value is known to be safe.",
       "Give the durations of these stalls, for example from the log.",
     ];
   }
@@ -134,7 +134,7 @@ function undecidedTexts(
   return [
     `The trials do not decide whether your settings meet ${goals}.`,
     stalls?.form === "histogram"
-      ? "More --trials may decide it, or durations in place of buckets."
+      ? "Try more --trials, or give durations instead of buckets."
       : "More --trials would decide it.",
   ];
 }
@@ -143,6 +143,6 @@ export function limitText({ growth }: AdviceRecord): string {
   const first = growth.find(({ crosses }) => crosses.length > 0);
   if (first === undefined)
     return `No known limit is crossed up to ${formatCount(growth.at(-1)?.nodes ?? 0)} nodes.`;
-  const when = first === growth[0] ? "A limit is crossed already" : "The first limit is crossed";
+  const when = first === growth[0] ? "A limit is already crossed" : "The first limit is crossed";
   return `${when} at ${formatCount(first.nodes)} nodes: ${listInWords(first.crosses)}.`;
 }

@@ -96,7 +96,10 @@ export function benchContent(
     status:
       wrong.length > 0
         ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
-        : `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}; ${comparedWords(rows)}.`,
+        : [
+            `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}.`,
+            comparedWords(rows),
+          ],
     chart: hasMain
       ? speedupsChart(
           main,
@@ -166,9 +169,9 @@ function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "fa
 /** States which results were compared. A single variant has nothing to be compared with. */
 function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
-  if (compared.length === rows.length) return "all results were compared before timing";
-  if (compared.length === 0) return "only one variant ran, so no results were compared";
-  return `results were compared in ${compared.length} of them before timing`;
+  if (compared.length === rows.length) return "All results were compared before timing.";
+  if (compared.length === 0) return "Only one variant ran, so no results were compared.";
+  return `Results were compared in ${compared.length} of them before timing.`;
 }
 
 /** @param byFamily true: each family has its own chart of ratios, since the first chart shows only the main benches */

@@ -8,7 +8,7 @@ import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 
 const QUALITY =
-  "Low quality: order lost. These tools measure one program after the other, so the times include any drift of the machine. No row can fail a gate.";
+  "Low quality: sample order is unknown. These tools measure one program after the other, so the times include any drift in machine speed. These results cannot fail a gate.";
 
 const COLUMNS = ["source", "tool", "created_at", "bench", "sample", "ns"];
 
@@ -86,27 +86,27 @@ function timesChart(benches: ForeignRun["benches"]): ChartWithTable | undefined 
     ({ meanNs, minNs, maxNs }) => [meanNs, minNs ?? meanNs, maxNs ?? meanNs] as const,
   );
   const x = logAxis(
-    "time of one call",
+    "time per call",
     "nanoseconds",
     values.flat().filter((each) => each > 0),
   );
   const series = [{ label: "mean, shortest and longest sample", style: 0, values }];
-  const texts = { id: "times", title: "Time of one call", summary: "Further left is faster." };
+  const texts = { id: "times", title: "Time per call", summary: "Further left is faster." };
   return withTable(
     { ...texts, kind: "dots", x, rows: benches.map(({ id }) => id), series },
-    "Bench",
+    "Benchmark",
   );
 }
 
 function importTable({ tool, benches }: ForeignRun): Table {
-  return tableOf(`Time of one call, as ${tool} measured it`, benches, [
-    ["Bench", ({ id }) => id, "text", "bench"],
+  return tableOf(`Time per call, as measured by ${tool}`, benches, [
+    ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Samples", ({ count }) => String(count), "figure", "samples"],
     ["Mean", ({ meanNs }) => timeText(meanNs), "figure", "mean"],
     ["Deviation", ({ stddevNs }) => timeText(stddevNs), "figure", "deviation"],
     ["Median", ({ medianNs }) => timeText(medianNs), "figure", "median"],
-    ["Least", ({ minNs }) => timeText(minNs)],
-    ["Most", ({ maxNs }) => timeText(maxNs)],
+    ["Min", ({ minNs }) => timeText(minNs)],
+    ["Max", ({ maxNs }) => timeText(maxNs)],
   ]);
 }
 
@@ -120,7 +120,7 @@ function answerOf(
   const times = ends.map(({ meanNs }) => timeText(meanNs)).join(" to ");
   const verb = benches.length === 1 ? "takes" : "take";
   return {
-    answer: `${plural(benches.length, "benchmark")} of ${tools}${times && ` ${verb} ${times} per call`}.`,
+    answer: `${plural(benches.length, "benchmark")} from ${tools}${times && ` ${verb} ${times} per call`}.`,
     facts: ends.map(({ id, meanNs }) => ({ name: id, unit: "ns", value: meanNs })),
   };
 }

@@ -40,7 +40,7 @@ export function renderBencher(record: TimingRecord): Exported {
     const measure = row.kind === "wall" && row.metric === "wall" ? "latency" : row.metric;
     if (row.id.length > NAME_MAX || measure.length > MEASURE_MAX) {
       throw new InputError(
-        `Bencher takes names up to ${NAME_MAX} and measures up to ${MEASURE_MAX} characters, got ${row.id.length} and ${measure.length}`,
+        `Bencher accepts names up to ${NAME_MAX} and measures up to ${MEASURE_MAX} characters, got ${row.id.length} and ${measure.length}`,
       );
     }
     const bounds = ci95 === null ? {} : { lower_value: ci95[0], upper_value: ci95[1] };
@@ -67,7 +67,7 @@ function figuresOf({ rows }: TimingRecord): Omit<Exported, "text"> & { figures: 
   const timed = listed.flatMap((row) => figureOf(row) ?? []);
   // A commit that changes no work has no time, and the services refuse an empty list.
   const figures = timed.length > 0 ? timed : listed.flatMap((row) => countOf(row) ?? []);
-  if (figures.length === 0) throw new InputError("the record has no row with a time for the head");
+  if (figures.length === 0) throw new InputError("the record has no timings for the head");
   const untimed = listed.filter((row) => figureOf(row) === null && countOf(row) !== null).length;
   return { figures, omitted: listed.length - figures.length, untimed };
 }

@@ -320,13 +320,13 @@ export class Drawing {
     }
   }
 
-  /** Draws crashes and broken laws. */
+  /** Draws crashes and invariant violations. */
   #fates(): void {
     const colour = this.#colours.bad;
     for (const step of this.#trace.marks) {
       const isBad = "broken" in step || ("is" in step && step.is === "down");
       if (!isBad || step.at < this.#from || step.at > this.#until) continue;
-      // A law about all nodes marks each of them.
+      // A cluster-wide invariant marks every node.
       const nodes = step.node === undefined ? this.#trace.first.keys() : [step.node];
       const [x, y] = this.#at(step.at, step.node ?? 0);
       this.#begin(colour, 3);

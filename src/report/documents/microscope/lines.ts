@@ -1,4 +1,4 @@
-/** A recording as JSON lines, as its file has them; docs/microscope.md describes them. */
+/** Serialises a recording as JSON Lines, the format described in docs/microscope.md. */
 import type { Recording } from "../../../records/microscope/record.js";
 
 export function* recordingLines({ heading, events }: Recording): Generator<string> {

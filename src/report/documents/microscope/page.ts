@@ -22,7 +22,7 @@ const COMPACT_NODES = 7;
 
 const SIGNS = `<p class="key-line"><span>· up</span><span>? suspected</span><span>✕ down</span><span>– left</span></p>`;
 const LOG = `
-<div class="live-only log"><h2 id="log-title">What the nodes have printed</h2><pre id="log" tabindex="0" role="group" aria-labelledby="log-title"></pre></div>`;
+<div class="live-only log"><h2 id="log-title">Node output</h2><pre id="log" tabindex="0" role="group" aria-labelledby="log-title"></pre></div>`;
 
 export function renderMicroscope(recording: Recording, generatedAt: string): string {
   const trace = traceOf(recording);
@@ -40,21 +40,21 @@ ${isCompact && isBroken ? "" : factTiles(facts)}${notes.map((note) => `<p class=
 </header>
 <main>
 ${toolsOf()}
-<div id="timeline" class="live-only${isCompact ? " compact" : ""}" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through all that happened."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(trace.lines.length)} messages"></canvas></div></div>
+<div id="timeline" class="live-only${isCompact ? " compact" : ""}" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through the events."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(trace.lines.length)} messages"></canvas></div></div>
 <div class="scripts-only still">${stillOf(trace)}</div>
 <div class="beside${trace.log.length === 0 ? "" : " logged"}">
 <div>
 <p id="now" class="live-only" aria-live="polite"></p>
 ${kindsOf(trace)}
 ${keyOf(trace)}
-<p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> more or less time</p>
+<p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> zoom</p>
 </div>
 <div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div>${trace.names.some(isNode) ? SIGNS : ""}${trace.log.length === 0 ? "" : LOG}</div>
 </div>
 <section id="files">
 <details><summary>All messages as a table</summary><div class="all-messages" tabindex="0" role="group" aria-label="All messages"><table id="messages"></table></div></details>
 <p class="downloads"><button type="button" id="save-png">Save picture as PNG</button> <button type="button" id="save-svg">Save picture as SVG</button> <button type="button" id="save-lines">Save messages (JSON lines)</button></p>
-${heading.command === undefined ? "" : `<p class="about">See it again:</p>\n${commandMarkup(heading.command)}`}
+${heading.command === undefined ? "" : `<p class="about">To reproduce:</p>\n${commandMarkup(heading.command)}`}
 </section>
 </main>
 <script type="application/json" id="recording">${escapeJson(recording)}</script>`;
@@ -69,7 +69,7 @@ ${heading.command === undefined ? "" : `<p class="about">See it again:</p>\n${co
 }
 
 function toolsOf(): string {
-  return `<div class="tools live-only"><button type="button" class="play" id="play">Play</button><button type="button" id="back" aria-label="Step back">←</button><button type="button" id="forward" aria-label="Step forward">→</button><button type="button" id="change">Next change</button><span class="gap"></span><select id="node" aria-label="Messages of which node"><option value="">All nodes</option></select><button type="button" id="less" aria-label="Show more time">−</button><button type="button" id="more" aria-label="Show less time">+</button></div>`;
+  return `<div class="tools live-only"><button type="button" class="play" id="play">Play</button><button type="button" id="back" aria-label="Step back">←</button><button type="button" id="forward" aria-label="Step forward">→</button><button type="button" id="change">Next change</button><span class="gap"></span><select id="node" aria-label="Filter messages by node"><option value="">All nodes</option></select><button type="button" id="less" aria-label="Show more time">−</button><button type="button" id="more" aria-label="Show less time">+</button></div>`;
 }
 
 function kindsOf({ kinds, lines, heading }: Trace): string {
@@ -79,7 +79,7 @@ function kindsOf({ kinds, lines, heading }: Trace): string {
     const title = meaning === undefined ? "" : ` title="${escape(meaning)}"`;
     return `<button type="button" aria-pressed="true" data-kind="${index}"${title}>${escape(kind)} <b>${formatCount(count)}</b></button>`;
   });
-  return `<div class="kinds live-only" role="group" aria-label="Kinds of messages">${buttons.join("")}</div>`;
+  return `<div class="kinds live-only" role="group" aria-label="Message types">${buttons.join("")}</div>`;
 }
 
 /** The key lists only colours that the picture uses. */
@@ -88,7 +88,7 @@ function keyOf({ lines, changes, marks, spans }: Trace): string {
   // A packet may matter without a change of the view.
   const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
   const texts = [
-    ["plain", hasPackets ? "no change of the view" : "no news", tones.has(undefined)],
+    ["plain", hasPackets ? "view unchanged" : "no news", tones.has(undefined)],
     ["good", hasPackets ? "changed the view" : "brought news", tones.has("good")],
     ["doubt", "brought a suspicion", tones.has("doubt")],
     ["bad", "brought news of a failure", tones.has("bad")],
@@ -99,7 +99,7 @@ function keyOf({ lines, changes, marks, spans }: Trace): string {
   if (changes.length > 0) keys.push("<span>● a node learns something</span>");
   if (lines.some(({ seen }) => seen.lost !== undefined)) keys.push("<span>✕ lost</span>");
   if (marks.some((mark) => "apart" in mark)) keys.push("<span>▒ cut off from the others</span>");
-  if (spans.some(({ fate }) => fate === "paused")) keys.push("<span>┈ is paused</span>");
+  if (spans.some(({ fate }) => fate === "paused")) keys.push("<span>┈ paused</span>");
   return `<p class="key-line">${keys.join("")}</p>`;
 }
 
@@ -116,7 +116,7 @@ function stillOf(trace: Trace): string {
   new Drawing(pen, shown, viewport, PAGE_COLOURS).draw({ kinds: trace.kinds.map(() => true) });
   const rest =
     until < heading.until
-      ? `<p class="about">Up to ${escape(timeText(until, heading.unit))}; scripts show the rest.</p>`
+      ? `<p class="about">Up to ${escape(timeText(until, heading.unit))}. Enable JavaScript to see the rest.</p>`
       : "";
   return `<svg viewBox="0 0 ${STILL.width} ${STILL.height}" role="img" aria-label="Messages between nodes">${pen.markup()}</svg>${rest}`;
 }

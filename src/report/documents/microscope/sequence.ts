@@ -111,7 +111,7 @@ export const SEQUENCE_MARKERS = `<svg class="markers" width="0" height="0" aria-
 <marker id="is-lost" markerWidth="10" markerHeight="10" refX="5" refY="5" markerUnits="userSpaceOnUse"><path d="M1.5 1.5l7 7m0-7l-7 7"/></marker>
 </defs></svg>`;
 
-/** A law is asked at the end of a step. The messages between the last change and that end have no part in its breach. */
+/** The events to draw. Invariants are checked at the end of a step, so messages after the last state change played no part in a violation. */
 function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[] {
   const all = [
     ...marks.filter(({ at }) => at <= heading.until),

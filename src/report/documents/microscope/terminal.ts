@@ -43,7 +43,7 @@ const connectionText = ({ connection }: SeenMessage): string =>
 
 function lossText({ lost, port, connection }: SeenMessage): string {
   if (lost === undefined) return "";
-  if (lost === "at a closed port" && connection !== undefined) return " (lost, it is closed)";
+  if (lost === "at a closed port" && connection !== undefined) return " (lost, connection closed)";
   return lost === "at a closed port" && port !== undefined
     ? ` (lost, port ${port} is closed)`
     : " (lost)";

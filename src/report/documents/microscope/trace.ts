@@ -83,7 +83,7 @@ export interface Trace {
   readonly first: readonly Known[];
   readonly steps: readonly SeenEvent[];
   readonly changes: readonly SeenChange[];
-  /** Events of the cluster or of one node: crashes, pauses, partitions, a broken law. */
+  /** Events of the cluster or of one node: crashes, pauses, partitions, a violated invariant. */
   readonly marks: readonly Mark[];
   readonly spans: readonly Span[];
   /** What the nodes printed, each line with the index of its step. */

@@ -46,7 +46,7 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   }
   if ("apart" in step) {
     if (step.apart.length === 0) return "The partition has healed.";
-    return `The network is cut: ${nodesText(step.apart)} and all others do not reach each other.`;
+    return `The network is partitioned between ${nodesText(step.apart)} and the rest.`;
   }
   if ("log" in step) return `Node ${step.node} prints: ${step.log}`;
   return `${breakerText(step.node)}: ${step.broken}.`;
@@ -54,8 +54,8 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
 
 function fateText({ seen, news }: Line, unit: Unit): string {
   const { at, to, arrives, lost, bytes, twice } = seen;
-  if (lost === "on its way") return "It is lost on its way.";
-  if (lost === "at a closed port") return `It is lost: node ${to} does not listen for it.`;
+  if (lost === "on its way") return "It is lost in transit.";
+  if (lost === "at a closed port") return `It is lost: node ${to} is not listening for it.`;
   if (lost !== undefined) return `It is lost at the receiver: node ${to} is down or full.`;
   const effect = bytes === undefined ? " and brings news" : " and changes the view";
   return `It arrives${twice ? " twice" : ""} after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
@@ -143,7 +143,7 @@ export function storyOf(trace: Trace): Story {
   const span = from === undefined ? `in ${end}` : `from ${shortTime(from, unit)} to ${end}`;
   const sent = isWhole ? { name: `Messages ${span}` } : { name: "Messages", cutShortAt: end };
   const lost = Object.entries({
-    "Lost on the way": onWay,
+    "Lost in transit": onWay,
     "Lost at a down or full node": there,
     "Lost at a closed port": closed,
   });
@@ -169,7 +169,7 @@ export function storyOf(trace: Trace): Story {
       ...(from === undefined
         ? []
         : [
-            `A page cannot show all messages. Before ${shortTime(from, unit)} it has only the faults.`,
+            `A page cannot show all messages. Before ${shortTime(from, unit)} only faults are shown.`,
           ]),
     ],
   };
@@ -221,7 +221,7 @@ function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefin
   if (knowing.size === 0) return `No node declares node ${name} dead before the recording ends.`;
   if (knowing.size >= nodes - down.size)
     return `All nodes know of the crash ${since(Math.max(...knowing.values()))}.`;
-  return `Only ${knowing.size} of ${nodes - down.size} nodes know in the end that node ${name} is down.`;
+  return `Only ${knowing.size} of ${nodes - down.size} nodes know that node ${name} is down when the recording ends.`;
 }
 
 /** Describes the spread of a rumor, or of decided entries. */

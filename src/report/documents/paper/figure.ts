@@ -78,13 +78,13 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
 /** By default the first measure of the answers that all results have. */
 function measureOf(results: Results, asked: readonly string[] = []): string {
   if (asked.length > 1)
-    throw new InputError(`--measure must be one measure for a figure, got ${asked.join(", ")}`);
+    throw new InputError(`a figure takes only one --measure, got ${asked.join(", ")}`);
   const names = chosenMeasures(results, asked);
   const isCommon = (name: string): boolean =>
     results.all.every((each) => valueOf(each, name) !== undefined);
   const name = names.find(isCommon) ?? names[0];
   if (name === undefined)
-    throw new InputError("--measure is needed: these runs have no default measure");
+    throw new InputError("--measure is required: these runs have no default measure");
   return name;
 }
 
@@ -106,7 +106,7 @@ function checkUnits(shown: readonly Result[], name: string): void {
   if (byUnit.size === 1) return;
   const found = [...byUnit].map(([unit, [first]]) => `${unit} (${first!.record.scenario.name})`);
   throw new InputError(
-    `one axis cannot show ${name} in ${listInWords(found)}: run all on one clock, or choose another --measure`,
+    `one axis cannot show ${name} in ${listInWords(found)}: use the same clock for all runs, or choose another --measure`,
   );
 }
 

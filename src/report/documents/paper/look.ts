@@ -55,9 +55,9 @@ function renamed(figure: Figure, legend: readonly string[]): Figure {
     legend.map((entry) => {
       const [, old = "", name = ""] = /^(.*?)=(.+)$/s.exec(entry) ?? [];
       if (known.includes(plain(old))) return [plain(old), name];
-      const lines = whole.length === 0 ? "this figure has no names" : whole.map(shown).join(", ");
+      const lines = whole.length === 0 ? "this figure has no labels" : whole.map(shown).join(", ");
       throw new InputError(
-        `--legend must be OLD=NEW with a name of the figure (${lines}), got ${shown(entry)}${meantName(old, known)}`,
+        `--legend must be OLD=NEW where OLD is a label in the figure (${lines}), got ${shown(entry)}${meantName(old, known)}`,
       );
     }),
   );

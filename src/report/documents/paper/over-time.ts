@@ -87,20 +87,20 @@ function missingNotes(results: Results, choice: Choice, courses: readonly Course
   const settings = settingsOf(results, choice);
   return results.all
     .filter((each) => courses.every(({ run }) => run !== each))
-    .map((each) => `${labelOf(settings, each)}: no curve of ${courses[0]!.measure.name}`);
+    .map((each) => `${labelOf(settings, each)}: no curve for ${courses[0]!.measure.name}`);
 }
 
 /** @returns the figure, and a line for each thing that it cannot show */
 export function timeFigure(results: Results, choice: Choice): { figure: Figure; notes: string[] } {
   const [name = defaultName(results), ...more] = choice.measure ?? [];
   if (more.length > 0)
-    throw new InputError(
-      `--measure must be one measure for a figure, got ${[name, ...more].join(", ")}`,
-    );
+    throw new InputError(`a figure takes only one --measure, got ${[name, ...more].join(", ")}`);
   const medians = chosenCourses(results, name, POINTS_MAX);
   const courses = choice.mean === true ? medians.map(withMeans) : medians;
   if (courses.every(({ curve }) => curve.time.length === 0))
-    throw new InputError(`${name} has no curve: at every time, a trial has no finite value`);
+    throw new InputError(
+      `${name} has no curve: there is no time at which all trials have a finite value`,
+    );
   checkAlike(courses, name, choice);
   const settings = settingsOf(results, choice);
   checkCount(courses.length, LINES_MAX, "lines", settings);
@@ -145,7 +145,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
   return { figure, notes: [...notes, ...missingNotes(results, choice, courses)] };
 }
 
-const MEANS = "Lines are means over the trials; bands reach from the 10th to the 90th percentile.";
+const MEANS = "Lines are means over the trials; bands span the 10th to the 90th percentile.";
 
 /** The line of the means. It stops where that of the medians does. */
 function withMeans(course: Course<Result>): Course<Result> {
@@ -156,7 +156,9 @@ function withMeans(course: Course<Result>): Course<Result> {
 
 function checkAlike(courses: readonly Course<Result>[], name: string, { yTitle }: Choice): void {
   if (new Set(courses.map(({ run }) => run.record.scenario.clock.kind)).size > 1)
-    throw new InputError("one axis cannot show rounds and seconds: run all on one clock");
+    throw new InputError(
+      "one axis cannot show rounds and seconds: use the same clock for all runs",
+    );
   const firsts = alikeCourses(courses, name).map(([first]) => first!);
   const isOneUnit = firsts.every(({ measure }) => measure.unit === firsts[0]!.measure.unit);
   if (firsts.length === 1 || (isOneUnit && yTitle !== undefined)) return;
@@ -216,7 +218,7 @@ function curveRows({ run, curve }: Course<Result>): (number | null)[][] {
 
 function trialRows({ run, measure }: Course<Result>): (number | null)[][] {
   if (trialsOf(run).length === 0)
-    throw new InputError("a sweep keeps no series of single trials: leave out --tidy");
+    throw new InputError("a sweep does not store per-trial time series: omit --tidy");
   return trialsOf(run).flatMap((trial, index) => {
     const values = seriesIn(trial, measure.name) ?? trial.series.coverage;
     return trial.series.time.map((time, at) => [time, index, trial.seed, values[at] ?? null]);

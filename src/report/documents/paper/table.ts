@@ -54,7 +54,9 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
   if (x === undefined) return table(measures);
   const [first] = measures;
   if (first === undefined || (choice.measure ?? []).length > 1 || !all.every(first.has))
-    throw new InputError("with --x a table shows one --measure, which all runs have in one unit");
+    throw new InputError(
+      "with --x, a table requires a single --measure that all runs report in the same unit",
+    );
   const columns = rowsOf(all, [x]).map((own) => ({
     title: labelOf([x], own[0]!),
     has: (result: Result) => own.includes(result),

@@ -1,4 +1,4 @@
-/** Results as a CSV to compute with: a row for each trial, a column for each setting and measure, units in the header. */
+/** Exports results as tidy CSV: one row per trial, one column per setting and measure, and units in the header. */
 import { TRIALS_KEPT_MAX } from "../../../records/sweep/record.js";
 import { InputError } from "../../../shared/errors.js";
 import { formatCount } from "../../../shared/units.js";
@@ -22,7 +22,7 @@ export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
   if (short !== undefined) {
     throw new InputError(
       `--tidy needs trials, and sweep ${String(short.settings.get("record"))} has only summaries: ` +
-        `run it again, with at most ${formatCount(TRIALS_KEPT_MAX)} trials in all, or leave out --tidy`,
+        `run it again, with at most ${formatCount(TRIALS_KEPT_MAX)} trials in total, or omit --tidy`,
     );
   }
   const names = asked.length > 0 ? chosenMeasures(results, asked) : measureNames(results);

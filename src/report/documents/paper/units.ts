@@ -10,11 +10,14 @@ export interface Shown {
   readonly size: number;
 }
 
-type Step = readonly [name: string, size: number];
+type UnitScale = readonly [name: string, size: number];
 
-const BYTES = ["B", "KiB", "MiB", "GiB", "TiB"].map((name, power): Step => [name, 1024 ** power]);
+const BYTES = ["B", "KiB", "MiB", "GiB", "TiB"].map((name, power): UnitScale => [
+  name,
+  1024 ** power,
+]);
 
-const STEPS: Readonly<Record<string, readonly Step[]>> = {
+const STEPS: Readonly<Record<string, readonly UnitScale[]>> = {
   ms: [
     ["µs", 1e-3],
     ["ms", 1],

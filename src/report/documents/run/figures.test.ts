@@ -30,7 +30,7 @@ it("mentions equal backends only when two ran", () => {
   const status = (digestsEqual: boolean | null): string =>
     statusText(prepareRuns([{ ...record, agreement: { digestsEqual } }]));
   expect(status(true)).toContain("equal digests");
-  expect(status(null)).not.toMatch(/digest|both backends/);
+  expect(status(null)).not.toMatch(/digest|both backends/i);
   expect(status(false)).toContain("WRONG OUTPUT");
 });
 

@@ -52,13 +52,13 @@ function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
 
 /** Whether more rounds could decide the row. They cannot reveal deferred work or fix a flawed benchmark. */
 function isOpen(row: TimingRow): boolean {
-  const isHopeless = isDeferring(row.work) || voidingFlaw(row) !== undefined;
+  const isUndecidable = isDeferring(row.work) || voidingFlaw(row) !== undefined;
   // The note of a skipped row has its own advice.
   return (
     row.status === "measured" &&
     row.note === null &&
     row.verdict.state === "inconclusive" &&
-    !isHopeless
+    !isUndecidable
   );
 }
 

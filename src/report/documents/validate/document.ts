@@ -49,7 +49,7 @@ export function validateContent(
     status:
       failed.length > 0
         ? `${plural(failed.length, "case")} failed: ${failed.map(({ source, label }) => `${source} (${label})`).join("; ")}.`
-        : `No case failed${isPartial ? "; interrupted" : ""}.`,
+        : `No case failed${isPartial ? ", but the run was interrupted" : ""}.`,
     chart: deviationChart("all", shown, words),
     terminal: () => terminalBlocks(records, shown, words),
     tables: tablesOf(sections).map(([source, each]) => {
@@ -222,7 +222,7 @@ function junitOf({ source, label, elapsedMs, verdict, note, measures }: Validate
     });
   const reasons = {
     fail: measures.length === 0 ? (note ?? "failed") : missed.join("; "),
-    open: "open: more trials decide",
+    open: "open: more trials are needed",
     skipped: note ?? "skipped",
   };
   return {
@@ -262,7 +262,7 @@ function familiesOf(records: readonly ValidateRecord[]): Family[] {
     },
     {
       name: "hearsay_validate_measured",
-      help: "Our figure.",
+      help: "The measured figure.",
       samples: measures.map(({ labels, measure }) => ({ labels, value: measure.measured })),
     },
     {

@@ -22,7 +22,7 @@ export function sourceTable(ids: readonly string[], cases: readonly ValidatedCas
     verdict,
   ];
   const name: Cell<string> = ["Source", (id) => id, "text", "source"];
-  return tableOf("Cases of each source by their verdict", ids, [name, ...CASE_VERDICTS.map(count)]);
+  return tableOf("Number of cases by source and verdict", ids, [name, ...CASE_VERDICTS.map(count)]);
 }
 
 /** One row per measure; a case that was not measured has one with its reason. */

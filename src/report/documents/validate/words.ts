@@ -27,15 +27,15 @@ const WORDS: Readonly<Record<ValidateRecord["kind"], Words>> = {
     measured: "Measured",
     within: "the published tolerance",
     method:
-      "A measure passes when its difference from the published figure is within the tolerance: that of the source, and some standard errors of our own mean. When half of the published figure would pass too, the measure is open, and more trials decide it. A strict case must pass. An approximate case that does not pass is off; beyond three times its tolerance it fails.",
+      "A measure passes when its difference from the published figure is within the tolerance: the source's own tolerance plus a few standard errors of the measured mean. If even half the published figure would pass, the measure is open and needs more trials. A strict case must pass. An approximate case that does not pass is off; beyond three times its tolerance it fails.",
   },
   fidelity: {
-    title: "Real systems beside their models",
+    title: "Real systems compared with their models",
     expected: "Real",
     measured: "Modelled",
-    within: "a tenth of the real figure and three standard errors",
+    within: "a tenth of the real figure plus three standard errors",
     method:
-      "The real systems ran on this machine, on loopback, with as many processes as the model has nodes. A measure passes when the two means differ by at most a tenth of the real mean and three standard errors of both. It is open when half of the real mean would pass too, and fails beyond three times this tolerance.",
+      "The real systems ran on this machine, on loopback, with as many processes as the model has nodes. A measure passes when the two means differ by at most a tenth of the real mean plus three combined standard errors. It is open when half of the real mean would pass too, and fails beyond three times this tolerance.",
   },
 };
 
@@ -58,7 +58,7 @@ export function inWords(given: ValidatedCase): ValidatedCase {
     text
       .replaceAll("_", " ")
       .replace(/^sd\b/, "standard deviation,")
-      .replace(/\bfpr\b/, "false positives, share");
+      .replace(/\bfpr\b/, "false positive rate");
   return {
     ...given,
     label: words(given.label),

@@ -19,7 +19,7 @@ function healingFact({ label, overlay: { trials } }: LabelledOverlay): Fact {
     rounds.length === trials.length
       ? readingOf(rounds)
       : { value: null, cutShortAt: plural(end, "round") };
-  return { name: "Time until no link is dead", unit: "rounds", of: label, ...reading };
+  return { name: "Time to remove all dead links", unit: "rounds", of: label, ...reading };
 }
 
 function evenFact({ label, overlay: { trials } }: LabelledOverlay): Fact {

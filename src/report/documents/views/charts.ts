@@ -38,7 +38,7 @@ const CURVES: readonly Curve[] = [
   {
     id: "views-degree",
     title: "In-degree",
-    x: "nodes that know a node",
+    x: "in-degree",
     y: "share of nodes",
     format: "percent",
     scale: "log",
@@ -69,7 +69,7 @@ const CURVES: readonly Curve[] = [
     id: "views-paths",
     title: "Path length",
     x: "round",
-    y: "links between two nodes, mean",
+    y: "mean hops between two nodes",
     format: "number",
     scale: "linear",
     points: byRound("pathLength"),

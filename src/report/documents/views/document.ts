@@ -32,13 +32,15 @@ export function viewsContent(
       ...charts("narrow", others),
       ...table(overlaysTable(overlays)),
     ]),
-    ...section("backends", "WASM beside TypeScript", [...table(overlayTimesTable(overlays))]),
+    ...section("backends", "WASM compared with TypeScript", [
+      ...table(overlayTimesTable(overlays)),
+    ]),
     ...section("method", "Data and method", methodOf(records)),
   ];
   return {
     ...ofRecords(records, sections),
     kind: "views",
-    question: title ?? "How good are the views of peer sampling?",
+    question: title ?? "How good are the peer sampling views?",
     ...answerOf(overlays),
     ...stateOf(records, overlays),
     chart: first,
@@ -88,7 +90,7 @@ function terminalBlocks(
       ? [text(`Path lengths are measured from ${sourcesText(records)} random nodes to all others.`)]
       : []),
     ...table(overlayTimesTable(overlays)),
-    text("Times are per node and round."),
+    text("Times are per node per round."),
   ];
 }
 
@@ -101,13 +103,16 @@ function stateOf(
   const compared = overlays.filter(({ overlay: { digestsEqual } }) => digestsEqual !== null);
   const isPartial = records.some(({ status }) => status === "partial");
   const agreement = isWrong
-    ? "the backends gave DIFFERENT final views"
+    ? "The backends gave DIFFERENT final views"
     : compared.length === 0
-      ? "one backend ran"
-      : `both backends gave the same final views${compared.length < overlays.length ? " where both ran" : ""}`;
+      ? "Only one backend ran"
+      : `Both backends gave the same final views${compared.length < overlays.length ? " where both ran" : ""}`;
   return {
     state: isWrong ? "wrong" : isPartial ? "partial" : "fine",
-    status: `${plural(overlays.length, "overlay")}${isPartial ? ", interrupted" : ""}; ${agreement}.`,
+    status: [
+      `${plural(overlays.length, "overlay")}${isPartial ? ", interrupted" : ""}.`,
+      `${agreement}.`,
+    ],
   };
 }
 
@@ -116,11 +121,11 @@ function methodOf(records: readonly ViewsRecord[]): Block[] {
     { kind: "downloads" },
     ...records.map(({ nodes, rounds, crash, healRounds, trials, seed }) =>
       text(
-        `${formatValue(nodes, "count")} nodes, ${rounds} rounds, ${crash === 0 ? "no crash" : `then ${formatValue(crash, "percent")} crash at once and ${healRounds} rounds follow`}; ${plural(trials, "trial")} from seed ${seed} on.`,
+        `${formatValue(nodes, "count")} nodes, ${rounds} rounds, ${crash === 0 ? "no crash" : `then ${formatValue(crash, "percent")} crash at once and ${healRounds} rounds follow`}; ${plural(trials, "trial")} starting at seed ${seed}.`,
       ),
     ),
     text(
-      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 random nodes, path lengths are measured from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times are those of the rounds, without the measuring.`,
+      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 random nodes, path lengths are measured from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times cover only the rounds, not the graph analysis.`,
     ),
   ];
 }
@@ -175,7 +180,7 @@ export function viewsSection(records: readonly ViewsRecord[]): Section[] {
   const { answer, facts = [], status, state, chart, sections } = viewsContent(records);
   return section(
     "views",
-    ["Views", "Views of peer sampling"],
+    ["Views", "Peer sampling views"],
     [
       text(answer, "lead"),
       { kind: "facts", facts },

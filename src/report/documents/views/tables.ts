@@ -1,4 +1,4 @@
-/** Overlays in figures: one row each, means over trials. */
+/** The tables of a peer sampling report, with one row per overlay. */
 import type { ViewsRecord, ViewTrial } from "../../../records/views/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { summarize } from "../../../simulator/metrics/summary.js";
@@ -36,22 +36,22 @@ export function overlaysTable(overlays: readonly LabelledOverlay[]): Table {
     ["Clustering", last("clustering"), "figure", "clustering"],
     ["Path length", last("pathLength"), "figure", "path"],
     ["Dead links at the end", dead, "figure", "dead links"],
-    ["Healed after rounds", healedText, "figure", "healed after"],
-    ["Largest part", meanCell(({ healing }) => healing.at(-1)?.largestShare, "percent")],
+    ["Rounds to heal", healedText, "figure", "healed after"],
+    ["Largest component", meanCell(({ healing }) => healing.at(-1)?.largestShare, "percent")],
     ["Memory per node", ({ overlay }) => formatValue(overlay.bytesPerNode, "bytes")],
   ]);
 }
 
 export function overlayTimesTable(overlays: readonly LabelledOverlay[]): Table {
   const caption =
-    "Time of a node's round, before the crash: means over trials ± standard deviation. The ratio is the geometric mean of the trials' ratios";
+    "Time per node per round, before the crash: means over trials ± standard deviation. The ratio is the geometric mean of the trials' ratios";
   const digests = ({ overlay: { digestsEqual } }: LabelledOverlay): string =>
     digestsEqual === null ? "one backend" : digestsEqual ? "equal" : "DIFFER";
   return tableOf(caption, overlays, [
     ["Overlay", ({ label }) => label, "text", "overlay"],
     ["WASM", meanCell(timeOf("wasm"), "nanoseconds"), "figure", "wasm"],
     ["TypeScript", meanCell(timeOf("ts"), "nanoseconds"), "figure", "ts"],
-    ...ratioCells("TypeScript over WASM", ratioOf, "ts/wasm", "95 % interval"),
+    ...ratioCells("Speed-up", ratioOf, "ts/wasm", "95 % interval"),
     ["Digests", digests],
   ]);
 }

@@ -66,7 +66,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
   const parts = partsOf(records.filter((record) => record.function === undefined));
   const isPartial = records.some(({ status }) => status === "partial");
   const timed = parts.scopes.length + parts.starts.length + parts.boundary.length;
-  const compared = timed === 0 ? "nothing was timed" : "all results matched before timing";
+  const compared = timed === 0 ? "No timings were recorded." : "All results matched before timing.";
   const sections = sectionsOf(parts);
   return {
     ...ofRecords(records, sections),
@@ -75,7 +75,10 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     ...answerOf(parts),
     notes: quickNotes(records),
     state: isPartial ? "partial" : "fine",
-    status: `${plural(records.length, "record")}${isPartial ? ", interrupted: the results are valid, but rows are missing" : ""}; ${compared}.`,
+    status: [
+      `${plural(records.length, "record")}${isPartial ? ", interrupted: the results are valid, but rows are missing" : ""}.`,
+      compared,
+    ],
     chart:
       scopesChart(parts.scopes) ??
       kernelsChart(parts.boundary) ??

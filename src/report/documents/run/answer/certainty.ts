@@ -36,19 +36,19 @@ type Known = Summary & { readonly mean: number };
 /** The summary of a measure that has a value. */
 export const known = (run: Measured, name: string): Known => valueOf(run, name) as Known;
 
-/** Whether two runs differ in a measure by more than chance. A value differs from none. */
+/** Whether two runs differ significantly in a measure. A run with a value always differs from one without. */
 export function areApart(a: Measured, b: Measured, name: string): boolean {
   const one = meanOf(a, name);
   const other = meanOf(b, name);
   if (one === null || other === null) return one !== other;
   const both = [known(a, name), known(b, name)] as const;
-  return both.every(isOneWhole) && textOf(a.record, name).unit !== "share"
+  return both.every(isConstantInteger) && textOf(a.record, name).unit !== "share"
     ? Math.abs(one - other) > wholeReach(both[0].count, both[1].count)
     : isApart(...both);
 }
 
 /** Whether all trials have the same whole number. Their interval has no width, but a further trial may have the next number. */
-function isOneWhole({ mean, stddev }: Known): boolean {
+function isConstantInteger({ mean, stddev }: Known): boolean {
   return stddev === 0 && Number.isInteger(mean);
 }
 
@@ -95,7 +95,7 @@ const TRIALS_MAX = 1000;
 export function moreTrials(a: Known, b: Known): string {
   const half = ({ ci95: [low, high] }: Summary): number =>
     low === null || high === null ? NaN : (high - low) / 2;
-  const reach = [a, b].every(isOneWhole)
+  const reach = [a, b].every(isConstantInteger)
     ? wholeReach(a.count, b.count)
     : Math.hypot(half(a), half(b));
   const trials = Math.ceil(a.count * (reach / Math.abs(a.mean - b.mean)) ** 2);

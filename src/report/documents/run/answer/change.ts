@@ -1,4 +1,4 @@
-/** The answer for runs that follow from each other by one change: two runs, or the points of a sweep's line. */
+/** The headline for runs that differ in one setting: a pair of runs, or the points along one axis of a sweep. */
 import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { trimmed } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
@@ -53,10 +53,11 @@ export function changeAnswer<T extends Measured>(
     return { sentence: `${where && `with ${where}: `}${text}`, facts, notes: [], lacking: some };
   }
   const isHidden = isByResidue || [first, last].some((run) => hidesResidue(run, names));
-  const turn = isByResidue ? undefined : turnOf(runs, main);
+  const turn = isByResidue ? undefined : turningPoint(runs, main);
   // Another measure is the headline only if the first one is known to change little.
   const isSettled =
-    verdictOf(first, last, main) !== "undecided" || mostApart(first, last, main) <= CLOSE;
+    verdictOf(first, last, main) !== "undecided" ||
+    largestPlausibleChange(first, last, main) <= CLOSE;
   // A gain in speed must not hide more faults.
   const name =
     proven.find((each) => each === "residue" && isHidden) ??
@@ -80,7 +81,7 @@ export function changeAnswer<T extends Measured>(
 }
 
 /** A run in the middle that is clearly above or below both ends. */
-function turnOf<T extends Measured>(runs: readonly T[], name: string): T | undefined {
+function turningPoint<T extends Measured>(runs: readonly T[], name: string): T | undefined {
   const byMean = runs.toSorted((a, b) => meanOf(a, name)! - meanOf(b, name)!);
   return [byMean[0]!, byMean.at(-1)!].find((run) =>
     [runs[0]!, runs.at(-1)!].every((end) => isProven(end, run, name)),
@@ -129,13 +130,13 @@ function effectOf<T extends Measured>(
     return [`the round limit is too short to tell ${question}`];
   if (runs.every((run) => verdictOf(first, run, name) === "same"))
     return [claim("leaves", ` at ${valueText(last, name)}`)];
-  const most = Math.max(...runs.slice(1).map((run) => mostApart(first, run, name)));
+  const most = Math.max(...runs.slice(1).map((run) => largestPlausibleChange(first, run, name)));
   if (most > CLOSE) return [`the trials cannot tell ${question}`, moreTrials(a, b)];
   return [claim("changes", ` by at most ${Math.max(1, Math.ceil(100 * most))} %`)];
 }
 
 /** The larger end of the interval of their ratio, as a share; Infinity where it is open. */
-function mostApart(base: Measured, run: Measured, name: string): number {
+function largestPlausibleChange(base: Measured, run: Measured, name: string): number {
   const a = known(base, name);
   const b = known(run, name);
   if (!(a.mean > 0 && b.mean > 0)) return Infinity;

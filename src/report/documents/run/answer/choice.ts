@@ -36,7 +36,7 @@ export function placeOf(run: Measured, name: string): number {
 }
 
 /** The runs that have a score for one measure, the best first. */
-function placed<T extends Measured>(runs: readonly T[], name: string): T[] {
+function rankedBy<T extends Measured>(runs: readonly T[], name: string): T[] {
   return runs
     .map((run) => ({ run, place: placeOf(run, name) }))
     .filter(({ place }) => place < Infinity)
@@ -69,7 +69,7 @@ interface Pool<T> {
 export function poolOf<T extends Measured>(runs: readonly T[], names: readonly string[]): Pool<T> {
   const first = runs[0]!;
   const faults = names.filter((name) => isFault(first, name));
-  const fewest = faults.map((fault) => placed(runs, fault)[0]);
+  const fewest = faults.map((fault) => rankedBy(runs, fault)[0]);
   const pool = runs.filter((run) =>
     faults.every((fault, at) => !loses(run, fewest[at] ?? run, fault)),
   );
@@ -100,8 +100,8 @@ export function bestOf<T extends Measured>(
   // A measure that is equal in all runs decides nothing.
   const decides = (name: string): boolean =>
     new Set(pool.map((run) => placeOf(run, name))).size > 1;
-  const main = placed(pool, rest[0]!).length === 0 ? rest[0]! : (rest.find(decides) ?? rest[0]!);
-  const [best, ...others] = placed(pool, main);
+  const main = rankedBy(pool, rest[0]!).length === 0 ? rest[0]! : (rest.find(decides) ?? rest[0]!);
+  const [best, ...others] = rankedBy(pool, main);
   if (best === undefined) return noBest(runs, names, noun);
   const shown = [main, ...names.filter((name) => name !== main)];
   if (pool.length === runs.length && !decides(main)) {
@@ -110,7 +110,7 @@ export function bestOf<T extends Measured>(
   }
   const rivals = others.filter((other) => !areApart(best, other, main));
   const losers = runs.filter((run) => !pool.includes(run));
-  const next = others[0] ?? placed(losers, main)[0] ?? runs.find((run) => run !== best)!;
+  const next = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
   const [most, more] = superlative(best, main);
   const field = most === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
   const first = `the ${most} of ${words && "the "}${plural(pool.length, noun)}${words || field}`;
@@ -151,7 +151,7 @@ function noBest<T extends Measured>(
       : runs.every((run) => isTooShort(run, main))
         ? `the trials are too short to tell which ${noun} is best`
         : `no ${noun} is best in every respect`;
-  const shown = placed(runs, main)[0] ?? having[0] ?? placed(runs, "residue")[0] ?? runs[0]!;
+  const shown = rankedBy(runs, main)[0] ?? having[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
   return { sentence, facts: factsOf(shown, names, shown.label), notes: [] };
 }
 
@@ -198,7 +198,7 @@ function cheaperNote(
   names: readonly string[],
 ): string[] {
   const cost = costName(best, names);
-  const [other] = cost === names[0] ? [] : placed(others, cost);
+  const [other] = cost === names[0] ? [] : rankedBy(others, cost);
   if (other === undefined || placeOf(other, cost) * 2 > placeOf(best, cost)) return [];
   const values = `${phraseOf(other, cost)} instead of ${valueText(best, cost)}`;
   return areApart(other, best, cost) ? [`${other.label} is cheaper: ${values}`] : [];
@@ -219,7 +219,7 @@ function faultyNote(
   );
   if (fault === undefined) return [];
   const label = labelOf(textOf(best.record, fault));
-  return placed(
+  return rankedBy(
     ahead.filter((run) => loses(run, best, fault)),
     fault,
   )

@@ -111,17 +111,22 @@ export function goalAnswer<T extends Measured>(
     return { sentence, facts, notes, judged };
   }
   // A condition without a choice matters most, and then the last one, which is usually the hardest.
-  const told = found.find(({ best }) => best === undefined) ?? found.at(-1)!;
-  const claim = told.claim ?? noneAnswer({ ...judging, all: told.group }).sentence;
+  const featured = found.find(({ best }) => best === undefined) ?? found.at(-1)!;
+  const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
   const rest = {
-    notes: [...notes, ...told.notes],
+    notes: [...notes, ...featured.notes],
     judged,
     chosen: found.flatMap(({ best }) => best ?? []),
   };
   if (found.length === 1)
-    return { sentence: claim, facts: factsOf(told.best!, names, told.best!.label), ...rest };
+    return {
+      sentence: claim,
+      facts: factsOf(featured.best!, names, featured.best!.label),
+      ...rest,
+    };
   const shown = found.filter(
-    (each, at) => each === told || at < FACTS_MAX - Number(found.indexOf(told) >= FACTS_MAX),
+    (each, at) =>
+      each === featured || at < FACTS_MAX - Number(found.indexOf(featured) >= FACTS_MAX),
   );
   const facts = shown.map(({ condition, best }): Fact => ({
     name: `Choice with ${condition}`,
@@ -129,7 +134,7 @@ export function goalAnswer<T extends Measured>(
     value: best?.label ?? null,
     missing: "none",
   }));
-  return { sentence: `with ${told.condition}, ${claim}`, facts, ...rest };
+  return { sentence: `with ${featured.condition}, ${claim}`, facts, ...rest };
 }
 
 /** The answer when no run is chosen. Its facts are those of the run that comes closest. */

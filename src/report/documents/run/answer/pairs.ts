@@ -51,7 +51,7 @@ function sizeOf(pair: Pair): number {
 }
 
 /** Of several changes to one run, the headline has the largest gain, or else the largest effect. */
-function weightiest(pairs: readonly Pair[]): Pair {
+function headlinePair(pairs: readonly Pair[]): Pair {
   // Users can choose a setting, but not a failure.
   const chosen = pairs.filter((pair) => !isOtherCondition(pair));
   const gain = (pair: Pair): number => Number(verdictOf(...pair, namesOf(pair)[0]!) === "better");
@@ -64,7 +64,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
   const pairs = pairsOf(runs).filter((pair) => namesOf(pair).length > 0);
   const alike = Map.groupBy(pairs, (pair) => `${pair[0].index} ${namesOf(pair)[0]}`);
   const [first, ...others] = [...alike.values()]
-    .map(weightiest)
+    .map(headlinePair)
     // A change with an effect is more informative than one without.
     .sort((a, b) => Number(sizeOf(b) > 0) - Number(sizeOf(a) > 0))
     .map((pair) => pairAnswer(pair, runs.length === 2));

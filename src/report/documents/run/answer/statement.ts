@@ -1,4 +1,4 @@
-/** The one fact of a run that a headline states. Nodes that were not reached, and a limit that cut trials short, come first. */
+/** Chooses what the headline says about one run. Unreached nodes and trials cut short by the round limit take priority. */
 import { formatDuration } from "../../../../shared/units.js";
 import { labelOf } from "../../../measure-words.js";
 import {

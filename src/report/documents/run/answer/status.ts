@@ -5,7 +5,7 @@ import { isOfNodes, type Run } from "../runs.js";
 import { firstInWords } from "./certainty.js";
 import { stateOf } from "./goal-answer.js";
 
-/** "4 runs, all complete; both backends gave equal digests." */
+/** "4 runs, all complete. Both backends gave equal digests." */
 export function statusText(runs: readonly Run[]): string {
   if (runs.length === 0) return "No run records were given. Create some with hearsay run demo.";
   const partial = runs.filter(({ record }) => record.status === "partial");
@@ -25,11 +25,11 @@ export function statusText(runs: readonly Run[]): string {
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);
   const state =
     differing.length > 0
-      ? `; WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
+      ? `. WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
       : compared.length > 0
-        ? `; both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`
+        ? `. Both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`
         : runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
-          ? "; only one backend ran, so there was nothing to compare"
+          ? ". Only one backend ran, so there was nothing to compare"
           : "";
   return `${parts.join(", ")}${state}.`;
 }

@@ -105,7 +105,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
 const meansOf = (runs: readonly Measured[], { name }: Measure): number[] =>
   runs.flatMap((run) => meanOf(run, name) ?? []);
 
-/** Runs without a value stand beyond the scale. */
+/** Runs without a value are drawn beyond the end of the scale. */
 function alongAxis(runs: readonly Measured[], measure: Measure): Axis {
   const values = meansOf(runs, measure);
   const { label, format } = axisOf(measure);

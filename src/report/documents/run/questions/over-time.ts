@@ -1,4 +1,4 @@
-/** Gauges, counts and conditions over time: their lines and words, for pages and for figures. */
+/** Time-series charts of gauges, counts and conditions, shared by report pages and paper figures. */
 import type { TimeCurve } from "../../../../records/sweep/record.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { COVERAGE, timeCurve } from "../../../../records/curves.js";
@@ -49,7 +49,7 @@ function valuesOf(measure: Measure): Measure {
   return { name, unit: "share", meaning: condition.meaning, label };
 }
 
-/** true: a condition of one of the runs asks what the coverage of this run answers. */
+/** Whether this run's coverage curve can stand in for another run's condition, which `sameAs` declares equivalent. */
 function standsIn(run: Measured, name: string, runs: readonly Measured[]): boolean {
   if (run.record.scenario.omitted?.includes(COVERAGE) === true) return false;
   return runs.some(({ record }) =>

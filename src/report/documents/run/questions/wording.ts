@@ -1,4 +1,4 @@
-/** Two protocols may give one name to different measures. They ask the same question only if their words are the same too. */
+/** Decides whether measures with the same name are comparable. Two protocols may use one name for different things, so descriptions must match too. */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { meanOf, textOf, valueOf, type Measured } from "../values.js";
 
