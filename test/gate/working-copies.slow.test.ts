@@ -2,7 +2,6 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { listTree } from "../../src/gate/copies/tree.js";
 import { withWorkingCopies } from "../../src/gate/copies/working-copies.js";
 import { scriptsIn, selectBenchFiles } from "../../src/gate/suites/find.js";
 import { listedBenches } from "../../src/gate/suites/list.js";
@@ -68,7 +67,30 @@ it("a copy can read the project's neighbours, and errors name the original", asy
   });
   const cwd = join(parent, "project");
   await expect(notesOf(cwd, "a.js")).rejects.toThrow(`module '${join(cwd, "gone.js")}'`);
-  expect(() => listTree(parent, { files: 2, gibibytes: 1 })).toThrow("exceeds 1 GiB or 2 files");
+});
+
+it("a project of any size runs: files too large to copy can be read, but not changed", async () => {
+  const bytes = 5 * 2 ** 30;
+  const cwd = projectWith(["tinybench"], {
+    "data.bin": "",
+    "a.js": `${IMPORTS} fs.writeFileSync("size", String(fs.statSync("data.bin").size)); ${RUN} fs.truncateSync("data.bin");`,
+  });
+  const data = join(cwd, "data.bin");
+  // A sparse file takes no space.
+  fs.truncateSync(data, bytes);
+  expect(await notesOf(cwd, "a.js")).toContain(`blocked a write to ${data}`);
+  expect(fs.statSync(data).size).toBe(bytes);
+});
+
+it("a write does not reach a workspace's installed package through its hard link", async () => {
+  const cwd = projectWith(["tinybench"], {
+    "pnpm-workspace.yaml": "",
+    "node_modules/installed/saved": "mine",
+    "a.js": `${IMPORTS} ${RUN} fs.writeFileSync("node_modules/installed/saved", "");`,
+  });
+  const notes = await notesOf(cwd, "a.js");
+  expect(fs.readFileSync(join(cwd, "node_modules/installed/saved"), "utf8")).toBe("mine");
+  expect(notes).toContain("blocked a write");
 });
 
 it("a failure is a note only after the last task, and mitata's result has its fields", async () => {

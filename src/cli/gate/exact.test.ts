@@ -73,3 +73,7 @@ it("times the messages of a program that a commit changed, on the side that has 
   // Equal code shows the noise.
   expect(await listTargets({ base, head: base }, flags, null)).toHaveLength(2);
 });
+
+it("a build without benchmarks or protocols gives no rows, and is not an input error", async () => {
+  expect(await asked({ suite: [], only: "protocol/" })).toEqual([]);
+});

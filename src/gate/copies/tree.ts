@@ -9,8 +9,8 @@ import { manifestIn, PACKAGES } from "../commits/manifests.js";
 import { linkedPath } from "../commits/packages.js";
 import { topOf } from "../count/folder.js";
 
-/** Two copies of a larger project would take minutes, and could fill the disk. */
-const LIMITS = { files: 200_000, gibibytes: 4 };
+/** Two larger copies could fill the disk. Windows has no limit, because symbolic links to files require a privilege. */
+const COPIED_BYTES_MAX = process.platform === "win32" ? Infinity : 4 * 2 ** 30;
 /** Tools write to these folders of node_modules, so each copy starts without them. */
 const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;
 
@@ -33,28 +33,14 @@ export function projectTop(folder: string): string {
   return top;
 }
 
-/**
- * @returns the entries to copy, each folder before its content
- * @throws InputError if the project is too large
- */
-export function listTree(top: string, limits = LIMITS): TreeEntry[] {
+/** @returns the entries to copy, each folder before its content */
+export function listTree(top: string): TreeEntry[] {
   // An installed package may import a workspace package. Through a link it would find the original.
   const sharesPackages =
     manifestIn(top).workspaces === undefined && !existsSync(join(top, "pnpm-workspace.yaml"));
   const entries: TreeEntry[] = [{ path: top, kind: "folder" }];
-  let fileCount = 0;
-  let bytes = 0;
   // The loop also visits the entries that it appends.
   for (const { path, kind } of entries) {
-    if (kind === "file") {
-      fileCount++;
-      bytes += fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    }
-    if (fileCount > limits.files || bytes > limits.gibibytes * 2 ** 30) {
-      throw new InputError(
-        `benchmarks run in a copy of ${shown(top)}, which exceeds ${limits.gibibytes} GiB or ${limits.files} files at ${shown(path)}: move large data outside it, and leave a symbolic link`,
-      );
-    }
     if (kind !== "folder") continue;
     const isInstalled = path.slice(top.length).split(sep).includes(PACKAGES);
     for (const entry of readableEntries(path)) {
@@ -63,6 +49,24 @@ export function listTree(top: string, limits = LIMITS): TreeEntry[] {
     }
   }
   return entries;
+}
+
+/** The largest files, which must be linked instead of copied so that the rest fits into `bytesMax`. */
+export function oversizedFiles(
+  entries: readonly TreeEntry[],
+  bytesMax = COPIED_BYTES_MAX,
+): Set<string> {
+  const files = entries
+    .filter(({ kind }) => kind === "file")
+    .map(({ path }) => ({ path, bytes: fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0 }))
+    .sort((a, b) => a.bytes - b.bytes);
+  const oversized = new Set<string>();
+  let totalBytes = 0;
+  for (const { path, bytes } of files) {
+    totalBytes += bytes;
+    if (totalBytes > bytesMax) oversized.add(path);
+  }
+  return oversized;
 }
 
 /** @returns null: the entry is left out */

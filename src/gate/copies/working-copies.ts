@@ -13,7 +13,7 @@ import { below, topOf } from "../count/folder.js";
 import { forgetModules } from "../processes/variant-process.js";
 import { suiteFiles } from "../suites/list.js";
 import { openCopies, withOriginalPaths } from "./origins.js";
-import { copyEntry, link, listTree, projectTop, readableEntries } from "./tree.js";
+import { copyEntry, link, listTree, oversizedFiles, projectTop, readableEntries } from "./tree.js";
 
 /**
  * @param roots the user's folder of each side; they may be equal
@@ -60,7 +60,11 @@ async function copySide(root: string, suites: readonly string[], mirror: string)
   const tops = projects.filter((top) => containing(top).length === 1);
   const mirrored = (path: string): string => join(mirror, path.slice(parse(path).root.length));
   const relocate = (path: string): string => (containing(path).length > 0 ? mirrored(path) : path);
-  for (const entry of tops.flatMap((top) => listTree(top))) copyEntry(entry, relocate);
+  const entries = tops.flatMap(listTree);
+  const oversized = oversizedFiles(entries);
+  for (const { path, kind } of entries) {
+    copyEntry({ path, kind: oversized.has(path) ? "shared" : kind }, relocate);
+  }
   for (const top of tops) {
     linkSurroundings(top, mirrored);
     if (topOf(top) === top) await copyRepository(top, mirrored(top));

@@ -84,16 +84,28 @@ function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unkn
     const given = target instanceof URL ? fileURLToPath(target) : resolve(String(target));
     if (/^\/dev\/(?!shm\/)/.test(given) || (call === "mkdir" && fs.existsSync(given))) return;
     const path = ON_LINKS.includes(call) ? inRealFolder(given) : realPath(given);
+    if (!ON_LINKS.includes(call) && isSharedPackageFile(path)) throw blockedWrite(path);
     if (writable.some((folder) => isIn(folder, path))) return;
     const tree = trees.find(({ original }) => isIn(original, path));
     // The folder for temporary files may be a subfolder of the project.
     if (tree !== undefined && !(below(tree.original, temporary) && isIn(temporary, path))) {
-      throw new Error(
-        `hearsay blocked a write to ${path}: benchmarks run in a copy of your project, so use a relative path outside installed packages and build caches`,
-      );
+      throw blockedWrite(path);
     }
     if (call !== "mkdir" && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
   };
+}
+
+function blockedWrite(path: string): Error {
+  return new Error(
+    `hearsay blocked a write to ${path}: benchmarks run in a copy of your project, so use a relative path. Installed packages, build caches and files too large to copy are read-only`,
+  );
+}
+
+/** A copy's packages may be hard links, so changing such a file would change the user's too. */
+function isSharedPackageFile(path: string): boolean {
+  if (!/[\\/]node_modules[\\/]/.test(path)) return false;
+  const stats = fs.statSync(path, { throwIfNoEntry: false });
+  return stats !== undefined && stats.isFile() && stats.nlink > 1;
 }
 
 function isIn(folder: string, path: string): boolean {
