@@ -60,3 +60,15 @@ it("keeps the module of this package valid, with SIMD and atomics, and also an e
   expect(WebAssembly.validate(metered(readFileSync(artifact("hearsay.wasm"))))).toBe(true);
   expect(WebAssembly.validate(metered(hex("0061736d01000000")))).toBe(true);
 });
+
+it.each([
+  ["load offset", true, "28 02"],
+  ["local", true, "20"],
+  ["branch target", true, "0d"],
+  ["vector constant", true, `fd0c ${"00".repeat(15)}`],
+  ["function index", false, "10"],
+  ["global index", false, "23"],
+])("a different %s counts as an edit: %s", (_, isEdit, instruction) => {
+  const hashWith = (operand: string): number => runsOf(hex(`00 ${instruction} ${operand} 0b`)).code;
+  expect(hashWith("00") !== hashWith("01")).toBe(isEdit);
+});
