@@ -3,7 +3,8 @@ import { beforeEach, expect, it } from "vitest";
 import { generatedLoop } from "../../src/gate/timing/block-timer.js";
 import type { Reply, Request } from "../../src/gate/processes/messages.js";
 import { probePair } from "../../src/gate/timing/probe.js";
-import { measureRound, type Machine, type RoundPlan } from "../../src/gate/timing/round.js";
+import type { Machine } from "../../src/gate/processes/pair.js";
+import { measureRound, type RoundPlan } from "../../src/gate/timing/round.js";
 import { hashOf, lineOf } from "../outcomes.js";
 
 const world = {

@@ -1,7 +1,7 @@
 /** A machine whose clock moves only by the calls of its tasks. Its processes run in this one, with the real timer. */
 import { BlockTimer, type Clock } from "../../src/gate/timing/block-timer.js";
 import type { Reply, Request } from "../../src/gate/processes/messages.js";
-import type { Child, Machine } from "../../src/gate/timing/round.js";
+import type { Child, Machine } from "../../src/gate/processes/pair.js";
 import {
   prepareTask,
   type SuiteTask,

@@ -9,7 +9,7 @@ import { writeWasm } from "../../src/cli/new/wasm.js";
 import { runFunction } from "../../src/cli/wasm/function.js";
 import { SAMPLER } from "../../src/cli/wasm/wasm.js";
 import type { Reply } from "../../src/gate/processes/messages.js";
-import type { Child } from "../../src/gate/timing/round.js";
+import type { Child } from "../../src/gate/processes/pair.js";
 import type { SurveyReply } from "../../src/gate/wasm/messages.js";
 import { wasmRecordSchema } from "../../src/records/wasm/record.js";
 import { wasmContent } from "../../src/report/documents/wasm/document.js";

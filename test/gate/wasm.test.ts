@@ -10,7 +10,7 @@ import { writeWasm } from "../../src/cli/new/wasm.js";
 import { runFunction } from "../../src/cli/wasm/function.js";
 import { runWasm, type Sampler, type WasmFlags } from "../../src/cli/wasm/wasm.js";
 import type { Reply, Request } from "../../src/gate/processes/messages.js";
-import type { Child } from "../../src/gate/timing/round.js";
+import type { Child } from "../../src/gate/processes/pair.js";
 import type { SurveyReply } from "../../src/gate/wasm/messages.js";
 import { sharesOf } from "../../src/gate/wasm/survey.js";
 import { variantsOf } from "../../src/gate/wasm/variants.js";

@@ -13,7 +13,7 @@ import {
 } from "../../records/wasm/record.js";
 import { withWorkingCopies } from "../../gate/copies/working-copies.js";
 import { withPinning } from "../../gate/timing/cores.js";
-import { THIS_MACHINE } from "../../gate/timing/round.js";
+import { THIS_MACHINE } from "../../gate/processes/pair.js";
 import { askOnce } from "../../gate/wasm/child-process.js";
 import { measureMemory } from "../../gate/wasm/memory.js";
 import { moduleSize } from "../../gate/binary/size.js";

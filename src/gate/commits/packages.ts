@@ -36,44 +36,79 @@ export interface CopyPlan {
   readonly signal: AbortSignal | undefined;
 }
 
-export async function copyPackages(
-  { repository, root }: Folders,
-  { installed, ...plan }: CopyPlan,
-): Promise<void> {
-  // node_modules may be a link into another checkout.
-  const packages = join(repository, PACKAGES);
-  const tops = [repository, ...(existsSync(packages) ? [dirname(realpathSync(packages))] : [])];
-  const own = await packageFolders(root);
-  // Packages of a workspace may have their own node_modules. With pnpm they all do.
-  const folders = [...new Set([...own, ...(await packageFolders(repository))])].flatMap((name) => {
-    const from = tops.map((top) => join(top, name, PACKAGES)).find(existsSync);
-    return from === undefined ? [] : [{ name, from }];
-  });
-  for (const [project, members] of Map.groupBy(folders, ({ name }) => projectOf(root, name))) {
-    const hasOwn = installed.includes(project);
-    const tools = members.flatMap(({ name, from }) =>
-      BENCH_TOOLS.filter((tool) => existsSync(join(from, tool)) && !isFound(root, name, tool)).map(
-        (tool) => join(name, PACKAGES, tool),
-      ),
-    );
-    if (hasOwn && tools.length === 0) continue;
-    // A missing tool needs its own dependencies, which must not mix with the commit's install.
-    const to = hasOwn ? join(dirname(root), "tools") : root;
-    for (const { name, from } of members) {
-      const sources: Mapping[] = [
-        [realpathSync(from), join(to, name, PACKAGES)],
-        ...tops.map((top): Mapping => [top, to]),
-      ];
-      const targetOf = (path: string): string => {
-        const moved = mapped(path, sources);
-        const place = below(to, moved);
-        return place === null || place.split(sep).includes(PACKAGES) ? moved : join(root, place);
-      };
-      await copyFolder(...sources[0]!, { ...plan, targetOf });
-    }
-    for (const tool of hasOwn ? tools : []) linkTo(join(to, tool), join(root, tool));
+/** One node_modules folder of the user. */
+interface Installation {
+  /** The folder of its package, relative to the top of the repository. */
+  readonly owner: string;
+  readonly path: string;
+}
+
+/** A project gets the user's packages. If it has installed its own, it gets only the benchmark tools that it lacks. */
+export async function copyPackages(folders: Folders, plan: CopyPlan): Promise<void> {
+  const { repository, root } = folders;
+  const commitPackages = await packageFolders(root);
+  const owners = new Set([...commitPackages, ...(await packageFolders(repository))]);
+  const installations = findInstallations(repository, [...owners]);
+  const byProject = Map.groupBy(installations, ({ owner }) => projectOf(root, owner));
+  for (const [project, members] of byProject) {
+    if (plan.installed.includes(project)) await addMissingTools(members, folders, plan);
+    else await copyInstallations(members, root, folders, plan);
   }
-  for (const folder of own) linkCopies(root, folder);
+  for (const folder of commitPackages) linkFileDependencies(root, folder);
+}
+
+/** The user's checkout, and the one that really holds its node_modules, which may be a symbolic link. */
+function sourceCheckouts(repository: string): string[] {
+  const packages = join(repository, PACKAGES);
+  return existsSync(packages) ? [repository, dirname(realpathSync(packages))] : [repository];
+}
+
+/** Packages of a workspace may have their own node_modules. With pnpm they all do. */
+function findInstallations(repository: string, owners: readonly string[]): Installation[] {
+  const checkouts = sourceCheckouts(repository);
+  return owners.flatMap((owner) => {
+    const path = checkouts.map((checkout) => join(checkout, owner, PACKAGES)).find(existsSync);
+    return path === undefined ? [] : [{ owner, path }];
+  });
+}
+
+/** A tool's dependencies must not mix with the commit's install, so it is linked from a separate copy. */
+async function addMissingTools(
+  installations: readonly Installation[],
+  folders: Folders,
+  plan: CopyPlan,
+): Promise<void> {
+  const { root } = folders;
+  const missing = installations.flatMap(({ owner, path }) => {
+    const isMissing = (tool: string): boolean =>
+      existsSync(join(path, tool)) && !isFound(root, owner, tool);
+    return BENCH_TOOLS.filter(isMissing).map((tool) => join(owner, PACKAGES, tool));
+  });
+  if (missing.length === 0) return;
+  const toolsFolder = join(dirname(root), "tools");
+  await copyInstallations(installations, toolsFolder, folders, plan);
+  for (const tool of missing) linkTo(join(toolsFolder, tool), join(root, tool));
+}
+
+/** Links to installed packages lead into `destination`, and links to workspace packages lead to the commit's sources. */
+async function copyInstallations(
+  installations: readonly Installation[],
+  destination: string,
+  { repository, root }: Folders,
+  { isBuilt, signal }: CopyPlan,
+): Promise<void> {
+  const checkouts = sourceCheckouts(repository).map((checkout): Mapping => [checkout, destination]);
+  for (const { owner, path } of installations) {
+    const original = realpathSync(path);
+    const copy = join(destination, owner, PACKAGES);
+    const targetOf = (linked: string): string => {
+      const moved = mapped(linked, [[original, copy], ...checkouts]);
+      const inside = below(destination, moved);
+      const isSource = inside !== null && !inside.split(sep).includes(PACKAGES);
+      return isSource ? join(root, inside) : moved;
+    };
+    await copyFolder(original, copy, { isBuilt, signal, targetOf });
+  }
 }
 
 /**
@@ -145,7 +180,7 @@ function copyFile(source: string, copy: string, { isBuilt }: Copying): void {
 }
 
 /** Yarn and pnpm install a copy of a `file:` folder. That copy has neither the commit's source nor its build. */
-function linkCopies(root: string, folder: string): void {
+function linkFileDependencies(root: string, folder: string): void {
   for (const [name, range] of Object.entries(dependenciesOf(manifestIn(join(root, folder))))) {
     const place = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
     if (place === undefined) continue;

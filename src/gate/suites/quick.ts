@@ -1,7 +1,7 @@
 /** Makes the rows of tasks: an empty one, and one that was timed in one process. */
 import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import { storedCalls } from "../timing/block-size.js";
-import { deadReason, inspectionOf } from "../timing/round.js";
+import { deadReason, inspectionOf } from "../timing/dead-code.js";
 import { emptyRow } from "../timing/row.js";
 import { quadsOf } from "./one-process.js";
 import type { TimedTask } from "./timed.js";

@@ -4,7 +4,8 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
 import type { VariantSource } from "../processes/messages.js";
-import { measureRound, type Machine } from "../timing/round.js";
+import type { Machine } from "../processes/pair.js";
+import { measureRound } from "../timing/round.js";
 import { addRound, pairOf } from "../timing/row.js";
 import type { ListedBench } from "./list.js";
 import { pairId, pairsOfTasks, QUADS } from "./plan.js";

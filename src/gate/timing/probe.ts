@@ -5,7 +5,7 @@
 import type { VariantTiers, RowEvidence } from "../../records/timing/round-evidence.js";
 import type { SideCalls } from "./block-size.js";
 import type { VariantSource } from "../processes/messages.js";
-import { THIS_MACHINE, type Child, type Machine, type Pair } from "./round.js";
+import { THIS_MACHINE, type Child, type Machine, type Pair } from "../processes/pair.js";
 
 /**
  * Both run at the same time, because their times do not count. null: the side cannot be probed.

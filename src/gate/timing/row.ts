@@ -6,7 +6,8 @@ import type { VariantSource } from "../processes/messages.js";
 import { plainVerdict } from "../verdicts/verdicts.js";
 import { callsOfRow } from "./block-size.js";
 import { childSeed } from "./random.js";
-import type { Pair, RoundPlan, RoundResult } from "./round.js";
+import type { Pair } from "../processes/pair.js";
+import type { RoundPlan, RoundResult } from "./round.js";
 
 export interface Target extends Pair {
   readonly id: string;

@@ -2,7 +2,7 @@
 import type { TimingRow } from "../../records/timing/record.js";
 import { needsClock } from "../verdicts/clock.js";
 import { checkedCount } from "../verdicts/verdicts.js";
-import { QUADS_MIN } from "./round.js";
+import { QUADS_MIN } from "./quads.js";
 import { addRound, type Target } from "./row.js";
 import {
   MACHINE,

@@ -191,7 +191,7 @@ async function compareSize(file: SuiteFile, size: number, plan: Plan): Promise<n
   ).catch((error: Error) => {
     throw new TrialFailure(error.message.split("\n")[0]);
   });
-  if (mismatch !== null) throw new TrialFailure(mismatch.note!);
+  if (mismatch !== null) throw new TrialFailure(mismatch.note);
   return calls;
 }
 

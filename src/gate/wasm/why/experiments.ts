@@ -210,7 +210,7 @@ async function compareSmaller({ file, sizes, plan }: Subject, task: string): Pro
   await withProcesses(plan, async (both) => {
     for (const size of sizes.slice(0, -1)) {
       const { mismatch } = await both.compare(pairOfSize(file, size, task, "wasm"));
-      if (mismatch !== null) throw new Error(mismatch.note!);
+      if (mismatch !== null) throw new Error(mismatch.note);
     }
   }).catch((error: Error) => {
     throw new TrialFailure(error.message.split("\n")[0]);

@@ -1,0 +1,53 @@
+/** Detects benchmarks whose work the compiler has removed. */
+import type { TimingRow } from "../../records/timing/record.js";
+import type { RowEvidence } from "../../records/timing/round-evidence.js";
+import { onBoth, type Children } from "../processes/pair.js";
+import type { Inspected } from "../suites/timed.js";
+import type { SideCalls } from "./block-size.js";
+
+/** Half a block should take 0.5 of the time of a block. For code that does nothing the value is about 1. */
+const HALVING_MAX = 0.8;
+/** An empty call must take a smaller share of a call than this. Otherwise only the loop was measured. */
+const OVERHEAD_MAX = 0.5;
+const ATTEMPTS = 3;
+
+type Inspection = Pick<TimingRow, "halving" | "overhead"> & Pick<RowEvidence, "allocated">;
+
+/** Signs that the compiler has removed the work; null: there are none, or they were not checked. */
+export function deadReason({
+  halving,
+  overhead,
+}: Pick<Inspection, "halving" | "overhead">): string | null {
+  if ((halving ?? 0) > HALVING_MAX) return "half a block takes as long as a block";
+  return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes hardly longer than an empty one" : null;
+}
+
+export function inspectBoth(sides: Children, calls: SideCalls): Promise<Inspected[]> {
+  return onBoth(sides, (child, side) =>
+    inspectSurely(() => child.ask({ ask: "inspect", calls: calls[side] }) as Promise<Inspected>),
+  );
+}
+
+/** When one side does no work, the row is worthless. So the larger of both shares counts. */
+export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection {
+  if (base === undefined || head === undefined) {
+    return { halving: null, overhead: null, allocated: null };
+  }
+  return {
+    halving: Math.max(base.halving, head.halving),
+    overhead: Math.max(base.overhead, head.overhead),
+    allocated: { base: base.allocated, head: head.allocated },
+  };
+}
+
+/**
+ * Repeats a suspicious inspection: a busy machine can slow half a block once, but code that does
+ * nothing is found every time.
+ */
+export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<Inspected> {
+  let found = { halving: Infinity, overhead: Infinity, allocated: 0 };
+  for (let attempt = 0; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {
+    found = await inspect();
+  }
+  return found;
+}

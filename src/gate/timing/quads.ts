@@ -1,0 +1,69 @@
+/** Times quads (four blocks, in the order ABBA or BAAB) until their median ratio is precise enough. */
+import type { Quad } from "../../records/timing/record.js";
+import { quadLogRatio } from "../../shared/statistics/quads.js";
+import { medianError } from "../../shared/statistics/quantile.js";
+import type { Block } from "../processes/messages.js";
+import type { Children } from "../processes/pair.js";
+import { mayBecomeClear } from "../verdicts/clear.js";
+import type { SideCalls } from "./block-size.js";
+import { mirrored } from "./paired.js";
+
+/**
+ * A round ends early when the standard error of its median is a quarter of the usual floor. More quads would hardly
+ * help: in 276 rounds of equal code, half were off by less than 0.38 % with 18 quads on average, and by less than 0.41
+ * % with these 12.
+ */
+export const ERROR_MAX = 0.005;
+export const QUADS_MIN = 8;
+/** For long calls, this many quads are enough if each shows a large change. */
+const LARGE_QUADS_MIN = 3;
+/**
+ * For long calls, additional quads take at most this time, or as long as the round took before them. On a busy machine
+ * processes start slowly. There more quads are cheaper than more rounds.
+ */
+export const QUADS_MS_MAX = 1000;
+
+interface QuadsPlan {
+  /** The maximum number of quads. */
+  readonly quads: number;
+  readonly msMax: number;
+  /** Whether garbage is collected before each quad. */
+  readonly collects: boolean;
+  onBlock?(side: "A" | "B", block: Block): void;
+}
+
+/** @param log receives each block */
+export async function runQuads(
+  sides: Children,
+  calls: SideCalls,
+  plan: QuadsPlan,
+  random: () => number,
+  log: Block[],
+): Promise<Quad[]> {
+  const quads: Quad[] = [];
+  const ratios: number[] = [];
+  const start = sides.machine.now();
+  const isOver = (): boolean => {
+    const isLate = sides.machine.now() - start > plan.msMax;
+    if (ratios.length >= QUADS_MIN) return isLate || medianError(ratios) < ERROR_MAX;
+    return isLate && ratios.length >= LARGE_QUADS_MIN && mayBecomeClear(ratios);
+  };
+  // Unless every quad shows a large change, only spread and time decide to stop. So it does not favour a result.
+  while (quads.length < plan.quads && !isOver()) {
+    const order = mirrored(["B", "A"], random).join("") as Quad["order"];
+    const ns: number[] = [];
+    for (const [place, letter] of [...order].entries()) {
+      const side = letter === "A" ? "base" : "head";
+      // Garbage is collected before a quad, in both processes, never inside a block.
+      const collects = plan.collects && place < 2;
+      const { block } = await sides[side].ask({ ask: "block", calls: calls[side], collects });
+      plan.onBlock?.(letter as "A" | "B", block!);
+      log.push(block!);
+      ns.push(block!.ns);
+    }
+    const quad: Quad = { order, ns: ns as Quad["ns"] };
+    quads.push(quad);
+    ratios.push(quadLogRatio(quad));
+  }
+  return quads;
+}
