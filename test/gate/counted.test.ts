@@ -90,7 +90,11 @@ it.each([
     ...round,
     evidence: { ...evidence, waited: 0, steal: 0.015, throttled: 0 },
   }));
-  expect(withVerdicts([{ ...row, rounds }], { looks: [8], seed: 1 })[0]!.verdict.state).toBe(state);
+  const rule = { looks: [8], seed: 1 };
+  expect(withVerdicts([{ ...row, rounds }], rule)[0]!.verdict.state).toBe(state);
+  const unobserved = rounds.map(({ evidence: _, ...round }) => ({ ...round, costMs: 1e5 }));
+  const trial = { ...row, id: "trial", rounds: unobserved };
+  expect(withVerdicts([{ ...row, rounds }, trial], rule)[0]!.verdict.state).toBe(state);
 });
 
 it("shows the estimate so far of a row with too few rounds, and the budget that would decide", () => {
