@@ -20,7 +20,7 @@ async function withGarbage(log: CollectionLog): Promise<Collections> {
 }
 
 describe("the order log", () => {
-  it("counts blocks that began before the previous one was finished", () => {
+  it("counts blocks that overlapped the previous block", () => {
     const block = (from: number, to: number) => ({
       ns: 1,
       waited: 0,

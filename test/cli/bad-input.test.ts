@@ -110,7 +110,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["compare ts wasm --out a-file", /--out must be a writable folder, got "a-file"/],
   ["compare ts wasm --past gone.jsonl", /--past requires --shard/],
   ["compare ts wasm --budget 5", /--budget must be a time from 1s to 24h, e\.g\. 5m, got "5"/],
-  ["gate", /git knows no commit "HEAD" in .*: it is no git repository/],
+  ["gate", /git cannot find commit "HEAD" in .*: it is not a git repository/],
   ["merge gone.jsonl -o whole.jsonl", /there is no record "gone\.jsonl"/],
   ["export gone.jsonl --bencher", /there is no record "gone\.jsonl"/],
   ["import broken.json", /broken\.json/],

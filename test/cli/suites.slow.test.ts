@@ -297,7 +297,7 @@ describe("hearsay/vitest", () => {
 describe("bad input", () => {
   it.each([
     ["bench gone.bench.js", /"gone.bench.js" matches no file/],
-    ["compare . . --suite /x.bench.js", /--suite must be a path below each side's folder/],
+    ["compare . . --suite /x.bench.js", /--suite must be a relative path/],
     ["compare . . --suite throws.js", /"throws.js" cannot be loaded: no luck/],
     ["compare . b --suite x.bench.js", /two folders or two tasks; "." is a folder, "b" is not/],
     ["compare a z --suite x.bench.js", /no benchmark has both "a" and "z"; tasks are "a", "b"/],

@@ -150,7 +150,7 @@ describe("sizes", () => {
     ]);
     expect(lineOf(rows[0])).toMatchSnapshot();
     await expect(sizeRows(base, head, { files: [root], limit: null, part: "" })).rejects.toThrow(
-      "must be a path below",
+      "must be a relative path",
     );
   });
 

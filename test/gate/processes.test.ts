@@ -38,9 +38,9 @@ describe("a child process", () => {
     const second = asked.ask({});
     vi.advanceTimersByTime(180_000);
     expect(process.kill.mock.calls).toEqual([["SIGKILL"]]);
-    await expect(second).rejects.toThrow("it gave no reply");
+    await expect(second).rejects.toThrow("it did not respond");
     process.emit("exit", null, "SIGKILL");
-    await expect(asked.ask({})).rejects.toThrow("it gave no reply");
+    await expect(asked.ask({})).rejects.toThrow("it did not respond");
   });
 
   it.each([

@@ -29,7 +29,7 @@ export class Cursor {
 
   byte(): number {
     if (this.at < this.end) return this.#bytes[this.at++]!;
-    throw new MalformedModule(`go on beyond byte ${this.at}, got its end there`);
+    throw new MalformedModule(`continue past byte ${this.at}, but ends there`);
   }
 
   /** LEB128. Signed and very large numbers are only skipped, so their value does not matter. */

@@ -111,7 +111,7 @@ describe("the size of a module", () => {
     [Uint8Array.from([...PREAMBLE.slice(0, 4), 2, 0, 0, 0]), "got 00 61 73 6d 02"],
     [Uint8Array.from([...PREAMBLE, 14, 0]), "x must have sections 0 to 13, got 14 at byte 8"],
     [Uint8Array.from([...PREAMBLE, 10, 9, 1]), "hold all of section code, 9 bytes"],
-    [Uint8Array.from([...PREAMBLE, 10, 0x80]), "got its end there"],
+    [Uint8Array.from([...PREAMBLE, 10, 0x80]), "but ends there"],
     [
       Uint8Array.from([...PREAMBLE, ...section(10, [1, 1, 0x0b, 0])]),
       "end section code at byte 14",

@@ -1,6 +1,6 @@
 /**
- * Finds work that calls leave open. It makes calls without a pause, as a timed block does, and looks for resources that
- * pile up: one or more for each call. A few open ones are normal, because a finished call may still close a socket.
+ * Detects asynchronous work that a task leaves unfinished. It makes calls back to back, as a timed block does, and
+ * looks for resources that accumulate with each call. A few are normal: a finished call may still be closing a socket.
  */
 import { createHook } from "node:async_hooks";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
@@ -10,13 +10,13 @@ import { isPromise } from "../suites/task.js";
 const CALLBACKS: Readonly<Record<string, string>> = {
   PROMISE: "promises",
   Microtask: "microtasks",
-  TickObject: "callbacks of process.nextTick",
-  Immediate: "callbacks of setImmediate",
+  TickObject: "process.nextTick callbacks",
+  Immediate: "setImmediate callbacks",
   Timeout: "timers",
 };
-/** The first calls may be complete when the last one returns. */
+/** Pending resources per call that count as accumulating. It is below 1, because the earliest may have finished. */
 const PILED_SHARE = 0.75;
-/** Callbacks matter from this share of the steps of the calls themselves. */
+/** Late callbacks are reported once their steps exceed this share of the calls' own steps. */
 const STEPS_SHARE_MIN = 0.2;
 /** How long to wait for a callback: on an idle process, and while its threads work. */
 const WAIT_MS = { idle: 250, busy: 5000, step: 10 };

@@ -3,7 +3,10 @@ import type { Flaw } from "../../records/timing/flaw-schema.js";
 import type { MeasuredRound } from "../../records/timing/record.js";
 import { median } from "../../shared/statistics/quantile.js";
 
-/** Other programs only add time, and in a step or two. So the fastest block of each part must rise above the one before. */
+/**
+ * A round is split into this many parts, and each part's fastest block must be slower than the previous part's.
+ * Machine load seldom rises that steadily.
+ */
 const PARTS = 4;
 /** A busy neighbour on the same core can almost double a time. One process alone must show more than that. */
 const RISE_MIN = { part: 1.1, alone: 2.2 };

@@ -1,4 +1,4 @@
-/** Where the history of HEAD left that of the base. */
+/** Finds the merge base, and how far the base branch has moved past it. */
 import { InputError } from "../../shared/errors.js";
 import { isShallow, SHALLOW_HINT } from "./checkout.js";
 import { git } from "./git.js";

@@ -34,7 +34,7 @@ export interface InstallPlan {
    * one side alone would have built add-ons, or packages that the user has not yet updated.
    */
   readonly commits: readonly string[];
-  /** The working directory and the bench files, below the top folder. */
+  /** The working directory and the benchmark files, below the top folder. */
   readonly used: readonly string[];
   /** true: the user's build command installs packages. */
   readonly buildInstalls: boolean;
@@ -48,13 +48,16 @@ export interface Install {
   readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
   /** The file that makes the install necessary; null: the packages are the user's, so a copy can replace the install. */
   readonly cause: string | null;
-  /** false: no bench lies in this project, so the benches may run without it. */
+  /** false: no benchmark lies in this project, so the benchmarks may run without it. */
   readonly isUsed: boolean;
 }
 
 /** Yarn since version 2 has other flags. */
 const YARN_2 = "yarn install --immutable --mode=skip-build";
-/** For packages that the user has installed too. Their scripts run as they did then, because they may build add-ons. */
+/**
+ * Install commands for packages that the user has already installed. Install scripts stay enabled, because they may
+ * build add-ons.
+ */
 const REPEATED: Readonly<Record<string, string>> = {
   [YARN_2]: "yarn install --immutable",
   "pnpm install --frozen-lockfile --ignore-scripts": "pnpm install --frozen-lockfile",
@@ -89,7 +92,7 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
       cause ??= await changedLock(project, commit);
       if (names.length > 0) cause ??= await changedInput(project, commit, changed[at]!);
     }
-    // An install in the top folder leaves out benches with a package.json of their own.
+    // An install in the top folder leaves out benchmarks with a package.json of their own.
     const isLeftOut = !isInstalled && folder !== "." && !buildInstalls;
     if (isLeftOut && names.some((name) => !isFound(repository, folder, name))) {
       cause ??= posix.join(folder, "package.json");

@@ -33,7 +33,7 @@ export interface Manifest {
   readonly workspaces?: readonly string[] | { readonly packages?: readonly string[] };
 }
 
-/** A file that is missing or is no JSON declares nothing. Test fixtures are often broken on purpose. */
+/** A missing or invalid file counts as empty, because test fixtures are often broken on purpose. */
 export function parseManifest(text: string | null): Manifest {
   return mappingIn(text ?? "") ?? {};
 }

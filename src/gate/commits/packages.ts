@@ -16,9 +16,9 @@ import {
   projectOf,
 } from "./manifests.js";
 
-/** An old commit runs today's benches, and may not have their tool. */
+/** An old commit runs today's benchmarks, and may not have their tool. */
 const BENCH_TOOLS = ["tinybench", "vitest", "mitata", "benchmark", "hearsay"];
-/** The folders with a dot that belong to an install. The others are caches, with which a build might skip its work. */
+/** Dot folders that are part of an install. Others are caches, which might let a build skip its work. */
 const INSTALLED = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
 
 export interface Folders {
@@ -146,13 +146,13 @@ export function linkedPath(link: string): string {
   return existsSync(link) ? realpathSync(link) : resolve(dirname(link), fs.readlinkSync(link));
 }
 
-interface Copying extends Omit<CopyPlan, "installed"> {
+interface CopyOptions extends Omit<CopyPlan, "installed"> {
   /** Where the copy of a link to this path leads. */
   readonly targetOf: (path: string) => string;
 }
 
-/** What is there already stays: the commit contains it. */
-async function copyFolder(from: string, to: string, copying: Copying): Promise<void> {
+/** Existing files belong to the commit, and are not overwritten. */
+async function copyFolder(from: string, to: string, copying: CopyOptions): Promise<void> {
   const isTop = from.endsWith(sep + PACKAGES);
   copying.signal?.throwIfAborted();
   const isNew = fs.mkdirSync(to, { recursive: true }) !== undefined;
@@ -170,7 +170,7 @@ async function copyFolder(from: string, to: string, copying: Copying): Promise<v
   }
 }
 
-function copyFile(source: string, copy: string, { isBuilt }: Copying): void {
+function copyFile(source: string, copy: string, { isBuilt }: CopyOptions): void {
   try {
     if (!isBuilt) return fs.linkSync(source, copy);
   } catch {

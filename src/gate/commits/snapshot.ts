@@ -24,7 +24,7 @@ const SEARCHED_BYTES_MAX = 2 ** 25;
 const kept = new Map<string, Snapshot>();
 
 /**
- * To be called after a build. Files that benches write later, such as their results, are no changes of the commit.
+ * Takes the snapshot right after a build, so that files which benchmarks write later do not count as changes.
  * @returns a function that forgets the snapshot
  */
 export async function keepSnapshot(top: string): Promise<() => void> {

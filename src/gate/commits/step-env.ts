@@ -1,4 +1,4 @@
-/** The environment of a commit's install and build. It leads neither a tool nor a package manager to the user's files. */
+/** Builds the environment for a commit's install and build, with no variable that points to the user's files. */
 import fs, { existsSync } from "node:fs";
 import { basename, delimiter, dirname, isAbsolute, join, sep } from "node:path";
 import { isolatedEnv } from "../../shared/git-env.js";
@@ -45,7 +45,7 @@ export function stepEnv(folders: Folders, given = process.env): StepEnv {
   return { env: { ...env, YARN_NM_MODE: "classic" }, emptied: [...emptied] };
 }
 
-/** @returns the text itself if it is no path into the checkout */
+/** @returns the text itself if it is not a path into the checkout */
 function inCommit(text: string, { repository, root }: Folders): string {
   // "//host" is the rest of a URL. The folder for temporary files may lie in the checkout.
   if (!isAbsolute(text) || /^\/\/[^/]/.test(text) || below(dirname(root), text) !== null)

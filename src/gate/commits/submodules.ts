@@ -7,7 +7,7 @@ import { git, gitList } from "./git.js";
 
 /**
  * A submodule is cloned from the user's checkout if that has the commit, else from its URL.
- * @returns the paths of submodules that could not be checked out. The benches may not need them.
+ * @returns the paths of submodules that could not be checked out. The benchmarks may not need them.
  */
 async function fillSubmodules(repository: string, root: string): Promise<string[]> {
   if (!existsSync(join(root, ".gitmodules"))) return [];

@@ -54,27 +54,27 @@ export class FileLog {
   watch(): void {
     const inAllForms = (name: string, note: (path: unknown) => void): void => {
       for (const owner of [fs, fs.promises]) {
-        for (const form of [name, `${name}Sync`]) before(owner, form, note);
+        for (const form of [name, `${name}Sync`]) beforeCall(owner, form, note);
       }
     };
     for (const [what, names] of Object.entries(READERS)) {
       for (const name of names) inAllForms(name, (path) => this.note(path, what as Learned));
     }
-    before(process, "loadEnvFile", (path = ".env") => this.note(path));
+    beforeCall(process, "loadEnvFile", (path = ".env") => this.note(path));
     this.#watchFunctionTexts();
     for (const name of BULK_READERS) inAllForms(name, () => this.hide(`calls fs.${name}`));
     const started = (): void => {
       if (!this.#isPaused) this.miss("starts another process");
     };
-    before(childProcess.ChildProcess.prototype, "spawn", started);
+    beforeCall(childProcess.ChildProcess.prototype, "spawn", started);
     for (const name of ["spawnSync", "execSync", "execFileSync"]) {
-      before(childProcess, name, started);
+      beforeCall(childProcess, name, started);
     }
-    before(process, "dlopen", (_, file) => {
+    beforeCall(process, "dlopen", (_, file) => {
       this.note(file);
       this.hide("loads a native add-on");
     });
-    before(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
+    beforeCall(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
     syncBuiltinESMExports();
     registerHooks({
       resolve: (specifier, context, next) => {
@@ -82,7 +82,7 @@ export class FileLog {
         this.#noteModule(found.url);
         return found;
       },
-      // The loader's own read of a script is no read of its comments.
+      // The loader's read is not recorded, or an edited comment would count as changed data.
       load: (url, context, next) =>
         MODULE.test(fileOf(url) ?? "")
           ? this.unnoted(() => next(url, context))
@@ -215,7 +215,7 @@ function namesIn(folder: string): string[] {
 }
 
 /** Calls `note` before each call of a method, where the method exists. */
-function before(owner: object, name: string, note: (...args: unknown[]) => void): void {
+function beforeCall(owner: object, name: string, note: (...args: unknown[]) => void): void {
   const methods = owner as Record<string, (...args: unknown[]) => unknown>;
   if (typeof methods[name] !== "function") return;
   methods[name] = new Proxy(methods[name], {

@@ -1,4 +1,4 @@
-/** Names the files of a side, so that base and head, which lie in two folders, have the same names for them. */
+/** Gives files relative names, so that they match between the folders of base and head. */
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";

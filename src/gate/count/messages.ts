@@ -6,7 +6,7 @@ import { sum } from "../../shared/statistics/sum.js";
 /** V8 does not count the calls of a function that its optimising compilers have inlined. */
 export const COUNT_FLAGS: readonly string[] = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
 
-export interface Place {
+export interface SourceLocation {
   /** The function's name; "" if it has none. */
   readonly name: string;
   /**
@@ -18,7 +18,7 @@ export interface Place {
 }
 
 /** A step is a token of JavaScript in a block that ran, or an instruction of WebAssembly. */
-export interface FunctionCount extends Place {
+export interface FunctionCount extends SourceLocation {
   /** Distinguishes functions with the same place, within one commit. */
   readonly offset: number;
   /** Digest of its code, without comments, layout and names of variables. */
@@ -41,7 +41,7 @@ export interface Counts {
 export interface CountRequest {
   readonly ask: "count";
   readonly source: VariantSource;
-  /** A number of calls, or the steps that the calls should take together. `ms` limits their processor time. */
+  /** A number of calls, or the steps that the calls should take together. `ms` limits their CPU time. */
   readonly extent: ({ readonly calls: number } | { readonly steps: number }) & {
     readonly ms?: number;
   };
@@ -72,7 +72,7 @@ export interface VariantReply {
 
 /** Functions that a warm call does not contain. */
 export interface Outside {
-  /** They ran only while the bench was loaded, or in the first half of the calls. */
+  /** They ran only while the benchmark was loaded, or in the first half of the calls. */
   readonly first: readonly FunctionCount[];
   /** They did most of their work after the calls had returned. */
   readonly after: readonly FunctionCount[];

@@ -1,4 +1,4 @@
-/** Finds changed work that the time of a warm call does not contain: work of the first calls, and deferred work. */
+/** Finds changed work that steady-state timing misses: work in the first calls, and deferred work. */
 import type { OutsideWork } from "../../records/timing/work.js";
 import {
   added,
@@ -33,7 +33,7 @@ export function outsideOf({ early, late, after }: Phases, calls: number): Outsid
   };
 }
 
-/** The functions of the head that are outside its warm calls, and were not so in the base. */
+/** The head's new or edited functions that run outside its steady-state calls. */
 export function changedOutside(base: RowCounts, head: RowCounts): OutsideWork[] {
   const { first = [], after = [] } = base.outside ?? {};
   const all = [...base.functions, ...first, ...after];
@@ -42,7 +42,7 @@ export function changedOutside(base: RowCounts, head: RowCounts): OutsideWork[] 
   const wasDeferred = new Set(after.map(({ code }) => code));
   const isEdited = ({ code, file, name }: FunctionCount): boolean =>
     !codes.has(code) && name !== "" && names.has(`${file} ${name}`);
-  // A timer of the program may be due on one side only. Its work does not grow with the calls.
+  // An unrelated timer may fire on one side only, but its work does not grow with the number of calls.
   const isOfCalls = ({ steps }: FunctionCount): boolean => steps >= head.calls / 2;
   const found = {
     after: (head.outside?.after ?? []).filter(

@@ -2,7 +2,7 @@
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
-/** true for a row of times that need not be timed: it does the same work, or no time could give it a verdict. */
+/** Whether timing can be skipped, because the work is identical or a flaw in the base rules out a verdict. */
 export function isSettled({ kind, status, work, flaws = [] }: TimingRow): boolean {
   const isVoid = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
   return kind === "wall" && status === "measured" && (isSameWork(work) || isVoid);

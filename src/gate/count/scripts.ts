@@ -10,7 +10,7 @@ import { pathToFileURL } from "node:url";
 import { packageRoot } from "../../shared/artifacts.js";
 import { cacheFolder } from "../../shared/cache-folder.js";
 import { fileOf, type SideFolder } from "./folder.js";
-import type { Place } from "./messages.js";
+import type { SourceLocation } from "./messages.js";
 
 /** The file of code from `eval` and `new Function`. */
 const GENERATED = "(generated code)";
@@ -66,7 +66,7 @@ export class Script {
   }
 
   /** @param inferred V8's name of the function that begins at `offset` */
-  placeAt(offset: number, inferred: string): Place {
+  placeAt(offset: number, inferred: string): SourceLocation {
     // For a function without a name, V8 may join the words before it: "bench.add.digest".
     const name = /\..*\./.test(inferred) && !inferred.includes(".prototype.") ? "" : inferred;
     // A bundler may have changed the name. The source map has the original at the name's position.
@@ -94,7 +94,7 @@ export class Script {
 }
 
 /** Line and column are from 0. The name is "" where the map has none. */
-export type SourceFinder = (line: number, column: number) => Place | null;
+export type SourceFinder = (line: number, column: number) => SourceLocation | null;
 
 /** @returns null: the code at `url` has no source map that can be read */
 export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): SourceFinder | null {

@@ -1,4 +1,4 @@
-/** The child's side of counting. One process counts all rows of a bench file, one after another. */
+/** Counts the work of benchmarks inside a child process, which handles all those of one file in turn. */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { artifact } from "../../shared/artifacts.js";
 import { inspection } from "../processes/inspection.js";
@@ -33,21 +33,21 @@ export interface ReadyVariant {
 }
 
 /**
- * Benches often cycle through 64 inputs. They get this many calls, if these take at most STRETCH
+ * Benchmarks often cycle through 64 inputs. They get this many calls, if these take at most STRETCH
  * times the steps.
  */
 const CALLS_WANTED = 64;
 const STRETCH = 4;
 /** A call counts as at least this many steps, because it may spend its time in built-in functions. */
 const CALL_STEPS_MIN = 1000;
-/** For calls that wait: the clock may run this many times as long as the limit of processor time. */
+/** For calls that wait: the clock may run this many times as long as the limit of CPU time. */
 const WAITING_FACTOR = 10;
 /** The longest wait for timers that the calls have set, and its steps. */
 const TIMERS_MS = { most: 250, step: 2 };
 
 let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts } | undefined;
 
-/** @param prepare loads the bench, at its smallest size; null: the side does not have it */
+/** @param prepare loads the benchmark, at its smallest size; null: the side does not have it */
 export async function countRow(
   { source, extent }: CountRequest,
   prepare: () => Promise<ReadyVariant | null>,
@@ -62,7 +62,7 @@ export async function countRow(
     const loading = await take("own");
     const timers = timerCount();
     thread.reseed();
-    const first = await observed(() => call(1));
+    const first = await countCalls(() => call(1));
     const { calls, middle, last } = await furtherCalls(call, extent, stepsOf(first.all));
     const deferred = await deferredWork(timers);
     // Timers make deferred work unrepeatable. So only its files count.
@@ -97,7 +97,7 @@ interface Observed {
   readonly after: readonly Counts[];
 }
 
-async function observed(call: () => unknown): Promise<Observed> {
+async function countCalls(call: () => unknown): Promise<Observed> {
   const { thread, workers } = counters!;
   const returned = call();
   const direct = isPromise(returned) ? null : thread.take();
@@ -127,11 +127,11 @@ async function deferredWork(timers: number): Promise<Counts> {
 
 /** The counter of this process. The first call starts it. */
 export function threadCounter(root: string): ThreadCounter {
-  return (counters ??= started(root)).thread;
+  return (counters ??= startCounters(root)).thread;
 }
 
-function started(root: string): NonNullable<typeof counters> {
-  // Processes and threads that a bench starts must not inherit these flags.
+function startCounters(root: string): NonNullable<typeof counters> {
+  // Processes and threads that a benchmark starts must not inherit these flags.
   process.execArgv = process.execArgv.filter((flag) => !COUNT_FLAGS.includes(flag));
   const thread = new ThreadCounter(root);
   inspection.unnoted = (work) => thread.files.unnoted(work);
@@ -171,7 +171,7 @@ async function furtherCalls(
     await call(calls);
   }
   const middle = calls === 1 ? [] : [await take()];
-  return { calls: 2 * calls, middle, last: await observed(() => call(calls)) };
+  return { calls: 2 * calls, middle, last: await countCalls(() => call(calls)) };
 }
 
 /** @returns null: the hooks fail without the call between them, so their work stays in the counts */

@@ -4,14 +4,14 @@ import { uniform } from "../timing/random.js";
 import { FunctionText, type Span } from "./blocks.js";
 import { FileLog } from "./files.js";
 import { SideFolder } from "./folder.js";
-import type { Counts, FunctionCount, Place } from "./messages.js";
+import type { Counts, FunctionCount, SourceLocation } from "./messages.js";
 import { post, Scripts, type Script } from "./scripts.js";
 import { WasmCounts } from "./wasm-counts.js";
 
-interface Known {
+interface ScriptFunctions {
   /** Every function of the script that V8 has reported so far. */
   readonly spans: Map<string, Span>;
-  readonly read: Map<string, { readonly text: FunctionText; readonly place: Place }>;
+  readonly read: Map<string, { readonly text: FunctionText; readonly place: SourceLocation }>;
 }
 
 type Wanted = "all" | "own";
@@ -21,7 +21,7 @@ export class ThreadCounter {
   readonly files: FileLog;
   readonly scripts: Scripts;
   readonly #wasm: WasmCounts;
-  readonly #known = new WeakMap<Script, Known>();
+  readonly #known = new WeakMap<Script, ScriptFunctions>();
   #random = uniform(1);
 
   /**
@@ -72,7 +72,7 @@ export class ThreadCounter {
     functions: readonly Profiler.FunctionCoverage[],
     wanted: Wanted,
   ): FunctionCount[] {
-    const known: Known = this.#known.get(script) ?? { spans: new Map(), read: new Map() };
+    const known: ScriptFunctions = this.#known.get(script) ?? { spans: new Map(), read: new Map() };
     this.#known.set(script, known);
     for (const { ranges } of functions) known.spans.set(keyOf(ranges[0]!), ranges[0]!);
     const spans = [...known.spans.values()];

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { WasmModule } from "../binary/module.js";
 import { inspection } from "../processes/inspection.js";
 import type { SideFolder } from "./folder.js";
-import type { Place } from "./messages.js";
+import type { SourceLocation } from "./messages.js";
 import { sourceFinder } from "./scripts.js";
 
 interface Source {
@@ -22,7 +22,7 @@ export function wasmPlaces(
   module: WasmModule,
   bytes: Uint8Array,
   path: string | undefined,
-): readonly Place[] {
+): readonly SourceLocation[] {
   const file = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
   const namedFile = path?.replace(/\.wasm$|$/, ".named.wasm") ?? "";
   const names = module.names(
@@ -58,7 +58,10 @@ export function wasmPlaces(
  * AssemblyScript names a function by its file and its name: "assembly/hash/mix",
  * "assembly/list/List#add".
  */
-function declaration(name: string, find: (path: string) => Source | undefined): Place | null {
+function declaration(
+  name: string,
+  find: (path: string) => Source | undefined,
+): SourceLocation | null {
   const [, path, short, word] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
   const source = path === undefined ? undefined : find(`${path}.ts`);
   if (source === undefined) return null;

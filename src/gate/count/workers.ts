@@ -103,7 +103,7 @@ export class WorkerCounts {
   async take(): Promise<Counts> {
     await this.#collect();
     // A worker that does not answer may run at any time.
-    if (this.#hasLost) this.#counter.files.miss("has a worker thread that gave no counts");
+    if (this.#hasLost) this.#counter.files.miss("has a worker thread that reported no counts");
     const counts = added(this.#counts);
     this.#counts = [{ ...counts, functions: [], uncounted: null }];
     return counts;

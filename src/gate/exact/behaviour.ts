@@ -141,7 +141,7 @@ export async function behaviourRows(
   head: string,
   part: string,
   whose: Whose = "ours",
-  ask: Ask = asked,
+  ask: Ask = runCommand,
 ): Promise<readonly TimingRow[]> {
   const isMeant = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
   const ofPart = (root: string): Promise<Side> =>
@@ -158,11 +158,11 @@ export async function behaviourRows(
     runBehaviours({ root, whose, ask }, SEEDS, () =>
       Promise.resolve(changed.slice(0, AVERAGED_MAX)),
     );
-  const [oldSeeds, youngSeeds] = await Promise.all([ofChanged(base), ofChanged(head)]);
+  const [baseSeeds, headSeeds] = await Promise.all([ofChanged(base), ofChanged(head)]);
   // A head whose command line fails must not look like an unchanged head.
   if (newer.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
-    const seeds = [oldSeeds, youngSeeds].map(({ found }) => found.get(name) ?? []);
+    const seeds = [baseSeeds, headSeeds].map(({ found }) => found.get(name) ?? []);
     return rowsOf(name, old, newer, seeds[0]!, seeds[1]!);
   });
 }
@@ -226,7 +226,7 @@ function scenarioOf(name: string, protocol: string, trials: number): object {
   };
 }
 
-async function asked(main: string, args: readonly string[]): Promise<string> {
+async function runCommand(main: string, args: readonly string[]): Promise<string> {
   const { stdout } = await run(process.execPath, [main, ...args], {
     env: isolatedEnv(),
     maxBuffer: OUTPUT_BYTES_MAX,
@@ -268,8 +268,8 @@ function rowsOf(
   name: string,
   { found: old }: Side,
   newer: Side,
-  oldSeeds: readonly Behaviour[],
-  youngSeeds: readonly Behaviour[],
+  baseSeeds: readonly Behaviour[],
+  headSeeds: readonly Behaviour[],
 ): readonly TimingRow[] {
   const before = old.get(name)?.[0];
   const head = newer.found.get(name)?.[0];
@@ -288,14 +288,15 @@ function rowsOf(
       size: NODES,
       status,
       unit: isDigest ? digestUnit(head ?? base) : ALL_UNITS[metric]!,
-      note: status === "failed" ? newer.failure : status === "measured" ? lackOf(was, is) : null,
+      note:
+        status === "failed" ? newer.failure : status === "measured" ? unreachedNote(was, is) : null,
       scope: "end-to-end" as const,
       kind: "exact" as const,
       digests: { base: (isOneKind && before?.digest) || null, head: head?.digest ?? null },
       blockCalls: 0,
       overhead: null,
       halving: null,
-      rounds: isDigest ? [] : pairsOf(oldSeeds, youngSeeds, metric),
+      rounds: isDigest ? [] : pairsOf(baseSeeds, headSeeds, metric),
       exact: was === null || is === null ? null : { base: was, head: is },
     };
     const verdict = { floor: 0 } as TimingRow["verdict"];
@@ -315,7 +316,7 @@ function statusOf(
 }
 
 /** Reason why two sides cannot be compared although both were run. */
-function lackOf(base: number | null, head: number | null): string | null {
+function unreachedNote(base: number | null, head: number | null): string | null {
   if (base !== null && head !== null) return null;
   const side = base !== null ? "head" : head !== null ? "base" : "trial of either side";
   return `never reached in the ${side}`;

@@ -1,6 +1,6 @@
 /**
- * Judges one measure of a cluster from trials that base and head ran with the same seeds. Lower is better. Any change of
- * the code may change the random course of a trial, so a difference counts only beyond its interval over the seeds.
+ * Judges one cluster measure from trials with the same seeds on both sides. Lower is better. Any edit may change a
+ * trial's random choices, so a verdict requires a confidence interval over the seeds.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";

@@ -27,7 +27,7 @@ const OUTPUT_BYTES_MAX = 2 ** 28;
 /** Some changes show only with losses and a failure. Node 0 is often the one that all others join, so it stays up. */
 const NETWORK = ["--latency", "uniform:5:50", "--loss", "0.01"];
 const CRASH = { ofMembers: "1@20s", ofOthers: "1@10s..15s" } as const;
-/** Measures of cost. The times are those of the run's answer. */
+/** The cost measures to compare. Time measures come from the scenario's `answer`. */
 const COSTS = [
   "messagesPerNode",
   "bytesPerNode",
@@ -38,7 +38,7 @@ const COSTS = [
 const OF_WORKLOAD = ["messagesPerOperation", "bytesPerOperation"];
 /** The exit code of a run whose workload has no verdict. It prints its record, unless hearsay reached a limit. */
 const UNDECIDED = 3;
-const WITHOUT_PROBES = "only a lower bound on the time of spreading: probe reads were not possible";
+const WITHOUT_PROBES = "only a lower bound on the spread time: probe reads were not possible";
 const UNITS: Readonly<Record<string, string>> = {
   messagesPerOperation: "messages",
   bytesPerOperation: "bytes",
@@ -51,7 +51,7 @@ const UNITS: Readonly<Record<string, string>> = {
 
 type Roots = Readonly<Record<"base" | "head", string>>;
 
-/** true for a file that has the ending of a node and a default export. A file of benches may have the ending too. */
+/** true for a file that has the ending of a node and a default export. A file of benchmarks may have the ending too. */
 export function holdsNode(path: string): boolean {
   if (!isNodeFile(path) || !existsSync(path)) return false;
   return /\bexport\s+default\b|\bas\s+default\b|\bexport\s*\{\s*default\b|\bmodule\.exports\s*=/.test(
@@ -59,7 +59,7 @@ export function holdsNode(path: string): boolean {
   );
 }
 
-/** Divides the values of --suite into the nodes that they name, and the patterns of benches. With a workload, any file or folder is a cluster. */
+/** Divides the values of --suite into the nodes that they name, and the patterns of benchmarks. With a workload, any file or folder is a cluster. */
 export function splitSuites(
   { base, head }: Roots,
   suites: readonly string[],
@@ -95,22 +95,22 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
   const lacking = (["head", "base"] as const).find(
     (side) => !existsSync(join(roots[side], plan.file)),
   );
-  if (lacking === "head") return [rowWithout(plan, "missing-head", "only the base has it")];
+  if (lacking === "head") return [emptyClusterRow(plan, "missing-head", "only the base has it")];
   const out = await mkdtemp(join(tmpdir(), `hearsay-cluster-${process.pid}-`));
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
   let rows = [undecidedRow(plan)];
   try {
-    return await compared(run, plan, lacking === undefined, (soFar) => (rows = soFar));
+    return await compareSides(run, plan, lacking === undefined, (soFar) => (rows = soFar));
   } catch (error) {
     if (plan.signal.aborted) return rows;
-    return [rowWithout(plan, "failed", (error as Error).message)];
+    return [emptyClusterRow(plan, "failed", (error as Error).message)];
   } finally {
     await rm(out, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
 /** @param onLook gets the rows after each look */
-async function compared(
+async function compareSides(
   run: Run,
   plan: ClusterPlan,
   hasBase: boolean,
@@ -129,17 +129,19 @@ async function compared(
     const head = await run("head", flags);
     const died = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
     if (died > 0)
-      throw new Error(`nodes die of their own errors with ${died} seeds: ${again(plan, flags)}`);
+      throw new Error(
+        `nodes crash on their own errors with ${died} seeds: ${repeatCommand(plan, flags)}`,
+      );
     const undecided = head.arms[0]!.trials.find(({ verdict }) => verdict?.undecided)?.verdict;
-    if (undecided) throw new Error(`${undecided.undecided}: ${again(plan, flags)}`);
-    if (!hasBase) return [rowWithout(plan, "missing-base", "only the head has it")];
+    if (undecided) throw new Error(`${undecided.undecided}: ${repeatCommand(plan, flags)}`);
+    if (!hasBase) return [emptyClusterRow(plan, "missing-base", "only the head has it")];
     // The base runs at the size and length of the head, whatever its own file asks for.
     const { nodes, stop } = head.scenario;
     const size = ["--nodes", String(nodes), "--max-rounds", String(stop!.maxRounds)];
     const base = await run("base", [...flags, ...size]).catch((error: Error) => error);
     if (base instanceof Error && plan.signal.aborted) throw base;
     if (base instanceof Error)
-      return [rowWithout(plan, "missing-base", `the base fails: ${base.message}`)];
+      return [emptyClusterRow(plan, "missing-base", `the base fails: ${base.message}`)];
     runs.head.push(head);
     runs.base.push(base);
     rows = rowsOf(runs, plan);
@@ -152,7 +154,7 @@ async function compared(
 }
 
 /** The command that repeats a run, without the counting. */
-function again({ file, flags: own = [] }: ClusterPlan, flags: readonly string[]): string {
+function repeatCommand({ file, flags: own = [] }: ClusterPlan, flags: readonly string[]): string {
   return ["hearsay run", `./${file}`, ...own, ...flags.filter((flag) => flag !== "--count")].join(
     " ",
   );
@@ -213,24 +215,24 @@ function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterP
     const after = valuesOf(head, metric);
     const own = { metric, unit: UNITS[metric] ?? "ms", size: head[0]!.scenario.nodes };
     if (after.includes(undefined))
-      return { ...rowWithout(plan, "missing-head", "only the base has it"), ...own };
+      return { ...emptyClusterRow(plan, "missing-head", "only the base has it"), ...own };
     if (before.includes(undefined))
-      return { ...rowWithout(plan, "missing-base", "only the head has it"), ...own };
+      return { ...emptyClusterRow(plan, "missing-base", "only the head has it"), ...own };
     const pairs = before.map((value, seed): Pair => [value ?? null, after[seed] ?? null]);
     const isBound = lacksProbes && metric.startsWith("stableMs");
-    const row = rowWithout(plan, "measured", isBound ? WITHOUT_PROBES : null);
+    const row = emptyClusterRow(plan, "measured", isBound ? WITHOUT_PROBES : null);
     const { exact, verdict } = compareSeeds(pairs, row.verdict.floor);
     return { ...row, ...own, exact, verdict: { ...row.verdict, ...verdict } };
   });
 }
 
 function undecidedRow(plan: ClusterPlan): TimingRow {
-  const row = rowWithout(plan, "measured", "the budget ran out before it was compared");
+  const row = emptyClusterRow(plan, "measured", "the budget ran out before it was compared");
   return { ...row, verdict: { ...row.verdict, state: "inconclusive" } };
 }
 
 /** A row without values. */
-function rowWithout(
+function emptyClusterRow(
   { file, floor }: ClusterPlan,
   status: TimingRow["status"],
   note: string | null,

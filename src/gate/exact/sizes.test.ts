@@ -101,7 +101,7 @@ it("counts a component as plain bytes, and ignores broken links", async (context
   expect(rows).toHaveLength(3);
   expect(linesOf(rows)[0]).toEqual(["raw", 8, 8, "same"]);
   const whole = sizeRows(root, root, { ...plan, files: [join(root, "a.wasm")] });
-  await expect(whole).rejects.toThrow("--size must be a path below each side's folder");
+  await expect(whole).rejects.toThrow("--size must be a relative path");
 });
 
 it("reports a file that only one side has, and refuses a name that neither has", async () => {

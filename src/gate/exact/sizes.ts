@@ -57,7 +57,7 @@ export async function sizeRows(
   const compressed: Compressed = new Map();
   for (const pattern of new Set(files)) {
     if (isAbsolute(pattern)) {
-      throw new InputError(`--size must be a path below each side's folder, got ${shown(pattern)}`);
+      throw new InputError(`--size must be a relative path, got ${shown(pattern)}`);
     }
     const id = `${SIZE_PREFIX}${pattern}`;
     if (!id.includes(part)) continue;

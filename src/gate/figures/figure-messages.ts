@@ -22,7 +22,7 @@ export interface FigureReply {
     readonly p90: number;
     readonly p99: number;
   };
-  /** null: the sizes of the bench are too close together. */
+  /** null: the sizes of the benchmark are too close together. */
   readonly growth?: readonly SizedTime[] | null;
 }
 

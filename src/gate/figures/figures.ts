@@ -54,7 +54,7 @@ export type FigureName = "usage" | "tails" | "growth";
 export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
   usage: {
     metrics: [
-      { metric: "cpu", unit: "ns/call", floor: null, lack: "no CPU time was seen" },
+      { metric: "cpu", unit: "ns/call", floor: null, lack: "no CPU time was recorded" },
       { metric: "heap", unit: "bytes/call", floor: 0.01, lack: "" },
     ],
     request: ({ calls }) => ({ figure: "usage", calls }),
@@ -85,7 +85,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
         metric: "growth",
         unit: "x per doubling",
         floor: 2 ** EXPONENT_MAX - 1,
-        lack: "the sizes of its bench span less than a factor of 16",
+        lack: "the benchmark's sizes span less than a factor of 16",
       },
     ],
     request: () => ({ figure: "growth" }),

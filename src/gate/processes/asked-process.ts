@@ -1,6 +1,4 @@
-/**
- * The parent's side of a child process that answers one request at a time. When the child ends, nothing of it remains.
- */
+/** Starts a child process, and sends it one request at a time. */
 import { fork, type ChildProcess, type ForkOptions } from "node:child_process";
 import { artifact } from "../../shared/artifacts.js";
 import { TrialFailure } from "../../shared/errors.js";
@@ -68,7 +66,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   async ask(request: Request): Promise<Reply> {
     if (this.#failure !== undefined) throw this.#failure;
     const waiting = (this.#waiting = Promise.withResolvers<Reply>());
-    const timer = setTimeout(() => this.#end(new Error("it gave no reply")), REPLY_MS_MAX);
+    const timer = setTimeout(() => this.#end(new Error("it did not respond")), REPLY_MS_MAX);
     try {
       // If sending fails, the child has exited. Its exit event reports the reason.
       this.#child.send(request, () => undefined);

@@ -189,7 +189,7 @@ describe("a session", () => {
     expect(allocated!.base).toBeLessThan(1000); // the loop allocates nothing
     expect(timingRowSchema.parse(row)).toEqual(row);
     const text = explainLines(rows, row!, { looks: [2], seed: 3 }).join("\n");
-    expect(text).toContain("0 began before the previous one was finished");
+    expect(text).toContain("0 overlapped the previous block");
     expect(text).toMatch(/tiers, base: function (top|below|unknown)/);
   });
 

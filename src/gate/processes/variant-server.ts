@@ -8,7 +8,7 @@ import type { VariantSource, Reply, Request, SuiteLoader } from "./messages.js";
 import { probeTiers } from "../timing/tiers.js";
 import { TrialSide } from "./trial-side.js";
 
-interface Held extends OpenVariant {
+interface ActiveVariant extends OpenVariant {
   readonly timer: BlockTimer;
   readonly figures: FigureSide;
 }
@@ -18,7 +18,7 @@ export class VariantServer {
   readonly #open: typeof openVariant;
   readonly #log = new CollectionLog();
   readonly #trials = new TrialSide();
-  #held: Held | undefined;
+  #held: ActiveVariant | undefined;
 
   constructor(clock = PROCESS_CLOCK, open = openVariant) {
     this.#clock = clock;

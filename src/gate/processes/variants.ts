@@ -1,5 +1,5 @@
 /**
- * Opens a variant in a child process. It belongs to a kernel's bench, a canary, a program, or a
+ * Opens a variant in a child process. It belongs to a kernel's benchmark, a canary, a program, or a
  * user's suite.
  */
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { isProgram, type VariantSource, type SuiteLoader } from "./messages.js";
 import type { SideResults } from "../suites/difference.js";
 import { prepareTask } from "../suites/task.js";
 
-/** The part of a bench's declaration that is used here. bench/kernels/bench.ts has the full type. */
+/** The part of a benchmark's declaration that is used here. bench/kernels/bench.ts has the full type. */
 interface DeclaredVariant extends TimedVariant {
   readonly name: string;
   /** Describes the result of the first call. */
@@ -26,7 +26,7 @@ interface DeclaredBench {
   readonly id: string;
   readonly headlineSize: number;
   readonly sizes: readonly number[];
-  /** `only`: the variant that will run. The bench may omit the others. */
+  /** `only`: the variant that will run. The benchmark may omit the others. */
   prepare(size: number, only?: string): Promise<{ readonly arms: readonly DeclaredVariant[] }>;
 }
 
@@ -38,7 +38,7 @@ export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize
   at(size: number): Promise<DeclaredVariant>;
   /** Set only for a task of a user's suite. */
   readonly task?: { readonly facts: TaskFacts; readonly results: SideResults };
-  /** Runs the bench's cleanup. */
+  /** Runs the benchmark's cleanup. */
   close(): Promise<void>;
 }
 

@@ -1,10 +1,10 @@
-/** The child's side of a profile: V8 samples the stack of the main thread while a variant runs as it does when it is timed. */
+/** Profiles a variant in a child process: V8 samples the main thread while it runs the usual timing loop. */
 import { globSync, readFileSync, statSync } from "node:fs";
 import { Session, type Profiler, type Runtime } from "node:inspector";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { fileOf, SideFolder } from "../count/folder.js";
-import type { Place } from "../count/messages.js";
+import type { SourceLocation } from "../count/messages.js";
 import { isHarness, post, Scripts } from "../count/scripts.js";
 import type { ReadyVariant } from "../count/side.js";
 import { WasmModule } from "../binary/module.js";
@@ -16,9 +16,9 @@ export interface VariantProfile {
   /** The content of a .cpuprofile file. */
   readonly profile: Profiler.Profile;
   /** For each node of the profile: its function, and whether that is part of a WebAssembly module. */
-  readonly frames: readonly (Place & { readonly isWasm: boolean })[];
+  readonly frames: readonly (SourceLocation & { readonly isWasm: boolean })[];
   /** For each function: its self time in nanoseconds, per call of the variant. */
-  readonly functions: readonly (Place & { readonly ns: number })[];
+  readonly functions: readonly (SourceLocation & { readonly ns: number })[];
 }
 
 /** About 2,500 samples: a share of 10 % is then known to within 1.2 %. */
@@ -29,7 +29,7 @@ const BLOCK_MS = 5;
 
 /** V8's names for samples in which no function ran. */
 const IDLE = new Set(["(root)", "(idle)"]);
-export const HARNESS: Place = { name: "(harness)", file: "", line: null };
+export const HARNESS: SourceLocation = { name: "(harness)", file: "", line: null };
 
 export interface ProfileSide {
   readonly root: string;
@@ -93,7 +93,7 @@ export async function profileVariant(
   return { profile: { ...profile, nodes }, frames, functions: ownTimes(profile, places, callNs) };
 }
 
-function placeOf(frame: Runtime.CallFrame, scripts: Scripts): Place {
+function placeOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
@@ -103,8 +103,8 @@ function placeOf(frame: Runtime.CallFrame, scripts: Scripts): Place {
 }
 
 /** V8 knows only the names of the name section. The column of a frame is an offset in its module. */
-function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => Place {
-  const read = (scriptId: string): ((offset: number) => Place | undefined) => {
+function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => SourceLocation {
+  const read = (scriptId: string): ((offset: number) => SourceLocation | undefined) => {
     const source = post<{ bytecode: string }>(session, "Debugger.getScriptSource", { scriptId });
     const bytes = Buffer.from(source.bytecode, "base64");
     const path = globSync("**/*.wasm", { cwd: root, exclude: ["**/node_modules/**"] })
@@ -133,7 +133,11 @@ function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) 
   };
 }
 
-function inSource(node: Profiler.ProfileNode, place: Place, top: string): Profiler.ProfileNode {
+function inSource(
+  node: Profiler.ProfileNode,
+  place: SourceLocation,
+  top: string,
+): Profiler.ProfileNode {
   if (place.line === null || place.file.startsWith("(")) {
     return {
       ...node,
@@ -158,7 +162,7 @@ function inSource(node: Profiler.ProfileNode, place: Place, top: string): Profil
 /** Counts samples and not their times: a thread that waits for a processor gives no samples. */
 function ownTimes(
   { nodes }: Profiler.Profile,
-  places: readonly Place[],
+  places: readonly SourceLocation[],
   callNs: number,
 ): VariantProfile["functions"] {
   const sampled = nodes

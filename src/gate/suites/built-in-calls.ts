@@ -1,6 +1,6 @@
 /**
- * The child's side of counting a task's calls of built-in functions. As a step, such a call counts no more than an
- * addition. The functions here have no effects, so V8 may remove their calls, but it cannot make them quick.
+ * Counts a task's calls to expensive built-in functions, which step counts treat as cheap. These functions are pure,
+ * so V8 may remove the calls but cannot make them fast.
  */
 import type { ReadyVariant } from "../count/side.js";
 

@@ -26,10 +26,10 @@ export interface Collector {
 const EFFORT = ["time", "iterations", "warmup", "warmupTime", "warmupIterations"];
 /** Options that have an effect in tinybench and none here, with what happens instead. */
 const OTHERS: Readonly<Record<string, string>> = {
-  concurrency: "each call ends before the next begins",
+  concurrency: "calls run one at a time",
   now: "hearsay reads its own clock",
   timestampProvider: "hearsay reads its own clock",
-  subtractTimerOverhead: "the clock is read once for a block of calls",
+  subtractTimerOverhead: "the clock is read once per block of calls",
 };
 
 /** Adds a note for each option of a Bench that hearsay ignores. */
@@ -37,9 +37,9 @@ export function noteIgnored(options: object, collector: Collector): void {
   const valueOf = (name: string): unknown => Reflect.get(options, name);
   const effort = EFFORT.filter((name) => valueOf(name) !== undefined);
   if (effort.length > 0) {
-    collector.note(`not used: ${effort.join(", ")} (hearsay decides how long to measure)`);
+    collector.note(`ignored: ${effort.join(", ")} (hearsay decides how long to measure)`);
   }
   for (const [name, instead] of Object.entries(OTHERS)) {
-    if (valueOf(name)) collector.note(`not used: ${name} (${instead})`);
+    if (valueOf(name)) collector.note(`ignored: ${name} (${instead})`);
   }
 }

@@ -1,4 +1,4 @@
-/** Plans how tasks of one process are timed together, and names benches and pairs. */
+/** Plans how tasks of one process are timed together, and names benchmarks and pairs. */
 import { posix } from "node:path";
 
 /** Number of rounds with new processes. It is enough for an estimate; a gate needs 8 or more. */
@@ -38,7 +38,7 @@ export function isWasmInputs(suite: string): boolean {
 }
 
 /**
- * The id of a bench, such as "bench/parse/long lines" for bench/parse.bench.js.
+ * The id of a benchmark, such as "bench/parse/long lines" for bench/parse.bench.js.
  * @param path names of tests or of the Bench, outermost first
  */
 export function benchId(suite: string, path: readonly string[]): string {

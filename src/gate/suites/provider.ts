@@ -71,9 +71,9 @@ export interface ProviderHost {
   deadline(ms: number): AbortSignal;
 }
 
-/** vitest allows a bench test at least 60 s. These rounds take at most half of that. */
+/** vitest allows a benchmark test at least 60 s. These rounds take at most half of that. */
 const ROUNDS_MS_MAX = 30_000;
-const TOO_LONG = "a round takes too long; its tasks may differ much in speed";
+const TOO_LONG = "a round takes too long; its tasks may differ greatly in speed";
 
 export function benchmarkProvider(options: ProviderOptions = {}): {
   run(group: Group): Promise<PairedResult[]>;
@@ -164,7 +164,7 @@ async function inProcesses(
         return warnNotIsolated(suite, signal.aborted ? TOO_LONG : (error as Error).message);
       }
       if (each.row.status.startsWith("missing"))
-        return warnNotIsolated(suite, "it finds no such task");
+        return warnNotIsolated(suite, "the task was not found");
       // More rounds would not make its results equal.
       if (each.row.status === "incorrect") return [each.row];
     }

@@ -1,4 +1,4 @@
-/** Makes the rows of tasks: an empty one, and one that was timed in one process. */
+/** Creates record rows for tasks that are timed in a single process. */
 import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import { storedCalls } from "../timing/block-size.js";
 import { deadReason, inspectionOf } from "../timing/dead-code.js";

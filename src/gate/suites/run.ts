@@ -1,5 +1,5 @@
 /**
- * Times the benches of one folder. Each task alternates with the first working task of its group.
+ * Times the benchmarks of one folder. Each task alternates with the first working task of its group.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
@@ -122,4 +122,4 @@ async function nextRound(
   }
 }
 
-const GONE = "the file declares different tasks each time that it runs";
+const GONE = "the file declares different tasks on each run";

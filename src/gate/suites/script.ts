@@ -1,4 +1,4 @@
-/** Follows a suite file to its end, as Node would run it: past its last line, or up to `process.exit`. */
+/** Detects the end of a benchmark script: an idle event loop, an uncaught error, or `process.exit`. */
 import { format } from "node:util";
 
 /** Thrown to end the file at this line. */
@@ -21,7 +21,8 @@ export class Script {
   constructor() {
     const failure = Promise.withResolvers<never>();
     const ending = Promise.withResolvers<void>();
-    [this.failed, this.#exited] = [failure.promise, ending.promise];
+    this.failed = failure.promise;
+    this.#exited = ending.promise;
     let hasEnded = false;
     const caught = (error: unknown): void => {
       if (error instanceof Stop) hasEnded = true;

@@ -1,8 +1,7 @@
 /**
- * A suite file calls earlier tasks once, because its later lines may need their effects. V8 would remember the types
- * that a shared function saw in these calls, and compile it for all of them: up to 30 times as slow. So the calls run
- * in the interpreter, and V8 then drops all bytecode, with what it has learned. It keeps that of compiled functions, of
- * async functions and of generators.
+ * Keeps untimed tasks from affecting how V8 optimises the timed one. A file calls its earlier tasks once, and their
+ * type feedback could make a shared function up to 30 times slower. So those calls are interpreted, and V8 then
+ * flushes its bytecode and feedback. Compiled functions, async functions and generators are not flushed.
  */
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
@@ -19,7 +18,7 @@ const INTERPRETED_MS_MAX = 2000;
 const WATCHDOG = `setTimeout(() => require("node:v8").setFlagsFromString("${COMPILERS.on}"), ${INTERPRETED_MS_MAX})`;
 
 const NOT_FORGOTTEN =
-  "earlier benches of the file ran so long that they were compiled, which may slow functions that they share with later ones. Give each bench a file of its own to exclude this.";
+  "earlier benchmarks in the file ran long enough to be optimised, which may slow functions that they share with later ones. Move each benchmark to its own file to rule this out.";
 
 let isTaskAhead = false;
 let interpreting: { readonly watchdog: Worker; readonly since: number } | undefined;

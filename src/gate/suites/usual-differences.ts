@@ -1,4 +1,4 @@
-/** Names the usual ways in which two ports of one function differ. A name is given only if it fits every differing number. */
+/** Diagnoses common porting mistakes from two differing results. A diagnosis must explain every differing number. */
 import type { Shape } from "./shape.js";
 
 type Pair = readonly [number | bigint, number | bigint];
@@ -38,13 +38,13 @@ const SIGN_ADVICE: Readonly<Record<number, string>> = {
   64: " (see BigInt.asUintN and BigInt.asIntN)",
 };
 const BYTE_ORDER =
-  "The order of bytes differs: WebAssembly is little-endian, and a DataView is big-endian by default";
+  "The byte order differs: WebAssembly is little-endian, and a DataView is big-endian by default";
 
 /** The first that fits counts. */
 const KINDS: readonly Kind[] = [
   ...[32, 64, 8, 16].map((bits) =>
     ofIntegers(
-      `The ${bits} bits are equal, but one side reads them with a sign${SIGN_ADVICE[bits] ?? ""}`,
+      `The ${bits} bits are equal, but one side treats them as signed${SIGN_ADVICE[bits] ?? ""}`,
       (a, b) => hasBits(bits, a) && hasBits(bits, b) && BigInt.asUintN(bits, a - b) === 0n,
     ),
   ),
@@ -61,18 +61,18 @@ const KINDS: readonly Kind[] = [
   ),
   ofFloats(
     "One side computes with f32, and the other with f64: use the same type (in JavaScript, Math.fround), or round in digest",
-    // Small whole numbers are f32 too, so being near is no sign for them.
+    // Small integers are exact in f32 too, so closeness proves nothing for them.
     (a, b) =>
       Math.fround(a) === b ||
       Math.fround(b) === a ||
       ([a, b].some((value) => isF32(value) && !Number.isInteger(value)) && isNear(a, b, 1e-4)),
   ),
   ofFloats(
-    "Only the last digits differ, as with another order of operations or another Math.sin: round in digest",
+    "Only the last digits differ, as with a different operation order or Math.sin implementation: round in digest",
     (a, b) => !(Number.isSafeInteger(a) && Number.isSafeInteger(b)) && isNear(a, b, 1e-11),
   ),
   ofFloats(
-    "One side drops the fraction, as a division of integers does",
+    "One side drops the fraction, as in integer division",
     (a, b) => Math.trunc(a) === b || Math.trunc(b) === a,
   ),
 ];

@@ -1,6 +1,6 @@
 /**
  * Four fixed kernels that are compared with an identical copy. Any difference comes from the machine. They are declared
- * like benches with one variant.
+ * like benchmarks with one variant.
  */
 
 /** (n: i32) -> i32: n steps of a linear congruential generator. */

@@ -28,7 +28,7 @@ export function inspectBoth(sides: Children, calls: SideCalls): Promise<Inspecte
   );
 }
 
-/** When one side does no work, the row is worthless. So the larger of both shares counts. */
+/** Combines both inspections. The worse value counts, because dead code on either side invalidates the comparison. */
 export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection {
   if (base === undefined || head === undefined) {
     return { halving: null, overhead: null, allocated: null };

@@ -1,10 +1,10 @@
 /** Decides whether the work that blocks leave to the event loop belongs to their time. */
 
-/** An idle turn of the event loop takes much less. */
+/** Less deferred time than this may be only the overhead of the event loop. */
 const LEFT_MS_MIN = 0.5;
 /** Deferred work stops counting below this share of a block's own time. */
 const SHARE_MIN = 0.25;
-/** V8's collector also uses turns of the event loop, but not after each block. */
+/** Consecutive blocks required to switch. The garbage collector also runs between blocks, but not every time. */
 const BLOCKS_IN_A_ROW = 3;
 
 /** Deferred work counts once it takes longer than the blocks themselves, several times in a row. */
@@ -22,8 +22,10 @@ export class DeferredTime {
       ? leftMs < SHARE_MIN * blockMs
       : leftMs > Math.max(LEFT_MS_MIN, blockMs);
     this.#contrary = isContrary ? this.#contrary + 1 : 0;
-    if (this.#contrary === BLOCKS_IN_A_ROW)
-      [this.#isCounted, this.#contrary] = [!this.#isCounted, 0];
+    if (this.#contrary === BLOCKS_IN_A_ROW) {
+      this.#isCounted = !this.#isCounted;
+      this.#contrary = 0;
+    }
     return this.#isCounted ? leftMs : 0;
   }
 }

@@ -9,9 +9,8 @@ import type { SideCalls } from "./block-size.js";
 import { mirrored } from "./paired.js";
 
 /**
- * A round ends early when the standard error of its median is a quarter of the usual floor. More quads would hardly
- * help: in 276 rounds of equal code, half were off by less than 0.38 % with 18 quads on average, and by less than 0.41
- * % with these 12.
+ * A round ends early once the standard error of its median is a quarter of the default floor. More quads barely help:
+ * over 276 rounds of identical code, the median error was 0.41 % with about 12 quads, and 0.38 % with 18.
  */
 export const ERROR_MAX = 0.005;
 export const QUADS_MIN = 8;
@@ -48,7 +47,7 @@ export async function runQuads(
     if (ratios.length >= QUADS_MIN) return isLate || medianError(ratios) < ERROR_MAX;
     return isLate && ratios.length >= LARGE_QUADS_MIN && mayBecomeClear(ratios);
   };
-  // Unless every quad shows a large change, only spread and time decide to stop. So it does not favour a result.
+  // Except for large changes, stopping depends only on variance and time, so it does not bias the result.
   while (quads.length < plan.quads && !isOver()) {
     const order = mirrored(["B", "A"], random).join("") as Quad["order"];
     const ns: number[] = [];

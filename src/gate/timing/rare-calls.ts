@@ -19,8 +19,8 @@ const LONG_FACTOR = 3;
 const SHARE_MIN = 0.15;
 const EVENTS_WANTED = 12;
 /**
- * Limits of the new blocks. At uneven distances a block needs several long calls, or its time would
- * be random.
+ * The target and maximum duration of an enlarged block. If long calls come at irregular intervals, a block needs
+ * several for a stable time.
  */
 const BLOCK_NS_WANTED = 1e7;
 const BLOCK_NS_MAX = 3e8;

@@ -1,4 +1,4 @@
-/** A row of paired times: empty at first, then one round longer at a time. Every command that times in rounds uses it. */
+/** Builds a benchmark's row of paired timings, one round at a time. */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { slowingFlaws } from "../checks/slowing.js";
@@ -22,7 +22,7 @@ export interface Target extends Pair {
   >;
 }
 
-/** Two variants of one bench, at its headline size. For a user's file, `headRoot` is the head's own working copy. */
+/** Two variants of one benchmark, at its headline size. For a user's file, `headRoot` is the head's own working copy. */
 export function pairOf(
   {
     headRoot,

@@ -25,7 +25,7 @@ const OWN_STEPS_MAX = 40_000;
 
 const seen: WebAssembly.Instance[] = [];
 
-/** Stores every WASM instance that is created from now on, so a bench need not provide its exports. */
+/** Stores every WASM instance that is created from now on, so a benchmark need not provide its exports. */
 export function watchInstances(): void {
   const Instance = WebAssembly.Instance;
   WebAssembly.Instance = new Proxy(Instance, {
@@ -172,8 +172,12 @@ export async function probeTiers(
     if (last.loop === true && next.loop === false) deopts++;
     const nextBytes = watch.logBytes();
     const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
-    if (!isSame) [changed, changedMs] = [blocks, now];
-    [last, logBytes] = [next, nextBytes];
+    if (!isSame) {
+      changed = blocks;
+      changedMs = now;
+    }
+    last = next;
+    logBytes = nextBytes;
     const still = blocks - changed;
     const isQuiet =
       still >= QUIET_BLOCKS && still * calls >= QUIET_CALLS && now - changedMs >= QUIET_MS;

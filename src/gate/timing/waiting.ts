@@ -1,7 +1,6 @@
 /**
- * Time for which the main thread of this process was ready to run but had to wait for a processor, as Linux counts it.
- * Other programs make blocks longer by this time, and longer blocks more often. So it is subtracted from the time of a
- * call.
+ * Measures how long the main thread waited for a CPU, as reported by Linux. Other programs add this time to a block,
+ * so it is subtracted.
  */
 import { waitedNs } from "../../shared/core-wait.js";
 

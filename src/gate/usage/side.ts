@@ -1,6 +1,6 @@
 /**
- * The child's side of measuring usage. One process goes through all tasks of a bench file. A task gets its first call,
- * and then two equal halves of calls. The first half fills caches and lets V8 optimise; the second is measured.
+ * Measures memory use and load time in a child process. After its first call, each task runs two equal batches of
+ * calls: the first half warms up caches and V8, and the second is measured.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { GCProfiler, getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
@@ -16,11 +16,11 @@ const GROWTH_MAX_BYTES = 2 ** 26;
 /** The second half has this many parts. Each is measured, and V8 may still optimise during the first ones. */
 const PARTS = 2;
 
-/** What the file has needed so far, without its tasks. It belongs to each of them. */
+/** The time and memory spent loading the file so far, excluding its tasks. It is charged to every task. */
 const loading = { ns: 0, bytes: 0 };
 let wasmBytes: (() => number) | undefined;
 
-/** @param prepare loads the bench and calls the task once. It calls `loaded` in between, if it can. */
+/** @param prepare loads the benchmark and calls the task once. It calls `loaded` in between, if it can. */
 export async function measureUsage(
   { extent }: UsageRequest,
   prepare: (loaded: () => void) => Promise<ReadyVariant | null>,
@@ -32,7 +32,8 @@ export async function measureUsage(
     loading.ns += nsSince(start);
     const now = liveBytes();
     loading.bytes += now - bytes;
-    [bytes, start] = [now, moment()];
+    bytes = now;
+    start = moment();
   });
   const load = loading.ns + nsSince(start);
   if (variant === null) return null;

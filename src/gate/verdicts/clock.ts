@@ -1,6 +1,6 @@
 /**
- * Short timings, for `--count` and for unedited rows: a verdict from counts needs the clock's support. Steps do not show
- * the work of built-in functions, bulk instructions, the collector or deoptimised code.
+ * Checks step counts against a short timing, for `--count` and for unedited benchmarks. Counts alone miss the cost of
+ * built-in functions, bulk instructions, garbage collection and deoptimisation.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { CLOCK_TOLERANCE, isSameWork } from "../../records/timing/work.js";

@@ -70,7 +70,7 @@ function clearLines(
   const [word, p] = state === "regressed" ? ["slow", pRegressed] : ["fast", pImproved];
   return [
     `clear after ${count} rounds: in each, the head is at least ${CLEAR_FACTORS.get(count)} times as ${word}`,
-    `Delta = ${digits(mean)}, their mean; SE = ${digits(standardError)}, freedom ${count - 1}`,
+    `Delta = ${digits(mean)}, their mean; SE = ${digits(standardError)}, df = ${count - 1}`,
     `95 % interval ${intervalOf(estimate!).map(percent).join(" to ")}`,
     `p ${state} = ${digits(p!)}, needs at most ${digits(rule.clearLevel!)}`,
   ];
@@ -95,7 +95,7 @@ function lookLines(
   const [low, high] = isJudged ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
   const lines = [
     `look ${judgement.look} of ${rule.looks.length}: K = ${first.length}, Delta = ${digits(mean)}, the mean of ` +
-      `the middle ${count}; SE = ${digits(error)}, freedom ${count - 1}`,
+      `the middle ${count}; SE = ${digits(error)}, df = ${count - 1}`,
     `95 % interval ${percent(low)} to ${percent(high)}; ` +
       `finds ${(100 * (detectable(judgement.estimate, floor) ?? NaN)).toFixed(2)} % with 80 % power`,
     `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${digits(judgement.pRegressed!)}; ` +
@@ -169,8 +169,8 @@ function evidenceLines(row: TimingRow): string[] {
     const ms = sum(evidence, ({ collections: { base, head } }) => base.ms + head.ms);
     lines.push(
       `order: ${sum(evidence, ({ order }) => order.blocks)} blocks, ` +
-        `${sum(evidence, ({ order }) => order.overlaps)} began before the previous one was finished`,
-      `garbage collection in blocks: ${ms.toFixed(1)} ms; blocks with a full one: ` +
+        `${sum(evidence, ({ order }) => order.overlaps)} overlapped the previous block`,
+      `garbage collection in blocks: ${ms.toFixed(1)} ms; blocks with a major collection: ` +
         `${major("base")} of the base, ${major("head")} of the head`,
     );
   }

@@ -135,7 +135,7 @@ describe("ways to start V8", () => {
     expect(variants.get("optimiser-only")).toMatchObject({
       flags: [],
       available: false,
-      note: "this V8 does not know --no-liftoff",
+      note: "this V8 does not support --no-liftoff",
     });
   });
 });

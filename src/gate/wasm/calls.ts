@@ -37,7 +37,7 @@ export function twice(inputs: WasmInputs, size: number, count: number): [unknown
   const again = argumentsOf(inputs, size, count);
   if (isDeepStrictEqual(args, again)) return [args, again];
   throw new Error(
-    `input(${size}, ${seedOf(count)}) returns different values each time: make them from the seed`,
+    `input(${size}, ${seedOf(count)}) returns different values each time: derive them from the seed`,
   );
 }
 
@@ -109,7 +109,10 @@ export async function resultOf(subject: Subject, count: number): Promise<unknown
   return hasOutput ? { returned: value, changedArguments: changed } : value;
 }
 
-/** The number of its own calls depends on the clock, so compare results first: the function may keep state. */
+/**
+ * Prepares the inputs of the timed calls. It calls the function a varying number of times, so compare the results of a
+ * stateful function first.
+ */
 export async function prepareCalls(subject: Subject): Promise<PreparedCalls> {
   const { inputs, size } = subject;
   const cycle: unknown[][] = [];

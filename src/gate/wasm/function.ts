@@ -116,7 +116,7 @@ function growthText(crossed: SurveyReply["crossed"]): string | null {
   const bytes = crossed?.memory?.growthBytes;
   if (!bytes) return null;
   const each = formatBytes(Math.ceil(Number(bytes.toPrecision(1))));
-  return `the module's memory grows by up to ${each} with each call at the largest size, so a long run will fail. Free what a call allocates, for example with the export afterCall.`;
+  return `the module's memory grows by up to ${each} with each call at the largest size, so a long run will fail. Free what a call allocates, for example by exporting afterCall.`;
 }
 
 function notesOf(crossed: SurveyReply["crossed"]): string[] {
@@ -144,7 +144,7 @@ function timeSizes(
   });
 }
 
-/** The port only stands beside the function, so its failure is a warning. */
+/** The line-by-line port is timed only for comparison, so its failure is a warning. */
 async function timePlain(
   file: SuiteFile,
   sizes: readonly number[],

@@ -3,8 +3,8 @@
 /** The calls double until both minimums are reached, or one of the maximums. */
 const EXTENT = { callsMin: 64, msMin: 200, msMax: 3000, bytesMax: 2 ** 27 };
 /**
- * Allocators grow the memory by up to its whole size. So with a leak it grows about once when the calls double. It must
- * have grown in `growing` of the last `doublings`, and these must have this share of all growth.
+ * An allocator may double the memory, so a leak shows about once each time the calls double. A leak is reported if
+ * memory grew in `growing` of the last `doublings`, and these account for `share` of all growth.
  */
 const SIGN = { doublings: 3, growing: 2, share: 0.5 };
 

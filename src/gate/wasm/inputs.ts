@@ -1,6 +1,6 @@
 /**
  * Reads a file wasm-inputs.ts, which names one function in TypeScript and in WebAssembly and makes its inputs. Each size
- * becomes a bench with the tasks "ts" and "wasm", so every command that runs suites can time it.
+ * becomes a benchmark with the tasks "ts" and "wasm", so every command that runs suites can time it.
  */
 import type { Batch } from "../suites/collector.js";
 import type { SuiteTask } from "../suites/task.js";

@@ -18,7 +18,7 @@ import { withPointers, type LinearMemory } from "./pointers.js";
 type Exports = Readonly<Record<string, unknown>>;
 
 export type SideSource =
-  /** The file of inputs exports the function itself. */
+  /** The inputs file exports the function itself. */
   | { readonly kind: "given" }
   /** In another engine, the specifier of a package may resolve to another file. */
   | { readonly kind: "JavaScript"; readonly file: string; readonly specifier: string }
@@ -82,7 +82,12 @@ async function open(
       ? byAddress(exports)
       : { exports, glue: withBindings(pick(exports), hook) };
   }
-  const exports = await started((await files.import(source.file)) as Exports, name, variant, files);
+  const exports = await initialiseGlue(
+    (await files.import(source.file)) as Exports,
+    name,
+    variant,
+    files,
+  );
   const plain = exports[`_${name}`];
   if (!(name in exports) && typeof plain === "function") return byAddress(exports, plain as Work);
   return { exports, glue: withoutGlue(pick(exports)) };
@@ -106,7 +111,7 @@ function functionOf(exports: Exports, name: string, file: string): Work {
  * Starts a module with glue, in the way that its compiler requires.
  * @returns the object that has the function
  */
-async function started(
+async function initialiseGlue(
   module: Exports,
   name: string,
   variant: TimedBackend,
@@ -174,7 +179,9 @@ async function instantiate(
   for (const { module: from, name, kind } of WebAssembly.Module.imports(module)) {
     const missing = (): never => {
       const advice =
-        name === "abort" ? "" : ": set the export wasm to its glue code, or add the export imports";
+        name === "abort"
+          ? ""
+          : ": point the wasm export at its glue code, or add an imports export";
       throw new Error(`it called the import ${from}.${name}${advice}`);
     };
     const own =
@@ -183,7 +190,7 @@ async function instantiate(
     if (kind === "memory") memory = own;
   }
   const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
-    throw new Error(`${label} needs its glue code, or the export imports: ${error.message}`);
+    throw new Error(`${label} needs its glue code, or an imports export: ${error.message}`);
   });
   ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();
   return { memory, ...exports };

@@ -17,7 +17,7 @@ interface Generated {
   watch(isOn: boolean): void;
 }
 
-/** The glue is written for the kinds of the first arguments, so that it costs no more than glue by hand. */
+/** The glue is generated for the argument types of the first call, so it is as fast as hand-written glue. */
 export function withPointers(work: Work, name: string, memoryOf: () => LinearMemory): Glue {
   let made: Generated | undefined;
   const generated = (args: readonly unknown[]): Generated =>
@@ -85,7 +85,7 @@ function generate(
   const expected = args.length + (withLengths ? places.length : 0);
   if (work.length !== 0 && work.length !== expected) {
     throw new Error(
-      `${name} takes ${work.length} numbers, but these arguments make ${args.length + places.length}: an array or a string is its address and its length`,
+      `${name} takes ${work.length} numbers, but these arguments expand to ${args.length + places.length}: an array or string is passed as an address and a length`,
     );
   }
   if (places.length === 0) return { call: work, watch: () => undefined };

@@ -55,13 +55,13 @@ export function sourceOf(inputs: WasmInputs, variant: TimedBackend): SideSource 
   return { kind: "JavaScript", file, specifier: isPackage ? given : file };
 }
 
-/** Resolves a path relative to the file of inputs, or a package name. */
+/** Resolves a path relative to the inputs file, or a package name. */
 function fileOf(given: string, from: string): string {
   const path = resolve(dirname(from), given);
   if (/\.\w+$/.test(given) && existsSync(path)) return path;
   try {
     return createRequire(from).resolve(given);
   } catch {
-    throw new Error(`${given} is neither a file beside it nor an installed package`);
+    throw new Error(`${given} is neither an existing file nor an installed package`);
   }
 }

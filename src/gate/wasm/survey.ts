@@ -28,7 +28,7 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const { urlOf } = await startLoader(suite, loader);
   if (request.of === "shares") watchCrossings();
   const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
-  if (request.of === "shares") return { crossed: await crossed(inputs) };
+  if (request.of === "shares") return { crossed: await measureCrossings(inputs) };
   if (request.of === "variants") return { variants: await buildChanges(inputs) };
   if (request.of === "sources") return { sources: sourcesOf(inputs) };
   if (request.of !== "declaration") return { start: await startOf(inputs, request.of) };
@@ -105,7 +105,7 @@ async function sampler(task: SuiteTask): Promise<() => Promise<Sample>> {
   };
 }
 
-async function crossed(inputs: WasmInputs): Promise<NonNullable<SurveyReply["crossed"]>> {
+async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyReply["crossed"]>> {
   const { exports } = new RealInstance(new WebAssembly.Module(Buffer.from(EMPTY_MODULE, "hex")));
   const empty = exports["f"] as (...args: unknown[]) => unknown;
   const wrapped = wrapExport(empty, false, { calls: 0 });

@@ -2,14 +2,14 @@
 import { spawnSync } from "node:child_process";
 import type { WasmVariant } from "../../records/wasm/record.js";
 
-interface Wanted {
+interface TierSetting {
   readonly name: string;
   /** Alternatives, the best first, because names of flags changed between versions of V8. */
   readonly flags: readonly (readonly string[])[];
   readonly note: string;
 }
 
-const WANTED: readonly Wanted[] = [
+const TIER_SETTINGS: readonly TierSetting[] = [
   {
     name: "default",
     flags: [[]],
@@ -41,12 +41,12 @@ export function readVariants(program = process.execPath): WasmVariant[] {
 /** @param options what `node --v8-options` prints */
 export function variantsOf(options: string): WasmVariant[] {
   const known = new Set([...options.matchAll(/^ {2}--([\w-]+)/gm)].map(([, name]) => name!));
-  return WANTED.map(({ name, flags, note }) => {
+  return TIER_SETTINGS.map(({ name, flags, note }) => {
     const found = flags.find((all) =>
       all.every((flag) => known.has(flag.replace(/^--(?:no-)?/, "")) || known.has(flag.slice(2))),
     );
     if (found !== undefined) return { name, flags: [...found], note, available: true };
-    const missing = flags.map((all) => all.join(" ")).join(" nor ");
-    return { name, flags: [], note: `this V8 does not know ${missing}`, available: false };
+    const missing = flags.map((all) => all.join(" ")).join(" or ");
+    return { name, flags: [], note: `this V8 does not support ${missing}`, available: false };
   });
 }

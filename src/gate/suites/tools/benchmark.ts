@@ -1,4 +1,4 @@
-/** The user's own benchmark.js, with a `run` of suites and benchmarks that reports their tasks. benny is built on it. */
+/** Adapter for the user's benchmark.js, and for benny, which builds on it. It replaces `run` to collect the tasks. */
 import { createRequire, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 import { inspection } from "../../processes/inspection.js";

@@ -1,4 +1,4 @@
-/** The user's own mitata, with `bench`, its groups and `run` replaced by functions that report the tasks. */
+/** Adapter for the user's mitata. It replaces `bench`, the group functions and `run` to collect the tasks. */
 import { inspection } from "../../processes/inspection.js";
 import type { Batch, Collector } from "../collector.js";
 import { standIn } from "../modules.js";
@@ -99,8 +99,7 @@ function runName(trial: Trial, args: Arguments): string {
 /** Each combination of arguments is a group of its own, so that only tasks of the same size are compared. */
 function batchesOf(declared: readonly Declared[], collector: Collector): Batch[] {
   const all = declared.flatMap(({ path, trial }) => {
-    if (trial._gc === "inner")
-      collector.note("not used: gc (V8 decides when garbage is collected)");
+    if (trial._gc === "inner") collector.note("ignored: gc (V8 decides when garbage is collected)");
     return combinations(trial._args).map((args) => {
       const label = Object.entries(args)
         .map(([key, value]) => `${key}=${String(value)}`)
@@ -136,7 +135,7 @@ function taskOf(name: string, work: Work, args: Arguments, collector: Collector)
       const { value } = await steps.next();
       if (value === undefined) throw new Error(`${name} yields no function`);
       if (Number((value as Yielded).concurrency ?? args["concurrency"]) > 1) {
-        collector.note("not used: concurrency (each call ends before the next begins)");
+        collector.note("ignored: concurrency (calls run one at a time)");
       }
       const { run, options } = yieldedTask(value);
       return { run, options: { ...options, afterAll: () => steps.next() } };
@@ -156,7 +155,7 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
     return Promise.all(parameters).then((values) => Object.assign(parameters, values));
   };
   const call = work.length === 0 ? work : () => work(...parameters);
-  // A manual bench returns its own nanoseconds.
+  // A manual benchmark returns its own nanoseconds.
   const manual = async (): Promise<object> => ({ overriddenDuration: Number(await call()) / 1e6 });
   return {
     run: yielded.bench === undefined ? manual : call,

@@ -1,4 +1,7 @@
-/** The user's own tinybench, with a Bench that reports its tasks, because a task hides its function. */
+/**
+ * Adapter for the user's tinybench. It subclasses Bench to collect the tasks, because a Task keeps its function
+ * private.
+ */
 import { types } from "node:util";
 import { noteIgnored, type Batch, type Collector } from "../collector.js";
 import { standIn } from "../modules.js";

@@ -1,4 +1,4 @@
-/** The `bench` of vitest, which reports its tasks: a function up to version 4, a fixture of a test since version 5. */
+/** Adapter for Vitest's `bench`, which is a function up to version 4 and a test fixture since version 5. */
 import { readFileSync } from "node:fs";
 import { inspection } from "../../processes/inspection.js";
 import { noteIgnored, type Collector } from "../collector.js";
@@ -29,9 +29,9 @@ export function taskOfVitest([name, ...rest]: BenchArguments, collector: Collect
   const run = rest.find((part) => typeof part === "function") ?? ((): void => undefined);
   const options: Options = rest.find((part) => typeof part === "object") ?? {};
   noteIgnored(options, collector);
-  if ("writeResult" in options) collector.note("not used: writeResult (see the record instead)");
+  if ("writeResult" in options) collector.note("ignored: writeResult (see the record instead)");
   const text = inspection.unnoted(() => String(run));
-  if (/\bexpect\(/.test(text)) collector.note("not used: expect (it takes no time here)");
+  if (/\bexpect\(/.test(text)) collector.note("ignored: expect (assertions are not run)");
   const title = typeof name === "function" ? name.name || "<anonymous>" : String(name);
   return withSetup({ name: title, run, options }, options);
 }
@@ -82,7 +82,7 @@ export function benchFixture(
   return Object.assign(bench, { from, compare });
 }
 
-/** Calls the task once, because the lines after a bench may need its result or its effects. */
+/** Calls the task once, because the lines after a benchmark may need its result or its effects. */
 async function msOfOneCall(task: SuiteTask): Promise<number> {
   beforeUntimedCalls();
   const start = performance.now();

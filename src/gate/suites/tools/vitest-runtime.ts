@@ -32,7 +32,7 @@ export async function loadVitest(file: string, config: object): Promise<VitestRu
     {},
     {
       get: (): never => {
-        throw new Error("mocks of modules (vi.mock) work only in vitest's own processes");
+        throw new Error("module mocks (vi.mock) work only in vitest's own processes");
       },
     },
   );

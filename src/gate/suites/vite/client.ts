@@ -1,6 +1,6 @@
 /**
  * Lets Node load a suite as real ES modules, while vite resolves and transforms them in another process. vite's own
- * module runner is not used: it turns each use of an import into a call of a getter, which slows JavaScript only.
+ * module runner is ignored: it turns each use of an import into a call of a getter, which slows JavaScript only.
  */
 import { createRequire, isBuiltin, registerHooks } from "node:module";
 import { connect } from "node:net";
@@ -109,7 +109,7 @@ const { socket, port, flag } = require("node:worker_threads").workerData;
 port.on("message", async (line) => {
   const connection = require("node:net").connect(socket);
   connection.write(line);
-  const failed = (error) => ({ error: "vite gave no reply: " + error.message });
+  const failed = (error) => ({ error: "Vite did not respond: " + error.message });
   port.postMessage(await require("node:stream/consumers").json(connection).catch(failed));
   Atomics.store(flag, 0, 1);
   Atomics.notify(flag, 0);

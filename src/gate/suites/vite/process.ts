@@ -1,6 +1,4 @@
-/**
- * The parent's side of the processes that run vite: one for each folder whose suites need it, until this process ends.
- */
+/** Starts and stops the Vite processes, one per folder whose benchmarks need Vite. */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AskedProcess, forkChild } from "../../processes/asked-process.js";

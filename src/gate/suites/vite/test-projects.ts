@@ -1,4 +1,4 @@
-/** Finds the bench files that a vitest configuration runs, and the entry of `test.projects` that runs each. */
+/** Finds the benchmark files that a vitest configuration runs, and the entry of `test.projects` that runs each. */
 import { existsSync, globSync, statSync } from "node:fs";
 import { dirname, matchesGlob, relative, resolve } from "node:path";
 import { below } from "../../count/folder.js";

@@ -109,7 +109,7 @@ export const UNCHECKED: Change = {
   id: "unchecked",
   title: "no bounds checks",
   group: "checks",
-  price: "No index is checked. A wrong one reads or overwrites other data, without an error.",
+  price: "An out-of-bounds index silently reads or overwrites other data.",
   apply(settings) {
     if (valueOf(settings, "--uncheckedBehavior") === "always") return null;
     const others = without(settings, "--uncheckedBehavior");
@@ -182,7 +182,7 @@ export function taskOfChanges(changes: readonly Change[]): string {
   return ["wasm", ...changes.map(({ id }) => id)].join("+");
 }
 
-/** @returns the inputs whose WASM side is this task; null: it is no variant */
+/** @returns the inputs whose WASM side is this task; null: it is not a variant */
 export function inputsOfVariant(inputs: WasmInputs, task: string): WasmInputs | null {
   if (task === PLAIN_TASK) {
     const name = { ts: nameOf(inputs, "ts"), wasm: nameOf(inputs, "wasm") + PLAIN_ENDING };

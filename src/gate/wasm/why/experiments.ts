@@ -1,6 +1,6 @@
 /**
- * The parent's side of `hearsay wasm --why`. The best of many noisy variants looks better than it is, so no figure is
- * used twice: a first look selects changes, new rounds decide on each, and further rounds give the ratio to TypeScript.
+ * Runs the experiments of `hearsay wasm --why`. The best of many noisy variants looks better than it is, so selecting
+ * changes, confirming them and comparing with TypeScript each use separate rounds.
  */
 import { relative } from "node:path";
 import type { Ratio, TriedChange, Why, WhyStep } from "../../../records/wasm/record.js";

@@ -62,7 +62,7 @@ it("gives entering the module no larger share than the clock allows", () => {
   const { parts, functions } = partsOf(stacks, 0.01)!;
   expect(parts.calling).toBeCloseTo(0.03);
   expect(parts.computing).toBeCloseTo(0.97);
-  expect(functions[1]!.name).toBe("(unnamed code of the module)");
+  expect(functions[1]!.name).toBe("(unnamed WASM code)");
 });
 
 it("has no shares without a sample of the function", () => {

@@ -1,4 +1,4 @@
-/** Sorts the samples of a profile into kinds of work. A function without a rule of its own does the work of its caller. */
+/** Classifies profile samples by kind of work. A function that matches no rule inherits its caller's kind. */
 import { TIME_PARTS, type SideProfile, type TimePart } from "../../../records/wasm/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { VariantProfile } from "../../profile/side.js";
@@ -18,7 +18,7 @@ const UNTIMED = "beforeEach";
 
 /** The clock measures the call of an empty function. One with arguments may cost this many times as much. */
 const CALLING_MARGIN = 3;
-const UNNAMED = "(unnamed code of the module)";
+const UNNAMED = "(unnamed WASM code)";
 
 type Sample = Omit<SideProfile["functions"][number], "share"> & { readonly hits: number };
 
@@ -50,8 +50,8 @@ function partOf(
 }
 
 /**
- * Where V8 cannot read the frames of a module, it gives the sample to the code that entered the module. So the clock
- * limits the share of that code, and the rest of its samples belong to the module.
+ * When V8 cannot read a module's frames, it charges the sample to the call wrapper. So the wrapper's share is capped
+ * by its measured time, and the excess goes to the module.
  */
 function withCallingLimited(samples: readonly Sample[], calling: number): Sample[] {
   const isCalling = ({ part }: Sample): boolean => part === "calling";
