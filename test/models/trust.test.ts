@@ -94,7 +94,7 @@ function fitsAndMisses(): string {
   );
   return `## Figures to which something was fitted
 
-A match with such a figure is no proof. \`validate\` only shows it, and the table above does not count it. A miss still counts.
+A match with such a figure is not independent evidence. \`validate\` only shows it, and the table above does not count it. A miss still counts.
 
 | source | figure | what was fitted |
 |---|---|---|
