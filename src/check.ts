@@ -1,4 +1,7 @@
-/** `check()` of the package: a hunt for a test. It throws unless the hunt passes, so a test cannot overlook a failure. */
+/**
+ * `check()` runs a hunt from a test. It throws unless the hunt passes, so a test cannot overlook a
+ * failure.
+ */
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { HuntResult } from "./records/hunt/record.js";
@@ -60,8 +63,9 @@ const OPTIONS = [
 
 /**
  * Hunts as `hearsay hunt SUBJECT` does, with the kept failures first. It writes no page.
- * @param subject a node, a program, the folder of a protocol, or a built-in model. A path starts at the working directory
- * @throws HuntFailure for a failure, and for a hunt that shows too little
+ * @param subject a node, a program, the folder of a protocol, or a built-in model. Paths are
+ * relative to the working directory
+ * @throws HuntFailure for a failure, and for an inconclusive hunt
  * @throws InputError for a subject or an option that cannot be used
  */
 export async function check(
@@ -95,7 +99,7 @@ export async function check(
   const result = await withKeptFirst(name, keep, (kept) => hunt(name, { ...given, ...kept }));
   if (result.verdict !== "failed") signal?.throwIfAborted();
   if (result.verdict === "passed") {
-    // Few tests read the result of a pass.
+    // Emit notes as warnings, because few tests inspect a passing result.
     for (const line of nodeNoteLines(result.tried))
       process.emitWarning(`${name}: ${line}`, "HearsayWarning");
     return result;
@@ -106,7 +110,7 @@ export async function check(
 
 const checkNodes = (nodes: number): number => checkNumber("nodes", nodes, RUN.nodes.range);
 
-/** A URL becomes a path that the printed command can have. */
+/** Converts a file URL to a relative path, for use in the printed replay command. */
 function nameOf(subject: string | URL): string {
   if (typeof subject === "string" && !subject.startsWith("file:")) return subject;
   const path = relative("", fileURLToPath(String(subject))).replaceAll("\\", "/");

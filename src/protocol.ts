@@ -1,4 +1,4 @@
-/** `hearsay/protocol`: what the declaration of a protocol is made of. Re-exports only. */
+/** `hearsay/protocol`: the building blocks for declaring a protocol. Re-exports only. */
 export {
   completeProtocol,
   defineProtocol,

@@ -17,9 +17,9 @@ export function isSameClass(a: Pick<Classed, "class">, b: Pick<Classed, "class">
 }
 
 /** @throws InputError, one line, when the classes differ and the user did not allow this */
-export function checkClasses(a: Classed, b: Classed, isAsked: boolean): void {
-  if (isAsked || isSameClass(a, b)) return;
+export function checkClasses(a: Classed, b: Classed, allowsCrossClass: boolean): void {
+  if (allowsCrossClass || isSameClass(a, b)) return;
   throw new InputError(
-    `${JSON.stringify(a.source)} and ${JSON.stringify(b.source)} are of two classes of machine (${a.class}, ${b.class}): use --cross-class to compare them anyway`,
+    `${JSON.stringify(a.source)} and ${JSON.stringify(b.source)} are from different machine classes (${a.class}, ${b.class}): use --cross-class to compare them anyway`,
   );
 }

@@ -1,7 +1,7 @@
 /**
- * One series of all trials as a curve over time. Trials that end by themselves end at different times. Without them,
- * the late part of a curve would show only the slow trials. So a trial that has ended keeps its last value, and the
- * median ends where it would rest on such values.
+ * Combines one series from all trials into a curve over time. Trials end at different times, and
+ * dropping the finished ones would bias the tail towards slow trials. So a finished trial keeps its
+ * last value, and the median stops once it would depend on such values.
  */
 import type { TrialRecord } from "./run/record.js";
 import type { TimeCurve } from "./sweep/record.js";

@@ -39,7 +39,7 @@ export const headFields = {
   command: z.string(),
 };
 
-/** The same for the records in which the machine follows. */
+/** The header fields, plus the environment and the printed facts. */
 export const measuredFields = {
   ...headFields,
   environment: environmentSchema,

@@ -19,7 +19,7 @@ const V8_CONTEXT_CHARS = 10;
  */
 export function parseJson(place: string, text: string): unknown {
   if (text.length > JSON_CHARS_MAX) {
-    throw new InputError(`${place} has ${text.length} characters, ${JSON_CHARS_MAX} is the limit`);
+    throw new InputError(`${place} has ${text.length} characters; the limit is ${JSON_CHARS_MAX}`);
   }
   let value: unknown;
   try {
@@ -29,13 +29,16 @@ export function parseJson(place: string, text: string): unknown {
   }
   const { depth, names } = shapeOf(text);
   if (depth > DEPTH_MAX) {
-    throw new InputError(`${place} is nested ${depth} deep, ${DEPTH_MAX} is the limit`);
+    throw new InputError(`${place} is nested ${depth} levels deep; the limit is ${DEPTH_MAX}`);
   }
-  if (namesIn(value) !== names) throw new InputError(`${place} contains a field twice`);
+  if (namesIn(value) !== names) throw new InputError(`${place} contains a duplicate key`);
   return value;
 }
 
-/** Names the line of an error in a text of several. V8 gives either a position, or only the characters around it. */
+/**
+ * Finds the line of a syntax error in multi-line text. V8 gives either a position, or only the
+ * characters around it.
+ */
 function errorLine(text: string, { message }: Error): string {
   const [, position] = /at position (\d+)/.exec(message) ?? [];
   const [, isCut, around] = /', (\.\.\.)?"(.*)"(?:\.\.\.)? is not valid JSON$/s.exec(message) ?? [];

@@ -31,7 +31,7 @@ const FILES: Readonly<Record<string, string | Uint8Array>> = {
 };
 
 const CASES: readonly (readonly [command: string, message: RegExp])[] = [
-  ["run psuh", /SCENARIO must be .*\(hearsay list names them\).*got "psuh"; did you mean push\?/],
+  ["run psuh", /SCENARIO must be .*\(see hearsay list\).*got "psuh"; did you mean push\?/],
   ["run gone.yaml", /gone\.yaml cannot be read: no such file/],
   ["run push --nodez 5", /unknown option '--nodez' \(Did you mean --nodes\?\)/],
   ["rnu push", /unknown command 'rnu' \(Did you mean run\?\)/],

@@ -186,7 +186,7 @@ describe("reading", () => {
     expect(run.benches[0]!.meanNs).toBeCloseTo(meanNs, 6);
     const isPart = file === "vitest-failed.json";
     expect(reported).toEqual(
-      isPart ? [`${file} of vitest has no result of a.bench.ts > parse > failing`] : [],
+      isPart ? [`${file} (vitest) has no result for a.bench.ts > parse > failing`] : [],
     );
   });
 
@@ -208,7 +208,7 @@ describe("reading", () => {
     const text = JSON.stringify(of({ name: "good", latency }, { name: "bad" }));
     const reported: string[] = [];
     expect(readForeign("f", text, (line) => reported.push(line)).benches).toHaveLength(1);
-    expect(reported.join()).toMatch(new RegExp(`^f of ${tool} has no result of .*bad`));
+    expect(reported.join()).toMatch(new RegExp(`^f \\(${tool}\\) has no result for .*bad`));
   });
 
   it("reads the table that tinybench prints, saved as text or as JSON", async () => {
@@ -231,7 +231,7 @@ describe("reading", () => {
     for (const text of [`# a benchmark\r\n${printed}done`, JSON.stringify(bench.table())]) {
       const reported: string[] = [];
       const { benches } = readForeign("f", text, (line) => reported.push(line));
-      expect(reported).toEqual(["f of tinybench has no result of broken"]);
+      expect(reported).toEqual(["f (tinybench) has no result for broken"]);
       expect(benches).toHaveLength(1);
       const { id, count, meanNs, medianNs, stddevNs } = benches[0]!;
       expect({ id, count }).toEqual({ id: "it's | 1,000", count: whole.count });
@@ -263,7 +263,7 @@ describe("reading", () => {
   const google = { context: {}, benchmarks: [{ name: "a", real_time: 1, time_unit: "ns" }] };
   const entry = google.benchmarks[0]!;
   it.each<readonly [string, unknown, RegExp]>([
-    ["nothing of ours", { files: ["a"] }, /is not a result of Google Benchmark/],
+    ["nothing of ours", { files: ["a"] }, /is not a result file from Google Benchmark/],
     ["an empty list", [], /^"f": the file: /],
     ["time zero", { ...google, benchmarks: [{ ...entry, real_time: 0 }] }, /all times are 0/],
     ["a time below zero", { ...google, benchmarks: [{ ...entry, real_time: -1 }] }, /samplesNs/],
@@ -281,7 +281,7 @@ describe("reading", () => {
     [
       "a command that failed",
       { results: [{ command: "x", times: [1], exit_codes: [1] }] },
-      /ended with 1/,
+      /exited with code 1/,
     ],
     ["a name twice", [1, 1].map((value) => ({ name: "x", unit: "ns", value })), /"x" twice/],
     ["a measured record", { schema: 1, kind: "measure" }, /contains both sides/],
@@ -294,7 +294,7 @@ describe("reading", () => {
         measured_values: [1],
         unit: "ns",
       },
-      /2 counts of calls for 1/,
+      /2 iteration counts for 1/,
     ],
     ["no message of a bench", { reason: "group-complete" }, /no benchmark in it/],
   ])("refuses %s in one line", (_, value, message) => {
@@ -336,7 +336,7 @@ describe("comparing", () => {
     expect(same.stdout).toMatch(/a\/ts .*  0 % .* within/);
     const refused = await hearsayHere(["compare", "here.jsonl", "there.jsonl"], cwd);
     expect(refused).toMatchObject({ code: 2, stdout: "" });
-    expect(refused.stderr).toMatch(/^hearsay: .*two classes of machine .*--cross-class.*\n$/);
+    expect(refused.stderr).toMatch(/^hearsay: .*different machine classes .*--cross-class.*\n$/);
     const asked = await hearsayHere(["compare", "here.jsonl", "there.jsonl", "--cross-class"], cwd);
     expect(asked.code).toBe(0);
     expect(asked.stdout).toContain(
@@ -357,7 +357,7 @@ describe("comparing", () => {
     const reported = await hearsayHere(["compare", "a", "b"], cwd);
     expect(reported).toMatchObject({ code: 0, stderr: "" });
     expect(reported.stdout).toMatch(/\+200 % .* slower/);
-    expect(reported.stdout).toContain("sample order is unknown");
+    expect(reported.stdout).toContain("Advisory only");
     expect(reported.stdout).not.toContain("\u001b");
     const { stdout } = await hearsayHere(["compare", "a", "b"], cwd, { NO_COLOR: "1" }, 80);
     expect(
@@ -384,7 +384,7 @@ describe("comparing", () => {
     writeFileSync(join(place, "base", "benchmark.json"), "{}");
     expect(loadForeign(folder).benches).toHaveLength(2);
     writeFileSync(join(place, "new", "sample.json"), '{"iters":[1],"times":[]}');
-    expect(() => loadForeign(folder)).toThrow(/1 counts of calls for 0 times/);
+    expect(() => loadForeign(folder)).toThrow(/1 iteration counts for 0 times/);
   });
 });
 

@@ -66,7 +66,7 @@ describe("gate --suite", () => {
     const env = { GITHUB_STEP_SUMMARY: join(cwd, "out", "summary.md") };
     const run = hearsay([...gate, ...files], { cwd, env });
     expect(run.code, run.stderr).toBe(0); // two rounds are too few for a verdict
-    expect(run.stdout).toContain("may be broken: it returns another value than the base");
+    expect(run.stdout).toContain("may be broken: its return value differs from the base");
     const { header, rows } = recordIn(join(cwd, "out"));
     expect(header.commits.head).toBe(git("rev-parse", "HEAD").trim());
     const [row] = rows.filter(({ scope }) => scope !== "canary");

@@ -187,7 +187,11 @@ describe("a file of messages", () => {
     [[7], {}, 'line 2 must be a JSON object, got "7"'],
     [[{ ...sent, to: 3 }], {}, "line 2: there is no node 3"],
     [[{ at: 1, apart: [0, 4, 3] }], {}, "line 2: there is no node 4"],
-    [[sent, { at: 0.5, node: 0, is: "up" }], {}, "line 3: at must not be before the line above"],
+    [
+      [sent, { at: 0.5, node: 0, is: "up" }],
+      {},
+      "line 3: at must not be earlier than in the previous line",
+    ],
     [[{ ...sent, after: 1 }], {}, "line 2: after must be an earlier message, got 1"],
     [[sent, sent], {}, "line 3: message must be 2, got 1"],
     [[{ ...sent, arrives: undefined }], {}, "line 2: a message needs arrives or lost"],

@@ -185,7 +185,7 @@ const PROJECTS: [string, string, object][] = [
     "does not pass a bench that loads an installed copy",
     `workspace: [{ ${ALIAS} }]`,
     {
-      verdict: { state: "inconclusive", note: "it loads no code of the repository" },
+      verdict: { state: "inconclusive", note: "it loads no code from the repository" },
       flaws: [{}, { detail: expect.stringMatching(/^src.js changed.* test.workspace/) as string }],
     },
   ],

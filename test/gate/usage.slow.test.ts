@@ -51,10 +51,10 @@ test("a rise is always shown, belongs to its own task, and fails with --also usa
   expect(code).toBe(1);
   const { sections, facts } = pairedContent([record]);
   expect(sections.map(({ name }) => name)).toContain("Memory and loading");
-  expect(facts?.map(({ name }) => name)).toContain("Memory that each call leaves: a/leak");
+  expect(facts?.map(({ name }) => name)).toContain("Memory retained per call: a/leak");
 
   const plain = await repository.hearsay("gate", "--base", "HEAD~1", "--count", "--only", "wasm");
-  expect(plain.stdout).toMatch(/a\/wasm held: memory that stays \S+ KiB → 10\.\d MiB/);
+  expect(plain.stdout).toMatch(/a\/wasm held: memory held \S+ KiB → 10\.\d MiB/);
   expect(plain.stdout).toMatch(/add\s--also\susage\sto\sfail/);
   expect(plain.code).toBe(0);
 });
@@ -69,7 +69,7 @@ test("bisect finds the commit that holds more memory, also beside one that does 
   repository.commit({ "lib.js": `${lib}export const table = new Uint8Array(2 ** 23);` });
   const range = ["--good", "HEAD~2", "--bad", "HEAD"];
   const { code, stdout } = await repository.hearsay("bisect", "a/run held", ...range);
-  expect(stdout).toMatch(/regressed, memory that stays .* → [89]\S* MiB/);
+  expect(stdout).toMatch(/regressed, memory held .* → [89]\S* MiB/);
   expect(stdout).toContain("equivalent (the same work)");
   expect(stdout).toContain("first commit where it is larger");
   expect(code).toBe(0);

@@ -67,7 +67,7 @@ describe("the store in a folder", () => {
     const reader = await openStore(folder, "read");
     expect(await reader.entries()).toEqual([entry]);
     await expect(openStore(folder, "write")).rejects.toThrow(
-      /cannot be used: file is not a database \(hearsay history rebuild creates it again\)/,
+      /cannot be used: file is not a database \(recreate it with hearsay history rebuild\)/,
     );
     const made = await openStore(folder, "rebuild");
     expect(await made.entries()).toEqual([entry]);
@@ -136,9 +136,9 @@ describe("the store in a folder", () => {
     const before = snapshot();
     expect(await (await openStore(folder, "read")).entries()).toEqual([]);
     await expect(openStore(folder, "write")).rejects.toThrow(
-      /index.sqlite (is not an index of hearsay|cannot be used)/,
+      /index.sqlite (is not a hearsay index|cannot be used)/,
     );
-    await expect(openStore(folder, "rebuild")).rejects.toThrow(/is not an index of hearsay/);
+    await expect(openStore(folder, "rebuild")).rejects.toThrow(/is not a hearsay index/);
     expect(snapshot()).toEqual(before);
   });
 

@@ -127,7 +127,7 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
       );
       const before = await content();
       await expect(openStore(url, "rebuild")).rejects.toThrow(
-        /hearsay did not make hearsay_history\./,
+        /hearsay did not create hearsay_history\./,
       );
       expect(await content()).toEqual(before);
     });

@@ -117,7 +117,7 @@ describe("a system's own keys", () => {
     [
       "cometbft",
       { timeout_prevote: "2s", timeout_precommit: "3s" },
-      /timeout_precommit must be 2000, as the model has one/,
+      /timeout_precommit must be 2000, because the model has only one/,
     ],
     [
       "etcd",
@@ -139,7 +139,7 @@ it.each([
   ]);
   const { electionTimeoutMin, electionTimeoutMax } = (await resolved.build()).parameters;
   expect([electionTimeoutMin, electionTimeoutMax]).toEqual(ends);
-  expect(resolved.notes.filter((note) => note.includes("is beyond"))).toHaveLength(notes);
+  expect(resolved.notes.filter((note) => note.includes("conflicts with"))).toHaveLength(notes);
 });
 
 it.each<[Settings, string | undefined]>([
@@ -162,7 +162,7 @@ it("limits a fan-out to the peers of a small cluster, as the system does", () =>
   const { notes } = resolveScenario([
     layerOf({ preset: "loki", nodes: 3, parameters: { gossip_nodes: 5 } }),
   ]);
-  expect(notes).toEqual(["parameters.gossip_nodes 5 counts as 2 with 3 nodes"]);
+  expect(notes).toEqual(["parameters.gossip_nodes 5 is capped at 2 with 3 nodes"]);
 });
 
 it("sends as many copies of a ring's entry as the multiplier gives, whatever the fan-out", async () => {

@@ -18,7 +18,7 @@ it("a built-in scenario gets notes only on flags", () => {
   const shipped = { settings: raft, label: String, isShipped: true };
   const flags = { settings: { clock: {}, parameters: { electionTimeoutMin: 900 } }, label: String };
   const given = [resolveScenario([shipped, flags])];
-  const moved: unknown = expect.stringMatching(/is beyond/);
+  const moved: unknown = expect.stringMatching(/conflicts with/);
   const unitless: unknown = expect.stringMatching(/without a unit/);
   expect([...settingNotes({ ...own, isBuiltin: true }, given)]).toEqual([moved]);
   expect([...settingNotes(own, given)]).toEqual([moved, unitless]);

@@ -1,6 +1,7 @@
 /**
- * The record of `hearsay advise`. It has numbers, names of known keys and line numbers. It has no folder, no other text
- * and no hash of the user's files: these are numbered in the order of reading.
+ * The record of `hearsay advise`. To keep secrets out, it stores only numbers, known key names and
+ * line numbers: no paths, other text or hashes from the user's files. Files are numbered in reading
+ * order.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
@@ -111,7 +112,10 @@ const answersSchema = z.strictObject({
    */
   times: z.array(z.strictObject({ measure: z.string(), label: z.string(), ms: summarySchema })),
   causes: causesSchema.optional(),
-  /** The longest pause without an alarm in the trials. It is no limit: see `pause`. null: no pause leads to a verdict. */
+  /**
+   * The longest pause without an alarm in the trials. It is not a guarantee: see `pause`. null: no
+   * pause leads to a verdict.
+   */
   longestPauseMs: z.number().nullable(),
   pause: curveSchema.optional(),
   needless: needlessSchema.optional(),

@@ -6,7 +6,13 @@
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";
-import { fromSamples, nsOf, fromStatistics, type ForeignBench, type Found } from "./record.js";
+import {
+  fromSamples,
+  nsOf,
+  fromStatistics,
+  type ForeignBench,
+  type ToolResults,
+} from "./record.js";
 
 const message = z.object({
   reason: z.string(),
@@ -17,7 +23,7 @@ const message = z.object({
 });
 
 /** @param messages one a line */
-export function readCriterionMessages(name: string, messages: readonly unknown[]): Found {
+export function readCriterionMessages(name: string, messages: readonly unknown[]): ToolResults {
   const benches = messages.flatMap((each, index) => {
     const place = `${name} line ${index + 1}`;
     const found = checked(place, message, each);
@@ -47,7 +53,7 @@ const sample = z.object({
 const estimate = z.object({ point_estimate: z.number() });
 const estimates = z.object({ mean: estimate, median: estimate, std_dev: estimate });
 
-export function readCriterionFolder(files: readonly CriterionFiles[]): Found {
+export function readCriterionFolder(files: readonly CriterionFiles[]): ToolResults {
   const benches = files.map((each): ForeignBench => {
     const { full_id: id } = checked(each.place, benchmark, each.benchmark);
     if (each.sample !== null) {
@@ -72,7 +78,7 @@ function benchOf(
   ns: number,
 ): ForeignBench {
   if (calls.length !== values.length || calls.length === 0) {
-    throw new InputError(`${place}: ${calls.length} counts of calls for ${values.length} times`);
+    throw new InputError(`${place}: ${calls.length} iteration counts for ${values.length} times`);
   }
   return fromSamples(
     id,

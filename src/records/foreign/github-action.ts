@@ -2,7 +2,7 @@
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";
-import { nsOf, fromStatistics, type Found } from "./record.js";
+import { nsOf, fromStatistics, type ToolResults } from "./record.js";
 
 const TOOL = "github-action-benchmark";
 
@@ -14,11 +14,12 @@ export function isGithubAction(value: readonly unknown[]): boolean {
 }
 
 /** @throws InputError for a value that is not a time, such as a rate or a size */
-export function readGithubAction(name: string, value: unknown): Found {
-  const entries = checked(`${name} of ${TOOL}`, z.array(entry).min(1), value);
+export function readGithubAction(name: string, value: unknown): ToolResults {
+  const entries = checked(`${name} (${TOOL})`, z.array(entry).min(1), value);
   const benches = entries.map(({ name: id, unit, value: time }) => {
-    const meanNs = time * nsOf(`${name} of ${TOOL}: ${id}`, unit.replace(/\/(?:iter|op)$/, ""));
-    if (!Number.isFinite(meanNs)) throw new InputError(`${name} of ${TOOL}: ${id} is no time`);
+    const meanNs = time * nsOf(`${name} (${TOOL}): ${id}`, unit.replace(/\/(?:iter|op)$/, ""));
+    if (!Number.isFinite(meanNs))
+      throw new InputError(`${name} (${TOOL}): ${id} is not a valid time`);
     return fromStatistics(id, 1, { meanNs });
   });
   return { tool: TOOL, benches };

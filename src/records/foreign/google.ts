@@ -5,7 +5,13 @@
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";
-import { fromSamples, nsOf, fromStatistics, type ForeignBench, type Found } from "./record.js";
+import {
+  fromSamples,
+  nsOf,
+  fromStatistics,
+  type ForeignBench,
+  type ToolResults,
+} from "./record.js";
 
 const entry = z.object({
   name: z.string(),
@@ -37,20 +43,21 @@ const AGGREGATE = /^(.+)_(mean|median|stddev|cv|min|max|BigO|RMS)$/;
 const COMPLEXITY = ["BigO", "RMS"];
 
 /** Files from before 2019 do not mark aggregates: only their names show them. */
-function dated(benchmarks: readonly Entry[]): Entry[] {
+function markAggregates(benchmarks: readonly Entry[]): Entry[] {
   const names = new Set(benchmarks.map((each) => each.name));
   return benchmarks.map((each) => {
     const [, base = "", kind = ""] =
       (each.run_name === undefined && AGGREGATE.exec(each.name)) || [];
-    const isOne = names.has(base) || (names.has(`${base}_mean`) && names.has(`${base}_stddev`));
-    if (!isOne && !COMPLEXITY.includes(kind)) return each;
+    const isAggregate =
+      names.has(base) || (names.has(`${base}_mean`) && names.has(`${base}_stddev`));
+    if (!isAggregate && !COMPLEXITY.includes(kind)) return each;
     return { ...each, run_name: base, run_type: "aggregate", aggregate_name: kind };
   });
 }
 
-export function readGoogle(name: string, value: unknown): Found {
+export function readGoogle(name: string, value: unknown): ToolResults {
   const { context, benchmarks } = checked(name, file, value);
-  const times = dated(benchmarks).filter(
+  const times = markAggregates(benchmarks).filter(
     ({ aggregate_name: kind = "" }) => !COMPLEXITY.includes(kind),
   );
   const isEmpty = (each: Entry): boolean =>

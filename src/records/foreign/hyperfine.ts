@@ -2,10 +2,10 @@
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";
-import { fromSamples, nsOf, type Found } from "./record.js";
+import { fromSamples, nsOf, type ToolResults } from "./record.js";
 
 const parameters = z.record(z.string(), z.unknown()).optional();
-const first = z.object({
+const resultV1 = z.object({
   command: z.string().min(1),
   parameters,
   /** Seconds. hyperfine subtracts the start of the shell, which can leave 0. */
@@ -16,22 +16,22 @@ const measurement = z.object({
   time_wall_clock: z.object({ value: z.number().min(0), unit: z.string() }),
   exit_code: z.int().nullish(),
 });
-const second = z.object({
+const resultV2 = z.object({
   command: z.string().min(1),
   parameters,
   measurements: z.array(measurement).min(1),
 });
 
-export function readHyperfine(name: string, value: unknown): Found {
-  const isSecond = (value as { schema_version?: unknown }).schema_version === 2;
-  const runs = isSecond ? runsOfSecond(name, value) : runsOfFirst(name, value);
+export function readHyperfine(name: string, value: unknown): ToolResults {
+  const isV2 = (value as { schema_version?: unknown }).schema_version === 2;
+  const runs = isV2 ? runsOfV2(name, value) : runsOfV1(name, value);
   const ids = idsOf(runs);
   return {
     tool: "hyperfine",
     benches: runs.map(({ command, ns, codes }, index) => {
       // The time of a failed command shows nothing about its speed.
       const bad = codes.find((code) => code !== 0);
-      if (bad !== undefined) throw new InputError(`${name}: ${command} ended with ${bad}`);
+      if (bad !== undefined) throw new InputError(`${name}: ${command} exited with code ${bad}`);
       return fromSamples(ids[index]!, ns);
     }),
   };
@@ -65,15 +65,15 @@ interface Run {
   readonly codes: readonly (number | null)[];
 }
 
-function runsOfFirst(name: string, value: unknown): Run[] {
-  const { results } = checked(name, z.object({ results: z.array(first).min(1) }), value);
+function runsOfV1(name: string, value: unknown): Run[] {
+  const { results } = checked(name, z.object({ results: z.array(resultV1).min(1) }), value);
   return results.map(({ command, parameters, times, exit_codes: codes = [] }) => {
     return { command, parameters, ns: times.map((seconds) => seconds * 1e9), codes };
   });
 }
 
-function runsOfSecond(name: string, value: unknown): Run[] {
-  const { results } = checked(name, z.object({ results: z.array(second).min(1) }), value);
+function runsOfV2(name: string, value: unknown): Run[] {
+  const { results } = checked(name, z.object({ results: z.array(resultV2).min(1) }), value);
   return results.map(({ command, parameters, measurements }) => ({
     command,
     parameters,

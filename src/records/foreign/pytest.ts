@@ -1,7 +1,7 @@
 /** pytest-benchmark, `--benchmark-json`: seconds; samples only with `--benchmark-save-data` or in plain JSON. */
 import * as z from "zod";
 import { checked } from "../json-text.js";
-import { fromSamples, fromStatistics, type ForeignBench, type Found } from "./record.js";
+import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from "./record.js";
 
 const seconds = z.number().min(0);
 
@@ -21,7 +21,7 @@ const file = z.object({
   benchmarks: z.array(z.object({ fullname: z.string(), stats })).min(1),
 });
 
-export function readPytest(name: string, value: unknown): Found {
+export function readPytest(name: string, value: unknown): ToolResults {
   const { machine_info: machine, datetime, benchmarks } = checked(name, file, value);
   return {
     tool: "pytest-benchmark",

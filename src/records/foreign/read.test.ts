@@ -47,5 +47,5 @@ it("reads the times of a coarse clock, and names a bench that has only zeros", (
     figures: 200_000,
     samples: 200_000,
   });
-  expect(lines).toEqual(["f of pytest-benchmark has no result of zeros (all times are 0)"]);
+  expect(lines).toEqual(["f (pytest-benchmark) has no result for zeros (all times are 0)"]);
 });

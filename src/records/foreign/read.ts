@@ -1,9 +1,9 @@
-/** The content of a file, not its name, identifies the tool that wrote it. */
+/** Reads another tool's results. The tool is detected from the file's content, not its name. */
 import { InputError } from "../../shared/errors.js";
 import { normalName } from "../../shared/text/decode.js";
 import { checked, JSON_CHARS_MAX, parseJson, parseToolJson } from "../json-text.js";
 import { RECORD_SCHEMA } from "../head.js";
-import { foreignRunSchema, type ForeignRun, type Found } from "./record.js";
+import { foreignRunSchema, type ForeignRun, type ToolResults } from "./record.js";
 import { readCriterionFolder, readCriterionMessages, type CriterionFiles } from "./criterion.js";
 import { isGithubAction, readGithubAction } from "./github-action.js";
 import { readGoogle } from "./google.js";
@@ -16,7 +16,7 @@ import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.j
 const READERS: readonly {
   readonly fields: readonly string[];
   readonly inner: string;
-  read(name: string, value: unknown): Found;
+  read(name: string, value: unknown): ToolResults;
 }[] = [
   { fields: ["machine_info", "benchmarks"], inner: "stats", read: readPytest },
   { fields: ["context", "benchmarks"], inner: "name", read: readGoogle },
@@ -44,7 +44,7 @@ export function readForeign(
   }
   if (lines[0]!.includes('"kind":"measure"')) {
     throw new InputError(
-      `${name} is a measured record, which contains both sides: read it with hearsay explain`,
+      `${name} is a hearsay timing record, which contains both sides: read it with hearsay explain`,
     );
   }
   const printed = text.includes("│ (index) │") ? printedRows(text) : null;
@@ -61,11 +61,12 @@ export function readForeign(
     const first: unknown = Array.isArray(entries) ? entries[0] : null;
     return typeof first === "object" && first !== null && Object.hasOwn(first, inner);
   });
-  if (reader === undefined) throw new InputError(`${name} is not a result of ${FOREIGN_TOOLS}`);
+  if (reader === undefined)
+    throw new InputError(`${name} is not a result file from ${FOREIGN_TOOLS}`);
   return checkedRun(name, reader.read(name, value), report);
 }
 
-function readList(name: string, value: readonly unknown[]): Found {
+function readList(name: string, value: readonly unknown[]): ToolResults {
   if (isGithubAction(value)) return readGithubAction(name, value);
   return isTinybenchTable(value) ? readTinybenchTable(name, value) : readTinybench(name, value);
 }
@@ -82,7 +83,7 @@ function messagesOf(name: string, text: string): unknown[] {
 
 function checkedRun(
   name: string,
-  { tool, createdAt, machine, ...found }: Found,
+  { tool, createdAt, machine, ...found }: ToolResults,
   report: (line: string) => void = () => undefined,
 ): ForeignRun {
   // A clock that is too coarse, or code that the compiler removed, gives only times of 0.
@@ -93,15 +94,16 @@ function checkedRun(
     .filter(({ meanNs }) => meanNs === 0)
     .map(({ id }) => `${id} (all times are 0)`);
   const empty = [...(found.empty ?? []), ...untimed];
-  const names = empty.slice(0, 3).join(", ") + (empty.length > 3 ? `, ${empty.length} in all` : "");
+  const names =
+    empty.slice(0, 3).join(", ") + (empty.length > 3 ? `, ${empty.length} in total` : "");
   if (benches.length === 0) {
     const why = empty.length === 0 ? "no benchmark in it" : `no result: ${names}`;
-    throw new InputError(`${name} of ${tool} has ${why}`);
+    throw new InputError(`${name} (${tool}) has ${why}`);
   }
-  if (empty.length > 0) report(`${name} of ${tool} has no result of ${names}`);
+  if (empty.length > 0) report(`${name} (${tool}) has no result for ${names}`);
   const seen = new Set<string>();
   for (const { id } of benches) {
-    if (seen.has(id)) throw new InputError(`${name} of ${tool} names ${JSON.stringify(id)} twice`);
+    if (seen.has(id)) throw new InputError(`${name} (${tool}) names ${JSON.stringify(id)} twice`);
     seen.add(id);
   }
   return checked(name, foreignRunSchema, {

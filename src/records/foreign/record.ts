@@ -44,7 +44,7 @@ export type ForeignBench = z.infer<typeof foreignBenchSchema>;
 export type ForeignRun = z.infer<typeof foreignRunSchema>;
 
 /** The result of reading a file. */
-export interface Found {
+export interface ToolResults {
   readonly tool: string;
   readonly createdAt?: string | null | undefined;
   readonly machine?: string | null | undefined;

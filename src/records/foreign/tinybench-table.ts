@@ -2,7 +2,7 @@
  * `bench.table()` of tinybench 2 to 6: as JSON, or as console.table prints it. Its texts are rounded, such as "1327.5 ± 0.92%".
  */
 import { InputError } from "../../shared/errors.js";
-import { fromStatistics, type ForeignBench, type Found } from "./record.js";
+import { fromStatistics, type ForeignBench, type ToolResults } from "./record.js";
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -18,7 +18,7 @@ export function isTinybenchTable(rows: readonly unknown[]): rows is readonly Row
   return rows.length > 0 && rows.every(hasTask);
 }
 
-export function readTinybenchTable(name: string, rows: readonly Row[]): Found {
+export function readTinybenchTable(name: string, rows: readonly Row[]): ToolResults {
   const benches: ForeignBench[] = [];
   const empty: string[] = [];
   for (const row of rows) {
@@ -54,7 +54,7 @@ function benchOf(name: string, id: string, row: Row): ForeignBench {
   const meanText = cellOf(row, MEAN);
   const meanNs = numberIn(meanText);
   const count = numberIn(cellOf(row, /^samples$/i));
-  if (!(count >= 1)) throw new InputError(`${name}: ${id} has no number of samples`);
+  if (!(count >= 1)) throw new InputError(`${name}: ${id} has no sample count`);
   const medianNs = numberIn(cellOf(row, MEDIAN));
   const margin = numberIn(/±(.*)%/.exec(cellOf(row, MARGIN) || meanText)?.[1] ?? "");
   return fromStatistics(id, count, {

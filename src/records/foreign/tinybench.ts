@@ -5,7 +5,7 @@
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";
-import { fromSamples, fromStatistics, type ForeignBench, type Found } from "./record.js";
+import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from "./record.js";
 
 const milliseconds = z.number().min(0);
 
@@ -31,7 +31,7 @@ const result = z.union([z.object({ latency }), latency.transform((own) => ({ lat
 const timed = z.union([named.extend({ latency }), named]);
 const task = z.union([named.extend({ latency }), named.extend({ result }), named]);
 
-export function readTinybench(name: string, value: unknown): Found {
+export function readTinybench(name: string, value: unknown): ToolResults {
   const tasks = checked(name, z.array(task).min(1), value).map((each) => {
     const found = "result" in each ? each.result.latency : "latency" in each ? each.latency : null;
     return { id: each.name, found };
@@ -43,7 +43,7 @@ export function readTinybench(name: string, value: unknown): Found {
 function foundOf(
   name: string,
   tasks: readonly { readonly id: string; readonly found: Latency | null }[],
-): Pick<Found, "benches" | "empty"> {
+): Pick<ToolResults, "benches" | "empty"> {
   return {
     benches: tasks.flatMap(({ id, found }) => (found === null ? [] : [benchOf(name, id, found)])),
     empty: tasks.flatMap(({ id, found }) => (found === null ? [id] : [])),
@@ -65,7 +65,7 @@ const outputJson = z.object({
 });
 
 /** vitest 1 to 4. */
-export function readVitestOutput(name: string, value: unknown): Found {
+export function readVitestOutput(name: string, value: unknown): ToolResults {
   const groups = checked(name, outputJson, value).files.flatMap((each) => each.groups);
   const tasks = groups.flatMap(({ fullName, benchmarks }) =>
     benchmarks.map((each) => {
@@ -90,7 +90,7 @@ const reported = z.object({
 });
 
 /** vitest 5. */
-export function readVitestReport(name: string, value: unknown): Found {
+export function readVitestReport(name: string, value: unknown): ToolResults {
   const { startTime, testResults } = checked(name, reported, value);
   const tests = testResults.flatMap((each) => each.assertionResults);
   const tasks = tests.flatMap(({ fullName, benchmarks }) =>
@@ -123,7 +123,7 @@ function benchOf(name: string, id: string, found: Latency): ForeignBench {
     );
   }
   const count = found.samplesCount ?? found.sampleCount ?? samples.length;
-  if (count === 0) throw new InputError(`${name}: ${id} has no number of samples`);
+  if (count === 0) throw new InputError(`${name}: ${id} has no sample count`);
   const median = found.p50 ?? found.median ?? 0;
   return fromStatistics(id, count, {
     meanNs: found.mean * 1e6,

@@ -17,7 +17,7 @@ import {
   IndexTables,
 } from "./index-tables.js";
 import { BUSY_MS, DamagedIndex, openSqlite } from "./sqlite.js";
-import type { Place } from "./store.js";
+import type { HistoryStorage } from "./store.js";
 
 const INDEX = "index.sqlite";
 
@@ -29,7 +29,7 @@ const STATEMENTS = new Map(
   ]),
 );
 
-export function folderPlace(folder: string): Place {
+export function folderStorage(folder: string): HistoryStorage {
   const name = pathLabel(folder);
   const file = join(folder, INDEX);
   let database: Database | undefined;
@@ -150,6 +150,6 @@ async function isIndex(database: Database): Promise<boolean> {
 
 function notOurs(file: string): InputError {
   return new InputError(
-    `${pathLabel(file)} is not an index of hearsay: give --store another folder`,
+    `${pathLabel(file)} is not a hearsay index: choose another folder for --store`,
   );
 }

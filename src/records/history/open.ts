@@ -4,7 +4,7 @@ import { InputError } from "../../shared/errors.js";
 import { isFolder } from "../../shared/paths.js";
 import { isAddress, isServer } from "../../shared/postgres/address.js";
 import { pathLabel } from "../../shared/text/file.js";
-import { HistoryStore, type Place } from "./store.js";
+import { HistoryStore, type HistoryStorage } from "./store.js";
 
 type Mode = "read" | "write" | "rebuild";
 
@@ -17,7 +17,7 @@ const ALLOWED = "--store must be a folder or postgres://USER@HOST/DATABASE";
  * @throws InputError, one line; nothing stays open
  */
 export async function openStore(where: string, mode: Mode): Promise<HistoryStore> {
-  const history = new HistoryStore(await findPlace(where, mode));
+  const history = new HistoryStore(await openStorage(where, mode));
   try {
     if (mode === "write") await history.prepare();
     if (mode === "rebuild") await history.rebuild();
@@ -28,8 +28,8 @@ export async function openStore(where: string, mode: Mode): Promise<HistoryStore
   }
 }
 
-async function findPlace(where: string, mode: Mode): Promise<Place> {
-  if (isAddress(where)) return (await import("./postgres.js")).postgresPlace(where);
+async function openStorage(where: string, mode: Mode): Promise<HistoryStorage> {
+  if (isAddress(where)) return (await import("./postgres.js")).postgresStorage(where);
   if (isServer(where)) throw new InputError(`${ALLOWED}, got another kind of address`);
   if (where === "") throw new InputError(`${ALLOWED}, got ""`);
   const exists = existsSync(where);
@@ -37,10 +37,10 @@ async function findPlace(where: string, mode: Mode): Promise<Place> {
     throw new InputError(`${ALLOWED}, got the file ${pathLabel(where)}`);
   if (!exists && mode !== "write") {
     throw new InputError(
-      `there is no history in ${pathLabel(where)}: hearsay history measure --reference REF makes one`,
+      `there is no history in ${pathLabel(where)}: create one with hearsay history measure --reference REF`,
     );
   }
-  const { folderPlace, setDamagedIndexAside } = await import("./folder.js");
+  const { folderStorage, setDamagedIndexAside } = await import("./folder.js");
   if (mode === "rebuild") await setDamagedIndexAside(where);
-  return folderPlace(where);
+  return folderStorage(where);
 }

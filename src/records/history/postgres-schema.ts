@@ -50,7 +50,7 @@ interface Schema {
   readonly tables: ReadonlyMap<string, Table>;
 }
 
-interface Found {
+interface ExistingSchemas {
   readonly own: Schema;
   /** The store of an earlier version. */
   readonly old: Schema | undefined;
@@ -116,7 +116,7 @@ export async function prepareLayout(database: Database): Promise<string> {
  * Prepares the first write.
  * @returns the schema of the store from now on
  */
-async function settle(database: Database, { own, old, current }: Found): Promise<Schema> {
+async function settle(database: Database, { own, old, current }: ExistingSchemas): Promise<Schema> {
   const rights = await rightsIn(database, own.name);
   const tables = [...(old?.tables.values() ?? [])];
   const mayMove = rights.mayCreate && tables.every((table) => !table.isOwn || table.mayMove);
@@ -126,7 +126,7 @@ async function settle(database: Database, { own, old, current }: Found): Promise
   return own;
 }
 
-async function find(database: Database): Promise<Found> {
+async function find(database: Database): Promise<ExistingSchemas> {
   const [row] = await database.all("SELECT coalesce(current_schema(), 'public') AS name");
   const current = String(row!["name"]);
   const own = await inspect(database, ownName(current));
@@ -136,7 +136,7 @@ async function find(database: Database): Promise<Found> {
   const other = [...own.tables].find(([, { isOwn }]) => !isOwn);
   if (other !== undefined) {
     throw new InputError(
-      `--store: hearsay did not make ${own.name}.${other[0]}: use another database`,
+      `--store: hearsay did not create ${own.name}.${other[0]}: use another database`,
     );
   }
   const old =

@@ -7,10 +7,10 @@ import { checkedText, type Archive } from "./archive.js";
 import type { Database, SqlRow, SqlValue } from "./database.js";
 import { IndexTables } from "./index-tables.js";
 import { findLayout, prepareLayout, STORE_NAME, type Layout } from "./postgres-schema.js";
-import type { Place } from "./store.js";
+import type { HistoryStorage } from "./store.js";
 
 /** @throws InputError, one line without the address */
-export async function postgresPlace(address: string): Promise<Place> {
+export async function postgresStorage(address: string): Promise<HistoryStorage> {
   const database = databaseOf((await connect("--store", address)).client);
   let layout: Layout;
   try {

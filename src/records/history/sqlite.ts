@@ -22,7 +22,7 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
   const isImmutable = mode === "read" && !existsSync(`${file}-wal`);
   const path = isImmutable ? `${pathToFileURL(file).href}?immutable=1` : file;
   const options = { readOnly: mode === "read", timeout: BUSY_MS };
-  const database = printed(file, () => new DatabaseSync(path, options));
+  const database = withInputErrors(file, () => new DatabaseSync(path, options));
   const prepared = new Map<string, ReturnType<DatabaseSync["prepare"]>>();
   const statement = (sql: string): ReturnType<DatabaseSync["prepare"]> => {
     const known = prepared.get(sql) ?? database.prepare(sql);
@@ -30,11 +30,11 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
     return known;
   };
   const run = (sql: string, values: readonly SqlValue[] = []): void => {
-    printed(file, () => statement(sql).run(...values));
+    withInputErrors(file, () => statement(sql).run(...values));
   };
   return {
     all: async (sql, values = []) =>
-      Promise.resolve(printed(file, () => statement(sql).all(...values) as SqlRow[])),
+      Promise.resolve(withInputErrors(file, () => statement(sql).all(...values) as SqlRow[])),
     run: async (sql, values) => Promise.resolve(run(sql, values)),
     transaction: async (work) => {
       run("BEGIN IMMEDIATE");
@@ -55,7 +55,7 @@ export function openSqlite(file: string, mode: "read" | "write"): Database {
 }
 
 /** Turns SQLite's errors about a file, a full disk or a read-only folder into one line. */
-function printed<T>(file: string, work: () => T): T {
+function withInputErrors<T>(file: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
@@ -63,6 +63,6 @@ function printed<T>(file: string, work: () => T): T {
     if (code !== "ERR_SQLITE_ERROR") throw error;
     const text = `the index ${pathLabel(file)} cannot be used: ${message}`;
     if (!/not a database|malformed/.test(message)) throw new InputError(text);
-    throw new DamagedIndex(`${text} (hearsay history rebuild creates it again)`);
+    throw new DamagedIndex(`${text} (recreate it with hearsay history rebuild)`);
   }
 }

@@ -17,7 +17,7 @@ import {
 import type { IndexTables } from "./index-tables.js";
 
 /** Where a history is kept: a folder, or PostgreSQL. */
-export interface Place {
+export interface HistoryStorage {
   /** The name for messages. */
   readonly name: string;
   /** `put` needs `prepare` first. */
@@ -35,21 +35,21 @@ export interface Place {
 export class HistoryStore {
   /** The name for messages. It contains no address. */
   readonly name: string;
-  readonly #place: Place;
+  readonly #storage: HistoryStorage;
   #findings: Map<string, Findings> | undefined;
   #index: IndexTables | undefined;
 
-  constructor(place: Place) {
-    this.name = place.name;
-    this.#place = place;
+  constructor(storage: HistoryStorage) {
+    this.name = storage.name;
+    this.#storage = storage;
   }
 
-  /** Makes the place ready for writing, and adds missing records to the index. */
+  /** Makes the storage ready for writing, and adds missing records to the index. */
   async prepare(): Promise<IndexTables> {
     if (this.#index !== undefined) return this.#index;
-    const index = await this.#place.prepare();
+    const index = await this.#storage.prepare();
     const known = new Set(await index.keys());
-    for (const key of await this.#place.archive.keys()) {
+    for (const key of await this.#storage.archive.keys()) {
       if (!known.has(key)) await index.add(findingsOf(key, await this.read(key)));
     }
     return (this.#index = index);
@@ -62,8 +62,8 @@ export class HistoryStore {
     const text = renderTimingRecord(record);
     const findings = findingsOf(keyOf(text), record);
     const { entry } = findings;
-    const isNew = !(await this.#place.archive.keys()).includes(entry.key);
-    await this.#place.archive.put(entry.key, text);
+    const isNew = !(await this.#storage.archive.keys()).includes(entry.key);
+    await this.#storage.archive.put(entry.key, text);
     await index.add(findings);
     this.#findings = undefined;
     return { entry, isNew };
@@ -87,11 +87,11 @@ export class HistoryStore {
     );
     if (found.length === 1) return found[0]!;
     const count = found.length === 0 ? "no record" : `${found.length} records`;
-    throw new InputError(`${shown(prefix)} means ${count} of ${this.name}`);
+    throw new InputError(`${shown(prefix)} matches ${count} in ${this.name}`);
   }
 
   async read(key: string): Promise<TimingRecord> {
-    return parseTimingRecord(`${this.name}, record ${key}`, await this.#place.archive.get(key));
+    return parseTimingRecord(`${this.name}, record ${key}`, await this.#storage.archive.get(key));
   }
 
   async points(): Promise<readonly HistoryPoint[]> {
@@ -107,18 +107,18 @@ export class HistoryStore {
    * @returns how many there are
    */
   async rebuild(): Promise<number> {
-    const index = (this.#index ??= await this.#place.prepare());
+    const index = (this.#index ??= await this.#storage.prepare());
     const all = await this.#collect([]);
     await index.replace([...all.values()]);
     return (this.#findings = all).size;
   }
 
   close(): Promise<void> {
-    return this.#place.close();
+    return this.#storage.close();
   }
 
   async #all(): Promise<Findings[]> {
-    this.#findings ??= await this.#collect(await this.#place.indexed());
+    this.#findings ??= await this.#collect(await this.#storage.indexed());
     return [...this.#findings.values()];
   }
 
@@ -126,7 +126,7 @@ export class HistoryStore {
   async #collect(indexed: readonly Findings[]): Promise<Map<string, Findings>> {
     const known = new Map(indexed.map((findings) => [findings.entry.key, findings]));
     const all = new Map<string, Findings>();
-    for (const key of (await this.#place.archive.keys()).toSorted()) {
+    for (const key of (await this.#storage.archive.keys()).toSorted()) {
       all.set(key, known.get(key) ?? findingsOf(key, await this.read(key)));
     }
     return all;

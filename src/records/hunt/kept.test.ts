@@ -74,7 +74,7 @@ it("adds each case once, and keeps a note", () => {
 });
 
 it.each([
-  ["[1]", "is not a file of kept failures"],
+  ["[1]", "is not a hearsay failures file"],
   ["", "is not valid JSON"],
   ['{\n  "schema": "hearsay.failures/1",\n  "failures": [],\n}', "is not valid JSON in line 4"],
   [

@@ -25,7 +25,7 @@ export interface Fault {
   readonly others?: { readonly first: number; readonly count: number };
 }
 
-/** With the subject, it decides a trial. */
+/** A test case. Together with the subject, it fully determines a trial. */
 export interface Case {
   readonly nodes: number;
   readonly seed: number;
@@ -37,9 +37,15 @@ export interface Case {
 }
 
 /**
- * always: a law was false. slow: a law of `eventually` came true too late. stuck: it did not, in ten times its time.
- * unstable: a law of `eventuallyAlways` did not stay true. throws: a node died by itself. hangs: a call did not return. differs: two runs of a case differ.
- * counts: messages are not accounted for. error: anything else that ended the trial.
+ * - always: an invariant was violated.
+ * - slow: a liveness property became true too late.
+ * - stuck: it did not become true within ten times its deadline.
+ * - unstable: an `eventuallyAlways` property did not stay true.
+ * - throws: a node crashed by itself.
+ * - hangs: a call did not return.
+ * - differs: two runs of a case differ.
+ * - counts: messages are not accounted for.
+ * - error: anything else that ended the trial.
  */
 export type FindingKind =
   | "always"
@@ -57,11 +63,11 @@ export interface Finding extends Omit<Breach, "at"> {
   readonly kind: FindingKind;
   /** One line with all that is known. */
   readonly message: string;
-  /** When it showed. For `slow` and `stuck`: when the time of the law was over. */
+  /** When it occurred. For `slow` and `stuck`: the missed deadline. */
   readonly at?: number;
-  /** slow: when the law came true. stuck: until when it did not. */
+  /** slow: when the property became true. stuck: when the hunt stopped waiting. */
   readonly waitedUntil?: number;
-  /** unstable: the time from which the law had to stay true. */
+  /** unstable: the time from which the property had to stay true. */
   readonly due?: number;
 }
 
@@ -85,7 +91,7 @@ export interface Failure extends Finding {
   readonly excluded?: readonly FaultKind[];
   /** Cases with this failure. */
   readonly count: number;
-  /** false: the time or the tries were over before no smaller case was left. */
+  /** false: shrinking ran out of time or attempts. */
   readonly isSmallest: boolean;
   /** false: a second run of `case` did not show it, so the nodes depend on something outside the simulation. */
   readonly repeats: boolean;
@@ -95,7 +101,7 @@ export interface HuntResult {
   /** As the user named it. */
   readonly subject: string;
   readonly seed: number;
-  /** undecided: nothing failed, but `doubts` says why that shows too little. */
+  /** undecided: nothing failed, but `doubts` says why that is inconclusive. */
   readonly verdict: "passed" | "failed" | "undecided";
   /** Distinct failures, in the order in which they were found. */
   readonly failures: readonly Failure[];
@@ -134,7 +140,7 @@ export type Doubt =
   | { readonly kind: "unjudged"; readonly cases: number; readonly reason: string }
   | { readonly kind: "never happened"; readonly law: string }
   | {
-      /** In this case, a law of `eventually` is lost again and again. Without its faults, it is not. */
+      /** A liveness property keeps flapping in this case, but not when its faults are removed. */
       readonly kind: "lost again";
       readonly law: string;
       readonly case: Case;
@@ -167,7 +173,7 @@ export interface Tried extends NodeNotes {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /** The kinds among them that did nothing to the nodes in any case. */
   readonly idle: readonly { readonly kind: FaultKind; readonly reason: string }[];
-  /** What happened to TypeScript nodes in no case, whichever faults the hunt used. */
+  /** What no case exercised in TypeScript nodes, whichever faults the hunt used. */
   readonly untested?: readonly { readonly what: Untested; readonly reason: string }[];
 }
 

@@ -107,7 +107,10 @@ const cutSchema = z.strictObject({ at: time, apart: z.array(node) });
 /** A line that a node printed. */
 const logSchema = z.strictObject({ at: time, node, log: text });
 
-/** A law of the protocol was broken: without `node`, one about all nodes. The recording ends here. */
+/**
+ * An invariant was violated. Without `node`, it is a cluster-wide invariant. The recording ends
+ * here.
+ */
 const breachSchema = z.strictObject({ at: time, node: node.optional(), broken: z.string() });
 
 export type RecordingHeading = Readonly<z.infer<typeof headingSchema>>;
@@ -168,7 +171,8 @@ function checkEvents(
           : [event.node ?? 0];
     const unknown = named.find((each) => each >= nodes);
     if (unknown !== undefined) throw new InputError(`${where}: there is no node ${unknown}`);
-    if (event.at < last) throw new InputError(`${where}: at must not be before the line above`);
+    if (event.at < last)
+      throw new InputError(`${where}: at must not be earlier than in the previous line`);
     last = event.at;
     if ("after" in event && event.after !== undefined && event.after > count) {
       throw new InputError(`${where}: after must be an earlier message, got ${event.after}`);

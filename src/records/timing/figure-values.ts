@@ -13,6 +13,6 @@ export function growthLines({ rounds }: TimingRow): readonly string[] {
   return ["base", "head"].map((name, side) => {
     const { mean, ci95 } = meanInterval(judged.map((values) => Math.log2(values[side]!)));
     const [low, high] = ci95.map((end) => (end === null ? "–" : end.toFixed(3)));
-    return `time of the ${name} grows as size^${mean.toFixed(3)} (${low} to ${high})`;
+    return `${name} time grows as size^${mean.toFixed(3)} (${low} to ${high})`;
   });
 }

@@ -1,4 +1,7 @@
-/** The stored form of a flaw. It stands apart, because pages import flaws.ts and must not contain zod. */
+/**
+ * The stored form of a flaw. It has its own file because pages import flaws.ts and must not contain
+ * zod.
+ */
 import * as z from "zod";
 
 export const flawSchema = z.strictObject({

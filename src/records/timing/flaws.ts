@@ -11,8 +11,8 @@ const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
   slowing: "its calls do unequal work",
   iterator: "its work is unfinished",
   open: "its work is unfinished",
-  foreign: "it loads no code of the repository",
-  result: "it returns another value than the base",
+  foreign: "it loads no code from the repository",
+  result: "its return value differs from the base",
 };
 
 export const causeOfFlaw = ({ kind }: Flaw): string => CAUSES[kind];
@@ -22,7 +22,10 @@ export function resultFlaw({ flaws }: Checked): Flaw | undefined {
   return flaws?.find(({ kind }) => kind === "result");
 }
 
-/** @returns the flaw because of which the row has no ratio. A head that adds a flaw and is slower still regresses. */
+/**
+ * @returns the flaw that invalidates the row's ratio. A head that adds a flaw and is slower still
+ * regresses.
+ */
 export function voidingFlaw({ flaws = [], verdict }: Checked): Flaw | undefined {
   const spoiling = flaws.filter(({ kind }) => kind !== "result");
   return verdict.state === "regressed" ? spoiling.find(({ side }) => side === "base") : spoiling[0];

@@ -23,7 +23,7 @@ export function parseFloors(name: string, text: string): Floors {
   try {
     return schema.parse(JSON.parse(text));
   } catch {
-    throw new InputError(`${name} is not a file of floors: write one with hearsay calibrate`);
+    throw new InputError(`${name} is not a noise floor file: create one with hearsay calibrate`);
   }
 }
 

@@ -134,6 +134,6 @@ it("shards that ran separately get one id, the earliest time and a command witho
   });
   expect(merged(record).rows).toEqual(record.rows);
   const third = { ...parts[1]!, header: { ...parts[1]!.header, shard: { index: 3, count: 2 } } };
-  expect(() => merged(...parts, third)).toThrow("above their count, 2");
+  expect(() => merged(...parts, third)).toThrow("exceeds the shard count of 2");
   expect(() => splitRecord(record, 3)).toThrow("at most 2");
 });

@@ -68,7 +68,7 @@ describe("split and merge", () => {
     [
       "a shard beyond the count",
       [one, two, withHeader(two, { shard: { index: 3, count: 2 } })],
-      "above their count",
+      "exceeds the shard count",
     ],
     [
       "a row in two parts",

@@ -96,7 +96,8 @@ function checkedParts(parts: readonly Part[]): Part[] {
     (index) => !byIndex.has(index),
   );
   if (missing.length > 0) throw new InputError(`shard ${missing[0]} of ${count} is missing`);
-  if (byIndex.size > count) throw new InputError(`a shard's number is above their count, ${count}`);
+  if (byIndex.size > count)
+    throw new InputError(`a shard number exceeds the shard count of ${count}`);
   if (count > 1 && first.record.header.plan === undefined) {
     throw new InputError(`${first.name} has no plan of the whole run`);
   }

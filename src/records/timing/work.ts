@@ -79,7 +79,10 @@ export type RowProfile = z.infer<typeof rowProfileSchema>;
 export const WORK_METRIC = "work";
 export const WORK_UNIT = "steps/call";
 
-/** A short timing may differ from the counts by this much, as a logarithm. Two builds of equal code can differ so. */
+/**
+ * A short timing may differ from the counts by this much, as a logarithm. Two builds of identical
+ * code can differ that much.
+ */
 export const CLOCK_TOLERANCE = 0.03;
 
 /** Equal counts, and no changed file that may reach the row. */

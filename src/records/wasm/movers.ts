@@ -7,7 +7,7 @@ export interface Mover {
   readonly after: number;
 }
 
-const UNNAMED = "(functions without a name)";
+const UNNAMED = "(unnamed functions)";
 
 /** Functions whose size changed, the largest change first; those without a name count together. */
 export function moversOf(before: ModuleSize, after: ModuleSize): Mover[] {

@@ -1,5 +1,6 @@
 /**
- * The record of WASM beside TypeScript: phases of a start, tiers of V8, three scopes, the boundary, memory and the
+ * The record of a comparison of WASM with TypeScript: start-up phases, V8 tiers, three scopes, the
+ * boundary, memory and the
  * module's size. Times are nanoseconds, sizes bytes; each figure is stored with its raw samples.
  */
 import * as z from "zod";
@@ -50,7 +51,7 @@ const startSchema = z.strictObject({
   phases: z
     .array(sampledSchema.extend({ phase: z.enum(WASM_PHASES) }))
     .refine((all) => WASM_PHASES.every((wanted) => all.some(({ phase }) => phase === wanted)), {
-      message: `each of ${WASM_PHASES.join(", ")} must be there`,
+      message: `each of ${WASM_PHASES.join(", ")} must be present`,
     }),
   /** The steady time divided by that of `default`. */
   overDefault: ratioSchema.nullable(),

@@ -1,7 +1,7 @@
 /** Stores the workload of a failure with its case, and opens the subject under that workload again. */
 import { dirname, relative, resolve, sep } from "node:path";
 import { findProtocol } from "../../protocols/registry.js";
-import type { Kept, KeptWorkload } from "../../records/hunt/kept.js";
+import type { KeptFile, KeptWorkload } from "../../records/hunt/kept.js";
 import type { Failure } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
 import { isWorkloadFile } from "../run/own-workload.js";
@@ -21,7 +21,7 @@ export function workloadToKeep({ settings }: Failure, file: string): KeptWorkloa
  */
 export async function openKeptWorkloads(
   subject: string,
-  { file, failures }: Kept,
+  { file, failures }: KeptFile,
 ): Promise<(string | undefined)[]> {
   const keyOf = ({ workload, args }: KeptWorkload): string => JSON.stringify({ workload, args });
   const ids = new Map<string, string>();

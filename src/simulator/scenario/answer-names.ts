@@ -1,4 +1,7 @@
-/** Checks names of measures that may belong to another protocol than the one at hand. */
+/**
+ * Validates measure names in `answer`, and checks that a user's measures do not clash with built-in
+ * ones.
+ */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import type { Protocol } from "../../protocols/protocol.js";
@@ -51,7 +54,7 @@ export function hiddenMeasureNotes(protocol: Protocol): string[] {
     .filter((name) => COMMON_MEASURES.some((measure) => measure.name === name))
     .map(
       (name) =>
-        `${protocol.id}: your ${name} replaces hearsay's measure of this name; rename it to get both`,
+        `${protocol.id}: your ${name} hides the built-in measure of the same name; rename it to get both`,
     );
 }
 
@@ -70,13 +73,13 @@ export function checkConditionNames(protocol: Protocol, file: string): void {
     const isCommon = COMMON_MEASURES.some((measure) => measure.name === name);
     if (name === condition!.name) {
       if (isCommon || name === "live")
-        throw new InputError(`${field}: every run has a measure of this name; choose another`);
+        throw new InputError(`${field}: this name is taken by a built-in measure; choose another`);
     } else if (!times.includes(name) || name === "elapsedMs") {
       throw new InputError(
         `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, times)}`,
       );
     } else if (isCommon && protocol.measures!.spreadsNothing !== true) {
-      throw new InputError(`${field}.sameAs: the protocol has ${name} already`);
+      throw new InputError(`${field}.sameAs: the protocol already has ${name}`);
     }
   }
 }

@@ -122,7 +122,7 @@ function faultNotes(faults: ShortFaults, periodMs: number, label: Label): string
     (faults[name] ?? [])
       .filter((text) => /@\s*\d+(\.\.\d+)?$/.test(text))
       .map(
-        (text) => `${label(name)} ${text}: a time without a unit counts periods of ${periodMs} ms`,
+        (text) => `${label(name)} ${text}: times without a unit are in periods of ${periodMs} ms`,
       ),
   );
 }

@@ -1,4 +1,4 @@
-/** Whether a scenario hits something that its model leaves out. */
+/** Detects scenarios that depend on behaviour which their model does not cover. */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Duration, Outage } from "../network/network.js";
 import { CLOCK } from "../settings/table.js";

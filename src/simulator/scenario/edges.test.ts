@@ -64,12 +64,12 @@ it.each<[string, Settings, string]>([
   [
     "a crash without a unit",
     { ...event({ periodMs: 70 }), crash: ["1@5", "2@5s"] },
-    "crash 1@5: a time without a unit counts periods of 70 ms",
+    "crash 1@5: times without a unit are in periods of 70 ms",
   ],
   [
     "the crash of a group",
     { protocol: "swim-basic", nodes: 65, crash: ["1@5s", "10%@5s"] },
-    "64 nodes are tracked (subjects), up to half of them nodes that crash",
+    "64 nodes are tracked (subjects), and up to half of them crash",
   ],
   [
     "a group and subjects",
@@ -93,19 +93,19 @@ it.each<[string, Settings, string]>([
   [
     "views of a model with links",
     linked({ topology: "cyclon" }),
-    "gossipsub keeps its links: the views of cyclon do not change",
+    "gossipsub needs fixed links, so the cyclon views are frozen",
   ],
   [
     "a model over links without links",
     linked({ topology: "complete" }),
-    'network.topology must be one with links for gossipsub, such as k-out, got "complete"',
+    'network.topology must be a topology with explicit links for gossipsub, such as k-out, got "complete"',
   ],
   ["frozen views", linked({ topology: "cyclon", frozen: true }), ""],
   ["views that never change", linked({ topology: "scamp" }), ""],
   [
     "views that change",
     linked({ topology: "cyclon", frozen: false }),
-    "network.frozen must be true for gossipsub, which keeps its links",
+    "network.frozen must be true for gossipsub, which needs fixed links",
   ],
   [
     "a selection without effect",
@@ -265,7 +265,7 @@ describe("the tick", () => {
       tickCaution({ clock: clockOf(9), network: { ...completeGraph(2), latency } });
     expect([cautionOf(some(2, 0)), cautionOf(sampled())]).toEqual([undefined, undefined]);
     expect(cautionOf(sampled(0, 0.5, 1))).toBe(
-      "67 % of the latencies are shorter than the tick of 1 ms and take a whole one",
+      "67 % of the latencies are shorter than the tick of 1 ms and are rounded up",
     );
   });
 });

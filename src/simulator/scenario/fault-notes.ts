@@ -1,4 +1,7 @@
-/** Notes on faults that do not run as they are written. Earlier releases accept such faults, so they are not refused. */
+/**
+ * Warns about faults that will not run exactly as written. Earlier releases accepted them, so they
+ * are not errors.
+ */
 import { formatShare } from "../../shared/units.js";
 import type { Span } from "../network/batches.js";
 import { inTicks, type Ticks } from "../network/duration.js";
@@ -7,7 +10,7 @@ import type { Duration, Environment, Outage } from "../network/network.js";
 import { EFFECTS } from "../settings/faults.js";
 import type { WithFaults } from "./short-faults.js";
 
-const SHORTER_TICK = "clock.tickMs sets a shorter tick";
+const SHORTER_TICK = "set a shorter clock.tickMs";
 
 /** @param environment built from the spec of `faults` */
 export function notesOnFaults(
@@ -73,7 +76,9 @@ function smallShares({ outages }: Environment, { nodes, zones }: Surroundings): 
     if (who.kind !== "share" || who.share === 0) return [];
     const units = { nodes, dcs, racks: dcs * racks }[who.of];
     return Math.round(who.share * units) === 0
-      ? [`${formatShare(who.share)} of ${units} ${UNIT_NAMES[who.of]} is less than one: one is hit`]
+      ? [
+          `${formatShare(who.share)} of ${units} ${UNIT_NAMES[who.of]} is less than one, so it is rounded up to one`,
+        ]
       : [];
   });
 }

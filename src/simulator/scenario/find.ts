@@ -78,8 +78,8 @@ export async function findSuite(name: string): Promise<LoadedSuite> {
     throw new InputError(`${name} is a network: hearsay run push-pull --network ${name}`);
   }
   throw new InputError(
-    "SCENARIO must be a built-in scenario, a protocol, the preset of a system " +
-      `(hearsay list names them) or a file, got ${shown(name)}${meantNames(name, builtins)}`,
+    "SCENARIO must be a built-in scenario, a protocol, a system preset " +
+      `(see hearsay list) or a file, got ${shown(name)}${meantNames(name, builtins)}`,
   );
 }
 

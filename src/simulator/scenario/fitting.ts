@@ -1,7 +1,7 @@
 /**
- * Adapts settings that were written for more nodes, such as a preset or a file with a smaller --nodes. They become as
- * large as the nodes allow. A value from the same layer as the number of nodes, or from a later layer, stays and is
- * checked.
+ * Scales down settings that were written for a larger cluster, as when a preset runs with a small
+ * --nodes. Only values from layers below the one that sets the node count are reduced. Others stay
+ * as given, and are validated later.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Settings } from "../settings/setting.js";

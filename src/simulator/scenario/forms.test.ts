@@ -91,7 +91,7 @@ describe("programs", () => {
     const check = (share: number) => () =>
       checkShares("field", [{ share: 0.5 }, { fromMs: 5 }, { share }]);
     expect(check(0.504)).not.toThrow();
-    expect(check(0.506)).toThrow("field: the shares must be at most 100 % together, got 100.6 %");
+    expect(check(0.506)).toThrow("field: the shares must add up to at most 100 %, got 100.6 %");
   });
 
   it("lose their state in an outage, but not in a pause", () => {
@@ -162,9 +162,9 @@ describe("the schema of a file", () => {
 
   it.each<[object, string | RegExp]>([
     [{ name: "a".repeat(65) }, /^name must be 1 to 64 of/],
-    [many(0), "scenarios must contain 1 or more, got an empty list"],
+    [many(0), "scenarios must contain at least one item, got an empty list"],
     [many(1001), "scenarios must contain at most 1000, got a list"],
-    [{ nodes: [] }, "nodes must contain 1 or more, got an empty list"],
+    [{ nodes: [] }, "nodes must contain at least one item, got an empty list"],
     [{ title: {} }, "title must be text, got a mapping"],
     [{ title: ["a"] }, "title must be text, got a list"],
     [{ title: null }, "title must be text, got null"],

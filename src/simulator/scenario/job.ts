@@ -1,4 +1,4 @@
-/** The key of a scenario as a job for any machine. It is made from everything that decides the result. */
+/** Identifies a scenario across machines, by hashing everything that affects its result. */
 import { readFileSync } from "node:fs";
 import { sha256 } from "../../shared/sha256.js";
 import type { PlainSettings } from "./schema.js";

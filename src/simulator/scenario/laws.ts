@@ -1,4 +1,7 @@
-/** What a model, a user's protocol, a program or a TypeScript node promises, in one shape. ../watch sees what a trial keeps of it. */
+/**
+ * Lists the properties that a model, protocol, program or TypeScript node declares, in one common
+ * form. ../watch checks them during a trial.
+ */
 import { roundLength } from "../network/duration.js";
 import type { LawKind } from "../../protocols/laws.js";
 import { connectedKinds } from "../../protocols/protocol.js";
@@ -13,16 +16,22 @@ import {
 import { lawRounds } from "./length.js";
 import type { Scenario } from "./scenario.js";
 
-/** Times are ms on an event clock, and rounds on a round clock. A WebAssembly program names its laws only while it runs. */
+/**
+ * Times are ms on an event clock, and rounds on a round clock. A WebAssembly program names its
+ * invariants only while it runs.
+ */
 export interface DeclaredLaws {
   readonly always: readonly string[];
   readonly eventually: readonly string[];
-  /** Those of `eventually` that must stay true. */
+  /** The liveness properties that must stay true. */
   readonly staying: readonly string[];
   readonly sometimes: readonly string[];
   /** The time after the last fault in which each `eventually` must come true. */
   readonly within: number;
-  /** That time counts from here at the earliest: the start of a rumor, or of the last work that a model plans. */
+  /**
+   * The earliest start of that deadline: the start of a rumor, or of the last work that a model
+   * plans.
+   */
   readonly from: number;
   /** Kinds of faults that it does not claim to survive, or that cannot act on it. */
   readonly excludedFaults: readonly string[];
@@ -39,7 +48,7 @@ export function lawsOf(
   const unit = roundLength(clock);
   const { within, from } = lawRounds(scenario);
   const excluded = checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults);
-  // The laws about beliefs apply only to a program that reports some.
+  // Membership properties apply only to programs that report their view of the members.
   const laws = isModule ? [] : declaredLaws(protocol, parameters);
   const named = (wanted: LawKind): string[] =>
     laws.flatMap(({ kind, name }) => (kind === wanted ? name : []));
@@ -65,7 +74,7 @@ export function lawsOf(
   };
 }
 
-/** What a fault needs, if the subject or its clock is not that. */
+/** The requirement of a fault kind that the subject or its clock does not meet, if any. */
 export function lackedBy(
   { protocol: { program }, clock }: Pick<Scenario, "protocol" | "clock">,
   kind: FaultKind,

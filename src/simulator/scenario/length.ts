@@ -20,7 +20,7 @@ type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | 
 const CALM_MS = 3_600_000;
 /** A trial whose answer still changes gets this many times the usual time. */
 const LONGER_MAX = 10;
-/** The least time that a law of `eventually` has by default. */
+/** The shortest default deadline for a liveness property. */
 const WITHIN_ROUNDS = 60;
 /** A step of an event clock: the nodes that an event hits are counted at its end. */
 const STEP_ROUNDS = 0.1;
@@ -86,55 +86,105 @@ export function withEnoughWork(planned: Planned, asked: object): Planned["parame
   return { ...parameters, [count]: Math.min(most, parameters[count]! + more) };
 }
 
-/** @throws InputError when the model cannot run its parameters together, or not for this long */
-export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
-  const { protocol, nodes, parameters, clock } = planned;
+/** The times, in rounds, that decide how long a trial must be. */
+interface Timeline {
+  readonly events: Events | undefined;
+  /** When the model starts its last piece of work, such as a write or a block. */
+  readonly lastWork: number;
+  /** How long the model's timers need to react to an event; 0 without events. */
+  readonly settling: number;
+  /** How long the trial must continue after the last event. */
+  readonly afterEvent: number;
+}
+
+function timelineOf(planned: Planned): Timeline {
+  const { protocol, parameters } = planned;
+  const { settles, work } = protocol.timing ?? {};
   const events = eventsOf(planned);
   const run = timedRun(planned, events);
-  const { settles, work, waits = false } = protocol.timing ?? {};
   const settling = events === undefined ? 0 : (settles?.(run) ?? 0);
-  const length = protocol.length?.(parameters) ?? 0;
-  const last = events?.last ?? 0;
-  const longest = Math.floor((TICKS_MAX - 1) / clock.periodTicks);
-  const whole = (rounds: number): number =>
-    Math.min(STOP.maxRounds.range.max, longest, Math.max(1, Math.ceil(rounds)));
-  const neededRounds = whole(
-    Math.max(last + Math.max(length, settling), (work?.lasts(run) ?? 0) + settling),
-  );
-  // Work that an event delays keeps the trial running by itself.
-  const isPending = events !== undefined && events.lastStart < (work?.lasts(run) ?? 0);
-  const calm = events === undefined ? calmRounds(planned) : 0;
-  const least = given.minRounds ?? 0;
-  const maxRounds =
-    given.maxRounds ?? whole(Math.max(least, usualRounds(protocol, neededRounds, calm)));
-  if (least > maxRounds) {
-    throw new InputError(
-      `stop.minRounds must be at most the round limit ${maxRounds}, got ${least}`,
-    );
-  }
-  const refusal = protocol.refuses?.({ nodes, parameters, rounds: maxRounds });
-  if (refusal !== undefined) throw new InputError(`${protocol.id}: ${refusal}`);
-  const goesOn =
-    given.maxRounds === undefined && goingOn(planned, maxRounds, Math.max(length, settling), whole);
-  const awaitsEvents =
-    (waits || protocol.measures?.endsWhenAnswered === true) && events !== undefined;
-  const awaited = isPending || !waits ? last + STEP_ROUNDS : whole(last + settling);
-  const { coverage = STOP.coverage.default } = given;
-  const erased = coverage < 1 ? 0 : afterLastErasure(planned, maxRounds);
-  const minRounds = Math.max(least, awaitsEvents ? awaited : erased);
+  return {
+    events,
+    lastWork: work?.lasts(run) ?? 0,
+    settling,
+    afterEvent: Math.max(protocol.length?.(parameters) ?? 0, settling),
+  };
+}
+
+/**
+ * Decides when trials may and must end. A round limit set by the user is final. The default limit
+ * covers all events and work, and a trial may overrun it while its result is still changing.
+ * @throws InputError if the limits contradict each other, or the model refuses the run
+ */
+export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
+  const { coverage = STOP.coverage.default, minRounds: givenMin = 0 } = given;
+  const hasDefaultLimit = given.maxRounds === undefined;
+  const timeline = timelineOf(planned);
+
+  const neededRounds = clampRounds(planned, timelineEnd(timeline));
+  const calm = timeline.events === undefined ? calmRounds(planned) : 0;
+  const defaultLimit = Math.max(givenMin, usualRounds(planned.protocol, neededRounds, calm));
+  const maxRounds = given.maxRounds ?? clampRounds(planned, defaultLimit);
+  checkLimits(planned, givenMin, maxRounds);
+
+  const goesOn = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
+  const isExtended = hasDefaultLimit && calm > neededRounds;
+  const minRounds = Math.max(givenMin, earliestEnd(planned, timeline, { coverage, maxRounds }));
   return {
     coverage,
     maxRounds,
     ...(goesOn && { goesOn }),
     neededRounds,
-    ...(given.maxRounds === undefined && calm > neededRounds ? { isExtended: true } : {}),
+    ...(isExtended && { isExtended }),
     ...(minRounds > 0 && { minRounds }),
   };
 }
 
+/** The round by which the model has reacted to both the last event and its last work. */
+function timelineEnd({ events, lastWork, settling, afterEvent }: Timeline): number {
+  const lastEvent = events?.last ?? 0;
+  return Math.max(lastEvent + afterEvent, lastWork + settling);
+}
+
+/** Rounds up, and clamps to the lengths that a trial can have on this clock. */
+function clampRounds({ clock }: Planned, rounds: number): number {
+  const clockLimit = Math.floor((TICKS_MAX - 1) / clock.periodTicks);
+  return Math.min(STOP.maxRounds.range.max, clockLimit, Math.max(1, Math.ceil(rounds)));
+}
+
+function checkLimits(planned: Planned, minRounds: number, maxRounds: number): void {
+  const { protocol, nodes, parameters } = planned;
+  if (minRounds > maxRounds) {
+    throw new InputError(
+      `stop.minRounds must be at most the round limit ${maxRounds}, got ${minRounds}`,
+    );
+  }
+  const refusal = protocol.refuses?.({ nodes, parameters, rounds: maxRounds });
+  if (refusal !== undefined) throw new InputError(`${protocol.id}: ${refusal}`);
+}
+
+/** The first round in which a trial may end without missing an event that affects its result. */
+function earliestEnd(
+  planned: Planned,
+  { events, lastWork, settling }: Timeline,
+  { coverage, maxRounds }: Pick<StopRule, "coverage" | "maxRounds">,
+): number {
+  if (events === undefined) return 0;
+  const { timing, measures } = planned.protocol;
+  const justAfterEvents = events.last + STEP_ROUNDS;
+  if (timing?.waits) {
+    // Work that an event delays keeps the trial running by itself.
+    const hasPendingWork = events.lastStart < lastWork;
+    return hasPendingWork ? justAfterEvents : clampRounds(planned, events.last + settling);
+  }
+  if (measures?.endsWhenAnswered === true) return justAfterEvents;
+  return coverage < 1 ? 0 : afterLastErasure(planned, maxRounds);
+}
+
 /**
- * Nodes that lose their state and return must learn the news again, however long all have known it. So a trial goes on
- * until the last such outage within its limit has begun. From then on it waits for them as for all that will return.
+ * The round just after the last state-erasing outage begins, within the limit. Its nodes must learn
+ * the rumor again, so full coverage before then must not end the trial. Once they are down, the
+ * engine waits for them like for any node that will return.
  */
 function afterLastErasure({ protocol, network, clock }: Planned, maxRounds: number): number {
   if (protocol.endless === true) return 0;
@@ -144,11 +194,14 @@ function afterLastErasure({ protocol, network, clock }: Planned, maxRounds: numb
   return Math.max(0, ...starts.filter((rounds) => rounds <= maxRounds));
 }
 
-/** In rounds: the time that laws of `eventually` have after the last fault, and the start of the model's last work. */
+/**
+ * In rounds: the deadline for liveness properties after the last fault, and when the model's last
+ * work starts.
+ */
 export function lawRounds(planned: Planned): { within: number; from: number } {
   const { protocol, parameters, clock } = planned;
   const { within, timing, length, model } = protocol;
-  // The time must not depend on the faults, or a smaller case would be judged by another law.
+  // The deadline must not depend on the faults, or shrinking a case would change it.
   const run = { ...timedRun(planned, undefined), hasReturns: true, hasManyDown: true };
   const own = length?.(parameters) ?? (model?.until === undefined ? 0 : STOP.maxRounds.default);
   const usual = Math.max(WITHIN_ROUNDS, own, timing?.settles?.(run) ?? 0);
@@ -165,34 +218,30 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
   };
 }
 
-/**
- * How far a trial of the default length may go on.
- * @param afterEvent the rounds that the model needs after an event
- * @param whole limits a number of rounds to those that a trial can have
- */
-function goingOn(
-  { protocol, nodes, parameters, network }: Planned,
+/** How far a trial may run past the default limit while its result is still changing. */
+function allowedOverrun(
+  planned: Planned,
   maxRounds: number,
-  afterEvent: number,
-  whole: (rounds: number) => number,
+  { afterEvent }: Timeline,
 ): StopRule["goesOn"] {
+  const { protocol, nodes, parameters, network } = planned;
   const { churn, outages = [] } = network.environment ?? {};
   const isEndless = protocol.endless === true;
-  // Faults without an end open the question again and again.
-  const isRestless = churn !== undefined || outages.some(({ every }) => every !== null);
-  if (isEndless && (isRestless || protocol.measures?.open === undefined)) return undefined;
+  // With recurring faults the result never settles, so running longer does not help.
+  const hasRecurringFaults = churn !== undefined || outages.some(({ every }) => every !== null);
+  if (isEndless && (hasRecurringFaults || protocol.measures?.open === undefined)) return undefined;
   const usual = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
-  const mostRounds = whole(maxRounds + (LONGER_MAX - 1) * usual);
+  const mostRounds = clampRounds(planned, maxRounds + (LONGER_MAX - 1) * usual);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;
   return { patienceRounds: isEndless ? usual : usual / 2, mostRounds };
 }
 
-/** The same rule with a length that is kept. */
+/** The same rule with a fixed round limit, which trials may not overrun. */
 export function withLength({ goesOn: _, ...stop }: StopRule, maxRounds: number): StopRule {
   return { ...stop, maxRounds };
 }
 
-/** A trial that its limit ends before this round has been cut short. */
+/** A trial that hits its round limit before this round counts as cut short. */
 export function fullRounds({ protocol, stop }: Pick<Scenario, "protocol" | "stop">): number {
   return Math.max(stop.neededRounds ?? 0, protocol.endless === true ? 0 : STOP.maxRounds.default);
 }
@@ -204,6 +253,7 @@ function usualRounds({ length }: Protocol, needed: number, calm: number): number
     : Math.max(needed, calm);
 }
 
+/** How long a trial without faults runs to look for false alarms. */
 function calmRounds({ protocol, nodes, network, clock }: Planned): number {
   if (network.environment?.churn !== undefined) return 0;
   const hour = CALM_MS / (clock.tickMs * clock.periodTicks);

@@ -127,13 +127,13 @@ describe("loadSuite", () => {
     [
       "k.yaml",
       "name: A b\nprotocol: push\n",
-      /name must be 1 to 64 of a-z, 0-9 and "-", .*got "A b"$/,
+      /name must be 1 to 64 characters from a-z, 0-9 and "-", .*got "A b"$/,
     ],
-    ["l.yaml", "scenarios: []\n", /scenarios must contain 1 or more, got an empty list$/],
+    ["l.yaml", "scenarios: []\n", /scenarios must contain at least one item, got an empty list$/],
     [
       "m.yaml",
       "scenarios:\n - { name: a, protocol: push }\n - { name: a, protocol: pull }\n",
-      /^m\.yaml:3: scenarios\[1\]\.name must differ .*got "a"$/,
+      /^m\.yaml:3: scenarios\[1\]\.name must be unique .*got "a"$/,
     ],
     ["n.yaml", "", /^n\.yaml: the file must be a mapping of fields, got null$/],
     ["o.yaml", "a: &a [x]\nname: *b\n", /^o\.yaml:2:7: this alias/],

@@ -185,25 +185,27 @@ async function readModule(file: string): Promise<Content> {
  */
 function withFileFrom(folder: string, settings: ScenarioSettings): ScenarioSettings {
   const { network, environment } = settings;
-  const beside = (file: string): string => relative(process.cwd(), resolve(folder, file));
+  const resolveFile = (file: string): string => relative(process.cwd(), resolve(folder, file));
   const churn = environment?.churn;
   const { protocol, mix, workload } = settings;
-  const place = (name: string): string => {
+  const resolveSubject = (name: string): string => {
     if (!isPath(name) && !isScript(name) && !/\.wasm$/i.test(name)) return name;
     // On Windows a path on another drive stays absolute.
-    return isAbsolute(beside(name)) ? beside(name) : `./${beside(name)}`;
+    return isAbsolute(resolveFile(name)) ? resolveFile(name) : `./${resolveFile(name)}`;
   };
-  const placed = (name: OrList<string>): OrList<string> =>
-    typeof name === "string" ? place(name) : name.map(place);
+  const resolveSubjects = (name: OrList<string>): OrList<string> =>
+    typeof name === "string" ? resolveSubject(name) : name.map(resolveSubject);
   return {
     ...settings,
-    ...(protocol === undefined ? {} : { protocol: placed(protocol) }),
-    ...(workload === undefined ? {} : { workload: place(workload) }),
-    ...(mix === undefined ? {} : { mix: mix.map(beside) }),
-    ...(network?.file === undefined ? {} : { network: { ...network, file: beside(network.file) } }),
+    ...(protocol === undefined ? {} : { protocol: resolveSubjects(protocol) }),
+    ...(workload === undefined ? {} : { workload: resolveSubject(workload) }),
+    ...(mix === undefined ? {} : { mix: mix.map(resolveFile) }),
+    ...(network?.file === undefined
+      ? {}
+      : { network: { ...network, file: resolveFile(network.file) } }),
     ...(churn?.file === undefined
       ? {}
-      : { environment: { ...environment, churn: { ...churn, file: beside(churn.file) } } }),
+      : { environment: { ...environment, churn: { ...churn, file: resolveFile(churn.file) } } }),
   };
 }
 
@@ -212,7 +214,7 @@ function checkNamesDiffer(scenarios: readonly SettingsLayer[]): void {
   for (const { settings, label } of scenarios) {
     const name = settings.name ?? "";
     if (seen.has(name)) {
-      throw new InputError(`${label("name")} must differ from scenario to scenario, got "${name}"`);
+      throw new InputError(`${label("name")} must be unique within the file, got "${name}"`);
     }
     seen.add(name);
   }

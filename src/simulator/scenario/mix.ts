@@ -29,8 +29,8 @@ export function parseMix(field: string, text: string): readonly [file: string, p
   const untilMs = until === undefined ? NaN : msOf(until);
   if (untilMs > fromMs) return [file, { fromMs, untilMs }];
   throw new InputError(
-    `${field} must be a program and its share, as old.wasm:30%, the time from which on nodes start it, as new.wasm@60s, ` +
-      `or the span in which they restart, as new.wasm@60s..10min; got ${shown(text)}`,
+    `${field} must be a program with a share of the nodes (old.wasm:30%), a start time (new.wasm@60s), ` +
+      `or a rolling-upgrade period (new.wasm@60s..10min), got ${shown(text)}`,
   );
 }
 
@@ -38,5 +38,5 @@ export function parseMix(field: string, text: string): readonly [file: string, p
 export function checkShares(field: string, parts: readonly MixPart[]): void {
   const percent = sum(parts, (part) => ("share" in part ? 100 * part.share : 0));
   if (Math.round(percent) > 100)
-    throw new InputError(`${field}: the shares must be at most 100 % together, got ${percent} %`);
+    throw new InputError(`${field}: the shares must add up to at most 100 %, got ${percent} %`);
 }

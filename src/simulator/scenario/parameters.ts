@@ -9,7 +9,7 @@ import { quantityIn } from "../../shared/units.js";
 import type { OrList } from "../settings/setting.js";
 import type { Label } from "./layer.js";
 
-/** All parameters, which may still be changed, and those that the settings have. */
+/** `parameters` has every value and is updated in place. `asked` has the explicitly set ones. */
 interface Resolving {
   readonly parameters: Record<string, number>;
   readonly asked: Readonly<Record<string, unknown>>;
@@ -83,7 +83,7 @@ export function trackingNotes(
   if (!isGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
   parameters["subjects"] = subjects.max;
   if (nodes <= subjects.max) return [];
-  return [`${subjects.max} nodes are tracked (subjects), up to half of them nodes that crash`];
+  return [`${subjects.max} nodes are tracked (subjects), and up to half of them crash`];
 }
 
 /** A choice may be given by its number. Then a note names which choice it is. */
@@ -144,14 +144,15 @@ export function fitToNodes(
           `from ${spec.min} to ${max} with ${nodes} nodes, got ${shown(value)}`,
       );
     }
-    notes.push(`${field} ${value} counts as ${max} with ${nodes} nodes`);
+    notes.push(`${field} ${value} is capped at ${max} with ${nodes} nodes`);
   }
   return notes;
 }
 
 /**
- * Moves the end of a range that the user has not set, when the other end has passed it. The ends get the ratio of their
- * defaults. Two ends that the user has set stay, and the model refuses them.
+ * Keeps min/max parameter pairs in order. If the user sets one bound past the other, the other
+ * moves so that the ratio of their defaults is preserved. If the user sets both, the model refuses
+ * them.
  * @returns notes for the user
  */
 export function fitRanges(
@@ -169,7 +170,7 @@ export function fitRanges(
     const wanted = (parameters[given]! * to.default) / from.default;
     parameters[other] = Math.min(to.max, Math.max(to.min, Math.round(wanted)));
     return [
-      `${given} ${parameters[given]} is beyond ${other} ${before}, so ${other} is ${parameters[other]}`,
+      `${given} ${parameters[given]} conflicts with ${other} ${before}, so ${other} is set to ${parameters[other]}`,
     ];
   });
 }

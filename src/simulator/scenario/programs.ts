@@ -1,4 +1,4 @@
-/** The meaning of settings when nodes are programs. */
+/** Checks and adjusts settings for scenarios whose nodes are programs. */
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
 import type { EnvironmentSpec } from "../network/environment.js";
@@ -22,7 +22,7 @@ export function programNotes(
   }
   if (workers === 1) return [];
   return [
-    `${label("workers")} ${workers}: one thread runs a trial of ${id}, trials run in parallel`,
+    `${label("workers")} ${workers}: each trial of ${id} uses one thread, but trials run in parallel`,
   ];
 }
 
@@ -38,14 +38,14 @@ export function checkFaultsFit(
       const reason =
         program === undefined ? "is a model, which keeps its durable state" : "has no disk";
       throw new InputError(
-        `${field("state")} wiped needs TypeScript nodes, but ${id} ${reason}: --crash restarts a node`,
+        `${field("state")} wiped needs TypeScript nodes, but ${id} ${reason}: use --crash to restart a node`,
       );
     }
     const effect = effectOf(outage);
     if (FAULTS[effect]?.needs === "a TypeScript node" && program?.declared === undefined) {
-      const instead = effect === "kill" ? ": --crash ends a node" : "";
+      const instead = effect === "kill" ? ": use --crash to stop a node" : "";
       throw new InputError(
-        `${field("effect")} ${effect} needs TypeScript nodes, but ${id} has no sockets and files of its own${instead}`,
+        `${field("effect")} ${effect} needs TypeScript nodes, but ${id} has no sockets or files of its own${instead}`,
       );
     }
     if (effect === "skew" && program === undefined) {

@@ -89,7 +89,7 @@ export function variantsOf(settings: Partial<ScenarioSettings>): Variant[] {
 export function checkVariants(count: number): void {
   if (count <= VARIANTS_MAX) return;
   throw new InputError(
-    `the ranges must make at most ${formatCount(VARIANTS_MAX)} combinations, got ${formatCount(count)}`,
+    `a sweep can have at most ${formatCount(VARIANTS_MAX)} combinations, got ${formatCount(count)}`,
   );
 }
 

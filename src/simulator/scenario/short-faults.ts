@@ -1,4 +1,4 @@
-/** Parses the short faults of flags: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
+/** Parses the shorthand of fault flags: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
@@ -17,8 +17,9 @@ import {
 } from "../settings/faults.js";
 import type { Label } from "./layer.js";
 
-type Who = Pick<OutageSpec, "first" | "count" | "share" | "dc" | "role">;
-type Place = Pick<Surroundings, "nodes" | "names" | "roles"> & Partial<Pick<Surroundings, "zones">>;
+type NodeSelection = Pick<OutageSpec, "first" | "count" | "share" | "dc" | "role">;
+type Cluster = Pick<Surroundings, "nodes" | "names" | "roles"> &
+  Partial<Pick<Surroundings, "zones">>;
 
 export interface WithFaults {
   readonly spec: EnvironmentSpec;
@@ -32,7 +33,7 @@ export interface WithFaults {
  */
 export function withShortFaults(
   settings: ShortFaults & { readonly environment?: EnvironmentSpec | undefined },
-  place: Place,
+  cluster: Cluster,
   label: Label,
 ): WithFaults {
   const { environment = {} } = settings;
@@ -44,12 +45,13 @@ export function withShortFaults(
   for (const name of FAULT_NAMES) {
     for (const text of settings[name] ?? []) {
       const source = `${label(name)} ${text}`;
-      const spec = parseFault(name, text, place);
+      const spec = parseFault(name, text, cluster);
       if (spec === undefined)
         throw new InputError(
           `${label(name)} must be ${FAULTS[name].flag.form}, got ${shown(text)}`,
         );
-      if (FAULTS[name].adds === "partition") cuts.splice(placeOf(spec, cuts), 0, { spec, source });
+      if (FAULTS[name].adds === "partition")
+        cuts.splice(insertionIndex(spec, cuts), 0, { spec, source });
       else sources.set(`environment.outages[${outages.push(spec) - 1}]`, source);
     }
   }
@@ -65,7 +67,7 @@ export function withShortFaults(
 }
 
 /** Partitions are listed by time, and flags may come in any order. */
-function placeOf({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }[]): number {
+function insertionIndex({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }[]): number {
   const amount = (time: DurationText): number =>
     typeof time === "number" ? time : (quantityIn("ms", time) ?? NaN);
   const next = cuts.findIndex(({ spec }) => amount(spec.from) > amount(from));
@@ -76,13 +78,13 @@ function placeOf({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }
 export function parseFault(
   name: FaultFlag,
   text: string,
-  place: Place,
+  cluster: Cluster,
 ): (OutageSpec & PartitionSpec) | undefined {
   const [, whole, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
   if (whole === undefined || from === undefined) return undefined;
   const { adds, amount, others } = FAULTS[name];
   const [, head = whole, second] = (others && /^(.+)\/(.+)$/.exec(whole)) ?? [];
-  const group = second === undefined ? undefined : othersOf(second, place);
+  const group = second === undefined ? undefined : othersOf(second, cluster);
   if (group === undefined && (second !== undefined || others === "needed")) return undefined;
   const span = {
     from: timeOf(from),
@@ -90,7 +92,7 @@ export function parseFault(
     ...group,
   };
   if (adds === "partition") {
-    const cut = cutOf(head, place);
+    const cut = cutOf(head, cluster);
     return name === "cut" && cut?.direction === undefined ? undefined : withSpan(cut, span);
   }
   const effect = (adds ?? name) as Effect;
@@ -103,20 +105,23 @@ export function parseFault(
     ...(name === "wipe" && ({ state: "wiped" } as const)),
   };
   if (name === "restart")
-    return until === undefined ? undefined : withSpan(rollingOf(head, place), outage);
-  if (amount === undefined) return withSpan(whoOf(head, place), outage);
+    return until === undefined ? undefined : withSpan(rollingOf(head, cluster), outage);
+  if (amount === undefined) return withSpan(parseNodes(head, cluster), outage);
   if (isOfLinks(effect)) return withSpan(ratioOf(head), { ...span, effect });
   const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(head) ?? [];
-  return withSpan(whoOf(who, place), { ...outage, [amount]: time });
+  return withSpan(parseNodes(who, cluster), { ...outage, [amount]: time });
 }
 
-/** The second group has consecutive ids. A share means the last ids, because that of a partition means the first. */
+/**
+ * Parses the second group of "A/B". A share selects the last ids here, because in A it selects the
+ * first ones.
+ */
 function othersOf(
   text: string,
-  place: Place,
+  cluster: Cluster,
 ): Pick<PartitionSpec, "otherFirst" | "otherCount"> | undefined {
-  const { nodes, zones = { dcs: 1, racks: 1 } } = place;
-  const { first, count = 1, share = 0, dc = Infinity } = whoOf(text, place) ?? {};
+  const { nodes, zones = { dcs: 1, racks: 1 } } = cluster;
+  const { first, count = 1, share = 0, dc = Infinity } = parseNodes(text, cluster) ?? {};
   if (first !== undefined) return { otherFirst: first, otherCount: count };
   const last =
     share > 0 && share < 1 ? [nodes - Math.max(1, Math.round(share * nodes)), nodes] : [];
@@ -142,12 +147,12 @@ function timeOf(text: string): DurationText {
 }
 
 /** If the network's file names its nodes, a number is read as a name, and a name takes priority over a role. */
-function whoOf(text: string, place: Place): Who | undefined {
-  const { names, roles = [] } = place;
+function parseNodes(text: string, cluster: Cluster): NodeSelection | undefined {
+  const { names, roles = [] } = cluster;
   const [, percent, dc, host] = /^(?:([\d.]+)%|(?:dc|zone):(\d+)|host:(\d+))$/.exec(text) ?? [];
-  if (host !== undefined) return hostOf(Number(host), place);
+  if (host !== undefined) return hostOf(Number(host), cluster);
   if (percent !== undefined) return { share: Number(percent) / 100 };
-  if (dc !== undefined) return zoneOf(Number(dc), place);
+  if (dc !== undefined) return zoneOf(Number(dc), cluster);
   const [, role, part, sign] = /^([a-z]+)(?::([\d.]+)(%?))?$/i.exec(text) ?? [];
   if (names !== undefined && (!roles.includes(role ?? "") || names.some((each) => each === text))) {
     return text === "" ? undefined : { first: text };
@@ -161,13 +166,13 @@ function whoOf(text: string, place: Place): Who | undefined {
 }
 
 /** @throws InputError for a zone that exists, and is empty */
-function zoneOf(dc: number, { nodes, zones }: Place): Who {
+function zoneOf(dc: number, { nodes, zones }: Cluster): NodeSelection {
   if (zones === undefined || dc >= zones.dcs || dcRange(nodes, zones, dc)[0] < nodes) return { dc };
   throw new InputError(`zone:${dc} has no node, because the zones before it are filled first`);
 }
 
 /** @throws InputError */
-function hostOf(host: number, { nodes, zones }: Place): Who {
+function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
   if (zones === undefined)
     throw new InputError(`host:${host} needs --hosts, or network.hosts in a file`);
   const hosts = zones.dcs * zones.racks;
@@ -180,11 +185,11 @@ function hostOf(host: number, { nodes, zones }: Place): Who {
   throw new InputError(`host:${host} has no node, because the hosts before it are filled first`);
 }
 
-/** WHO, then :in or :out, and :datagrams. */
-function cutOf(text: string, place: Place): Omit<PartitionSpec, "from"> | undefined {
+/** Parses NODES[:in|:out][:datagrams]. */
+function cutOf(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
   const [, name = "", direction, transport] =
     /^(.+?)(?::(in|out))?(?::(datagrams|udp))?$/.exec(text) ?? [];
-  const who = whoOf(name, place);
+  const who = parseNodes(name, cluster);
   if (who === undefined) return undefined;
   return {
     ...who,
@@ -193,15 +198,17 @@ function cutOf(text: string, place: Place): Omit<PartitionSpec, "from"> | undefi
   };
 }
 
-/** WHO or all, then the nodes of a batch. A share means the first ids. */
-function rollingOf(text: string, place: Place): Omit<OutageSpec, "from"> | undefined {
+/** Parses NODES[:BATCH_SIZE], where NODES may be "all". A share means the first ids. */
+function rollingOf(text: string, cluster: Cluster): Omit<OutageSpec, "from"> | undefined {
   const [, name = "", size = "1"] = /^((?:dc|zone|host):\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
   // A number is an id here, unless a node has it as its name.
-  const isId = /^\d+(\.\.\d+)?$/.test(name) && !place.names?.some((each) => String(each) === name);
-  const who = name === "all" ? { share: 1 } : whoOf(name, isId ? { nodes: place.nodes } : place);
+  const isId =
+    /^\d+(\.\.\d+)?$/.test(name) && !cluster.names?.some((each) => String(each) === name);
+  const who =
+    name === "all" ? { share: 1 } : parseNodes(name, isId ? { nodes: cluster.nodes } : cluster);
   if (who === undefined || who.role === "all") return undefined;
-  const batchSize = Math.min(Number(size), place.nodes);
+  const batchSize = Math.min(Number(size), cluster.nodes);
   if (who.role !== undefined || who.share === undefined) return { ...who, batchSize };
   if (!(who.share > 0 && who.share <= 1)) return undefined;
-  return { first: 0, count: Math.max(1, Math.round(who.share * place.nodes)), batchSize };
+  return { first: 0, count: Math.max(1, Math.round(who.share * cluster.nodes)), batchSize };
 }

@@ -5,7 +5,7 @@ import { NETWORK } from "../settings/table.js";
 
 const isTime = (value: unknown): boolean =>
   typeof value === "number" || (typeof value === "string" && /^[-+.\d]/.test(value));
-/** An empty text is no number, although `Number` reads it as 0. */
+/** An empty text is not a number, although `Number` reads it as 0. */
 const valueOf = (text: unknown): unknown =>
   String(text).trim() === "" || Number.isNaN(Number(text)) ? text : Number(text);
 

@@ -16,13 +16,13 @@ type Value = number | string;
 const PERIOD = "clock.periodMs";
 
 /** A key as it was typed. */
-interface Typed {
+interface GivenKey {
   readonly name: string;
   readonly key: SystemKey;
   readonly value: OrList<Value>;
 }
 
-function keysIn({ settings }: SettingsLayer, { parameters, systems = [] }: Protocol): Typed[] {
+function keysIn({ settings }: SettingsLayer, { parameters, systems = [] }: Protocol): GivenKey[] {
   return Object.entries(settings.parameters ?? {}).flatMap(([name, value]) => {
     const key = Object.hasOwn(parameters, name) ? undefined : findKey(systems, name);
     return key === undefined ? [] : [{ name, key, value }];
@@ -45,7 +45,7 @@ export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsL
     if (values.has(key.sets) && String(values.get(key.sets)) !== String(own)) {
       const field = layer.label(`parameters.${name}`);
       throw new InputError(
-        `${field} must be ${String(values.get(key.sets))}, as the model has one ${key.sets}, got ${shown(value)}`,
+        `${field} must be ${String(values.get(key.sets))}, because the model has only one ${key.sets}, got ${shown(value)}`,
       );
     }
     values.set(key.sets, own);

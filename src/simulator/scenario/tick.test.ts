@@ -52,7 +52,7 @@ describe("the tick of an event clock", () => {
     const coarse = await build({ protocol: "push", network, clock: { tickMs: 1 } });
     expect(coarse.clock.tickMs).toBe(1);
     expect(tickCaution(coarse)).toBe(
-      "100 % of the latencies are shorter than the tick of 1 ms and take a whole one",
+      "100 % of the latencies are shorter than the tick of 1 ms and are rounded up",
     );
     expect(tickCaution(await build({ protocol: "push", network }))).toBeUndefined();
   });

@@ -1,4 +1,7 @@
-/** Finds a tick for a network, because a latency and the time of a message on a link take whole numbers of ticks. */
+/**
+ * Chooses the tick length for a network. Latencies and transmission times are rounded to whole
+ * ticks.
+ */
 import { InputError } from "../../shared/errors.js";
 import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Network } from "../network/network.js";
@@ -14,13 +17,16 @@ type Distances = Pick<Network, "latency" | "topology">;
 /** Share of latencies that may be shorter than a tick, and then take one tick: the tail of a distribution. */
 const SHORT_SHARE_MAX = 0.1;
 
-/** Error of a hop's time from rounding its time on links: more than `tolerated` asks for a tick that reaches `aim`. */
+/**
+ * Relative rounding error per hop. Above `tolerated`, the tick is shortened until the error is
+ * within `aim`.
+ */
 const LINK_ERROR = { tolerated: 0.03, aim: 0.01 } as const;
 /** A node often sends about this many messages at once, and their times on its link add up. */
 const BURST_MESSAGES = 10;
 /** Stands for a message whose size only the steps know: a full packet. */
 const UNKNOWN_BYTES = 1500;
-/** Rates never ask for more ticks in a period, because a trial of many shards runs each tick. */
+/** The most ticks per period that link rates can cause. Sharded trials cannot skip empty ticks. */
 const LINK_TICKS_MAX = 100_000;
 
 type Linked = Pick<Scenario, "protocol" | "parameters" | "network" | "clock">;
@@ -39,7 +45,10 @@ export function withTickForRates(scenario: Linked): ClockSettings {
   return { ...clock, tickMs, periodTicks: Math.round(periodMs / tickMs) };
 }
 
-/** The share of a usual hop's time by which a tick can move it: half a tick on each link that takes as long. */
+/**
+ * The relative error in a typical hop's time from rounding: up to half a tick per rate-limited
+ * link.
+ */
 function linkError({ protocol, parameters, network, clock }: Linked, tickMs: number): number {
   const { bandwidth } = network.environment ?? {};
   const medians = latenciesOf(network).map((values) => medianOf(values));
@@ -62,7 +71,7 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
   return errorMs / hopMs;
 }
 
-/** Of at most a thousand evenly spaced values, because a graph may have millions. */
+/** The median of at most a thousand evenly spaced values, because a graph may have millions. */
 function medianOf(values: ArrayLike<number>): number {
   const count = Math.min(values.length, 1000);
   const some = Array.from(
@@ -105,7 +114,7 @@ function tickFor(network: Network, periodMs: number, label: Label): number {
   if (network.latency.kind !== "constant") return usable.at(-1) ?? TICKS_MS[0];
   throw new InputError(
     `${label("network.latencyMs")} must be at least ${TICKS_MS.at(-1)} ms, the shortest tick; ` +
-      `in rounds messages take no time: latency "round"`,
+      `for instant delivery, use latency "round"`,
   );
 }
 
@@ -137,7 +146,7 @@ export function tickCaution({
   const share = shareShorter(network, clock.tickMs);
   if (share <= SHORT_SHARE_MAX) return undefined;
   const percent = Math.round(share * 100);
-  return `${percent} % of the latencies are shorter than the tick of ${clock.tickMs} ms and take a whole one`;
+  return `${percent} % of the latencies are shorter than the tick of ${clock.tickMs} ms and are rounded up`;
 }
 
 /** Note for the user when the tick is too long for the rates of links, and the user chose one of them. */
@@ -148,8 +157,8 @@ export function linkCaution(
   const error = linkError(scenario, tickMs);
   if (scenario.hasShippedTimes === true || error <= LINK_ERROR.tolerated) return undefined;
   return (
-    `times on links are rounded to the tick of ${tickMs} ms, so a hop may be off by ` +
-    `${Math.round(error * 100)} %; a shorter clock.tickMs is more exact`
+    `transmission times are rounded to the tick of ${tickMs} ms, so a hop may be off by ` +
+    `${Math.round(error * 100)} %; a shorter clock.tickMs is more accurate`
   );
 }
 

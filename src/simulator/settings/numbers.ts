@@ -1,4 +1,4 @@
-/** Numbers that several settings take. */
+/** Numeric ranges shared by several settings. */
 
 /** Node ids are u32, and one value stays free to mean "no node". */
 export const NODES_MAX = 0xffff_fffe;

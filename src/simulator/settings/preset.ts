@@ -1,4 +1,4 @@
-/** The form of a preset: named settings, which those of a scenario replace. */
+/** A preset is a named set of default settings, which a scenario can override. */
 import type { CHURN, ENVIRONMENT } from "./environment.js";
 import type { ValuesOf } from "./setting.js";
 import type { CLOCK, NETWORK } from "./table.js";

@@ -47,7 +47,7 @@ export class SettingsReader<const T extends Settings> {
   /** @param limits a smaller range, where other settings require it */
   number(name: NamesOfKind<T, "number">, limits: Partial<NumberRange> = {}): number {
     const setting = this.#table[name];
-    if (setting?.kind !== "number") throw new Error(`hearsay bug: ${name} is no number`);
+    if (setting?.kind !== "number") throw new Error(`hearsay bug: ${name} is not a number`);
     const value: unknown = this.#given[name] ?? this.#defaultOf(name);
     if (value === undefined) throw this.#missing(name);
     return checkNumber(this.field(name), value, { ...setting.range, ...limits });
@@ -55,7 +55,7 @@ export class SettingsReader<const T extends Settings> {
 
   choice<N extends NamesOfKind<T, "choice">>(name: N): ValueOf<T[N]> {
     const setting = this.#table[name];
-    if (setting?.kind !== "choice") throw new Error(`hearsay bug: ${name} is no choice`);
+    if (setting?.kind !== "choice") throw new Error(`hearsay bug: ${name} is not a choice`);
     const value = this.#given[name] ?? setting.default;
     if (value === undefined) throw this.#missing(name);
     return checkChoice(this.field(name), value as string, choicesOf(setting)) as ValueOf<T[N]>;
@@ -65,12 +65,12 @@ export class SettingsReader<const T extends Settings> {
   refuseUnused(): void {
     for (const [name, { of = {} }] of Object.entries(this.#table)) {
       if (this.#given[name] === undefined) continue;
-      for (const [chooser, readers] of Object.entries(of)) {
+      for (const [chooser, applicableChoices] of Object.entries(of)) {
         const chosen = this.#chosen(chooser);
-        if (chosen === undefined || readers.includes(chosen)) continue;
+        if (chosen === undefined || applicableChoices.includes(chosen)) continue;
         throw new InputError(
           `${this.field(name)} has no effect with ${chooser} ${chosen}: leave it out, or set ` +
-            `${this.field(chooser, "later")} to ${readers.join(", ").replace(/, ([^,]*)$/, " or $1")}`,
+            `${this.field(chooser, "later")} to ${applicableChoices.join(", ").replace(/, ([^,]*)$/, " or $1")}`,
         );
       }
     }

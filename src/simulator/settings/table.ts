@@ -39,7 +39,7 @@ export const RUN = {
     flag: "--workers <count>",
     default: 1,
     range: { min: 1, max: 64, integer: true },
-    sentence: "threads that share one trial",
+    sentence: "worker threads per trial",
   },
   trials: {
     kind: "number",
@@ -48,7 +48,7 @@ export const RUN = {
     default: 5,
     // More trials would make intervals smaller than the error of the model itself.
     range: { min: 1, max: 10_000, integer: true },
-    sentence: "trials per backend; more in small runs",
+    sentence: "trials per backend; small runs get more by default",
   },
   seed: {
     kind: "number",
@@ -69,20 +69,20 @@ export const NETWORK = {
     sentence: "topology, or an edge list (plain or .gz)",
     choices: {
       complete: "every node may contact every other; takes no memory",
-      "k-out": "each node picks --degree others; picked nodes know it too",
+      "k-out": "each node picks --degree others; links work both ways",
       ring: "a circle, --degree neighbours on either side",
       "small-world": "a ring with some of its edges rewired at random",
       "scale-free": "preferential attachment: few hubs, many leaves",
       grid: "a square lattice, neighbours left, right, above, below",
-      reachable: "each node dials --degree of the few that can be dialled",
+      reachable: "each node dials --degree of the few reachable nodes",
       cyclon: "nodes swap entries of their views with the oldest peer",
       newscast: "nodes exchange whole views and keep the freshest entries",
       hyparview: "a few connections, repaired from a larger passive view",
       scamp: "views grow with ln n while nodes join, and then stay the same",
-      "framework-blind": "peer sampling that drops any entries",
+      "framework-blind": "peer sampling that drops random entries",
       "framework-healer": "peer sampling that drops the oldest entries",
       "framework-swapper": "peer sampling that drops what it sent",
-      file: "a network of yours: edge list, GraphML, GML, JSON ...: --network FILE",
+      file: "your own network: edge list, GraphML, GML, JSON ...: --network FILE",
     },
   },
   degree: {
@@ -112,7 +112,7 @@ export const NETWORK = {
     flag: "--graph-seed <number>",
     range: RUN.seed.range,
     of: { topology: RANDOM_TOPOLOGIES },
-    sentence: "one random graph for all trials, from this seed",
+    sentence: "use one random graph, from this seed, for all trials",
   },
   rewire: {
     ...share,
@@ -150,7 +150,7 @@ export const NETWORK = {
     kind: "switch",
     default: false,
     of: { topology: ["file", ...OVERLAY_TOPOLOGIES] },
-    sentence: "whether edges go one way, as the list has them; in overlays they do",
+    sentence: "whether edges are one-way; true by default for overlays",
   },
   lossRatio: {
     kind: "number",
@@ -170,20 +170,20 @@ export const NETWORK = {
       uniform: "between two delays: --latency uniform:10:100",
       lognormal: "around a median: --latency lognormal:50:0.5",
       zones: "short within a data centre, long between: zones:0.5:40",
-      pareto: "most near the shortest, a heavy tail: pareto:MEAN",
-      exponential: "many short and some long ones: exponential:MEAN",
+      pareto: "mostly short, with a heavy tail: pareto:MEAN",
+      exponential: "many short delays, some long: exponential:MEAN",
       edge: "the latency column of your file: --latency edge",
-      cities: "nodes on the world's cities, delay from distance",
+      cities: "nodes in world cities; delay depends on distance",
     },
   },
-  // Settings that are written behind the kind of latency in its flag have the order of the flag.
+  // The next settings are listed in the order in which they appear in --latency KIND:A:B.
   latencyMs: {
     ...delay,
     flag: "--latency MS",
     needed: true,
     of: { latency: ["constant", "lognormal", "zones", "pareto", "exponential"] },
     sentence:
-      "one-way delay; the median where it varies (pareto, exponential: the mean); within a data centre",
+      "one-way delay: the median (pareto, exponential: the mean; zones: within a data centre)",
   },
   latencyMsAcross: {
     ...delay,
@@ -237,13 +237,13 @@ export const NETWORK = {
   racks: {
     ...count,
     default: 1,
-    sentence: "racks in each data centre",
+    sentence: "racks per data centre",
   },
   hosts: {
     ...count,
     flag: "--hosts <count>",
     default: 1,
-    sentence: "hosts of all data centres together, in place of racks; each has consecutive ids",
+    sentence: "total number of hosts, instead of racks; each has consecutive ids",
   },
   selection: {
     kind: "choice",
@@ -251,10 +251,10 @@ export const NETWORK = {
     default: "uniform",
     sentence: "how nodes choose peers: degree, spatial ...",
     choices: {
-      uniform: "peers: all others or all neighbours alike",
+      uniform: "uniformly from all nodes, or from all neighbours",
       degree: "neighbours by degree^alpha; scale-free: hubs first",
       centrality: "neighbours by score^alpha: coreness, pagerank, ...",
-      zones: "outsideDc of the calls leave the data centre, the rack",
+      zones: "by zone, as set by outsideDc and outsideRack",
       nearest: "the nearest of some candidates, by delay",
       spatial: "at distance d by d^-rho, on a ring or torus of ids",
     },
@@ -278,11 +278,11 @@ export const NETWORK = {
     kind: "choice",
     default: "coreness",
     of: { selection: ["centrality"] },
-    sentence: "which score of a neighbour counts",
+    sentence: "centrality score used to weight neighbours",
     choices: {
       coreness: "the densest core that it belongs to",
-      pagerank: "how often a random walk comes by",
-      betweenness: "how many shortest paths lead over it",
+      pagerank: "how often a random walk visits it",
+      betweenness: "how many shortest paths pass through it",
     },
   },
   sources: {
@@ -291,7 +291,7 @@ export const NETWORK = {
     range: { min: 1, max: 1024, integer: true },
     default: 64,
     of: { selection: ["centrality"], score: ["betweenness"] },
-    sentence: "nodes from which paths are searched",
+    sentence: "number of source nodes sampled for betweenness",
   },
   outsideDc: {
     ...share,
@@ -331,7 +331,7 @@ export const NETWORK = {
   rowNodes: {
     ...count,
     of: { selection: ["spatial"], space: ["torus"] },
-    sentence: "nodes of a row; without it, nearly a square",
+    sentence: "nodes per row; by default the torus is nearly square",
   },
 } as const satisfies Settings;
 
@@ -340,14 +340,14 @@ export const CLOCK = {
     kind: "choice",
     flag: "--clock <kind>",
     sentence: "round or event",
-    choices: { round: "all nodes act in rounds", event: "each node acts in its own time" },
+    choices: { round: "all nodes act in rounds", event: "each node acts on its own timer" },
   },
   tickMs: {
     kind: "number",
     // From a microsecond to a minute of simulated time.
     range: { min: 0.001, max: 60_000, unit: "ms" },
     default: 1,
-    sentence: "event clock: simulated time of a tick",
+    sentence: "event clock: simulated time per tick",
   },
   periodMs: {
     kind: "number",
@@ -356,15 +356,15 @@ export const CLOCK = {
     range: { min: 0.001, max: 86_400_000, unit: "ms" },
     // Gossip interval of Serf and memberlist on a local network.
     default: 200,
-    sentence: "event clock: time between two actions of a node",
+    sentence: "event clock: interval between a node's actions",
   },
   timer: {
     kind: "choice",
     default: "periodic",
     sentence: "event clock: how a node's actions are spaced",
     choices: {
-      periodic: "at a phase of its own",
-      poisson: "after exponential times",
+      periodic: "at a fixed interval, each with its own phase",
+      poisson: "at exponentially distributed intervals",
       fresh: "a new phase in each period",
     },
   },
@@ -384,13 +384,13 @@ export const STOP = {
     flag: "--max-rounds <count>",
     range: { min: 1, max: 1e6, integer: true },
     default: 1000,
-    sentence: "round limit of a trial; by default enough for its events and timers",
+    sentence: "round limit per trial (default: enough for all faults and timers)",
   },
   minRounds: {
     kind: "number",
     flag: "--min-rounds <count>",
     range: { min: 1, max: 1e6, integer: true },
-    sentence: "a trial lasts at least this long, also when its question is answered",
+    sentence: "run at least this many rounds, even if the result is already known",
   },
 } as const satisfies Settings;
 
