@@ -12,4 +12,3 @@ it("compares times of two classes only when asked to", () => {
   checkClasses({ source: "c" }, b, false);
   checkClasses(a, b, true);
 });
-

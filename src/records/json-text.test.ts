@@ -39,4 +39,3 @@ describe("JSON", () => {
     expect(numbersIn({ series } as unknown as TrialRecord)).toBe(20);
   });
 });
-

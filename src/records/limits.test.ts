@@ -21,4 +21,3 @@ it.each(["run", "sweep", "validate", "views"] as const)(
     expect(limitsOf(z.toJSONSchema(parse), "").join("\n")).toMatchSnapshot();
   },
 );
-

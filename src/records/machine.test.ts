@@ -57,4 +57,3 @@ describe("a machine", () => {
     expect(machineOf({ [file]: "" }).container).toBe(name);
   });
 });
-

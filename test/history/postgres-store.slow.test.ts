@@ -78,7 +78,7 @@ describe.skipIf(!hasPostgres("tests of the history in PostgreSQL"))("in PostgreS
       expect((await run("rebuild")).stdout).toMatch(/^1 records? indexed\n$/);
       expect(await run("show", "gone")).toMatchObject({
         code: 2,
-        stderr: 'hearsay: "gone" means no record of the history in PostgreSQL\n',
+        stderr: 'hearsay: "gone" matches no record in the history in PostgreSQL\n',
       });
     });
 

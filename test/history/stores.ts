@@ -87,7 +87,7 @@ export function storeLaws(open: () => Promise<HistoryStore>): void {
     expect(await store.find("same-1")).toEqual(entry);
     expect(await store.find(entry.key.slice(0, 10))).toEqual(entry);
     await expect(store.find("same")).rejects.toThrow(/"same" matches 2 records in/);
-    await expect(store.find("gone")).rejects.toThrow(/"gone" means no record of/);
+    await expect(store.find("gone")).rejects.toThrow(/"gone" matches no record in/);
     await store.close();
   });
 

@@ -64,7 +64,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
 function warningLines({ claim, difference, settings }: MetamorphicWarning): string[] {
   const { protocol: _, ...given } = settings;
   return [
-    wrapped(`warning: expected that ${claim}, warningCount ${difference}`),
+    wrapped(`warning: expected that ${claim}, but ${difference}`),
     `  with: ${JSON.stringify(given)}`,
   ];
 }

@@ -36,7 +36,7 @@ import { wrapped } from "../../report/formats/text-table.js";
 import type { Result, Page } from "../frame/result.js";
 
 /**
- * A broken law fails the command, after all files are written.
+ * An invariant violation fails the command, after all files are written.
  * @throws InputError for too many nodes
  */
 export async function runMicroscope(
@@ -95,7 +95,7 @@ function refuseIncompatibleFlags({ queue, dryRun, goal, strict, link }: RunFlags
   if (other !== undefined) throw new InputError(`--microscope cannot be used with ${other}`);
 }
 
-/** The smallest case that breaks a law, as `hearsay check` found it. */
+/** The smallest case that violates an invariant, as `hearsay check` found it. */
 export async function caseResult(
   settings: Partial<ScenarioSettings>,
   out: string,
@@ -121,7 +121,7 @@ async function recordOnce(scenario: Scenario, command: string): Promise<Recordin
   return { ...recording, heading: { ...recording.heading, command } };
 }
 
-/** undefined for a trial that breaks a law. */
+/** undefined for a trial that violates an invariant. */
 async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   const pool = new WorkerPool(1);
   try {

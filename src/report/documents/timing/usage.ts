@@ -27,7 +27,7 @@ export function grownUsage(all: readonly TimingRow[]): TimingRow[] {
   );
 }
 
-/** "memory that stays 0.2 MiB → 78 MiB". */
+/** "memory held 0.2 MiB → 78 MiB". */
 export function usageText(row: TimingRow): string {
   const { exact } = row;
   const values = exact === null ? [] : [exact.base, exact.head];
