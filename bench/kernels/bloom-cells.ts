@@ -12,7 +12,7 @@ const STABLE = { probes: 3, most: 3, fade: 10 };
 const RULES: readonly Rule[] = [
   {
     id: "counting-insert",
-    title: "Counting filter, ten counters a key, six probes: insert",
+    title: "Counting filter, ten counters per key, six probes: insert",
     operation: "key",
     bytesPerKey: 5,
     run(own) {
@@ -24,7 +24,7 @@ const RULES: readonly Rule[] = [
   },
   {
     id: "counting-query",
-    title: "Counting filter, ten counters a key, six probes: query",
+    title: "Counting filter, ten counters per key, six probes: query",
     operation: "key",
     bytesPerKey: 5,
     setUp: ({ kernels, filterAt, filterBytes, hashesAt, size }) =>
@@ -35,7 +35,7 @@ const RULES: readonly Rule[] = [
   },
   {
     id: "stable-add-unseen",
-    title: "Stable filter, two cells a key: query, fade ten cells, set three",
+    title: "Stable filter, two cells per key: query, fade ten cells, set three",
     operation: "key",
     run(own) {
       emptied(own);

@@ -245,7 +245,7 @@ async function fixedSet(size: number): Promise<Prepared> {
 export const bloomFilterBenches: readonly KernelBench[] = [
   {
     id: "bloom/filter-strings",
-    title: "BloomFilter: add and ask for strings of eight characters",
+    title: "BloomFilter: insert and query strings of eight characters",
     scope: "end-to-end",
     operation: "key",
     sizes: [1000, 20_000, 200_000],
@@ -254,7 +254,7 @@ export const bloomFilterBenches: readonly KernelBench[] = [
   },
   {
     id: "bloom/filter-integers",
-    title: "BloomFilter: add and ask for a Uint32Array",
+    title: "BloomFilter: insert and query a Uint32Array",
     scope: "end-to-end",
     operation: "key",
     sizes: [1000, 20_000, 200_000, 2_000_000],
@@ -263,7 +263,7 @@ export const bloomFilterBenches: readonly KernelBench[] = [
   },
   {
     id: "bloom/call-add-unseen",
-    title: "Split-block filter: query and insert, a call per key",
+    title: "Split-block filter: query and insert, one call per key",
     scope: "call",
     operation: "key",
     sizes: [4_000, 100_000, 1_000_000],
@@ -272,7 +272,7 @@ export const bloomFilterBenches: readonly KernelBench[] = [
   },
   {
     id: "fingerprints/fixed-filter",
-    title: "FixedFilter: build from a Uint32Array, then ask",
+    title: "FixedFilter: build from a Uint32Array, then query",
     scope: "end-to-end",
     operation: "key",
     sizes: [1000, 20_000, 200_000],

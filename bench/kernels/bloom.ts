@@ -141,7 +141,7 @@ const RULES: readonly Rule[] = [
   },
   {
     id: "ones",
-    title: "Bits that are set: population count of a filter",
+    title: "Population count of a filter",
     operation: "byte",
     setUp: ({ kernels, filterAt, blocks, hashesAt, size }) =>
       kernels.splitInsert(filterAt, blocks, hashesAt, size),

@@ -54,7 +54,7 @@ const RULES: readonly Rule[] = [
   },
   {
     id: "fuse-build",
-    title: "Binary fuse filter: places, peeling, assignment",
+    title: "Binary fuse filter: positions, peeling, assignment",
     operation: "key",
     sizes: [4_000, 100_000, 1_000_000],
     bytesPerKey: 40,

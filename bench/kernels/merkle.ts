@@ -180,7 +180,7 @@ function levelsBench(fanout: MerkleFanout): KernelBench {
 function updateBench(fanout: MerkleFanout): KernelBench {
   return treeBench({
     name: "update",
-    title: `Point updates of a Merkle tree up to its root, there and back, fanout ${fanout}`,
+    title: `Point updates of a Merkle tree up to its root, applied and undone, fanout ${fanout}`,
     operation: "update",
     fanout,
     fixture: oneTree(fanout),
@@ -250,8 +250,8 @@ function populationBench(what: "update" | "diff"): KernelBench {
     kernel: `population-${what}`,
     title:
       what === "update"
-        ? `Updates of one tree of ${leaves} leaves per node, random nodes, there and back`
-        : `Comparisons of random pairs among one tree of ${leaves} leaves per node`,
+        ? `Updates of random nodes' ${leaves}-leaf trees, applied and undone`
+        : `Comparisons between random nodes' ${leaves}-leaf trees`,
     operation: what === "update" ? "update" : "pair",
     fanout,
     sizes: [2 ** 6, 2 ** 12, 2 ** 18],
@@ -311,7 +311,7 @@ function plainRoot(items: readonly Buffer[]): Buffer {
 /** What a user calls: items as keys and versions in, a root out. */
 const endToEnd: KernelBench = {
   id: "merkle/build/end-to-end",
-  title: "MerkleTree.build with a leaf per item and its root, fanout 2, beside packages on SHA-256",
+  title: "MerkleTree.build with one leaf per item, fanout 2, compared with SHA-256 packages",
   scope: "end-to-end",
   operation: "item",
   sizes: [2 ** 8, 2 ** 11, 2 ** 14],
@@ -333,7 +333,9 @@ const endToEnd: KernelBench = {
       run: () => tree.build(keys, versions),
       ...(expected === undefined
         ? { digest: () => tree.root() }
-        : { check: () => (tree.root().length === 64 ? undefined : "its root has no 64 digits") }),
+        : {
+            check: () => (tree.root().length === 64 ? undefined : "its root is not 64 digits long"),
+          }),
       dispose: () => tree.dispose(),
     });
     const items = Array.from(keys, (key, i) => {

@@ -32,7 +32,7 @@ export class NativeVersions {
 
   #build(source: string): string {
     const file = join(packageRoot, "bench", "native", source);
-    if (!existsSync(file)) throw new Error(`bench/native/${source} is not here`);
+    if (!existsSync(file)) throw new Error(`bench/native/${source} is missing`);
     const program = join(this.folder, source.replace(/\.c$/, ""));
     if (existsSync(program)) return program;
     for (const compiler of ["gcc", "cc"]) {
@@ -42,7 +42,7 @@ export class NativeVersions {
       if (status === 0) return program;
       throw new Error(`${compiler}: ${stderr.split("\n")[0] ?? ""}`);
     }
-    throw new Error("no C compiler here: apt-get install gcc libc6-dev");
+    throw new Error("no C compiler found: apt-get install gcc libc6-dev");
   }
 
   dispose(): void {

@@ -369,7 +369,7 @@ export const peersBenches: readonly KernelBench[] = [
   uniformBench("distinct", "Three distinct peers per node", K),
   tableBench(
     "neighbours",
-    { title: "Three distinct of 16 neighbours per node", operation: "peer" },
+    { title: "Three distinct neighbours out of 16 per node", operation: "peer" },
     { sizes: ROW_SIZES, results: all, peers: K, resultBytes: K * 4, tableBytes: 4 + DEGREE * 4 },
     neighbours,
     rowVariants,
@@ -397,7 +397,7 @@ export const peersBenches: readonly KernelBench[] = [
   ),
   tableBench(
     "round-robin",
-    { title: "Next peer in order per node", operation: "peer" },
+    { title: "Next round-robin peer per node", operation: "peer" },
     { sizes: ROW_SIZES, results: all, peers: 1, resultBytes: 4, tableBytes: 0 },
     ({ space: { kernels }, outAt, nodes }) =>
       () =>
@@ -424,7 +424,7 @@ export const peersBenches: readonly KernelBench[] = [
   },
   {
     id: "peers/sampler-peer",
-    title: "PeerSampler.peer, node after node",
+    title: "PeerSampler.peer, nodes in sequence",
     scope: "call",
     operation: "peer",
     sizes: [2 ** 12, 2 ** 16],

@@ -68,7 +68,7 @@ class Fixture {
 
 const insertBench: KernelBench = {
   id: "reconcile/iblt/insert",
-  title: "Insert ids into an IBLT of 1.5 cells an id, 4 hashes",
+  title: "Insert ids into an IBLT with 1.5 cells per id, 4 hashes",
   scope: "compute",
   operation: "id",
   sizes: [1000, 16_000, 250_000, 2_000_000],
@@ -146,7 +146,7 @@ async function peerInsert(ids: BigUint64Array, cells: number): Promise<KernelVar
 
 const decodeBench: KernelBench = {
   id: "reconcile/iblt/decode",
-  title: "Subtract two IBLTs of 3 cells a difference and decode",
+  title: "Subtract two IBLTs with 3 cells per difference, and decode",
   scope: "compute",
   operation: "difference",
   sizes: [100, 1000, 20_000, 250_000],
@@ -256,7 +256,7 @@ function ratelessSizes(size: number): { symbols: number; bytes: number; sizes: n
 
 const encodeBench: KernelBench = {
   id: "reconcile/rateless/encode",
-  title: "1.5 rateless coded symbols an id, from the ids",
+  title: "Encode ids as 1.5 rateless coded symbols each",
   scope: "compute",
   operation: "id",
   sizes: [1000, 16_000, 250_000],

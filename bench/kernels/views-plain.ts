@@ -65,7 +65,7 @@ export class PlainViews {
   check(): string | undefined {
     for (let node = 0; node < this.#nodes; node++) {
       const ids = this.#load(node).map(({ id }) => id);
-      if (new Set(ids).size < this.#shape.view) return `node ${node} knows somebody twice`;
+      if (new Set(ids).size < this.#shape.view) return `node ${node} has a duplicate peer`;
       if (ids.includes(node)) return `node ${node} knows itself`;
     }
     return undefined;

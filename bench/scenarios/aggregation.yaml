@@ -2,7 +2,7 @@
 # mean of their values or how many they are: every value pushed to all, compared with push-sum,
 # push-pull averaging and a sketch of 64 variates. Averaging ends when every node is within 1 % of
 # the truth, the sketch when all nodes have the same one.
-title: What does aggregation save, beside spreading every value?
+title: What does aggregation save compared with spreading every value?
 answer: [bytesPerNode, timeTo99]
 scenarios:
   - name: every-value

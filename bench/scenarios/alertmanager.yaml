@@ -4,7 +4,7 @@ title: How often does Alertmanager send an alert twice?
 answer: [notificationsPerAlert, notificationDelay]
 scenarios:
   - name: quiet
-    title: Nothing happens
+    title: No faults
     protocol: alertmanager-ha
     preset: alertmanager
     nodes: 10
@@ -23,7 +23,7 @@ scenarios:
 
   - name: partition
     against: quiet
-    title: Three tenths are cut off for three minutes
+    title: 30 % are cut off for three minutes
     protocol: alertmanager-ha
     preset: alertmanager
     nodes: 10

@@ -110,7 +110,7 @@ scenarios:
 
   - name: blocks-whole
     answer: [staleExpected, deliveredMsTo99]
-    title: Whole blocks, checked in 0.2 s
+    title: Full blocks, checked in 0.2 s
     protocol: bitcoin-block-compact
     preset: bitcoin
     nodes: 1000

@@ -6,7 +6,7 @@ title: How long until a newcomer to a BitTorrent swarm is connected, and what if
 answer: [connectedShare, connectedMsTo90]
 scenarios:
   - name: tracker
-    title: A tracker names 50 peers
+    title: A tracker returns 50 peers
     protocol: bt-pex
     preset: &swarm bittorrent
     nodes: 300
@@ -16,7 +16,7 @@ scenarios:
     environment: &churn { churn: { law: exponential, session: 60 min, downtime: 20 min } }
 
   - name: lost-1
-    title: The tracker is lost after 10 min and the DHT names one peer
+    title: The tracker is lost after 10 min and the DHT returns one peer
     against: tracker
     protocol: bt-pex
     preset: *swarm
@@ -27,7 +27,7 @@ scenarios:
     environment: *churn
 
   - name: lost-8
-    title: The tracker is lost after 10 min and the DHT names eight peers
+    title: The tracker is lost after 10 min and the DHT returns eight peers
     against: tracker
     protocol: bt-pex
     preset: *swarm
@@ -38,7 +38,7 @@ scenarios:
     environment: *churn
 
   - name: lost-silent
-    title: The DHT names eight peers and peers do not report others
+    title: The DHT returns eight peers and peer exchange is off
     against: tracker
     protocol: bt-pex
     preset: *swarm

@@ -2,7 +2,7 @@
 # each second, for half a minute. After ten seconds a tenth to 95 % of them crash. A tree over
 # HyParView, which repairs itself, is compared with plain gossip, whose nodes do not know which
 # nodes crashed.
-title: Whom does a broadcast reach after many nodes crashed at once, along a tree and by gossip?
+title: Does a tree or gossip reach more nodes after a mass crash?
 answer: [deliveryLast, deliveryLeast, redundancy]
 scenarios:
   - name: tree-10

@@ -3,7 +3,7 @@
 # 8 and 12; a restart; nodes that stop for 6 s now and then (garbage collection), which low
 # thresholds declare dead; a schema change is as old as a heartbeat of node 0 (agreementSteps).
 # Steps are tenths of a second.
-title: How fast does Cassandra notice what fails, and at what price?
+title: How fast does Cassandra detect failures, and at what cost?
 answer: [allKnow, falseAlarmsPerNodeHour, bytesPerNodeSecond]
 scenarios:
   - name: crash-one-8
@@ -49,7 +49,7 @@ scenarios:
     environment: { outages: [{ from: "60 s", share: 0.1 }] }
 
   - name: crash-rack
-    title: A rack crashes, 5 % of the nodes, threshold 8
+    title: A rack (5 % of nodes) crashes, threshold 8
     protocol: cassandra-gossip
     nodes: 1000
     trials: 3
@@ -59,7 +59,7 @@ scenarios:
     environment: { outages: [{ from: "60 s", share: 0.05, of: racks }] }
 
   - name: restart
-    title: One node restarts after 40 s with nothing but its disk
+    title: One node restarts after 40 s with only its disk state
     protocol: cassandra-gossip
     nodes: 1000
     trials: 3
@@ -69,7 +69,7 @@ scenarios:
     environment: { outages: [{ from: "60 s", until: "100 s", first: 0, state: lost }] }
 
   - name: slow-5
-    title: 5 % stop for 6 s every 20 s, threshold 5
+    title: 5 % pause for 6 s every 20 s, threshold 5
     protocol: cassandra-gossip
     parameters: { threshold: 5 }
     nodes: 1000
@@ -81,7 +81,7 @@ scenarios:
       outages: [{ from: "30 s", until: "36 s", every: "20 s", share: 0.05, effect: pause }]
 
   - name: slow-3
-    title: 5 % stop for 6 s every 20 s, threshold 3
+    title: 5 % pause for 6 s every 20 s, threshold 3
     protocol: cassandra-gossip
     parameters: { threshold: 3 }
     nodes: 1000
@@ -103,7 +103,7 @@ scenarios:
     environment: { partitions: [{ from: "60 s", until: "100 s", dc: 1 }] }
 
   - name: alone
-    title: Phi alone, heartbeats straight from subjects, 5 % lost
+    title: Phi alone, direct heartbeats, 5 % lost
     protocol: phi-accrual
     parameters: { spreading: direct }
     nodes: 1000
@@ -126,7 +126,7 @@ scenarios:
       outages: [{ from: "60 s", until: "65 s", first: 0, share: 1, batches: 25, state: lost }]
 
   - name: loss-20
-    title: One node crashes, threshold 8, 20 % of the packets are lost below TCP
+    title: One node crashes, threshold 8, 20 % packet loss under TCP
     protocol: cassandra-gossip
     nodes: 1000
     trials: 3
@@ -137,7 +137,7 @@ scenarios:
     environment: { outages: [{ from: "60 s", first: 0 }] }
 
   - name: alone-loss-20
-    title: Phi alone, heartbeats straight from subjects, 20 % lost
+    title: Phi alone, direct heartbeats, 20 % lost
     protocol: phi-accrual
     parameters: { spreading: direct }
     nodes: 1000

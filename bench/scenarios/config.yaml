@@ -1,6 +1,6 @@
 # How does a configuration spread, and how does a bad one go away? 10,000 nodes: the payload pushed, exchanged, in
 # chunks; five changes during a partition with one writer and with two; a bad change with and without canaries.
-title: How does a configuration reach all nodes soonest, and for the fewest bytes?
+title: What is the fastest and cheapest way to distribute a configuration?
 answer: [timeTo100, bytesPerNode]
 scenarios:
   - name: push
@@ -22,7 +22,7 @@ scenarios:
 
   - name: chunks
     against: push
-    title: Exchanged in 16 chunks, 4 in a message
+    title: Exchanged in 16 chunks, 4 per message
     protocol: config-spread
     nodes: 10000
     trials: 5

@@ -1,6 +1,6 @@
 # My Consul cluster has 5,000 nodes: when is a dead one gone, and what would halve that time? Consul's LAN settings, 2 %
 # loss, one crash; then a shorter suspicion, and probes twice as often.
-title: "My Consul cluster has {nodes} nodes: when is a dead one gone, and what would halve that time?"
+title: "My Consul cluster has {nodes} nodes: how soon is a crash detected, and what would halve that?"
 answer: [allKnow, bytesPerNodeSecond]
 scenarios:
   - name: consul

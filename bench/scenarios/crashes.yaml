@@ -64,7 +64,7 @@ scenarios:
 
   - name: mongering-kept
     against: mongering
-    title: Rumor mongering, a tenth restarts when it has passed the rumor on, state kept
+    title: Rumor mongering, 10 % restart after forwarding the rumor, state kept
     protocol: rumor-mongering
     parameters: { mode: push, k: 4 }
     nodes: 1e5
@@ -73,7 +73,7 @@ scenarios:
 
   - name: mongering-lost
     against: mongering
-    title: Rumor mongering, a tenth restarts when it has passed the rumor on, state lost
+    title: Rumor mongering, 10 % restart after forwarding the rumor, state lost
     protocol: rumor-mongering
     parameters: { mode: push, k: 4 }
     nodes: 1e5

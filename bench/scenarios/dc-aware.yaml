@@ -7,7 +7,7 @@ title: What does it cost to keep gossip within data centres?
 answer: [crossDcBytes, timeTo99]
 scenarios:
   - name: uniform
-    title: Peers anywhere
+    title: Uniform peers
     protocol: push-pull
     nodes: 1e5
     network: { dcs: 10, racks: 20 }
@@ -46,7 +46,7 @@ scenarios:
     trials: 3
 
   - name: cities
-    title: Between cities, peers anywhere
+    title: Between cities, uniform peers
     protocol: push-pull
     nodes: 1e5
     network: { latency: cities }

@@ -4,7 +4,7 @@ title: How much memory does deduplication need?
 answer: [deliveredShare, filterBytesPerNode]
 scenarios:
   - name: exact
-    title: Exact set of the rumors alive
+    title: Exact set of active rumors
     protocol: rumor-stream
     parameters: { fanout: 4, rumors: 300, rumorsPerRound: 2, lifetimeRounds: 20, filter: exact }
     nodes: 1e4

@@ -1,7 +1,7 @@
 # What does churn do to lookups in a DHT, and which setting repairs it? 1000 nodes are up for an hour and away for 20 minutes, on
 # average. After an hour of that 1000 lookups are measured: tables without maintenance, the refresh of BEP 5, pings, and pings
 # with a shorter time-out.
-title: What does churn do to lookups in a DHT, and which setting repairs it?
+title: How does churn affect DHT lookups, and which setting helps?
 answer: [lookupMs, upkeep]
 scenarios:
   - name: calm

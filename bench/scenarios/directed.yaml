@@ -22,7 +22,7 @@ scenarios:
 
   - name: by-betweenness
     against: uniform
-    title: Push-pull, neighbours by how many shortest paths they lie on
+    title: Push-pull, neighbours by betweenness centrality
     protocol: push-pull
     nodes: 1e5
     network:

@@ -1,7 +1,7 @@
 # When is a block final, and do all reach the next producer in time? 21 producers are spread among 200 nodes in the cities of
 # the world, 50 Mbit/s each, and make a block of 50 kB every half second. The rows change the rule of finality, the links
 # between producers, and the size of blocks. In the last one 7 producers are cut off, so that no side has two thirds.
-title: When is a block of elected producers final, and do all reach the next producer in time?
+title: How soon is a DPoS block final, and does it reach the next producer in time?
 answer: [finalityLagMs, missedSlots]
 scenarios:
   - name: dpos-legacy
@@ -25,7 +25,7 @@ scenarios:
     environment: *links
   - name: dpos-unlinked
     against: dpos-legacy
-    title: "Producers have no links of their own"
+    title: "Producers have no direct links"
     answer: [missedSlots, finalityLagMs]
     protocol: dpos-blocks
     nodes: 200

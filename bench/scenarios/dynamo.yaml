@@ -2,11 +2,11 @@
 # three replicas per key: quorums that overlap and that do not; a tenth of the nodes, then a rack,
 # down for 40 s with and without hints; a partition; trees against whole lists; nodes that leave the
 # ring and join it. A node coordinates one operation per second.
-title: What do quorums, hints and repair gain in a replicated store?
+title: How much do quorums, hints and repair help a replicated store?
 answer: [staleShare, failedWriteShare]
 scenarios:
   - name: quorum-2-2
-    title: R = W = 2, nothing happens
+    title: R = W = 2, no faults
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -24,7 +24,7 @@ scenarios:
     parameters: { readQuorum: 1, writeQuorum: 1 }
 
   - name: hot-keys
-    title: One key in each range, 40 ms apart
+    title: One key per range, 40 ms apart
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -34,7 +34,7 @@ scenarios:
     parameters: { activeKeys: 1, tokens: 1, writeShare: 1, requestTimeout: 900 }
 
   - name: crash-tenth
-    title: A tenth is down for 40 s
+    title: 10 % are down for 40 s
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -44,7 +44,7 @@ scenarios:
 
   - name: crash-no-hints
     against: crash-tenth
-    title: A tenth is down for 40 s, no hints
+    title: 10 % are down for 40 s, no hints
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -54,7 +54,7 @@ scenarios:
     environment: { outages: [{ from: "20 s", until: "60 s", share: 0.1 }] }
 
   - name: crash-lists
-    title: A tenth is down for 40 s, no hints, whole lists compared
+    title: 10 % are down for 40 s, no hints, full lists compared
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -64,7 +64,7 @@ scenarios:
     environment: { outages: [{ from: "20 s", until: "60 s", share: 0.1 }] }
 
   - name: crash-rack
-    title: A rack, a tenth of the nodes, is down for 40 s
+    title: A rack (10 % of nodes) is down for 40 s
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -131,7 +131,7 @@ scenarios:
     environment: { outages: [{ from: "20 s", until: "25 s", first: 0, share: 1, batches: 20 }] }
 
   - name: loss
-    title: 5 % of the packets are lost below TCP
+    title: 5 % packet loss under TCP
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300
@@ -140,7 +140,7 @@ scenarios:
     network: { lossRatio: 0.05 }
 
   - name: slow
-    title: A tenth stops for 5 s every 20 s
+    title: 10 % pause for 5 s every 20 s
     protocol: dynamo-kv
     preset: dynamo
     nodes: 300

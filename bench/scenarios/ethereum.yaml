@@ -72,7 +72,7 @@ scenarios:
     parameters: { items: 5, messageBytes: 1000000, version: v1.2 }
 
   - name: transactions
-    title: Transactions, whole to some peers
+    title: Transactions, in full to some peers
     protocol: eth-tx-sqrt
     nodes: 5000
     trials: 3

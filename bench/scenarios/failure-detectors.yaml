@@ -3,7 +3,7 @@
 # nodes pause for one second in every five. One node crashes. Each period is as short as these bytes
 # allow: 20 ms for SWIM, 100 ms for Lifeguard and phi, and a second, its minimum, for Redis Cluster,
 # which runs over TCP. Two shorter timeouts show what it can do with more bytes.
-title: Which failure detector finds a crash soonest for the same bytes?
+title: Which failure detector is fastest for the same bandwidth?
 answer: [allKnow, falseAlarmsPerNodeHour, bytesPerNodeSecond]
 scenarios:
   - name: phi-3

@@ -46,7 +46,7 @@ scenarios:
     observe: false
 
   - name: median-counter
-    title: Push-pull that stops by the median of its contacts
+    title: Push-pull with median-counter termination
     protocol: median-counter
     nodes: 1e5
     trials: 10
@@ -84,7 +84,7 @@ scenarios:
     observe: false
 
   - name: rm-push-limit
-    title: Rumor mongering by push, k = 4, one connection a node and round
+    title: Rumor mongering by push, k = 4, one connection per node per round
     protocol: rumor-mongering
     parameters: { mode: push, k: 4, connectionLimit: 1 }
     nodes: 1e5
@@ -134,7 +134,7 @@ scenarios:
     observe: false
 
   - name: probabilistic
-    title: Pass the rumor on to 11 peers with probability 0.75
+    title: Forward the rumor to 11 peers with probability 0.75
     protocol: gossip-p
     parameters: { fanout: 11, p0: 0.75 }
     nodes: 1e5
@@ -143,7 +143,7 @@ scenarios:
     observe: false
 
   - name: probabilistic-heard
-    title: Wait a round, then pass it on to 8 peers unless three copies came
+    title: Wait a round, then forward to 8 peers unless three copies arrived
     protocol: gossip-p
     parameters: { fanout: 8, p0: 1, wait: 1, copiesMax: 3 }
     nodes: 1e5
@@ -152,7 +152,7 @@ scenarios:
     observe: false
 
   - name: zones
-    title: Push-pull in 10 data centres, a tenth of the calls leaves its own
+    title: Push-pull in 10 data centres, 10 % of calls are remote
     protocol: push-pull
     network: { dcs: 10, racks: 20, selection: zones, outsideDc: 0.1 }
     nodes: 1e5
@@ -188,7 +188,7 @@ scenarios:
     observe: false
 
   - name: rumor-back-up
-    title: Rumors to two peers (k = 2), anti-entropy every 10 rounds behind them
+    title: Rumors to two peers (k = 2), anti-entropy every 10 rounds as backup
     protocol: anti-entropy
     parameters: { method: rateless-iblt, every: 10, k: 2, fanout: 2, entryBytes: 256 }
     nodes: 1e5

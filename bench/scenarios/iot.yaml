@@ -1,7 +1,7 @@
 # What does gossip cost a battery? A thousand sensors spread one reading to all, by push-pull once in 10 s. Their radios
 # use 56.4 mW while they listen (CC2420 for IEEE 802.15.4: 18.8 mA at 3 V, by its data sheet) and no more while they
 # send. Their power during sleep is left out. Awake always, half, a fifth and a tenth of the time.
-title: What does gossip cost a battery?
+title: How much battery power does gossip use?
 answer: [joulesPerNode, timeTo99]
 scenarios:
   - name: always

@@ -1,11 +1,11 @@
 # How should every node's proxy learn which pods exist: from an API server that all watch, gossip, or Consul's agents and
 # servers? 1000 nodes, 30 pods each, 1000 services: a rolling update; a node, a tenth and a rack crash; a tenth restarts at
 # once; a rolling restart of all; a third cut off for half a minute; 5 % loss; nodes that stop. Steps are a tenth of a period.
-title: "Service discovery: which is soonest, watches, gossip or agents?"
+title: "Service discovery: are watches, gossip or agents fastest?"
 answer: [knownByAll, deadRequestShare]
 scenarios:
   - name: watch-update
-    title: An API server's watches, a rolling update of 32 pods
+    title: API server watches, a rolling update of 32 pods
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -25,7 +25,7 @@ scenarios:
     parameters: { pattern: rolling, changes: 64, changeInterval: 10000 }
 
   - name: consul-update
-    title: Consul's agents and servers, a rolling update of 32 pods
+    title: Consul agents and servers, a rolling update of 32 pods
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -35,7 +35,7 @@ scenarios:
     parameters: { pattern: rolling, changes: 64, changeInterval: 10000 }
 
   - name: watch-crash
-    title: An API server's watches, one node crashes
+    title: API server watches, one node crashes
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -57,7 +57,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", first: 31 }] }
 
   - name: consul-crash
-    title: Consul's agents and servers, one node crashes
+    title: Consul agents and servers, one node crashes
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -68,7 +68,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", first: 31 }] }
 
   - name: watch-tenth
-    title: An API server's watches, a tenth of the nodes crashes
+    title: API server watches, 10 % of the nodes crash
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -79,7 +79,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", share: 0.1 }] }
 
   - name: gossip-tenth
-    title: Gossip, a tenth of the nodes crashes
+    title: Gossip, 10 % of the nodes crash
     protocol: k8s-endpoint-churn
     preset: endpoint-gossip
     nodes: 1000
@@ -90,7 +90,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", share: 0.1 }] }
 
   - name: consul-tenth
-    title: Consul's agents and servers, a tenth of the nodes crashes
+    title: Consul agents and servers, 10 % of the nodes crash
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -101,7 +101,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", share: 0.1 }] }
 
   - name: watch-rack
-    title: An API server's watches, a rack crashes, 5 % of the nodes
+    title: API server watches, a rack (5 % of nodes) crashes
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -113,7 +113,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", share: 0.05, of: racks }] }
 
   - name: gossip-rack
-    title: Gossip, a rack crashes, 5 % of the nodes
+    title: Gossip, a rack (5 % of nodes) crashes
     protocol: k8s-endpoint-churn
     preset: endpoint-gossip
     nodes: 1000
@@ -125,7 +125,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", share: 0.05, of: racks }] }
 
   - name: consul-rack
-    title: Consul's agents and servers, a rack crashes, 5 % of the nodes
+    title: Consul agents and servers, a rack (5 % of nodes) crashes
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -137,7 +137,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", share: 0.05, of: racks }] }
 
   - name: watch-restart
-    title: An API server's watches, a tenth restarts at once, down for 20 s
+    title: API server watches, 10 % restart at once, down for 20 s
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -148,7 +148,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", until: "30 s", first: 0.1, share: 0.1, state: lost }] }
 
   - name: gossip-restart
-    title: Gossip, a tenth restarts at once, down for 20 s
+    title: Gossip, 10 % restart at once, down for 20 s
     protocol: k8s-endpoint-churn
     preset: endpoint-gossip
     nodes: 1000
@@ -159,7 +159,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", until: "30 s", first: 0.1, share: 0.1, state: lost }] }
 
   - name: consul-restart
-    title: Consul's agents and servers, a tenth restarts at once, down for 20 s
+    title: Consul agents and servers, 10 % restart at once, down for 20 s
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -170,7 +170,7 @@ scenarios:
     environment: { outages: [{ from: "10 s", until: "30 s", first: 0.1, share: 0.1, state: lost }] }
 
   - name: watch-rolling
-    title: An API server's watches, all nodes restart in 20 batches, each down for 2 s
+    title: API server watches, all nodes restart in 20 batches, each down for 2 s
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -182,7 +182,7 @@ scenarios:
       { outages: [{ from: "10 s", until: "12 s", first: 10, share: 1, batches: 20, state: lost }] }
 
   - name: watch-drain
-    title: An API server's watches, all nodes restart in 20 batches, each drained 5 s before and down for 2 s
+    title: API server watches, all nodes restart in 20 batches, each drained 5 s before and down for 2 s
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -219,7 +219,7 @@ scenarios:
       { outages: [{ from: "10 s", until: "12 s", first: 10, share: 1, batches: 20, state: lost }] }
 
   - name: consul-rolling
-    title: Consul's agents and servers, all nodes restart in 20 batches, each down for 2 s
+    title: Consul agents and servers, all nodes restart in 20 batches, each down for 2 s
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -231,7 +231,7 @@ scenarios:
       { outages: [{ from: "10 s", until: "12 s", first: 10, share: 1, batches: 20, state: lost }] }
 
   - name: watch-partition
-    title: An API server's watches, a third is cut off for 30 s while pods change
+    title: API server watches, a third is cut off for 30 s while pods change
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -255,7 +255,7 @@ scenarios:
     network: { dcs: 3 }
 
   - name: consul-partition
-    title: Consul's agents and servers, a third is cut off for 30 s while pods change
+    title: Consul agents and servers, a third is cut off for 30 s while pods change
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -267,7 +267,7 @@ scenarios:
     network: { dcs: 3 }
 
   - name: watch-loss
-    title: An API server's watches, 5 % of the packets are lost
+    title: API server watches, 5 % of the packets are lost
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -289,7 +289,7 @@ scenarios:
     network: { lossRatio: 0.05 }
 
   - name: consul-loss
-    title: Consul's agents and servers, 5 % of the packets are lost
+    title: Consul agents and servers, 5 % of the packets are lost
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000
@@ -300,7 +300,7 @@ scenarios:
     network: { lossRatio: 0.05 }
 
   - name: watch-slow
-    title: An API server's watches, a tenth of the nodes stops for 5 s
+    title: API server watches, 10 % of the nodes pause for 5 s
     protocol: k8s-endpoint-churn
     preset: kubernetes
     nodes: 1000
@@ -312,7 +312,7 @@ scenarios:
       { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: pause }] }
 
   - name: gossip-slow
-    title: Gossip, a tenth of the nodes stops for 5 s
+    title: Gossip, 10 % of the nodes pause for 5 s
     protocol: k8s-endpoint-churn
     preset: endpoint-gossip
     nodes: 1000
@@ -324,7 +324,7 @@ scenarios:
       { outages: [{ from: "10 s", until: "15 s", first: 0.1, share: 0.1, effect: pause }] }
 
   - name: consul-slow
-    title: Consul's agents and servers, a tenth of the nodes stops for 5 s
+    title: Consul agents and servers, 10 % of the nodes pause for 5 s
     protocol: k8s-endpoint-churn
     preset: consul-catalog
     nodes: 1000

@@ -15,7 +15,7 @@ scenarios:
     environment: &churn { churn: { law: exponential, session: 60 min, downtime: 20 min } }
 
   - name: contacts
-    title: Gossip, closer and closer contacts
+    title: Gossip, ever closer contacts
     against: table
     protocol: dht-gossip-lookup
     nodes: 1000

@@ -1,7 +1,7 @@
 # What does 1, 5, 20 % loss do? Modes that continue until all know need more rounds and messages. A
 # mode that sends a fixed number of messages misses more nodes. A mode with feedback sends more
 # automatically. See docs/suites/faults.md.
-title: "What does 1, 5, 20 % loss do?"
+title: "What is the effect of 1, 5 and 20 % loss?"
 answer: [timeTo100, messagesPerNode]
 scenarios:
   - name: push-0

@@ -1,7 +1,7 @@
 # How fast does a partial mesh learn that a link has changed, and how long do peers route by an outdated topology? 100
 # peers as in Weave Net, which broadcast changes along trees and exchange everything every 30 s. Eight links go and come
 # back, one every 5 s; then 16 at a time, a dense mesh, a partition, and exchanges alone.
-title: How soon do all peers of a mesh know of a changed link?
+title: How soon do all mesh peers learn of a link change?
 answer: [learnMsP99, bytesPerNodeSecond]
 scenarios:
   - name: mesh-3
@@ -22,7 +22,7 @@ scenarios:
     network: { degree: 10 }
 
   - name: at-once
-    title: 16 links go at once, and come back
+    title: 16 links fail at once, then recover
     protocol: weave-mesh-topology
     preset: weave
     nodes: 100

@@ -1,7 +1,7 @@
 # How long is an address without its speaker, or with two? 32 MetalLB speakers, 16 addresses, memberlist's LAN
 # defaults: one speaker crashes, three crash, a third is cut off for a minute, five stop for 20 s, 5 % loss.
 # Steps are 100 ms.
-title: How long is an address of MetalLB without its speaker?
+title: How long is a MetalLB address left without a speaker?
 answer: [unownedMax, allKnow]
 scenarios:
   - name: crash-one
@@ -15,7 +15,7 @@ scenarios:
     environment: { outages: [{ from: "20 s", first: 0 }] }
 
   - name: crash-tenth
-    title: A tenth crashes
+    title: 10 % crash
     protocol: metallb-memberlist
     preset: metallb
     nodes: 33
@@ -35,7 +35,7 @@ scenarios:
     environment: { partitions: [{ from: "20 s", until: "80 s", share: 0.33 }] }
 
   - name: slow
-    title: A tenth stops for 20 s
+    title: 10 % pause for 20 s
     protocol: metallb-memberlist
     preset: metallb
     nodes: 33

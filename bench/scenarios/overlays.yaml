@@ -50,7 +50,7 @@ scenarios:
     stop: *end
 
   - name: blind
-    title: Peer sampling that drops any entries
+    title: Peer sampling that drops random entries
     protocol: push
     nodes: 5000
     trials: 10

@@ -51,7 +51,7 @@ scenarios:
     network: *world
     environment: *links
   - name: pbft-25-merged
-    title: "Passed on, {nodes} validators"
+    title: "Relayed, {nodes} validators"
     protocol: pbft-gossip
     nodes: 25
     trials: 3
@@ -69,7 +69,7 @@ scenarios:
     environment: *links
   - name: pbft-50-merged
     against: pbft-25-merged
-    title: "Passed on, {nodes} validators"
+    title: "Relayed, {nodes} validators"
     protocol: pbft-gossip
     nodes: 50
     trials: 3
@@ -79,7 +79,7 @@ scenarios:
     environment: *links
   - name: pbft-100-merged
     against: pbft-25-merged
-    title: "Passed on, {nodes} validators"
+    title: "Relayed, {nodes} validators"
     protocol: pbft-gossip
     nodes: 100
     trials: 3
@@ -89,7 +89,7 @@ scenarios:
     environment: *links
   - name: pbft-200-merged
     against: pbft-25-merged
-    title: "Passed on, {nodes} validators"
+    title: "Relayed, {nodes} validators"
     protocol: pbft-gossip
     nodes: 200
     trials: 3
@@ -108,7 +108,7 @@ scenarios:
     environment: *links
   - name: pbft-100-small-merged
     against: pbft-100-small
-    title: "Blocks of 256 B and merged votes passed on"
+    title: "Blocks of 256 B and merged votes relayed"
     protocol: pbft-gossip
     nodes: 100
     trials: 3

@@ -1,7 +1,7 @@
 # What does a leader save when others pass its log on, and what does that cost? Raft with 51 voters, and with 5 voters and 995
 # learners; etcd allows only one learner by default. The leader sends to all, or nodes pass entries on: on a fast network, over
 # 20 Mbit/s, with 5 % of the packets lost, and between the cities of the world. In the last two rows the leader crashes.
-title: What does a Raft leader save when others pass its log on?
+title: What does a Raft leader save when other nodes relay its log?
 answer: [leaderBytesPerEntry, bytesPerEntry, learnedMsP99]
 scenarios:
   - name: raft-plain-51
@@ -14,7 +14,7 @@ scenarios:
     network: &lan { latency: lognormal, latencyMs: 0.5, latencySigma: 0.6 }
   - name: raft-gossip-51
     against: raft-plain-51
-    title: 51 voters that each pass it on to 3
+    title: 51 voters that each relay to 3
     protocol: raft-gossip
     nodes: 51
     trials: 10
@@ -31,7 +31,7 @@ scenarios:
     network: *lan
   - name: raft-gossip
     against: raft-plain
-    title: Learners that pass it on
+    title: Learners that relay
     protocol: raft-gossip
     nodes: 1000
     trials: 10
@@ -48,7 +48,7 @@ scenarios:
     environment: &slow { uplinkKbps: 20000, queueMs: 60000 }
   - name: raft-gossip-slow
     against: raft-plain-slow
-    title: "{nodes} nodes with 20 Mbit/s, who pass it on"
+    title: "{nodes} nodes with 20 Mbit/s, relaying"
     protocol: raft-gossip
     nodes: 1000
     trials: 5
@@ -65,7 +65,7 @@ scenarios:
     network: &lossy { latency: lognormal, latencyMs: 0.5, latencySigma: 0.6, lossRatio: 0.05 }
   - name: raft-gossip-loss
     against: raft-plain-loss
-    title: 51 voters who pass it on, 5 % of the packets are lost
+    title: 51 voters that relay, 5 % of the packets are lost
     protocol: raft-gossip
     nodes: 51
     trials: 10
@@ -73,7 +73,7 @@ scenarios:
     parameters: { voters: 51, voterFanout: 3 }
     network: *lossy
   - name: raft-plain-world
-    title: 51 voters in the cities of the world, served by the leader
+    title: 51 voters worldwide, served by the leader
     protocol: raft-gossip
     nodes: 51
     trials: 10
@@ -89,7 +89,7 @@ scenarios:
     network: &world { latency: cities }
   - name: raft-gossip-world
     against: raft-plain-world
-    title: 51 voters in the cities of the world, each passes it on to 3
+    title: 51 voters worldwide, each relays to 3
     protocol: raft-gossip
     nodes: 51
     trials: 10
@@ -116,7 +116,7 @@ scenarios:
     environment: &crash { outages: [{ from: "1 s", first: 0 }] }
   - name: raft-etcd-crash
     against: raft-plain-crash
-    title: The leader of 5 voters crashes, timers of etcd
+    title: The leader of 5 voters crashes, etcd's timers
     answer: [leaderlessMs]
     protocol: raft-gossip
     preset: etcd

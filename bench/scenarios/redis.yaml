@@ -1,7 +1,7 @@
 # How soon does a Redis Cluster replace a master, and what does its bus cost? 100 nodes, half of them masters,
 # cluster-node-timeout 15 s: one master, 10 % and a rack crash at second 30; a third is cut off; nodes stop for 20 s;
 # the same crash without the pongs that others report, at 5 s, in small and large clusters. Steps are tenths of a second.
-title: How soon does a Redis Cluster replace a master that crashed?
+title: How soon does a Redis Cluster replace a crashed master?
 answer: [promotedFirst, bytesPerNodeSecond]
 scenarios:
   - name: crash-one
@@ -25,7 +25,7 @@ scenarios:
     environment: { outages: [{ from: "30 s", share: 0.1 }] }
 
   - name: crash-rack
-    title: A rack, a tenth of the nodes, crashes, masters with their replicas
+    title: A rack (10 % of nodes) crashes, masters with their replicas
     nodes: 100
     trials: 10
     backend: wasm
@@ -57,7 +57,7 @@ scenarios:
     environment: { partitions: [{ from: "30 s", until: "90 s", share: 0.33 }] }
 
   - name: slow
-    title: 5 % stop for 20 s every minute
+    title: 5 % pause for 20 s every minute
     nodes: 100
     trials: 10
     backend: wasm
@@ -134,7 +134,7 @@ scenarios:
 
   - name: loss-20
     against: crash-one
-    title: A master crashes, 20 % of the packets are lost below TCP
+    title: A master crashes, 20 % packet loss under TCP
     nodes: 100
     trials: 10
     backend: wasm

@@ -1,7 +1,7 @@
 # Where does a gossiped ring break? Heartbeats of 100, 1000 and 5000 instances every 5 s, as Loki has them, with
 # nodes that merge 10,000 messages a second; heartbeats every 15 s; a crash; and an instance that leaves during a
 # partition shorter and longer than its tombstone. Steps are 20 ms.
-title: Where does a ring in gossip break?
+title: When does a gossiped hash ring break down?
 answer: [heartbeatAge, bytesPerNodeSecond]
 scenarios:
   - name: n-100
@@ -47,7 +47,7 @@ scenarios:
     environment: { outages: [{ from: "20 s", first: 0 }] }
 
   - name: leave-short
-    title: An instance leaves during a partition of a minute; tombstone 5 min
+    title: An instance leaves during a one-minute partition; tombstone 5 min
     protocol: ring-kv
     preset: loki
     nodes: 200
@@ -57,7 +57,7 @@ scenarios:
     environment: { partitions: [{ from: "10 s", until: "70 s", share: 0.2 }] }
 
   - name: leave-long
-    title: An instance leaves during a partition of a minute; tombstone 70 s
+    title: An instance leaves during a one-minute partition; tombstone 70 s
     protocol: ring-kv
     preset: loki
     nodes: 200
@@ -67,7 +67,7 @@ scenarios:
     environment: { partitions: [{ from: "10 s", until: "100 s", share: 0.2 }] }
 
   - name: crash-tenth
-    title: A tenth of the instances crashes
+    title: 10 % of the instances crash
     protocol: ring-kv
     preset: loki
     nodes: 1000
@@ -85,7 +85,7 @@ scenarios:
     environment: { outages: [{ from: "20 s", until: "25 s", first: 0, share: 1, batches: 20 }] }
 
   - name: loss
-    title: 20 % of the packets are lost below TCP
+    title: 20 % packet loss under TCP
     protocol: ring-kv
     preset: loki
     nodes: 1000

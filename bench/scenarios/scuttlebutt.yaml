@@ -3,7 +3,7 @@
 # behind, or with a little of each; loss. Then which nodes are declared dead, and how soon, by phi
 # over the heartbeats in digests: a crash, a tenth, a rack, a rolling restart, a cut, nodes that
 # stop.
-title: How far behind are nodes when packets of Scuttlebutt are full?
+title: How far behind do nodes fall when Scuttlebutt packets are full?
 answer: [versionsBehindMean, bytesPerNode]
 scenarios:
   - name: roomy
@@ -31,7 +31,7 @@ scenarios:
     parameters: { fanout: 3, packetBytes: 1400, order: breadth }
 
   - name: one-peer
-    title: Packets of 1400 bytes, one peer a round
+    title: Packets of 1400 bytes, one peer per round
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 5
@@ -39,7 +39,7 @@ scenarios:
     parameters: { fanout: 1, packetBytes: 1400, order: depth }
 
   - name: one-peer-breadth
-    title: Packets of 1400 bytes, one peer a round, a little from each node
+    title: Packets of 1400 bytes, one peer per round, a little from each node
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 5
@@ -67,7 +67,7 @@ scenarios:
     environment: { outages: [{ from: "40 s", first: 0 }] }
 
   - name: crash-tenth
-    title: A tenth crashes
+    title: 10 % crash
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 3
@@ -78,7 +78,7 @@ scenarios:
     environment: { outages: [{ from: "40 s", share: 0.1 }] }
 
   - name: crash-rack
-    title: A rack crashes, 5 % of the nodes
+    title: A rack (5 % of nodes) crashes
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 3
@@ -122,7 +122,7 @@ scenarios:
     environment: { partitions: [{ from: "40 s", until: "70 s", share: 0.33 }] }
 
   - name: slow
-    title: A tenth stops for 6 s every 20 s
+    title: 10 % pause for 6 s every 20 s
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 3
@@ -143,7 +143,7 @@ scenarios:
     environment: { partitions: [{ from: 20, until: 50, share: 0.33 }] }
 
   - name: zombies
-    title: Tombstones go after 10 rounds, before the partition ends
+    title: Tombstones expire after 10 rounds, before the partition ends
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 3
@@ -152,7 +152,7 @@ scenarios:
     environment: { partitions: [{ from: 20, until: 50, share: 0.33 }] }
 
   - name: resets
-    title: Tombstones go after 10 rounds, a node that was away for too long starts again
+    title: Tombstones expire after 10 rounds, a node that was away for too long is reset
     protocol: chitchat-scuttlebutt
     nodes: 300
     trials: 3

@@ -2,7 +2,7 @@
 # members with memberlist's LAN settings, with 0, 5 and 20 % of the datagrams lost, with a third of the default
 # copies; a partition of 20 s that exchanges of full state repair; 60 events in 3 s that compete for packets; as
 # many in a short event buffer; 25 servers in five data centres with the WAN settings.
-title: How soon does a user event of Serf or Consul reach all members?
+title: How soon does a Serf or Consul user event reach all members?
 answer: [spreadMsTo99, bytesPerNode]
 scenarios:
   - name: serf-lan
@@ -31,7 +31,7 @@ scenarios:
     backend: wasm
     network: { lossRatio: 0.2 }
   - name: serf-lan-few-copies
-    title: LAN, 20 % lost, retransmitMult 1 and no exchanges of state
+    title: LAN, 20 % lost, retransmitMult 1 and no state exchange
     protocol: serf-event
     preset: serf-lan
     nodes: 1000
@@ -74,7 +74,7 @@ scenarios:
         pushPullInterval: 0,
       }
   - name: serf-wan
-    title: WAN, servers alone
+    title: WAN, servers only
     protocol: serf-event
     preset: serf-wan
     nodes: 25
@@ -91,7 +91,7 @@ scenarios:
     environment: { outages: [{ from: "0 s", share: 0.1 }] }
   - name: serf-slow
     against: serf-lan
-    title: LAN, 10 % of the members stop for 5 s when the event is sent
+    title: LAN, 10 % of the members pause for 5 s when the event is sent
     protocol: serf-event
     preset: serf-lan
     nodes: 1000

@@ -2,11 +2,11 @@
 # peer at distance d in proportion to d^-rho, compared with uniform peers. Ten zones of 10,000
 # neighbouring ids represent expensive links: their share of the bytes falls with rho while the
 # rounds rise, slowly up to about 1.5 per dimension and steeply from 2 per dimension on.
-title: How fast does news travel when most calls are short?
+title: How fast does news travel when most gossip goes to nearby peers?
 answer: [crossDcShare, timeTo99]
 scenarios:
   - name: uniform
-    title: Peers anywhere
+    title: Uniform peers
     protocol: push-pull
     nodes: 1e5
     network: { dcs: 10 }

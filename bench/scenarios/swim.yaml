@@ -48,7 +48,7 @@ scenarios:
     environment: *tenth
 
   - name: basic-rack
-    title: SWIM, a rack crashes, 5 % of the nodes
+    title: SWIM, a rack (5 % of nodes) crashes
     protocol: swim-basic
     parameters: { suspicionPeriods: 12 }
     nodes: 1000
@@ -59,7 +59,7 @@ scenarios:
     environment: &rack { outages: [{ from: "10 s", first: 0, share: 0.05 }] }
   - name: lifeguard-rack
     against: basic-rack
-    title: Lifeguard, a rack crashes, 5 % of the nodes
+    title: Lifeguard, a rack (5 % of nodes) crashes
     protocol: swim-lifeguard
     nodes: 1000
     trials: 3
@@ -69,7 +69,7 @@ scenarios:
     environment: *rack
 
   - name: basic-leave
-    title: SWIM, one node leaves and announces it 3 s before
+    title: SWIM, one node leaves and gives 3 s notice
     protocol: swim-basic
     parameters: { suspicionPeriods: 12 }
     nodes: 1000
@@ -80,7 +80,7 @@ scenarios:
     environment: &leave { outages: [{ from: "10 s", first: 0, notice: "3 s" }] }
   - name: lifeguard-leave
     against: basic-leave
-    title: Lifeguard, one node leaves and announces it 3 s before
+    title: Lifeguard, one node leaves and gives 3 s notice
     protocol: swim-lifeguard
     nodes: 1000
     trials: 3
@@ -111,7 +111,7 @@ scenarios:
     environment: *crash
 
   - name: basic-slow
-    title: SWIM, a tenth of the nodes stop for 11 s
+    title: SWIM, 10 % of the nodes pause for 11 s
     protocol: swim-basic
     parameters: { suspicionPeriods: 12 }
     nodes: 1000
@@ -123,7 +123,7 @@ scenarios:
       outages: [{ from: "10 s", until: "21 s", share: 0.1, effect: pause }]
   - name: lifeguard-slow
     against: basic-slow
-    title: Lifeguard, a tenth of the nodes stop for 11 s
+    title: Lifeguard, 10 % of the nodes pause for 11 s
     protocol: swim-lifeguard
     nodes: 1000
     trials: 3

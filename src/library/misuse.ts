@@ -7,7 +7,7 @@ import { InputError } from "../shared/errors.js";
  * @param what "filter", "tree"
  */
 export function throwDisposed(what: string): never {
-  throw new InputError(`this ${what} has been disposed of, and cannot be used any more`);
+  throw new InputError(`this ${what} has been disposed of and can no longer be used`);
 }
 
 /** Has the type `never` unless the names are all keys of T, so that a new option cannot be left out. */

@@ -38,7 +38,7 @@ it("marks the faults that a recording has no event for, up to the failure", () =
     "killed process: node 1",
     "down",
     "up",
-    "span of loss",
+    "loss burst",
     "the invariant is violated",
   ]);
   expect(markup.match(/class="cut partial"/g)).toHaveLength(2);

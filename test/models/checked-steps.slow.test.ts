@@ -70,13 +70,19 @@ const WARNINGS = [
   ["node.a = Math.floor(1000 / node.a);", "Math.floor(1000 / node.a) divides by 0"],
   ["for (const peer of node.neighbours) node.x += node.draw(0);", "node.draw(0) repeats draw 0"],
   ["node.x = node.draw(3); node.peer = node.pick(3, nodes);", "node.pick(3, nodes) repeats draw 3"],
-  ["node.x = node.draw(300);", "node.draw(300) has the number 300"],
+  ["node.x = node.draw(300);", "node.draw(300) uses draw number 300"],
   ["node.gossip.ping(); node.gossip.ping();", "node.gossip.ping chooses peers again"],
-  ["node.send.ping(nodes[0]);", "the receiver nodes[0] is no neighbour of the sender"],
+  ["node.send.ping(nodes[0]);", "the receiver nodes[0] is not a neighbour of the sender"],
   ["nodes[0].a = 1;", "nodes[0].a changes the state of another node"],
   ["nodes[0].set.add(1);", "nodes[0].set.add changes the state of another node"],
-  [`${TWO} const e = node.queue[0]; node.queue.shift(); node.a = e.key;`, "e refers to a place"],
-  [`${TWO} const e = node.queue[0]; node.queue.reverse(); node.a = e.key;`, "e refers to a place"],
+  [
+    `${TWO} const e = node.queue[0]; node.queue.shift(); node.a = e.key;`,
+    "e refers to a list entry",
+  ],
+  [
+    `${TWO} const e = node.queue[0]; node.queue.reverse(); node.a = e.key;`,
+    "e refers to a list entry",
+  ],
 ] as const;
 
 /** Each is close to a line above, and right. */

@@ -89,7 +89,7 @@ it.each<[Partial<ScenarioSettings>, RegExp]>([
   [{ lossy: ["1:30%@3..5"] }, /^--lossy must be SHARE@FROM..UNTIL/],
   [
     { environment: { outages: [{ from: 1, effect: "lossy", ratio: 0.5, first: 2 }] } },
-    /first has no effect for spans of loss/,
+    /first has no effect for loss bursts/,
   ],
   [{ environment: { outages: [{ from: 1, effect: "duplicating" }] } }, /ratio must be set/],
 ])("refuses %j", async (settings, message) => {

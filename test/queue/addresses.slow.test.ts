@@ -74,13 +74,13 @@ describe.skipIf(!hasPostgres("tests of addresses"))("an address", () => {
       ),
     });
     for (const [address, cause] of [
-      [withWord("SECRET"), "the user or the password is wrong"],
+      [withWord("SECRET"), "wrong user name or password"],
       [admin.replace("test1", "SECRET"), "the database does not exist"],
       [
         `${admin}?sslmode=require`,
-        "the server has no TLS: use ?sslmode=prefer or ?sslmode=disable",
+        "the server does not support TLS: use ?sslmode=prefer or ?sslmode=disable",
       ],
-      [`postgres:///d?host=${cwd}`, "no server has a socket in this folder"],
+      [`postgres:///d?host=${cwd}`, "there is no server socket in this folder"],
     ] as const) {
       expect((await list(address)).stderr).toBe(`hearsay: --store cannot be reached: ${cause}\n`);
     }

@@ -292,7 +292,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
       "hearsay: --queue must be postgres://USER@HOST/DATABASE\n",
     );
     refused("queue", "--queue", `postgres://u:secret@/x?host=${folder}`).toMatch(
-      /^hearsay: --queue cannot be reached: no server has a socket in this folder\n$/,
+      /^hearsay: --queue cannot be reached: there is no server socket in this folder\n$/,
     );
   });
 });

@@ -214,7 +214,7 @@ function distinctHashes(
     count++;
   }
   if (count < 1 || count > KEYS_MAX) {
-    throw new InputError(`keys must be from 1 to ${KEYS_MAX} distinct ones, got ${count}`);
+    throw new InputError(`the number of distinct keys must be from 1 to ${KEYS_MAX}, got ${count}`);
   }
   return { at, count };
 }

@@ -60,7 +60,7 @@ export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedF
   const end = bytes.length - CHECKSUM_BYTES;
   if (view.getBigUint64(end, true) !== xxh64Of(bytes.subarray(0, end))) {
     throw new InputError(
-      "filter: the checksum does not match: the bytes are incomplete or changed",
+      "filter: the checksum does not match, so the data is truncated or corrupt",
     );
   }
   const format = view.getUint8(4);

@@ -101,7 +101,7 @@ export class ScalableBloomFilter {
     const falsePositiveRate = this.#rate * (1 - TIGHTENING) * TIGHTENING ** index;
     if (falsePositiveRate < 1e-9) {
       throw new InputError(
-        `a scalable filter of ${this.#items} items at first has room for no more keys after ${index} slices`,
+        `scalable filter is full after ${index} slices: set items higher than ${this.#items}`,
       );
     }
     this.#slices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));

@@ -212,6 +212,8 @@ export class MerklePopulation {
 
 function checkLength(field: string, length: number, expected: number): void {
   if (length !== expected) {
-    throw new InputError(`${field} must have ${expected} entries, as the others, got ${length}`);
+    throw new InputError(
+      `${field} must have ${expected} entries to match the other lists, got ${length}`,
+    );
   }
 }

@@ -294,7 +294,10 @@ describe("MerkleTree", () => {
       () => tree.build([1], BigUint64Array.of(2n ** 64n - 1n)),
       /^versions\[0\] must be .*, got 18446744073709551615$/,
     );
-    expectRefusal(() => tree.build([1, 2], [1]), /^versions must have .* as keys, 2, got 1$/);
+    expectRefusal(
+      () => tree.build([1, 2], [1]),
+      /^versions must have one entry per key \(2\), got 1$/,
+    );
     expectRefusal(() => tree.setAll([1], [0], [1.5]), /^newVersions\[0\] must be .* undefined/);
     const plain = new MerkleTree({ leaves: 64, keyRange: 100 });
     expectRefusal(() => plain.insert(100, 1), /^keys\[0\] must be a whole number from 0 to 99/);

@@ -448,7 +448,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       [{ weights: { by: "spatial", exponent: NaN } }, /^weights.exponent must/],
       [
         { graph: { offsets: Uint32Array.of(0, 2, 2, 2), targets: Uint32Array.of(2, 1) } },
-        /must ascend/,
+        /must be ascending/,
       ],
     ];
     for (const [options, message] of refused) {

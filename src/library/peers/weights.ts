@@ -97,14 +97,14 @@ export function checkGraph(field: string, { offsets, targets }: PeerGraph, nodes
   for (let node = 0; node < nodes; node++) {
     const end = offsets[node + 1]!;
     if (end < offsets[node]!) {
-      throw new InputError(`${field}.offsets must ascend, got ${end} at ${node + 1}`);
+      throw new InputError(`${field}.offsets must be ascending, got ${end} at ${node + 1}`);
     }
     let last = -1;
     for (let edge = offsets[node]!; edge < end; edge++) {
       const target = targets[edge]!;
       if (target <= last || target >= nodes || target === node) {
         throw new InputError(
-          `${field}.targets of node ${node} must ascend, be below ${nodes} ` +
+          `${field}.targets of node ${node} must be ascending, below ${nodes} ` +
             `and not ${node}, got ${target}`,
         );
       }

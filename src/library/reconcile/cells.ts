@@ -63,7 +63,8 @@ export function readCells(
     const tag = reader.varint();
     if (tag === 0) continue;
     const value = unzigzag(tag - 1) + expected(i);
-    if (Math.abs(value) > COUNT_MAX) throw new InputError(`message has a count of ${value}`);
+    if (Math.abs(value) > COUNT_MAX)
+      throw new InputError(`message has an out-of-range cell count: ${value}`);
     u32[cell >>> 2] = value;
     u8.set(reader.raw(CELL_BYTES - 4), cell + 4);
   }

@@ -85,8 +85,9 @@ describe.each(BACKENDS)("an IBLT on %s", (backend) => {
       const at = position % bytes.length;
       const altered = bytes.slice();
       altered[at]! ^= flip;
-      expect(() => Iblt.load(altered, backend)).toThrow(/must/);
-      expect(() => Iblt.load(bytes.subarray(0, at), backend)).toThrow(/must/);
+      const cause = /must begin with the header|checksum mismatch|message is truncated/;
+      expect(() => Iblt.load(altered, backend)).toThrow(cause);
+      expect(() => Iblt.load(bytes.subarray(0, at), backend)).toThrow(cause);
     },
   );
 });

@@ -128,7 +128,7 @@ export class Iblt {
     if (
       new MessageReader(bytes.subarray(body.length)).word64() !== xxh64Of(body, workspace(backend))
     ) {
-      throw new InputError("bytes must end with the checksum of the table, got another");
+      throw new InputError("IBLT checksum mismatch: the data is truncated or corrupt");
     }
     const hashes = reader.byte();
     const cells = reader.varint();

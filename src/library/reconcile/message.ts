@@ -115,7 +115,9 @@ export class MessageReader {
   #take(count: number): number {
     const at = this.#at;
     if (count > this.left) {
-      throw new InputError(`message must have ${count} more bytes at byte ${at}, got ${this.left}`);
+      throw new InputError(
+        `message is truncated: expected ${count} more bytes at offset ${at}, got ${this.left}`,
+      );
     }
     this.#at = at + count;
     return at;

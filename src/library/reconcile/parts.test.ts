@@ -97,7 +97,7 @@ describe("messages", () => {
     readCells(space, new MessageReader(writer.finish()), at + 96, 6, () => 1);
     expect([...space.u32.subarray(at / 4 + 24, at / 4 + 48)]).toEqual(cells);
     expect(() => readCells(space, new MessageReader(writer.finish()), at, 6, () => 2)).toThrow(
-      "message has a count of 2147483648",
+      "message has an out-of-range cell count: 2147483648",
     );
     space.release(cells);
   });

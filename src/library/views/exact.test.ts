@@ -105,7 +105,7 @@ it("ages above 255, and the last round", () => {
   service.kill([1]);
   service.run(65_000);
   expect(service.view(0)).toEqual([{ peer: 1, age: 65_000 }]);
-  expect(() => service.run(1)).toThrow("rounds must be at most 65000 in all, got one more");
+  expect(() => service.run(1)).toThrow("cannot run more than 65000 rounds in total");
   service.dispose();
 });
 

@@ -80,19 +80,18 @@ export function node(value: number, nodes: number, place: string): number {
 }
 
 export function divisor(value: number, place: string): number {
-  if (value === 0) warn("zero", place, "divides by 0; as a whole number, the result is 0");
+  if (value === 0) warn("zero", place, "divides by 0, which gives 0 in integer arithmetic");
   return value;
 }
 
 export function extreme(value: number, place: string): number {
-  if (Number.isNaN(value))
-    warn("NaN", place, "gives NaN, so a gauge of min or max leaves that node out");
+  if (Number.isNaN(value)) warn("NaN", place, "gives NaN, so min and max gauges ignore that node");
   return value;
 }
 
 export function stranger(from: number, to: number, place: string): void {
-  const text = `is no neighbour of the sender (node ${from} sends to ${to}), but the message arrives`;
-  warn("stranger", place, `${text}; node.gossip and node.neighbours keep to the network`);
+  const text = `is not a neighbour of the sender (node ${from} sends to ${to}), but the message is delivered anyway`;
+  warn("stranger", place, `${text}; use node.gossip or node.neighbours to follow the topology`);
 }
 
 function isRepeated(tick: number, of: number, which: number): boolean {
@@ -106,7 +105,7 @@ function isRepeated(tick: number, of: number, which: number): boolean {
 
 export function drawn(tick: number, of: number, which: number, place: string): number {
   if (which >= DRAW_NUMBERS)
-    warn("draw", place, `has the number ${which}; use 0 to 255, or node.random()`);
+    warn("draw", place, `uses draw number ${which}; use 0 to 255, or node.random()`);
   else if (isRepeated(tick, of, which)) {
     const text = `repeats draw ${which} of its node in the same tick or round, so it gets the same random number`;
     warn("repeat", place, `${text}; node.random() gives a new one at each call`);
@@ -130,7 +129,7 @@ export function acting(of: number): void {
 
 export function changed(of: number, place: string): number {
   if (actor !== NULL && of !== actor)
-    warn("foreign", place, "changes the state of another node, which only a message could do");
+    warn("foreign", place, "changes the state of another node directly; send a message instead");
   return of;
 }
 
@@ -152,7 +151,7 @@ export function unmoved(address: number, since: number, place: string): number {
     warn(
       "moved",
       place,
-      "refers to a place in a list whose record has since moved; read its members before the list changes",
+      "refers to a list entry that has since moved; read its fields before the list changes",
     );
   }
   return address;

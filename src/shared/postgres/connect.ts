@@ -31,7 +31,7 @@ export async function connect(flag: string, address: string): Promise<Connection
   const url = urlOf(address);
   if (url === undefined) throw new InputError(`${flag} must be postgres://USER@HOST/DATABASE`);
   const { default: pg } = await import("pg").catch(() => {
-    throw new InputError(`${flag} postgres:// needs the package pg: npm install pg`);
+    throw new InputError(`${flag} postgres:// requires the pg package: npm install pg`);
   });
   const tls = withTls(flag, url);
   const config = configOf(flag, () => new pg.Client(tls.url));
@@ -107,8 +107,8 @@ function configOf(flag: string, parse: () => Client): ClientConfig {
     const { syscall, code } = error as NodeJS.ErrnoException;
     throw new InputError(
       syscall === undefined
-        ? `${flag} is not a valid address: put the password into PGPASSWORD, or write its # / ? % as %23 %2F %3F %25`
-        : `${flag}: a file of sslcert, sslkey or sslrootcert cannot be read (${code})`,
+        ? `${flag} is not a valid address: put the password into PGPASSWORD, or escape # / ? % as %23 %2F %3F %25`
+        : `${flag}: the sslcert, sslkey or sslrootcert file cannot be read (${code})`,
     );
   }
   const password = (): string => {

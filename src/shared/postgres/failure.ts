@@ -5,8 +5,8 @@ export const NO_PASSWORD = "HEARSAY_NO_PASSWORD";
 /** pg gives this error no code. */
 export const NO_TLS = "The server does not support SSL connections";
 
-const NO_SERVER = "no server answers at this host and port";
-const NO_HOST = "the host is not known";
+const NO_SERVER = "no server is responding at this host and port";
+const NO_HOST = "the host name cannot be resolved";
 
 /** By code of Node, or by SQLSTATE. The original messages name the host, the user or the database. */
 const REASONS: Readonly<Record<string, string>> = {
@@ -15,13 +15,13 @@ const REASONS: Readonly<Record<string, string>> = {
   ETIMEDOUT: NO_SERVER,
   EHOSTUNREACH: NO_SERVER,
   ENETUNREACH: NO_SERVER,
-  ENOENT: "no server has a socket in this folder",
+  ENOENT: "there is no server socket in this folder",
   ENOTFOUND: NO_HOST,
   EAI_AGAIN: NO_HOST,
   ECONNRESET: "the server closed the connection",
   ERR_SOCKET_BAD_PORT: "the port must be a number up to 65535",
-  "28P01": "the user or the password is wrong",
-  "28000": "the server does not admit this user; it may need ?sslmode=require",
+  "28P01": "wrong user name or password",
+  "28000": "the server rejected this user; it may need ?sslmode=require",
   "3D000": "the database does not exist",
   "53300": "the server has too many connections",
   "57P03": "the server is starting or stopping",
@@ -38,10 +38,11 @@ export function statementFailure(error: unknown): string {
 export function connectionFailure(error: unknown): string {
   const { code = "", message = "" } = error as Partial<NodeJS.ErrnoException>;
   if (/CERT|SIGNATURE/.test(code)) {
-    return `the server's certificate is not trusted (${code}): name its authority with ?sslrootcert=FILE`;
+    return `the server's certificate is not trusted (${code}): specify its CA with ?sslrootcert=FILE`;
   }
-  if (message === NO_TLS) return "the server has no TLS: use ?sslmode=prefer or ?sslmode=disable";
+  if (message === NO_TLS)
+    return "the server does not support TLS: use ?sslmode=prefer or ?sslmode=disable";
   if (code === "42501") return "this user may not connect to the database";
   if (code !== "") return REASONS[code] ?? `the connection failed (${code})`;
-  return message.includes("timeout") ? NO_SERVER : "the server does not answer as PostgreSQL does";
+  return message.includes("timeout") ? NO_SERVER : "the server does not appear to be PostgreSQL";
 }

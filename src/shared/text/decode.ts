@@ -52,8 +52,8 @@ export function normalName(name: string): string {
 export function binaryKind(head: Buffer): string | undefined {
   if (head.toString("latin1", 257, 262) === "ustar") return "is a tar archive: unpack it";
   const start = head.toString("latin1", 0, 10);
-  if (/^BZh\d1AY&SY/.test(start)) return "is packed with bzip2: unpack it with bunzip2";
-  if (start.startsWith("\xfd7zXZ")) return "is packed with xz: unpack it with unxz";
+  if (/^BZh\d1AY&SY/.test(start)) return "is compressed with bzip2: unpack it with bunzip2";
+  if (start.startsWith("\xfd7zXZ")) return "is compressed with xz: unpack it with unxz";
   if (start.startsWith("PK\x03\x04"))
     return "is a zip archive or a workbook: unpack it, or save it as text";
   if (start.startsWith("\xff\xfe\0\0") || start.startsWith("\0\0\xfe\xff")) {

@@ -88,13 +88,13 @@ function unpacked(bytes: Buffer, label: string, bytesMax: number): Buffer {
     if ((error as NodeJS.ErrnoException).code !== "ERR_BUFFER_TOO_LARGE") throw error;
     throw maxOutputLength < bytesMax
       ? expandsTooFar(label)
-      : tooLarge(`${label}, unpacked,`, bytesMax);
+      : tooLarge(`${label} (unpacked)`, bytesMax);
   }
 }
 
 function tooLarge(label: string, bytesMax: number, size?: number): InputError {
-  const has = size === undefined ? "too many" : size;
-  return new InputError(`${label} has ${has} bytes, ${bytesMax} is the limit`);
+  const actual = size === undefined ? "" : `${size} bytes, `;
+  return new InputError(`${label} is too large: ${actual}the limit is ${bytesMax} bytes`);
 }
 
 /** A path for a message of one line. A very long one loses its start, never the name of the file. */
@@ -109,9 +109,9 @@ const CAUSES: Readonly<Record<string, string>> = {
   EISDIR: "it is a folder",
   EACCES: "permission denied",
   EPERM: "permission denied",
-  ELOOP: "its links form a loop",
+  ELOOP: "too many levels of symbolic links",
   ENAMETOOLONG: "its name is too long",
-  Z_BUF_ERROR: "the packed file is truncated; fetch or pack it again",
+  Z_BUF_ERROR: "the compressed file is truncated; download or create it again",
   Z_DATA_ERROR: "it is not a valid gzip file",
 };
 

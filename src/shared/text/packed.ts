@@ -21,6 +21,6 @@ export function unpackedBytesMax(packedBytes: number): number {
 
 export function expandsTooFar(label: string): InputError {
   return new InputError(
-    `${label} expands to more than ${RATIO_MAX} times its size; if that is right, unpack it first`,
+    `${label} expands to more than ${RATIO_MAX} times its size; if that is expected, unpack it first`,
   );
 }

@@ -43,9 +43,9 @@ describe("a text file", () => {
   it.each([
     ["f is UTF-32: save it as UTF-8", Buffer.from("\xff\xfe\0\0a\0\0\0", "latin1")],
     ["f is not text", Buffer.from("\x89PNG\r\n\x1a\n\0\0", "latin1")],
-    ["f has 1001 bytes, 1000 is the limit", Buffer.alloc(1001, "a")],
-    ["f, unpacked, has too many bytes, 1000 is the limit", gzipSync("a".repeat(1001))],
-    ["f cannot be read: the packed file is truncated", gzipSync(TEXT).subarray(0, 15)],
+    ["f is too large: 1001 bytes, the limit is 1000 bytes", Buffer.alloc(1001, "a")],
+    ["f (unpacked) is too large: the limit is 1000 bytes", gzipSync("a".repeat(1001))],
+    ["f cannot be read: the compressed file is truncated", gzipSync(TEXT).subarray(0, 15)],
   ])("is refused: %s", (message, bytes) => {
     expect(() => read(bytes)).toThrow(message);
   });
@@ -55,7 +55,7 @@ describe("a text file", () => {
       for (;;) yield "yes\n";
     }
     await expect(readTextStream(Readable.from(endless()), { bytesMax: 99 })).rejects.toThrow(
-      "stdin has too many bytes",
+      "stdin is too large",
     );
   });
 

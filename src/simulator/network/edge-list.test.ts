@@ -20,7 +20,8 @@ import { readText } from "./files/file-text.js";
 import { tableLayout } from "./files/table-layout.js";
 import { skipOnWindows } from "../../../test/windows.js";
 
-const GZIP_CUT = "a.gz cannot be read: the packed file is truncated; fetch or pack it again";
+const GZIP_CUT =
+  "a.gz cannot be read: the compressed file is truncated; download or create it again";
 const folder = mkdtempSync(join(tmpdir(), "hearsay-edges-"));
 afterAll(() => {
   rmSync(folder, { recursive: true });

@@ -205,7 +205,9 @@ describe("a churn trace", () => {
   it("that is too large is refused before it is read", () => {
     const file = write("large.csv", "node,up_s,down_s\n");
     truncateSync(file, 256 * 2 ** 20 + 1);
-    expect(() => readChurnTrace(file)).toThrow("has 268435457 bytes, 268435456 is the limit");
+    expect(() => readChurnTrace(file)).toThrow(
+      "is too large: 268435457 bytes, the limit is 268435456 bytes",
+    );
   });
 
   it("that is missing is refused", () => {

@@ -104,6 +104,6 @@ it("reads a scenario file of up to 16 MiB, and finds a trace beside it", async (
   expect(join(process.cwd(), settings.environment!.churn!.file!)).toBe(join(folder, "hosts.csv"));
   expect(settings.answer).toEqual(["rounds"]);
   await expect(loadSuite(file("long.json", text.padEnd(2 ** 24 + 1)))).rejects.toThrow(
-    "long.json has 16777217 bytes, 16777216 is the limit",
+    "long.json is too large: 16777217 bytes, the limit is 16777216 bytes",
   );
 });
