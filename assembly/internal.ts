@@ -1,7 +1,4 @@
-/**
- * What the steps of built-in models, and the code that the compiler writes, may use. These names are no promise: users
- * import steps.ts.
- */
+/** Internal API for built-in models and compiler-generated code. It is not stable; users import steps.ts. */
 export * from "./memory";
 export * from "./kernels/random";
 export * from "./runtime/access";

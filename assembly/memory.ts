@@ -100,8 +100,8 @@ export function toU32(value: f64): u32 {
   return <u32>value;
 }
 /**
- * Raises each of `count` words to that of another row where that is larger.
- * @returns 1 when any was raised
+ * Element-wise maximum of two rows of `count` words, stored in `to`.
+ * @returns 1 if any element changed
  */
 export function raiseU32(to: u32, from: u32, count: u32): u32 {
   let raised = i32x4.splat(0);

@@ -1,8 +1,9 @@
 /**
- * Alias tables (Walker 1977) make a weighted choice in constant time. A table of n columns gives each column 1/n of the
- * weight. A random word below the threshold of a column gives its own item, other words give its alias. One sweep over light
- * and heavy items builds the table (Hübschle-Schneider, Sanders 2019, Parallel Weighted Random Sampling, section 4.1).
- * The order of the f64 operations is fixed, so both backends leave the same bytes. Twin: src/shared/kernels/alias.ts.
+ * Alias tables (Walker 1977) for weighted sampling in constant time. Each of n columns holds 1/n of the total weight. A
+ * random word below a column's threshold selects its own item; any other word selects its alias. The table is built in
+ * one sweep over light and heavy items (Hübschle-Schneider, Sanders 2019, Parallel Weighted Random Sampling, section
+ * 4.1). The f64 operations have a fixed order, so both backends produce the same bytes.
+ * Twin: src/shared/kernels/alias.ts.
  */
 
 /** 2^32: a threshold is the share of a column that its own item has, in units of 2^-32. */
@@ -88,7 +89,7 @@ function partition(weightsAt: u32, columnsPerWeight: f64, count: u32, listAt: u3
   return (front - listAt) >>> 2;
 }
 
-/** Item of a random choice: `column` below the number of columns, `word` any word. */
+/** Samples an item, given a random column and a random word. */
 export function aliasItem(tableAt: u32, column: u32, word: u32): u32 {
   const cell = load<u64>(tableAt + (column << 3));
   // The processor cannot predict this comparison, so a mask is faster than a branch.

@@ -4,11 +4,11 @@
  * src/shared/kernels/bloom-cells.ts.
  */
 
-/** A counter with this value keeps it, because its true value is unknown. */
+/** A saturated counter is never decremented, because its true value is unknown. */
 const SATURATED: u32 = 15;
 const GOLDEN: u32 = 0x9e3779b9;
 
-/** Bit-by-bit mix of a word (Appleby, MurmurHash3, fmix32). */
+/** Avalanche mix of a word (Appleby, MurmurHash3, fmix32). */
 function mixed(word: u32): u32 {
   let h = word;
   h = (h ^ (h >>> 16)) * 0x85ebca6b;
@@ -16,7 +16,7 @@ function mixed(word: u32): u32 {
   return h ^ (h >>> 16);
 }
 
-/** Place number `probe` of a hash, below `size`: double hashing, mixed, scaled. */
+/** The cell index for one probe of a hash, below `size`, by double hashing. */
 function placeBelow(low: u32, high: u32, probe: u32, size: u32): u32 {
   return <u32>((<u64>mixed(low + probe * (high | 1)) * <u64>size) >>> 32);
 }
@@ -79,11 +79,10 @@ export function countingQuery(
 }
 
 /**
- * One step of a stable filter for each hash (Deng, Rafiei 2006): it looks the hash up, lowers `fade` cells in a row
- * from a random place on, and sets the cells of the hash to `most`. Writes 1 for each hash that was not in the filter,
- * else 0.
+ * Runs one stable-filter step per hash (Deng, Rafiei 2006): looks it up, decrements `fade` consecutive cells at a
+ * random offset, and sets the hash's cells to `most`. Writes 1 for each hash that was not in the filter, else 0.
  * @param filterAt u8[cells]
- * @param before number of hashes in earlier calls, from which the random places follow
+ * @param before number of hashes in earlier calls, which seeds the random offsets
  * @returns number of ones
  */
 export function stableAddUnseen(
@@ -136,8 +135,8 @@ function restOnes(count: u32): v128 {
 }
 
 /**
- * Lowers `fade` cells by one, from `start` on, where they are above 0. After the last cell comes the first. It handles
- * sixteen cells at a time, the last of them with `rest`, unless a load would go beyond the end.
+ * Decrements `fade` cells starting at `start`, saturating at 0 and wrapping around. Away from the filter's end, it
+ * handles 16 cells at a time; `rest` masks the last vector.
  */
 function lower(filterAt: u32, cells: u32, start: u32, fade: u32, rest: v128): void {
   if (start + fade + 15 < cells) {
@@ -165,8 +164,8 @@ export function zeroCells(filterAt: u32, cells: u32): u32 {
 }
 
 /**
- * Adds 64-bit items to an exact set: open addressing with linear probing. Two zero words mean an empty place, so this
- * item must not be added.
+ * Adds 64-bit items to an exact set, using open addressing with linear probing. Zero marks an empty slot, so it must
+ * not be added.
  * @param tableAt u32[2 * (mask + 1)], zeroed at first; the caller keeps it at most half full
  * @param itemsAt u32[2 * count]
  * @param resultAt u8[count], 1 for each item that was not in the set

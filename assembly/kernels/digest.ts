@@ -20,7 +20,7 @@ export function digestRange(at: u32, bytes: u32, stateAt: u32): void {
     k = i32x4.mul(v128.or(i32x4.shl(k, 15), i32x4.shr_u(k, 17)), c2);
     state = v128.xor(state, k);
     state = v128.or(i32x4.shl(state, 13), i32x4.shr_u(state, 19));
-    // Five times the state by a shift and a sum. A product would take longer, and each step waits for the last one.
+    // Multiply by 5 with a shift and an add. This is on the critical path, and a multiplication has higher latency.
     state = i32x4.add(i32x4.shl(state, 2), i32x4.add(state, added));
   }
   v128.store(stateAt, state);

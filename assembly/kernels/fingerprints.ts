@@ -35,7 +35,7 @@ function setSlot(filterAt: u32, slot: u32, bits: u32, value: u32): void {
 
 /** The first of the bucket's four slots that contains `value`; 4 when none does. */
 function slotWith(filterAt: u32, bucket: u32, bits: u32, value: u32): u32 {
-  // The lowest set top bit marks the lowest byte (or 16 bits) of x that is 0.
+  // SWAR zero test: the lowest bit set in the result marks the first slot of x that is zero.
   if (bits == 8) {
     const x = load<u32>(filterAt + (bucket << 2)) ^ (value * 0x01010101);
     return <u32>ctz<u64>(<u64>((x - 0x01010101) & ~x & 0x80808080) | 0x8000000000) >>> 3;
@@ -56,8 +56,8 @@ function replaceInBucket(filterAt: u32, bucket: u32, bits: u32, value: u32, next
 }
 
 /**
- * Inserts hashes until one finds no place. That hash leaves the filter unchanged.
- * @param filterAt u8 or u16[4 * buckets], four slots a bucket
+ * Inserts hashes until one does not fit. The failed insertion leaves the filter unchanged.
+ * @param filterAt u8 or u16[4 * buckets], four slots per bucket
  * @param bits of a fingerprint: 8 or 16
  * @param pathAt u32[500], scratch
  * @returns hashes inserted
@@ -144,8 +144,8 @@ export function cuckooQuery(
 }
 
 /**
- * The hash itself for seed 0, otherwise its XXH64. A new seed gives all keys other places, when their first places
- * cannot be separated.
+ * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
+ * slots.
  */
 function seeded(at: u32, seed: u32): u64 {
   if (seed == 0) return load<u64>(at);
@@ -157,7 +157,7 @@ function fingerprintOf(hash: u64): u32 {
   return <u32>(hash ^ (hash >>> 32)) & 0xff;
 }
 
-/** Place in each third of an xor filter: by the bits from 63, from 42 and from 21 down. */
+/** The slot in one third of an xor filter. The thirds use the hash bits from 63, 42 and 21 downwards. */
 function xorPlace(hash: u64, third: u32, part: u32): u32 {
   return part * third + scaled(<u32>rotl<u64>(hash, 32 + 21 * part), third);
 }
@@ -168,13 +168,13 @@ function fuseStart(hash: u64, starts: u32): u32 {
 }
 
 function fusePlace(hash: u64, start: u32, length: u32, part: u32): u32 {
-  // As in the paper, the segments after the first are entered with other bits of the hash.
+  // As in the paper, the offsets in the second and third segments come from other bits of the hash.
   const offset = part == 1 ? <u32>(hash >>> 18) : <u32>hash;
   return (start + part * length) ^ (offset & (length - 1));
 }
 
 /**
- * Places and fingerprints of hashes, for peelTriples. Hashes in ascending order have first places in ascending order.
+ * Computes each hash's three slots and fingerprint for peelTriples. Sorted hashes give sorted first slots.
  * @param placesAt u32[3 * count]
  * @param printsAt u8[count]
  */
@@ -210,11 +210,11 @@ export function fusePlaces(
 }
 
 /**
- * Fills `filterAt` so that the XOR of the three places of every key is its fingerprint. It removes keys that have a
- * place of their own, one after another, and then assigns values in the reverse order.
+ * Fills `filterAt` so that the XOR of each key's three slots is its fingerprint. It repeatedly peels off a key that is
+ * alone in a slot, then assigns values in reverse order.
  * @param filterAt u8[slots], zeroed
  * @param scratchAt u32[3 * slots + count], zeroed
- * @returns 1; 0 when no key left has a place of its own, so the keys need other places
+ * @returns 1 on success; 0 if peeling gets stuck, in which case another seed is needed
  */
 export function peelTriples(
   filterAt: u32, slots: u32, placesAt: u32, printsAt: u32, count: u32, scratchAt: u32,

@@ -1,7 +1,8 @@
 /**
- * Arithmetic of GF(2^bits) for PinSketch, with 12, 32 or 64 bits. An element is a u64 whose bit i is the coefficient of
- * x^i, and a sum is an exclusive or. A linear map (a product with a constant, or squaring) is a table u64[16][16] with
- * the image of each value of each four bits. Twin: src/shared/kernels/galois.ts.
+ * GF(2^bits) arithmetic for PinSketch, with 12, 32 or 64 bits. An element is a u64 whose bit i is the coefficient of
+ * x^i, and addition is XOR. A linear map (multiplication by a constant, or squaring) is a lookup table u64[16][16],
+ * indexed by nibble position and value.
+ * Twin: src/shared/kernels/galois.ts.
  */
 
 /** Bytes of the sixteen entries for four bits of the input. */
@@ -155,14 +156,17 @@ function addImage(tableAt: u32, bit: u32, image: u64): void {
   }
 }
 
-/** The sum of one entry for each four bits. */
+/** Applies a linear map by XORing one table entry per nibble. */
 function mapped(element: u64, tableAt: u32): u64 {
   const low = mappedHalf(<u32>element, tableAt);
   const high = <u32>(element >>> 32);
   return high == 0 ? low : low ^ mappedHalf(high, tableAt + 8 * WINDOW_BYTES);
 }
 
-/** Each power of an element depends on the previous one. Sums of pairs need three steps in a row instead of seven. */
+/**
+ * XORs pairwise, for a dependency chain of three steps instead of seven. Latency matters: each power needs the previous
+ * one.
+ */
 function mappedHalf(half: u32, tableAt: u32): u64 {
   const a =
     load<u64>(tableAt + ((half << 3) & 0x78)) ^ load<u64>(tableAt + ((half >>> 1) & 0x78), 128);

@@ -76,7 +76,7 @@ export function ratelessDecode(
       const mask = v128.xor(sums, counts);
       const slot = foundAt + (isPlus ? 0 : 4);
       const found = load<u32>(slot);
-      if (found == end) return 0; // sound symbols hold no more ids than there are symbols
+      if (found == end) return 0; // Valid input cannot contain more ids than symbols.
       store<u32>(slot, found + 1);
       const id = load<u64>(cell, 8);
       const hash = hashOf(id, seed);
@@ -87,7 +87,7 @@ export function ratelessDecode(
         const other = cellsAt + (index << 4);
         const left = i32x4.sub(v128.xor(v128.load(other), mask), counts);
         v128.store(other, left);
-        // Each symbol contains exactly one id at most once, so the stack is large enough. A false match may be ignored.
+        // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
         const rest = i32x4.extract_lane(left, 0);
         if (isOne(rest) && index < known && depth < end && isSound(other, seed)) {
           store<u32>(stackAt + (depth++ << 2), index);
@@ -113,7 +113,7 @@ function isOne(count: i32): bool {
   return ((count + 1) & ~2) == 0;
 }
 
-/** Whether the check belongs to the sum of ids, as in a cell with one id. */
+/** Whether the checksum matches the id sum, as it does in a cell with a single id. */
 function isSound(cell: u32, seed: u32): bool {
   return <u32>hashOf(load<u64>(cell, 8), seed) == load<u32>(cell, 4);
 }
@@ -141,7 +141,7 @@ function after(index: f64, state: u64): f64 {
   return index + (skip > 1.0 ? skip : 1.0);
 }
 
-/** A whole number 0 .. 2^32 - 1 as an integer: above 2^52 the low bits of a double are its value. */
+/** Converts an integer-valued double to u32. Adding 2^52 leaves the value in the low mantissa bits. */
 function wordOf(value: f64): u32 {
   return <u32>reinterpret<u64>(value + 4503599627370496.0);
 }

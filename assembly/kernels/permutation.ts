@@ -1,13 +1,14 @@
 /**
- * Keyed permutations of 0 .. size - 1 without a list: a Feistel network over pairs (left, right) of mixed radix (Black,
- * Rogaway 2002, Ciphers with Arbitrary Finite Domains, section 5). There may be more pairs than values. A step whose
- * result is no value is repeated (cycle walking). This is no cipher. Twin: src/shared/kernels/permutation.ts.
+ * Keyed permutations of 0 .. size - 1 that need no table: a Feistel network over mixed-radix pairs (left, right)
+ * (Black, Rogaway 2002, Ciphers with Arbitrary Finite Domains, section 5). There may be more pairs than values, so an
+ * out-of-range result is permuted again (cycle walking). Not cryptographically secure.
+ * Twin: src/shared/kernels/permutation.ts.
  */
 import { threefry, threefrySecond } from "./random";
 
 /** Purpose of the keys of an order. Each epoch and node has its own key. */
 const ORDER: u32 = 0xd0000000;
-/** Rounds, half of them for each side. With this number, pairs of places pass a chi-square test (measured). */
+/** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
 const ROUNDS: u32 = 8;
 const ROUNDS_OF_FEW: u32 = 16;
 /** Smaller sizes need ROUNDS_OF_FEW. */
@@ -45,11 +46,11 @@ export function permuteRun(
   for (let k: u32 = 0; k < count; k += 4) {
     const row = (first + k) / rights;
     const right = i32x4.add(i32x4.splat(first + k - row * rights), i32x4(0, 1, 2, 3));
-    // Of four indices in a row some may be in the next row of pairs.
+    // Four consecutive indices may wrap into the next row of pairs.
     const left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
     v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), reducedLanes(right, allRights)));
   }
-  // Each round waits for the one before it. So one round is run for all pairs, and the sides then change places.
+  // Rounds depend on each other, so run each round over all pairs before the next, swapping the halves.
   for (let round: u32 = 0; round < ROUNDS; round++) {
     const keys = i32x4.splat(key0 + round * (key1 | 1));
     const bounds = i32x4.splat((round & 1) == 0 ? lefts : rights);
@@ -76,10 +77,10 @@ export function permuteInverse(image: u32, size: u32, key0: u32, key1: u32): u32
 }
 
 /**
- * Peer of each node at one place of its order of all others.
+ * For each node, the peer at `position` in its own permutation of all other nodes.
  * @param outAt    u32[count], for nodes from .. from + count - 1
  * @param bound    nodes - 1, at least 1
- * @param epoch    each has an order of its own
+ * @param epoch each epoch uses a different permutation
  * @param position place in the order, 0 .. bound - 1
  */
 export function orderedPeers(
@@ -118,7 +119,7 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
   }
 }
 
-/** The first step of walk for four nodes, each with its own key and place. A result may be no value. */
+/** The first iteration of `walk` for four nodes, each with its own key and position. Results may be out of range. */
 function rankLanes(placesAt: u32, nodesAt: u32, bound: u32, lefts: u32, rights: u32, seed: u32): v128 {
   let left = i32x4.splat(0);
   let right = left;
@@ -165,7 +166,7 @@ export function orderedNeighbours(
   }
 }
 
-/** Number of left halves. With (size - 1) / lefts + 1 right halves, fewer than `lefts` pairs are no values. */
+/** Number of left halves. With (size - 1) / lefts + 1 right halves, fewer than `lefts` pairs are out of range. */
 function leftsOf(size: u32): u32 {
   return <u32>Math.ceil(Math.sqrt(<f64>size));
 }

@@ -1,6 +1,7 @@
 /**
- * What all rounds of the bit path do for 32 callers at once. Bit i of a word belongs to caller i, whose peer is word i of
- * u32[32] at `calls`. Twin: src/shared/kernels/rumor-words.ts.
+ * Helpers of the bit path that process 32 callers at once. Bit i of a word belongs to caller i, whose peer is element i
+ * of the u32[32] at `calls`.
+ * Twin: src/shared/kernels/rumor-words.ts.
  */
 import { drawBelow, rejectBelow } from "./random";
 import { NEIGHBOUR } from "../runtime/peers/peer-words";
@@ -70,7 +71,7 @@ export function pickNeighbours(
       const places = v128.bitselect(v128.shuffle<i32>(low, high, 1, 3, 5, 7), slots, chooses);
       v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeros, calls));
       having |= <u32>i32x4.bitmask(calls) << lane;
-      // The exact limit of biased words needs a division, and is less than the degree.
+      // The exact rejection threshold needs a division. It is below the degree, so test against that first.
       const rests = v128.shuffle<i32>(low, high, 0, 2, 4, 6);
       const unsure = v128.and(v128.and(calls, chooses), i32x4.lt_u(rests, degrees));
       if (v128.any_true(unsure)) {
@@ -79,14 +80,14 @@ export function pickNeighbours(
     }
     store<u32>(callersAt + word, having);
   }
-  // These loads wait for main memory. In a loop of their own they overlap.
+  // These loads miss the cache. A separate loop lets them overlap.
   for (let at = wordsAt; at < wordsAt + 4096; at += 8) {
     store<u32>(at, load<u32>(load<u32>(at)));
     store<u32>(at, load<u32>(load<u32>(at, 4)), 4);
   }
 }
 
-/** Picks again for the marked ones of four nodes, where the low half of their product shows a biased word. */
+/** Resamples those marked lanes whose low product word shows that the sample is biased. */
 function replaceBiased(
   edgesAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, rests: v128, marked: v128, seed: u32, purpose: u32, round: u32,
   node: u32,

@@ -66,7 +66,7 @@ export function gapsBelow(out: u32, row: u32, count: u32, newest: u32): void {
 
 /** Index of the widest of up to 32 gaps, u32 each; of equal gaps the first. */
 export function widestGap(gaps: u32, count: u32): u32 {
-  // A key is a gap above its index, counted backwards.
+  // Pack each gap with its reversed index, so that the maximum is the first of the widest gaps.
   let places = i32x4(31, 30, 29, 28);
   let keys = i32x4.splat(0);
   let i: u32 = 0;

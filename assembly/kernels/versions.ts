@@ -6,11 +6,11 @@
 const TIME_BITS: u32 = 6;
 const VERSION_MASK: u32 = 0x3ffffff;
 const TIME_MASK: u32 = 0x3fffff;
-/** A window of intervals: count above their sum. */
+/** An interval window packs the number of intervals into the high bits, and their sum into the low SUM_BITS. */
 const SUM_BITS: u32 = 22;
 const SUM_MASK: u32 = 0x3fffff;
 
-/** Words with some bit of `flags` whose version is later than what was heard. */
+/** Bit i is set if words[i] has any of `flags` and a later version than heard[i]. */
 export function laterBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
   const masks = i32x4.splat(VERSION_MASK);
   const marks = i32x4.splat(flags);
@@ -31,7 +31,7 @@ export function laterBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
   return bits;
 }
 
-/** Words with some bit of `flags` whose version is earlier than what was heard. */
+/** Bit i is set if words[i] has any of `flags` and an earlier version than heard[i]. */
 export function earlierBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
   const masks = i32x4.splat(VERSION_MASK);
   const marks = i32x4.splat(flags);
@@ -52,7 +52,7 @@ export function earlierBits(heard: u32, words: u32, flags: u32, count: u32): u32
   return bits;
 }
 
-/** Words that differ from what was heard in the bits of `mask`, which lie in a version. */
+/** Bit i is set if words[i] and heard[i] differ in the version bits selected by `mask`. */
 export function otherBits(heard: u32, words: u32, mask: u32, count: u32): u32 {
   const masks = i32x4.splat(mask);
   let bits: u32 = 0;
@@ -69,7 +69,7 @@ export function otherBits(heard: u32, words: u32, mask: u32, count: u32): u32 {
   return bits;
 }
 
-/** Tracked nodes with a version later than `least`. */
+/** Bit i is set if the version of heard[i] is later than `least`. */
 export function knownBits(heard: u32, least: u32, count: u32): u32 {
   const leasts = i32x4.splat(least);
   let bits: u32 = 0;
@@ -159,7 +159,7 @@ export function isAnySilent(
   }
   return 0;
 }
-/** The first two lanes; all are below 2^31. */
+/** The test of isAnySilent for the two low lanes. All integers are below 2^31. */
 function exceeds(
   silence: v128, samples: v128, sum: v128, priors: v128, priorSums: v128, limits: v128,
 ): v128 {

@@ -1,9 +1,9 @@
 /**
- * Packages that kernels are compared with. In a project of a user they are not installed: their variants are then missing, and
- * all others are timed.
+ * Loads the optional packages that kernels are compared with. If one is not installed, its variants are reported as
+ * missing and the others are still timed.
  */
 
-/** A variant that needs such a package fails when it runs. Until then stubs replace the package. */
+/** Stubs accept any use during set-up, and throw only while a variant is running. */
 let isRunning = false;
 
 class Absent extends Error {}

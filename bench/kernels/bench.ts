@@ -1,6 +1,6 @@
 /**
- * How a kernel's bench is declared: one operation, several variants that do the same work on the
- * same inputs, and several sizes. Only `run` is timed, not `prepare`.
+ * The declaration of a kernel benchmark: one operation, several sizes, and several variants that do the same work on
+ * the same inputs. Only `run` is timed, not `prepare`.
  */
 import { workspace, type Workspace } from "../../src/shared/kernels/workspace.js";
 

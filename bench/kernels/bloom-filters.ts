@@ -1,6 +1,6 @@
 /**
- * Bloom filters as a user calls them: the class of this project beside the npm packages bloomfilter and
- * bloom-filters and plain typed-array code, at 16 bits a key; and one kernel call per key.
+ * Benchmarks of the public Bloom filter API, compared with the npm packages bloomfilter and bloom-filters and with
+ * plain typed-array code, at 16 bits per key. Also measures one kernel call per key.
  */
 import { workspace } from "../../src/shared/kernels/workspace.js";
 import { BloomFilter } from "../../src/library/filters/bloom-filter.js";
@@ -165,7 +165,7 @@ async function integers(size: number): Promise<Prepared> {
     ownVariant(backend, keys, firstHalf, half),
   );
   variants.push(peerVariant("plain", keys, () => new PlainFilter(bits)));
-  // bloomfilter takes text: turning numbers into it is part of its use.
+  // bloomfilter only accepts strings, so converting the numbers counts towards its time.
   const { BloomFilter: Bloomfilter } = await packageOf("bloomfilter", () => import("bloomfilter"));
   variants.push(
     peerVariant("bloomfilter", keys, () => {

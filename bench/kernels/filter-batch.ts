@@ -14,7 +14,7 @@ import {
 } from "./bench.js";
 
 const BYTES_PER_KEY = 2;
-/** 8 KB, 200 KB, 2 MB and 8 MB of filter, nine bytes a key beside it: L1, L2, L3 and memory. */
+/** Filters of 8 KB, 200 KB, 2 MB and 8 MB, plus nine bytes per key: sized for L1, L2, L3 and main memory. */
 const SIZES = [4_000, 100_000, 1_000_000, 4_000_000];
 
 export interface Batch {
@@ -102,7 +102,7 @@ export const filter = ({ filterAt, filterBytes }: Batch): readonly [number, numb
 export const emptied = ({ kernels, filterAt, filterBytes }: Batch): void =>
   kernels.filterClear(filterAt, filterBytes);
 
-/** Both backends beside the C version bench/native/SOURCE; ids are FAMILY/RULE. */
+/** Compares both backends with the C version in bench/native/SOURCE. The id is FAMILY/RULE. */
 export function computeBench(family: string, source: string, rule: Rule): KernelBench {
   const sizes = rule.sizes ?? SIZES;
   return {

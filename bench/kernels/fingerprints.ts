@@ -1,4 +1,4 @@
-/** Cuckoo and binary fuse filters: what is compared with Bloom filters where the set is fixed. */
+/** Benchmarks of cuckoo and binary fuse filters, the alternatives to Bloom filters for a fixed set. */
 import type { KernelBench } from "./bench.js";
 import { computeBench, emptied, results, type Batch, type Rule } from "./filter-batch.js";
 

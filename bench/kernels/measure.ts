@@ -1,4 +1,4 @@
-/** One bench at one size. Results and states are compared first, then the variants are timed in pairs. */
+/** Measures one benchmark at one size: checks that the variants agree, then times them in pairs. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { timePaired } from "../../src/gate/timing/paired.js";
 import { runningMs } from "../../src/gate/timing/waiting.js";

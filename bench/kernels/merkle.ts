@@ -1,6 +1,6 @@
 /**
- * Benches of Merkle trees: kernels over trees in memory beside C, and MerkleTree.build beside merkletreejs
- * and node:crypto. Items i: key XXH64 of i with seed 1, version i; as in bench/native/merkle.c.
+ * Merkle tree benchmarks: the kernels compared with C, and MerkleTree.build compared with merkletreejs and node:crypto.
+ * As in bench/native/merkle.c, item i has the key XXH64(i, seed 1) and version i.
  */
 import { hash } from "node:crypto";
 import type { BackendName } from "../../src/shared/kernels/backend.js";

@@ -16,7 +16,7 @@ export interface NativeTime {
 export class NativeVersions {
   readonly folder: string;
 
-  /** @param folder that of another process, whose programs are then reused */
+  /** @param folder another process's build folder, to reuse its binaries */
   constructor(folder = mkdtempSync(join(tmpdir(), "hearsay-native-"))) {
     this.folder = folder;
   }

@@ -1,7 +1,6 @@
 /**
- * Benches of peer sampling: the kernels beside C, and PeerSampler as a user calls it. The packages sample with
- * uniformInt, and skip the node itself. They have no weighted and no distinct sampling. For these the bench has the usual
- * code over their generator.
+ * Peer sampling benchmarks: the kernels compared with C, and the public PeerSampler API. The baselines only generate
+ * uniform integers, so weighted and distinct sampling are built on them in the usual way.
  */
 import type { BackendName } from "../../src/shared/kernels/backend.js";
 import { STRIP_NODES } from "../../src/shared/kernels/peer-sampling.js";
@@ -99,9 +98,7 @@ async function generators(): Promise<readonly (readonly [string, Below])[]> {
   ];
 }
 
-/**
- * A variant over a generator that writes one peer per place; none may be the node itself or too large.
- */
+/** A baseline variant. Its check verifies that every peer is in range and differs from the node itself. */
 function foreign(
   name: string,
   nodes: number,
@@ -120,7 +117,7 @@ function foreign(
   };
 }
 
-/** k distinct others of every node: sampled again while one is repeated. */
+/** Samples k distinct peers per node by rejection. */
 function fillDistinct(out: Uint32Array, k: number, below: Below): void {
   const nodes = out.length / k;
   for (let node = 0, at = 0; node < nodes; node++) {
@@ -298,7 +295,7 @@ function byGroup(fixture: Fixture): () => void {
   };
 }
 
-/** The usual code without alias tables: a search in running sums. */
+/** The usual alternative to alias tables: binary search in cumulative weights. */
 async function searchVariants(nodes: number): Promise<readonly KernelVariant[]> {
   const sums = heavyWeights(nodes);
   for (let node = 1; node < nodes; node++) sums[node]! += sums[node - 1]!;

@@ -1,6 +1,6 @@
 /**
- * Benches of reconciliation: IBLT and rateless IBLT in memory beside C, and the class Iblt beside
- * bloom-filters. Ids are XXH64 of their index with seed 1, as in bench/native/reconcile.c.
+ * Reconciliation benchmarks: the IBLT and rateless IBLT kernels compared with C, and the Iblt class compared with
+ * bloom-filters. As in bench/native/reconcile.c, id i is XXH64(i, seed 1).
  */
 import type { InvertibleBloomFilter } from "bloom-filters";
 import type { BackendName } from "../../src/shared/kernels/backend.js";
@@ -28,7 +28,7 @@ const CELL_BYTES = 16;
 const SOURCE_BYTES = 24;
 /** Ids that both sides hold, per difference. */
 const SHARED_PER_DIFFERENCE = 9;
-/** bloom-filters adds 20 ids a millisecond and decodes 100 in 30 ms: larger sizes go without it. */
+/** bloom-filters adds 20 ids per millisecond and decodes 100 in 30 ms, so it is skipped at larger sizes. */
 const PEER_SIZE_MAX = 1000;
 
 function idsOf(count: number): BigUint64Array {
@@ -38,7 +38,7 @@ function idsOf(count: number): BigUint64Array {
   );
 }
 
-/** Memory of one variant: parts by their sizes in bytes, ids at the first. */
+/** One variant's memory. Part 0 holds the ids; the other parts have the given sizes in bytes. */
 class Fixture {
   readonly space: Workspace;
   readonly parts: readonly number[];

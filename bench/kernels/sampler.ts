@@ -38,7 +38,7 @@ export class KernelSampler {
       retainSamples: true,
       throws: true,
     });
-    // Without `async`, tinybench makes an extra call to find out.
+    // Without this option, tinybench makes an extra call to detect whether the function is async.
     bench.add("block", this.#sample, { async: false });
     const start = performance.now();
     const cpuStart = processCpuMs();

@@ -1,9 +1,9 @@
-/** What the classes of the library say about a call that cannot mean what its author intended. */
+/** Errors and warnings for misuse of the library: use after `dispose`, and unknown options. */
 import { meantName, shown } from "../shared/check.js";
 import { InputError } from "../shared/errors.js";
 
 /**
- * The memory of a disposed object may belong to another object by now.
+ * Rejects a use after `dispose`, because the memory may now belong to another object.
  * @param what "filter", "tree"
  */
 export function throwDisposed(what: string): never {
@@ -18,8 +18,7 @@ type Complete<T, Names extends readonly unknown[]> = [keyof T] extends [Names[nu
 const warned = new Set<string>();
 
 /**
- * Warns, once, for each option that the callee does not have. It is no error, because earlier
- * releases accepted such options.
+ * Warns once about each unknown option. It does not throw, because earlier releases accepted such options.
  * @param callee "BloomFilter", "PeerSampler.round"
  */
 export function warnOfUnknown<T extends object, const Names extends readonly (keyof T & string)[]>(

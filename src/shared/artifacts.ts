@@ -34,8 +34,8 @@ export function packageVersion(): string {
 }
 
 /**
- * The version of an optional package that hearsay is tested with. Its range as a peer allows every version, because npm
- * would not install hearsay into a project that has another version for its own use.
+ * The version of an optional dependency that hearsay is tested with. The peer range accepts any version, because npm
+ * would otherwise refuse to install hearsay in a project that uses a different one.
  */
 export function testedVersion(name: string): string {
   return readManifest().devDependencies[name]!;

@@ -1,13 +1,17 @@
-/** Laws that use `assert` or `expect`: a failed assertion means false, and its words become the evidence. */
+/**
+ * Supports properties written with `assert` or `expect`. A failed assertion counts as false, and its message is
+ * reported.
+ */
 import { AssertionError } from "node:assert";
 import { stripVTControlCharacters } from "node:util";
 
-/** A diff of two large views would hide the rest of a failure. */
+/** Limits on the output, so that a large diff does not bury the rest of the failure report. */
 const LINES_MAX = 40;
 const LINE_CHARS_MAX = 200;
 /**
- * `expect` counts only as a call, also of a helper such as `expectSorted`: variables are often named `expected`. In a
- * bundle, a call may be `(0, x.expect)(…)`, and the functions of node:assert/strict are members of `import_strict`.
+ * Detects assertions in a function's source. `expect` must be a call (helpers such as `expectSorted` count), because
+ * variables are often named `expected`. In a bundle, a call may read `(0, x.expect)(…)`, and node:assert/strict becomes
+ * `import_strict`.
  */
 const ASSERTS = /[aA]ssert(?![a-z])|[eE]xpect(?![a-z])\w*(?:\.soft)?\)?\(|import_strict/;
 /** How Node says that two values differ only in their prototypes. */
@@ -15,8 +19,9 @@ const SAME_STRUCTURE = "same structure but";
 const OWN_CLASSES = "Each node has its own copy of a class, so compare plain data.";
 
 /**
- * A law that asserts holds if it returns. Any other law must return a boolean, so that a forgotten `return` is no pass.
- * @returns true or false, the error of a failed assertion, or in `other` what is neither
+ * Evaluates a property. One that contains assertions holds if it returns. Any other must return a boolean, so that a
+ * forgotten `return` does not pass.
+ * @returns the boolean result, the assertion error, or `{ other }` for any other return value
  */
 export function answerOf<Given extends unknown[]>(
   law: (...given: Given) => unknown,
@@ -46,7 +51,7 @@ export function assertionLines(error: Error): string[] {
   return more > 0 ? [...lines.slice(0, LINES_MAX), `… ${more} more lines`] : lines;
 }
 
-/** Node's own messages have the values already. Chai only marks the errors whose values differ. */
+/** Builds a diff for an error whose message lacks one. Node's generated messages include it; Chai only sets `showDiff`. */
 function diffOf(error: Error): string {
   const { actual, expected, operator, generatedMessage, showDiff, message } = error as Error &
     Partial<AssertionError> & { readonly showDiff?: boolean };

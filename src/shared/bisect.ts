@@ -1,6 +1,6 @@
 /** Binary search in a sorted list. */
 
-/** The number of items that pass, found by bisection. All of them must come before the others. */
+/** Counts the leading items that satisfy `passes`. The list must be partitioned, with those items first. */
 export function countBefore<T>(items: readonly T[], passes: (item: T) => boolean): number {
   let low = 0;
   let high = items.length;

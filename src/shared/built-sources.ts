@@ -18,7 +18,7 @@ export function readSourceStates(root: string, paths: readonly string[]): Source
 }
 
 export function storeSourceStates(root: string, states: readonly SourceState[]): void {
-  // A command may read the list meanwhile.
+  // Write atomically, because a running command may read the list.
   const draft = join(root, `${SOURCE_LIST}.${process.pid}`);
   writeFileSync(draft, JSON.stringify(states));
   renameSync(draft, join(root, SOURCE_LIST));

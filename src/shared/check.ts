@@ -15,7 +15,7 @@ export interface NumberRange {
   readonly unit?: string;
 }
 
-/** The number that text with a unit means: "1.5 s" where the range is a time, "5%" where it is a share. */
+/** Parses text with a unit, such as "1.5 s" for a time or "5%" for a share. */
 export function withUnit(text: string, { max, integer, unit }: NumberRange): number | undefined {
   const isShare = unit === undefined && integer !== true && max <= 1;
   return quantityIn(isShare ? "share" : (unit ?? ""), text);
@@ -47,8 +47,8 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
 }
 
 /**
- * The ms of a text such as "30 s", up to a day.
- * @throws InputError also for a text without a unit
+ * Parses a duration such as "30 s" into milliseconds, up to one day.
+ * @throws InputError if it is out of range or has no unit
  */
 export function checkTime(field: string, text: string): number {
   const ms = quantityIn("ms", text) ?? NaN;
@@ -71,7 +71,7 @@ export function checkChoice<T extends string>(
   );
 }
 
-/** Names for a message of one line: all, or the first of very many. */
+/** Joins names for a one-line message, truncating a very long list. */
 export function firstNames(names: readonly string[]): string {
   const some: string[] = [];
   for (const name of names) {
@@ -89,36 +89,36 @@ export function meantName(name: string, candidates: readonly string[]): string {
   return nearest === undefined ? "" : `; did you mean ${nearest}?`;
 }
 
-/** The candidate that `name` most likely means: a typo, or its beginning, or a word of it. */
+/** The candidate that was most likely intended. `name` may be a typo, a prefix or one word of it. */
 export function nearestName(name: string, candidates: readonly string[]): string | undefined {
   const scored = candidates.map((candidate) => ({
     candidate,
-    slips: slipsBetween(name, candidate),
+    typos: typoDistance(name, candidate),
   }));
   const [best] = scored
-    .filter(({ slips }) => slips <= Math.max(2, Math.floor(name.length / 2)))
-    .sort((a, b) => a.slips - b.slips);
+    .filter(({ typos }) => typos <= Math.max(2, Math.floor(name.length / 2)))
+    .sort((a, b) => a.typos - b.typos);
   return best?.candidate;
 }
 
 /** A shorter text would match the beginning of too many names. */
 const PART_CHARS_MIN = 3;
 
-/** The number of typos between two names. A part of a name counts as near. */
-function slipsBetween(name: string, candidate: string): number {
+/** The edit distance between two names, reduced for prefix and word matches. */
+function typoDistance(name: string, candidate: string): number {
   const typed = name.toLowerCase();
   const meant = candidate.toLowerCase();
   const { whole, start } = editDistances(typed, meant);
   // Typos are rare in the first letter.
-  const slips = [whole + (typed[0] === meant[0] ? 0 : 0.25)];
+  const typos = [whole + (typed[0] === meant[0] ? 0 : 0.25)];
   if (typed.length >= PART_CHARS_MIN) {
     const words = candidate
       .split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/)
       .map((word) => word.toLowerCase());
-    if (words.some((word) => word.startsWith(typed))) slips.push(0.5);
-    if (start <= typed.length / 4) slips.push(start + 0.25);
+    if (words.some((word) => word.startsWith(typed))) typos.push(0.5);
+    if (start <= typed.length / 4) typos.push(start + 0.25);
   }
-  return Math.min(...slips);
+  return Math.min(...typos);
 }
 
 /** A user's value for a one-line message: no control codes, about 60 characters at most. */
@@ -127,15 +127,15 @@ export function shown(value: unknown): string {
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);
   const printable = text.replace(/\p{C}/gu, "?");
   if (printable.length <= 60) return printable;
-  // A path keeps the name of its file.
+  // When shortening a path, keep the file name.
   const name = /[/\\][^/\\]{1,100}$/.exec(printable)?.[0] ?? "";
   const start = printable.slice(0, Math.max(12, 57 - name.length));
   return start.length + name.length + 3 < printable.length ? `${start}...${name}` : printable;
 }
 
 /**
- * Insertions, deletions, changes and swaps of neighbours (optimal string alignment) between `a` and all of
- * `b`, and between `a` and the beginning of `b` that is nearest to it.
+ * Edit distances (optimal string alignment): `whole` from `a` to `b`, and `start` from `a` to the closest prefix of
+ * `b`.
  */
 function editDistances(a: string, b: string): { readonly whole: number; readonly start: number } {
   let before: number[] = [];

@@ -1,6 +1,6 @@
-/** Protocols make the measures of a named condition, and reports read them. Both take the names from here. */
+/** Naming scheme for the measures of a condition, shared by the protocols that produce them and the reports. */
 
-/** The names of a condition's series and measures. Its own name is the share of the nodes, and the first time. */
+/** The derived names. The bare name serves both for the series of the share of nodes and for the time it first holds. */
 export function conditionNames(name: string) {
   return {
     holds: `${name}Holds`,

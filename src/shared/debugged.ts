@@ -1,4 +1,4 @@
-/** Whether a debugger may stop this process. Real time then says nothing about the code that runs. */
+/** Detects an attached debugger. Wall-clock limits are meaningless when a breakpoint can pause the process. */
 
 /** true under --inspect, --inspect-brk and in VS Code's JavaScript Debug Terminal. Ask in the main thread. */
 export function isDebugged(): boolean {

@@ -9,7 +9,7 @@ import type { NodeNotes } from "./node-notes.js";
 export class InputError extends Error {
   override readonly name = "InputError";
 
-  /** The bundle of a user's declaration has a copy of this class. */
+  /** Matches by name, because a user's bundled protocol has its own copy of this class. */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (this !== InputError) return Function.prototype[Symbol.hasInstance].call(this, value);
     return value instanceof Error && value.name === "InputError";
@@ -23,23 +23,23 @@ export class TrialFailure extends Error {
   declare trial?: { readonly seed: number; readonly log: readonly string[] } & NodeNotes;
 }
 
-/** Which law was broken, and when: in ms on an event clock, and in rounds on a round clock. */
+/** Which property was violated, and when: in ms on the event clock, or in rounds on the round clock. */
 export interface Breach {
   readonly law: string;
   readonly at: number;
-  /** Absent for a law about all nodes. */
+  /** Absent for a cluster-wide property. */
   readonly node?: number;
   /** The view of each node as text; null for a node that is down. */
   readonly views?: readonly (string | null)[];
-  /** Of a law that uses `assert` or `expect`: the message, the diff and the place of the assertion that failed. */
+  /** The message, diff and location of the failed assertion, if the property uses `assert` or `expect`. */
   readonly assertion?: readonly string[];
-  /** Set when `law` is the cause of a node's death: the places in the user's files, the innermost first. */
+  /** Set when `law` is an error that killed a node: the stack frames in the user's files, innermost first. */
   readonly stack?: readonly string[];
-  /** For a law of a workload: a sentence that says what is wrong, then the operations that show it. */
+  /** For a workload's property: a sentence describing the violation, followed by the operations that prove it. */
   readonly proof?: readonly string[];
 }
 
-/** A law that must hold at all times was broken: a protocol's `never`, a node's `always`, or one that a program reports. */
+/** An invariant was violated: a protocol's `never`, a node's `always`, or one that a program reports. */
 export class BrokenLaw extends TrialFailure {
   override readonly name = "BrokenLaw";
   readonly broken: Breach;
@@ -51,12 +51,12 @@ export class BrokenLaw extends TrialFailure {
   }
 }
 
-/** A call of a node, or a round of steps, did not end in its time. Its thread still runs. */
+/** A node's callback or a round of steps timed out. Its thread is still running. */
 export class Hangs extends TrialFailure {
   override readonly name = "Hangs";
 }
 
-/** hearsay ran out of memory, or of time in a built-in checker. That is no verdict on the user's code: exit code 3. */
+/** hearsay ran out of memory, or a built-in checker timed out. This is not a verdict on the user's code: exit code 3. */
 export class LimitReached extends TrialFailure {
   override readonly name = "LimitReached";
 }
@@ -71,7 +71,7 @@ export class Interrupted extends Error {
   override readonly name = "Interrupted";
 }
 
-/** An error whose message has several lines. A command prints other messages on one line, whatever they contain. */
+/** Creates an error that is printed on several lines. The CLI collapses all other messages to one line. */
 export function inLines<E extends Error>(
   Kind: new (message: string) => E,
   lines: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * The environment of programs that hearsay starts. Git tells a hook where the user's repository and index are. A git
- * that inherits these variables changes them, in whatever folder it runs.
+ * Isolates child processes from the user's git repository. Inside a hook, git sets variables that point to the
+ * repository and its index. A git command that inherited them would modify that repository from any directory.
  */
 import { devNull } from "node:os";
 
@@ -17,7 +17,8 @@ const OF_REPOSITORY = new Set(
 );
 
 /**
- * With the result, git finds its repository from its working directory, and runs none of the user's hooks.
+ * Returns an environment in which git finds its repository from the working directory and runs none of the user's
+ * hooks.
  * @param hooks where git looks for hooks instead. An install script may write there.
  */
 export function isolatedEnv(env = process.env, hooks = devNull): NodeJS.ProcessEnv {

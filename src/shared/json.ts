@@ -1,4 +1,4 @@
-/** Values of JSON and YAML whose form is not known yet. */
+/** Helpers for JSON and YAML values that have not been validated yet. */
 
 export type Mapping = Readonly<Record<string, unknown>>;
 
@@ -14,7 +14,7 @@ export function jsonIn(text: string): unknown {
   }
 }
 
-/** The object in a text; undefined for any other text. */
+/** Parses a JSON object. Returns undefined for any other text. */
 export function mappingIn(text: string): Mapping | undefined {
   const value = jsonIn(text);
   return isMapping(value) ? value : undefined;

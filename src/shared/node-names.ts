@@ -1,8 +1,8 @@
-/** Writes `node-1` for the address of a TypeScript node, in text that people read. src/simulator/nodes/addresses.ts gives the addresses. */
+/** Replaces simulated IP addresses (see src/simulator/nodes/addresses.ts) with node names in user-facing text. */
 
 const ADDRESS = /(?:::ffff:|(?<![\d.]))198\.(1[89])\.(\d{1,3})\.(\d{1,3})(?!\d|\.\d)/g;
 
-/** "198.18.0.2:7000" -> "node-1:7000". An address that no node has stays. */
+/** "198.18.0.2:7000" -> "node-1:7000". Other addresses are left unchanged. */
 export function withNodeNames(text: string, nodes: number): string {
   return text.replace(ADDRESS, (all, second: string, third: string, fourth: string) => {
     const node = (Number(second) - 18) * 2 ** 16 + Number(third) * 2 ** 8 + Number(fourth) - 1;

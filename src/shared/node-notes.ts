@@ -1,10 +1,10 @@
 /** Notes on TypeScript nodes that accompany every verdict, because the verdict may depend on them. */
 
-/** Of each kind. Further ones mostly differ only in an address or a number. */
+/** Maximum notes per kind. Further notes mostly differ only in an address or a number. */
 export const NOTES_MAX = 20;
 
 export interface NodeNotes {
-  /** What nodes used although it is not simulated, with the caller. A library may have caught the error, and carried on. */
+  /** Unsupported APIs that nodes called, with the caller. A library may have caught the error and continued. */
   readonly refusals?: readonly string[] | undefined;
   /** The errors and exits after which a supervisor restarted a node. */
   readonly restarts?: readonly string[] | undefined;

@@ -1,4 +1,4 @@
-/** What is at a path. A path that is not valid, or not permitted, counts as missing: whoever reads it names the cause. */
+/** Path tests that never throw. An invalid or inaccessible path counts as missing; the code that reads it reports why. */
 import { lstatSync, statSync, type Stats } from "node:fs";
 import { relative } from "node:path";
 
@@ -17,6 +17,6 @@ export const isFolder = (path: string): boolean => statsOf(path)?.isDirectory() 
 /** Also true for a broken link, such as one to a disk that is not mounted. */
 export const isThere = (path: string): boolean => statsOf(path, lstatSync) !== undefined;
 
-/** With forward slashes on every system, as imports and messages have them. `from` may be "", the working directory. */
+/** A relative path with forward slashes on every platform. `from` may be "" for the working directory. */
 export const relativePath = (from: string, to: string): string =>
   relative(from, to).replaceAll("\\", "/");

@@ -1,4 +1,4 @@
-/** Which networks are random, and whether their trials share one graph. Both the simulator and the reports ask this. */
+/** Identifies random topologies, and whether their trials share one graph. Used by the simulator and the reports. */
 
 /** Overlays that nodes build themselves and change during a trial. */
 export const CHANGING = [
@@ -19,25 +19,28 @@ export const RANDOM_TOPOLOGIES = [
   ...OVERLAY_TOPOLOGIES,
 ] as const;
 
-/** Larger random graphs differ too little to be worth the time that each takes to build. */
+/** Above this size all trials share one graph: large random graphs are slow to build and differ very little. */
 export const OWN_GRAPH_NODES_MAX = 100_000;
 
 /** The field of a network's description that is true when each trial has its own graph. */
 export const GRAPH_PER_TRIAL = "graphPerTrial";
 
 /** A network as a record describes it. */
-interface Described {
+interface RecordedNetwork {
   readonly nodes: number;
   readonly network: Readonly<Record<string, number | string | boolean | undefined>>;
 }
 
 /** Whether another seed gives other links, or other weights of the links. */
-export function isRandom({ nodes, network: { topology, rewire, sources } }: Described): boolean {
+export function isRandom({
+  nodes,
+  network: { topology, rewire, sources },
+}: RecordedNetwork): boolean {
   const isSampled = typeof sources === "number" && sources < nodes;
   return isSampled || (rewire !== 0 && RANDOM_TOPOLOGIES.some((name) => name === topology));
 }
 
 /** Whether all trials ran on the same random graph. */
-export function isOneRandomGraph(described: Described): boolean {
+export function isOneRandomGraph(described: RecordedNetwork): boolean {
   return isRandom(described) && described.network[GRAPH_PER_TRIAL] !== true;
 }

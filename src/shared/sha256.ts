@@ -1,4 +1,4 @@
-/** Names and keys that follow from content. */
+/** Content hashes for file names and cache keys. */
 import { createHash } from "node:crypto";
 
 /** The first `digits` hexadecimal digits of the SHA-256. */

@@ -1,8 +1,8 @@
-/** Arguments of printed commands, quoted for the shell of a system, and read back from such text. */
+/** Quotes the arguments of printed commands for the platform's shell, and parses them back. */
 
 /**
- * One argument: for a POSIX shell, or on Windows for PowerShell. cmd.exe reads the Windows form too, unless the text
- * contains `"`, `$`, a backtick or a variable such as %PATH%, or ends in a backslash.
+ * Quotes one argument for a POSIX shell, or for PowerShell on Windows. cmd.exe also accepts the Windows form, unless
+ * the text contains `"`, `$`, a backtick or a variable such as %PATH%, or ends in a backslash.
  */
 export function shellWord(text: string, platform: NodeJS.Platform = process.platform): string {
   if (platform !== "win32") {

@@ -1,11 +1,11 @@
-/** What the checks of a user's steps find, on its way to the user. The checks are in kernels/step-checks.ts. */
+/** Delivers errors and warnings from the runtime step checks (kernels/step-checks.ts) to the user. */
 import { channel } from "node:diagnostics_channel";
 import { TrialFailure } from "./errors.js";
 
 /** A check has ended a trial. The message names the line. */
 export class StepFault extends TrialFailure {}
 
-/** Texts by their keys. Warnings with the same key differ only in the values that they show. */
+/** Warning texts by deduplication key. Warnings with the same key differ only in the values that they show. */
 export type Warnings = Readonly<Record<string, string>>;
 
 const WARNINGS = channel("hearsay:warning");
@@ -22,7 +22,7 @@ function oncePerKey(print: (text: string) => void): (warnings: unknown) => void 
 
 const emit = oncePerKey((text) => process.emitWarning(text, "HearsayWarning"));
 
-/** A command prints them. In a library call they become warnings of the process. */
+/** Publishes warnings for the CLI to print. Without a subscriber, they are emitted as process warnings. */
 export function announceWarnings(warnings: Warnings = {}): void {
   if (WARNINGS.hasSubscribers) WARNINGS.publish(warnings);
   else emit(warnings);

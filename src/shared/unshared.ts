@@ -1,6 +1,6 @@
 /** Changes the memory import of a WebAssembly module. The build uses this file too, so it imports nothing. */
 
-/** Section that lists imports, kind of an import that is a memory, and the bit for shared memory in its limits. */
+/** Codes in the WASM binary format: the import section, the memory import kind, and the shared flag of its limits. */
 const IMPORTS = 2;
 const MEMORY = 2;
 const SHARED = 2;

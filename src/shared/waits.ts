@@ -1,4 +1,4 @@
-/** Code that is about to take seconds names its work here. A command prints it; a library call does not. */
+/** Progress notices for work that takes seconds. The CLI prints them; library calls stay silent. */
 import { channel } from "node:diagnostics_channel";
 
 const WAITS = channel("hearsay:wait");

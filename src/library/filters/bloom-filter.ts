@@ -1,7 +1,8 @@
 /**
- * A Bloom filter for 64-bit hashes. The default is split-block: it needs one cache line for a key, uses SIMD, and
- * stores its bits like Apache Parquet. Blocked: all probes are in one block. Classic: probes are anywhere, which gives
- * the smallest filter.
+ * A Bloom filter over 64-bit hashes, in three layouts:
+ * - split-block (the default) touches one cache line per key, uses SIMD, and has Apache Parquet's bit layout;
+ * - blocked puts all of a key's probes in one block;
+ * - classic spreads the probes over the whole filter, which needs the least memory.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -20,7 +21,7 @@ import {
 } from "./sizing.js";
 
 export interface BloomFilterOptions {
-  /** Number of keys for which the filter is sized. More keys raise the rate of false positives. */
+  /** Number of keys for which the filter is sized. More keys raise the false-positive rate. */
   readonly items: number;
   /** Default: 0.01; ignored when `bits` is given. */
   readonly falsePositiveRate?: number;
@@ -70,7 +71,7 @@ export class BloomFilter extends Filter {
     return this.#bytes;
   }
 
-  /** The theoretical rate of false positives with `items` keys. Default: the number that the filter was sized for. */
+  /** The theoretical false-positive rate with `items` keys. Default: the number that the filter was sized for. */
   expectedFalsePositiveRate(items: number = this.items): number {
     return falsePositiveRate(this.shape, items);
   }

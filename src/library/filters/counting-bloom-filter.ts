@@ -40,8 +40,8 @@ export class CountingBloomFilter extends Filter {
   }
 
   /**
-   * Removes a key. Remove only keys that were added: others lower the counters of other keys. A counter that has
-   * reached 15 stays, so a key may remain. The chance is below 1e-14 for each counter.
+   * Removes a key. Only remove keys that were added; otherwise the counters of other keys are decremented. A counter
+   * saturates at 15, so a removed key may still be reported (probability below 1e-14 per counter).
    */
   remove(key: FilterKey): void {
     this.removeMany([key]);
@@ -73,7 +73,7 @@ export class CountingBloomFilter extends Filter {
   ): CountingBloomFilter {
     const { numbers, body } = unpack(bytes, ["counting"]);
     const [bits, , items, rate] = numbers;
-    // The stored rate is the rate that the size reaches. It may be below the lowest rate that can be asked for.
+    // The stored rate is the one achieved at this size, which may be below the constructor's minimum.
     const falsePositiveRate = Math.max(rate, RATE.min);
     const filter = new CountingBloomFilter({ ...options, items, falsePositiveRate });
     checkBody(body, bits / 2);

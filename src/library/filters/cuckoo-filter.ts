@@ -1,6 +1,6 @@
 /**
- * Cuckoo filter (Fan et al. 2014): fingerprints in buckets of four. Each key has two buckets, and each bucket follows
- * from the other one and the fingerprint. So keys can be moved and removed.
+ * Cuckoo filter (Fan et al. 2014): fingerprints in buckets of four. Each key has two candidate buckets, and either can
+ * be computed from the other and the fingerprint. This allows keys to be moved and removed.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -20,7 +20,7 @@ export interface CuckooFilterOptions {
 
 const ITEMS = { min: 1, max: 2 ** 28, integer: true };
 const BUCKET = 4;
-/** Share of slots that fills without failing (Fan et al., section 4). */
+/** The load factor that insertions reach without failing (Fan et al., section 4). */
 const LOAD = 0.95;
 /** Scratch memory in which the kernel lists the slots that an insertion visits. */
 const PATH_BYTES = 2000;
@@ -120,7 +120,7 @@ export class CuckooFilter extends Filter {
     return filter;
   }
 
-  /** Adds keys in order. When one finds no place, the keys before it are in the filter, which is still valid. */
+  /** Adds keys in order. If the filter fills up, it keeps the earlier keys and remains valid. */
   protected override insertHashes(hashesAt: number, count: number): void {
     if (this.#inserted(hashesAt, count) === count) return;
     const load = this.load.toFixed(3);

@@ -21,7 +21,7 @@ export abstract class Filter {
     return this.#open ?? throwDisposed("filter");
   }
 
-  /** u8[1024] for answers that nobody reads. */
+  /** Address of a u8[1024] scratch buffer for results that are discarded. */
   protected get unreadAt(): number {
     return this.#keys.resultsAt;
   }

@@ -1,7 +1,8 @@
 /**
- * Filters for a set that is known in advance: a table of 8-bit fingerprints in which the XOR of a key's three places is
- * its fingerprint. Xor filter (Graf, Lemire 2020): three thirds, 1.23 places for a key. Binary fuse filter (Graf,
- * Lemire 2022): three neighbouring segments, 1.125 places for a key in large sets.
+ * Filters for a set that is known in advance. Each key maps to three slots of an 8-bit table, whose XOR is the key's
+ * fingerprint.
+ * - Xor filter (Graf, Lemire 2020): one slot in each third of the table; 1.23 slots per key.
+ * - Binary fuse filter (Graf, Lemire 2022): slots in three adjacent segments; 1.125 slots per key for large sets.
  */
 import { checkChoice, checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -19,15 +20,18 @@ export interface FixedFilterOptions {
   readonly backend?: BackendName;
 }
 
-/** The most seeds to try. Each fails with a chance of a few percent at most. */
+/** Maximum number of seeds to try. Each fails with a probability of a few percent at most. */
 const ATTEMPTS = 100;
 /** Building needs 45 bytes for each key, which is 3 GB at this limit. */
 const KEYS_MAX = 2 ** 26;
 const KINDS = ["binary-fuse", "xor"] as const;
-/** Longest segment of a binary fuse filter: beyond it places lie too far apart for the cache. */
+/** Maximum segment length of a binary fuse filter. Longer segments have poor cache locality. */
 const SEGMENT_MAX = 2 ** 18;
 
-/** xor: `width` is a third. binary-fuse: `width` is a segment, `starts` are the places of first segments. */
+/**
+ * Table geometry in slots. `width` is a third of the table (xor) or one segment (binary-fuse). A key's first slot is
+ * below `starts`, and `places` is the total.
+ */
 interface Shape {
   readonly width: number;
   readonly starts: number;
@@ -77,7 +81,7 @@ export class FixedFilter {
     return this.#shape.places;
   }
 
-  /** The rate for a key outside the set, whose fingerprints are equally likely. */
+  /** A key outside the set matches one of 256 equally likely fingerprints. */
   expectedFalsePositiveRate(): number {
     return 1 / 256;
   }
@@ -170,7 +174,7 @@ function xorShape(items: number): Shape {
   return { width, starts: width, places: 3 * width };
 }
 
-/** Sizes of Graf and Lemire 2022, section 4, for three places a key. */
+/** Sizing formulas from Graf and Lemire 2022, section 4, for three slots per key. */
 function fuseShape(items: number): Shape {
   const bits = Math.floor(Math.log(items) / Math.log(3.33) + 2.25);
   const width = Math.min(SEGMENT_MAX, 2 ** bits);
@@ -180,7 +184,7 @@ function fuseShape(items: number): Shape {
   return { width, starts: (segments - 2) * width, places: segments * width };
 }
 
-/** Hashes in ascending order without repetitions. Equal hashes could never be separated. */
+/** Returns the sorted, deduplicated hashes of the keys. Duplicates would make peeling fail for every seed. */
 function distinctHashes(
   space: Workspace,
   keys: FilterKeys,

@@ -10,7 +10,7 @@ const MAGIC = 0x54465348; // "HSFT", little-endian
 const FORMAT = 1;
 const HEADER_BYTES = 40;
 const CHECKSUM_BYTES = 8;
-/** Codes of kinds: positions in this list, which only grows. */
+/** A kind's code is its index in this list, so only append to it. */
 const KINDS = [
   "split-block",
   "blocked",
@@ -78,7 +78,7 @@ export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedF
   return { kind, numbers, body: bytes.subarray(HEADER_BYTES, end) };
 }
 
-/** Refuses a body of another length than its header declares. */
+/** Throws if the body's length differs from the one that the header declares. */
 export function checkBody(body: Uint8Array, expected: number): void {
   if (body.length !== expected) {
     throw new InputError(`filter: the body must have ${expected} bytes, got ${body.length}`);

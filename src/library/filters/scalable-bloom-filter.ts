@@ -1,6 +1,6 @@
 /**
  * A Bloom filter that grows (Almeida et al. 2007). When a slice is full, the next one gets new keys. It is twice as
- * large and has half the rate of false positives, so the rates of all slices add up to at most the requested rate.
+ * large and has half the false-positive rate, so the rates of all slices add up to at most the requested rate.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

@@ -1,6 +1,6 @@
 /**
- * The exact set that filters are compared with: pairs (node, message), or any pairs of u32. It doubles its size to stay
- * at most half full. With it a run can count the messages that false positives have lost.
+ * An exact set of u32 pairs, such as (node, message), as a baseline for the filters. It lets a run count the messages
+ * lost to false positives. The hash table doubles in size to stay at most half full.
  */
 import { InputError } from "../../shared/errors.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
@@ -16,7 +16,7 @@ export class SeenSet {
   readonly #itemsAt: number;
   #table: { readonly owner: object; readonly at: number; readonly places: number };
   #size = 0;
-  /** The pair (0, 0) stands for an empty place in the table. */
+  /** The pair (0, 0) marks an empty slot, so its membership is stored separately. */
   #hasZero = false;
 
   constructor(options: { readonly backend?: BackendName } = {}) {

@@ -1,7 +1,7 @@
 /**
- * Deduplication of an endless stream with cells that fade (Deng, Rafiei 2006). Each key lowers `fade` cells in a row
- * from a random place on, and sets its own cells to `most`. The share of zero cells becomes stable, and so does the rate
- * of false positives. Old keys are forgotten gradually, so there are false negatives too.
+ * Stable Bloom filter for deduplicating an unbounded stream (Deng, Rafiei 2006). Each insertion decrements `fade`
+ * consecutive cells at a random offset, then sets the key's own cells to `most`. The fraction of zero cells converges,
+ * and so does the false-positive rate. Old keys are gradually forgotten, so false negatives occur too.
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";

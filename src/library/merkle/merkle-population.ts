@@ -20,7 +20,7 @@ import {
 } from "./shape.js";
 import { hex64 } from "./xxh64-nodes.js";
 
-/** A bit per leaf of a tree fits into one word. */
+/** Limited so that a bitmask of a tree's leaves fits in a u64. */
 const POPULATION_LEAVES_MAX = 64;
 /** With 2 leaves, the smallest trees, this is 1.5 GiB. */
 const POPULATION_NODES_MAX = 2 ** 26;

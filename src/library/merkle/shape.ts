@@ -1,6 +1,6 @@
 /**
- * Shape of a Merkle tree: levels from the root down, and the form in which kernels read it. Leaves are a
- * power of two; with fanout 16 the root has 2, 4 or 8 children where they are no power of 16.
+ * Computes the levels of a Merkle tree, and writes the descriptor ("form") that the kernels read. The leaf count is a
+ * power of two. With fanout 16, the root has 2, 4 or 8 children unless that count is a power of 16.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

@@ -1,6 +1,6 @@
 /**
- * Computes non-negative weights from a user's data of nodes (degrees, latencies, racks, places). Powers are computed by
- * f64 operations in a fixed order, so that every engine builds the same tables.
+ * Derives sampling weights from node data (degrees, latencies, racks, positions). Powers use basic f64 operations in a
+ * fixed order, so that every JavaScript engine builds the same tables.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -42,7 +42,7 @@ export type PeerWeights =
    */
   | { readonly by: "spatial"; readonly exponent: number; readonly width?: number };
 
-/** The most groups. Their tables take 8 * groups^2 bytes, 32 MiB at this limit. */
+/** Maximum number of groups. Their tables take 8 * groups^2 bytes, 32 MiB at this limit. */
 const GROUPS_MAX = 2048;
 const EXPONENT_MAX = 64;
 /** Sums of weights outside this range lose digits by overflow or underflow. */
@@ -89,7 +89,7 @@ export function checkLength(
   }
 }
 
-/** @throws InputError for rows that do not ascend, hold their own node or lead out of the graph */
+/** @throws InputError if a row is unsorted, has a self-loop, or names a node outside the graph */
 export function checkGraph(field: string, { offsets, targets }: PeerGraph, nodes: number): void {
   checkLength(`${field}.offsets`, offsets, nodes + 1);
   if (offsets[0] !== 0) throw new InputError(`${field}.offsets[0] must be 0, got ${offsets[0]}`);
@@ -165,8 +165,8 @@ export function stepWeights(nodes: number, width: number, exponent: number): Flo
 }
 
 /**
- * f64[groups * groups]: weight of group h for a node of group g, from the weight of one node of h
- * for a node of g. The node itself does not count.
+ * The group-to-group weights, f64[groups * groups]: `perNode` times the size of the target group, not counting the
+ * sampling node.
  */
 export function groupRows(
   counts: Uint32Array,

@@ -1,4 +1,4 @@
-/** The cost of each method by the number of differences, for the charts of reports. */
+/** Measures the cost of each reconciliation method against the number of differences, for charts. */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";

@@ -1,6 +1,4 @@
-/**
- * Records the messages of two sides. A message is passed as bytes, so all data that reaches the other side is counted.
- */
+/** Counts the traffic between two sides. Messages are passed as bytes, so no data reaches the other side uncounted. */
 import { MESSAGE_HEADER_BYTES, type ExchangeCost } from "../merkle/exchange.js";
 import { MessageReader, type MessageWriter } from "./message.js";
 

@@ -1,6 +1,6 @@
 /**
- * GF(2^bits) over addresses of a workspace, for PinSketch: an element is a u64, a polynomial its coefficients from the
- * lowest. Owns the tables that the kernels of kernels/galois.ts need.
+ * GF(2^bits) arithmetic on workspace memory, for PinSketch. An element is a u64, and a polynomial is an array of
+ * coefficients, lowest first. This class owns the lookup tables for kernels/galois.ts.
  */
 import { InputError } from "../../shared/errors.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";

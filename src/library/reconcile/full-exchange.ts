@@ -1,4 +1,7 @@
-/** The simplest method: b sends all its ids, 8 bytes each. With the checksum first, equal sets cost one byte. */
+/**
+ * The simplest reconciliation method: side b sends all its ids, 8 bytes each. With `checksumFirst`, it replies with a
+ * single byte if the sets are equal.
+ */
 import { differenceOf, type Difference } from "./id-set.js";
 import { MessageWriter } from "./message.js";
 import {

@@ -83,7 +83,7 @@ function strataOf(
   return strata;
 }
 
-/** A table of a set; every attempt has a seed of its own, so that ids that collided are separated. */
+/** Creates an empty table. Each attempt uses a different seed, so that colliding ids are separated. */
 function tableOf(
   { space }: Sides,
   cells: number,

@@ -12,7 +12,7 @@ import { cellsOf, CELL_BYTES, readCells, writeCells } from "./cells.js";
 import { idArray, type Difference, type Ids } from "./id-set.js";
 import { MessageReader, MessageWriter, unzigzag, zigzag } from "./message.js";
 
-/** Cells of a partition: their indexes are sampled without bias up to this number. */
+/** Maximum cells per partition. Up to this size, cell indexes are sampled without bias. */
 export const PART_CELLS_MAX = 2 ** 21;
 /** First bytes of a serialised table. */
 const MAGIC = 0x54_4c_42_49; // "IBLT"

@@ -7,10 +7,10 @@ import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { bigintOf } from "./message.js";
 
-/** The most ids in one set. Each takes 8 bytes in the caller's array, and up to 32 in a method's memory. */
+/** Maximum number of ids in one set. Each takes 8 bytes in the caller's array, and up to 32 in a method's memory. */
 const IDS_MAX = 2 ** 26;
 const ID_MAX = 2n ** 64n - 1n;
-/** High seed word of the hashes of checksums; those of tables have 0 there. */
+/** High seed word for checksum hashes. IBLT hashes use 0, which keeps the two independent. */
 const CHECKSUM_SEED_HIGH = 1;
 
 /** 64-bit ids in any order; an id that occurs twice counts once. */

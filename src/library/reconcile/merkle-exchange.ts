@@ -9,7 +9,7 @@ import { MessageWriter } from "./message.js";
 import { NO_DIFFERENCE, type Sides } from "./sides.js";
 
 export interface MerkleSettings {
-  /** undefined: the power of two that gives a leaf four to eight ids of a. */
+  /** If undefined, a power of two is chosen that gives side a four to eight ids per leaf. */
   readonly leaves: number | undefined;
   readonly fanout: MerkleFanout;
   readonly levelsPerMessage: number;

@@ -1,6 +1,6 @@
 /**
- * Messages as bytes: a writer that grows and a reader that refuses a truncated message. Numbers of any size are
- * varints, seven bits a byte, lowest first; 64-bit words are little-endian.
+ * Binary message encoding: a growable writer, and a reader that rejects truncated input. Integers are LEB128 varints,
+ * and fixed-width words are little-endian.
  */
 import { InputError } from "../../shared/errors.js";
 

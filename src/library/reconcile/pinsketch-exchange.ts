@@ -23,7 +23,7 @@ export interface PinSketchSettings {
   readonly seed: number;
 }
 
-/** Salts tried before the sets are sent in full: short elements of many ids collide with any salt. */
+/** Number of salts to try before sending the full sets. In large sets, shortened ids collide under every salt. */
 const SALTS = 4;
 /** High seed word of the hashes that shorten ids. */
 const SHORT_SEED_HIGH = 5;
@@ -78,7 +78,8 @@ function underSalt(
     if (elements !== undefined) {
       const found = difference(sides, own, theirs, theyHaveZero, bits, elements);
       if (isProved(sides.space, sides.a.checksum, summary.checksum, found)) return found;
-      // With a spare syndrome the decoded elements are right. So several ids had the same short element.
+      // A spare syndrome confirms the decoding, so the mismatch comes from colliding short ids. A larger sketch cannot
+      // help.
       if (elements.length < end) return undefined;
     }
     [from, end] = [end, end * 2];
@@ -131,7 +132,7 @@ function decodedElements(
   return elements;
 }
 
-/** The ids behind decoded elements; a asks b for those that short elements do not identify. */
+/** Maps decoded elements back to ids. Side a asks b for the full ids of short elements that it does not know. */
 function difference(
   { exchange }: Sides,
   own: Elements,

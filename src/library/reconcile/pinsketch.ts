@@ -10,11 +10,11 @@ import { checkBits, ELEMENT_BYTES, Field, type FieldBits } from "./field.js";
 import { idArray, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
 
-/** Decoding takes about 100 c^2 products in the field. That is a second at 1024 (measured), and so four at this limit. */
+/** Decoding takes about 100 c^2 field multiplications: one second at capacity 1024 (measured), so four at this limit. */
 export const CAPACITY_MAX = 2048;
 
 export interface PinSketchOptions {
-  /** The most elements that can be decoded, 1 .. 2048. */
+  /** Maximum number of elements that can be decoded, 1 .. 2048. */
   readonly capacity: number;
   /** Bits of an element; default 64. */
   readonly bits?: FieldBits;
@@ -122,8 +122,8 @@ export class PinSketch {
   }
 
   /**
-   * Sets syndromes that are 0.
-   * @throws InputError for another length
+   * Loads the syndromes from .. end - 1, which must still be zero.
+   * @throws InputError if `bytes` has the wrong length
    */
   setSyndromes(from: number, end: number, bytes: Uint8Array): void {
     const wanted = sketchBytes(this.bits, end - from);

@@ -41,34 +41,34 @@ export function rangeExchange(
   settings: RangeSettings,
 ): RangeTrace {
   const sets = { a: new FingerprintedSet(space, a.ids), b: new FingerprintedSet(space, b.ids) };
-  const speakers = {
-    a: new Speaker(sets.a, settings, true),
-    b: new Speaker(sets.b, settings, false),
+  const peers = {
+    a: new RangePeer(sets.a, settings, true),
+    b: new RangePeer(sets.b, settings, false),
   };
   let messagesToList = 0;
   let firstListIds = 0;
   let from: "a" | "b" = "a";
-  let message: MessageWriter | undefined = speakers.a.open();
+  let message: MessageWriter | undefined = peers.a.open();
   for (; message !== undefined; from = from === "a" ? "b" : "a") {
     const heard = exchange.send(from, message);
-    if (messagesToList === 0 && speakers[from].lists > 0) {
+    if (messagesToList === 0 && peers[from].lists > 0) {
       messagesToList = exchange.messages;
-      firstListIds = speakers[from].listedIds / speakers[from].lists;
+      firstListIds = peers[from].listedIds / peers[from].lists;
     }
-    message = speakers[from === "a" ? "b" : "a"].answer(heard);
+    message = peers[from === "a" ? "b" : "a"].answer(heard);
   }
   sets.a.dispose();
   sets.b.dispose();
   return {
-    difference: speakers.a.difference(),
-    fingerprints: speakers.a.fingerprints + speakers.b.fingerprints,
+    difference: peers.a.difference(),
+    fingerprints: peers.a.fingerprints + peers.b.fingerprints,
     firstListIds,
     messagesToList,
   };
 }
 
 /** One side of the exchange. It answers messages from its own set. The asking side also collects the difference. */
-class Speaker {
+class RangePeer {
   readonly #set: FingerprintedSet;
   readonly #settings: RangeSettings;
   readonly #asks: boolean;
@@ -85,7 +85,7 @@ class Speaker {
 
   /** The first message: the whole set as one range. */
   open(): MessageWriter {
-    const row = new RangeRow();
+    const row = new RangeMessage();
     this.#split(row, 0, this.#set.ids.length, BOUND_END);
     return row.writer;
   }
@@ -93,7 +93,7 @@ class Speaker {
   /** The answer to a message. The asking side returns undefined when all ranges are reconciled. */
   answer(heard: MessageReader): MessageWriter | undefined {
     const set = this.#set;
-    const row = new RangeRow();
+    const row = new RangeMessage();
     let from = 0;
     while (heard.left > 0) {
       const bound = readBound(heard);
@@ -132,7 +132,7 @@ class Speaker {
   }
 
   /** Appends a range as a list, or as buckets whose sizes differ by one at most. */
-  #split(row: RangeRow, from: number, end: number, bound: bigint): void {
+  #split(row: RangeMessage, from: number, end: number, bound: bigint): void {
     const { buckets, idListBelow } = this.#settings;
     const count = end - from;
     if (count < idListBelow) {
@@ -150,7 +150,7 @@ class Speaker {
     }
   }
 
-  #list(row: RangeRow, from: number, end: number, bound: bigint): void {
+  #list(row: RangeMessage, from: number, end: number, bound: bigint): void {
     row
       .range(bound, ID_LIST)
       .varint(end - from)
@@ -161,7 +161,7 @@ class Speaker {
 }
 
 /** Ranges in ascending order. Reconciled ranges are joined, and omitted at the end. */
-class RangeRow {
+class RangeMessage {
   readonly writer = new MessageWriter();
   isEmpty = true;
   #skipped: bigint | undefined;

@@ -1,6 +1,6 @@
 /**
- * A sorted set whose ranges have fingerprints: the sums modulo 2^64 of two hashes of the ids and their number, hashed
- * to 16 bytes. negentropy sums the ids themselves, because its ids are 256-bit hashes.
+ * A sorted set with range fingerprints. A fingerprint is a 16-byte hash of the range's size and of two sums (modulo
+ * 2^64) of id hashes. negentropy sums the ids directly, because its ids are already 256-bit hashes.
  */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { wordsOf } from "./id-set.js";
@@ -20,7 +20,7 @@ const END_LENGTH = 9;
 export class FingerprintedSet {
   readonly ids: BigUint64Array;
   readonly #space: Workspace;
-  /** Sums of the hashes of all ids before: four words per index, 0 .. ids.length. */
+  /** Prefix sums of the id hashes: four words per index, 0 .. ids.length. */
   readonly #sums: Uint32Array;
   readonly #hashedAt: number;
 

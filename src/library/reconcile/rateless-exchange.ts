@@ -22,7 +22,7 @@ export interface RatelessSettings {
   readonly seed: number;
 }
 
-/** A set of n ids decodes from 1.35 n symbols, small ones from 1.8 n: beyond this something is wrong. */
+/** The number of symbols after which decoding gives up. n ids normally need 1.35 n symbols, or 1.8 n for small n. */
 function symbolsMax(ids: number): number {
   return 3 * ids + 100;
 }

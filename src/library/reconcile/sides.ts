@@ -1,10 +1,10 @@
-/** The two sides of a reconciliation, and the first part of every method's messages. */
+/** The two sides of a reconciliation, and the opening handshake that the methods share. */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { Exchange } from "./exchange.js";
 import type { Difference, IdSet } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";
 
-/** `a` asks and learns the difference, `b` answers. A method reads the other side's set in messages only. */
+/** Side `a` asks and learns the difference; `b` replies. Each side may see the other's set only through messages. */
 export interface Sides {
   readonly space: Workspace;
   readonly a: IdSet;

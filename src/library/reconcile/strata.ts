@@ -1,8 +1,7 @@
 /**
- * Strata estimator (Eppstein et al. 2011, section 3.1): estimates the difference of two sets when nothing is known. An
- * id belongs to stratum i with probability 2^-(i+1), by the zeros at the end of its hash. Each stratum is a small IBLT.
- * The strata are decoded from the last one down, and their ids are counted. The first stratum that cannot be decoded
- * gives the estimate for the rest.
+ * Strata estimator (Eppstein et al. 2011, section 3.1): estimates the size of a set difference with no prior knowledge.
+ * The trailing zeros of an id's hash assign it to stratum i with probability 2^-(i+1). Each stratum is a small IBLT.
+ * Strata are decoded from the sparsest down; when one fails to decode, the count so far is scaled up.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";

@@ -6,7 +6,7 @@ export interface Components {
   readonly largest: number;
 }
 
-/** Links of each node that are followed before all others. In most graphs they already join all nodes. */
+/** Links per node that the first pass follows. In most graphs they already connect all nodes. */
 const FIRST_LINKS = 2;
 
 /**

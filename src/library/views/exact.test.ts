@@ -9,7 +9,7 @@ import { checkOptions, VIEW_PROTOCOLS, type PeerSamplingOptions } from "./option
 import { buildOverlay } from "./overlay.js";
 import { OVERLAY_NAMES, OVERLAYS, type OverlaySettings } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
-import { lookedAt, pathSourcesOf, runOverlay } from "./trial.js";
+import { roundsToMeasure, pathSourcesOf, runOverlay } from "./trial.js";
 
 it.each<OverlaySettings>([
   { protocol: "cyclon", view: 5, start: "lattice" },
@@ -127,9 +127,9 @@ describe("overlays", () => {
 
 describe("a trial", () => {
   it("measures the first rounds, and then at even intervals up to the last round", () => {
-    expect(lookedAt(30)).toEqual(span(0, 30));
-    expect(lookedAt(31)).toEqual([...span(0, 10), ...span(5, 15).map((i) => 2 * i + 1)]);
-    expect(lookedAt(20, 7)).toEqual([0, 1, 2, 4, 8, 12, 16, 20]);
+    expect(roundsToMeasure(30)).toEqual(span(0, 30));
+    expect(roundsToMeasure(31)).toEqual([...span(0, 10), ...span(5, 15).map((i) => 2 * i + 1)]);
+    expect(roundsToMeasure(20, 7)).toEqual([0, 1, 2, 4, 8, 12, 16, 20]);
     expect([10, 100_000, 100_001, 666_666, 2e6].map(pathSourcesOf)).toEqual([20, 20, 19, 3, 2]);
   });
 
@@ -157,7 +157,7 @@ describe("a trial", () => {
   it("measures only the chosen rounds", () => {
     const plan = { nodes: 5, seed: 1, rounds: 45, crash: 0, healRounds: 0, now: () => 0 };
     const { looks } = runOverlay({ ...plan, settings: OVERLAYS.cyclon, backends: ["wasm"] });
-    expect(looks.map(([round]) => round)).toEqual(lookedAt(45));
+    expect(looks.map(([round]) => round)).toEqual(roundsToMeasure(45));
   });
 });
 

@@ -1,6 +1,6 @@
 /**
- * A snapshot of the links between live nodes, as rows in both directions, for the measures. Links to dead nodes are
- * counted and left out.
+ * A snapshot of an overlay's links between live nodes, as incoming and outgoing adjacency lists. Links to dead nodes
+ * are counted, then omitted.
  */
 
 /** Directed links, from each node to the nodes in its view. */

@@ -48,10 +48,7 @@ export function inDegree({ live, inOffsets }: ViewGraph): InDegree {
   return { mean, sd, min, max, histogram, shareWithin5Percent: near / live.length };
 }
 
-/**
- * Mean share of pairs of neighbours that are neighbours themselves, over the nodes of `sample` with
- * two neighbours at least.
- */
+/** The mean local clustering coefficient of the nodes in `sample` that have at least two neighbours. */
 export function clustering(graph: ViewGraph, sample: Uint32Array): number {
   const { outOffsets, outTargets } = graph;
   // mark[u] = v + 1 when u is a neighbour of the sampled node v.

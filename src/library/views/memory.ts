@@ -1,6 +1,6 @@
 /**
- * The memory of a service: one block with context, scratch, alive bits and rows, and for SCAMP chunks
- * of lists that are added as they are needed. Layouts are those of assembly/views.
+ * The memory of a peer sampling service. One block holds the context, scratch space, liveness bits and view rows. SCAMP
+ * also allocates list chunks on demand. The layouts are defined in assembly/views.
  */
 import {
   AGES_OFFSET,
@@ -39,7 +39,7 @@ export interface Region {
   readonly bytes: number;
 }
 
-/** Row of one node: whole vectors of ids, then of ages. */
+/** The layout of one node's row: ids, then ages, each padded to whole SIMD vectors. */
 export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayout {
   if (protocol === "scamp") return { rowBytes: LISTS_BYTES, slots: 0, agesOffset: 0 };
   if (protocol === "hyparview") {

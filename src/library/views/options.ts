@@ -38,7 +38,7 @@ export interface FrameworkOptions extends CommonOptions {
   readonly peerSelection?: "rand" | "tail";
   /** H: how many of the oldest entries are dropped first, 0 .. view / 2. Default: 1. */
   readonly healer?: number;
-  /**  how many of the sent entries are dropped next, 0 .. view / 2, rounded up. Default: view / 2 - H. */
+  /** S: how many of the sent entries are dropped next, 0 .. view / 2, rounded up. Default: view / 2 - H. */
   readonly swapper?: number;
   readonly exchange?: "push" | "push-pull";
   /**
@@ -93,7 +93,7 @@ export const VIEW_PROTOCOLS = ["cyclon", "framework", "newscast", "scamp", "hypa
 
 const COMMON = ["protocol", "nodes", "nodesMax", "seed", "backend"] as const;
 
-/** Longest view: a buffer of half a view is looked up as the bits of one word. */
+/** Maximum view size. An exchange buffer is half a view, and must fit in a 32-bit mask. */
 const VIEW_MAX = 64;
 /** Rows of 64 bytes for this many nodes fill WebAssembly memory. */
 const NODES_MAX = 2 ** 26;
@@ -105,7 +105,7 @@ export interface ViewSettings {
   readonly nodesMax: number;
   readonly seed: number;
   readonly backend: BackendName;
-  /** The most entries of a view (in HyParView, of the active view). 0 means no limit. */
+  /** Maximum number of entries of a view (in HyParView, of the active view). 0 means no limit. */
   readonly view: number;
   /** null: nodes join one after another. */
   readonly start: ViewStart | null;
@@ -143,7 +143,7 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
       return { ...shared, ...framework(options) };
     case "newscast":
       warnOfUnknown(callee, options, [...COMMON, "view", "start"]);
-      return { ...shared, ...filled(options, 20, 1), parameters: [] };
+      return { ...shared, ...initialView(options, 20, 1), parameters: [] };
     case "scamp":
       warnOfUnknown(callee, options, [...COMMON, "copies", "leaseRounds"]);
       return { ...shared, ...scamp(options) };
@@ -161,16 +161,16 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
   }
 }
 
-type Own = Pick<ViewSettings, "view" | "start" | "parameters">;
+type ProtocolViewSettings = Pick<ViewSettings, "view" | "start" | "parameters">;
 
-function cyclon(options: CyclonOptions): Own {
-  const { view, start } = filled(options, 20, 1);
+function cyclon(options: CyclonOptions): ProtocolViewSettings {
+  const { view, start } = initialView(options, 20, 1);
   const shuffle = whole("shuffle", options.shuffle ?? Math.min(8, view), 1, Math.min(view, 32));
   return { view, start, parameters: [shuffle, whole("joinWalk", options.joinWalk ?? 5, 1, 64)] };
 }
 
-function framework(options: FrameworkOptions): Own {
-  const { view, start } = filled(options, 30, 2);
+function framework(options: FrameworkOptions): ProtocolViewSettings {
+  const { view, start } = initialView(options, 30, 2);
   const half = Math.floor(view / 2);
   const healer = whole("healer", options.healer ?? Math.min(1, half), 0, half);
   const swapper = whole("swapper", options.swapper ?? half - healer, 0, Math.ceil(view / 2));
@@ -187,13 +187,13 @@ function framework(options: FrameworkOptions): Own {
   return { view, start, parameters: words };
 }
 
-function scamp(options: ScampOptions): Own {
+function scamp(options: ScampOptions): ProtocolViewSettings {
   const copies = whole("copies", options.copies ?? 1, 0, 64);
   const leaseRounds = whole("leaseRounds", options.leaseRounds ?? 0, 0, 65_535);
   return { view: 0, start: null, parameters: [copies, leaseRounds] };
 }
 
-function hyparview(options: HyParViewOptions): Own {
+function hyparview(options: HyParViewOptions): ProtocolViewSettings {
   const active = whole("active", options.active ?? 5, 1, 32);
   const passive = whole("passive", options.passive ?? 30, 1, VIEW_MAX);
   const activeWalk = whole("activeWalk", options.activeWalk ?? 6, 1, 64);
@@ -208,7 +208,7 @@ function hyparview(options: HyParViewOptions): Own {
   return { view: active, start: null, parameters };
 }
 
-function filled(
+function initialView(
   options: { readonly nodes: number; readonly view?: number; readonly start?: ViewStart },
   preset: number,
   least: number,

@@ -1,6 +1,6 @@
 /**
- * An overlay as the network of a run: the views after its protocol has run for some rounds, and the state that a trial
- * needs to continue from there.
+ * Builds an overlay for use as a run's network. It runs the overlay's protocol for some rounds, then returns the views
+ * and the state from which a trial continues.
  */
 import { rowLayout, rowWords, type ContextWords } from "./memory.js";
 import { checkOptions, type PeerSamplingOptions, type ViewProtocol } from "./options.js";
@@ -13,7 +13,7 @@ export interface LiveViews {
   /** Words of the context that describe the rows; see assembly/views/context.ts. */
   readonly words: ContextWords;
   readonly rowBytes: number;
-  /** The most peers that a node can have. */
+  /** Maximum number of peers that a node can have. */
   readonly view: number;
   /** Rounds that were run. */
   readonly rounds: number;
@@ -31,7 +31,10 @@ export interface BuiltOverlay {
 
 /** After this many rounds degrees no longer change (measured: bench/published/views.ts). */
 const ROUNDS = 20;
-/** IPv4 with UDP, and an address with a port and an age; HyParView keeps TCP connections and no ages. */
+/**
+ * Wire sizes in bytes: IPv4 and UDP headers per message; address, port and age per entry. HyParView uses TCP and has no
+ * ages.
+ */
 const DATAGRAM = { message: 28, entry: 8 };
 const CONNECTION = { message: 40, entry: 6 };
 

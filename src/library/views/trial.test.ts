@@ -2,13 +2,13 @@
 import { describe, expect, it } from "vitest";
 import { OVERLAY_NAMES, OVERLAYS } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
-import { lookedAt, runOverlay } from "./trial.js";
+import { roundsToMeasure, runOverlay } from "./trial.js";
 
 describe("the measured rounds", () => {
   it.each([0, 1, 10, 50, 1000])(
     "of %i rounds are few, and include the first and the last",
     (rounds) => {
-      const looked = lookedAt(rounds);
+      const looked = roundsToMeasure(rounds);
       expect(looked[0]).toBe(0);
       expect(looked.at(-1)).toBe(rounds);
       expect(looked.length).toBeLessThanOrEqual(32);

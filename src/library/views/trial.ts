@@ -1,6 +1,6 @@
 /**
- * Runs one overlay from its start through a crash. The first backend is observed. All backends are run, so that
- * their digests and times can be compared.
+ * Runs an overlay from start-up through a crash. Graph measures are taken on the first backend only; the others run so
+ * that digests and times can be compared.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { PeerSamplingService, type HealingStep, type ViewMeasures } from "./service.js";
@@ -38,15 +38,15 @@ export interface OverlayTrial {
   readonly bytesPerNode: number;
 }
 
-/** The most times that an overlay is measured, and the limit for one that takes seconds to measure. */
-const LOOKS_MAX = 30;
-const LOOKS_MAX_OF_MANY = 12;
+/** Maximum number of measured rounds. It is lower for large overlays, where each measurement takes seconds. */
+const MEASUREMENTS_MAX = 30;
+const LARGE_MEASUREMENTS_MAX = 12;
 const MANY_NODES = 200_000;
-/** Nodes from which paths are measured: fewer where a search visits many. */
+/** Number of source nodes for path lengths. Large overlays get fewer, to limit the nodes visited. */
 const SOURCES = { min: 2, max: 20, visits: 2_000_000 };
 
-/** The rounds that are measured: all of the first third, then fewer and fewer, and the last. */
-export function lookedAt(rounds: number, most: number = LOOKS_MAX): number[] {
+/** Chooses about `most` rounds to measure: every early round, then evenly spaced rounds up to the last. */
+export function roundsToMeasure(rounds: number, most: number = MEASUREMENTS_MAX): number[] {
   const eachUntil = Math.floor(most / 3);
   const stride = Math.max(1, Math.ceil((rounds - eachUntil) / (most - eachUntil)));
   const all = Array.from({ length: rounds + 1 }, (_, round) => round);
@@ -93,20 +93,22 @@ function runVariant(
   report: (step: string) => void,
   looks: [number, ViewMeasures][] | undefined,
 ): Omit<OverlayVariant, "backend"> & { readonly healing: readonly HealingStep[] } {
-  const looked = new Set(lookedAt(rounds, nodes > MANY_NODES ? LOOKS_MAX_OF_MANY : LOOKS_MAX));
-  const look = (round: number): void => {
-    if (looks === undefined || !looked.has(round)) return;
+  const measuredRounds = new Set(
+    roundsToMeasure(rounds, nodes > MANY_NODES ? LARGE_MEASUREMENTS_MAX : MEASUREMENTS_MAX),
+  );
+  const measureAfter = (round: number): void => {
+    if (looks === undefined || !measuredRounds.has(round)) return;
     report(`measures after round ${round}`);
     looks.push([round, service.measures({ pathSources: pathSourcesOf(nodes) })]);
   };
   let elapsedMs = 0;
-  look(0);
+  measureAfter(0);
   for (let round = 1; round <= rounds; round++) {
     report(`round ${round} of ${rounds}`);
     const start = now();
     service.run(1);
     elapsedMs += now() - start;
-    look(round);
+    measureAfter(round);
   }
   const before = service.digest();
   const reportHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);

@@ -4,11 +4,11 @@
 import { u32, u8 } from "./memory.js";
 import { mixed, scaled } from "./words.js";
 
-/** A counter with this value keeps it, because its true value is unknown. */
+/** A saturated counter is never decremented, because its true value is unknown. */
 const SATURATED = 15;
 const GOLDEN = 0x9e3779b9;
 
-/** Place number `probe` of a hash, below `size`: double hashing, mixed, scaled. */
+/** The cell index for one probe of a hash, below `size`, by double hashing. */
 function placeBelow(low: number, high: number, probe: number, size: number): number {
   return scaled(mixed((low + Math.imul(probe, high | 1)) | 0), size);
 }
@@ -90,11 +90,10 @@ export function countingQuery(
 }
 
 /**
- * One step of a stable filter for each hash (Deng, Rafiei 2006): it looks the hash up, lowers `fade` cells in a row
- * from a random place on, and sets the cells of the hash to `most`. Writes 1 for each hash that was not in the filter,
- * else 0.
+ * Runs one stable-filter step per hash (Deng, Rafiei 2006): looks it up, decrements `fade` consecutive cells at a
+ * random offset, and sets the hash's cells to `most`. Writes 1 for each hash that was not in the filter, else 0.
  * @param filterAt u8[cells]
- * @param before number of hashes in earlier calls, from which the random places follow
+ * @param before number of hashes in earlier calls, which seeds the random offsets
  * @returns number of ones
  */
 export function stableAddUnseen(
@@ -170,8 +169,8 @@ export function zeroCells(filterAt: number, cells: number): number {
 }
 
 /**
- * Adds 64-bit items to an exact set: open addressing with linear probing. Two zero words mean an empty place, so this
- * item must not be added.
+ * Adds 64-bit items to an exact set, using open addressing with linear probing. Zero marks an empty slot, so it must
+ * not be added.
  * @param tableAt u32[2 * (mask + 1)], zeroed at first; the caller keeps it at most half full
  * @param itemsAt u32[2 * count]
  * @param resultAt u8[count], 1 for each item that was not in the set

@@ -62,8 +62,8 @@ function isInBucket(filterAt: number, bucket: number, bits: number, fingerprint:
 }
 
 /**
- * Inserts hashes until one finds no place. That hash leaves the filter unchanged.
- * @param filterAt u8 or u16[4 * buckets], four slots a bucket
+ * Inserts hashes until one does not fit. The failed insertion leaves the filter unchanged.
+ * @param filterAt u8 or u16[4 * buckets], four slots per bucket
  * @param bits of a fingerprint: 8 or 16
  * @param pathAt u32[500], scratch
  * @returns hashes inserted
@@ -177,8 +177,8 @@ export function cuckooQuery(
 let highWord = 0;
 
 /**
- * The hash itself for seed 0, otherwise its XXH64. A new seed gives all keys other places, when their first places
- * cannot be separated.
+ * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
+ * slots.
  */
 function seeded(hash: number, seed: number): number {
   const low = u32[hash]!;
@@ -193,7 +193,7 @@ function fingerprintOf(low: number, high: number): number {
   return (low ^ high) & 0xff;
 }
 
-/** Place in each third of an xor filter: by the bits from 63, from 42 and from 21 down. */
+/** The slot in one third of an xor filter. The thirds use the hash bits from 63, 42 and 21 downwards. */
 function xorPlace(low: number, high: number, third: number, part: number): number {
   if (part === 0) return scaled(high, third);
   if (part === 1) return third + scaled((low >>> 11) | (high << 21), third);
@@ -201,13 +201,13 @@ function xorPlace(low: number, high: number, third: number, part: number): numbe
 }
 
 function fusePlace(low: number, high: number, start: number, length: number, part: number): number {
-  // As in the paper, the segments after the first are entered with other bits of the hash.
+  // As in the paper, the offsets in the second and third segments come from other bits of the hash.
   const offset = part === 1 ? (low >>> 18) | (high << 14) : low;
   return ((start + part * length) ^ (offset & (length - 1))) >>> 0;
 }
 
 /**
- * Places and fingerprints of hashes, for peelTriples. Hashes in ascending order have first places in ascending order.
+ * Computes each hash's three slots and fingerprint for peelTriples. Sorted hashes give sorted first slots.
  * @param placesAt u32[3 * count]
  * @param printsAt u8[count]
  */
@@ -258,11 +258,11 @@ export function fusePlaces(
 }
 
 /**
- * Fills `filterAt` so that the XOR of the three places of every key is its fingerprint. It removes keys that have a
- * place of their own, one after another, and then assigns values in the reverse order.
+ * Fills `filterAt` so that the XOR of each key's three slots is its fingerprint. It repeatedly peels off a key that is
+ * alone in a slot, then assigns values in reverse order.
  * @param filterAt u8[slots], zeroed
  * @param scratchAt u32[3 * slots + count], zeroed
- * @returns 1; 0 when no key left has a place of its own, so the keys need other places
+ * @returns 1 on success; 0 if peeling gets stuck, in which case another seed is needed
  */
 export function peelTriples(
   filterAt: number,

@@ -123,7 +123,7 @@ export function ratelessDecode(
         words[other + 1] = words[other + 1]! ^ check;
         words[other + 2] = words[other + 2]! ^ idLow;
         words[other + 3] = words[other + 3]! ^ idHigh;
-        // Each symbol contains exactly one id at most once, so the stack is large enough. A false match may be ignored.
+        // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
         if (next < known && depth < end && holdsOne(other, seed)) words[stack + depth++] = next;
         high = productHigh(low, high);
         low = Math.imul(low, MULTIPLIER_LOW) >>> 0;

@@ -4,7 +4,7 @@ import { threefry, threefrySecond } from "./random.js";
 
 /** Purpose of the keys of an order. Each epoch and node has its own key. */
 const ORDER = 0xd0000000;
-/** Rounds, half of them for each side. With this number, pairs of places pass a chi-square test (measured). */
+/** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
 const ROUNDS = 8;
 const ROUNDS_OF_FEW = 16;
 /** Smaller sizes need ROUNDS_OF_FEW. */
@@ -50,10 +50,10 @@ export function permuteInverse(image: number, size: number, key0: number, key1: 
 }
 
 /**
- * Peer of each node at one place of its order of all others.
+ * For each node, the peer at `position` in its own permutation of all other nodes.
  * @param outAt    u32[count], for nodes from .. from + count - 1
  * @param bound    nodes - 1, at least 1
- * @param epoch    each has an order of its own
+ * @param epoch each epoch uses a different permutation
  * @param position place in the order, 0 .. bound - 1
  */
 export function orderedPeers(

@@ -1,6 +1,6 @@
 /**
- * Twin of assembly/kernels/random.ts: the same words, four scalar xoshiro128++ lanes instead of one
- * SIMD stream. The high word of a product comes from a double, unless the exact low word raises a doubt.
+ * Twin of assembly/kernels/random.ts, with four scalar xoshiro128++ lanes instead of one SIMD stream. The high word of
+ * a product is computed with doubles, unless the low word shows that rounding could affect it.
  */
 import { mulHigh, u32 } from "./memory.js";
 
@@ -17,7 +17,7 @@ const PEER = 0x10000000;
 export const ROUNDING = 2048;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
-/** Signed, as every int32 is: a word above 2^31 would be a number on the heap. */
+/** Kept signed, because V8 would heap-allocate a value above 2^31. */
 let secondWord = 0;
 
 /** First output word of Threefry-2x32-13 with key (key0, key1) and counter (counter0, counter1). */

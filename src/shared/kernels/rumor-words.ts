@@ -76,6 +76,6 @@ export function pickNeighbours(
     }
     words[peers + i] = (targetsAt >>> 2) + start + place;
   }
-  // These loads wait for main memory. In a loop of their own they overlap.
+  // These loads miss the cache. A separate loop lets them overlap.
   for (let at = peers; at < peers + 1024; at++) words[at] = words[words[at]!]!;
 }

@@ -1,14 +1,14 @@
 /**
- * What checked steps call; see src/simulator/compile/lower/checks.ts. Only bundles of the TypeScript backend contain it.
- * `place` is the file, line and source of the code that is checked.
+ * Runtime checks that src/simulator/compile/lower/checks.ts inserts into steps. Only TypeScript backend bundles include
+ * them. `place` is the file, line and source text of the checked expression.
  */
 
 const NULL = 0xffffffff;
-/** Draws of one tick that are compared. Later nodes of a larger tick run the same code. */
+/** Maximum draws per tick that are tracked for repeats. Further nodes run the same code, so little is missed. */
 const DRAWS_MAX = 2 ** 16;
-/** Moves of records that are remembered: more than a step makes, unless it sorts a long list. */
+/** Number of record moves that are tracked. A step exceeds this only when it sorts a long list. */
 const MOVES_MAX = 256;
-/** The numbers of `node.draw`. Choices of peers are numbered after them. */
+/** How many draw numbers `node.draw` has. Peer choices are numbered after them. */
 const DRAW_NUMBERS = 256;
 
 let toleratesReads = false;
@@ -20,8 +20,8 @@ const moves = new Uint32Array(2 * MOVES_MAX);
 let moveCount = 0;
 
 /**
- * Starts anew.
- * @returns the first warning of each kind and place since the last call, by a key for both
+ * Collects the warnings and resets the checks.
+ * @returns the first warning per kind and location since the last call
  */
 export function takeWarnings(): Record<string, string> {
   const taken = warnings;
@@ -33,13 +33,13 @@ function warn(kind: string, place: string, text: string): void {
   warnings[`${kind} ${place}`] ??= `${place} ${text}`;
 }
 
-/** From now on, steps that only read or pass on a value that does not exist get a warning. They may never use it. */
+/** Downgrades invalid reads from errors to warnings, since the steps may never use the value. */
 export function tolerateReads(): void {
   toleratesReads = true;
 }
 
 function fail(place: string, text: string, isWrite: boolean): void {
-  // The main thread knows the error by its name.
+  // The main thread recognises this error by its name.
   if (isWrite || !toleratesReads)
     throw Object.assign(new Error(`${place} ${text}`), { name: "StepFault" });
   warn("read", place, `${text}; the result is wrong if the steps use that value`);
@@ -56,7 +56,10 @@ export function present(value: number, none: number, place: string, isWrite: boo
   return value;
 }
 
-/** @param none the null of its type: 0 for a record */
+/**
+ * Warns if a null is used as a number.
+ * @param none the value that represents null: 0 for a record
+ */
 export function number(value: number, none: number, place: string): number {
   if (value === none) {
     const counted = none === NULL ? ", which counts as 4,294,967,295 in steps" : "";
@@ -122,7 +125,7 @@ export function chose(tick: number, of: number, kind: number, place: string): nu
   return of;
 }
 
-/** The node whose handler runs from now on; null outside of handlers. */
+/** Records which node's handler is running; NULL outside handlers. */
 export function acting(of: number): void {
   actor = of;
 }

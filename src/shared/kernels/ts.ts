@@ -43,7 +43,7 @@ async function loadBundle(name: string, built: string | undefined): Promise<Bund
 
 function bound(bundle: Bundle, memory: WebAssembly.Memory): Backend {
   bundle.bindMemory(memory.buffer);
-  // A trial that failed has left its own.
+  // Discard warnings left over from a failed trial.
   bundle.takeWarnings?.();
   return {
     name: "ts",

@@ -5,7 +5,7 @@ import { artifact } from "../artifacts.js";
 import type { Backend } from "./backend.js";
 import { instanceBackend, moduleImports, withSteps } from "./instance.js";
 
-/** V8 keeps optimized code as long as its module lives, so a second run of a program begins with it. */
+/** Cached because V8 keeps optimised code as long as the module lives, so later runs start warm. */
 let compiled: WebAssembly.Module | undefined;
 
 /** Compiles the built module, once. */

@@ -4,7 +4,7 @@ import { u32 } from "./memory.js";
 import { NO_PEER, STRIP_NODES } from "./peer-sampling.js";
 import { rawWords, rejectBelow } from "./random.js";
 
-/** Purposes; the low byte is the slot. */
+/** Random stream ids; the low byte is the slot. */
 const STREAM = 0x80000000;
 const CHOICE = 0x90000000;
 const MEMBER = 0xa0000000;
@@ -122,6 +122,6 @@ export function sampledMember(
   const place = ((placeWord * size - rest) * TWO_TO_MINUS_32 + 0.5) >>> 0;
   const at = (membersAt >>> 2) + start + place;
   const peer = words[at]!;
-  // Members ascend, so those from self on are one place further.
+  // Members are sorted, so skipping the node itself shifts all later members by one.
   return words[at + (inOwn & +(peer >= node))]!;
 }

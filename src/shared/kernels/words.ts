@@ -1,8 +1,8 @@
-/** Operations on words that several twins share; in AssemblyScript each is a line. */
+/** 32-bit helpers shared by several TypeScript kernels. */
 import { mulHigh } from "./memory.js";
 
 /**
- * Bit-by-bit mix of a word (Appleby, MurmurHash3, fmix32).
+ * Avalanche mix of a word (Appleby, MurmurHash3, fmix32).
  * @returns u32
  */
 export function mixed(word: number): number {

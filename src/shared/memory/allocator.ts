@@ -1,6 +1,6 @@
 /**
- * First-fit allocator over addresses, for the memory that library objects share. Arithmetic only: it
- * hands out ranges and merges freed ones, and touches no byte of them.
+ * First-fit allocator for the memory that library objects share. It only tracks address ranges and coalesces freed
+ * ones; it never accesses the memory.
  */
 import { FIELD_ALIGNMENT } from "./layout.js";
 

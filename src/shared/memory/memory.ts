@@ -1,4 +1,4 @@
-/** Allocates memories: a trial's never grows, so views stay valid; the library's grows in place. */
+/** Creates WebAssembly memories. A trial's memory has a fixed size, and the library's grows in place. */
 import { MEMORY_LIMIT_BYTES, PAGE_BYTES } from "./layout.js";
 
 /** @param bytes end of the layout; at most MEMORY_LIMIT_BYTES (checkBudget refuses more). */

@@ -1,6 +1,6 @@
 /**
- * Addresses of PostgreSQL. An address may contain a password in many spellings, and a mistyped one may turn a part of it
- * into the host or the database. So no record, page or message contains an address, or any part of one.
+ * Recognises and parses PostgreSQL connection strings. A password can appear in many forms, and a typo can make part of
+ * it parse as the host or database. Records, reports and messages therefore never include any part of an address.
  */
 
 /** Replaces an address in messages and commands. */

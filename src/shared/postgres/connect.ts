@@ -1,4 +1,4 @@
-/** Connects to PostgreSQL through the package pg, which users install themselves. Addresses mean what they mean to psql. */
+/** Connects to PostgreSQL with the optional pg package. Connection strings are interpreted as psql does. */
 import type { Client, ClientConfig } from "pg";
 import { InputError } from "../errors.js";
 import { urlOf } from "./address.js";
@@ -56,7 +56,7 @@ export async function connect(flag: string, address: string): Promise<Connection
 
 const noted = new Set<string>();
 
-/** Version 0.1.0 checked the certificate in these modes, so a user may rely on it. A command connects several times. */
+/** Warns once that the certificate is not verified. Version 0.1.0 verified it in these modes, so users may rely on that. */
 function noteUnchecked(flag: string, mode: string): void {
   if (noted.has(`${flag} ${mode}`)) return;
   noted.add(`${flag} ${mode}`);
@@ -68,7 +68,7 @@ function noteUnchecked(flag: string, mode: string): void {
 interface Tls {
   readonly url: string;
   readonly isOptional: boolean;
-  /** The mode, if it encrypts without a check and its name does not show that. */
+  /** The sslmode to warn about: one that skips certificate verification without its name saying so. */
   readonly unchecked: string | null;
 }
 
@@ -83,7 +83,7 @@ function withTls(flag: string, url: string): Tls {
   }
   const authority = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
   const isOptional = mode === "allow" || mode === "prefer";
-  // Without the user's own certificate authority, any public one would pass. So the name of the host must be checked.
+  // Without a user-supplied CA, any publicly signed certificate would pass, so the host name must be verified too.
   const isFull = mode === "verify-ca" && authority === "";
   const added = new URLSearchParams({
     sslmode: isOptional || mode === "no-verify" ? "prefer" : isFull ? "verify-full" : mode,

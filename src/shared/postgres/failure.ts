@@ -1,4 +1,4 @@
-/** Why a connection or a statement failed, in words that contain no part of the address. */
+/** Describes connection and statement errors without revealing any part of the address. */
 
 /** The code of the error when the server asks for a password and there is none. */
 export const NO_PASSWORD = "HEARSAY_NO_PASSWORD";
@@ -8,7 +8,7 @@ export const NO_TLS = "The server does not support SSL connections";
 const NO_SERVER = "no server is responding at this host and port";
 const NO_HOST = "the host name cannot be resolved";
 
-/** By code of Node, or by SQLSTATE. The original messages name the host, the user or the database. */
+/** Keyed by Node error code or SQLSTATE. The original messages would reveal the host, user or database. */
 const REASONS: Readonly<Record<string, string>> = {
   [NO_PASSWORD]: "no password: set PGPASSWORD, or put it into ~/.pgpass with mode 600",
   ECONNREFUSED: NO_SERVER,
@@ -27,7 +27,7 @@ const REASONS: Readonly<Record<string, string>> = {
   "57P03": "the server is starting or stopping",
 };
 
-/** For an error of a statement. The server's message about a statement names tables, and nothing of the address. */
+/** Describes a failed statement. The server's own message is safe to show, because it names only tables. */
 export function statementFailure(error: unknown): string {
   const { code = "", message = "", syscall } = error as Partial<NodeJS.ErrnoException>;
   const isOwnText = syscall === undefined && message !== "" && !/CERT|TLS|SSL/.test(code);

@@ -1,4 +1,4 @@
-/** The password file of PostgreSQL's clients. pg reads it only with a warning that it will stop doing so. */
+/** Reads PostgreSQL's password file (.pgpass). pg's own support for it prints a deprecation warning. */
 import { readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";

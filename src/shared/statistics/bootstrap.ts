@@ -22,7 +22,7 @@ export function bcaInterval(
   if (samples[0] === samples.at(-1)) return [samples[0]!, samples[0]!];
   const below = samples.filter((sample) => sample < seen).length;
   const equal = samples.filter((sample) => sample === seen).length;
-  // Ties count half: a median resamples to itself often. Half a sample keeps both ends finite.
+  // Ties count half, because a resampled median often equals the original. Clamping keeps the quantile finite.
   const ratio = (below + equal / 2) / resamples;
   const half = 0.5 / resamples;
   const bias = normalQuantile(Math.min(1 - half, Math.max(half, ratio)));
@@ -34,7 +34,7 @@ export function bcaInterval(
   return [end((1 - level) / 2), end((1 + level) / 2)];
 }
 
-/** A sixth of the skewness of the values left out one by one; 0 where they do not differ. */
+/** The BCa acceleration, from the skewness of the leave-one-out estimates; 0 if they are all equal. */
 function skewOfJackknife(
   values: readonly number[],
   statistic: (sample: readonly number[]) => number,

@@ -27,7 +27,7 @@ export interface Fit {
   readonly cost: number;
 }
 
-/** Older points do not show what is slow now, and the fit takes quadratic time. */
+/** Only recent points are fitted: older ones are irrelevant to current regressions, and the fit takes quadratic time. */
 export const SERIES_POINTS_MAX = 400;
 const SIDE_POINTS_MIN = 3;
 /** Fewer points can neither show a change nor rule one out. */
@@ -38,7 +38,7 @@ const GRID_VALUES = 20;
 const GRID_LEAST = 1e-4;
 
 /**
- * Breaks of the last 400 points, oldest first; indices count in the whole series.
+ * Finds change points among the last 400 points, oldest first. Indices refer to the whole series.
  * @param floor smallest difference of levels that counts, in the unit of the values
  */
 export function changePoints(
@@ -171,7 +171,7 @@ function levelOf(points: readonly SeriesPoint[]): number {
   return weightedMedian(points.toSorted((a, b) => a.value - b.value));
 }
 
-/** Two-sided p of equal means with unequal variances; 1 where a side has a single value. */
+/** Two-sided p-value of Welch's t-test; 1 if either sample has a single value. */
 export function welchP(a: readonly number[], b: readonly number[]): number {
   if (a.length < 2 || b.length < 2) return 1;
   const first = momentsOf(a);

@@ -25,11 +25,11 @@ export function meanInterval(values: readonly number[]): MeanInterval {
   const mean = first + sum(values, (value) => value - first) / count;
   if (count < 2) return { mean, stddev: null, ci95: [null, null] };
   const stddev = Math.sqrt(sum(values, (value) => (value - mean) ** 2) / (count - 1));
-  const reach = (studentTQuantile(0.975, count - 1) * stddev) / Math.sqrt(count);
-  return { mean, stddev, ci95: [mean - reach, mean + reach] };
+  const halfWidth = (studentTQuantile(0.975, count - 1) * stddev) / Math.sqrt(count);
+  return { mean, stddev, ci95: [mean - halfWidth, mean + halfWidth] };
 }
 
-/** The exact two-sided interval of the chance of an event that `seen` of `count` trials had (Clopper and Pearson 1934). */
+/** The exact two-sided confidence interval for `seen` events in `count` trials (Clopper and Pearson 1934). */
 export function binomialInterval(seen: number, count: number, level = 0.95): [number, number] {
   const highest = (events: number): number => highestChance(events, count, (1 + level) / 2, 1e-12);
   return [1 - highest(count - seen), highest(seen)];
@@ -87,7 +87,7 @@ export interface SampleFigures {
   readonly count: number;
   readonly mean: number;
   readonly stddev: number | null;
-  /** Of the mean. Where it reaches further towards the other mean than `stddev` explains, it counts instead. */
+  /** Confidence interval of the mean. It overrides `stddev` if it implies more spread towards the other sample's mean. */
   readonly ci95?: Readonly<Interval>;
 }
 
@@ -110,7 +110,7 @@ export function ratioOfMeans(
     if (stddev === null || count < 2) return { ratio, ci95: [null, null] };
     const end = ci95?.[other.mean < mean ? 0 : 1] ?? mean;
     const implied = (Math.abs(end - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
-    // The margin is for ends that were rounded.
+    // The 1 % margin allows for rounded interval bounds.
     const spread = implied > 1.01 * stddev ? implied : stddev;
     parts.push({ variance: (spread / mean) ** 2 / count, freedom: count - 1 });
   }
@@ -118,6 +118,6 @@ export function ratioOfMeans(
   if (variance === 0) return { ratio, ci95: [ratio, ratio] };
   const spent = parts.map((part) => part.variance ** 2 / part.freedom);
   const freedom = variance ** 2 / sum(spent, (each) => each);
-  const reach = studentTQuantile(0.975, freedom) * Math.sqrt(variance);
-  return { ratio, ci95: [ratio * Math.exp(-reach), ratio * Math.exp(reach)] };
+  const halfWidth = studentTQuantile(0.975, freedom) * Math.sqrt(variance);
+  return { ratio, ci95: [ratio * Math.exp(-halfWidth), ratio * Math.exp(halfWidth)] };
 }

@@ -1,10 +1,10 @@
 /**
- * Counts of latencies in a fixed memory: each power of two is cut into 1024 equal steps, so that any value is known
- * to three significant digits. The idea of HdrHistogram (Tene), without its limits as parameters.
+ * A fixed-size latency histogram in the style of HdrHistogram (Tene). Each power of two is divided into 1024 equal
+ * buckets, which gives three significant digits.
  */
 import { invariant } from "../errors.js";
 
-/** 2^52 ns are 52 days: a longer latency counts as that. */
+/** Latencies are clamped to 2^52 ns, about 52 days. */
 const OCTAVES = 52;
 const STEPS_BITS = 10;
 const STEPS = 2 ** STEPS_BITS;

@@ -44,11 +44,11 @@ export function intervalOf(
   { mean, standardError, count }: MeanEstimate,
   tail = 0.025,
 ): [number, number] {
-  const reach = studentTQuantile(1 - tail, count - 1) * standardError;
-  return [mean - reach, mean + reach];
+  const halfWidth = studentTQuantile(1 - tail, count - 1) * standardError;
+  return [mean - halfWidth, mean + halfWidth];
 }
 
-/** One-sided p of the mean being no larger than `margin`; without spread it is 0, 1/2 or 1. */
+/** One-sided p-value for the null hypothesis mean <= `margin`. With zero variance it is 0, 1/2 or 1. */
 export function pAbove({ mean, standardError, count }: MeanEstimate, margin: number): number {
   const distance = mean - margin;
   if (standardError === 0) return distance > 0 ? 0 : distance < 0 ? 1 : 0.5;

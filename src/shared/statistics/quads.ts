@@ -1,4 +1,4 @@
-/** Log ratios of quads: four blocks in time order, A of the base and B of the head, ABBA or BAAB. */
+/** Log ratios of quads. A quad is four timed blocks in the order ABBA or BAAB, where A is the base and B the head. */
 import { median } from "./quantile.js";
 
 interface TimedQuad {
@@ -7,7 +7,7 @@ interface TimedQuad {
   readonly ns: readonly [number, number, number, number];
 }
 
-/** ln(head / base) of a quad: half the sum over B's blocks minus that over A's. */
+/** ln(head / base) for one quad: the mean log time of the B blocks minus that of the A blocks. */
 export function quadLogRatio({ order, ns }: TimedQuad): number {
   const outer = Math.log(ns[0] * ns[3]);
   const inner = Math.log(ns[1] * ns[2]);

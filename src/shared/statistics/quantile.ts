@@ -37,7 +37,7 @@ export function median(values: readonly number[]): number {
   );
 }
 
-/** Standard error of a median: sqrt(pi / 2) times that of a mean, with the deviation from median deviations. */
+/** Standard error of the median: sqrt(pi / 2) times that of the mean, with sigma estimated from the MAD. */
 export function medianError(values: readonly number[]): number {
   const centre = median(values);
   const deviation = 1.4826 * median(values.map((value) => Math.abs(value - centre)));

@@ -26,7 +26,7 @@ export function hodgesLehmann(values: readonly number[]): number {
  */
 export function signFlipP(values: readonly number[], random: () => number): number {
   const seen = sum(values);
-  // Sums in another order differ in their last bits; equal patterns must count as equal.
+  // The tolerance absorbs rounding errors, so that mathematically equal sums count as ties.
   const slack = sum(values, Math.abs) * 1e-12;
   const reaches = (isFlipped: (index: number) => boolean): boolean => {
     const all = values.reduce((acc, value, index) => acc + (isFlipped(index) ? -value : value), 0);
@@ -44,17 +44,17 @@ export function signFlipP(values: readonly number[], random: () => number): numb
   return (hits + 1) / (SAMPLED_FLIPS + 1);
 }
 
-/** Ranks of the distances from zero, each with its value's sign: their sign flips are Wilcoxon's test (1945). */
+/** Signed ranks of the absolute values. A sign-flip test on them is Wilcoxon's signed-rank test (1945). */
 export function signedRanks(values: readonly number[]): number[] {
   const far = values.map(Math.abs).sort((a, b) => a - b);
-  // Equal ones share the mean of their ranks.
+  // Ties get the mean of their ranks.
   return values.map((value) => {
     const size = Math.abs(value);
     return (Math.sign(value) * (far.indexOf(size) + far.lastIndexOf(size) + 2)) / 2;
   });
 }
 
-/** Kolmogorov-Smirnov: largest distance of the two samples' distributions, 0 .. 1; Infinity may occur. */
+/** The two-sample Kolmogorov-Smirnov statistic, 0 .. 1. The samples may contain Infinity. */
 export function ksDistance(first: readonly number[], second: readonly number[]): number {
   const [a, b] = [first, second].map((values) => values.toSorted((x, y) => x - y)) as [
     number[],
@@ -64,7 +64,7 @@ export function ksDistance(first: readonly number[], second: readonly number[]):
   let j = 0;
   let most = 0;
   while (i < a.length && j < b.length) {
-    // Both distributions step at a value that both samples have before they are compared.
+    // Advance both samples past tied values before comparing their distributions.
     const value = Math.min(a[i]!, b[j]!);
     while (i < a.length && !(a[i]! > value)) i++;
     while (j < b.length && !(b[j]! > value)) j++;
@@ -74,8 +74,8 @@ export function ksDistance(first: readonly number[], second: readonly number[]):
 }
 
 /**
- * Distance that samples of one distribution exceed with at most probability `level`, by Smirnov's limit (1948):
- * for small samples and ones with ties less often than that.
+ * Critical value of the KS statistic at significance `level`, from Smirnov's limit (1948). It is conservative for small
+ * samples and for ties.
  */
 export function ksDistanceMax(level: number, firstCount: number, secondCount: number): number {
   const limit = Math.sqrt(-Math.log(level / 2) / 2);

@@ -26,7 +26,7 @@ export const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
 const BRACKETS = /^(?:\((.*)\)|\[(.*)\])[,;]?$/;
 
 /**
- * Cells without quotes, brackets around the line, and blanks; empty ones count.
+ * Splits a line into trimmed, unquoted cells, keeping empty ones. Brackets around the line are removed.
  * @param isExact true: a tab at either end of the line, and a separator after a last quote, stand for empty cells
  */
 export function cellsOf(line: string, separator: Separator, isExact = false): string[] {

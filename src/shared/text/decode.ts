@@ -1,7 +1,4 @@
-/**
- * Bytes of a text file as text: UTF-8, UTF-16 or Windows-1252, with or without a byte-order mark, with any line ends.
- * Every reader of users' files decodes here.
- */
+/** Decodes users' text files: UTF-8, UTF-16 or Windows-1252, with or without a byte-order mark, and any line endings. */
 import { isUtf8 } from "node:buffer";
 
 const NEWLINE = 10;
@@ -30,7 +27,7 @@ export function lineText(bytes: Buffer): string {
   return isUtf8(bytes) ? bytes.toString("utf8") : WINDOWS.decode(bytes);
 }
 
-/** Decides line by line, so a file that ends within a letter, or has one line from another editor, keeps its text. */
+/** Chooses the encoding per line, so that a truncated character or one Windows-1252 line does not garble the whole file. */
 function singleBytes(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString("utf8");
   const middle = bytes.length >> 1;

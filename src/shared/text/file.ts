@@ -1,4 +1,4 @@
-/** Reads a user's text file, or stdin, as a whole: within a limit, unpacked, and decoded. Each failure is one line. */
+/** Reads a user's text file or stdin in full, with a size limit, decompression and decoding. Errors are one line. */
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import zlib from "node:zlib";
 import { InputError } from "../errors.js";
@@ -8,14 +8,14 @@ import { expandsTooFar, packingOf, unpackedBytesMax } from "./packed.js";
 export interface TextLimits {
   /** Name of the file in messages; its path by default. */
   readonly label?: string;
-  /** The most bytes of the file, and of its content when it is compressed. */
+  /** Maximum number of bytes of the file, and of its content when it is compressed. */
   readonly bytesMax?: number;
 }
 
-/** Half of the longest string of V8. */
+/** Half of V8's maximum string length. */
 const TEXT_BYTES_MAX = 2 ** 28;
 const CHUNK_BYTES = 2 ** 16;
-/** Only the start decides whether a file is text: after a loss of power a journal may end in zeros. */
+/** Only the start is checked for binary data, because a log may end in zeros after a power failure. */
 const HEAD_BYTES = 512;
 const PATH_CHARS_MAX = 200;
 
@@ -73,7 +73,7 @@ function contentOf(stored: Buffer, label: string, bytesMax: number): string {
   const binary = binaryKind(bytes.subarray(0, HEAD_BYTES));
   if (binary !== undefined) throw new InputError(`${label} ${binary}`);
   const text = textOf(bytes);
-  // Text that was copied from Markdown with its fence. The lines keep their numbers.
+  // Strip a code fence copied from Markdown, preserving line numbers.
   return text.startsWith("```") ? text.replace(/^```.*/, "").replace(/\n```\s*$/, "\n") : text;
 }
 
@@ -97,7 +97,7 @@ function tooLarge(label: string, bytesMax: number, size?: number): InputError {
   return new InputError(`${label} is too large: ${actual}the limit is ${bytesMax} bytes`);
 }
 
-/** A path for a message of one line. A very long one loses its start, never the name of the file. */
+/** Formats a path for a one-line message. A long path is truncated at the start, to keep the file name. */
 export function pathLabel(path: string): string {
   const text = path.replace(/\p{C}/gu, "?");
   return text.length > PATH_CHARS_MAX ? `...${text.slice(3 - PATH_CHARS_MAX)}` : text;

@@ -1,12 +1,15 @@
-/** Recognises packed files, and limits how far they may expand. */
+/** Detects compressed files, and limits their expansion to guard against decompression bombs. */
 import { InputError } from "../errors.js";
 
-/** A packed file may always expand to this size. Unpacking so much takes less than a second. */
+/** Any file may expand to this size, which takes less than a second. */
 const FREE_BYTES = 128 * 2 ** 20;
-/** Tables pack to between a third and a fiftieth. Repeated lines reach 1,000 with gzip, and more with zstd. */
+/** Real tables compress by a factor of 3 to 50. Repeated lines reach 1,000 with gzip, and more with zstd. */
 const RATIO_MAX = 250;
 
-/** By the first bytes: RFC 1952, section 2.3.1; RFC 8878, section 3.1.1; PKWARE's APPNOTE, section 4.3.7. */
+/**
+ * Detects the format by its magic bytes: RFC 1952, section 2.3.1; RFC 8878, section 3.1.1; PKWARE's APPNOTE, section
+ * 4.3.7.
+ */
 export function packingOf(head: Uint8Array): "gzip" | "zstd" | "zip" | undefined {
   const is = (...mark: number[]): boolean => mark.every((byte, at) => head[at] === byte);
   if (is(0x1f, 0x8b)) return "gzip";
@@ -14,7 +17,7 @@ export function packingOf(head: Uint8Array): "gzip" | "zstd" | "zip" | undefined
   return is(0x50, 0x4b, 3, 4) ? "zip" : undefined;
 }
 
-/** The most bytes that this many packed bytes may expand to. */
+/** Maximum number of bytes that this many packed bytes may expand to. */
 export function unpackedBytesMax(packedBytes: number): number {
   return Math.max(FREE_BYTES, RATIO_MAX * packedBytes);
 }

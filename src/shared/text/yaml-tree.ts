@@ -1,6 +1,6 @@
 /**
- * YAML and JSON as a tree with positions, for scenarios and for the files of `advise`. An alias is the node of its
- * anchor, and tags have no effect. Messages have no text of the file, which may contain secrets.
+ * Parses YAML and JSON into a tree with source positions, for scenarios and `advise`. An alias resolves to its anchor's
+ * node, and tags are ignored. Error messages never quote the file, which may contain secrets.
  */
 import {
   COLLECTION_STYLE,
@@ -25,7 +25,7 @@ export class Collection<Scalar> {
   /** `from` and `to` are indexes in the source. */
   readonly from: number;
   to: number;
-  /** An alias names it. */
+  /** Whether an alias refers to this collection. */
   isAliased = false;
 
   constructor(isMap: boolean, isFlow: boolean, from: number) {
@@ -37,21 +37,21 @@ export class Collection<Scalar> {
 
 interface TreeReader<Scalar> {
   readonly failure: Failure;
-  /** @param at the end of the scalar. One without a value has no position of its own, and gets that of the node before */
+  /** @param at the scalar's end offset; an empty scalar gets that of the previous node */
   readonly scalarOf: (event: ScalarEvent, at: number) => Scalar;
   /** Gets the place of each anchor's and alias's name, and returns the name. */
   readonly nameAt: (from: number, to: number) => string;
 }
 
 /**
- * @param events they are larger than the tree, so each is removed after its use
+ * @param events consumed by this call, because they take more memory than the tree
  * @returns the content of each document
  */
 export function treeOf<Scalar>(
   events: Event[],
   { failure, scalarOf, nameAt }: TreeReader<Scalar>,
 ): (Collection<Scalar> | Scalar)[] {
-  /** The items of all open collections, and where those of each begin. */
+  /** A stack of the items of all open collections. `starts` holds the index of each collection's first item. */
   const nodes: (Collection<Scalar> | Scalar)[] = [];
   const starts: number[] = [];
   const anchors = new Map<string, Collection<Scalar> | Scalar>();
@@ -89,14 +89,14 @@ export function treeOf<Scalar>(
   return nodes;
 }
 
-/** Characters that may be parsed again after repairs of the indentation, so that the time stays linear. */
+/** Budget of characters to reparse after indentation repairs, which keeps the running time linear. */
 const REPEATS_MAX = 2 ** 23;
-/** More blanks than any block is indented by. */
+/** Spaces added to a repaired line: more than any block's indentation. */
 const BLANKS = 40;
 
 /**
- * The parsers of Go, Java and Python accept any indentation within brackets and quotes, and the standard does not. So such
- * lines get more blanks. The positions of the events are those in `source`.
+ * Parses YAML into events. Unlike the standard, the Go, Java and Python parsers accept any indentation inside brackets
+ * and quotes, so such lines are indented and the text is reparsed. Event positions refer to the original `source`.
  */
 export function eventsOf(source: string, failure: Failure): Event[] {
   let text = source;
@@ -114,13 +114,13 @@ export function eventsOf(source: string, failure: Failure): Event[] {
       const at = indexOf(error.mark?.position ?? 0);
       if (error.reason !== "deficient indentation" || repeated > REPEATS_MAX) {
         const kind = /^\s*[{[]/.test(source) ? "JSON" : "YAML";
-        // Reasons about tags and directives end with text of the file.
+        // The parser's messages about tags and directives quote the file, so they are replaced.
         const cause = /\btag\b|directive/i.test(error.reason)
           ? "bad tag or directive"
           : error.reason;
         throw failure(`this is not valid ${kind} (${cause})`, at);
       }
-      // Closing brackets are the usual case, so the first repair takes them all.
+      // Closing brackets are the usual cause, so the first repair indents all of them.
       const earlier =
         repeated > 0
           ? added.map((blank, count) => blank - count)
