@@ -9,7 +9,7 @@ const HELP = `
 KIND is one of these. Except for node and ci, NAME is a new folder.
   protocol  A working protocol, with a test. --from chooses the template:
             rumor (the default), detector, counter or election.
-  node      NAME.node.ts: a node writeTemplate in TypeScript, and a vitest test.
+  node      NAME.node.ts: a node written in TypeScript, and a vitest test.
             --from chooses an example with a library (swim, gossipsub, yjs or
             ws), or one with a bug to find (election).
             --from broadcast writes a Maelstrom program for that workload.
