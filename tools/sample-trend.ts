@@ -17,7 +17,7 @@ import { SAMPLE_RECORDS } from "./site/trends.ts";
 
 /** Oldest first. The first is the reference, since earlier commits have another digest of the round. */
 const COMMITS =
-  "aae556e3 66aa3581 65f9b67c 0ef7abea ac6a51fe 1099215f 9148db63 9f09242c c4efa6f3 fdd2b8f2";
+  "aae556e3 66aa3581 65f9b67c 0ef7abea ac6a51fe 1099215f 9148db63 9f09242c fdd2b8f2 45a761c6";
 const BENCHES = [
   "peers/uniform",
   "bloom/population",
