@@ -55,9 +55,9 @@ it.each<[string, string, Given, Given, string]>([
     "nodes",
     { nodes: 1000 },
     { nodes: 1001 },
-    "1001 nodes are outside its design domain",
+    "1001 nodes exceed the roughly 1000",
   ],
-  ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "more than 4096 collide"],
+  ["weave-mesh-topology", "nodes", { nodes: 4096 }, { nodes: 4097 }, "collide with more than 4096"],
   // 5039 x 13 = 65,507.
   [
     "chitchat-scuttlebutt",
@@ -82,7 +82,13 @@ it.each<[string, string, Given, Given, string]>([
   ],
   ["alertmanager-ha", "many crashes", crashed(70, 64), crashed(70, 65), "first 64"],
   ["alertmanager-ha", "a cut", { nodes: 65, cutMs: 1 }, { nodes: 66, cutMs: 1 }, "first 64"],
-  ["cassandra-gossip", "a restart", { restartMs: 1 }, { restartsInFault: true }, "its endpoints"],
+  [
+    "cassandra-gossip",
+    "a restart",
+    { restartMs: 1 },
+    { restartsInFault: true },
+    "remembers endpoints",
+  ],
   ["alertmanager-ha", "a pause", { crashMs: 1 }, { pauseMs: 1 }, "move up"],
   ["swim-lifeguard", "a pause", { crashMs: 1 }, { pauseMs: 1 }, "missed timer"],
   ["multi-raft-meta-gossip", "a cut", { crashMs: 1 }, { cutMs: 1 }, "no pre-votes"],
@@ -141,6 +147,6 @@ it.each(["flood", "gossip-p"])("%s sends to all nodes of a complete graph of up 
   };
   expect(trafficAt(4096)).toHaveProperty("perTick");
   expect(trafficAt(4097)).toMatch(
-    new RegExp(`^${id} .*on the complete graph needs nodes up to 4096, got 4097`),
+    new RegExp(`^${id} .*on the complete graph supports at most 4096 nodes, got 4097`),
   );
 });

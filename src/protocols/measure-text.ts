@@ -69,7 +69,7 @@ export interface MeasureText {
   readonly none?: string;
   /** true: pages draw the series of this name over time. */
   readonly hasCurve?: true;
-  /** true: a gauge or a count in a user's words. Another protocol may mean something else by its name. */
+  /** true: a user-defined gauge or count. Another protocol may use the same name for something else. */
   readonly isDeclared?: true;
   /** For the measures of a named condition (shared/conditions.ts). `share` is absent where it tests gauges. */
   readonly condition?: {

@@ -29,8 +29,8 @@ interface Declared extends Pick<Partial<Protocol>, "periodMs" | "bitRounds"> {
 /** The default period of an event clock. */
 const PERIOD_MS = 200;
 
-/** Trials of an endless model last 60 periods, or three times as long as all parameters in ms together. */
-function watching({ parameters, periodMs }: Declared): Partial<Protocol> {
+/** Trials of an endless model last at least 60 periods, and at least three times the sum of its parameters in ms. */
+function endlessDefaults({ parameters, periodMs }: Declared): Partial<Protocol> {
   const times = Object.keys(parameters).filter((name) => parameters[name]!.unit === "ms");
   const periods = (values: Parameters, ms: number): number =>
     Math.max(detectorLength(), (3 * times.reduce((sum, name) => sum + values[name]!, 0)) / ms);
@@ -42,8 +42,8 @@ function watching({ parameters, periodMs }: Declared): Partial<Protocol> {
 }
 
 /**
- * A round has no time in which a timer could run. While a timer runs, nodes may be silent. The length of a timer is only
- * a first estimate for the size of the mailboxes.
+ * Timers require the event clock, and nodes may be silent while one is pending. `timerTicks` is only an initial
+ * estimate for sizing the mailboxes.
  */
 const WITH_TIMERS: Partial<Protocol> = {
   clocks: ["event"],
@@ -52,19 +52,26 @@ const WITH_TIMERS: Partial<Protocol> = {
 };
 
 /** @returns default entries, which the declaration's own entries replace */
-function offered(sort: NonNullable<Model["measuredAs"]>, declared: Declared): Partial<Protocol> {
+function standardDefaults(
+  sort: NonNullable<Model["measuredAs"]>,
+  declared: Declared,
+): Partial<Protocol> {
   const all = {
     rumor: { fields: rumorFields, answer: RUMOR_ANSWERS },
     detector: {
-      ...watching(declared),
+      ...endlessDefaults(declared),
       parameters: { subjects },
       fields: detectorFields,
       measures: detectorMeasures(),
       answer: DETECTOR_ANSWERS,
     },
-    election: { ...watching(declared), measures: ELECTION_MEASURES, answer: ELECTION_ANSWERS },
+    election: {
+      ...endlessDefaults(declared),
+      measures: ELECTION_MEASURES,
+      answer: ELECTION_ANSWERS,
+    },
     estimate: { parameters: { tolerance }, measures: ESTIMATE_MEASURES, answer: ESTIMATE_ANSWERS },
-    own: { ...watching(declared), measures: COVERAGE_MEASURES },
+    own: { ...endlessDefaults(declared), measures: COVERAGE_MEASURES },
   } satisfies Record<typeof sort, Partial<Protocol>>;
   if (Object.hasOwn(all, sort)) return all[sort];
   const names = Object.keys(all);
@@ -75,22 +82,24 @@ function offered(sort: NonNullable<Model["measuredAs"]>, declared: Declared): Pa
 
 export function measuredDefaults(model: Model, declared: Declared): Defaults {
   const { measuredAs = "rumor", counts = {}, gauges = {}, messages = {}, timers = {} } = model;
-  const usual = offered(measuredAs, declared);
+  const usual = standardDefaults(measuredAs, declared);
   const hasOwn = Object.keys({ ...counts, ...gauges }).length > 0;
   const given = withQuestions(
-    hasOwn ? { ...usual, measures: withOwn(usual.measures ?? COVERAGE_MEASURES, model) } : usual,
+    hasOwn
+      ? { ...usual, measures: withCountsAndGauges(usual.measures ?? COVERAGE_MEASURES, model) }
+      : usual,
     model,
     declared,
   );
-  const samples = Object.keys(gauges).filter((name) => isGathered(wayOf(name, gauges[name]!)));
-  const kinds = Object.keys(messages).map(
-    (name) => [name, `messages of the kind ${name}`] as const,
+  const samples = Object.keys(gauges).filter((name) =>
+    isGathered(aggregationOf(name, gauges[name]!)),
   );
-  // The fast paths of bitRounds know no kinds.
+  const kinds = Object.keys(messages).map((name) => [name, `${name} messages`] as const);
+  // The bitRounds fast paths do not count messages by kind.
   const isCounted =
     kinds.length <= COUNTED_KINDS && (model.numbers ?? declared.bitRounds) === undefined;
   const tallies = f64s(Object.keys(counts));
-  // Nodes that only push or pull have nothing to start, and are run in the largest numbers.
+  // Plain push and pull nodes need no start-up state. Omitting it saves memory in the largest runs.
   const isStateless =
     declared.bitRounds !== undefined &&
     (model.node ?? model.timers ?? model.link ?? model.groups) === undefined;
@@ -124,7 +133,7 @@ function conditionsOf({ until = {}, measuredAs }: Model): Conditions {
   const entries = Object.entries(until).map(([name, given]): [string, Condition] => {
     if (typeof given === "string") return [name, { meaning: given, ends }];
     if (typeof given === "object") return [name, { ends, ...given }];
-    throw new Error(`until.${name} must be words, or { meaning, when }, got a ${typeof given}`);
+    throw new Error(`until.${name} must be a string or { meaning, when }, got a ${typeof given}`);
   });
   return Object.fromEntries(entries);
 }
@@ -150,19 +159,19 @@ function withQuestions(
   if (measures.endsWhenAnswered !== true) return { ...given, measures, answer };
   const { length: _length, ...rest } = given;
   // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
-  const timing = { ...watching(declared).timing, waits: true };
+  const timing = { ...endlessDefaults(declared).timing, waits: true };
   const rests = given.endless === true && { endless: false, rests: () => true };
   return { ...rest, measures, answer, timing, ...rests };
 }
 
-const WAYS = ["mean", "sum", "min", "max", ...GATHERED] as const;
+const AGGREGATIONS = ["mean", "sum", "min", "max", ...GATHERED] as const;
 
 /** How a gauge combines the values of the nodes. */
-function wayOf(name: string, given: Measured): (typeof WAYS)[number] {
+function aggregationOf(name: string, given: Measured): (typeof AGGREGATIONS)[number] {
   const of = (typeof given === "string" ? undefined : given.of) ?? "mean";
-  if (WAYS.includes(of)) return of;
+  if (AGGREGATIONS.includes(of)) return of;
   throw new Error(
-    `gauges.${name}.of must be one of ${WAYS.join(", ")}, got ${of}${meantName(String(of), WAYS)}`,
+    `gauges.${name}.of must be one of ${AGGREGATIONS.join(", ")}, got ${of}${meantName(String(of), AGGREGATIONS)}`,
   );
 }
 
@@ -173,8 +182,10 @@ function textOf(given: Measured, more: Partial<MeasureText>): MeasureText {
 }
 
 /** Adds the counts and gauges of a model to the offered measures. */
-function withOwn(base: Measures, { counts = {}, gauges = {} }: Model): Measures {
-  const ways = Object.entries(gauges).map(([name, given]) => [name, wayOf(name, given)] as const);
+function withCountsAndGauges(base: Measures, { counts = {}, gauges = {} }: Model): Measures {
+  const ways = Object.entries(gauges).map(
+    ([name, given]) => [name, aggregationOf(name, given)] as const,
+  );
   const own: Measures["cells"] = [
     ...sums(["upNodes", ...Object.keys(counts)]),
     ...ways.map(
@@ -188,7 +199,7 @@ function withOwn(base: Measures, { counts = {}, gauges = {} }: Model): Measures 
     "upNodes",
   ];
   const taken = names.find((name, index) => known.includes(name) || names.indexOf(name) !== index);
-  if (taken !== undefined) throw new Error(`the measure ${taken} exists already`);
+  if (taken !== undefined) throw new Error(`the measure ${taken} already exists`);
   const means = ways.filter(([, of]) => of === "mean").map(([name]) => name);
   const texts = [
     ...Object.entries(counts).map(

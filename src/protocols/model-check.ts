@@ -1,4 +1,4 @@
-/** Checks the entries of a model that no type of a member covers. A misspelt one would be ignored. */
+/** Validates the top-level entries of a model, so that a misspelt one is not silently ignored. */
 import { meantName } from "../shared/check.js";
 import { lettersOf, lineage, type Members, type Model } from "./model.js";
 
@@ -48,9 +48,7 @@ export function checkModel(model: Model): void {
     const names = sort === "mapping" ? Object.keys(value) : [];
     const wrong = names.find((name) => !/^[A-Za-z_]\w*$/.test(name));
     if (wrong !== undefined)
-      throw new Error(
-        `${entry} must be a mapping with names of letters and digits, got "${wrong}"`,
-      );
+      throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${wrong}"`);
     if (sort !== "messages" && sort !== "timers") continue;
     const [known, noun] = sort === "timers" ? [named(true), "timer"] : [messages, "message"];
     const unknown = [value]
@@ -62,17 +60,17 @@ export function checkModel(model: Model): void {
   }
   if (model.measuredAs !== undefined) checkDurable(model);
   if (model.plainRumor === true && model.measuredAs !== undefined) {
-    throw new Error("it has measuredAs, so it cannot have plainRumor");
+    throw new Error("measuredAs and plainRumor cannot be used together");
   }
   if (model.measuredAs === undefined && (model.counts ?? model.gauges) !== undefined) {
-    throw new Error("counts and gauges need measuredAs");
+    throw new Error("counts and gauges require measuredAs");
   }
   if (model.measuredAs === undefined && model.until !== undefined) {
     throw new Error('until needs measuredAs, such as "own"');
   }
   if (model.measuredAs === "rumor" && (model.copies ?? []).length === 0) {
     throw new Error(
-      `a rumor needs the messages that carry it, such as copies: ["${messages[0] ?? "rumor"}"]`,
+      `a rumor model must list the messages that carry the rumor, such as copies: ["${messages[0] ?? "rumor"}"]`,
     );
   }
 }

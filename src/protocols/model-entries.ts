@@ -41,7 +41,7 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
       const bytes = valueOf(layout().link!.bytes, { parameters, nodes } as SizeSettings);
       return Math.max(1, Math.ceil(bytes / 4));
     },
-    kinds: Object.fromEntries(names(false).map((name) => [name, `messages of the kind ${name}`])),
+    kinds: Object.fromEntries(names(false).map((name) => [name, `${name} messages`])),
     timers: names(true),
   };
 }

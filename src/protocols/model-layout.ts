@@ -34,7 +34,10 @@ export interface Layout {
 /** Words of a message before its members: to, from, kind. Over a link the next word names the link. */
 export const HEADER_WORDS = 3;
 
-/** With `measuredAs` the last member of a timer: the tick at which its node started. A restart changes that tick. */
+/**
+ * With `measuredAs`, every timer ends with this member: the tick at which its node started. It reveals timers from
+ * before a restart.
+ */
 export const STARTED_AT = "_startedAt";
 
 /** Merges the entries of one name from a model and from the models that it extends. */
@@ -88,7 +91,7 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
   ];
   const open = new Set<string>();
   const names: Names = {
-    // A list for each member of a group is as long as the group.
+    // A list with one entry per group member has the group's actual size.
     length: (name) => Object.values(groups).find((g) => g.name === name)?.count ?? length(name),
     type(name) {
       if (numbers.includes(name)) return undefined;
@@ -144,7 +147,7 @@ function letterType(letter: Letter, names: Names, isMeasured: boolean): RecordTy
     isTimer && isMeasured ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
   const type = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
   const isNumber = (type.slots[0]?.type.sort ?? "number") === "number";
-  // A timer with the members of a message has its type in steps, so it needs its layout.
+  // A timer that reuses a message's members shares its type in the steps, so it must share its layout too.
   const isPlain = isNumber || (isTimer && !isMeasured && like === letter.name);
   return isPlain ? type : recordOf(like, members, names, HEADER_WORDS + 1);
 }
@@ -194,7 +197,7 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
   return { sizes, enums, types, groups, columns, link, scratch, letters, table };
 }
 
-/** Each plan asks for many sizes. */
+/** Cached, because planning a trial looks up many sizes. */
 const layouts = new WeakMap<Model, Layout>();
 
 /** A named size of a model, or the bytes of one of its `types`. */
@@ -202,6 +205,6 @@ export function sizeOf(model: Model, name: string, settings: Partial<SizeSetting
   if (!layouts.has(model)) layouts.set(model, layoutOf(model));
   const { sizes, types } = layouts.get(model)!;
   const extent = sizes[name] ?? types[name]?.bytes;
-  if (extent === undefined) throw new Error(`the model has no size and no type ${name}`);
+  if (extent === undefined) throw new Error(`the model has no size or type named ${name}`);
   return valueOf(extent, settings as SizeSettings);
 }

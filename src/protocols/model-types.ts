@@ -1,4 +1,4 @@
-/** The types of a model in memory: where each member lies, and how many bytes a type takes. */
+/** The memory layout of a model's types: member offsets and sizes. */
 import type { Members, SizeSettings } from "./model.js";
 
 /** A number that depends on settings. Equal keys mean equal values. */
@@ -29,7 +29,7 @@ export interface RecordType extends Sized {
 export interface ListType extends Sized {
   readonly sort: "list";
   readonly entry: Type;
-  /** Of a bounded list: the most entries that it can have. */
+  /** For a bounded list, this is its capacity. */
   readonly length: Extent | undefined;
   /** The byte of its first entry. It is 0, except in a bounded list, which begins with its length. */
   readonly start: number;
@@ -107,7 +107,7 @@ export function readMember(label: string, text: string, names: Names): Member {
     const lengths = [...lists.matchAll(/\[(.*?)\]/g)].map(([, length]) => length!);
     let type = base === "bits" ? setOf(lengths.pop() ?? "", names) : names.type(base);
     if (type !== undefined && (optional ?? width) !== undefined) {
-      throw new Error("only a number can have ? or a number of bits");
+      throw new Error("only a number can be nullable (?) or have a bit width");
     }
     type ??= numberOf(base, optional !== undefined, width);
     for (const length of lengths.toReversed()) type = listOf(type, length, names);
@@ -122,7 +122,7 @@ function numberOf(base: string, isNullable: boolean, width: string | undefined):
   const bits = width === undefined ? (BITS[base] ?? 32) : Number(width);
   const isSigned = ["i32", "f32", "f64"].includes(base);
   if (width !== undefined && (isSigned || bits < 1 || bits > 32)) {
-    throw new Error(`only whole numbers without a sign can name their bits, from 1 to 32`);
+    throw new Error(`a bit width requires an unsigned integer type, and must be from 1 to 32`);
   }
   if (isNullable && (isSigned || base === "bool")) throw new Error(`${base} cannot be null`);
   const text = `${base}${isNullable ? "?" : ""}${width === undefined ? "" : `:${width}`}`;
@@ -177,7 +177,7 @@ export function recordOf(text: string, members: Members, names: Names, first = 0
     else if (unit > 32 && base !== 0) [base, bit] = [padded(plus(base, Math.ceil(bit / 8)), 8), 0];
     else if ((bit % unit) + bits > unit) bit = Math.ceil(bit / unit) * unit;
     if (type.sort === "number" ? (bit % unit) + bits > unit : bit % 8 !== 0) {
-      throw new Error(`${text}.${name} crosses the border of a word`);
+      throw new Error(`${text}.${name} crosses a word boundary`);
     }
     const slot = { name, type, base, bit, flags, isView: at !== undefined && at < taken };
     if (type.sort === "number") bit += bits;

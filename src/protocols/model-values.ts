@@ -5,10 +5,10 @@ import type { Extent, NumberType, Slot, Type } from "./model-types.js";
 import type { Model } from "./model.js";
 import type { MemberPath, Protocol } from "./protocol.js";
 
-/** A member, and its place in its owner's part of a field. */
-type Place = Pick<Slot, "type" | "base" | "bit"> & { readonly column: Column };
+/** A member and its offset within its owner's part of a field. */
+type MemberLocation = Pick<Slot, "type" | "base" | "bit"> & { readonly column: Column };
 /** A value in the memory of a field. */
-interface Found {
+interface ValueLocation {
   readonly type: Type;
   readonly bit: number;
 }
@@ -17,26 +17,29 @@ type Size = (extent: Extent) => number;
 /** What `row` and `member` return for null, and `member` for state that a node does not have. */
 export const NULL = -1;
 
-const known = new WeakMap<Model, { places: Map<string, Place>; keys: Map<string, number> }>();
+const locationCache = new WeakMap<
+  Model,
+  { places: Map<string, MemberLocation>; keys: Map<string, number> }
+>();
 
-/** The members of nodes, of their groups and of the world. Of equal names that of the node counts. */
-function placesOf(model: Model) {
-  if (!known.has(model)) {
+/** Locates the members of nodes, groups and the world by name. A node's member shadows others of the same name. */
+function locateMembers(model: Model) {
+  if (!locationCache.has(model)) {
     const { columns, groups, table } = layoutOf(model);
     const owned = ["world", ...Object.keys(groups), "Node"].flatMap((name) =>
       columns.filter(({ owner }) => owner === name),
     );
-    const places = owned.flatMap((column): [string, Place][] =>
+    const places = owned.flatMap((column): [string, MemberLocation][] =>
       column.isRow && column.type.sort === "record"
         ? column.type.slots.map((slot) => [slot.name, { ...slot, column }])
         : [[column.field, { column, type: column.type, base: 0, bit: 0 }]],
     );
-    known.set(model, {
+    locationCache.set(model, {
       places: new Map(places),
       keys: new Map(table.map(({ key }, index) => [key, index])),
     });
   }
-  return known.get(model)!;
+  return locationCache.get(model)!;
 }
 
 function numberAt({ name, bits, isNullable }: NumberType, data: DataView, bit: number): number {
@@ -50,12 +53,12 @@ function numberAt({ name, bits, isNullable }: NumberType, data: DataView, bit: n
 }
 
 /** A member of a record, an entry of a list, or an element of a set as a bool. undefined: the index is outside. */
-function within(
-  found: Found,
+function descend(
+  found: ValueLocation,
   step: string | number,
   size: Size,
   data: DataView,
-): Found | undefined {
+): ValueLocation | undefined {
   const { type, bit } = found;
   if (type.sort === "record" || typeof step === "string") {
     const slot = type.sort === "record" ? type.slots.find(({ name }) => name === step) : undefined;
@@ -69,8 +72,8 @@ function within(
   return { type: type.entry, bit: bit + 8 * (type.start + step * size(type.entry.bytes)) };
 }
 
-/** Of a list or a set. A bounded list begins with its length. */
-function lengthOf({ type, bit }: Found, size: Size, data: DataView): number {
+/** The length of a list or set. A bounded list stores it in its first word. */
+function lengthOf({ type, bit }: ValueLocation, size: Size, data: DataView): number {
   if (type.sort !== "list" || type.start === 0)
     return size("length" in type ? (type.length ?? 0) : 0);
   return data.byteLength === 0 ? 0 : data.getUint32(bit >>> 3, true);
@@ -89,7 +92,7 @@ function wholeNumber(bits: number): NumberType {
 }
 
 /** The numbers of a value, in their order. A set gives its words. */
-function numbersOf(found: Found, size: Size, data: DataView): Found[] {
+function numbersOf(found: ValueLocation, size: Size, data: DataView): ValueLocation[] {
   const { type, bit } = found;
   if (type.sort === "number") return [found];
   if (type.sort === "set") {
@@ -102,12 +105,12 @@ function numbersOf(found: Found, size: Size, data: DataView): Found[] {
     type.sort === "record"
       ? type.slots.map(({ name }) => name)
       : [...Array(lengthOf(found, size, data)).keys()];
-  return steps.flatMap((step) => numbersOf(within(found, step, size, data)!, size, data));
+  return steps.flatMap((step) => numbersOf(descend(found, step, size, data)!, size, data));
 }
 
 /** The names that `readMembers` knows. */
 export function memberNames(model: Model): string[] {
-  return [...placesOf(model).places.keys()];
+  return [...locateMembers(model).places.keys()];
 }
 
 /**
@@ -122,7 +125,7 @@ export function readMembers(
   node: number,
   values: (field: string) => ArrayBufferView,
 ): (name: string, path: MemberPath) => number[] | undefined {
-  const { places, keys } = placesOf(model);
+  const { places, keys } = locateMembers(model);
   const size: Size = (extent) =>
     typeof extent === "number" ? extent : sizes[keys.get(extent.key)!]!;
   return (name, path) => {
@@ -131,13 +134,13 @@ export function readMembers(
     const { field, owner, owners, type } = place.column;
     if (owner !== "Node" && owner !== "world" && node >= size(owners)) return [];
     const first = (owner === "world" ? 0 : node) * (isBit(type) ? 1 : 8 * size(type.bytes));
-    let found: Found | undefined = {
+    let found: ValueLocation | undefined = {
       type: isBit(type) ? wholeNumber(1) : place.type,
       bit: first + 8 * size(place.base) + place.bit,
     };
     const { buffer, byteOffset, byteLength } = values(field);
     const data = new DataView(buffer, byteOffset, byteLength);
-    for (const step of path) found &&= within(found, step, size, data);
+    for (const step of path) found &&= descend(found, step, size, data);
     // With some settings a declaration gives a field no memory.
     if (found === undefined || byteLength === 0) return [];
     return numbersOf(found, size, data).map((each) =>
@@ -149,7 +152,7 @@ export function readMembers(
 /** The default of `knows`: each member that is one number, as the steps see it. */
 export function modelKnows(model: Model): NonNullable<Protocol["knows"]> {
   const { enums } = layoutOf(model);
-  const places = [...placesOf(model).places].filter(
+  const places = [...locateMembers(model).places].filter(
     ([name, { type, column }]) =>
       column.owner === "Node" &&
       !column.flags.includes("scratch") &&

@@ -9,7 +9,7 @@ export interface SystemKey {
   readonly form?: "whole" | "real" | "duration" | "switch";
   /** The key's default, where it is not the value of its parameter. */
   readonly default?: number;
-  /** The minimum and maximum of the key with which the system starts. */
+  /** The range of values that the system accepts at start-up. */
   readonly accepts?: readonly [min: number, max: number];
   /** Converts a value of the key to that of the parameter, if they differ. */
   readonly convert?: (value: number) => number;
@@ -50,7 +50,7 @@ export function section(
   return Object.fromEntries(entries) as System["keys"];
 }
 
-/** The key that a user means. Sections, dashes at the start and the case do not matter, and "-" is "_". */
+/** Finds the key that a user typed, ignoring sections, leading dashes and case, and treating "-" as "_". */
 export function findKey(systems: readonly System[], typed: string): SystemKey | undefined {
   const plain = (name: string): string =>
     name.replace(/^-+/, "").replaceAll("-", "_").toLowerCase();

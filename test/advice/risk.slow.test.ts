@@ -176,19 +176,19 @@ it("changes raft_multiplier for a goal on Consul's leader, and names the cause o
     { key: "performance.raft_multiplier", from: "5", to: expect.stringMatching(/^[12]$/) },
   ]);
   expect(content.notes).toContain(
-    "Loss of a zone with 2 nodes. No failover: only 1 of 3 voters is up, which is no majority.",
+    "Loss of a zone with 2 nodes. No failover: only 1 of 3 voters is up, which is not a majority.",
   );
 });
 
 it("finds the zone with two of four masters, though it is not the first", async () => {
   const { content } = await advise("redis.conf", redis(1000), "--nodes", "8");
-  expect(content.notes.join()).toContain("only 2 of 4 masters are up, which is no majority");
+  expect(content.notes.join()).toContain("only 2 of 4 masters are up, which is not a majority");
   expect(content.facts!.find(({ name }) => name.startsWith("Loss"))).not.toHaveProperty("note");
 });
 
 it.each([
   ["12 23 31", 0, undefined],
-  ["13 12 32", 1, "only 1 of 3 masters is up, which is no majority"],
+  ["13 12 32", 1, "only 1 of 3 masters is up, which is not a majority"],
   ["11 23 32", 1, "a master is down with all its replicas"],
   ["123 2 31", 1, "a master is down with all its replicas"],
 ])("simulates the worst host of the layout %s", async (shards, exit, cause) => {

@@ -123,7 +123,7 @@ describe("a measure that means nothing for a run", () => {
 
   it("is in the record and the CSV, and in no table", async () => {
     const content = await runOf(raft);
-    expect(output(content)).toMatch(/^With node 0 down: a new leader is there after \d+ ms/);
+    expect(output(content)).toMatch(/^With node 0 down: a new leader is elected after \d+ ms/);
     expect(JSON.stringify([content.sections, content.tables])).not.toMatch(
       /99 % of the nodes|timeTo99|Ticks|rumor/i,
     );

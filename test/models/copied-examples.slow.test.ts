@@ -51,6 +51,6 @@ it.each(sample(examples, 2))("a copy of %s gives the digests of the built-in mod
 
 it("a copy refuses settings as the built-in model does", async () => {
   const { code, stderr } = await hearsayHere(["run", copyOf("flood"), "--nodes", "5000", ...FLAGS]);
-  expect(stderr).toContain("needs nodes up to 4096");
+  expect(stderr).toContain("supports at most 4096 nodes");
   expect(code).toBe(2);
 });

@@ -90,7 +90,7 @@ describe("a Redis Cluster", () => {
   });
 
   it.each<[string, number, Partial<ScenarioSettings>]>([
-    ["only 1 of 3 masters is up, which is no majority", 6, { crash: ["masters:2@2s"] }],
+    ["only 1 of 3 masters is up, which is not a majority", 6, { crash: ["masters:2@2s"] }],
     ["the masters have no replicas", 6, { crash: ["0@2s"], parameters: { replicas: 0 } }],
     [
       "a master is down with all its replicas",
@@ -98,7 +98,7 @@ describe("a Redis Cluster", () => {
       { network: { dcs: 3 }, crash: ["dc:0@2s"], parameters: { placement: "together" } },
     ],
     [
-      "the trial ended before a replica was elected; --max-rounds makes it longer",
+      "the trial ended before a replica was elected; raise --max-rounds for a longer trial",
       6,
       { crash: ["0@2s"], stop: { maxRounds: 3 } },
     ],
@@ -137,7 +137,7 @@ describe("Raft", () => {
     });
     expect([lost.all("elections"), lost.causes]).toEqual([[1, 1], []]);
     const { causes } = await run({ preset: "etcd", nodes: 5, network, crash: ["dc:0@1s"] });
-    expect(causes).toEqual(["only 2 of 5 voters are up, which is no majority"]);
+    expect(causes).toEqual(["only 2 of 5 voters are up, which is not a majority"]);
   });
 
   it("of Consul elects when a majority has looked at its timers, one to three timeouts after a crash", async () => {

@@ -64,7 +64,7 @@ describe.each(DETECTORS)("%s", (protocol, own) => {
   );
 });
 
-it("an agent that is paused five times in 150 s causes 119 false alarms per node and hour", async () => {
+it("an agent that is paused five times in 150 s causes 119 false alarms per node per hour", async () => {
   const outages = [
     { from: "10 s", until: "22 s", every: "30 s", first: 7, effect: "paused" as const },
   ];

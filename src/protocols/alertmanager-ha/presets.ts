@@ -5,7 +5,7 @@ import { DATA_CENTRE } from "../shared/presets.js";
 export const presets: Presets = {
   alertmanager: {
     summary:
-      "Alertmanager's peers: a wait of 15 s for each position, gossip every 200 ms to half of them, at least 3",
+      "an Alertmanager cluster: 15 s peer timeout, gossip every 200 ms to half of the peers (at least 3)",
     parameters: { peerTimeout: 15_000, gossipInterval: 200 },
     network: DATA_CENTRE,
   },

@@ -14,7 +14,7 @@ import { systems } from "./systems.js";
 
 /** Each alert is one bit of a word. */
 const ALERTS_MAX = 32;
-/** The turns that a trial waits after an event, because this many peers of the lowest positions may be down. */
+/** After a fault, a trial waits for up to this many peer timeouts, because the first peers may all be down. */
 const TURNS_MAX = 32;
 /** Time for an entry of the log to reach all peers. */
 const SPREAD_MS = 5000;
@@ -30,24 +30,23 @@ const HALF_MAX = 20;
 const parameters = {
   fanout: {
     ...fanout,
-    description:
-      "peers that get a packet in each interval; Alertmanager takes half of all, at least 3",
+    description: "peers to gossip to per interval; Alertmanager uses half of the peers, at least 3",
     default: 3,
   },
   alerts: whole("alerts that fire, one after the other", [8, 1, ALERTS_MAX], "alerts"),
   alertInterval: whole("time from one alert to the next", [60_000, 200, 86_400_000], "ms"),
   peerTimeout: whole(
-    "wait for each peer of a lower position before a peer notifies",
+    "how long a peer delays its notification for each peer ahead of it",
     [15_000, 0, 3_600_000],
     "ms",
   ),
   gossipInterval: whole(
-    "time between two packets; it is the period of the clock",
+    "time between gossip packets; sets the clock period",
     [200, 10, 60_000],
     "ms",
   ),
   retransmitMult: whole(
-    "a peer sends an entry in this number times ceil(log10(n + 1)) packets; Alertmanager takes half of all peers, at least 3",
+    "a peer sends each entry retransmitMult * ceil(log10(n + 1)) times; Alertmanager uses half the peer count, at least 3",
     [3, 1, HALF_MAX],
     "times",
   ),
@@ -57,17 +56,17 @@ const parameters = {
     "ms",
   ),
   entryBytes: whole(
-    "size of an entry of the notification log; real peers send an entry above 700 bytes to all at once",
+    "size of a notification log entry; real peers send entries above 700 bytes directly to all peers",
     [250, 1, 700],
     "bytes",
   ),
   settle: whole(
-    "wait after a restart before a peer notifies, while its log is brought up to date",
+    "how long a restarted peer waits for its log to catch up before notifying",
     [50, 0, 10_000],
     "intervals",
   ),
   groupWait: whole(
-    "wait from an alert until its group is ready, the same at all peers",
+    "delay from an alert until its group is ready; the same on all peers",
     [30_000, 0, 3_600_000],
     "ms",
   ),
@@ -76,13 +75,9 @@ const parameters = {
     [0, 0, 300_000],
     "ms",
   ),
-  receiverFailsAt: whole(
-    "when the receiver begins to answer with errors",
-    [0, 0, 86_400_000],
-    "ms",
-  ),
+  receiverFailsAt: whole("when the receiver starts returning errors", [0, 0, 86_400_000], "ms"),
   receiverFailsFor: whole(
-    "how long the receiver answers with errors; peers retry until it accepts",
+    "how long the receiver returns errors; peers retry until it accepts",
     [0, 0, 3_600_000],
     "ms",
   ),
@@ -94,7 +89,7 @@ const TIMES = ["fired", "ready"];
 
 const named: Measures["named"] = {
   notificationDelay: measure("time", "from an alert until its first notification", "lower", {
-    label: "delay of the first notification",
+    label: "time to first notification",
     never: "an alert gets no notification",
     says: "the first notification comes after #",
     from: "notificationDelaySteps",
@@ -105,7 +100,7 @@ const named: Measures["named"] = {
     says: "each alert gets # notifications",
     one: "each alert gets # notification",
   }),
-  duplicates: measure("number", "notifications beyond the first of an alert", "lower"),
+  duplicates: measure("number", "duplicate notifications", "lower"),
   alertsNeverNotified: {
     label: "alerts without a notification",
     says: "# alerts get no notification",
@@ -113,7 +108,7 @@ const named: Measures["named"] = {
     none: "without a missed alert",
     unit: "number",
     better: "lower",
-    meaning: "alerts whose group was ready, without a notification",
+    meaning: "alerts that got no notification although their group was ready",
   },
 };
 
@@ -186,7 +181,7 @@ export default defineProtocol({
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
       return "real peers stop retrying after group_interval (5 min) and take new turns; the model keeps retrying";
     if (nodes > WATCHED_MAX + 1 && (cutMs > 0 || nodesHit > WATCHED_MAX))
-      return `only the first ${WATCHED_MAX} peers free their positions here, so real peers behind them can notify sooner`;
+      return `in the model only the first ${WATCHED_MAX} peers give up their positions, so real peers behind them can notify sooner`;
     return pauseMs > 0 || hasChurn
       ? "real peers move up a few seconds after a lower peer pauses or leaves; here they do so only after a crash or a partition"
       : undefined;

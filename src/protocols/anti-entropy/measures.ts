@@ -1,4 +1,4 @@
-/** Figures of anti-entropy: nodes in sync, time of updates, and the cost of comparing and sending. */
+/** The measures of anti-entropy: nodes in sync, update latency, and the cost of comparing and sending. */
 import { sum } from "../../shared/statistics/sum.js";
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, Series } from "../protocol.js";
@@ -53,14 +53,8 @@ function overdueShare({ updatesBorn = [], learnRounds100, ...series }: Series): 
   const { elapsedRounds = [], inSyncShare, missingPerNode } = series;
   const due = lastOf(elapsedRounds) - mostOf(learnRounds100);
   const born = lastOf(updatesBorn);
-  const recent =
-    born -
-    updatesBorn[
-      Math.max(
-        0,
-        elapsedRounds.findLastIndex((round) => round <= due),
-      )
-    ]!;
+  const dueStep = elapsedRounds.findLastIndex((round) => round <= due);
+  const recent = born - updatesBorn[Math.max(0, dueStep)]!;
   return recent === 0
     ? 1 - lastOf(inSyncShare)
     : Math.max(0, lastOf(missingPerNode) - recent) / born;
@@ -104,7 +98,7 @@ const declared = counters.measures({
   overdueShare: counters.overTrial(overdueShare, {
     unit: "share",
     better: "lower",
-    meaning: "nodes that lack an update older than the slowest delivery, at least",
+    meaning: "nodes that lack an update older than the slowest delivery, lower bound",
     population: "live nodes",
     says: "# of the nodes lack an overdue update",
   }),
@@ -157,7 +151,7 @@ const declared = counters.measures({
   }),
   overStreamedShare: counters.share("leafEqual", "leafSent", {
     better: "lower",
-    meaning: "sent updates that the receiver had already",
+    meaning: "updates sent that the receiver already had",
     population: "streamed leaves",
   }),
   sentAllShare: counters.share("sentAll", "exchanges", {

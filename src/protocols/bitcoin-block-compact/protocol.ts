@@ -13,17 +13,17 @@ const FRAME_BYTES = 21;
 const LIMIT = "max" as const;
 
 const parameters = {
-  blocks: whole("blocks that miners find in a trial", [10, 1, 100_000], "blocks"),
-  interval: whole("mean time between two blocks", [600_000, 100, 86_400_000], "ms"),
-  miners: whole("nodes that find blocks, all at the same rate", [20, 1, 10_000], "nodes"),
-  compact: onOff("a node sends a block as the ids of its transactions", 1),
-  highBandwidth: whole("peers that send a block without a request", [3, 0, 8], "peers"),
-  transactions: whole("transactions in a block", [2500, 1, 20_000], ""),
+  blocks: whole("blocks mined per trial", [10, 1, 100_000], "blocks"),
+  interval: whole("mean time between blocks", [600_000, 100, 86_400_000], "ms"),
+  miners: whole("number of miners, all with the same hash rate", [20, 1, 10_000], "nodes"),
+  compact: onOff("whether blocks are sent as lists of transaction ids", 1),
+  highBandwidth: whole("peers that push blocks without a request", [3, 0, 8], "peers"),
+  transactions: whole("transactions per block", [2500, 1, 20_000], ""),
   txBytes: whole("size of a transaction", [600, 60, 400_000], "bytes"),
-  coinbaseBytes: whole("size of the miner's own transaction", [250, 60, 100_000], "bytes"),
+  coinbaseBytes: whole("size of the coinbase transaction", [250, 60, 100_000], "bytes"),
   missShare: share("share of compact blocks whose receiver lacks some transactions", 0.1),
-  missing: whole("transactions that such a receiver lacks", [10, 1, 20_000], ""),
-  validationMs: whole("time to check a block", [200, 0, 60_000], "ms"),
+  missing: whole("transactions missing from an incomplete compact block", [10, 1, 20_000], ""),
+  validationMs: whole("time to validate a block", [200, 0, 60_000], "ms"),
 };
 
 const TALLIES = ["deliveries", "delayMs", "minerChecks", "minerDelayMs"];
@@ -112,7 +112,7 @@ const measures: Measures = {
 export default defineProtocol({
   title: "Relay of Bitcoin blocks",
   summary:
-    "three peers send a block at once, as ids of its transactions; others send it on request",
+    "three peers push each block as a list of transaction ids; the others send it on request",
   answer: { calm: ["deliveredMsTo99", "residue", "staleShare", "bytesPerNode"], spreads: true },
   workload: ["txBytes", "transactions", "blocks", "interval", "missShare"],
   source: "BIP 152; Bitcoin Core: net_processing.cpp",
@@ -126,11 +126,11 @@ export default defineProtocol({
   kinds: {
     cmpctblock: "compact blocks",
     block: "whole blocks",
-    headers: "headers of checked blocks",
+    headers: "headers of validated blocks",
     getdata: "requests for a block",
     getblocktxn: "requests for missing transactions",
     blocktxn: "missing transactions",
-    sendcmpct: "peers that send blocks at once",
+    sendcmpct: "requests to start or stop pushing blocks",
   },
   // BLOCK_DOWNLOAD_TIMEOUT_BASE of net_processing.cpp: one interval.
   returns: { kind: "getdata", ms: 600_000 },
@@ -145,6 +145,6 @@ export default defineProtocol({
   knows: ({ member }) => ({ height: member("height") }),
   outsideDomain: ({ cutMs = 0, restartMs = 0 }) =>
     cutMs + restartMs > 0
-      ? "real nodes fetch the blocks of another branch that they have missed; here they do not"
+      ? "real nodes fetch the blocks that they missed on another branch; the model does not"
       : undefined,
 });

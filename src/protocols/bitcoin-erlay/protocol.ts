@@ -14,25 +14,28 @@ import { choice, onOff, whole, share } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 
 const variant: ParameterSpec = choice(
-  "hybrid: a few links flood each transaction; backup: all but some links flood; paper: reachable nodes flood to dialled peers",
+  "hybrid: each transaction floods a few links; backup: a fixed set of links floods; paper: reachable nodes flood to outbound peers",
   ["hybrid", "backup", "paper"],
 );
 
 const parameters = {
   ...transactionParameters,
   variant,
-  adoption: share("nodes that support Erlay; a link reconciles when both ends support it", 1),
-  roundMs: whole("time between two reconciliations of a link", [8000, 100, 600_000], "ms"),
-  invToDialled: whole("hybrid: dialled peers that get an id at once", [1, 0, 64], "peers"),
-  invToCallers: share("hybrid: callers that get an id at once", 0.1),
-  floodLinks: whole("backup, paper: dialled links that flood", [8, 0, 64], "links"),
-  firstQ: share("expected difference of two sets at first, as a share of the smaller", 0.25),
+  adoption: share("share of nodes that support Erlay; a link reconciles if both ends do", 1),
+  roundMs: whole("time between reconciliations of a link", [8000, 100, 600_000], "ms"),
+  invToDialled: whole("hybrid: outbound peers that an id is flooded to", [1, 0, 64], "peers"),
+  invToCallers: share("hybrid: share of inbound peers that an id is flooded to", 0.1),
+  floodLinks: whole("backup, paper: outbound links that flood", [8, 0, 64], "links"),
+  firstQ: share("initial estimate of the set difference, as a share of the smaller set", 0.25),
   settleMs: whole(
-    "time for which reconciliations continue after the last new transaction",
+    "how long reconciliation continues after the last new transaction",
     [40_000, 0, 600_000],
     "ms",
   ),
-  setsAtOnce: onOff("an id enters the set of a link at once, not when the link's clock fires", 0),
+  setsAtOnce: onOff(
+    "whether an id joins a link's set immediately instead of when the link's timer fires",
+    0,
+  ),
 };
 
 /** A message carries the set in place of its sketch. Its size is that of the real message. */
@@ -55,7 +58,7 @@ const model: Model<keyof typeof parameters> = {
 export default defineProtocol({
   ...transactionRelay,
   title: "Relay of Bitcoin transactions with Erlay",
-  summary: "a few links flood ids; the other links compare sets of ids by sketches",
+  summary: "a few links flood transaction ids; the others reconcile their sets using sketches",
   answer: ITEM_ANSWERS,
   workload: ["txBytes", "items", "interval", "hostile"],
   source: "BIP 330; Bitcoin Core: net_processing.cpp",

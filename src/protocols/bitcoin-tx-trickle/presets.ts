@@ -7,7 +7,7 @@ export const presets: Presets = {
   // a reachable node with its 88 inbound peers. A message is dropped when it would wait for more than a minute.
   bitcoin: {
     summary:
-      "Bitcoin's network: each node dials 8 of the 9 % that can be reached; 20 and 100 Mbit/s",
+      "Bitcoin's network: 9 % of the nodes are reachable, and each node dials 8 of them; 20 and 100 Mbit/s",
     network: {
       topology: "reachable",
       degree: 8,

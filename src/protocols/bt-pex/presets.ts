@@ -6,7 +6,8 @@ export const presets: Presets = {
   // libtorrent 2.1: connections_limit, max_peerlist_size and max_pex_peers of settings_pack.cpp, max_peer_entries of
   // ut_pex.cpp. The limit of connections is for all torrents of a client. The unreachable share is an assumption.
   bittorrent: {
-    summary: "a BitTorrent swarm with libtorrent's defaults: 200 connections, a report each minute",
+    summary:
+      "a BitTorrent swarm with libtorrent's defaults: 200 connections, peer exchange every minute",
     parameters: {
       connections: 200,
       candidates: 3000,

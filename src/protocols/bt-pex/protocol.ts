@@ -14,59 +14,59 @@ const FIRST_MAX = 100;
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
 const HOUR_PERIODS = 60;
-/** `parts` is the minimum over this many last steps, because all peers know a new leader only after some minutes. */
+/** `parts` is the minimum over this many final steps, because a new leader takes minutes to reach all peers. */
 const STEPS_TO_AGREE = 100;
 
 const parameters = {
-  connections: whole("most connections of a peer", [50, 4, 200], "peers"),
+  connections: whole("maximum connections per peer", [50, 4, 200], "peers"),
   candidates: whole(
-    "most addresses that a peer stores for later connections",
+    "maximum addresses that a peer stores for later connections",
     [100, 4, 3000],
     "peers",
   ),
   pexMs: whole(
-    "time between two messages over a connection; it is the period of the clock",
+    "time between PEX messages on a connection; sets the clock period",
     [60_000, 1000, 600_000],
     "ms",
   ),
   added: whole(
-    "most new peers in a message; the first message has up to 100; 0 = peers do not report others",
+    "maximum new peers per message (100 in the first message); 0 = no peer exchange",
     [50, 0, 100],
     "peers",
   ),
   accepted: whole(
-    "most addresses that a peer accepts from one connection; those reported as lost do not count",
+    "maximum addresses accepted per connection, excluding those reported as dropped",
     [50, 1, 100],
     "peers",
   ),
   unreachable: real("share of peers that can dial, but not be dialled", [0.5, 0, 0.99]),
-  joinMs: whole("time in which all peers join", [60_000, 1, 86_400_000], "ms"),
+  joinMs: whole("time window in which all peers join", [60_000, 1, 86_400_000], "ms"),
   after: whole(
     "only newcomers that join after this time are measured",
     [0, 0, 1_000_000_000],
     "ms",
   ),
-  enough: whole("connections with which a newcomer counts as connected", [10, 1, 200], "peers"),
-  trackerPeers: whole("peers in an answer of the tracker", [50, 0, 200], "peers"),
+  enough: whole("connections that a newcomer needs to count as connected", [10, 1, 200], "peers"),
+  trackerPeers: whole("peers per tracker response", [50, 0, 200], "peers"),
   announceMs: whole(
-    "time between two requests to the tracker; a peer with few connections asks every five periods",
+    "time between requests to the tracker; a peer with few connections asks every five periods",
     [1_800_000, 10_000, 86_400_000],
     "ms",
   ),
   trackerLostMs: whole("when the tracker fails; 0 = never", [0, 0, 1_000_000_000], "ms"),
-  dhtPeers: whole(
-    "peers in an answer of the DHT, which replaces the failed tracker",
-    [8, 0, 50],
-    "peers",
+  dhtPeers: whole("peers per DHT response; the DHT replaces a failed tracker", [8, 0, 50], "peers"),
+  dials: whole("maximum connection attempts per peer per second", [30, 1, 100], "peers"),
+  timeoutMs: whole("timeout of a connection attempt", [15_000, 100, 60_000], "ms"),
+  silenceMs: whole(
+    "idle time after which a connection is closed",
+    [120_000, 1000, 3_600_000],
+    "ms",
   ),
-  dials: whole("most peers that a peer dials in a second", [30, 1, 100], "peers"),
-  timeoutMs: whole("time until a dial without an answer fails", [15_000, 100, 60_000], "ms"),
-  silenceMs: whole("silence after which a connection is closed", [120_000, 1000, 3_600_000], "ms"),
   ranking: onOff(
-    "a full peer replaces its connection of the lowest rank by a higher one (BEP 40)",
+    "whether a full peer replaces its lowest-ranked connection with a higher-ranked one (BEP 40)",
     1,
   ),
-  turnover: onOff("in every fifth period a nearly full peer closes 4 % of its connections", 1),
+  turnover: onOff("whether a nearly full peer closes 4 % of its connections every fifth period", 1),
 } as const;
 type Name = keyof typeof parameters;
 
@@ -201,7 +201,7 @@ const declared = counters.measures({
   }),
   parts: counters.overTrial(({ parts }) => Math.min(...parts.slice(-STEPS_TO_AGREE)), {
     better: "lower",
-    meaning: "parts of the swarm that are not connected to each other",
+    meaning: "connected components of the swarm",
   }),
   goneShare: counters.share("gone", "looked", {
     better: "lower",
@@ -219,7 +219,7 @@ const declared = counters.measures({
     population: "dials",
   }),
   clustering: counters.share("common", "named", {
-    meaning: "peers in the first list of a connection that the receiver was connected to already",
+    meaning: "peers in a connection's first list that the receiver was already connected to",
     population: "peer lists",
   }),
 });
@@ -244,8 +244,8 @@ export default defineProtocol({
   periodMs: ({ pexMs }) => pexMs,
   timesInMs: true,
   kinds: {
-    dial: "requests for a connection",
-    accept: "answers that accept a connection",
+    dial: "connection requests",
+    accept: "replies that accept a connection",
     close: "messages that refuse or close a connection",
     pex: "peers gained and lost",
     keepAlive: "keep-alives, when there is no change to report",
@@ -264,6 +264,6 @@ export default defineProtocol({
   knows: ({ member }) => ({ connections: member("connected") }),
   outsideDomain: ({ restartMs = 0 }) =>
     restartMs > 0
-      ? "a peer that returns has forgotten all others here, also without a loss of its state"
+      ? "in the model a restarted peer forgets all other peers, even if it keeps its state"
       : undefined,
 });

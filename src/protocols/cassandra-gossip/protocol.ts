@@ -110,7 +110,7 @@ const measures = counters.measures({
   restartUp: counters.overTrial(restartUp, {
     unit: "time",
     better: "lower",
-    meaning: "from a restart until no node believes it down",
+    meaning: "from a node's restart until no node considers it down",
     needs: "return",
     from: "restartUpSteps",
   }),
@@ -142,27 +142,23 @@ export default defineProtocol({
     threshold: { ...threshold, tunable: [5, 6, 8, 10, 12, 16] },
     start: choice("nodes known at the start: all nodes, or only the seeds", ["joined", "cold"]),
     clientTimeout: whole(
-      "silence after which a gossip-only member (a fat client) is removed; 0 = members of the ring, which stay",
+      "timeout for removing a silent gossip-only member (fat client); 0 = ring members, which are never removed",
       [0, 0, 3600],
       "periods",
     ),
     quarantine: whole(
-      "time for which a node ignores news of a removed endpoint",
+      "how long a node ignores gossip about a removed endpoint",
       [60, 1, 3600],
       "periods",
     ),
     windowSize,
     digestBytes: whole(
-      "size of the address, generation and version of an endpoint",
+      "size of an endpoint's address, generation and version",
       [15, 1, 64],
       "bytes",
     ),
-    heartbeatBytes: whole(
-      "size of an endpoint of which only the heartbeat is new",
-      [20, 1, 256],
-      "bytes",
-    ),
-    stateBytes: whole("size of the whole state of an endpoint", [600, 1, 65_536], "bytes"),
+    heartbeatBytes: whole("size of a heartbeat-only endpoint update", [20, 1, 256], "bytes"),
+    stateBytes: whole("size of an endpoint's full state", [600, 1, 65_536], "bytes"),
   },
   clocks: ["event"],
   roundTicks: 3,
@@ -189,6 +185,6 @@ export default defineProtocol({
   knows: believesDown,
   outsideDomain: ({ restartsInFault }) =>
     restartsInFault
-      ? "a real node remembers its endpoints over a restart; here it gives no verdict on one that it has not heard of since"
+      ? "a real node remembers endpoints across a restart; in the model it cannot mark one down until it hears of it again"
       : undefined,
 });

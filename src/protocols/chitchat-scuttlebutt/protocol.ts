@@ -38,14 +38,14 @@ const parameters = {
     countsSelf: true,
   },
   fanout: { ...fanout, description: "peers a node sends its digest to in a round", default: 3 },
-  writesPerRound: real("keys that a writer sets in a round", [4, 0.001, 60], "keys"),
+  writesPerRound: real("keys set per writer per round", [4, 0.001, 60], "keys"),
   writeRounds: whole("rounds in which writers write", [30, 1, 1000], "rounds"),
   order: choice(
-    "order in a full packet: the writer that is furthest behind, or some entries of each",
+    "what goes into a full packet: the writer that is furthest behind, or some entries from each writer",
     ["depth", "breadth"],
   ),
   packetBytes: whole(
-    "most bytes of entries in a packet",
+    "maximum bytes of entries per packet",
     [UDP_BYTES_MAX, 1400, 1_048_576],
     "bytes",
   ),
@@ -58,29 +58,29 @@ const parameters = {
     [5, 0.1, 60],
     "periods",
   ),
-  longestInterval: real("longest interval that counts", [10, 0.5, 16], "periods"),
+  longestInterval: real("longest heartbeat interval that is sampled", [10, 0.5, 16], "periods"),
   windowSize,
   seeds: {
     ...whole(
-      "seed nodes; a node may call one when no other call of its round went to a seed",
+      "seed nodes; a node may also contact one if none of its peers in a round was a seed",
       [3, 0, 64],
       "nodes",
     ),
     distinctPeers: true,
   },
   deleteEvery: whole(
-    "one in this number of versions deletes a key; below 2 = no deletions",
+    "every n-th version deletes a key; below 2 = no deletions",
     [0, 0, 1000],
     "versions",
   ),
   keyVersions: whole(
-    "versions that a writer writes until it deletes a key",
+    "lifetime of a key, in versions written before its deletion",
     [20, 1, 10_000],
     "versions",
   ),
-  graceRounds: real("time that a tombstone is kept", [7200, 1, 1_000_000], "periods"),
+  graceRounds: real("how long a tombstone is kept", [7200, 1, 1_000_000], "periods"),
   resets: onOff(
-    "a node that may have missed a tombstone deletes the writer's keys and gets them again",
+    "whether a node that may have missed a tombstone drops the writer's keys and fetches them again",
     1,
   ),
   deadNodes: whole(
@@ -161,13 +161,13 @@ const counters = new Counters({
 const declared = counters.measures({
   versionsBehindMean: counters.overTrial((series) => meanOf(series.versionsBehindMean), {
     better: "lower",
-    meaning: "missing versions of a writer at a node, mean",
-    label: "versions that a node is behind",
+    meaning: "missing versions per node per writer, mean",
+    label: "version lag per node",
     says: "a node is # versions behind",
   }),
   versionsBehindMax: counters.overTrial((series) => mostOf(series.versionsBehindMax), {
     better: "lower",
-    meaning: "missing versions of a writer at a node, maximum",
+    meaning: "missing versions per node per writer, maximum",
   }),
   entriesPerNode: counters.perNode("entries", { meaning: "entries received per node" }),
   wastedPerNode: counters.perNode("wasted", {

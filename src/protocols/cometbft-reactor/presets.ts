@@ -4,7 +4,7 @@ import type { Presets } from "../../simulator/settings/preset.js";
 export const presets: Presets = {
   cometbft: {
     summary:
-      "CometBFT's validators with the defaults of config.toml: 10 peers dialled, 40 ms apart",
+      "CometBFT's validators with the defaults of config.toml: 10 outbound peers, 40 ms latency",
     network: {
       topology: "k-out",
       degree: 10,

@@ -31,48 +31,53 @@ const rounds = (description: string, byDefault: number) =>
   real(description, [byDefault, 1, 100_000], "rounds");
 
 const parameters = {
-  fanout: { ...fanout, description: "peers called in a round" },
+  fanout: { ...fanout, description: "peers contacted per round" },
   method: choice(
     "push the whole payload, or compare chunks and send the missing ones",
     ["push", "exchange"],
     1,
   ),
-  activeRounds: whole("push: rounds in which a node passes a revision on", [4, 1, 1000], "rounds"),
+  activeRounds: whole("push: rounds for which a node forwards a revision", [4, 1, 1000], "rounds"),
   payloadBytes: whole("size of the configuration", [65_536, 0, 16_777_216], "bytes"),
-  chunks: whole("pieces of the payload", [1, 1, 32], "pieces"),
-  chunksPerMessage: whole("most pieces in one message", [8, 1, 32], "pieces"),
-  changes: whole("changes, one after the other", [1, 1, 10_000], "changes"),
+  chunks: whole("number of chunks in the payload", [1, 1, 32], "pieces"),
+  chunksPerMessage: whole("maximum chunks per message", [8, 1, 32], "pieces"),
+  changes: whole("number of consecutive changes", [1, 1, 10_000], "changes"),
   changeRounds: rounds("rounds from one change to the next", 40),
   writers: whole("nodes that publish changes in turn, spread over the ids", [1, 1, 64], "nodes"),
   canaryShare: share("share of the nodes that try a change before the others; 1 = all at once", 1),
   canaryRounds: rounds("rounds until a change on the canaries is promoted or rolled back", 20),
-  badChange: whole("number of the bad change; 0 = no bad change", [0, 0, 10_000], ""),
+  badChange: whole("which change is bad, counting from 1; 0 = none", [0, 0, 10_000], ""),
 };
 
 const named: Measures["named"] = {
   versionSkewMax: measure(
     "number",
-    "largest distance between the newest and the oldest running version",
+    "largest gap between the newest and oldest running versions",
     "lower",
   ),
-  versionsBehindMean: measure("number", "versions that a node is behind, mean", "lower", {
-    label: "versions that a node is behind",
+  versionsBehindMean: measure("number", "version lag per node, mean", "lower", {
+    label: "version lag per node",
     says: "a node is # versions behind",
   }),
-  onBad: measure("time", "from the first node on the bad change to the last", "lower", {
-    from: "onBadSteps",
-    unfinished: ["residue"],
-  }),
-  onBadNodesMax: measure("number", "most nodes that ran the bad change at one time", "lower", {
+  onBad: measure(
+    "time",
+    "from when the first node runs the bad change until the last one stops",
+    "lower",
+    {
+      from: "onBadSteps",
+      unfinished: ["residue"],
+    },
+  ),
+  onBadNodesMax: measure("number", "peak number of nodes running the bad change", "lower", {
     label: "nodes on the bad change",
-    says: "# nodes run the bad change at one time",
+    says: "up to # nodes run the bad change",
   }),
-  onBadNodeTime: measure("time", "that nodes ran the bad change, added up", "lower", {
+  onBadNodeTime: measure("time", "spent running the bad change, summed over all nodes", "lower", {
     from: "onBadNodeSteps",
     unfinished: ["residue"],
   }),
-  payloadsPerNode: measure("number", "whole configurations that a node receives", "lower"),
-  wastedPerNode: measure("number", "configurations that a node receives and has already", "lower"),
+  payloadsPerNode: measure("number", "full configurations received per node", "lower"),
+  wastedPerNode: measure("number", "duplicate configurations received per node", "lower"),
 };
 
 const measures: Measures = {

@@ -15,32 +15,24 @@ const REST_MS = 30_000;
 
 const parameters = {
   method: choice(
-    "a lookup goes over ever closer contacts, or through groups whose members know each other",
+    "how lookups are routed: through ever closer contacts, or through groups whose members know each other",
     ["contacts", "groups"],
   ),
-  lookups: whole("lookups that are measured", [1000, 1, 1_000_000], "lookups"),
-  interval: real("time between the starts of two lookups", [50, 0.01, 3_600_000], "ms"),
+  lookups: whole("number of measured lookups", [1000, 1, 1_000_000], "lookups"),
+  interval: real("time between lookup starts", [50, 0.01, 3_600_000], "ms"),
   after: whole(
-    "time until the first lookup; before it nodes find each other",
+    "warm-up time for peer discovery before the first lookup",
     [120_000, 0, 1_000_000_000],
     "ms",
   ),
-  contacts: whole(
-    "contacts for each length of a common prefix, or in each other group",
-    [4, 1, 16],
-    "nodes",
-  ),
+  contacts: whole("contacts per common prefix length, or per foreign group", [4, 1, 16], "nodes"),
   entries: whole("nodes listed in a message", [16, 2, 64], "nodes"),
   expiryMs: whole(
-    "time without news after which a node forgets a contact",
+    "how long a node keeps a contact that it hears nothing about",
     [120_000, 1000, 86_400_000],
     "ms",
   ),
-  timeoutMs: whole(
-    "time without an answer after which a node asks another contact",
-    [2000, 100, 60_000],
-    "ms",
-  ),
+  timeoutMs: whole("timeout after which a node asks another contact", [2000, 100, 60_000], "ms"),
 } as const;
 type Name = keyof typeof parameters;
 
@@ -59,7 +51,7 @@ const HOPS = 16;
 const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
 
 const GROUPS = 1;
-/** A node knows the fewest others when there are as many groups as each has members. */
+/** About sqrt(nodes) groups minimise the contacts per node. */
 const groupCount = (nodes: number): number => Math.ceil(Math.sqrt(nodes));
 /** One row for each group, or for each length of a common prefix. The last row has all longer prefixes. */
 const rowCount = ({ nodes, parameters: given }: SizeSettings<Name>): number =>
@@ -127,7 +119,7 @@ const declared = counters.measures({
     better: "lower",
     meaning: "messages on the path to the target, mean",
     population: "successful lookups",
-    says: "after # hops on average",
+    says: "a successful lookup takes # hops on average",
   }),
   foundMsTo50: time(50),
   foundMsTo90: time(90),
@@ -136,7 +128,7 @@ const declared = counters.measures({
     better: "lower",
     meaning: "lookups that still found a node that is gone",
     population: "lookups of departed nodes",
-    says: "# of the nodes that are gone are still named",
+    says: "# of the lookups for departed nodes still find them",
   }),
   silentShare: counters.share("silent", "asked", {
     better: "lower",
@@ -152,9 +144,9 @@ const declared = counters.measures({
     {
       unit: "bytes/s",
       better: "lower",
-      meaning: "that a node sends and receives to maintain its contacts",
-      label: "upkeep per node",
-      says: "# of upkeep per node",
+      meaning: "sent and received per node to maintain contacts",
+      label: "maintenance traffic per node",
+      says: "# of maintenance traffic per node",
     },
   ),
 });
@@ -194,5 +186,5 @@ export default defineProtocol({
   measures,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   outsideDomain: ({ hasChurn }) =>
-    hasChurn ? "groups do not split here when nodes join" : undefined,
+    hasChurn ? "the model does not split groups when nodes join" : undefined,
 });

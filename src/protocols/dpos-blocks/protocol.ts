@@ -14,16 +14,16 @@ const HEADER_BYTES = 200;
 const CONTROL_BYTES = 41;
 
 const parameters = {
-  producers: whole("nodes that make blocks", [21, 1, 101], "nodes"),
-  repetitions: whole("blocks in one turn of a producer", [12, 1, 100], "blocks"),
-  slotTime: whole("time between two blocks", [500, 10, 60_000], "ms"),
+  producers: whole("number of block producers", [21, 1, 101], "nodes"),
+  repetitions: whole("blocks per producer turn", [12, 1, 100], "blocks"),
+  slotTime: whole("time between blocks", [500, 10, 60_000], "ms"),
   offset: whole(
-    "how early the last block of a turn is ready; each block of the turn gains an equal part",
+    "how early the last block of a turn is ready; the offset is spread evenly over the turn's blocks",
     [450, 0, 60_000],
     "ms",
   ),
   blockBytes: whole("size of a block", [50_000, 0, 16_777_216], "bytes"),
-  validation: whole("time to check a block before it is passed on", [5, 0, 60_000], "ms"),
+  validation: whole("time to validate a block before forwarding it", [5, 0, 60_000], "ms"),
   nacks: onOff(
     "whether a node reports duplicate blocks, and then gets notices instead of blocks",
     1,
@@ -35,19 +35,19 @@ const parameters = {
   ),
   elections: whole("elections; each replaces one producer", [0, 0, 26], "nodes"),
   electionTime: whole("when the first vote is cast", [30_000, 0, 86_400_000], "ms"),
-  electionBlocks: whole("blocks between two counts of the votes", [120, 1, 100_000], "blocks"),
+  electionBlocks: whole("blocks between vote tallies", [120, 1, 100_000], "blocks"),
   slots: whole("length of a trial", [1000, 1, 100_000], "slots"),
   producerLinks: onOff(
     "whether a producer also sends its blocks and votes straight to the other producers, as with p2p-auto-bp-peer",
     1,
   ),
   voteRelay: choice(
-    "nodes that pass votes for blocks on; Spring's other nodes need vote-threads for it",
+    "nodes that relay block votes; in Spring, non-producers require vote-threads for this",
     ["producers", "all"],
     0,
   ),
   staleProduction: onOff(
-    "whether a producer that restarts makes blocks before it has seen a current one, as with enable-stale-production",
+    "whether a restarted producer produces before it has seen a current block, as with enable-stale-production",
     0,
   ),
   spread: onOff(
@@ -97,15 +97,15 @@ const measures = counters.measures({
   ),
   finalityLagBlocks: counters.mean("lagBlocks", "lags", {
     better: "lower",
-    meaning: "blocks between the newest one and the last that is final, mean",
+    meaning: "blocks between the head and the last final block, mean",
     population: "final blocks",
   }),
   finalityLagMin: counters.formula((at) => (at("lags") > 0 ? at("lagMin") : NaN), {
-    meaning: "blocks between the newest one and the last that is final, minimum",
+    meaning: "blocks between the head and the last final block, minimum",
     population: "final blocks",
   }),
   finalityLagMax: counters.formula((at) => (at("lags") > 0 ? at("lagMax") : NaN), {
-    meaning: "blocks between the newest one and the last that is final, maximum",
+    meaning: "blocks between the head and the last final block, maximum",
     population: "final blocks",
   }),
   missedSlots: counters.formula((at) => at("slotsPassed") - at("height"), {
@@ -123,7 +123,7 @@ const measures = counters.measures({
   handoverSpareMs: counters.mean("handoverSpare", "handovers", {
     unit: "ms",
     better: "higher",
-    meaning: "that the last block of a turn has left when the next producer gets it, mean",
+    meaning: "to spare when a turn's last block reaches the next producer, mean",
     population: "handovers",
     from: "handoverSpareTicks",
   }),
@@ -134,15 +134,14 @@ const measures = counters.measures({
   }),
   weakVotes: counters.total("weakVotes", {
     better: "lower",
-    meaning:
-      "votes of producers that make nothing final, because they have just changed the branch",
+    meaning: "votes that cannot finalise a block because the producer has just switched branches",
   }),
   schedules: counters.total("schedules", {
-    meaning: "new schedules of producers that took effect",
+    meaning: "new producer schedules that took effect",
   }),
   unawareNodes: counters.total("unaware", {
     better: "lower",
-    meaning: "nodes that did not know a new schedule as it took effect",
+    meaning: "nodes unaware of a new schedule when it took effect",
   }),
 });
 
@@ -209,7 +208,7 @@ const model: Model<Name> = {
   firstShard: {
     chain: "Block[blocks] scratch",
     producerRows: "Candidate[candidates]",
-    // For laws: the final block of each height, from height 1 on.
+    // For invariant checks: the final block of each height, starting at 1.
     ledger: { made: "u32", finalBlocks: "u32[blocks]" },
     confirmations: "u32[1024] scratch",
   },
@@ -242,7 +241,7 @@ function checkedOffset({ parameters: given, periodTicks, ticksPerMs }: SizeSetti
 export default defineProtocol({
   title: "Delegated proof of stake",
   summary:
-    "elected producers make blocks in turn; nodes relay them, and prune links that bring duplicates",
+    "elected producers take turns producing blocks; nodes relay them and prune links that deliver duplicates",
   answer: { calm: ["finalityLagMs", "missedSlots", "bytesPerNodeSecond"] },
   workload: ["blockBytes", "slots"],
   source:
@@ -262,13 +261,13 @@ export default defineProtocol({
   kinds: {
     block: "blocks",
     notice: "notices of blocks that the peer gets from others",
-    nack: "answers that the block was known",
+    nack: "replies that a block was a duplicate",
     request: "requests for missing blocks",
     missing: "answers with missing blocks",
     vote: "votes for blocks",
     election: "votes for producers",
-    directBlock: "blocks straight from their producer to the others",
-    directVote: "votes straight from one producer to the others",
+    directBlock: "blocks sent directly between producers",
+    directVote: "votes sent directly between producers",
   },
   never: {
     twoFinalBlocks: "two final blocks of one height",
@@ -288,6 +287,6 @@ export default defineProtocol({
   },
   outsideDomain: ({ cutMs = 0 }) =>
     cutMs > 0
-      ? "after a partition the longer chain wins here; Savanna's choice of a fork, and its pause without votes, are left out"
+      ? "in the model the longer chain wins after a partition; Savanna's fork choice and its pause when votes stop are left out"
       : undefined,
 });

@@ -19,7 +19,7 @@ export default defineProtocol({
     payloadBytes: { ...ethParameters.payloadBytes, default: 60_000 },
     checkMs: { ...ethParameters.checkMs, default: 5 },
     importMs: whole(
-      "time to run a block's transactions before its hash is sent",
+      "time to execute a block's transactions before announcing its hash",
       [200, 0, 60_000],
       "ms",
     ),

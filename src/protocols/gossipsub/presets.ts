@@ -17,7 +17,7 @@ export const presets: Presets = {
     network: GOSSIPSUB_NETWORK,
   },
   "gossipsub-v1.2": {
-    summary: "the same with IDONTWANT for messages of 1 kB and more",
+    summary: "one topic of gossipsub v1.2: adds IDONTWANT for messages of 1 kB or more",
     parameters: { version: "v1.2", dLow: 4, scores: "on" },
     network: GOSSIPSUB_NETWORK,
   },

@@ -11,34 +11,38 @@ const amount = (description: string, byDefault: number) => real(description, [by
 const threshold = (description: string, byDefault: number) =>
   real(description, [byDefault, -1e6, 0]);
 const decay = (counter: string, byDefault: number) =>
-  whole(`${counter}: time in which the counter falls to 1 %`, [byDefault, 1000, DAY], "ms");
+  whole(`${counter}: time for the counter to decay to 1 %`, [byDefault, 1000, DAY], "ms");
 
 export const scoreParameters = {
-  scores: onOff("from v1.1 on: nodes score their peers, and choose the mesh by score", 0),
-  dScore: whole("links with the best scores that a prune keeps", [4, 0, 64], "links"),
-  timePoints: amount("P1: most points for time in the mesh", 8),
-  timeMs: whole("P1: time in the mesh that earns all of them", [3_600_000, 1, DAY], "ms"),
+  scores: onOff("whether nodes score their peers and choose the mesh by score (v1.1 and later)", 0),
+  dScore: whole("number of best-scoring links kept when pruning", [4, 0, 64], "links"),
+  timePoints: amount("P1: maximum points for time in the mesh", 8),
+  timeMs: whole("P1: time in the mesh that earns the maximum points", [3_600_000, 1, DAY], "ms"),
   firstWeight: amount("P2: points for a message that the peer delivered first", 0.8),
-  firstCap: amount("P2: most of these messages that count", 23),
+  firstCap: amount("P2: cap on counted first deliveries", 23),
   firstDecayMs: decay("P2", 640_000),
-  meshWeight: amount("P3: penalty for the square of the deliveries that a mesh peer lacks", 0.57),
-  meshThreshold: amount("P3: deliveries that a mesh peer needs", 3),
-  meshCap: amount("P3: most deliveries that count", 30),
+  meshWeight: amount("P3: penalty weight for a mesh peer's squared delivery deficit", 0.57),
+  meshThreshold: amount("P3: deliveries expected from a mesh peer", 3),
+  meshCap: amount("P3: cap on counted deliveries", 30),
   meshDecayMs: decay("P3", 160_000),
   meshWindowMs: whole(
-    "P3: time after the check in which a copy still counts",
+    "P3: how long after validation a duplicate still counts",
     [200, 0, 60_000],
     "ms",
   ),
-  meshActivationMs: whole("P3: time in the mesh before it applies", [30_000, 0, DAY], "ms"),
-  penaltyWeight: amount("P7: penalty for the square of the faults above penaltyThreshold", 15.92),
-  penaltyThreshold: amount("P7: unanswered IWANTs and early grafts without a penalty", 6),
+  meshActivationMs: whole(
+    "P3: time in the mesh before the penalty applies",
+    [30_000, 0, DAY],
+    "ms",
+  ),
+  penaltyWeight: amount("P7: penalty weight for the squared excess over penaltyThreshold", 15.92),
+  penaltyThreshold: amount("P7: unanswered IWANTs and early grafts tolerated without a penalty", 6),
   penaltyDecayMs: decay("P7", 320_000),
   gossipThreshold: threshold("score below which a peer takes no part in IHAVE and IWANT", -4000),
   publishThreshold: threshold("score below which flood publishing leaves a peer out", -8000),
   graylistThreshold: threshold("score below which all messages of a peer are ignored", -16_000),
   graftThreshold: amount("median score of the mesh below which two better peers are grafted", 5),
-  graftBeats: whole("heartbeats between two such grafts", [60, 1, 100_000], "heartbeats"),
+  graftBeats: whole("heartbeats between opportunistic grafts", [60, 1, 100_000], "heartbeats"),
 };
 type Name = keyof typeof scoreParameters | "version" | "interval" | "items" | "hostile";
 
@@ -58,7 +62,7 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
   const streamMs = (items - 1) * interval;
   if (meshWeight > 0 && streamMs <= meshActivationMs) {
     return hostile > 0
-      ? "the messages end before meshActivationMs, so no hostile node is punished; set more items"
+      ? "publishing ends before meshActivationMs, so no hostile node is penalised; set more items"
       : undefined;
   }
   // An honest peer delivers about half of the messages: it gets the others from this node.

@@ -18,15 +18,15 @@ const parameters = {
     "a node forwards along a tree, to all connections, or to `fanout` peers of the passive view",
     ["tree", "flood", "gossip"],
   ),
-  broadcasts: whole("broadcasts in all", [60, 1, 1024], "broadcasts"),
-  interval: real("time between the starts of two broadcasts", [1000, 1, 600_000], "ms"),
+  broadcasts: whole("total number of broadcasts", [60, 1, 1024], "broadcasts"),
+  interval: real("time between broadcast starts", [1000, 1, 600_000], "ms"),
   senders: choice("origin of a broadcast: always the same node, or a random one", ["one", "any"]),
-  active: whole("most connections of a node (the active view)", [5, 1, 32], "peers"),
-  passive: whole("most further nodes that a node knows (the passive view)", [30, 1, 64], "peers"),
-  activeWalk: whole("length of the random walks of joins and shuffles", [6, 1, 32], "steps"),
+  active: whole("size of the active view: maximum connections per node", [5, 1, 32], "peers"),
+  passive: whole("size of the passive view: maximum backup peers per node", [30, 1, 64], "peers"),
+  activeWalk: whole("random walk length for joins and shuffles", [6, 1, 32], "steps"),
   passiveWalk: whole("steps left when a join enters a passive view", [3, 0, 32], "steps"),
   fanout: whole("gossip: peers to which a node forwards a new broadcast", [4, 1, 32], "peers"),
-  graftMs: whole("time that a node waits for an announced broadcast", [500, 1, 60_000], "ms"),
+  graftMs: whole("how long a node waits for an announced broadcast", [500, 1, 60_000], "ms"),
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),
 } as const;
 
@@ -90,11 +90,11 @@ const named: NonNullable<Measures["named"]> = {
     says: "a broadcast reaches # of the nodes",
     unit: "share",
     better: "higher",
-    meaning: "nodes that get a broadcast, of those that are up; mean of all",
+    meaning: "live nodes reached per broadcast, mean",
   },
   redundancy: measure(
     "number",
-    "copies of the last broadcast that a node gets beyond the first",
+    "redundant copies of the last broadcast per node reached",
     "lower",
     {
       label: "redundant copies per node",
@@ -110,13 +110,13 @@ const named: NonNullable<Measures["named"]> = {
     label: "reach of the last broadcast",
     says: "the last broadcast reaches # of the nodes",
   }),
-  hops: measure("number", "hops of the last broadcast to a node, mean", "lower", {
+  hops: measure("number", "hops per delivery of the last broadcast, mean", "lower", {
     population: "deliveries",
   }),
-  lastHop: measure("number", "hops of the last broadcast to the last node", "lower", {
+  lastHop: measure("number", "hops per delivery of the last broadcast, maximum", "lower", {
     population: "deliveries",
   }),
-  connections: measure("number", "connections of a node, mean"),
+  connections: measure("number", "connections per node, mean"),
   aloneShare: measure("share", "nodes without a connection", "lower"),
 };
 
@@ -174,12 +174,12 @@ export default defineProtocol({
     copy: "broadcasts",
     have: "announcements of a broadcast",
     graft: "requests for a broadcast, which add a link to the tree",
-    prune: "answers to a second copy, which take a link out of the tree",
-    neighbor: "requests for a connection",
-    accept: "answers that accept a connection",
-    refuse: "answers that refuse a connection",
+    prune: "replies to a duplicate, which remove a link from the tree",
+    neighbor: "connection requests",
+    accept: "replies that accept a connection",
+    refuse: "replies that refuse a connection",
     disconnect: "messages that close a connection",
-    shuffle: "entries of views on a random walk",
+    shuffle: "view entries on a random walk",
     shuffled: "answers to a shuffle",
     join: "join requests of a node that knows no peer",
     forwardJoin: "join requests on a random walk",
@@ -196,6 +196,6 @@ export default defineProtocol({
   }),
   outsideDomain: ({ crashMs = 0, cutMs = 0, hasChurn }) =>
     crashMs + cutMs > 0 || hasChurn
-      ? "a broken connection costs no timeout here, so a real overlay is repaired later"
+      ? "the model detects a broken connection without a timeout, so a real overlay is repaired later"
       : undefined,
 });

@@ -12,7 +12,7 @@ export const presets: Presets = {
     clock: { tickMs: 5 },
   },
   "endpoint-gossip": {
-    summary: "the same endpoints spread by gossip: memberlist's LAN defaults",
+    summary: "service endpoints spread by gossip: memberlist's LAN defaults",
     parameters: {
       mode: "gossip",
       gossipInterval: 200,
@@ -26,7 +26,7 @@ export const presets: Presets = {
   },
   "consul-catalog": {
     summary:
-      "the same endpoints in Consul's catalog: agents, three servers, each node follows 2 % of all services",
+      "service endpoints in Consul's catalog: agents, three servers, each node watches 2 % of all services",
     parameters: {
       mode: "consul",
       hubs: 3,

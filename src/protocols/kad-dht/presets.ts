@@ -4,7 +4,8 @@ import { HOMES } from "../shared/presets.js";
 
 export const presets: Presets = {
   bep5: {
-    summary: "BitTorrent's DHT as BEP 5 describes it: 8 contacts a bucket, refreshed after 15 min",
+    summary:
+      "BitTorrent's DHT as BEP 5 describes it: 8 contacts per bucket, refreshed after 15 min",
     parameters: { k: 8, alpha: 3, rounds: "on", upkeep: "buckets", refreshMs: 900_000 },
     network: HOMES,
     clock: { tickMs: 5 },
@@ -27,7 +28,7 @@ export const presets: Presets = {
     clock: { tickMs: 5 },
   },
   webtorrent: {
-    summary: "BitTorrent's DHT as WebTorrent runs it: 20 contacts a bucket, 16 queries at once",
+    summary: "BitTorrent's DHT as WebTorrent runs it: 20 contacts per bucket, 16 parallel queries",
     parameters: {
       k: 20,
       alpha: 16,
@@ -44,7 +45,7 @@ export const presets: Presets = {
   // takes four round trips here: TCP, the choice of the encryption, its handshake, and identify.
   ipfs: {
     summary:
-      "the DHT of IPFS: 20 contacts a bucket, 10 dialled at once, until the 20 nearest have answered",
+      "the IPFS DHT: 20 contacts per bucket, 10 parallel queries until the 20 nearest have answered",
     parameters: {
       k: 20,
       alpha: 10,

@@ -21,38 +21,38 @@ const REST_MS = 30_000;
 type Given = Readonly<Record<string, number>>;
 
 const parameters = {
-  lookups: whole("lookups that are measured", [1000, 1, 10_000_000], "lookups"),
-  interval: real("time between the starts of two lookups", [50, 0.01, 3_600_000], "ms"),
+  lookups: whole("number of measured lookups", [1000, 1, 10_000_000], "lookups"),
+  interval: real("time between lookup starts", [50, 0.01, 3_600_000], "ms"),
   after: whole("time until the first lookup", [0, 0, 1_000_000_000], "ms"),
   tables: choice(
     "each node stores its table, or the model generates random buckets when it needs them",
     ["exact", "lazy"],
   ),
-  start: choice("tables are full, or all nodes join within joinMs; lazy tables are full", [
-    "full",
-    "joins",
-  ]),
-  joinMs: whole("time in which all nodes join", [5000, 1, 1_000_000_000], "ms"),
-  k: whole("K: contacts of a bucket, and nodes in an answer", [8, 1, 32], "nodes"),
-  wideBuckets: onOff("the first four buckets hold 128, 64, 32 and 16 contacts", 0),
-  alpha: whole("nodes that a lookup asks at once", [3, 1, 32], "nodes"),
-  rounds: onOff("a lookup waits for all open queries before it sends more", 1),
+  start: choice(
+    "whether tables start full or nodes join within joinMs; lazy tables are always full",
+    ["full", "joins"],
+  ),
+  joinMs: whole("time window in which all nodes join", [5000, 1, 1_000_000_000], "ms"),
+  k: whole("K: contacts per bucket and nodes per response", [8, 1, 32], "nodes"),
+  wideBuckets: onOff("whether the first four buckets hold 128, 64, 32 and 16 contacts", 0),
+  alpha: whole("parallel queries per lookup", [3, 1, 32], "nodes"),
+  rounds: onOff("whether a lookup waits for all pending queries before sending more", 1),
   settled: whole(
     "number of nearest nodes that must answer before a lookup ends; 0 = K",
     [0, 0, 32],
     "nodes",
   ),
   followUp: onOff(
-    "after these answers a lookup asks the rest of the K nearest nodes, and waits for them",
+    "whether a settled lookup also queries the rest of the K nearest nodes and waits for them",
     0,
   ),
   transport: choice("bencoded datagrams, or protocol buffers over connections", ["udp", "libp2p"]),
   slowMs: whole(
-    "time without an answer after which a lookup asks one more node; 0 = off",
+    "soft timeout after which a lookup queries one more node; 0 = off",
     [0, 0, 60_000],
     "ms",
   ),
-  timeoutMs: whole("time without an answer after which a query fails", [2000, 100, 60_000], "ms"),
+  timeoutMs: whole("query timeout", [2000, 100, 60_000], "ms"),
   failures: whole("failed queries in a row after which a contact is dropped", [3, 1, 30], ""),
   upkeep: choice(
     "look up stale buckets, ask the oldest contact every 5 s, ping old contacts, or refresh as IPFS does",
@@ -74,7 +74,7 @@ const parameters = {
     [900_000, 10_000, 1_000_000_000],
     "ms",
   ),
-  expiryMs: whole("time for which a node keeps a record", [2_700_000, 10_000, 1_000_000_000], "ms"),
+  expiryMs: whole("how long a node keeps a record", [2_700_000, 10_000, 1_000_000_000], "ms"),
 } satisfies Record<string, ParameterSpec>;
 
 const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
@@ -113,7 +113,7 @@ const declared = counters.measures({
     better: "lower",
     meaning: "hops to the nearest node, mean",
     population: "successful lookups",
-    says: "after # hops on average",
+    says: "a successful lookup takes # hops on average",
   }),
   queries: counters.mean("queries", "finished", {
     better: "lower",
@@ -133,7 +133,7 @@ const declared = counters.measures({
     meaning: "until a lookup ends, mean",
     population: "finished lookups",
     unfinished: ["success"],
-    label: "time of a lookup",
+    label: "lookup time",
     says: "a lookup ends after #",
     never: "no lookup ends",
   }),
@@ -143,7 +143,7 @@ const declared = counters.measures({
     population: "queries",
   }),
   contacts: counters.mean("contacts", "observers", {
-    meaning: "contacts in a table, mean of the nodes that are up",
+    meaning: "routing table contacts per live node, mean",
     population: "live nodes",
   }),
   upkeep: counters.formula(
@@ -151,9 +151,9 @@ const declared = counters.measures({
     {
       unit: "bytes/s",
       better: "lower",
-      meaning: "that a node sends and receives for its table",
-      label: "upkeep per node",
-      says: "# of upkeep per node",
+      meaning: "sent and received per node to maintain its routing table",
+      label: "maintenance traffic per node",
+      says: "# of maintenance traffic per node",
     },
   ),
 });
@@ -164,7 +164,7 @@ const periodMs = ({ upkeep }: Given): number => (upkeep === OLDEST ? OLDEST_MS :
 export default defineProtocol({
   title: "Kademlia DHT",
   summary:
-    "lookups ask ever nearer nodes; tables have K contacts for each length of a common prefix",
+    "lookups query ever closer nodes; routing tables hold K contacts per common prefix length",
   answer: { calm: ["lookupMs", "success", "upkeep"] },
   workload: ["lookups", "interval", "records"],
   source: "BEP 5; Maymounkov and Mazières 2002; libtorrent src/kademlia",

@@ -14,11 +14,11 @@ const INFO_BYTES = 110;
 const CONTROL_BYTES = 60;
 
 const parameters = {
-  stores: whole("nodes that store data; they are the first nodes", [64, 1, 1024], "nodes"),
-  ranges: whole("parts of the data; each has its own Raft group", [16, 1, 64], ""),
-  replicas: whole("stores of a group", [3, 1, 7], "nodes"),
-  writes: whole("writes of clients, at any node", [400, 0, 100_000], "writes"),
-  writeInterval: whole("time between two writes", [100, 1, 600_000], "ms"),
+  stores: whole("number of storage nodes (the lowest ids)", [64, 1, 1024], "nodes"),
+  ranges: whole("data ranges, each with its own Raft group", [16, 1, 64], ""),
+  replicas: whole("stores per Raft group", [3, 1, 7], "nodes"),
+  writes: whole("client writes, issued at any node", [400, 0, 100_000], "writes"),
+  writeInterval: whole("time between writes", [100, 1, 600_000], "ms"),
   capacities: whole("stores whose capacity is gossiped and tracked", [16, 0, 64], "nodes"),
   renewInterval: whole(
     "time after which a node gossips its own info again",
@@ -29,9 +29,9 @@ const parameters = {
     "whether leaders and capacities are gossiped; without it clients try one store after the other",
     1,
   ),
-  heartbeatInterval: whole("time between two heartbeats of a group", [1000, 10, 60_000], "ms"),
+  heartbeatInterval: whole("time between a group's heartbeats", [1000, 10, 60_000], "ms"),
   electionTimeout: whole(
-    "shortest silence after which a store asks for votes; the longest is twice this time",
+    "minimum election timeout; the maximum is twice as long",
     [3000, 20, 600_000],
     "ms",
   ),
@@ -77,8 +77,8 @@ const declared = counters.measures({
     population: "finished writes",
     unfinished: ["unfinishedShare"],
     label: "write latency",
-    says: "a write is done after #",
-    never: "no write is done",
+    says: "a write completes after #",
+    never: "no write completes",
     from: "writtenTicks",
   }),
   writtenMsP99: counters.percentile(
@@ -91,16 +91,16 @@ const declared = counters.measures({
       unfinished: ["unfinishedShare"],
       label: "p99 write latency",
       says: "99 % of the finished writes take at most #",
-      never: "no write is done",
+      never: "no write completes",
       from: "writtenTicksP99",
     },
     WRITES,
   ),
   written: counters.formula((_, settings) => histogramOf(settings, WRITES).count, {
     better: "higher",
-    meaning: "writes that were done",
+    meaning: "completed writes",
     label: "finished writes",
-    says: "# writes are done",
+    says: "# writes complete",
   }),
   unfinishedShare: counters.formula(
     (_, settings) =>
@@ -115,13 +115,13 @@ const declared = counters.measures({
   ),
   refusals: counters.total("refusals", {
     better: "lower",
-    meaning: "writes that came to a store that did not lead",
+    meaning: "writes sent to a store that was not the leader",
   }),
   retries: counters.total("retries", {
     better: "lower",
-    meaning: "times that a client got no answer in time",
+    meaning: "client requests that timed out",
   }),
-  elections: counters.total("elections", { meaning: "leaders that were elected" }),
+  elections: counters.total("elections", { meaning: "leaders elected" }),
 });
 const measures: Measures = { ...declared, histograms: 2 };
 
@@ -160,7 +160,7 @@ const model: Model<Name> = {
     },
     // Its first entry, and the term of the entry before it.
     Term: { first: "u32", before: "u32" },
-    // For laws: the newest leader of a group, and its last finished write.
+    // For invariant checks: a group's latest leader and its last completed write.
     Truth: { term: "u32", place: "u32", finished: "u32", finishedTerm: "u32" },
   },
   node: { infos: "Info[keys]", started: "bool" },
@@ -221,11 +221,11 @@ export default defineProtocol({
   timesInMs: true,
   kinds: {
     info: "infos: leaders and capacities",
-    write: "writes of clients",
-    done: "answers that a write is done",
-    refused: "answers of stores that do not lead",
-    append: "writes for the other stores of a group",
-    appended: "answers that a store has a write",
+    write: "client writes",
+    done: "write acknowledgements",
+    refused: "refusals from stores that are not the leader",
+    append: "writes replicated within a group",
+    appended: "replication acknowledgements",
     beat: "heartbeats",
     ask: "requests for votes",
     vote: "votes",

@@ -22,14 +22,14 @@ const VOTE_BYTES = 64;
 const parameters = {
   ...decisionParameters,
   acceptors: whole(
-    "nodes that vote (the first nodes); all nodes forward messages",
+    "number of voting nodes (the lowest ids); all nodes forward messages",
     [31, 1, 1001],
     "nodes",
   ),
-  window: whole("most undecided entries at one time", [16, 1, 64], "entries"),
-  filter: onOff("whether nodes leave out votes that can change nothing", 1),
+  window: whole("maximum number of undecided entries in flight", [16, 1, 64], "entries"),
+  filter: onOff("whether nodes drop votes that cannot affect the outcome", 1),
   mergeWait: whole(
-    "how long a node collects equal votes for one message; 0 = one message for each vote",
+    "how long a node batches identical votes; 0 = one message per vote",
     [0, 0, 60_000],
     "ms",
   ),
@@ -52,12 +52,12 @@ const measures = decisionMeasures({
     ballots,
   }),
   named: {
-    votesSent: measure("number", "votes that were sent, over all links", "lower"),
-    filteredVotes: measure("number", "votes that nodes did not forward, counted for each link"),
+    votesSent: measure("number", "votes sent over all links", "lower"),
+    filteredVotes: measure("number", "votes not forwarded, counted per link"),
     duplicateShare: measure("share", "received votes that were duplicates", "lower", {
       population: "received votes",
     }),
-    ballots: measure("number", "times that a node began to lead", "lower"),
+    ballots: measure("number", "times that a node became leader", "lower"),
   },
 });
 
@@ -118,7 +118,7 @@ const model: Model<Name> = {
 
 export default defineProtocol({
   title: "Paxos over semantic gossip",
-  summary: "nodes flood the messages of Paxos, and filter and merge the votes",
+  summary: "nodes flood Paxos messages, filtering and merging the votes",
   answer: DECISION_ANSWERS,
   workload: ["entries", "entryInterval", "entryBytes"],
   source: "Lamport 2001, Paxos Made Simple; gossip after Cason et al. 2021, by its abstract",

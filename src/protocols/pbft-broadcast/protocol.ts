@@ -15,6 +15,6 @@ export default defineProtocol({
   parameters,
   outsideDomain: ({ cutMs = 0, restartMs = 0 }) =>
     cutMs + restartMs > 0
-      ? "the model has no checkpoints and no state transfer, with which a real validator catches up"
+      ? "the model has no checkpoints or state transfer, which a real validator uses to catch up"
       : undefined,
 });

@@ -21,7 +21,7 @@ const AKKA = {
 
 export const presets: Presets = {
   akka: {
-    summary: "the failure detector of Akka Cluster: a heartbeat a second, 3 s of pause accepted",
+    summary: "the failure detector of Akka Cluster: one heartbeat per second, 3 s acceptable pause",
     ...AKKA,
   },
   pekko: {

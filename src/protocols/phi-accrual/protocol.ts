@@ -74,11 +74,8 @@ function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
 }
 
 const named: Measures["named"] = {
-  arrivalsPerPairPeriod: measure(
-    "number",
-    "new heartbeats of one node that reach another node in a period",
-  ),
-  falseDownsPerArrival: measure("number", "wrong verdicts per arrival", "lower", {
+  arrivalsPerPairPeriod: measure("number", "new heartbeats received per node pair per period"),
+  falseDownsPerArrival: measure("number", "false alarms per received heartbeat", "lower", {
     population: "heartbeats",
   }),
 };
@@ -86,7 +83,7 @@ const named: Measures["named"] = {
 export default defineProtocol({
   title: "Phi accrual failure detector",
   summary:
-    "subjects send heartbeats; phi measures how unlikely a silence is, and a threshold decides",
+    "nodes send heartbeats; phi measures how unlikely a silence is, and above a threshold a node counts as down",
   answer: DETECTOR_ANSWERS,
   source: "Hayashibara, Défago, Yared, Katayama 2004, The phi Accrual Failure Detector",
   follows: "Hayashibara et al. 2004, and Pekko, a fork of Akka 2.6",
@@ -103,19 +100,19 @@ export default defineProtocol({
       ["exponential", "normal", "akka"],
     ),
     windowSize,
-    longest: real("longest interval that counts", [2, 0.5, 8], "periods"),
+    longest: real("longest heartbeat interval that is sampled", [2, 0.5, 8], "periods"),
     deviationMin: real(
-      "least standard deviation of the normal distribution; with checkInterval it counts in those intervals",
+      "minimum standard deviation of the normal distribution, in units of checkInterval if that is set",
       [0.1, 0.01, 8],
       "periods",
     ),
-    heartbeatBytes: whole("size of a heartbeat: subject and version", [8, 1, 256], "bytes"),
+    heartbeatBytes: whole("size of a heartbeat: node id and version", [8, 1, 256], "bytes"),
     acceptedPause: {
-      ...whole("silence that does not count for phi", [0, 0, 600_000], "ms"),
+      ...whole("heartbeat pause that phi ignores", [0, 0, 600_000], "ms"),
       tunable: [0, 1000, 3000, 5000, 10_000],
     },
     checkInterval: whole(
-      "time between two checks of phi, which is 1 s in Akka with any period; 0 = once a period",
+      "time between phi checks, 1 s in Akka regardless of the period; 0 = once per period",
       [0, 0, 60_000],
       "ms",
     ),

@@ -27,7 +27,7 @@ const DOUBLE_BYTES = 8;
 function traffic(settings: ProtocolSettings): TrafficBounds {
   if (settings.edges > 0 && settings.parameters.pairing === 1) {
     throw new InputError(
-      "pairing matching needs the complete graph; use pairing peers on a topology",
+      "pairing=matching needs the complete graph; use pairing=peers on other topologies",
     );
   }
   return contactTraffic(settings);
@@ -47,7 +47,7 @@ function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Pro
 function missesOf(cells: Cells, isFirst: boolean, nodes: number, aggregate: number): number {
   const [, sums, offsets, squares, least, most, , , misses, living] = cells;
   if (!isFirst) return misses;
-  // The first figures were computed around 0, because the true value was not known yet.
+  // The first sample measures deviations from 0, because the true value is not known yet.
   const truth = [sums / nodes, most, least][aggregate]!;
   const all = Math.max(0, squares - 2 * truth * offsets + nodes * truth * truth);
   return (all * living) / nodes;
@@ -60,21 +60,21 @@ function meanOfLaterHalf(series: readonly number[]): number | null {
 }
 
 const named: Measures["named"] = {
-  trackingError: measure("number", "error of a node's estimate, later half of the trial", "lower", {
-    label: "errors of the estimates",
-    says: "estimates are off by #",
-  }),
-  varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
-  variance: measure("number", "variance of the estimates at the end", "lower"),
-  sumDrift: measure(
-    "share",
-    "change of the sum of all values, caused by lost messages",
-    undefined,
+  trackingError: measure(
+    "number",
+    "RMS error of the estimates over the second half of the trial",
+    "lower",
     {
-      signed: true,
+      label: "estimation error",
+      says: "estimates are off by #",
     },
   ),
-  sizeMean: measure("number", "estimate of the number of nodes, where the first values are a peak"),
+  varianceFactor: measure("number", "factor by which a round shrinks the variance", "lower"),
+  variance: measure("number", "variance of the estimates at the end", "lower"),
+  sumDrift: measure("share", "drift in the sum of all values, caused by lost messages", undefined, {
+    signed: true,
+  }),
+  sizeMean: measure("number", "estimated number of nodes, with initial=peak"),
 };
 
 export default defineProtocol({
@@ -105,7 +105,7 @@ export default defineProtocol({
       [0, 0, 65_535],
       "rounds",
     ),
-    drift: real("growth of each node's input in a round", [0, 0, 1_000_000]),
+    drift: real("growth of each node's input per round", [0, 0, 1_000_000]),
   },
   fields,
   traffic,

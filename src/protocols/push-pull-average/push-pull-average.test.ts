@@ -71,7 +71,7 @@ describe("perfect matchings", () => {
       1,
     );
     await expect(runTrial({ pairing: 1 }, { network })).rejects.toThrow(
-      "pairing matching needs the complete graph; use pairing peers on a topology",
+      "pairing=matching needs the complete graph; use pairing=peers on other topologies",
     );
   });
 });

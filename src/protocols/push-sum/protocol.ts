@@ -18,22 +18,17 @@ const DOUBLE_BYTES = 8;
 
 const named: Measures["named"] = {
   errorRelativeRms: {
-    label: "error of an estimate",
+    label: "estimation error",
     says: "estimates are off by #",
     unit: "share",
     better: "lower",
     meaning: "RMS error of the final estimates",
   },
   potentialFactor: measure("number", "factor by which a round shrinks the potential", "lower"),
-  sumDrift: measure(
-    "share",
-    "change of the total of all sums, caused by lost messages",
-    undefined,
-    {
-      signed: true,
-    },
-  ),
-  weightDrift: measure("share", "change of the total of all weights", undefined, { signed: true }),
+  sumDrift: measure("share", "drift in the total sum, caused by lost messages", undefined, {
+    signed: true,
+  }),
+  weightDrift: measure("share", "drift in the total weight", undefined, { signed: true }),
 };
 
 export default defineProtocol({
@@ -72,7 +67,7 @@ export default defineProtocol({
       const [, sums, weights, defined, errors, squares, potential, least, most] = cells as Cells;
       const [, firstSums, firstWeights] = first as Cells;
       const truth = firstSums / firstWeights;
-      // The first figures were computed around 0, and all later ones around the true value.
+      // The first sample measures deviations from 0, and later samples from the true value.
       const isFirst = cells === first;
       const meanError = errors / defined - (isFirst ? truth : 0);
       const meanSquare = isFirst

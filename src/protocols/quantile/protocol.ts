@@ -29,7 +29,7 @@ const named: Measures["named"] = {
   estimateMean: measure("number", "estimate of the quantile, mean over the nodes"),
   massDrift: measure(
     "share",
-    "change of the total of all histograms, caused by lost messages",
+    "drift in the total histogram mass, caused by lost messages",
     undefined,
     {
       signed: true,
@@ -45,7 +45,7 @@ export default defineProtocol({
   source: "push-pull averaging (Jelasity, Montresor, Babaoglu 2005), once for each bin",
   parameters: {
     bins: whole(
-      "bins of equal width from 0 to 1; the quantile is off by at most one",
+      "equal-width bins from 0 to 1; the quantile is off by at most one bin",
       [32, 2, BINS_MAX],
       "bins",
     ),
@@ -54,7 +54,10 @@ export default defineProtocol({
       [0.5, 0.001, 0.999],
     ),
     initial,
-    skew: whole("exponent of the first values; a larger one gives more small values", [1, 1, 16]),
+    skew: whole(
+      "exponent applied to the initial values; higher gives more small values",
+      [1, 1, 16],
+    ),
     tolerance,
   },
   fields: () => [],
@@ -78,7 +81,7 @@ export default defineProtocol({
     derive(cells, first, { nodes, parameters }) {
       const [, defined, estimates, squares, least, most] = cells as unknown as Cells;
       const truth = quantileOf(first.slice(OWN_CELLS), parameters[0]!, parameters[1]!);
-      // The first figures were computed around 0, and all later ones around the true value.
+      // The first sample measures deviations from 0, and later samples from the true value.
       const square =
         cells === first ? squares - 2 * truth * estimates + defined * truth * truth : squares;
       return {

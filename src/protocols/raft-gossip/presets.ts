@@ -23,7 +23,7 @@ export const presets: Presets = {
   },
   "consul-raft": {
     summary:
-      "the Raft of Consul's servers with raft_multiplier 5: timeouts of 5 to 10 s, a lease of 2.5 s",
+      "Raft on Consul's servers with raft_multiplier 5: timeouts of 5 to 10 s, a lease of 2.5 s",
     parameters: {
       relay: "off",
       // hashicorp/raft, replication.go: an idle leader sends after each CommitTimeout, 50 to 100 ms with any multiplier.

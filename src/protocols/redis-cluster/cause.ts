@@ -45,5 +45,5 @@ export const cause: NonNullable<Measures["cause"]> = (
   const waiting = hasLostElection
     ? `a replica lost its election, and the trial ended before it won another${sooner}`
     : "the trial ended before a replica was elected";
-  return { text: `${waiting}; --max-rounds makes it longer` };
+  return { text: `${waiting}; raise --max-rounds for a longer trial` };
 };

@@ -87,7 +87,7 @@ const named: Measures["named"] = {
     one: "# shard is left without a master",
     none: "with a master for every shard",
   }),
-  shardsWithoutMasterMax: measure("number", "most shards without a master at one time", "lower"),
+  shardsWithoutMasterMax: measure("number", "peak number of shards without a master", "lower"),
   shardsLost: measure("number", "shards whose nodes are all down at the end", "lower"),
   staleReplicas: measure(
     "number",
@@ -95,13 +95,13 @@ const named: Measures["named"] = {
     "lower",
   ),
   promotedFirst: measure("time", "from a crash until a replica is the new master", "lower", {
-    label: "time until a new master",
-    says: "a new master is there after #",
+    label: "time to elect a new master",
+    says: "a new master is elected after #",
     never: "no replica becomes a master",
     from: "promotedFirstSteps",
     ...FAILOVER,
   }),
-  promotedAll: measure("time", "from a crash until the last new master", "lower", {
+  promotedAll: measure("time", "from a crash until the last new master is elected", "lower", {
     from: "promotedAllSteps",
     ...FAILOVER,
   }),
@@ -121,12 +121,9 @@ const named: Measures["named"] = {
     needs: "crash",
   },
   falsePfails: measure("number", "suspicions of live nodes", "lower", { total: true }),
-  elections: measure("number", "elections that replicas called"),
+  elections: measure("number", "elections started by replicas"),
   promotions: measure("number", "replicas that became masters"),
-  mentionsPerPairPeriod: measure(
-    "number",
-    "reports about another node that a node receives in a second",
-  ),
+  mentionsPerPairPeriod: measure("number", "gossip entries received per node pair per second"),
 };
 
 const measures: Measures = (() => {
@@ -180,7 +177,7 @@ function summary(series: Series): Record<string, number | null> {
     series,
   );
   const periods = (subjectsDown.length - 1) / RUNS;
-  // The last new master so far is not the last one.
+  // While a shard still waits for a master, the time of the last promotion is unknown.
   const isWaiting = waitingShards(last("shardsWithoutMaster"), last("shardsLost")) > 0;
   return {
     pfailFirstSteps: since(suspectedShare, Number.MIN_VALUE),
@@ -215,11 +212,11 @@ const redisCluster = defineProtocol({
   parameters: {
     subjects,
     columns: whole(
-      "most nodes in a node's table; in a larger cluster these nodes represent all others",
+      "maximum nodes in a node's table; in a larger cluster these represent all the others",
       [1024, 1, COLUMNS_MAX],
       "nodes",
     ),
-    replicas: whole("replicas of each master", [1, 0, 15], "nodes"),
+    replicas: whole("replicas per master", [1, 0, 15], "nodes"),
     nodeTimeout: {
       ...whole("silence after which a node is suspected", [15_000, 200, 1_800_000], "ms"),
       tunable: [2000, 5000, 10_000, 15_000, 30_000],
@@ -229,9 +226,9 @@ const redisCluster = defineProtocol({
       [10, 1, 1000],
       "",
     ),
-    trustPongs: onOff("whether a pong that another node reports counts like a received pong", 1),
+    trustPongs: onOff("whether a pong reported by another node counts as a received pong", 1),
     reportValidity: real(
-      "node timeouts for which a failure report counts",
+      "how long a failure report stays valid, in node timeouts",
       [2, 1, 100],
       "timeouts",
     ),
@@ -241,11 +238,11 @@ const redisCluster = defineProtocol({
       "MiB",
     ),
     placement: choice(
-      "with data centres or hosts: replicas lie apart from their master, or have the ids after it",
+      "with data centres or hosts: whether replicas are placed away from their master or on the ids after it",
       ["apart", "together"],
     ),
     randomPhase: onOff(
-      "whether the seed moves the whole seconds of the clock, so that faults hit the waves of pings at any phase",
+      "whether the seed shifts the clock's second boundaries, so that faults hit the ping waves at a random phase",
       0,
     ),
     failInCron: onOff(
@@ -257,7 +254,7 @@ const redisCluster = defineProtocol({
       0,
     ),
     validityFactor: whole(
-      "a replica calls no election after this long without its master, or after a restart without it, as with cluster-replica-validity-factor; 0 is no limit",
+      "a replica does not fail over after this long without its master, or after restarting without it (cluster-replica-validity-factor); 0 = no limit",
       [10, 0, 1000],
       "timeouts",
     ),
@@ -281,7 +278,7 @@ const redisCluster = defineProtocol({
   outsideDomain: ({ nodes, parameters, losesDisk, hasChurn, ...faults }) => {
     const { restartMs = 0, crashMs = 0, pauseMs = 0, cutMs = 0, nodesHit = 0 } = faults;
     if (nodes > DESIGN_NODES)
-      return `${nodes} nodes are outside its design domain of about ${DESIGN_NODES}`;
+      return `${nodes} nodes exceed the roughly ${DESIGN_NODES} that Redis Cluster is designed for`;
     if (losesDisk)
       return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it returns with its first role";
     if (parameters.replicas === 0) return undefined;
@@ -292,7 +289,7 @@ const redisCluster = defineProtocol({
     const texts = [
       restartMs > 0 &&
         "a real replica must copy its master's data after a restart before it can replace it; here that takes no time",
-      // One master alone is replaced long before that.
+      // A single paused master is replaced long before its replica's data goes stale.
       isStale &&
         (nodesHit > 1 || cutMs > 0) &&
         "the data of a real replica gets too old for an election while its master is paused this long; here it does not",
@@ -318,7 +315,6 @@ const redisCluster = defineProtocol({
     const masters = Math.ceil(nodes / (replicas + 1));
     return { masters, replicas: nodes - masters };
   },
-  // By bit of a column: suspected (PFAIL), then dead (FAIL).
   eventually: {
     ...LIVE_ARE_UP,
     // FAIL needs a majority of the masters, but each node marks PFAIL by itself.

@@ -6,7 +6,7 @@ import { columnsOf, type Name } from "./state.js";
 function columnOf(state: RoleState<Name>, node: number): number {
   const columns = columnsOf(state);
   if (columns === state.nodes) return node;
-  // The nodes of the columns ascend.
+  // Binary search: columns are sorted by node id.
   let first = 0;
   let end = columns;
   while (first < end) {

@@ -42,7 +42,7 @@ function reportBytes(cluster: Cluster): readonly [number, number, number] {
 function reportCapacity({ nodes, parameters }: Cluster): number {
   return (parameters.reportMegabytes * 2 ** 20) / nodes;
 }
-/** The larger the cluster, the less of a report is kept. */
+/** Chooses the most detailed form of failure report that fits in memory. */
 function reportForm(cluster: Cluster): 0 | 1 | 2 {
   const [times, marks] = reportBytes(cluster).map(
     (bytes) => bytes * columnsOf(cluster) <= reportCapacity(cluster),

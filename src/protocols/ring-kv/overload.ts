@@ -1,6 +1,7 @@
 /**
- * When queues overflow or packets are full, entries crowd each other out in bursts. A few tracked instances cannot show
- * these bursts; docs/tracked-nodes.md has the errors. So a small ring tracks all instances, and another prints that it cannot tell.
+ * Detects overload. When queues overflow or packets are full, entries crowd each other out in bursts, which a sample of
+ * tracked instances cannot reproduce (docs/tracked-nodes.md has the errors). So small rings track every instance, and
+ * larger ones flag their results as unreliable.
  */
 import type { Measures, Parameters, ProtocolSettings } from "../protocol.js";
 import { subjects } from "../shared/detector.js";

@@ -16,7 +16,7 @@ export const presets: Presets = {
     parameters: { heartbeatInterval: 5000, tokens: 128, pushPullInterval: 30_000 },
   },
   "loki-common": {
-    summary: "the same with a common.ring block in Loki's configuration: heartbeats every 15 s",
+    summary: "Loki's ring with a common.ring block: heartbeats every 15 s",
     ...RING,
     parameters: { heartbeatInterval: 15_000 },
   },
@@ -27,7 +27,7 @@ export const presets: Presets = {
   },
   "mimir-helm": {
     summary:
-      "the same as Mimir's Helm chart sets it: heartbeats every 2 min, unhealthy after 10 min, 512 tokens",
+      "Mimir's ring with the Helm chart's settings: heartbeats every 2 min, unhealthy after 10 min, 512 tokens",
     ...RING,
     parameters: {
       heartbeatInterval: 120_000,

@@ -30,41 +30,37 @@ const STEPS = ["ages", "known", "ghosts", "backlog", "oldest", "watchers"] as co
 
 const parameters = {
   subjects,
-  fanout: { ...fanout, description: "nodes that get a packet in each interval", default: 3 },
+  fanout: { ...fanout, description: "nodes to gossip to per interval", default: 3 },
   gossipInterval: whole(
-    "time between two packets; it is the period of the clock",
+    "time between gossip packets; sets the clock period",
     [200, 10, 60_000],
     "ms",
   ),
-  heartbeatInterval: whole(
-    "time between two heartbeats of an instance",
-    [5000, 200, 600_000],
-    "ms",
-  ),
+  heartbeatInterval: whole("time between an instance's heartbeats", [5000, 200, 600_000], "ms"),
   heartbeatTimeout: whole(
-    "age of a heartbeat from which an instance is unhealthy",
+    "heartbeat age at which an instance becomes unhealthy",
     [60_000, 200, 3_600_000],
     "ms",
   ),
   retransmitMult: whole(
-    "a node sends an entry in this number times ceil(log10(n + 1)) packets",
+    "a node sends each entry retransmitMult * ceil(log10(n + 1)) times",
     [4, 1, 20],
     "times",
   ),
   pushPullInterval: whole(
-    "time between two exchanges of the whole ring; it grows above 32 nodes",
+    "time between full ring syncs, scaled up above 32 nodes",
     [30_000, 200, 3_600_000],
     "ms",
   ),
-  tokens: whole("tokens of an instance, 5 bytes each, in its entry", [128, 0, 4096], "tokens"),
-  packetBytes: whole("largest size of a packet", [10_485_760, 512, 1_073_741_824], "bytes"),
+  tokens: whole("tokens per instance; each adds 5 bytes to its entry", [128, 0, 4096], "tokens"),
+  packetBytes: whole("maximum packet size", [10_485_760, 512, 1_073_741_824], "bytes"),
   queue: whole(
-    "received messages that may wait in the queue; a node drops further ones",
+    "capacity of the receive queue; further messages are dropped",
     [1024, 1, 1_000_000],
     "messages",
   ),
   mergesPerSecond: whole(
-    "messages a node merges in a second",
+    "messages that a node merges per second",
     [10_000, 1, 100_000_000],
     "messages/s",
   ),
@@ -74,12 +70,12 @@ const parameters = {
     "ms",
   ),
   tombstone: whole(
-    "time for which nodes keep the entry of an instance that has left",
+    "how long nodes keep the entry of an instance that has left",
     [300_000, 0, 86_400_000],
     "ms",
   ),
   rejoinInterval: whole(
-    "time between two attempts of an instance to join all members again; 0 = never",
+    "time between an instance's attempts to rejoin all members; 0 = never",
     [0, 0, 3_600_000],
     "ms",
   ),
@@ -88,7 +84,7 @@ const parameters = {
 const entryBytes = ({ tokens }: { readonly tokens: number }): number =>
   ENTRY_BYTES + TOKEN_BYTES * tokens;
 
-/** Steps of this size visit each of `count` places once, and any range of them is spread over all places. */
+/** A stride that visits each of `count` positions once, and spreads consecutive visits evenly. */
 function strideOf(count: number): number {
   const divisor = (a: number, b: number): number => (b === 0 ? a : divisor(b, a % b));
   let stride = Math.round(count / GOLDEN_RATIO);
@@ -106,11 +102,11 @@ const named: Measures["named"] = {
     total: true,
   }),
   heartbeatAge: {
-    label: "age of a heartbeat",
-    says: "a node's newest heartbeat of another is # old",
+    label: "heartbeat age",
+    says: "the latest known heartbeat of a peer is # old",
     unit: "time",
     better: "lower",
-    meaning: "since the newest heartbeat that a node knows of another",
+    meaning: "since the latest heartbeat that a node has from a peer",
     from: "heartbeatAgeTicks",
     unfinished: ["overdueShare"],
   },
@@ -175,7 +171,7 @@ export default defineProtocol({
   refuses: ({ rounds, parameters: { gossipInterval, heartbeatInterval } }) => {
     const most = Math.floor((HEARTBEATS_MAX * heartbeatInterval) / gossipInterval);
     return rounds > most
-      ? `a trial may have ${HEARTBEATS_MAX} heartbeats: use --max-rounds ${most} or less`
+      ? `a trial is limited to ${HEARTBEATS_MAX} heartbeats: use --max-rounds ${most} or less`
       : undefined;
   },
   rests: () => true,
@@ -261,7 +257,6 @@ export default defineProtocol({
       : undefined,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: { 1: "heartbeats", 2: "exchange", 3: "answer to an exchange" },
-  // Flags of an Entry: an instance has left, or is down.
   // Without rejoinInterval, the sides of a long partition stay apart.
   eventually: ({ rejoinInterval }) => ({
     ...(rejoinInterval > 0 && LIVE_ARE_UP),

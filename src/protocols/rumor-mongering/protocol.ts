@@ -79,7 +79,7 @@ export default defineProtocol({
   workload: ["payloadBytes"],
   source: "Demers et al. 1987, Epidemic Algorithms for Replicated Database Maintenance",
   parameters: {
-    mode: choice("sender of the rumor in a call: the caller, the called node, or both", [
+    mode: choice("who sends the rumor in a call: the caller, the callee, or both", [
       "push",
       "pull",
       "push-pull",
@@ -89,7 +89,7 @@ export default defineProtocol({
       "blind",
     ]),
     removal: choice(
-      "a node stops after k rounds with such contacts, or with probability 1/k at each one",
+      "counter: a node stops after k rounds of losing interest; coin: with probability 1/k per contact",
       ["counter", "coin"],
     ),
     k: whole(
@@ -103,7 +103,7 @@ export default defineProtocol({
       ["snapshot", "sequential"],
     ),
     minimization: choice(
-      "a contact of two infective nodes counts only for the smaller counter, or only for the larger one",
+      "when two infective nodes meet, only the smaller or only the larger counter advances",
       ["off", "smaller", "larger"],
     ),
     connectionLimit: whole(

@@ -1,7 +1,7 @@
 /**
- * A second implementation of serf-event, written as Serf and memberlist are: objects in place of bits, a ring of
- * Lamport times in place of a comparison, queues that are sorted. Tests of the model's reductions use it. It is slow
- * and has its own random numbers, so only distributions can agree.
+ * A reference implementation of serf-event, used to test the model's simplifications. Like Serf and memberlist, it uses
+ * objects, a ring of Lamport times and sorted queues. It is slow and has its own random numbers, so only distributions
+ * can be compared.
  */
 import { seededStream } from "../../shared/seeded.js";
 

@@ -29,7 +29,7 @@ export const presets: Presets = {
     usualNodes: 3600,
   },
   "serf-wan": {
-    summary: "user events in the pool of all data centres' servers, as Consul sets it up",
+    summary: "user events in Consul's WAN pool of servers",
     parameters: {
       gossipInterval: 500,
       gossipNodes: CONSUL_WAN_NODES,

@@ -94,24 +94,24 @@ const named: Measures["named"] = {
     quantile: 1,
     unfinished: ["deliveredShare"],
   }),
-  deliveredShare: measure("share", "of all pairs of event and member, delivered", "higher", {
+  deliveredShare: measure("share", "(event, member) pairs delivered", "higher", {
     label: "share of delivered events",
     says: "# of the events are delivered",
     none: "without a lost event",
   }),
   eventsToAll: measure("number", "events that reached all members", "higher"),
   copiesPerDelivery: measure("number", "copies sent per delivery", "lower"),
-  repairedShare: measure("share", "deliveries by exchanges of full state"),
+  repairedShare: measure("share", "deliveries made by full state syncs"),
   tooOld: measure("number", "copies of unknown events that members dropped as too old", "lower"),
-  merged: measure("number", "events that came with an exchange of full state"),
+  merged: measure("number", "events received in a full state sync"),
   expired: measure("number", "copies of events that the model no longer tracks"),
   crowdedOut: measure("number", "events that did not fit into a packet", "lower"),
-  exchangesRefused: measure("number", "exchanges of full state that were too long", "lower"),
-  queueDepth: measure("number", "events that wait at a member, maximum", "lower"),
-  queueDepthMax: measure("number", "events that wait at one member, maximum", "lower"),
+  exchangesRefused: measure("number", "full state syncs refused as too large", "lower"),
+  queueDepth: measure("number", "peak of the mean queue depth over live members", "lower"),
+  queueDepthMax: measure("number", "peak queue depth of any member", "lower"),
   leaveMs: measure("ms", "that a member waits until its intent to leave is sent", "lower", {
     label: "wait before leaving",
-    says: "a leave waits for #",
+    says: "a member waits # before leaving",
     never: "no member leaves",
   }),
   leaveTimeoutShare: measure("share", "leaves that wait until broadcastTimeout", "lower", {
@@ -121,12 +121,12 @@ const named: Measures["named"] = {
   }),
   takenForFailedShare: measure(
     "share",
-    "members that lack the intent when the process ends: they show it as failed, not as left",
+    "members that miss the leave intent before the process exits, and so show it as failed",
     "lower",
     {
       label: "share that mistakes a leave for a failure",
-      says: "# of the members take a leave for a failure",
-      none: "without a leave that is taken for a failure",
+      says: "# of the members mistake a leave for a failure",
+      none: "without a leave mistaken for a failure",
     },
   ),
 };
@@ -180,10 +180,10 @@ const measures: Measures = {
 };
 
 const parameters = {
-  events: whole("user events in all", [1, 1, 1_000_000], "events"),
-  eventInterval: whole("time between two events", [1000, 1, 600_000], "ms"),
+  events: whole("total number of user events", [1, 1, 1_000_000], "events"),
+  eventInterval: whole("time between events", [1000, 1, 600_000], "ms"),
   gossipInterval: whole(
-    "time between two packets of gossip; it is the period of the clock",
+    "time between gossip packets; sets the clock period",
     [200, 20, 60_000],
     "ms",
   ),
@@ -202,51 +202,50 @@ const parameters = {
     "bytes",
   ),
   eventBuffer: whole(
-    "latest Lamport times whose events a member remembers",
+    "number of recent Lamport times whose events a member remembers",
     [512, 1, 512],
     "times",
   ),
   activeEvents: whole(
-    "latest events that the model tracks; it measures and forgets older ones",
+    "number of recent events that the model tracks; older ones are measured and forgotten",
     [64, 32, SLOTS_MAX],
     "events",
   ),
-  gossipNodes: whole("members that get a packet in each gossip interval", [3, 1, 16], "nodes"),
+  gossipNodes: whole("members to gossip to per interval", [3, 1, 16], "nodes"),
   retransmitMult: whole(
-    "a member sends an event this number times log10(nodes) times",
+    "a member sends each event retransmitMult * log10(nodes) times",
     [4, 1, 8],
     "",
   ),
   probeInterval: whole(
-    "time between two pings; pings and their answers carry events; 0 = no pings",
+    "time between pings; pings and their answers carry events; 0 = no pings",
     [1000, 0, 60_000],
     "ms",
   ),
   pushPullInterval: whole(
-    "time between two exchanges of full state; it grows above 32 nodes; 0 = never",
+    "time between full state syncs, scaled up above 32 nodes; 0 = never",
     [30_000, 0, 600_000],
     "ms",
   ),
-  udpBufferSize: whole("largest size of a packet", [1400, 600, 65_000], "bytes"),
+  udpBufferSize: whole("maximum packet size", [1400, 600, 65_000], "bytes"),
   membershipBytes: whole(
     "bytes per gossip packet used by membership updates",
     [0, 0, 65_000],
     "bytes",
   ),
-  coordinateBytes: whole(
-    "size of the network coordinate in the answer to a ping",
-    [100, 0, 400],
-    "bytes",
-  ),
+  coordinateBytes: whole("size of the network coordinate in an ack", [100, 0, 400], "bytes"),
   ...memberSizes,
-  leaves: onOff("whether the events are intents to leave, for which their senders wait", 0),
+  leaves: onOff(
+    "whether events are leave intents, whose senders wait for the broadcast to finish",
+    0,
+  ),
   broadcastTimeout: whole(
-    "with leaves: longest wait of a member until it has sent its intent for the last time",
+    "with leaves: how long a member waits at most for its intent's last transmission",
     [5000, 100, 600_000],
     "ms",
   ),
   leavePropagateDelay: whole(
-    "with leaves: wait after that until the process ends; Consul has 3 s",
+    "with leaves: delay from the end of the broadcast until the process exits; 3 s in Consul",
     [1000, 0, 60_000],
     "ms",
   ),
@@ -343,7 +342,7 @@ function tooManyLeaves({
   const slots = slotCount(given);
   const lastsMs = broadcastTimeout + leavePropagateDelay + given.gossipInterval;
   if (leaves === 0 || events <= slots || slots * eventInterval > lastsMs) return undefined;
-  return `the model follows ${slots} leaves at a time (activeEvents, at most ${SLOTS_MAX}): use at most so many events, or an eventInterval above ${Math.ceil(lastsMs / slots)} ms`;
+  return `the model tracks ${slots} leaves at a time (activeEvents, at most ${SLOTS_MAX}): use no more events than that, or an eventInterval above ${Math.ceil(lastsMs / slots)} ms`;
 }
 
 export default defineProtocol({

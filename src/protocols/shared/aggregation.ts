@@ -7,12 +7,12 @@ const HEADER_BYTES = 28 + 12;
 
 /** The steps of each model apply it. */
 export const initial: ParameterSpec = choice(
-  "first values: random in (0, 1), 1 at one node and 0 elsewhere, or spread evenly",
+  "initial values: random in (0, 1), 1 at one node and 0 elsewhere, or evenly spaced",
   ["uniform", "peak", "linear"],
 );
 
 export const tolerance: ParameterSpec = real(
-  "a node counts as covered while its estimate is off by at most this share of the true value",
+  "maximum relative error at which a node's estimate counts as converged",
   [0.01, 1e-12, 1],
 );
 
@@ -22,7 +22,7 @@ export function vectorBytes(valuesBytes: number): WireBytes {
   return { rumor: bytes, control: bytes };
 }
 
-/** Geometric mean of the factors from entry to entry, until the series has lost its digits. */
+/** The geometric mean of the ratios between consecutive entries, up to where rounding errors dominate. */
 export function factorPerRound(series: readonly number[]): number | null {
   const first = series[0] ?? 0;
   // Rounding errors of doubles dominate at about 1e-26 of the first variance.

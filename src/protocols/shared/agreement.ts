@@ -7,8 +7,8 @@ export const AGREEMENT: MeasureText = measure(
   "from a change at one node until all nodes have it",
   "lower",
   {
-    label: "time until all have a change",
-    says: "a change at one node is known to all after #",
+    label: "time for a change to reach all nodes",
+    says: "a change reaches all nodes after #",
     never: "no change reaches all nodes",
     from: "agreementSteps",
     population: "changes",
@@ -17,8 +17,8 @@ export const AGREEMENT: MeasureText = measure(
 );
 
 /**
- * Mean steps from a heartbeat of node 0, and with it a rare state such as the schema's version, until
- * every node has it; null when none was seen from its beginning to its end.
+ * Mean steps for a heartbeat of node 0 (and any state it carries, such as the schema version) to reach every node; null
+ * if none did.
  */
 export function agreement(version: readonly number[], known: readonly number[]): number | null {
   return finiteOrNull(meanOf(changesOf(version, known).map(({ delay }) => delay)));

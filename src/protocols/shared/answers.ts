@@ -1,7 +1,7 @@
 /** Answers that several models share; see `Answers` in ../measure-text.ts. */
 import type { Answers } from "../measure-text.js";
 
-/** One rumor. Nodes that are away for a while learn last, so then the last node counts. */
+/** For a single rumor. Nodes that were temporarily away learn it last, so pauses report the time to reach all nodes. */
 export const RUMOR_ANSWERS: Answers = {
   calm: ["timeTo99", "residue", "messagesPerNode"],
   pause: ["timeTo100", "residue", "messagesPerNode"],
@@ -21,7 +21,7 @@ export const DETECTOR_ANSWERS = {
   pause: ["falseAlarmsPerNodeHour", "bytesPerNodeSecond"],
 } as const satisfies Answers;
 
-/** A fault delays few entries, which the mean hides. */
+/** A fault delays only a few entries, so these use p99 instead of the mean. */
 export const DECISION_ANSWERS = {
   calm: ["decisionMs", "residue", "bytesPerEntry"],
   crash: ["decisionMsP99", "residue", "bytesPerEntry"],

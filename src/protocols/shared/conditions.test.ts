@@ -25,10 +25,10 @@ describe("a condition", () => {
     [{ share: 90 }, "until.done.share must be above 0 and at most 1, got 90"],
     [{ shares: 0.9 }, "until.done has no entry shares; did you mean share?"],
     [{ meaning: " " }, "until.done needs a meaning"],
-    [{ when: () => true, share: 0.5 }, "until.done has share and when"],
+    [{ when: () => true, share: 0.5 }, "until.done cannot have both share and when"],
     [{ when: ({ colour }: { colour: number }) => colour === 1 }, "did you mean colours?"],
     [{ when: () => 1 }, "until.done.when: it must return true or false, got 1"],
-    [{ sameAs: "doneLost" }, "the measure doneLost exists already"],
+    [{ sameAs: "doneLost" }, "the measure doneLost already exists"],
   ])("is refused with %o", (condition, message) => {
     expect(() => holds(condition, 1)).toThrow(message);
   });

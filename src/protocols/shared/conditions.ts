@@ -76,7 +76,7 @@ export function withConditions(
       const up = cells[own]!;
       for (const [name, { when, share = 1 }] of all) {
         const count = cells[own + 1 + counted.indexOf(name)]!;
-        // Without a node that is up, nothing shows that a condition holds.
+        // A condition never holds vacuously: at least one node must be up.
         const holds =
           up > 0 &&
           (when === undefined
@@ -96,8 +96,8 @@ function named({ nodes, parameters }: MeasureSettings, names: readonly string[])
 }
 
 /**
- * The same values, but a name that they lack throws.
- * @param sort what a value is, for that message
+ * Wraps values so that reading an unknown name throws.
+ * @param sort what the error message calls a value
  */
 export function guarded(known: Values, sort: string): Values {
   return new Proxy(known, {
@@ -147,7 +147,7 @@ function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
     [
       lasting,
       {
-        ...time("lasting", `from which ${meaning} to the end`),
+        ...time("lasting", `from which “${meaning}” stays true`),
         label: `moment from which “${meaning}” stays true`,
         says: `${meaning} from # to the end of the trial`,
         never: `“${meaning}” is not reached`,
@@ -158,7 +158,7 @@ function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
       {
         unit: "number",
         better: "lower",
-        meaning: `times that “${meaning}” held and was lost`,
+        meaning: `times that “${meaning}” stopped being true`,
         label: `times that “${meaning}” was lost`,
         condition: { ...condition, part: "lost" },
       },
@@ -167,7 +167,7 @@ function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
       afterFault,
       {
         ...time("afterFault", `after a fault until ${meaning}`),
-        meaning: `after a fault, or after its end, until ${meaning}; the longest of all faults`,
+        meaning: `from the start or end of a fault until ${meaning}, maximum over all faults`,
         says: `${meaning} # after a fault`,
         never: `after a fault, “${meaning}” is not reached`,
       },
@@ -180,7 +180,8 @@ function checkCondition(name: string, condition: Condition): void {
   const fail = (text: string): never => {
     throw new Error(`until.${name}${text}`);
   };
-  if (!/^[a-z][A-Za-z0-9]*$/.test(name)) fail(" must have a name of letters and digits");
+  if (!/^[a-z][A-Za-z0-9]*$/.test(name))
+    fail(" must have an alphanumeric name that starts in lower case");
   const { meaning, share, when, ends, sameAs, promised } = condition;
   const wrong = Object.keys(condition).find((key) => !ENTRIES.some((each) => each === key));
   if (wrong !== undefined) fail(` has no entry ${wrong}${meantName(wrong, ENTRIES)}`);
@@ -191,7 +192,7 @@ function checkCondition(name: string, condition: Condition): void {
   if (when !== undefined && typeof when !== "function")
     fail(".when must be a function of the gauges, such as ({ colours }) => colours === 1");
   if (when !== undefined && share !== undefined)
-    fail(" has share and when: share is for a function of the steps, when for gauges");
+    fail(" cannot have both share and when: share applies to a step function, when to gauges");
   if (ends !== undefined && typeof ends !== "boolean")
     fail(`.ends must be true or false, got ${shown(ends)}`);
   if (promised !== undefined && typeof promised !== "boolean")
@@ -203,5 +204,5 @@ function checkCondition(name: string, condition: Condition): void {
 function checkFree({ cells, named: texts = {} }: Measures, names: readonly string[]): void {
   const known = [...cells.map(({ name }) => name), ...Object.keys(texts), ASKED];
   const taken = names.find((name, index) => known.includes(name) || names.indexOf(name) !== index);
-  if (taken !== undefined) throw new Error(`until: the measure ${taken} exists already`);
+  if (taken !== undefined) throw new Error(`until: the measure ${taken} already exists`);
 }

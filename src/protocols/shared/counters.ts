@@ -35,8 +35,8 @@ type Summary<Name extends string> = (
   series: Readonly<Record<Name, readonly number[]>>,
 ) => number | null;
 
-/** Computed at each step, of which the last one counts, or else once from the stored series. */
-interface Declared<Counter> {
+/** A measure is either computed at every step, keeping the last value, or once from the stored series. */
+interface MeasureDefinition<Counter> {
   readonly text: Text;
   readonly atStep?: Formula<Counter>;
   readonly atEnd?: Summary<string>;
@@ -50,23 +50,31 @@ export class Counters<const Counter extends string, Curve extends string = never
   }
 
   /** A sum divided by its number of samples. */
-  mean(sum: OneOrSum<Counter>, samples: OneOrSum<Counter>, text: SampleText): Declared<Counter> {
+  mean(
+    sum: OneOrSum<Counter>,
+    samples: OneOrSum<Counter>,
+    text: SampleText,
+  ): MeasureDefinition<Counter> {
     const above = typeof sum === "string" ? [sum] : sum;
     const below = typeof samples === "string" ? [samples] : samples;
     return this.#ofCounters([...above, ...below], (at) => ratio(at(...above), at(...below)), text);
   }
 
-  share(part: OneOrSum<Counter>, whole: OneOrSum<Counter>, text: SampleText): Declared<Counter> {
+  share(
+    part: OneOrSum<Counter>,
+    whole: OneOrSum<Counter>,
+    text: SampleText,
+  ): MeasureDefinition<Counter> {
     return this.mean(part, whole, { unit: "share", ...text });
   }
 
   /** The value of a counter at the end of the trial. */
-  total(counter: Counter, text: Text): Declared<Counter> {
+  total(counter: Counter, text: Text): MeasureDefinition<Counter> {
     return this.#ofCounters([counter], (at) => at(counter), text);
   }
 
   /** Over all nodes, including those that are down. */
-  perNode(counter: Counter, text: Text): Declared<Counter> {
+  perNode(counter: Counter, text: Text): MeasureDefinition<Counter> {
     return this.formula((at, { nodes }) => at(counter) / nodes, text);
   }
 
@@ -75,7 +83,7 @@ export class Counters<const Counter extends string, Curve extends string = never
     percent: number,
     text: SampleText & Required<Pick<MeasureText, "unfinished">>,
     histogram = 0,
-  ): Declared<Counter> {
+  ): MeasureDefinition<Counter> {
     const quantile = percent / 100;
     return this.formula((_, settings) => histogramOf(settings, histogram).quantile(quantile), {
       ...text,
@@ -84,16 +92,16 @@ export class Counters<const Counter extends string, Curve extends string = never
   }
 
   /** Any other function of the counters at the end of the trial. */
-  formula(atStep: Formula<Counter>, text: Text): Declared<Counter> {
+  formula(atStep: Formula<Counter>, text: Text): MeasureDefinition<Counter> {
     return { text, atStep };
   }
 
   /** A function of the layout's `series`, such as a peak. */
-  overTrial(atEnd: Summary<Curve>, text: Text): Declared<Counter> {
+  overTrial(atEnd: Summary<Curve>, text: Text): MeasureDefinition<Counter> {
     return { text, atEnd };
   }
 
-  measures(declared: Readonly<Record<string, Declared<Counter>>>): Measures {
+  measures(declared: Readonly<Record<string, MeasureDefinition<Counter>>>): Measures {
     const { names, maxima = [], minima = [], stored = [], series: further } = this.#layout;
     const indexes = new Map(names.map((name, index) => [name, index]));
     const all = Object.entries(declared).map(([name, each]) => ({
@@ -130,7 +138,7 @@ export class Counters<const Counter extends string, Curve extends string = never
     used: readonly Counter[],
     value: (at: Read<Counter>) => number,
     text: Text,
-  ): Declared<Counter> {
+  ): MeasureDefinition<Counter> {
     const { stored = [] } = this.#layout;
     if (!used.every((name) => stored.includes(name))) return this.formula(value, text);
     return { text, atEnd: (series) => value(reader((name) => series[name]?.at(-1) ?? NaN)) };

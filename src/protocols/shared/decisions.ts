@@ -13,19 +13,19 @@ import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */
 export const decisionParameters = {
-  entries: whole("requests of clients in a trial", [20, 1, 100_000], "entries"),
-  entryInterval: real("time between two requests", [50, 0.01, 600_000], "ms"),
+  entries: whole("client requests per trial", [20, 1, 100_000], "entries"),
+  entryInterval: real("time between requests", [50, 0.01, 600_000], "ms"),
   entryBytes: whole("size of a request", [256, 0, 1_048_576], "bytes"),
   fanout: { ...fanout, description: "peers to which a node forwards decisions", default: 4 },
   pullInterval: whole(
-    "time between two requests of a node for missed decisions",
+    "interval at which a node asks for missed decisions",
     [1000, 10, 600_000],
     "ms",
   ),
 } satisfies Record<string, ParameterSpec>;
 type Name = keyof typeof decisionParameters;
 
-/** Attempts to find a new leader that a trial has time for. */
+/** A trial leaves time for this many election attempts. */
 const ATTEMPTS = 4;
 
 /** @param timeout the parameter with the longest wait before a node asks for another leader */
@@ -46,7 +46,7 @@ export const decisionModel: Model<Name> = {
     Choice: { term: "u32", content: "u32" },
     // The state that a new leader takes over. The node `informed` knows all decisions before the entry `first`.
     Carried: { term: "u32", first: "u32", informed: "Node", choices: "Choice[carriedMax]" },
-    // For laws: the requests so far, and the first decision of each entry.
+    // For invariant checks: the requests so far, and the first decision of each entry.
     Ledger: { born: "u32", decisions: "u32[entries]" },
   },
   node: { decided: "u32 durable" },
@@ -60,23 +60,23 @@ export const decisionModel: Model<Name> = {
 
 const named: NonNullable<Measures["named"]> = {
   decisionMs: {
-    label: "time of a decision",
+    label: "decision latency",
     says: "an entry is decided after #",
     never: "nothing is decided",
     unit: "ms",
     better: "lower",
-    meaning: "from a request until the first node knows that it is decided, mean",
+    meaning: "from a request until the first node learns the decision, mean",
     from: "decisionTicks",
     population: "decisions",
     unfinished: ["unfinishedShare"],
   },
   decisionMsP99: {
-    label: "time of 99 % of the decisions",
+    label: "p99 decision latency",
     never: "nothing is decided",
     says: "99 % of the decisions are made within #",
     unit: "ms",
     better: "lower",
-    meaning: "from a request until the first node knows that it is decided, 99th percentile",
+    meaning: "from a request until the first node learns the decision, 99th percentile",
     from: "decisionTicksP99",
     population: "decisions",
     quantile: 0.99,
@@ -84,10 +84,10 @@ const named: NonNullable<Measures["named"]> = {
   },
   learnedMs: {
     label: "time until a node knows a decision",
-    says: "a node knows of it after #",
+    says: "a node learns a decision after #",
     unit: "ms",
     better: "lower",
-    meaning: "from a request until a node knows that it is decided, mean of the deliveries",
+    meaning: "from a request until a node learns the decision, mean over deliveries",
     from: "learnedTicks",
     population: "deliveries",
     unfinished: ["residue"],
@@ -97,7 +97,7 @@ const named: NonNullable<Measures["named"]> = {
     says: "99 % know a decision after #",
     unit: "ms",
     better: "lower",
-    meaning: "from a request until a node knows that it is decided, 99th percentile",
+    meaning: "from a request until a node learns the decision, 99th percentile",
     from: "learnedTicksP99",
     never: "fewer than 99 % of the nodes learn every decision",
     population: "nodes",
@@ -107,17 +107,17 @@ const named: NonNullable<Measures["named"]> = {
   unfinishedShare: measure("share", "planned requests that were not decided", "lower", {
     says: "# of the requests are not decided",
   }),
-  bytesPerEntry: measure("bytes", "that all nodes send for each entry", "lower", {
+  bytesPerEntry: measure("bytes", "sent by all nodes per entry", "lower", {
     label: "traffic per entry",
     says: "# per entry",
     population: "decisions",
   }),
-  leaderBytesPerEntry: measure("bytes", "that the leader sends for each entry", "lower", {
-    label: "traffic of the leader per entry",
-    says: "# leave the leader for an entry",
+  leaderBytesPerEntry: measure("bytes", "sent by the leader per entry", "lower", {
+    label: "leader traffic per entry",
+    says: "the leader sends # per entry",
     population: "decisions",
   }),
-  leaderShare: measure("share", "bytes that leaders send, of all bytes", "lower", {
+  leaderShare: measure("share", "share of all bytes sent by leaders", "lower", {
     says: "the leader sends # of all bytes",
   }),
 };
@@ -165,7 +165,7 @@ export function decisionMeasures(own: {
   };
 }
 
-/** The messages of `decisionModel`, for people. */
+/** Display names of the messages of `decisionModel`. */
 export const decisionMessages = { 62: "news of decisions", 63: "request for decisions" } as const;
 
 /** The entries that all consensus models declare. */

@@ -1,4 +1,7 @@
-/** The laws of a model, a user's protocol or a TypeScript node, as one list. A WebAssembly program names its laws while it runs. */
+/**
+ * Collects the properties of a model, a user's protocol or a TypeScript node into one list. A WebAssembly program
+ * declares its properties at run time instead.
+ */
 import { answerOf } from "../../shared/assertions.js";
 import { shown } from "../../shared/check.js";
 import { conditionNames } from "../../shared/condition-names.js";
@@ -25,7 +28,7 @@ export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters
 }
 
 /**
- * A law is known by its name.
+ * Properties are identified by name, so the two kinds of liveness property must not share one.
  * @throws InputError
  */
 export function checkLivenessNames(
@@ -35,11 +38,12 @@ export function checkLivenessNames(
 ): void {
   const twice = Object.keys(eventuallyAlways).find((name) => Object.hasOwn(eventually, name));
   if (twice !== undefined)
-    throw new InputError(`${field} has ${shown(twice)}, so remove that from eventually`);
+    throw new InputError(`${field} already has ${shown(twice)}; remove it from eventually`);
 }
 
 function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
-  // A law of `always` does not see a node that is still in `start`, so that must end. Any `eventually` demands it already.
+  // Invariants skip nodes that are still in `start`, so require that it returns. Any `eventually` property already
+  // implies this.
   const started: Law = {
     kind: "eventually",
     name: "start() has returned",
@@ -56,7 +60,7 @@ function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
   ];
 }
 
-/** The steps, or the host of the nodes, end each trial that breaks it. */
+/** An invariant that needs no test here: the steps or the node host end any trial that violates it. */
 const checkedInTrial = (name: string): Law => ({ kind: "always", name, test: () => undefined });
 
 export const livenessKind = ({ stays }: DeclaredNode["eventually"][number]): LawKind =>
@@ -73,7 +77,7 @@ function measured(condition: DeclaredNode["eventually"][number]): Law {
   };
 }
 
-/** A test throws TrialFailure when the law throws, or gives another answer than true or false. */
+/** Each `test` throws TrialFailure if the property throws or returns a non-boolean. */
 function clusterLaws(kind: LawKind, laws: ClusterLaws = {}): Law[] {
   return Object.entries(laws).map(([name, law]) => ({
     kind,

@@ -18,25 +18,25 @@ import { onOff, share, whole } from "./parameters.js";
 /** RLPx: header 16, its code 16, code of the frame 16, id of the message 1. */
 const FRAME_BYTES = 49;
 
-/** The first parameters of such a protocol. */
+/** The leading parameters of every protocol in this family. */
 export const ethParameters = {
   ...itemParameters,
   payloadBytes: whole("size of an item", [300, 100, 10_000_000], "bytes"),
-  checkMs: whole("time to check an item before it is passed on", [0, 0, 60_000], "ms"),
+  checkMs: whole("time to validate an item before forwarding it", [0, 0, 60_000], "ms"),
   waitMs: whole(
     "how long a node waits for an announced item before it requests it",
     [500, 0, 60_000],
     "ms",
   ),
-  hashes: onOff("peers that get no item get its hash", 1),
-  hostile: share("nodes that send hashes and never an item"),
+  hashes: onOff("whether peers that are not sent an item get its hash", 1),
+  hostile: share("share of nodes that announce hashes but never send items"),
 };
 type Name = keyof typeof ethParameters;
 
 const ethKinds = {
-  hashes: "announcements of hashes",
+  hashes: "hash announcements",
   request: "requests for items",
-  whole: "items themselves",
+  whole: "full items",
 };
 export const ethModel: Model<Name> = {
   extends: itemModel,
@@ -65,7 +65,7 @@ const measures: Measures = {
   summary: lastValues(itemMeasures),
 };
 
-/** The entries that the declarations of all such protocols share. */
+/** Declaration entries shared by all protocols in this family. */
 export const ethRelay = {
   ...itemRelay,
   kinds: ethKinds,

@@ -9,7 +9,7 @@ type Arguments = readonly [
   more?: Partial<FieldSpec>,
 ];
 
-/** A field that no digest needs, because it follows from others or is used within a tick. */
+/** A field excluded from the digest, because it is derived from others or only used within a tick. */
 export function field(...[name, type, count, meaning, more]: Arguments): FieldSpec {
   return { name, type, count, meaning, ...more };
 }

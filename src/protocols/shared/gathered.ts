@@ -6,7 +6,7 @@ const STATISTICS = {
   commonest: (sorted) => runsOf(sorted).longest / sorted.length,
   median: (sorted) => (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2,
   variance(sorted) {
-    // Distances from the smallest value keep their digits when all values are close to each other.
+    // Subtracting the minimum preserves precision when the values are close together.
     const least = sorted[0]!;
     const mean = sorted.reduce((sum, value) => sum + (value - least), 0) / sorted.length;
     return sorted.reduce((sum, value) => sum + (value - least - mean) ** 2, 0) / sorted.length;

@@ -1,7 +1,7 @@
-/** Laws of `eventually` that several models promise. A hunt tests them; see docs/model-properties.md. */
+/** Liveness properties shared by several models. Hunts check them; see docs/model-properties.md. */
 import type { Cluster, ClusterLaws } from "../laws.js";
 
-/** Once the faults are over, a detector takes back each wrong verdict. */
+/** Once the faults are over, a detector retracts every false alarm. */
 export const LIVE_ARE_UP: ClusterLaws = {
   "no live node believes a live node down": ({ values }) => values.falseBeliefs === 0,
 };
@@ -32,7 +32,7 @@ export function noDeadIsTrusted(
   };
 }
 
-/** Of accrual detectors. Without a sample there is no phi. */
+/** For accrual detectors, which cannot compute phi for a node until they have a sample. */
 export const PHI_IS_TRUE: ClusterLaws = {
   ...LIVE_ARE_UP,
   ...noDeadIsTrusted(
@@ -40,15 +40,15 @@ export const PHI_IS_TRUE: ClusterLaws = {
   ),
 };
 
-/** It shows that a hunt's faults were strong enough to matter. */
+/** Shows that a hunt's faults were strong enough to matter. */
 export const ALARM_IS_RAISED: ClusterLaws = {
   "a node believes another one down": ({ values }) =>
     values.subjectsNoticed! + values.falseBeliefs! > 0,
 };
 
 /**
- * For members that call only those that they do not believe dead. Groups that have given each other up stay apart.
- * @param dead the word for such a member in a node's view
+ * For protocols that never contact dead members, so groups that have declared each other dead stay apart.
+ * @param dead the status of such a member in a node's view
  */
 export function groupsAgree(dead: string): ClusterLaws {
   return {
@@ -84,9 +84,9 @@ export const RUMOR_REACHES_ALL: ClusterLaws = {
 };
 
 /**
- * The promise of consensus. Voters are the first nodes.
- * @param voters the parameter with their number
- * @param spare how many of them may be missing
+ * The liveness property of consensus. The voters are the nodes with the lowest ids.
+ * @param voters the parameter that counts them
+ * @param spare how many of them may be down
  * @param hasAll whether a node knows all decisions
  */
 export function decisionsArrive(

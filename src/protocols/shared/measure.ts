@@ -86,10 +86,10 @@ export function finiteOrNull(value = NaN): number | null {
 }
 
 /**
- * The cause of a failover that cannot come.
- * @param deciders "masters"
+ * Explains that a failover is impossible for lack of a majority.
+ * @param deciders a plural noun, such as "masters"
  */
 export function noMajority(up: number, all: number, deciders: string): string {
   if (up === 0) return `none of the ${all} ${deciders} is up`;
-  return `only ${up} of ${all} ${deciders} ${up === 1 ? "is" : "are"} up, which is no majority`;
+  return `only ${up} of ${all} ${deciders} ${up === 1 ? "is" : "are"} up, which is not a majority`;
 }

@@ -28,17 +28,21 @@ export const memberlistParameters = {
   subjects,
   probeInterval: { ...probeInterval, tunable: [750, 1000, 2000] },
   probeTimeout,
-  indirectChecks: whole("helpers asked when a ping is not answered", [3, 0, 16], "nodes"),
+  indirectChecks: whole(
+    "nodes asked to probe indirectly when a ping times out",
+    [3, 0, 16],
+    "nodes",
+  ),
   suspicionMult: {
     ...whole(
-      "the shortest suspicion lasts this number times log10(nodes) probe intervals; this number minus 2 confirmations count",
+      "the minimum suspicion timeout is suspicionMult * log10(nodes) probe intervals, reached after suspicionMult - 2 confirmations",
       [4, 1, 100],
       "",
     ),
     tunable: [2, 3, 4, 5, 6],
   },
   suspicionMaxTimeoutMult: whole(
-    "longest suspicion as a multiple of the shortest one",
+    "maximum suspicion timeout as a multiple of the minimum",
     [6, 1, 20],
     "",
   ),
@@ -48,34 +52,34 @@ export const memberlistParameters = {
     "",
   ),
   retransmitMult: whole(
-    "a node sends an item of news this number times log10(nodes) times",
+    "a node sends each update retransmitMult * log10(nodes) times",
     [4, 0, 20],
     "",
   ),
   gossipInterval: whole(
-    "time between two packets of gossip, while there is news",
+    "time between gossip packets while updates are queued",
     [200, 20, 60_000],
     "ms",
   ),
-  gossipNodes: whole("nodes that get a packet in each gossip interval", [3, 0, 24], "nodes"),
+  gossipNodes: whole("nodes to gossip to per interval", [3, 0, 24], "nodes"),
   gossipToTheDeadTime: whole(
-    "time for which a dead node still gets gossip",
+    "how long a dead node still receives gossip",
     [30_000, 0, 3_600_000],
     "ms",
   ),
   pushPullInterval: whole(
-    "time between two exchanges of full state; it grows above 32 nodes; 0 = never",
+    "time between full state syncs, scaled up above 32 nodes; 0 = never",
     [30_000, 0, 3_600_000],
     "ms",
   ),
-  udpBufferSize: whole("largest size of a packet", [1400, 500, 65_000], "bytes"),
-  tcpPings: onOff("whether a node also pings over TCP when it asks helpers", 1),
-  nacks: onOff("whether helpers report a missing answer", 1),
+  udpBufferSize: whole("maximum packet size", [1400, 500, 65_000], "bytes"),
+  tcpPings: onOff("whether a node also pings over TCP during an indirect probe", 1),
+  nacks: onOff("whether indirect probers report a missing ack", 1),
   buddy: onOff("whether a ping to a suspect carries the suspicion", 1),
   ...memberSizes,
   backgroundLoad,
   reconnectInterval: whole(
-    "time between two attempts to call a failed member, 30 s in Serf and Consul; 0 = never, as in memberlist alone",
+    "time between attempts to reconnect to a failed member, 30 s in Serf and Consul; 0 = never, as in plain memberlist",
     [0, 0, 3_600_000],
     "ms",
   ),
@@ -138,12 +142,12 @@ export const memberlistState: Model<Name> = {
 /** Periods until a crashed node is probed, with few exceptions, and gossip intervals until news has reached all. */
 const PROBED_PERIODS = 18;
 const SPREAD_BEATS = 10;
-/** Intervals in which some member reconnects to a lone failed one, in 19 of 20 cases. */
+/** Reconnect intervals within which some member contacts a lone failed node, with 95 % probability. */
 const RECONNECTS = 3;
-/** Up to here a suspicion may lack the confirmations that shorten it. */
+/** In clusters up to this size, a suspicion may not get the confirmations that shorten it. */
 const FEW_NODES = 32;
 
-/** A probe, a suspicion and its gossip. A node that returns may wait for an exchange of full state. */
+/** Periods needed for a probe, the suspicion timeout and gossip. A returning node may also wait for a full state sync. */
 export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Name>): number {
   const { suspicionMult, suspicionMaxTimeoutMult, gossipInterval, pushPullInterval } = parameters;
   const shortest = suspicionMult * Math.max(1, Math.log10(nodes));
@@ -161,7 +165,7 @@ function manyTransmits({
 }: Pick<TimedRun<Name>, "nodes" | "parameters">): string | undefined {
   const transmits = retransmitLimit({ nodes, parameters });
   if (transmits <= TRANSMITS_MAX) return undefined;
-  return `memberlist sends news ${transmits} times (retransmitMult), the model only ${TRANSMITS_MAX} times`;
+  return `memberlist sends each update ${transmits} times (retransmitMult), the model only ${TRANSMITS_MAX} times`;
 }
 
 /** Members that have declared each other dead do not call each other. */
@@ -175,12 +179,12 @@ function staysSplit({
   const { reconnectInterval, joinInterval = 0, gossipToTheDeadTime } = parameters;
   if (reconnectInterval > 0 || joinInterval > 0 || cutMs <= gossipToTheDeadTime) return undefined;
   return (
-    "memberlist alone does not call members that it has declared dead, so the sides of a long partition stay apart; " +
+    "memberlist alone does not contact members that it has declared dead, so the sides of a long partition stay apart; " +
     "Serf and Consul reconnect (--set reconnectInterval=30s)"
   );
 }
 
-/** The whole declaration of such a model, except its names and measures. */
+/** Everything that a memberlist model declares, except its names and measures. */
 export const memberlistModel = {
   ...swimShared,
   model: memberlistState,

@@ -19,7 +19,7 @@ export const ESTIMATE_MEASURES: Measures = {
   reached: ESTIMATE_REACHED,
   named: {
     errorRelativeRms: measure("share", "RMS error of the final estimates", "lower", {
-      label: "error of an estimate",
+      label: "estimation error",
       says: "estimates are off by #",
       hasCurve: true,
     }),
@@ -47,29 +47,29 @@ export const ELECTION_MEASURES: Measures = {
     }),
     leaderlessMs: measure("ms", "from the loss of a leader until the next one, mean", "lower", {
       label: "time without a leader",
-      says: "a new leader is there after #",
+      says: "a new leader is elected after #",
       otherwise: "no leader is replaced",
       from: "leaderlessSteps",
     }),
     newAgreement: measure(
       "time",
-      "from the end of an agreement until all follow one leader again, mean",
+      "from losing agreement until all nodes follow one leader again, mean",
       "lower",
       {
         label: "time until all follow one leader again",
         says: "all follow one leader again after #",
-        otherwise: "no agreement ends and is reached again",
+        otherwise: "agreement is not lost and regained",
         from: "newAgreementSteps",
       },
     ),
     leadersMax: measure(
       "number",
-      "most nodes that lead at one time, after the first agreement",
+      "peak number of simultaneous leaders after the first agreement",
       "lower",
       {
-        label: "leaders at one time",
-        says: "# leaders at one time",
-        one: "# leader at one time",
+        label: "simultaneous leaders",
+        says: "# simultaneous leaders",
+        one: "# leader at a time",
       },
     ),
   },

@@ -21,13 +21,13 @@ const VOTE_BYTES = 128;
 export const pbftParameters = {
   ...decisionParameters,
   validators: whole(
-    "nodes that vote (the first nodes); the others only learn the decisions",
+    "number of voting nodes (the lowest ids); the others only learn the decisions",
     [31, 1, 1023],
     "nodes",
   ),
-  window: whole("most undecided entries at one time", [16, 1, 32], "entries"),
+  window: whole("maximum number of undecided entries in flight", [16, 1, 32], "entries"),
   viewTimeout: whole(
-    "how long a validator waits for a decision before it asks for another primary",
+    "how long a validator waits for a decision before requesting a view change",
     [2000, 10, 600_000],
     "ms",
   ),
@@ -42,7 +42,7 @@ export const pbftParameters = {
     "nodes",
   ),
   mergeWait: whole(
-    "how long a validator collects votes for one message; 0 = one message for each vote",
+    "how long a validator batches votes; 0 = one message per vote",
     [0, 0, 60_000],
     "ms",
   ),
@@ -69,15 +69,15 @@ export const pbftMeasures = decisionMeasures({
     views: viewsBegun,
   }),
   named: {
-    prePrepares: measure("number", "proposals that were sent"),
-    prepares: measure("number", "prepare votes that were sent"),
-    commits: measure("number", "commit votes that were sent"),
-    viewChanges: measure("number", "requests for another primary that were sent"),
-    newViews: measure("number", "messages in which a new primary took over"),
+    prePrepares: measure("number", "proposals sent"),
+    prepares: measure("number", "prepare votes sent"),
+    commits: measure("number", "commit votes sent"),
+    viewChanges: measure("number", "view-change requests sent"),
+    newViews: measure("number", "new-view messages sent"),
     duplicateShare: measure("share", "received votes that were duplicates", "lower", {
       population: "received votes",
     }),
-    views: measure("number", "primaries that took over from another", "lower"),
+    views: measure("number", "completed view changes", "lower"),
   },
 });
 

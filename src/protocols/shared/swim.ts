@@ -18,12 +18,12 @@ const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
 export const DATAGRAM_BYTES = 28 + 13;
 
 export const probeInterval = whole(
-  "time between two probes of a node; it is the period of the clock",
+  "time between a node's probes; sets the clock period",
   [1000, 20, 600_000],
   "ms",
 );
 export const probeTimeout = whole(
-  "how long a node waits for the answer to a ping before it asks helpers",
+  "how long a node waits for an ack before probing indirectly",
   [500, 10, 300_000],
   "ms",
 );
@@ -32,10 +32,14 @@ export const swimParameters = {
   subjects,
   probeInterval,
   probeTimeout,
-  indirectChecks: whole("helpers asked when a ping is not answered (k)", [3, 0, 32], "nodes"),
+  indirectChecks: whole(
+    "nodes asked to probe indirectly when a ping times out (k)",
+    [3, 0, 32],
+    "nodes",
+  ),
 };
 export const backgroundLoad = onOff(
-  "in a packet, news about a tracked node takes the bytes of news about all nodes that it represents",
+  "whether an update about a tracked node takes the packet space of all the nodes it represents",
   1,
 );
 
@@ -43,7 +47,7 @@ export const memberSizes = {
   nameBytes: whole("length of a node's name", [12, 1, 128], "bytes"),
   metaBytes: whole("size of a node's metadata", [100, 0, 512], "bytes"),
   stateLimit: whole(
-    "a longer exchange of full state is refused: 20 where it is encrypted, 40 after memberlist 0.6.0; 0 = no limit",
+    "size limit of a full state sync: 20 if encrypted, 40 after memberlist 0.6.0; 0 = no limit",
     [0, 0, 4096],
     "MiB",
   ),
@@ -64,8 +68,8 @@ export function hastyProbe({
   } = parameters;
   if (timeout < period || indirectChecks === 0) return undefined;
   return (
-    `probeTimeout (${timeout} ms) is as long as the period, probeInterval (${period} ms): ` +
-    "a probe fails before a helper can answer"
+    `probeTimeout (${timeout} ms) is not shorter than probeInterval (${period} ms): ` +
+    "a probe fails before an indirect ack can arrive"
   );
 }
 
@@ -99,7 +103,7 @@ export function refusedState(
   if (pushPullInterval === 0 || refusedMiB(settings) === 0) return undefined;
   const bytes = nodes * memberBytes(settings);
   return (
-    `exchanges of full state have ${formatNodes(nodes)} members and ${formatBytes(bytes)}, and are ` +
+    `full state syncs contain ${formatNodes(nodes)} members and ${formatBytes(bytes)}, and are ` +
     `refused beyond ${STATE_NODES_MAX} members or ${stateLimit} MiB (stateLimit)`
   );
 }
@@ -124,10 +128,10 @@ export const FALSE_BELIEFS_AT_END = measure(
 );
 
 const SWIM_MEASURES: Measures["named"] = {
-  newsCrowdedOut: measure("number", "pieces of news that did not fit into a packet", "lower", {
+  newsCrowdedOut: measure("number", "updates that did not fit into a packet", "lower", {
     total: true,
   }),
-  failedProbeRatio: measure("share", "probes without an answer", "lower", { population: "probes" }),
+  failedProbeRatio: measure("share", "unanswered probes", "lower", { population: "probes" }),
   falseSuspicions: measure("number", "suspicions of live nodes", "lower", { total: true }),
   refutations: measure("number", "suspicions that the suspect refuted"),
   healthyAccused: measure(
@@ -136,11 +140,11 @@ const SWIM_MEASURES: Measures["named"] = {
     "lower",
     { total: true },
   ),
-  exchangesRefused: measure("number", "exchanges of full state that were too long", "lower", {
+  exchangesRefused: measure("number", "full state syncs refused as too large", "lower", {
     total: true,
   }),
   falseBeliefsAtEnd: FALSE_BELIEFS_AT_END,
-  unhealthyNodesMax: measure("number", "most nodes with a local health score above 0"),
+  unhealthyNodesMax: measure("number", "peak number of nodes with a local health score above 0"),
 };
 
 /** Maps cells to values by name, except the first one, `probes`. */

@@ -23,32 +23,32 @@ import { modelField } from "./fields.js";
 /** BIP 324: length 3, header 1, type 1, tag 16. */
 const FRAME_BYTES = 21;
 
-/** The first parameters of such a protocol. */
+/** The leading parameters of every protocol in this family. */
 export const transactionParameters = {
   ...itemParameters,
   dialledMs: whole(
-    "mean time until a transaction is announced to a peer that the node dialled",
+    "mean delay before announcing a transaction to an outbound peer",
     [2000, 1, 60_000],
     "ms",
   ),
   callersMs: whole(
-    "mean time until a transaction is announced to all peers that dialled the node",
+    "mean delay before announcing a transaction to all inbound peers",
     [5000, 1, 60_000],
     "ms",
   ),
   callerWaitMs: whole(
-    "how long a node waits before it requests a transaction from a peer that dialled it",
+    "delay before requesting a transaction from an inbound peer",
     [2000, 0, 60_000],
     "ms",
   ),
-  checkMs: whole("time to check a transaction", [0, 0, 60_000], "ms"),
+  checkMs: whole("time to validate a transaction", [0, 0, 60_000], "ms"),
   txBytes: whole("size of a transaction", [400, 60, 400_000], "bytes"),
   hostile: share("share of nodes that announce transactions and never deliver them"),
 };
 type Name = keyof typeof transactionParameters;
 
 export const transactionKinds = {
-  inv: "announcements of ids",
+  inv: "transaction id announcements",
   getdata: "requests",
   tx: "transactions",
 };
@@ -87,7 +87,7 @@ const own: Measures["cells"] = [
 export const transactionCells: Measures["cells"] = [...itemCells, ...own];
 const read = cellReader(transactionCells);
 
-/** The first fields of such a protocol. */
+/** The leading fields of every protocol in this family. */
 export function transactionFields(): FieldSpec[] {
   return [...itemFields(), modelField("relayed", { digest: false })];
 }
@@ -97,15 +97,11 @@ const ANNOUNCING = ["Inv", "Reqrecon", "Sketch", "Reqsketchext", "Reconcildiff"]
 
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
-  messagesPerReachable: measure(
-    "number",
-    "sent or received by a node that others dialled",
-    "lower",
-  ),
-  messagesPerOther: measure("number", "sent or received by a node that cannot be dialled", "lower"),
+  messagesPerReachable: measure("number", "messages sent or received per reachable node", "lower"),
+  messagesPerOther: measure("number", "messages sent or received per unreachable node", "lower"),
   idsPerLink: measure(
     "number",
-    "times that the id of a transaction crosses a link, requests included",
+    "times a transaction id crosses a link, including requests",
     "lower",
   ),
   firstInvMs: measure("ms", "until the first node announces a transaction"),
@@ -144,7 +140,7 @@ export const transactionMeasures: Measures = {
   },
 };
 
-/** The entries that the declarations of all such protocols share. */
+/** Declaration entries shared by all protocols in this family. */
 export const transactionRelay = {
   ...itemRelay,
   // GETDATA_TX_INTERVAL of node/txdownloadman.h.

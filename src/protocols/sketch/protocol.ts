@@ -16,7 +16,7 @@ type Cells = [number, number, number, number, number, number, number];
 
 const named: Measures["named"] = {
   errorRelativeRms: {
-    label: "error of an estimate",
+    label: "estimation error",
     says: "estimates are off by #",
     unit: "share",
     better: "lower",
@@ -71,7 +71,7 @@ export default defineProtocol({
     derive(cells, first) {
       const [converged, estimates, squares, least, most, , living] = cells as unknown as Cells;
       const [, , , , , truth] = first as unknown as Cells;
-      // The first figures were computed around 0, and all later ones around the true value.
+      // The first sample measures deviations from 0, and later samples from the true value.
       const square =
         cells === first ? squares - 2 * truth * estimates + living * truth * truth : squares;
       return {

@@ -21,7 +21,7 @@ const THIRD_BYTES = 8;
 export default defineProtocol({
   title: "SWIM",
   summary:
-    "members ping each other, ask helpers when no answer comes, and spread verdicts with pings",
+    "members ping each other, probe indirectly after a timeout, and piggyback updates on pings",
   answer: DETECTOR_ANSWERS,
   source: "Das, Gupta, Motivala 2002, SWIM",
   parameters: {
@@ -40,11 +40,11 @@ export default defineProtocol({
       tunable: [0, 3, 5, 10, 25],
     },
     retransmitMult: whole(
-      "a node sends an item of news this number times log10(nodes) times; 0 = never",
+      "a node sends each update retransmitMult * log10(nodes) times; 0 = never",
       [4, 0, 8],
       "",
     ),
-    piggybackMax: whole("most pieces of news in one message", [6, 1, 100], "pieces"),
+    piggybackMax: whole("maximum updates piggybacked per message", [6, 1, 100], "pieces"),
     backgroundLoad,
   },
   ...swimShared,

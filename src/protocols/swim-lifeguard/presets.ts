@@ -26,7 +26,7 @@ export const presets: Presets = {
     usualNodes: 100,
   },
   "consul-wan": {
-    summary: "servers of all data centres in one pool, as Consul sets memberlist up for the WAN",
+    summary: "Consul's WAN pool: the servers of all data centres, with its memberlist settings",
     parameters: {
       probeInterval: 5000,
       probeTimeout: 3000,

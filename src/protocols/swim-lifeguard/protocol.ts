@@ -8,7 +8,7 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 export default defineProtocol({
   title: "SWIM with Lifeguard (memberlist)",
   summary:
-    "SWIM as in Consul and Serf: with local health, suspicions that confirmations shorten, and extra gossip",
+    "SWIM as in Consul and Serf: adds local health, dynamic suspicion timeouts and dedicated gossip",
   answer: {
     ...DETECTOR_ANSWERS,
     pause: ["falseAlarmsPerNodeHour", "falseBeliefsAtEnd", "bytesPerNodeSecond"],

@@ -4,7 +4,7 @@ import type { Presets } from "../../simulator/settings/preset.js";
 export const presets: Presets = {
   weave: {
     summary:
-      "a mesh of Weave's peers, three links each: changes after a second, everything every 30 s",
+      "a Weave mesh with three links per peer: changes are broadcast after 1 s, the full topology every 30 s",
     parameters: { gossipInterval: 30_000, broadcast: "on" },
     network: {
       topology: "k-out",

@@ -20,18 +20,21 @@ const SUMS = ["byBroadcast", "byGossip", "outdatedMs", "broadcastBytes", "gossip
 const parameters = {
   links: whole("links that go down and up, spread over the peers", [8, 1, 16], "links"),
   changes: whole(
-    "changes of these links; a link goes down and up in turn",
+    "number of link changes; each link alternates between down and up",
     [16, 1, 255],
     "changes",
   ),
   changeInterval: whole("time between changes", [5000, 1, 3_600_000], "ms"),
   atOnce: whole("links that change at the same time", [1, 1, 16], "links"),
   gossipInterval: whole(
-    "time between two exchanges of the whole topology",
+    "time between exchanges of the whole topology",
     [30_000, 1000, 3_600_000],
     "ms",
   ),
-  broadcast: onOff("changes are sent after a second, not only in the next exchange", 1),
+  broadcast: onOff(
+    "whether changes are broadcast after a second instead of waiting for the next exchange",
+    1,
+  ),
 };
 type Name = keyof typeof parameters;
 
@@ -117,7 +120,7 @@ const declared = counters.measures({
   outdatedMsMean: counters.mean("outdatedMs", DELIVERIES, {
     unit: "ms",
     better: "lower",
-    meaning: "that a peer routes without a change, mean",
+    meaning: "that a peer keeps using outdated routes after a change, mean",
     population: "deliveries",
     unfinished: ["residue"],
   }),
@@ -143,7 +146,7 @@ const measures: Measures = { ...declared, histograms: 1, reached: "know all chan
 export default defineProtocol({
   title: "Weave's mesh of peers that gossip their links",
   summary:
-    "a peer sends changes of its links to its neighbours, which pass them on; at times peers exchange everything",
+    "peers broadcast link changes through their neighbours, and periodically exchange the full topology",
   answer: {
     calm: ["learnMsP99", "residue", "bytesPerNodeSecond"],
     // Changes of a peer that is down reach nobody.
@@ -165,7 +168,7 @@ export default defineProtocol({
   fields: () => [],
   outsideDomain: ({ nodes }) =>
     nodes > PEERS_MAX
-      ? `Weave numbers its peers with 12 bits: more than ${PEERS_MAX} collide`
+      ? `Weave's short peer ids have 12 bits, so they collide with more than ${PEERS_MAX} peers`
       : undefined,
   measures,
   wireBytes: () => ({ rumor: MESSAGE_BYTES, control: MESSAGE_BYTES }),

@@ -65,6 +65,11 @@ describe("halfLinks", () => {
   it("links no pair twice, even when few nodes are reachable", () => {
     const csr = reachableOverlay(300, 12, 27, 1);
     const { rows } = sides(csr, halfLinks(csr));
+    rows.forEach(({ dialled, callers }, node) => {
+      const peers = [...dialled, ...callers];
+      expect(peers, `peers of node ${node}`).toEqual([...new Set(peers)]);
+      expect(peers).not.toContain(node);
+    });
     expect(Math.max(...rows.map(({ dialled }) => dialled.length))).toBe(12);
   });
 

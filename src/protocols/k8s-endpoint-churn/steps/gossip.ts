@@ -1,6 +1,6 @@
 /**
- * Changes over memberlist. A node sends each new change in a limited number of packets. Periodically two nodes exchange
- * their full state, over TCP.
+ * Spreads endpoint changes over memberlist. A node retransmits each new change a limited number of times, and
+ * periodically exchanges its full state with a peer over TCP.
  */
 import { MORTAL, getU32, isDownNow, isDue, trackedNode } from "../../../../assembly/internal";
 import { coin } from "../../shared/steps/coin";
@@ -10,16 +10,17 @@ import { Changes, Exchange, Mode, Node, c, lowestBit, nodes, now, period, settin
 import { listBytes, recordBytes } from "./bytes";
 import { deathOf, goneFor, isEndpoint, returnOf } from "./truth";
 
+/** Random stream that staggers the nodes' full state exchanges. */
 const EXCHANGE_PHASE = 42;
-/** Nodes that are asked to report a dead one, and the step from one to the next. */
-const REPORTERS = 64;
-const REPORTER_STEP = 7919;
-/** Purpose of the random number that gives one of many records a place in a packet; its low bits number the change. */
-const PLACES = 0xf6300000;
+/** The search for a live reporter tries this many nodes, a prime stride apart. */
+const REPORTER_ATTEMPTS = 64;
+const REPORTER_STRIDE = 7919;
+/** Random stream that decides whether an oversized change gets into a packet. The low bits hold the change. */
+const INCLUSION_DRAW = 0xf6300000;
 
 /**
- * A node learns of a change. With gossip it queues the change for its packets.
- * @returns whether it is new
+ * Records a change at a node and, in gossip mode, queues it for transmission.
+ * @returns whether the change was new
  */
 export function learn(node: Node, change: u32): bool {
   if (node.heard.has(change)) return false;
@@ -31,7 +32,7 @@ export function learn(node: Node, change: u32): bool {
 }
 /**
  * Removes what the node knows from `changes`, and learns the rest.
- * @returns whether there was any
+ * @returns whether any change was new
  */
 export function learnAll(node: Node, changes: Changes): bool {
   changes.deleteAll(node.heard);
@@ -40,56 +41,69 @@ export function learnAll(node: Node, changes: Changes): bool {
   return true;
 }
 
-/** When memberlist has found a dead node, a live node reports it. A node that returns reports itself. */
+/** Starts the gossip about tracked nodes that were declared dead, were drained, or have returned. */
 export function announceNodes(): void {
+  // No node can fail in this trial.
   if (getU32(c, MORTAL) == 0) return;
-  for (let s = 0; s < settings.subjects; s++) {
-    const isGone = goneFor(s) > 0;
-    const isNews = isGone ? goneFor(s) > shard.detectTicks || shard.gone[s].isDrained : shard.happened.has(returnOf(s));
-    if (!isNews) continue;
-    let reporter = nodes[trackedNode(c, settings.subjects, s)];
-    for (let next = 0; next < REPORTERS && isDownNow(c, reporter) == 1; next++) {
-      reporter = nodes[(reporter + REPORTER_STEP) % nodes.length];
+  for (let subject = 0; subject < settings.subjects; subject++) {
+    if (goneFor(subject) > 0) {
+      const isDetected = goneFor(subject) > shard.detectTicks || shard.gone[subject].isDrained;
+      if (isDetected) announceChange(subject, deathOf(subject));
+    } else if (shard.happened.has(returnOf(subject))) {
+      announceChange(subject, returnOf(subject));
     }
-    if (shard.has(reporter) && reporter.isAwake) learn(reporter, isGone ? deathOf(s) : returnOf(s));
   }
 }
 
-/** memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit, lost or not. */
+/** A tracked node reports its own change if it is up. Otherwise another live node reports it. */
+function announceChange(subject: u32, change: u32): void {
+  let reporter = nodes[trackedNode(c, settings.subjects, subject)];
+  for (let attempt = 0; attempt < REPORTER_ATTEMPTS && isDownNow(c, reporter) == 1; attempt++) {
+    reporter = nodes[(reporter + REPORTER_STRIDE) % nodes.length];
+  }
+  if (shard.has(reporter) && reporter.isAwake) learn(reporter, change);
+}
+
+/** One gossip interval of a node: a packet to each chosen peer, and a full state exchange if one is due. */
 export function gossip(node: Node): void {
-  const exchanges = isDue(c, node, shard.exchangePeriods, EXCHANGE_PHASE);
+  const isExchangeDue = isDue(c, node, shard.exchangePeriods, EXCHANGE_PHASE);
   let bytes = fillPacket(node);
-  if (bytes == 0 && !exchanges) return;
+  if (bytes == 0 && !isExchangeDue) return;
   const peers = node.choosePeers();
-  if (peers.length > 0 && exchanges) exchange(node, peers[0]);
+  if (peers.length > 0 && isExchangeDue) exchange(node, peers[0]);
   for (let i = 0; i < peers.length && bytes > 0; i++) {
+    // `packet` has its own type because it is empty in other modes. In gossip mode it has the layout of Changes.
     node.send.packet(peers[i], { changes: node.packet as u32 as Changes }, { bytes: Math.floor(bytes) });
+    // Each packet uses up one transmit of its changes, even if it is lost (memberlist's queue.go, GetBroadcasts).
     for (let word = 0; word < sizes.words; word++) lower(node.transmits[word], sizes.digits, node.packet.words[word]);
     if (i + 1 < peers.length) bytes = fillPacket(node);
   }
 }
 
 /**
- * Chooses the changes of the next packet, starting at a word that moves with each interval. When more nodes are gone
- * than fit, a random number decides whether the news of the tracked node is included.
- * @returns bytes; 0 for no packet
+ * Fills `node.packet` with queued changes. The queue holds 32 changes per word, and the scan starts at a different word
+ * in each interval so that no word is starved.
+ * @returns the packet's size in bytes; 0 if nothing is queued
  */
 function fillPacket(node: Node): f64 {
   const limit = settings.packetBytes;
-  const first = (node + Math.floor(now / period)) % sizes.words;
+  const firstWord = (node + Math.floor(now / period)) % sizes.words;
   let bytes = 0.0;
   for (let step = 0; step < sizes.words; step++) {
-    const word = (first + step) % sizes.words;
+    const word = (firstWord + step) % sizes.words;
     node.packet.words[word] = 0;
     for (let queued = countingDown(node.transmits[word], sizes.digits); queued != 0; queued &= queued - 1) {
       const change = 32 * word + lowestBit(queued);
-      const size = recordBytes(change);
-      // One endpoint is always sent, however large. Of the nodes that a tracked node represents, as many are sent as
-      // fit.
-      const fitting = isEndpoint(change) ? size : Math.min(size, limit);
-      if (bytes + fitting > limit && bytes > 0) continue;
-      bytes += fitting;
-      if (fitting == size || coin(c, PLACES | change, node) < fitting / size) node.packet.add(change);
+      const fullBytes = recordBytes(change);
+      // A tracked node's change stands for many nodes, so it can be cut to the packet size. An endpoint is never cut.
+      const sentBytes = isEndpoint(change) ? fullBytes : Math.min(fullBytes, limit);
+      // The first change is always sent, however large.
+      if (bytes + sentBytes > limit && bytes > 0) continue;
+      bytes += sentBytes;
+      // If only a share of the represented nodes fits, the tracked node is among them with that probability.
+      if (sentBytes == fullBytes || coin(c, INCLUSION_DRAW | change, node) < sentBytes / fullBytes) {
+        node.packet.add(change);
+      }
     }
   }
   return bytes;

@@ -174,17 +174,17 @@ it("names the function that a message, a gauge or an offered measure lacks", () 
 it.each<[object, string]>([
   [{ mesages: {} }, "it has no entry mesages; did you mean messages?"],
   [{ measuredAs: "rumour" }, "got rumour; did you mean rumor?"],
-  [{ measuredAs: "rumor" }, 'a rumor needs the messages that carry it, such as copies: ["vote"]'],
-  [{ measuredAs: undefined, counts: { a: "" } }, "counts and gauges need measuredAs"],
+  [
+    { measuredAs: "rumor" },
+    'a rumor model must list the messages that carry the rumor, such as copies: ["vote"]',
+  ],
+  [{ measuredAs: undefined, counts: { a: "" } }, "counts and gauges require measuredAs"],
   [
     { measuredAs: "detector", counts: { falseAlarms: "" } },
-    "the measure falseAlarms exists already",
+    "the measure falseAlarms already exists",
   ],
   [{ copies: ["vot"] }, "copies: vot is not a message; did you mean vote?"],
-  [
-    { node: { "a-b": "u32" } },
-    'node must be a mapping with names of letters and digits, got "a-b"',
-  ],
+  [{ node: { "a-b": "u32" } }, 'node must be a mapping with alphanumeric keys, got "a-b"'],
   [
     { node: { a: "u32 durabel" } },
     'a must be a type like "u32" or "Node?[8]" or "Node[<=8]", got "u32 durabel"',
@@ -192,11 +192,11 @@ it.each<[object, string]>([
   [{ node: { a: "Rol" } }, "a: there is no type Rol; did you mean Role?"],
   [{ node: { a: "u8[sise]" } }, "a: sise is neither a parameter nor a size; did you mean size?"],
   [{ node: { a: "bits" } }, 'a: a set needs its size, as in "bits[nodes]"'],
-  [{ node: { a: "bits?[4]" } }, "a: only a number can have ? or a number of bits"],
+  [{ node: { a: "bits?[4]" } }, "a: only a number can be nullable (?) or have a bit width"],
   [{ node: { a: "f64?" } }, "a: f64 cannot be null"],
-  [{ node: { a: "u32:33" } }, "a: only whole numbers without a sign can name their bits"],
+  [{ node: { a: "u32:33" } }, "a: a bit width requires an unsigned integer type"],
   [{ node: { a: "u32:3[4]" } }, "a: the entries of a list must have 8, 16 or 32 bits"],
-  [{ node: { row: { a: "u16 @0.20" } } }, "row.a crosses the border of a word"],
+  [{ node: { row: { a: "u16 @0.20" } } }, "row.a crosses a word boundary"],
   [{ node: { a: "u8", row: { a: "u8" } } }, "the name a is taken"],
   [
     { node: { row: { a: "u8 durable", b: "u8" } } },
@@ -208,7 +208,7 @@ it.each<[object, string]>([
   ],
   [{ types: { A: { next: "A" } } }, "A contains itself"],
   [{ types: { Node: { a: "u8" } } }, "the name Node is taken"],
-  [{ messages: { a: "b" } }, 'messages.a must be members or an earlier message, got "b"'],
+  [{ messages: { a: "b" } }, 'messages.a must list members or name an earlier message, got "b"'],
   [{ messages: { a: { from: "Node" } } }, "a.from: every message has this name already"],
   [{ timers: { vote: {} } }, "vote and vote have the same name or number"],
   [{ numbers: { vote: 64 } }, "the number of vote must be from 1 to 63, got 64"],

@@ -67,7 +67,7 @@ describe("failure detectors", () => {
   it("have notes on the cheapest, the next faster one, and the limits of a short run", () => {
     expect(notes[0]).toBe("Phi 8 is cheaper: 4.2 KiB/s per node instead of 166 KiB/s.");
     expect(notes[1]).toBe(
-      "SWIM 75 is faster (1.57 s), but worse on false alarms per node and hour (0.55).",
+      "SWIM 75 is faster (1.57 s), but worse on false alarms per node per hour (0.55).",
     );
     expect(facts[1]).toMatch(/^False alarms .* none seen \(up to [\d,.]+ possible\)$/);
   });
@@ -249,12 +249,12 @@ describe("one model's own measure", () => {
             unit: "time",
             better: "lower",
             meaning: "",
-            says: "a new master is there after #",
+            says: "a new master is elected after #",
           },
         },
       },
     ]);
-    expect(sentence).toBe("A new master is there after 22.9 s.");
+    expect(sentence).toBe("A new master is elected after 22.9 s.");
   });
 });
 
