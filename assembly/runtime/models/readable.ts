@@ -1,4 +1,4 @@
-/** What lowered steps call for sizes, `Math`, `seeded` and some members of a node. See src/simulator/compile/lower. */
+/** Runtime support for lowered steps: sizes, `Math`, `seeded` and some node members. See src/simulator/compile/lower. */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
 import { permute, permuteInverse } from "../../kernels/permutation";
 import { threefry, threefrySecond } from "../../kernels/random";

@@ -1,6 +1,4 @@
-/**
- * First values of the nodes of an aggregation, and the table of cells that its figures add up in.
- */
+/** Initial node values for aggregation protocols, and access to the cells in which measures accumulate. */
 import { addF64, getF64, getU32, setF64, toF64 } from "../../memory";
 import { threefry } from "../../kernels/random";
 import { CELLS_AT, FIRST_CELLS_AT, LAST_CELLS_AT, NODES, ORIGIN, SEED } from "../layout/context";

@@ -1,6 +1,6 @@
 /**
- * Messages that a connection held, or gave up. A held message is lost when one of its nodes goes down meanwhile. A sender
- * that asks for it (BREAK_KIND) gets a timer for each message that a connection loses, with the peer as its payload.
+ * Handles messages that a connection delays or gives up on. A held message is lost if either node goes down in the
+ * meantime. If BREAK_KIND is set, the sender gets a timer for each lost message, with the peer as its payload.
  */
 import { getU32, setU32 } from "../../memory";
 import {
@@ -46,7 +46,7 @@ export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
   return ticks > latency ? ticks : latency;
 }
 
-/** The departure of a message for which its sender's queue has no room. A program learns of that as of a lost datagram. */
+/** Drops a message because the sender's queue is full. A program sees this like a lost datagram. */
 export function refuse(c: u32): u32 {
   if (getU32(c, BREAK_KIND) != getU32(c, RETURN_KIND)) setU32(c, LEAVING_BREAK, 1);
   return DROPPED;
@@ -94,7 +94,10 @@ export function ticksUntilBreak(c: u32, m: u32): u32 {
   return reset > left && left >= getU32(c, STRETCH_TICKS) ? left : answerAfter(c, m, reset);
 }
 
-/** The receiver may go down again before it answers. So the host of programs must know that this is no timeout. */
+/**
+ * Marks the packet as reset rather than timed out. The program host cannot infer this, since the receiver may be down
+ * again.
+ */
 function answerAfter(c: u32, m: u32, ticks: u32): u32 {
   if (getU32(c, BREAK_KIND) == getU32(c, RETURN_KIND)) setU32(m, PACKET_HANDLE, getU32(m, PACKET_HANDLE) | RETURNS_EARLY);
   return ticks;

@@ -57,8 +57,8 @@ export function comesOverLink(c: u32, m: u32): bool {
 }
 
 /**
- * Returns a request (Protocol.returns) to its sender, because the receiver will never answer. It arrives when the
- * sender's timeout ends. So the many requests with an answer need no timer.
+ * Returns a request (Protocol.returns) to its sender when the timeout expires, because the receiver will never answer.
+ * This saves setting a timer for the many requests that are answered.
  */
 export function leaveUnanswered(c: u32, m: u32): void {
   const limit = getU32(c, RETURN_TICKS);

@@ -1,7 +1,7 @@
 /**
- * Keeps the order when a node has more busy connections than its table holds. For each connection that it closes, the node
- * notes when the last message arrives. Later messages to that peer wait for this tick. In a large network peers share
- * their cells, as in a count-min sketch. So a full table can make a message late, but never lets it pass another.
+ * Preserves message order when a node has more busy connections than its table holds. On evicting a connection, the
+ * node records when its last message arrives, and later messages to that peer wait until then. In a large network peers
+ * share cells, as in a count-min sketch. A full table can therefore delay a message, but never reorder it.
  */
 import { getU32, mul32, mulHigh, setU32 } from "../../memory";
 import { BUSY_CLOSED, FORGOTTEN_AT, FORGOTTEN_WORDS, HAS_TAILS, NODES } from "../layout/context";

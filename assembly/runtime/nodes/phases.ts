@@ -1,6 +1,6 @@
 /**
- * Walks over the awake nodes of a shard whose period began `lag` ticks ago, by their places in the list by phase. It has
- * no cursor in the context, so a walk may run within a turn, or within another walk.
+ * Iterates over a shard's awake nodes whose period began `lag` ticks ago, by index into the phase-sorted list. It keeps
+ * no cursor in the context, so iterations can be nested or run during a turn.
  */
 import { getU32 } from "../../memory";
 import { EVENT_CLOCK, MORTAL, PAUSES_NOW, PERIOD, PHASE_NODES_AT, ROWS, TIMER_KIND } from "../layout/context";

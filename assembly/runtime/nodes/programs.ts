@@ -25,7 +25,7 @@ const WINDOW_ROUND_TRIPS: f64 = 2.0;
 /** One stream fills this share of a link's queue, so datagrams beside a few streams are not dropped. */
 const QUEUE_SHARE: f64 = 0.25;
 
-/** A datagram: the network may lose it. */
+/** Sends a datagram, which the network may lose. */
 export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32): void {
   const latency = latencyOf(c, from, to, PACKET, NO_EDGE);
   writePacket(postOne(c, from, to, PACKET | COPY, 0, bytes, NO_LINK, latency), handle, bytes);

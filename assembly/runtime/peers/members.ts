@@ -1,6 +1,6 @@
 /**
- * Random choices among the members for SWIM and for protocols on top of it, where each member knows all others:
- * partners of gossip and of exchanges, and the times of exchanges. Uniform over all others.
+ * Uniform random choices for SWIM-based protocols, where every member knows all others: gossip partners, state-exchange
+ * partners and exchange times.
  */
 import { div32, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../../memory";
 import { drawBelow } from "../../kernels/random";

@@ -1,6 +1,6 @@
 /**
- * How contacts (contacts.ts) wait in the wheel. A contact is in the list of the first tick of its stretch, so that few
- * lists are written in turn. The receiver sorts the contacts of a stretch by tick, in its own cache.
+ * Stores contacts (contacts.ts) in the wheel. Each goes into the list for the first tick of its stretch, so that few
+ * lists are written at a time. The receiver then sorts a stretch's contacts by tick, within its own cache.
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";
@@ -65,8 +65,8 @@ function sortStretch(c: u32): void {
 }
 
 /**
- * A worker keeps the chunks that it has read, because they are in its cache. It does not while it has kept many more
- * chunks of another worker than that worker has kept of its chunks. The other worker then takes them back.
+ * Whether this worker may keep the chunks that it read from another worker, which are now in its cache. If the exchange
+ * between the two has become too unbalanced, the other worker reclaims them instead.
  */
 function mayKeep(c: u32, from: u32): bool {
   const worker = getU32(c, WORKER);

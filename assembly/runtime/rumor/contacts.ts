@@ -1,11 +1,10 @@
 /**
- * A rumor that spreads by single calls, on an event clock where nothing is lost or observed (`contacts` in
- * src/simulator/engine/plan/plan.ts). Calls are answered from the state at the start of the tick. So the order of the contacts
- * of a tick changes nothing, and any worker may run any shard.
+ * Fast path for a rumor spread by single calls on the event clock, without loss or observation (`contacts` in
+ * src/simulator/engine/plan/plan.ts). Calls are answered from the state at the start of the tick, so their order within
+ * a tick does not matter and any worker may run any shard.
  *
- * While the rumor spreads, nobody can predict who knows it, nor can a processor. So the loops over contacts have no branch
- * that depends on it. They run blocks, and each does one thing: first drafts of what is sent are listed, by receiver,
- * sender and kind, and then all get their delays.
+ * Whether a node is informed is unpredictable, so the loops never branch on it. They work on blocks in separate passes:
+ * first list the outgoing messages ("drafts") by receiver, sender and kind, then assign all delays.
  */
 import { getBit, getU32, loadU32, mul32, mulHigh, setBit, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";
@@ -38,7 +37,10 @@ export function receiveContacts(c: u32): void {
   giveBack(c, first, getU32(list, LIST_END) - getU32(c, CHUNK_BYTES));
 }
 
-/** Nodes that know the rumor answer. Other nodes that get a copy are listed in the chunk. It has at most a block. */
+/**
+ * Informed nodes answer the chunk's calls. Uninformed nodes that receive a copy are listed in place, in the chunk,
+ * which holds at most one block.
+ */
 function answerChunk(c: u32, chunk: u32, end: u32): void {
   const start = chunk + CHUNK_HEADER_BYTES;
   const informed = field(c, INFORMED_FIELD);
@@ -89,7 +91,7 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   if (getU32(c, TICK) == 0 && shardOf(c, getU32(c, ORIGIN)) == getU32(c, SHARD)) {
     setBit(field(c, INFORMED_FIELD), getU32(c, ORIGIN));
   }
-  // Kind of the calls of a node without the rumor, which calls only when the protocol pulls; then of a node with it.
+  // The kind of call that an uninformed (`cold`) or informed (`hot`) node makes. The former calls only to pull.
   const cold: u32 = pulls == 1 ? ASKS : 0;
   const hot: u32 = pushes == 0 ? cold : cold | CARRIES;
   const row = lateRow(c, 0);

@@ -1,6 +1,6 @@
 /**
- * When the rumors of a stream are born: rumor r comes r intervals after the start, rounded down to whole
- * ticks. Rumors are numbered in the order of their birth, so every question is one about numbers.
+ * Creation times of a stream's rumors. Rumor r is born r intervals after the start, rounded down to whole ticks, so no
+ * per-rumor state is needed.
  */
 import { toF64, toU32 } from "../../memory";
 
