@@ -147,7 +147,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
       return { ...found, searched: search.ranges(), ...open, status };
     }
   } catch (error) {
-    throw signal.aborted ? new Interrupted("stopped before the answers were complete") : error;
+    throw signal.aborted ? new Interrupted("interrupted before the results were complete") : error;
   } finally {
     await pool.close();
   }
@@ -197,15 +197,17 @@ function checked(question: Question, nodes: number): Question {
   const { goals, stalls, pauseMs, machines, configuration } = question;
   for (const goal of goals.filter(isNeedlessGoal)) {
     needlessLimit(goal);
-    if (stalls === undefined) throw new InputError(`--goal: ${NEEDLESS} needs --stalls FILE`);
+    if (stalls === undefined) throw new InputError(`--goal: ${NEEDLESS} requires --stalls FILE`);
   }
   const { zones = 1, hosts, placement } = machines ?? {};
   for (const [flag, count] of [["--zones", zones] as const, ["--hosts", hosts ?? 1] as const]) {
     if (count > nodes)
-      throw new InputError(`${flag} must be at most the ${nodes} nodes, got ${count}`);
+      throw new InputError(`${flag} must not exceed the number of nodes (${nodes}), got ${count}`);
   }
   if (hosts !== undefined && hosts % zones !== 0) {
-    throw new InputError(`--hosts must be a multiple of the ${zones} zones, got ${hosts}`);
+    throw new InputError(
+      `--hosts must be a multiple of the number of zones (${zones}), got ${hosts}`,
+    );
   }
   if (
     hosts !== undefined &&
@@ -213,7 +215,7 @@ function checked(question: Question, nodes: number): Question {
     PRESETS[configuration.preset]!.network?.latency === "zones"
   ) {
     throw new InputError(
-      `--hosts needs --zones 2 or more, because the model of ${configuration.system.name} has several`,
+      `--hosts requires --zones 2 or more, because the ${configuration.system.name} model has several zones`,
     );
   }
   if (placement !== undefined && configuration.family !== "redis") {
@@ -244,12 +246,12 @@ function nodesOf(configuration: Configuration): number {
   const { size, system, settings, entries } = configuration;
   if (size === undefined) {
     const first = settings.flatMap(({ sources }) => sources)[0]?.at ?? entries[0]?.key;
-    const problem = `hearsay cannot tell the size of the cluster from this configuration of ${system.name}; add --nodes`;
+    const problem = `cannot determine the cluster size from this ${system.name} configuration; add --nodes`;
     throw first ? Text.of(first.file).failure(problem) : new InputError(problem);
   }
   const [min, max] = profileOf(configuration).nodes;
   if (size.nodes >= min && size.nodes <= max) return size.nodes;
-  const range = `${min} to ${formatCount(max)} nodes of ${system.name}, not ${size.nodes}`;
+  const range = `${min} to ${formatCount(max)} ${system.name} nodes, got ${size.nodes}`;
   throw (
     size.at?.failure(`advise supports ${range}; add --nodes`) ??
     new InputError(`--nodes: advise supports ${range}`)
@@ -328,20 +330,20 @@ function notesOf(
   const limits = [
     trials === undefined &&
       effort.crashes < CRASHES_MAX &&
-      `Only ${effort.crashes} trials with a crash and ${effort.start} of a pause fit into the time, so the intervals are wide. --trials runs more.`,
+      `Only ${effort.crashes} crash trials and ${effort.start} pause trials fit in the time budget, so the intervals are wide. Use --trials to run more.`,
     machines?.layout === undefined &&
       listedNodes(configuration).length > 0 &&
-      "The hosts of CLUSTER NODES are not used, because its lines do not show all slots, and the real address of each node.",
+      "Ignoring the hosts in CLUSTER NODES: the output must show all slots and each node's real address.",
     machines !== undefined &&
       effort.losses === 0 &&
       "The loss of a zone is not simulated, because it would take too long.",
     stalls !== undefined &&
       configuration.family === "etcd" &&
-      "etcd keeps its random timeouts until the next election, and the estimate takes new ones for each stall. So a real cluster can have fewer elections than even the lower bound.",
+      "etcd keeps its random timeouts until the next election, but the estimate picks new ones for each stall. A real cluster may therefore have fewer elections than even the lower bound.",
     ...profileOf(configuration).notes(cluster, system.name),
   ].filter((text) => text !== false);
   const down = listedNodes(configuration).filter(({ isDown }) => isDown && machines?.layout);
-  const others = down.length > 1 ? `, with ${down.length - 1} more` : "";
+  const others = down.length > 1 ? `, along with ${down.length - 1} more` : "";
   const downText = `This node is failed or disconnected, so it counts as down${others}.`;
   return [
     ...down.slice(0, 1).map(({ at }) => ({ text: downText, ...at })),

@@ -19,9 +19,9 @@ const ONLY_SYNTAX =
 const LINE_HEAD = /^(\s*(?:- +(?:name: +)?|export +|Environment=|ENV +)?)(["']?)$/;
 
 const OWN_FILES = {
-  consul: "a .hcl file in the folder of -config-dir",
+  consul: "a .hcl file in the -config-dir folder",
   redis: "the configuration file of each server",
-  etcd: "the file of --config-file, or as a flag",
+  etcd: "the --config-file file, or as a flag",
   cassandra: "cassandra.yaml",
 };
 

@@ -108,7 +108,7 @@ const DETECTOR = {
   words: {
     victim: "node",
     alarm: "a false alarm",
-    alarms: "false alarms per node and hour",
+    alarms: "false alarms per node per hour",
     needless: "false alarms",
   },
   times: KNOWN,
@@ -172,11 +172,11 @@ const consul: Profile = {
   ],
   notes: ({ parameters: { probeInterval, probeTimeout } }) => [
     probeInterval! < PROBE_MS_MIN &&
-      "The model was not compared with agents that probe more often than every 500 ms.",
+      "The model has not been validated against agents that probe more often than every 500 ms.",
     probeTimeout! >= probeInterval! &&
-      "probe_timeout is not below probe_interval, so a probe fails before a helper can answer.",
+      "probe_timeout is not below probe_interval, so a probe fails before an indirect probe can be answered.",
     "The results are valid for a quiet pool. The model has no bursts of joins and leaves.",
-    "This is the gossip of the agents. For the elections of the servers, add --pool raft.",
+    "These results cover gossip between agents. For server elections, add --pool raft.",
   ],
 };
 
@@ -236,12 +236,12 @@ const redis: Profile = {
   dials: [{ key: "cluster-node-timeout", values: roundTimes(500, 120_000) }],
   notes: (cluster, system) => [
     system === "Valkey" &&
-      "Valkey is simulated with the elections of 9.1. Older releases wait 0.5 to 1 s longer.",
+      "Valkey is simulated with the election rules of 9.1. Older releases wait 0.5 to 1 s longer.",
     cluster.nodes > SPLIT_VOTES_NODES &&
       cluster.parameters.replicas! > 0 &&
       "In the model a message takes at least 10 ms. On a faster network, fewer elections are lost after the loss of a zone.",
     cluster.nodes > 1024 &&
-      "Above 1,024 nodes the model's tables are reduced: a failover may be a second too late.",
+      "Above 1,024 nodes the model uses reduced tables, so failover times may be a second too long.",
   ],
 };
 
@@ -329,9 +329,9 @@ const consulRaft: Profile = {
   limits: ({ nodes }) => [nodes > 7 && "HashiCorp recommends at most 7 servers"],
   dials: [{ key: "raft_multiplier", values: steps(1, 10, 1) }],
   notes: ({ parameters }) => [
-    "Traffic is estimated for a nearly idle cluster. In a pause the whole server stands still; a slow disk alone holds up less.",
+    "Traffic is estimated for a nearly idle cluster. A pause freezes the whole server; a slow disk alone has less effect.",
     parameters.preVote === 1 &&
-      "A release of Consul without pre-votes needs longer for an election: add --set raft_prevote_disabled=true.",
+      "Elections take longer in Consul releases without pre-vote. For those, add --set raft_prevote_disabled=true.",
   ],
 };
 
@@ -358,7 +358,7 @@ const cassandra: Profile = {
   limits: () => [],
   dials: [{ key: "phi_convict_threshold", values: steps(5, 16, 1) }],
   notes: () => [
-    "The model of Cassandra has two data centres, and was not compared with a real cluster. Its bytes leave out the tokens.",
+    "The Cassandra model has two data centres and has not been validated against a real cluster. Its traffic excludes tokens.",
   ],
 };
 

@@ -16,7 +16,7 @@ it.each<[Files, ReadOptions, string | RegExp]>([
   [
     { "./": "", "a.yml": "a: b", "defaults/main.yml": "a:\n  raft_multiplier: 1" },
     RAFT,
-    "main.yml:2:3: a key is named here",
+    "main.yml:2:3: a key is mentioned here",
   ],
   [{ "./": "", "a.json": "{}", "main.tf": "raft_multiplier = 1" }, RAFT, "main.tf:1:1: a key"],
   [
@@ -31,14 +31,14 @@ it.each<[Files, ReadOptions, string | RegExp]>([
   [
     'datacenter = "a"\nserver {\n  server_join {\n    retry_join = ["a"]\n  }\n  enabled = true\n}',
     {},
-    "no advice for Nomad",
+    "does not support Nomad",
   ],
   ...[
     '{"datacenter":"a","server":{"enabled":true}}',
     '{"datacenter":"a","server":{"heartbeat_grace":"30s"}}',
     '{"datacenter":"a","client":[{"enabled":true}]}',
     '{\n  "server": {\n    "bootstrap_expect": 3,\n    "raft_multiplier": 2\n  }\n}',
-  ].map((text): [Files, ReadOptions, string] => [{ "a.json": text }, {}, "no advice for Nomad"]),
+  ].map((text): [Files, ReadOptions, string] => [{ "a.json": text }, {}, "does not support Nomad"]),
   ...["imported_config", "export", "transport", "labels"].map(
     (name): [Files, ReadOptions, string] => [
       `${ENABLED}{{ redis_${name} }}`,
@@ -82,7 +82,7 @@ it("notes that a bare command of etcd does not show its variables", () => {
 
 it("notes a key in a subfolder, when the server's own file lacks it", () => {
   const { notes } = read({ "./": "", "a.conf": ENABLED, "old/a.conf": "cluster-node-timeout 9" });
-  const note = notes.find(({ text }) => text === "This file names a key, and is not read.");
+  const note = notes.find(({ text }) => text === "This file mentions a key, but was not read.");
   expect(note?.at?.place).toMatch(/old.a\.conf:1:9$/);
 });
 

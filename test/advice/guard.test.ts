@@ -262,7 +262,7 @@ describe("the value that the system would use", () => {
   });
 
   it.each([
-    [" ", "A further mention of performance.raft_multiplier", 1],
+    [" ", "Another mention of performance.raft_multiplier", 1],
     ["\n", "performance.raft_multiplier", 3],
   ])("tells free text from the key that counts, with %j between them", (gap, what, line) => {
     const text = `{"performance":{"raft_multiplier":2},${gap}"node_meta":{"a":"b",${gap}"raft_multiplier":"9"}}`;
@@ -279,7 +279,7 @@ describe("the value that the system would use", () => {
       "r.conf": REDIS,
     });
     expect(notes.map(({ text, at }) => [text, at?.line])).toContainEqual([
-      "cluster-node-timeout has no effect here: a flag wins over it.",
+      "cluster-node-timeout has no effect here: a flag overrides it.",
       2,
     ]);
   });
@@ -333,19 +333,19 @@ describe("a refusal", () => {
     ],
     [
       `ETCD_ELECTION_TIMEOUT=5000\n${ETCD}`,
-      "f:1:6: election-timeout is named here",
+      "f:1:6: election-timeout is mentioned here",
       ignore("f:1"),
       1000,
     ],
     [
       `${ETCD} \\\n# madeup\n  --election-timeout=5000`,
-      "f:3:5: election-timeout is named here",
+      "f:3:5: election-timeout is mentioned here",
       stated,
       5000,
     ],
     [
       `${ETCD}\nmadeup --heartbeat-interval=5`,
-      "f:2:10: heartbeat-interval is named here",
+      "f:2:10: heartbeat-interval is mentioned here",
       ignore("f:2"),
       1000,
     ],
@@ -424,7 +424,7 @@ describe("a refusal", () => {
     ],
     [
       { "./": "", "c.yml": compose(`command: ${ETCD}`), ".env": "ETCD_ELECTION_TIMEOUT=5000" },
-      ".env:1:6: election-timeout is named",
+      ".env:1:6: election-timeout is mentioned",
       ignore(".env:1"),
       1000,
     ],
@@ -461,13 +461,13 @@ describe("a refusal", () => {
     ],
     [
       compose("image: etcd:v3.4.1") + service("b", "image: etcd:v3.5.1"),
-      "f:3:12: pre-vote is off by default in this release, and on in that at",
+      "f:3:12: pre-vote is off by default in this release, but on in the one at",
       { set: ["pre-vote=true"] },
       1000,
     ],
     [
       "election-timeout: 2000\netcd_election_timeout: 5000",
-      "f:2:6: election-timeout is named",
+      "f:2:6: election-timeout is mentioned",
       ignore("f:2"),
       2000,
     ],
@@ -482,7 +482,7 @@ describe("a refusal", () => {
         "t.yml": "- template: src=r.conf.j2\n- cluster-enabled: yes",
         "templates/r.conf.j2": REDIS,
       },
-      "r.conf.j2:2:9: cluster-node-timeout is named",
+      "r.conf.j2:2:9: cluster-node-timeout is mentioned",
       set("cluster_node_timeout=4000"),
       4000,
     ],
@@ -516,8 +516,13 @@ describe("a refusal", () => {
       ignore("f:4:15"),
       900,
     ],
-    [`${REDIS}hz 1`, "f:3:4: the timers of the cluster run less often", set("hz=10"), 4000],
-    [`${REDIS}cluster-ping-interval 100`, "f:3:23: nodes ping at other times", ignore("f:3"), 4000],
+    [`${REDIS}hz 1`, "f:3:4: the cluster's timers run less often", set("hz=10"), 4000],
+    [
+      `${REDIS}cluster-ping-interval 100`,
+      "f:3:23: nodes ping at a different interval",
+      ignore("f:3"),
+      4000,
+    ],
     [
       `${ETCD} --force-new-cluster`,
       "f:1:34: the member starts a cluster of its own",
@@ -526,7 +531,7 @@ describe("a refusal", () => {
     ],
     [
       "consul agent -dev -encrypt=madeup",
-      "f:1:14: the agent has the short timers",
+      "f:1:14: the agent uses the short timers",
       set("dev=false"),
       1000,
     ],
@@ -559,13 +564,13 @@ describe("a refusal", () => {
 
 it("does not take a file whose keys no reader knows for one without keys", () => {
   const other = 'init: true\nmore:\n  - "election-timeout=5000"\n';
-  expect(() => read(other)).toThrow(":3:6: a key is named here");
-  expect(() => read(other, { system: "etcd" })).toThrow("election-timeout is named here");
+  expect(() => read(other)).toThrow(":3:6: a key is mentioned here");
+  expect(() => read(other, { system: "etcd" })).toThrow("election-timeout is mentioned here");
 });
 
 it("refuses files of Compose whose result it cannot know", () => {
   const files = { "./": "", "a.yml": compose("image: etcd"), "b.yml": compose("image: etcd") };
-  expect(() => read(files)).toThrow(/b\.yml:1:1: the folder also has .* in their order/);
+  expect(() => read(files)).toThrow(/b\.yml:1:1: the folder also has .* files in order/);
   expect(() => read(compose("image: etcd", "environment: !reset []"))).toThrow(":4:18: this tag");
 });
 
@@ -574,7 +579,7 @@ it.each<[Files, string, boolean]>([
   ["election-timeout: 2000\npre-vote: true", "assumes", false],
   [compose("image: etcd:v2.3.8"), "pre-vote is off by default", true],
   ["etcd_election_timeout: 2000", "no chart, role or image", true],
-  [{ f: "include ./c", c: REDIS }, "in its working folder", true],
+  [{ f: "include ./c", c: REDIS }, "from its working directory", true],
 ])("states what it assumes about %j", (files, text, isStated) => {
   expect(read(files).notes.some((note) => note.text.includes(text))).toBe(isStated);
 });

@@ -62,7 +62,7 @@ it("does not take the services of CI for those of Compose", () => {
     "compose.yml": compose("command: etcd --election-timeout=4000").replace("\n", "\n  # a - b\n"),
   };
   expect(valuesOf(read(files))["election-timeout"]).toBe(4000);
-  expect(() => read({ ...files, "b.yml": compose("image: etcd") })).toThrow("in their order");
+  expect(() => read({ ...files, "b.yml": compose("image: etcd") })).toThrow("files in order");
 });
 
 const HCL = 'gossip_lan { probe_interval = "2s" }\n';
@@ -87,5 +87,7 @@ it.each([
 });
 
 it("still refuses such a string in a file that may not be Consul's own", () => {
-  expect(() => read('datacenter = "a"\nextra = "probe_interval = 9s"')).toThrow("is named here");
+  expect(() => read('datacenter = "a"\nextra = "probe_interval = 9s"')).toThrow(
+    "is mentioned here",
+  );
 });

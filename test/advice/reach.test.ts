@@ -7,11 +7,11 @@ const SEEDS = "seed_provider:\n- parameters:\n  - seeds: a\n";
 
 describe("two files as arguments", () => {
   it.each([
-    [REDIS, REDIS.replace("4000", "9000"), "neither replaces the other"],
-    [REDIS, "cluster-node-timeout 9000", "neither replaces the other"],
+    [REDIS, REDIS.replace("4000", "9000"), "neither overrides the other"],
+    [REDIS, "cluster-node-timeout 9000", "neither overrides the other"],
     [REDIS, "cluster-enabled yes", "has the default"],
-    ["cluster-enabled yes", "cluster-node-timeout 9000", "a server reads one file"],
-    ["election-timeout: 2000", "election-timeout: 3000", "neither replaces the other"],
+    ["cluster-enabled yes", "cluster-node-timeout 9000", "a server reads only one file"],
+    ["election-timeout: 2000", "election-timeout: 3000", "neither overrides the other"],
     ["initial-cluster: a=1", "initial-cluster: a=1\nelection-timeout: 3000", "has the default"],
     [`${SEEDS}phi_convict_threshold: 12`, SEEDS, "has the default"],
   ])("are not merged: %j and %j", (a, b, message) => {
@@ -52,7 +52,7 @@ describe("a ConfigMap", () => {
     manifest('T: "4000"', byKey("other")),
     manifest(FILE, "image: redis", "configMap: {name: other}"),
   ])("stops the run when it does not: %#", (text) => {
-    expect(() => read(text)).toThrow("no workload of a server refers to this ConfigMap");
+    expect(() => read(text)).toThrow("no server workload refers to this ConfigMap");
   });
 
   it("does not stand for the file of another ConfigMap", () => {

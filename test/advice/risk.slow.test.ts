@@ -241,10 +241,10 @@ it("finds no timer that replaces a master without replicas", async () => {
 it.each([
   [["--stalls", "metrics"], "--stalls-over 7d"],
   [["--stalls-over", "7d"], "requires --stalls"],
-  [["--goal", "needlessPerWeek <= 1"], "needs --stalls"],
+  [["--goal", "needlessPerWeek <= 1"], "requires --stalls"],
   [["--goal", "needlessFailovers >= 1"], '"needlessPerWeek <= 1"'],
-  [["--zones", "4"], "at most the 3 nodes"],
-  [["--zones", "2", "--hosts", "3"], "a multiple of the 2 zones"],
+  [["--zones", "4"], "must not exceed the number of nodes (3)"],
+  [["--zones", "2", "--hosts", "3"], "a multiple of the number of zones (2)"],
   [["--placement", "together"], "only for Redis"],
 ])("refuses %j", async (flags, reason) => {
   writeFileSync(join(folder, "etcd.yaml"), ETCD);

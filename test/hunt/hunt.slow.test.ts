@@ -224,7 +224,7 @@ it.each([
   ["--set fanout=2", "--set requires --hunt"],
   ["--hunt --crash 1@2s", "--crash only applies to hearsay replay"],
   ["--hunt --faults crush", '"crush"'],
-  ["--hunt --faults wipe", "--faults wipe needs a TypeScript node, got push"],
+  ["--hunt --faults wipe", "--faults wipe requires a TypeScript node, got push"],
   ["--hunt --set fanout=1..3", "--set fanout must have one value"],
   ["--hunt --with [", "--with must be JSON"],
   ["--replay", "replay requires --nodes"],

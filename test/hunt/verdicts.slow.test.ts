@@ -116,7 +116,7 @@ describe("the faults of sockets and files", () => {
       'addressOf, disk }) { disk.set("a", 1);',
     );
     const { code, stdout } = await project(text).run("hunt", "--seed 1 --cases 3 --faults slow");
-    expect([code, stdout]).toEqual([0, expect.stringContaining("Note: `disk` stores at once")]);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("Note: `disk` writes are instant")]);
   });
 });
 

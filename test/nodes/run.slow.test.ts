@@ -98,7 +98,7 @@ describe("conditions", () => {
       "always: { a: (views) => { views.length; } }",
       'always "a" must return true or false, or call assert or expect; got nothing',
     ],
-    ["eventually: { a: async () => true }", "got an object of the class Promise"],
+    ["eventually: { a: async () => true }", "got an instance of Promise"],
     ["always: { a: ([view]) => view.no.such }", "a.node.ts:2:"],
   ])("that give no answer are errors: %s", async (laws, message) => {
     const { code, stderr } = await outcomeOf(clockNode(laws));
@@ -149,8 +149,8 @@ describe("a mistake in the file", () => {
   it.each([
     ["export default { start() {}, allways: {} };", /a\.node\.ts: .*did you mean always\?/],
     ["export const start = () => {};", /a\.node\.ts: the default export must be an object/],
-    ["export default { start({ report }) { report.down(1); } };", /needs reportsMembers: true/],
-    ["export default { start({ report }) { report.informed(); } };", /needs rumorAt/],
+    ["export default { start({ report }) { report.down(1); } };", /require reportsMembers: true/],
+    ["export default { start({ report }) { report.informed(); } };", /requires rumorAt/],
   ])("is named before the run: %s", async (text, message) => {
     const { code, stderr } = await outcomeOf(text);
     expect(stderr).toMatch(message);

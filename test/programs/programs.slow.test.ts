@@ -152,7 +152,7 @@ describe("faults", () => {
     );
     expect(stdout).toMatch(/Nodes that die +1/);
     expect((await run(file("faults"), "--set", "fault=3")).stderr).toContain(
-      "send() to node 5 of 5",
+      "send() to node 5, but there are only 5 nodes",
     );
   });
 
@@ -208,9 +208,9 @@ describe("faults", () => {
   });
 
   it.each([
-    ["hearsay_1", "hearsay_2", "uses version 2 of the interface for nodes"],
-    ["set_timer", "get_timer", "imports hearsay_1.get_timer, which a node does not have"],
-    ["\u0006buffer", "\u0006buffet", "does not export buffer; a node exports memory, buffer"],
+    ["hearsay_1", "hearsay_2", "uses version 2 of the node interface"],
+    ["set_timer", "get_timer", "imports hearsay_1.get_timer, which is not available to nodes"],
+    ["\u0006buffer", "\u0006buffet", "does not export buffer; a node must export memory, buffer"],
   ])("refuses a module with other names in one line (%s, %s)", async (from, to, message) => {
     const { code, stderr } = await run(renamed(from, to));
     expect(stderr).toContain(message);

@@ -73,7 +73,7 @@ describe("run", () => {
   it.each(
     sample(
       [
-        [`${small("send-once", "broadcast")} --partition 0@3s`, "but a fault has no end"],
+        [`${small("send-once", "broadcast")} --partition 0@3s`, "but one of the faults never ends"],
         [small("refuses", "lin-kv"), "no read succeeded"],
         [`${small("echo", "echo")} --max-rounds 5`, "raise --max-rounds"],
       ],
@@ -164,14 +164,14 @@ describe("run", () => {
   it.each(
     sample(
       [
-        ["chatty", /node \d prints a line that is not JSON.*\n +the line: got an echo/],
-        ["lost", /node \d prints a message whose "dest" is unknown.*\n +the line: .*"n9"/],
+        ["chatty", /node \d printed a line that is not JSON.*\n +the line: got an echo/],
+        ["lost", /node \d printed a message whose "dest" is unknown.*\n +the line: .*"n9"/],
         [
           "shapeless",
-          /node \d replies wrongly: echo_ok needs a value as "echo"\n +the line: .*"text"/,
+          /node \d sent an invalid reply: "echo" of echo_ok must be present\n +the line: .*"text"/,
         ],
-        ["unlinked", /node \d replies without the msg_id.*\n +the line: /],
-        ["silent", /node \d does not reply to init within 10 s/],
+        ["unlinked", /node \d sent a reply whose "in_reply_to" is not the msg_id.*\n +the line: /],
+        ["silent", /node \d did not reply to init within 10 s/],
         ["dies", /node \d dies after .*SyntaxError.* at small.mjs:\d+/],
       ],
       2,
@@ -182,7 +182,7 @@ describe("run", () => {
   });
 
   it.each([
-    ["gossip.mjs --workload kafka", "lacks Maelstrom's workload kafka"],
+    ["gossip.mjs --workload kafka", "Maelstrom's kafka workload is not supported"],
     ["push --workload echo", "push is a model"],
     ["counter.node.ts --workload echo", "serve() needs a handler for echo"],
     ["deno.js --workload echo", "deno.js:1:8: Node cannot import a URL"],
@@ -226,7 +226,7 @@ describe("the time of spreading", () => {
 
   it.each([
     ["read-repair", "probe reads changed the behaviour"],
-    ["remote-read", "did not answer a probe read at once"],
+    ["remote-read", "did not answer a probe read immediately"],
   ])("is a lower bound for %s, and meets no goal", async (program, reason) => {
     const { stdout } = await hearsay(`run ${line(program)} --goal "spreadMsP50 < 9s" --no-report`);
     const text = stdout.replace(/\s+/g, " ");
@@ -327,7 +327,7 @@ it.each(
         4,
         /received echo[^]*must not have the field "extra"[^]*repeat: .*strictReplies=on/,
       ],
-      ["skips-one", 4, /does not answer every echo/],
+      ["skips-one", 4, /did not answer every echo/],
       ["not-n0", 0, /"node 0" is n1/],
     ] as const,
     2,

@@ -145,7 +145,7 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   if (!embedded) checkDefaults(unset, reading, context, unset.length < settings.length);
   const assumed = releaseNotes(unset, versions, embedded);
   if (oldConsul && !context.stated.has(CONSUL_PRE_VOTE))
-    assumed.push({ text: "This release of Consul has no pre-votes.", at: oldConsul });
+    assumed.push({ text: "This Consul release does not support pre-vote.", at: oldConsul });
   const notes = [...settings.flatMap(settingNotes), ...assumed, ...size.notes, ...ledger.notes];
   const found = { family, settings, unmodelled: unmodelledOf(context), entries: context.entries };
   const configuration = { ...size, ...model, ...found, notes, files, isEmbedded: !!embedded };
@@ -229,7 +229,7 @@ function releaseNotes(
   if (newest.minor < PRE_VOTE_MINOR)
     return [{ text: "pre-vote is off by default in this release.", at: oldest.at }];
   throw oldest.at.failure(
-    `pre-vote is off by default in this release, and on in that at ${newest.at.place}; state it with ${setText("pre-vote")}`,
+    `pre-vote is off by default in this release, but on in the one at ${newest.at.place}; specify it with ${setText("pre-vote")}`,
   );
 }
 
@@ -249,7 +249,7 @@ function statedOf(given: readonly string[], keys: readonly string[]): Map<string
 }
 
 const statedText = (key: string): string =>
-  `${key} is from --set. Its lines in the files are not read.`;
+  `${key} is taken from --set. Its value in the files is ignored.`;
 
 function checkPremise(premise: Premise, context: Context): void {
   const { key, form, byDefault, effect, holds = (value) => value === byDefault } = premise;
@@ -260,7 +260,7 @@ function checkPremise(premise: Premise, context: Context): void {
     context.family === "redis" && form === "switch"
       ? ["no", "yes"][byDefault]
       : valueText(form, byDefault);
-  const problem = `${effect}, because of ${key}, so there is no advice`;
+  const problem = `${effect} because of ${key}, so hearsay cannot give advice`;
   throw (
     sources.at(-1)?.at.failure(`${problem}; for advice without it, add --set ${key}=${usual}`) ??
     new InputError(`--set: ${problem}`)
@@ -365,7 +365,7 @@ function settingNotes({ key, spec, value, sources, isStated }: Setting): Note[] 
   const divisor = spec.sets === "gossipDivisor" ? spec.convert?.(value) : undefined;
   const texts = [
     isStated && statedText(key),
-    by === "default" && `${key} is the default of its placeholder; --env gives another value.`,
+    by === "default" && `${key} uses the default of its placeholder; use --env to override it.`,
     divisor !== undefined &&
       divisor * value !== 100 &&
       `${key} is rounded: the model gossips about 1 in ${divisor} nodes.`,

@@ -36,7 +36,8 @@ export function checkDefaults(
   const marks = servers.marks.filter(({ syntax }) => syntax !== "paste");
   const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
   const unread = reading.findUnread(names);
-  if (unread && marks.some(isShown)) ledger.note("This file names a key, and is not read.", unread);
+  if (unread && marks.some(isShown))
+    ledger.note("This file mentions a key, but was not read.", unread);
   // A manifest shows the environment too.
   const isOnlyCommand =
     marks.some(({ origin }) => origin === "flag") &&
@@ -51,7 +52,7 @@ export function checkDefaults(
   if (marks.some(isShown)) return;
   if (unread)
     throw unread.failure(
-      "a key is named here, but this file was not read; pass it as an argument, or state the key with --set KEY=VALUE",
+      "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
     );
   const isPasted = marks.length < servers.marks.length;
   // A running Redis can be asked. An etcd without flags has its cluster in variables that are not shown.
@@ -64,10 +65,8 @@ export function checkDefaults(
   const hasComment = !isPasted && reading.files.some(({ text }) => text.search(names) >= 0);
   if (!hasValue && marks.length === 0 && !entries.some(isPlace) && !hasComment) {
     throw Text.of(reading.files[0]!).failure(
-      `the input does not show where ${unset[0]} would be set; state it with ${setText(unset[0]!)}, or ${ASK[family]}`,
+      `the input does not show where ${unset[0]} would be set; specify it with ${setText(unset[0]!)}, or ${ASK[family]}`,
     );
   }
-  ledger.note(
-    "hearsay assumes that no chart, role or image sets the keys that have their default.",
-  );
+  ledger.note("hearsay assumes that no chart, role or image overrides the default values.");
 }

@@ -38,9 +38,9 @@ const SERVICES = /^services:[ \t]*(?:#.*)?$(?!(?:\s|#.*$)*-)/m;
 const OF_ONE_NODE =
   /^(?:(?:cluster-[\w-]+|include)[ \t]+[^\s:=]|(?:election-timeout|heartbeat-interval|initial-cluster|phi_convict_threshold|seed_provider):)/im;
 const OVERRIDE = /compose\.override\.ya?ml$/;
-const STAND_IN = "A file of this name beside the configuration was read, not the written path.";
+const STAND_IN = "A file of the same name next to the configuration was read instead of this path.";
 const RELATIVE =
-  "Redis opens this path in its working folder. hearsay assumes that it holds the file that was read.";
+  "Redis resolves this path from its working directory. hearsay assumes that it refers to the file that was read.";
 
 /** Something that may set keys, and that was not read. */
 export interface Gap extends Scope {
@@ -179,7 +179,9 @@ export class Reading {
     const real = realPath(path);
     if (!this.#byPath.has(real)) {
       if (this.files.length >= FILES_MAX) {
-        throw new InputError(`${pathLabel(path)}: a configuration has at most ${FILES_MAX} files`);
+        throw new InputError(
+          `${pathLabel(path)}: a configuration can have at most ${FILES_MAX} files`,
+        );
       }
       this.#byPath.set(real, this.#add(path, readTextFile(path, LIMITS)));
     }
@@ -195,9 +197,7 @@ export class Reading {
 
   #read(file: SourceFile, scope: Scope, { isNamed, reader, asLocal }: How = {}): void {
     if ((this.#chars += file.text.length + 1000) > CHARS_MAX) {
-      throw Text.of(file).failure(
-        `a configuration has at most ${CHARS_MAX} bytes in all its files`,
-      );
+      throw Text.of(file).failure(`a configuration can have at most ${CHARS_MAX} bytes in total`);
     }
     this.parsed.add(file);
     const template = new Template(file);
@@ -315,7 +315,7 @@ export class Reading {
 
   #readReferred(file: SourceFile, { kind, name }: Reference, scope: Scope): void {
     if (this.#open.includes(file)) {
-      if (kind === "include") throw name.failure("this include forms a loop");
+      if (kind === "include") throw name.failure("this include is circular");
       return;
     }
     if (this.#open.length > INCLUDES_MAX) {
@@ -344,7 +344,7 @@ function checkOneProject(paths: readonly string[]): void {
     .filter((path) => SERVICES.test(readTextFile(path, LIMITS)));
   if (second === undefined) return;
   throw new InputError(
-    `${pathLabel(second)}:1:1: the folder also has ${pathLabel(first!)}; name the files of Compose in their order, as for its -f`,
+    `${pathLabel(second)}:1:1: the folder also has ${pathLabel(first!)}; pass the Compose files in order, as you would with -f`,
   );
 }
 

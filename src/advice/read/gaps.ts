@@ -16,19 +16,19 @@ const EMPTY_IN_IMAGE = /^\/consul\/config\/?$/;
 const LINES_MAX = 12;
 
 const REPLACED =
-  "This file was not found. The keys elsewhere in the input are taken as its content.";
+  "This file was not found. hearsay assumes that it contains the keys found elsewhere in the input.";
 const EMPTY_DIR = "This is an emptyDir. hearsay assumes that no program writes keys into it.";
 const NO_VARIABLES = "This was not found, so its variables are not read.";
 const MISSING =
-  "was not found, and may set keys; pass it as a further argument or put it beside this file";
+  "was not found, and may set keys; pass it as another argument or put it next to this file";
 const PROBLEMS: Readonly<Partial<Record<Gap["kind"], string>>> = {
-  include: "the included file was not found; put it beside this one",
+  include: "the included file was not found; put it next to this one",
   config: `this file or folder ${MISSING}`,
   mounted: `what is mounted here ${MISSING}`,
   variables: `this file ${MISSING}`,
   script: `this script ${MISSING}`,
   object:
-    "this ConfigMap or Secret is not in the input, and may set keys; pass it as a further argument",
+    "this ConfigMap or Secret is not in the input, and may set keys; pass it as another argument",
   words:
     "this placeholder may hold flags; give its value with --env NAME=VALUE, which may be empty",
   lines:
@@ -127,7 +127,8 @@ class Judge {
   /** An open gap may set a key. `note` states what is assumed about a closed one. */
   verdictOn(gap: Gap, needsVariables: boolean): { isOpen: boolean; note?: string } {
     const { kind, member } = gap;
-    if (kind === "syntax") return assumed("This file was only searched for the names of keys.");
+    if (kind === "syntax")
+      return assumed("This file could not be parsed, and was only searched for key names.");
     if (kind === "lines" || kind === "words") return { isOpen: this.#mayHoldKeys(gap) };
     if (!this.#isMissing(gap)) return { isOpen: false };
     if (kind === "include") return { isOpen: true };

@@ -59,19 +59,19 @@ export class Ledger {
       const exact = named.filter((file) => file.path === path);
       const [file, other] = exact.length > 0 ? exact : named;
       if (file === undefined || other !== undefined) {
-        throw new InputError("--ignore must be FILE:LINE, with one of the files that are read");
+        throw new InputError("--ignore must be FILE:LINE, where FILE is one of the input files");
       }
       const start = file.spanOf(Number(lines))[0] + Number(column) - 1;
       const meant = gaps.filter(({ name }) => name.file === file && name.start === start);
       for (const gap of meant) {
         this.#skipped.add(gap);
-        this.note("What this refers to is not read, because of --ignore.", gap.name);
+        this.note("This reference is skipped because of --ignore.", gap.name);
       }
       for (const line of meant.length > 0 ? [] : lines.split(",").map(Number)) {
         this.#ignored.set(file, (this.#ignored.get(file) ?? new Set<number>()).add(line));
         const at = Text.of(file).slice(...file.spanOf(line));
         this.account(at);
-        this.notes.push({ text: "This line is not read, because of --ignore.", at });
+        this.notes.push({ text: "This line is skipped because of --ignore.", at });
       }
     }
   }
@@ -113,7 +113,7 @@ export class Ledger {
       const name = at.slice(index, index + 1);
       // A note has no column, and a line may also hold the key that counts.
       const isShared = `${name.lineHead} ${name.lineTail}`.search(key.pattern) >= 0;
-      const what = isShared ? `A further mention of ${key.name}` : key.name;
+      const what = isShared ? `Another mention of ${key.name}` : key.name;
       this.note(`${what} has no effect here: ${reason}.`, name);
     }
     for (const file of files) {
@@ -128,8 +128,8 @@ export class Ledger {
       if (first === undefined) continue;
       const at = Text.of(file).slice(first.index);
       throw at.failure(
-        `${first.key.name} is named here, but hearsay cannot determine its value; ` +
-          `state it with ${first.key.flag}, or skip the line with ${ignoreText(at)}`,
+        `${first.key.name} is mentioned here, but hearsay cannot determine its value; ` +
+          `specify it with ${first.key.flag}, or skip the line with ${ignoreText(at)}`,
       );
     }
   }

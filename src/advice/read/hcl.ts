@@ -133,7 +133,7 @@ class HclReader {
     const isComment = this.#source.text.startsWith("/*", this.#at);
     const open = isQuoted ? "quote" : isComment ? "comment" : undefined;
     const problem =
-      open === undefined ? `HCL needs ${expected} here` : `this ${open} is not closed`;
+      open === undefined ? `invalid HCL: expected ${expected}` : `this ${open} is not closed`;
     throw this.#source.failure(problem, this.#at);
   }
 

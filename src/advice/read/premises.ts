@@ -24,7 +24,7 @@ const premise = (key: string, form: Form, byDefault: number, effect: string): Pr
   isPartial: true,
 });
 
-const DETECTOR = "the failure detector differs from that of the model";
+const DETECTOR = "the failure detector differs from the model's";
 
 export const PREMISES: Readonly<Record<Family, readonly Premise[]>> = {
   redis: [
@@ -48,9 +48,14 @@ export const PREMISES: Readonly<Record<Family, readonly Premise[]>> = {
       ),
       holds: (factor) => factor === 0 || factor >= 5,
     },
-    premise("cluster-ping-interval", "whole", 0, "nodes ping at other times than in the model"),
+    premise(
+      "cluster-ping-interval",
+      "whole",
+      0,
+      "nodes ping at a different interval than in the model",
+    ),
     {
-      ...premise("hz", "whole", 10, "the timers of the cluster run less often than in the model"),
+      ...premise("hz", "whole", 10, "the cluster's timers run less often than in the model"),
       holds: (hz) => hz >= 10,
       isCommon: true,
     },
@@ -65,7 +70,7 @@ export const PREMISES: Readonly<Record<Family, readonly Premise[]>> = {
   ],
   consul: [
     {
-      ...premise("dev", "switch", 0, "the agent has the short timers of development"),
+      ...premise("dev", "switch", 0, "the agent uses the short timers of development mode"),
       names: /^dev$/,
       isCommon: true,
     },

@@ -27,8 +27,8 @@ function checkObjects(settings: readonly Setting[], { unreferenced }: Context): 
       .find(({ document }) => unreferenced.has(document))?.key;
     if (at === undefined) continue;
     throw at.failure(
-      `${key} is set here, but no workload of a server refers to this ConfigMap or Secret; ` +
-        `state the value with ${setText(key)}, or skip the line with ${ignoreText(at)}`,
+      `${key} is set here, but no server workload refers to this ConfigMap or Secret; ` +
+        `specify the value with ${setText(key)}, or skip the line with ${ignoreText(at)}`,
     );
   }
 }
@@ -48,7 +48,7 @@ function checkOneFile(settings: readonly Setting[], { servers }: Context): void 
     const at = sources.find(({ entry }) => isApart(entry))?.entry.key;
     if (at === undefined) continue;
     throw at.failure(
-      `${key} is set here, but a server reads one file, and that at ${mains[0]!.key.place} does not include this one; state the value with ${setText(key)}`,
+      `${key} is set here, but a server reads only one file, and the file at ${mains[0]!.key.place} does not include this one; specify the value with ${setText(key)}`,
     );
   }
 }
@@ -70,7 +70,7 @@ function checkGivenFile(settings: readonly Setting[], context: Context): void {
       ) ?? {};
     if (entry === undefined) continue;
     throw entry.key.failure(
-      `${key} is set here, but the server at ${servers.all[0]!.at.key.place} is given no file; state the value with ${setText(key)}`,
+      `${key} is set here, but the server at ${servers.all[0]!.at.key.place} is started without a configuration file; specify the value with ${setText(key)}`,
     );
   }
 }

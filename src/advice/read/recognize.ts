@@ -11,7 +11,7 @@ export type Family = (typeof FAMILIES)[number];
 
 /** How to get what a running server has, in a form that hearsay reads. */
 export const ASK: Readonly<Record<Family, string>> = {
-  consul: "pass the files of the agent's -config-dir",
+  consul: "pass the files in the agent's -config-dir",
   redis: "pass the output of: redis-cli config get 'cluster-*'",
   etcd: "pass etcd's env file and the output of: ps -o args= -C etcd",
   cassandra: "pass the cassandra.yaml of a running node",
@@ -130,7 +130,7 @@ function refusal(name: string, at: Text, scenario: string): Other {
     scenario === ""
       ? "it pings each node directly, and hearsay has no model of that"
       : `run its model with: hearsay run ${scenario}`;
-  return { name, at, failure: at.failure(`there is no advice for ${name}; ${instead}`) };
+  return { name, at, failure: at.failure(`advise does not support ${name}; ${instead}`) };
 }
 
 /** In Consul, `server` is a boolean and `client` does not exist. Its Helm chart has both as objects, but in camel case. */
@@ -166,15 +166,15 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
       const [named] = findOutsideComments(file, new RegExp(MENTION, "gim"));
       if (named === undefined) continue;
       throw Text.of(file).failure(
-        "a key is named here in a form that hearsay does not read; name the system with --system, and state the key with --set",
+        "a key is mentioned here in a form that hearsay does not read; name the system with --system, and specify the key with --set",
         named.index,
       );
     }
     throw new InputError(
-      `${pathLabel(files[0]!.path)}:1:1: no key of Consul, Redis, Valkey, etcd or Cassandra is here; ` +
+      `${pathLabel(files[0]!.path)}:1:1: found no Consul, Redis, Valkey, etcd or Cassandra keys; ` +
         "for a file with only defaults, name the system with --system",
     );
   }
   const names = listInWords(all.map(([name, at]) => `${name} (${at.place})`));
-  throw all[1]![1].failure(`there are keys of ${names}; choose one with --system`);
+  throw all[1]![1].failure(`found keys for ${names}; choose one with --system`);
 }

@@ -64,9 +64,9 @@ export function rankOf({ origin, syntax, isLate, member }: Entry): number {
 }
 
 function reasonOf(winner: Entry): string {
-  if (rankOf(winner) === RANKS.flag) return "a flag wins over it";
-  if (winner.origin === "file") return "-hcl wins over it";
-  return winner.isLate === true ? "an EnvironmentFile wins over it" : "a variable wins over it";
+  if (rankOf(winner) === RANKS.flag) return "a flag overrides it";
+  if (winner.origin === "file") return "-hcl overrides it";
+  return winner.isLate === true ? "an EnvironmentFile overrides it" : "a variable overrides it";
 }
 
 export function variableOf(key: string, { variablePrefix }: System): string | undefined {
@@ -133,16 +133,16 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
   const candidates = entriesOf(wanted, context, context.entries);
   const { winners, without } = winnersOf(candidates, context, (entry, winner) => {
     if (winner.origin === "flag" && entry.origin === "env") checkBoth(key, winner, entry, context);
-    lose(entry, rankOf(entry) === rankOf(winner) ? "a later line wins over it" : reasonOf(winner));
+    lose(entry, rankOf(entry) === rankOf(winner) ? "a later line overrides it" : reasonOf(winner));
   });
   const sources = winners.map((entry) => sourceOf(wanted, entry, context));
   const last = sources.at(-1);
   if (last === undefined) return { value: byDefault, sources, isStated: false };
-  const way = `state the value with ${wanted.flag ?? setText(key)}`;
+  const way = `specify the value with ${wanted.flag ?? setText(key)}`;
   const other = sources.find(({ value }) => value !== last.value);
   if (other !== undefined) {
     throw last.at.failure(
-      `${key} is ${last.value} here and ${other.value} at ${other.at.place}, and neither replaces the other; ${way}`,
+      `${key} is ${last.value} here and ${other.value} at ${other.at.place}, and neither overrides the other; ${way}`,
     );
   }
   const isSure = sources.some(({ entry }) => !servers.conditionOf(entry) || wanted.isSure?.(entry));
@@ -232,11 +232,11 @@ function checkBoth(key: string, flag: Entry, variable: Entry, context: Context):
   const problem = `etcd 3.4 and later does not start when ${key} is set by both a flag and a variable`;
   // When the flag takes its value from this variable, the value is certain.
   if (context.variables.fill(flag)?.via.includes(variable)) {
-    context.ledger.note(`${problem} of its environment.`, variable.key);
+    context.ledger.note(`${problem} in its environment.`, variable.key);
     return;
   }
   throw flag.key.failure(
-    `${problem} (${variable.key.place}); remove one, or state the value with ${setText(key)}`,
+    `${problem} (${variable.key.place}); remove one, or specify the value with ${setText(key)}`,
   );
 }
 
@@ -263,7 +263,7 @@ function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
       : context.variables.fill(entry);
   if (found === undefined) {
     throw entry.value.failure(
-      `${key} has a placeholder; give its value with --env NAME=VALUE, or state the key with ${flag}`,
+      `${key} has a placeholder; give its value with --env NAME=VALUE, or specify the key with ${flag}`,
     );
   }
   // etcd skips an empty variable (pkg/flags/flag.go). In Compose, one without a value is that of the shell.
@@ -275,12 +275,12 @@ function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
   const value = isUnset ? wanted.byDefault : FORMS[form].parse(found.text);
   if (value === undefined) {
     throw found.at.failure(
-      `${key} must be ${FORMS[form].what}; correct it, or state it with ${flag}`,
+      `${key} must be ${FORMS[form].what}; correct it, or specify it with ${flag}`,
     );
   }
   account(entry, found, context);
   if (entry.origin === "file" && wanted.names === undefined && !ownForm(key).test(entry.name)) {
-    const text = `${key} is taken from a variable with its name. The template that uses it may differ.`;
+    const text = `${key} is taken from a variable named after it. The template that uses it may differ.`;
     context.ledger.note(text, entry.key);
   }
   return { text: found.text, at: found.at, by: found.by, via: found.via, entry, value };

@@ -88,14 +88,17 @@ export function effective(
     return {
       entries:
         outside.length === 0 ? entries : entries.filter((entry) => !servers.isOutside(entry)),
-      unused: { entries: outside, reason: "this is no server of the cluster" },
+      unused: { entries: outside, reason: "this server is not part of the cluster" },
     };
   }
   if (isEmbedded) {
     const { env = [], other = [] } = Object.groupBy(entries, ({ origin }) =>
       origin === "env" ? origin : "other",
     );
-    return { entries: other, unused: { entries: env, reason: "k3s and RKE2 give etcd a file" } };
+    return {
+      entries: other,
+      unused: { entries: env, reason: "k3s and RKE2 configure etcd through a file" },
+    };
   }
   const files = named(entries, "config-file", "ETCD_CONFIG_FILE").filter(
     (entry) =>
@@ -114,7 +117,7 @@ export function effective(
     files.length > 0 &&
     (origin === "env" || origin === "flag") &&
     (isAll || units.has(unit) || (members.has(member) && (member > 0 || origin === "env")));
-  const reason = "with --config-file, etcd reads no flags and variables";
+  const reason = "with --config-file, etcd ignores flags and variables";
   return {
     entries: entries.filter((entry) => !isUnused(entry)),
     unused: { entries: entries.filter(isUnused), reason },
@@ -127,7 +130,7 @@ function checkGossipBlocks(entries: readonly Entry[]): void {
     const isInBlock = /^gossip_[lw]an$/.test(path.at(-2) ?? "");
     if (!isInBlock || known.includes(path.tail(2))) continue;
     const names = new Set(known.map((name) => name.replace(/.*\./, "")));
-    throw key.failure(`Consul refuses this key; the block has ${[...names].join(", ")}`);
+    throw key.failure(`Consul rejects this key; the block accepts ${[...names].join(", ")}`);
   }
 }
 
@@ -136,7 +139,7 @@ function checkDetector(entries: readonly Entry[]): void {
   for (const { path, key, value } of entries) {
     if (path.name !== "failure_detector" || OWN_DETECTOR.test(value.text)) continue;
     throw key.failure(
-      `failure_detector is not Cassandra's own, so there is no advice; for advice without it, add ${ignoreText(key)}`,
+      `cannot give advice for a custom failure_detector; for advice without it, add ${ignoreText(key)}`,
     );
   }
 }
@@ -149,7 +152,7 @@ export function checkClustered({ entries, servers, stated }: Context): void {
   const server = programs.some(({ name }) => name.endsWith("-cluster")) ? undefined : programs[0];
   if (server === undefined) return;
   throw server.key.failure(
-    "this server is not in a cluster: advice needs cluster-enabled yes, or --set cluster-enabled=yes",
+    "this server is not in a cluster: advise requires cluster-enabled yes, or --set cluster-enabled=yes",
   );
 }
 
@@ -203,10 +206,11 @@ function seeds({ entries, variables, ledger }: Found): Fact[] {
     ledger.note("seeds has a placeholder, so the model keeps its own number of seeds.", at);
     return [];
   }
-  if (size === 0) throw at.failure("Cassandra needs at least one seed, in one string");
+  if (size === 0)
+    throw at.failure("Cassandra requires at least one seed, in a comma-separated string");
   if (size > SEEDS_MAX) throw at.failure(`the model supports at most ${SEEDS_MAX} seeds`);
   if (lists.some((list) => list.rank === rank && list.size !== size))
-    ledger.note("The nodes have different numbers of seeds. The model takes this one.", at);
+    ledger.note("The nodes have different numbers of seeds. The model uses this list.", at);
   return [{ key: "seeds", shown: String(size), sets: "seeds", value: size, at }];
 }
 
@@ -308,7 +312,7 @@ function redisCluster(found: Found, given: Sized | undefined): Size {
     return sized(
       assumed,
       {},
-      `hearsay assumes that each master has ${count}; --replicas changes that.`,
+      `hearsay assumes that each master has ${count}; use --replicas to override this.`,
     );
   }
   const exact = shape.nodes / shape.masters - 1;

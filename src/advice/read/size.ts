@@ -78,7 +78,7 @@ export function sizeOf(found: Found, listed: Counted | undefined): Sized {
       `the cluster has ${listed.nodes} members here, and ${running.nodes} containers at ${running.at!.place}; add --nodes`,
     );
   }
-  const text = `The size is that of this list, although ${running.nodes} containers run the system. --nodes changes it.`;
+  const text = `The cluster size is taken from this list, although ${running.nodes} containers run the system. Use --nodes to override it.`;
   return { size: listed, notes: [{ text, at: listed.at }] };
 }
 
@@ -87,13 +87,13 @@ export function serversOf(found: Found, expected: Counted | undefined): Sized {
   const running = found.servers.knowsRoles ? containersOf(found) : undefined;
   if (running !== undefined && running.nodes >= (expected?.nodes ?? 0))
     return { size: running, notes: sumNotes(running) };
-  const text = "hearsay assumes that no more servers have joined. --nodes changes the size.";
+  const text = "hearsay assumes that no more servers have joined. Use --nodes to set the size.";
   return { size: expected, notes: expected === undefined ? [] : [{ text, at: expected.at }] };
 }
 
 function sumNotes(running: Containers | undefined): Note[] {
   if (running === undefined || running.parts === 1) return [];
-  const text = `hearsay assumes that the ${running.parts} services or workloads of the system are the whole cluster. --nodes changes the size.`;
+  const text = `hearsay assumes that the ${running.parts} services or workloads found make up the whole cluster. Use --nodes to set the size.`;
   return [{ text, at: running.at }];
 }
 

@@ -190,7 +190,7 @@ class YamlReader {
   #readCompose(pairs: Pairs, sink: Sink): void {
     const tag = this.#mergeTag;
     if (tag !== null) {
-      const problem = "this tag is not read; give the output of docker compose config";
+      const problem = "this tag is not supported; pass the output of docker compose config";
       throw this.#source.group(tag, 1).failure(problem);
     }
     sink.refer({ kind: "interpolation", name: this.#spanOf(pairs[0]!), path: ".env" });

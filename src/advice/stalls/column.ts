@@ -58,13 +58,15 @@ export function readColumn(given: readonly Line[]): Counted {
     const sign = TWO_WAYS.exec(cell)?.[1];
     if (sign !== undefined && !decimals.includes(sign)) {
       throw new InputError(
-        `${line.place}: the ${sign === "," ? "comma" : "point"} of this number may mark thousands or decimals; write it without one, or with another number of decimals`,
+        `${line.place}: the ${sign === "," ? "comma" : "point"} in this number could be a thousands or a decimal separator; remove it, or use a different number of decimals`,
       );
     }
     const ms = lengthOf(cell.replace(/^(\d+),(?=\d)/, "$1."), layout, line);
     const count = layout.count < 0 ? 1 : numberOf(row[layout.count]!);
     if (count === undefined || TWO_WAYS.test(row[layout.count] ?? ""))
-      throw new InputError(`${line.place}: the count must be a number, with no mark for thousands`);
+      throw new InputError(
+        `${line.place}: the count must be a number without a thousands separator`,
+      );
     counts.set(ms, (counts.get(ms) ?? 0) + count);
     nodes.add(row[layout.node]);
     lengths.push(ms);
@@ -86,16 +88,16 @@ function checkRows(rows: readonly Row[], { width, count }: Layout): void {
   for (const { line, cells } of rows) {
     if (cells.length !== width) {
       throw new InputError(
-        `${line.place}: this line has ${cells.length} columns, and the first has ${width}`,
+        `${line.place}: this line has ${cells.length} columns, but the first has ${width}`,
       );
     }
     if (cells.some((cell) => SUMMARY.test(cell)))
-      throw new InputError(`${line.place}: this line sums up the others; remove it`);
+      throw new InputError(`${line.place}: this is a summary row; remove it`);
   }
   const countAt = (row: number): number => Number(rows[row]!.cells[count]);
   if (count >= 0 && rows.length > 2 && rows.every((_, row) => countAt(row) === countAt(0) + row)) {
     throw new InputError(
-      `${rows[0]!.line.place}: the counts rise by one in each line; if they only number the lines, name their column id`,
+      `${rows[0]!.line.place}: the counts increase by one per line; if they are row numbers, name the column id`,
     );
   }
 }
@@ -116,7 +118,7 @@ function checkUnknown(
   const column = unknown.find((at) => rows.every(({ cells }) => /^[\d.,]+$/.test(cells[at]!)));
   if (column === undefined) return;
   throw new InputError(
-    `${place}: column ${column + 1} may hold the counts or the lengths of the stalls; name it count or duration_ms, or remove it`,
+    `${place}: column ${column + 1} may hold stall counts or durations; name it count or duration_ms, or remove it`,
   );
 }
 
@@ -148,13 +150,13 @@ function namedLayout(names: readonly string[], { place }: Line): Layout {
   const found = names.length === 1 ? [0] : named.length > 0 ? named : withUnit;
   if (found.length !== 1) {
     throw new InputError(
-      `${place}: exactly one column must hold the lengths of the stalls; name it duration_ms or duration_s`,
+      `${place}: exactly one column must hold the stall durations; name it duration_ms or duration_s`,
     );
   }
   const length = found[0]!;
   if (FIGURE_NAME.test(names[length]!.replace(/(?<=[a-z])(?=[A-Z])/g, " "))) {
     throw new InputError(
-      `${place}: this name is that of a figure over many stalls, such as a mean; if each line is one stall, name the column duration_ms or duration_s`,
+      `${place}: this column name suggests an aggregate, such as a mean; if each line is one stall, name the column duration_ms or duration_s`,
     );
   }
   const isKnown = (name: string): boolean =>
@@ -174,7 +176,7 @@ function plainLayout(cells: readonly string[], { place }: Line): Layout {
   const others = cells.filter((cell) => !MOMENT.test(cell));
   if (others.length !== 1) {
     throw new InputError(
-      `${place}: give one duration a line, such as 350ms or 1.2s, or name the columns in a first line, such as time,duration_ms`,
+      `${place}: give one duration per line, such as 350ms or 1.2s, or add a header line, such as time,duration_ms`,
     );
   }
   return {

@@ -66,8 +66,8 @@ function histogramIn(label: string, lines: readonly Line[]): [name: string, buck
   if (byName.size === 1) return [...byName][0]!;
   throw new InputError(
     byName.size === 0
-      ? `${label}: the file has no lines NAME_bucket{le="…"}; the quantiles of a summary do not count the long stalls`
-      : `${label}: the file has ${byName.size} histograms; keep the lines of one, for example with grep`,
+      ? `${label}: the file has no NAME_bucket{le="…"} lines; the quantiles of a summary do not count the long stalls`
+      : `${label}: the file has ${byName.size} histograms; keep only one, for example with grep`,
   );
 }
 
@@ -109,14 +109,16 @@ function binsOf(series: readonly Bucket[], unit: number): Bin[] {
     const before = sorted[index - 1];
     if (before?.edge === edge) {
       throw new InputError(
-        `${place}: this bucket is there twice; give one scrape, or a label instance for each node`,
+        `${place}: duplicate bucket; pass a single scrape, or give each node an instance label`,
       );
     }
     // The result of a query has errors of rounding.
     const own = count - (before?.count ?? 0);
     const isRounding = Math.abs(own) < count * ROUNDING;
     if (own < 0 && !isRounding) {
-      throw new InputError(`${place}: a bucket must count at least as many as the one before it`);
+      throw new InputError(
+        `${place}: bucket counts must be cumulative, but this one is below the previous one`,
+      );
     }
     return {
       fromMs: inMs(before?.edge ?? 0),

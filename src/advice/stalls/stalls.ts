@@ -26,16 +26,18 @@ export function readStalls(label: string, text: string, overMs: number): Stalls 
     .filter((line) => line.text !== "" && !COMMENT.test(line.text));
   const long = lines.find((line) => line.text.length > LINE_CHARS_MAX);
   if (long !== undefined) {
-    throw new InputError(`${long.place}: the line is too long; give one duration or bucket a line`);
+    throw new InputError(
+      `${long.place}: the line is too long; give one duration or bucket per line`,
+    );
   }
   const form = lines.some(isPrometheus) ? "histogram" : "column";
   const found = form === "histogram" ? readHistogram(label, lines) : readColumn(lines);
   const bins = found.bins.filter(({ count }) => count > 0);
-  if (bins.length === 0) throw new InputError(`${label}: the file has no stall`);
+  if (bins.length === 0) throw new InputError(`${label}: the file contains no stalls`);
   const stalledMs = sum(bins, ({ fromMs, count }) => fromMs * count) / found.nodes;
   if (stalledMs > overMs) {
     throw new InputError(
-      `${label}: the stalls of a node last ${formatDuration(stalledMs)} together, which is more than --stalls-over; check the unit`,
+      `${label}: the stalls add up to ${formatDuration(stalledMs)} per node, which is more than --stalls-over; check the unit`,
     );
   }
   return { form, overMs, nodes: found.nodes, bins };

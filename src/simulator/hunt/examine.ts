@@ -207,7 +207,7 @@ class CaseTrials {
     return trial.laws!.eventually.flatMap(({ law, spans }): Finding[] => {
       const at = staying.includes(law) ? relapseOf(spans, due) : undefined;
       if (at === undefined) return [];
-      const message = `eventuallyAlways ${JSON.stringify(law)} is lost again at ${at} ${unitOf(given)}, and had to stay true from ${due}`;
+      const message = `eventuallyAlways ${JSON.stringify(law)} became false again at ${at} ${unitOf(given)}, but had to stay true from ${due}`;
       return [{ kind: "unstable", law, message, at, due, ...trial.laws!.lastLosses.get(law) }];
     });
   }
@@ -316,8 +316,8 @@ class CaseTrials {
     return late.map(({ law, at }): Finding => {
       const until = isWaiting ? (gapIn(longest, law, due)?.until ?? null) : null;
       const waitedUntil = until ?? longest.laws!.end;
-      const outcome = until === null ? `is still false at` : "comes true only at";
-      const message = `eventually ${JSON.stringify(law)} ${outcome} ${waitedUntil} ${unitOf(given)}, and was due at ${at}`;
+      const outcome = until === null ? `is still false at` : "only becomes true at";
+      const message = `eventually ${JSON.stringify(law)} ${outcome} ${waitedUntil} ${unitOf(given)}, but was due at ${at}`;
       const kind = until === null ? "stuck" : "slow";
       const assertion = trial.laws!.assertions?.get(law);
       return {

@@ -87,7 +87,7 @@ async function scenariosBySize(
 ): Promise<Scenario[]> {
   const build = (nodes?: number): Promise<Scenario> =>
     scenarioOf({ ...settings, protocol: id, ...(nodes !== undefined && { nodes }) }, label);
-  if (chosen?.length === 0) throw new InputError("nodes must name at least one size");
+  if (chosen?.length === 0) throw new InputError("nodes must list at least one cluster size");
   if (chosen === undefined && settings.network?.topology === "file") return [await build()];
   const own = program?.declared?.nodes;
   const usual =
@@ -123,7 +123,7 @@ function kindsOf(
     const needed = lackedBy(scenario, kind);
     if (needed !== undefined)
       throw new InputError(
-        `--faults ${faultName(kind)} needs ${needed}, got ${scenario.protocol.id}`,
+        `--faults ${faultName(kind)} requires ${needed}, got ${scenario.protocol.id}`,
       );
   }
   return FAULT_KINDS.filter((kind) => chosen.includes(kind));

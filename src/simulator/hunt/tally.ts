@@ -15,7 +15,7 @@ const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly Faul
     kinds: ["reset", "split"],
   },
   "broken connection": {
-    reason: "no connection broke, so the code that reconnects was not tested",
+    reason: "no connection broke, so reconnection was not tested",
     kinds: ["reset"],
   },
   file: {
@@ -24,7 +24,7 @@ const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly Faul
   },
   disk: {
     reason:
-      "`disk` stores at once, so races during a write and lost or torn writes were not tested; node:fs has them",
+      "`disk` writes are instant, so write races and lost or torn writes were not tested; use node:fs to test them",
     kinds: [],
   },
 };

@@ -24,7 +24,7 @@ export async function watchSources({ program }: Protocol): Promise<void> {
     for (const file of files) await worker.rpc.ensureModuleGraphEntry(file, worker.filepath);
   } catch {
     process.emitWarning(
-      `this Vitest does not watch the files of ${program!.file}: import that file at the top of the test`,
+      `this version of Vitest cannot watch the sources of ${program!.file}: import that file at the top of the test`,
     );
   }
 }

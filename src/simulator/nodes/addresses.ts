@@ -18,7 +18,7 @@ export function addressOf(node: number): string {
   const known = addresses[node];
   if (known !== undefined) return known;
   if (!Number.isInteger(node) || node < 0 || node >= ADDRESSED_NODES_MAX)
-    throw new RangeError(`addressOf() needs the number of a node, got ${String(node)}`);
+    throw new RangeError(`addressOf() requires a node id, got ${String(node)}`);
   const word = FIRST + node;
   const address = [24, 16, 8, 0].map((shift) => (word >>> shift) & 255).join(".");
   nodes.set(address, node);
@@ -98,7 +98,7 @@ export function blocked(address: string): Error {
 
 /** Linux lets two sockets have one port, if they ask for it or have different addresses. */
 export function sharedPort(port: number): Error {
-  return refusal(`a second socket on port ${port}`, "give each socket a port of its own");
+  return refusal(`a second socket on port ${port}`, "give each socket its own port");
 }
 
 /** true when Linux would not refuse the second of two sockets on one port. */

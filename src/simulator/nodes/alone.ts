@@ -66,7 +66,7 @@ export function loadAlone(bundle: NodeBundle, nodes: number): NodeProcess {
   if (failure?.error instanceof InputError) throw failure.error;
   if (failure !== undefined) throw new InputError(describeThrown(bundle, failure.error).cause);
   if (nodeProcess.definition !== undefined) return nodeProcess;
-  throw new InputError("a module waits without end as it loads; wait in start() instead");
+  throw new InputError("a module never finishes loading; move its top-level await into start()");
 }
 
 /**

@@ -19,7 +19,7 @@ it.each([
   [{ start, env: { A: [] } }, "env.A must be a string or a number, got a list"],
   [{ start, always: holds }, "always must be an object"],
   [{ start, always: [holds] }, "got a list"],
-  [{ start, always: new Map([["a", holds]]) }, "got an object of the class Map"],
+  [{ start, always: new Map([["a", holds]]) }, "got an instance of Map"],
   [{ start, always: null }, "got null"],
   [{ start, eventually: { done: true } }, 'eventually["done"] must be a function of the views'],
   [{ start, eventually: { "a\nb": holds } }, "must be one line"],
@@ -29,7 +29,10 @@ it.each([
   [{ start, within: NaN }, "got NaN"],
   [{ start, nodes: 2.5 }, "nodes must be a whole number"],
   [{ start, reportsMembers: 1 }, "reportsMembers must be true or false"],
-  [{ start, rumorAt: 5, reportsMembers: true }, "a rumor or members"],
+  [
+    { start, rumorAt: 5, reportsMembers: true },
+    "rumorAt and reportsMembers cannot be used together",
+  ],
 ])("refuses %o", (exported, message) => {
   expect(() => checkDefinition(exported)).toThrow(message);
 });

@@ -92,8 +92,7 @@ class Socket extends inheritable(EventEmitter) {
     super();
     this.#options = typeof given === "object" ? given : { type: given };
     const { type, signal, lookup } = this.#options;
-    if (lookup !== undefined)
-      throw refusal("the option `lookup` of a datagram socket", INSTEAD.names);
+    if (lookup !== undefined) throw refusal("the `lookup` option of a UDP socket", INSTEAD.names);
     if (type !== "udp4" && type !== "udp6") {
       const message = "Bad socket type specified. Valid types are: udp4, udp6";
       throw coded("ERR_SOCKET_BAD_TYPE", message, TypeError);

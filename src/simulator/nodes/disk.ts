@@ -82,7 +82,7 @@ const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
 /** Loaders of native add-ons search these folders, and listing them would not help. */
 const ADD_ON_FOLDER = /\/(build\/(Release|Debug)|prebuilds)$/;
 
-const ADVICE = "if it is a file of the project, add it to `files` in the node's definition";
+const ADVICE = "if it is a project file, add it to `files` in the node's definition";
 
 type Disks = readonly (Disk | undefined)[];
 

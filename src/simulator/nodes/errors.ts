@@ -60,8 +60,8 @@ export function refused(name: string, instead: string): () => never {
 /** What to use instead. */
 export const INSTEAD = {
   network: "use HTTP/1.1, WebSocket, node:net or node:dgram",
-  files: "keep state in files of node:fs",
+  files: "store state with node:fs",
   threads: "do the work in the node itself",
-  names: "use the addresses of addressOf()",
-  none: "a node must do without it",
+  names: "use addresses from addressOf()",
+  none: "avoid calling it in a node",
 } as const;

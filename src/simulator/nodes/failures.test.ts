@@ -91,7 +91,7 @@ describe("what is not simulated", () => {
       "source-specific multicast is not simulated; use addMembership",
       "a Unix socket is not simulated; use a port",
       "publicEncrypt of node:crypto is not simulated; use createECDH, generateKeyPair, sign or a symmetric cipher",
-      "the native add-on a.node is not simulated; use a package in JavaScript or WebAssembly",
+      "the native add-on a.node is not simulated; use a JavaScript or WebAssembly package",
       "a socket of type udp6 is not simulated; use udp4",
     ]);
     const codes = printed(0).filter((line) => /^[A-Z_]+$/.test(line));

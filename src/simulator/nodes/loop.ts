@@ -24,7 +24,7 @@ export function runningOrNone(): Loop | undefined {
 
 /** The loop of the node that runs. */
 export function running(): Loop {
-  if (runningLoop === undefined) throw new Error("the code of a node ran outside its trial");
+  if (runningLoop === undefined) throw new Error("a node's code ran outside its trial");
   return runningLoop;
 }
 

@@ -222,9 +222,9 @@ const loaded = perNode(() => new Map<string, unknown>());
 export function requireModule(asked: string): unknown {
   const name = asked.replace(/^node:/, "");
   if (name.endsWith(".node"))
-    throw refusal(`the native add-on ${asked}`, "use a package in JavaScript or WebAssembly");
+    throw refusal(`the native add-on ${asked}`, "use a JavaScript or WebAssembly package");
   if (!isBuiltin(`node:${name}`)) {
-    const why = "it is not installed, or no import or plain require() names it";
+    const why = "it is not installed, or is not referenced by an import or a static require()";
     throw coded("MODULE_NOT_FOUND", `Cannot find module '${asked}': ${why}`);
   }
   const modules = loaded();

@@ -87,7 +87,7 @@ export class NodeProcess {
       const view: unknown = await this.definition!.start(context);
       if (view !== undefined && typeof view !== "function")
         throw new TypeError(
-          "start() must return a function that gives the node's view, or nothing",
+          "start() must return a function that returns the node's view, or nothing",
         );
       this.view = (view as (() => unknown) | undefined) ?? (() => null);
     });

@@ -85,10 +85,10 @@ const SHARED = {
   emitWarning,
   exit,
   abort: () => exit(134),
-  kill: refused("process.kill", "use the flag --crash"),
+  kill: refused("process.kill", "use --crash"),
   chdir: refused("process.chdir", "use absolute paths"),
   binding: refused("process.binding", INSTEAD.none),
-  dlopen: refused("a native add-on", "use a package in JavaScript or WebAssembly"),
+  dlopen: refused("a native add-on", "use a JavaScript or WebAssembly package"),
   [Symbol.toStringTag]: "process",
 };
 

@@ -6,7 +6,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 /** The name of every bundle in stacks, profiles and counts of blocks. */
 export const BUNDLE_URL = "hearsay-node.js";
 const PLACE = /hearsay-node\.js:(\d+):(\d+)/g;
-const LACKED = "if it is a file of the project, add it to `files` in the node's definition";
+const LACKED = "if it is a project file, add it to `files` in the node's definition";
 const FRAME = /^\s+at /;
 /** Modules that the bundler writes itself. */
 const GENERATED = /(^|\/)(host:|native:|<stdin>)/;

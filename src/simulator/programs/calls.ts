@@ -121,13 +121,16 @@ export class Calls {
 
   #send(to: number, at: number, length: number, how: number): void {
     const { self, plan } = this.#stage;
-    if (to >= plan.nodes) throw new NodeFault(`send() to node ${to} of ${plan.nodes}`);
-    if (how !== DATAGRAM && how !== STREAM) throw new NodeFault(`send() in way ${how}: 0 or 1`);
+    if (to >= plan.nodes)
+      throw new NodeFault(`send() to node ${to}, but there are only ${plan.nodes} nodes`);
+    if (how !== DATAGRAM && how !== STREAM)
+      throw new NodeFault(`send() mode must be 0 or 1, got ${how}`);
     const most = how === STREAM ? STREAM_BYTES_MAX : DATAGRAM_BYTES_MAX;
-    if (length > most) throw new NodeFault(`send() of ${length} bytes, of which ${most} fit`);
+    if (length > most)
+      throw new NodeFault(`send() of ${length} bytes exceeds the limit of ${most}`);
     const memory = this.instances.memoryOf(self);
     if (at + length > memory.bytes.length)
-      throw new NodeFault("send() from beyond the node's memory");
+      throw new NodeFault("send() buffer is outside the node's memory");
     this.post(
       to,
       this.#parts.payloads.keep(memory, at, length),
@@ -160,7 +163,7 @@ export class Calls {
 
   setTimer(id: number, ticks: number): void {
     const { kernels, context, self } = this.#stage;
-    if (Number.isNaN(ticks)) throw new NodeFault("set_timer() after no number of microseconds");
+    if (Number.isNaN(ticks)) throw new NodeFault("set_timer() delay is not a number");
     // Later than any trial ends.
     if (ticks > TIMER_TICKS_MAX) return;
     kernels.setAlarm(context, self, ALARM, id, ticks, this.#parts.lives[self]!);
@@ -188,16 +191,17 @@ export class Calls {
     const { kernels, context, self, from, plan, program } = this.#stage;
     if (event === REPORT.informed) {
       if (!program.spreads && program.declared !== undefined)
-        throw new NodeFault("report.informed() needs rumorAt in the default export");
-      if (!program.spreads) throw new NodeFault("report(INFORMED) by a node without inform()");
+        throw new NodeFault("report.informed() requires rumorAt in the default export");
+      if (!program.spreads) throw new NodeFault("report(INFORMED) requires an inform() export");
       if (this.#informed[self] === 0) kernels.noteInformed(context, self, from);
       this.#informed[self] = 1;
     } else if (event === REPORT.up || event === REPORT.down) {
       if (program.declared?.reportsMembers === false)
         throw new NodeFault(
-          "a report of a member needs reportsMembers: true in the default export",
+          "report.up() and report.down() require reportsMembers: true in the default export",
         );
-      if (about >= plan.nodes) throw new NodeFault(`report() of node ${about} of ${plan.nodes}`);
+      if (about >= plan.nodes)
+        throw new NodeFault(`report() about node ${about}, but there are only ${plan.nodes} nodes`);
       this.reportedMember = true;
       this.#parts.beliefs?.note(about, event === REPORT.down);
     } else if (event === REPORT.broken) {
@@ -209,7 +213,7 @@ export class Calls {
         { law: lawName(about), node: self, at: this.#stage.now / US_PER_MS },
       );
     } else if (!this.laws.take(self, event, about))
-      throw new NodeFault(`report() of event ${event}, which is none`);
+      throw new NodeFault(`report() of unknown event ${event}`);
   }
 
   /** Adds a line to the log. */

@@ -35,7 +35,7 @@ export function checkNodes(program: Program, nodes: number, trials: number): voi
 /** TypeScript nodes have addresses. Their memory is known only while they run: see memory-limit.ts. */
 function checkScripts({ file }: Program, nodes: number): void {
   if (nodes <= ADDRESSED_NODES_MAX) return;
-  throw new InputError(`${file} runs as at most ${ADDRESSED_NODES_MAX} nodes, got ${nodes}`);
+  throw new InputError(`${file} supports at most ${ADDRESSED_NODES_MAX} nodes, got ${nodes}`);
 }
 
 /** @returns bytes that the node takes */

@@ -61,7 +61,7 @@ export function checkMemory(
   const why =
     free / bytes < instances
       ? `each takes ${formatBytes(bytes)}, and ${formatBytes(free)} are free`
-      : `a process holds ${instances} instances`;
+      : `a process can hold only ${instances} instances`;
   const beside = trials === 1 ? "" : ` for ${trials} trials at once`;
   throw new InputError(
     `${nodes} nodes of ${file} do not fit: ${why}${beside}; try --nodes ${fitting}`,

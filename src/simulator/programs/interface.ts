@@ -56,8 +56,8 @@ export function checkInterface(file: string, module: WebAssembly.Module): void {
     const version = /^hearsay_(\d+)$/.exec(from)?.[1];
     if (version !== undefined && from !== HOST_MODULE) {
       throw new InputError(
-        `${file} uses version ${version} of the interface for nodes, but this hearsay uses version ${INTERFACE_VERSION}: ` +
-          "build it with the header of this hearsay",
+        `${file} uses version ${version} of the node interface, but this hearsay uses version ${INTERFACE_VERSION}: ` +
+          "rebuild it with this release's header",
       );
     }
     const isKnown = from === HOST_MODULE && IMPORTS.includes(name);
@@ -65,7 +65,7 @@ export function checkInterface(file: string, module: WebAssembly.Module): void {
     const isAbort = from === "env" && name === "abort";
     if (isKnown || isAbort || GO_MODULES.includes(from) || from === WASI_MODULE) continue;
     throw new InputError(
-      `${file} imports ${from}.${name}, which a node does not have; it may import from ${HOST_MODULE}: ` +
+      `${file} imports ${from}.${name}, which is not available to nodes; it may import from ${HOST_MODULE}: ` +
         IMPORTS.join(", "),
     );
   }
@@ -75,7 +75,7 @@ export function checkInterface(file: string, module: WebAssembly.Module): void {
   const missing = needed.filter((name) => !exported.includes(name));
   if (missing.length === 0) return;
   throw new InputError(
-    `${file} does not export ${missing.join(", ")}; a node exports ${needed.join(", ")}`,
+    `${file} does not export ${missing.join(", ")}; a node must export ${needed.join(", ")}`,
   );
 }
 

@@ -101,7 +101,8 @@ export class ScriptHost implements Runner {
       skewMs: (node) => (running() === this.#alone?.loop ? 0 : this.#world.skewMs(node)),
       setting: (name, otherwise) => this.#world.setting(name, otherwise),
       noteRefusal: (message) => this.#world.noteRefusal(message),
-      print: (text) => this.#print(running() === this.#alone?.loop ? `in a law: ${text}` : text),
+      print: (text) =>
+        this.#print(running() === this.#alone?.loop ? `in a property: ${text}` : text),
     };
   }
 
@@ -391,7 +392,7 @@ export class ScriptHost implements Runner {
     try {
       return loop.look(this.#idle, read);
     } catch (error) {
-      const what = node === undefined ? (law?.() ?? "a law") : `the view of node ${node}`;
+      const what = node === undefined ? (law?.() ?? "a property") : `the view of node ${node}`;
       const when = `after ${stage.now / US_PER_MS} ms (seed ${stage.seed})`;
       throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
     } finally {
@@ -420,12 +421,12 @@ export class ScriptHost implements Runner {
       setting: (name, otherwise) => {
         if (typeof name === "string" && Number.isFinite(otherwise))
           return calls.setting(name, otherwise);
-        throw new TypeError("setting() needs a name and a number");
+        throw new TypeError("setting() requires a name and a number");
       },
       reportInformed: () => this.#report(REPORT.informed, 0),
       reportMember: (node, isUp) => {
         if (!Number.isInteger(node) || node < 0)
-          throw new TypeError(`a report needs the number of a node, got ${node}`);
+          throw new TypeError(`report.up() and report.down() require a node id, got ${node}`);
         this.#report(isUp ? REPORT.up : REPORT.down, node);
       },
       serve: (server) => this.onServe?.(server),

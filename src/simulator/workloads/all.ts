@@ -27,7 +27,9 @@ export function workloadOf(given: unknown, field = "workload"): BuiltInWorkload 
   if (typeof given !== "string") return checked(given);
   const names = Object.keys(WORKLOADS);
   if (!LEFT_OUT.includes(given)) return WORKLOADS[checkChoice(field, given, names)]!();
-  throw new InputError(`hearsay lacks Maelstrom's workload ${given}; it has ${names.join(", ")}`);
+  throw new InputError(
+    `Maelstrom's ${given} workload is not supported; use one of ${names.join(", ")}`,
+  );
 }
 
 type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
@@ -53,7 +55,7 @@ const RULES: Readonly<Record<keyof Workload, Rule>> = {
   always: CHECKERS,
   eventually: CHECKERS,
   times: [
-    "an object such as { stable: { meaning, samples } }, with names of small letters",
+    "an object such as { stable: { meaning, samples } }, with lowercase names",
     (times) =>
       each(
         times,
@@ -62,10 +64,7 @@ const RULES: Readonly<Record<keyof Workload, Rule>> = {
       ) && Object.keys(times as object).every((name) => /^(?!answer$)[a-z]+$/.test(name)),
   ],
   hasTopology: FLAG,
-  clientsPerNode: [
-    "a whole number from 1",
-    (count) => Number.isInteger(count) && Number(count) > 0,
-  ],
+  clientsPerNode: ["a positive integer", (count) => Number.isInteger(count) && Number(count) > 0],
 };
 
 function checked(given: unknown): Workload {
@@ -80,11 +79,13 @@ function checked(given: unknown): Workload {
     const [expected, fits] = RULES[key];
     const isOmitted = given[key] === undefined && key !== "replies" && key !== "generator";
     if (!isOmitted && !fits(given[key]))
-      throw new InputError(`${key} of the workload must be ${expected}`);
+      throw new InputError(`the workload's ${key} must be ${expected}`);
   }
   const workload = given as unknown as Workload;
   if (workload.final !== undefined && !Object.hasOwn(workload.replies, workload.final.type))
-    throw new InputError(`replies of the workload lacks ${workload.final.type}, the type of final`);
+    throw new InputError(
+      `the workload's replies must include ${workload.final.type}, the type of its final request`,
+    );
   if (Object.keys({ ...workload.always, ...workload.eventually }).length > 0) return workload;
   throw new InputError("a workload needs a checker in always or eventually");
 }

@@ -252,7 +252,7 @@ describe.each([
 
   test("the text of a number is not that number", () => {
     const found = judged(name, [add(0, [0, 0]), read(["0"], [1, 1])], true);
-    expect(found?.message).toBe('node 0 has the value "0", which nobody had written');
+    expect(found?.message).toBe('node 0 has the value "0", which was never written');
   });
 
   test("a lost value is undecided while a fault lasts, but an invented one is not", () => {
@@ -356,11 +356,14 @@ test("a history without a final read is undecided", () => {
 });
 
 test.each([
-  ["kafka", /lacks Maelstrom's workload kafka/],
+  ["kafka", /Maelstrom's kafka workload is not supported/],
   ["brodcast", /broadcast/],
   [{ replies: {}, generator() {} }, /needs a checker/],
-  [{ replies: { read: { value: "number" } } }, /replies of the workload must be/],
-  [{ replies: {}, generator() {}, final: { type: "read" } }, /lacks read, the type of final/],
+  [{ replies: { read: { value: "number" } } }, /the workload's replies must be/],
+  [
+    { replies: {}, generator() {}, final: { type: "read" } },
+    /must include read, the type of its final/,
+  ],
   [{ replys: {} }, /replies/],
 ])("refuses the workload %j", (given, message) => {
   expect(() => workloadOf(given)).toThrow(message);

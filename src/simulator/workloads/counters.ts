@@ -44,9 +44,9 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
   const doubt =
     unknown.length === 0
       ? ""
-      : `, and no choice among the ${unknown.length} with an unknown outcome makes up the difference`;
+      : `, and no subset of the ${unknown.length} with an unknown outcome makes up the difference`;
   return {
-    message: `node ${read.node} reads ${String(read.reply!["value"])} in the end, but the ${certain.length} acknowledged additions sum to ${sum(certain)}${doubt}`,
+    message: `node ${read.node} reads ${String(read.reply!["value"])} at the end, but the ${certain.length} acknowledged additions sum to ${sum(certain)}${doubt}`,
     proof: [read],
   };
 }

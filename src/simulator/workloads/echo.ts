@@ -16,7 +16,7 @@ export const echo: BuiltInWorkload = {
         ({ outcome, request, reply }) =>
           outcome === "ok" && canonical(reply!["echo"]) !== canonical(request["echo"]),
       );
-      return wrong && { message: `node ${wrong.node} echoes something else`, proof: [wrong] };
+      return wrong && { message: `node ${wrong.node} echoes a different value`, proof: [wrong] };
     },
   },
 };

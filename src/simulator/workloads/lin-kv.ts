@@ -47,12 +47,12 @@ export function checkKeys(
     if (found.verdict === "violated") {
       const proof = found.proof.map(({ operation }) => operation);
       const hasRefusal = proof.some(({ outcome }) => outcome === "failed");
-      const note = hasRefusal ? "; unlike Maelstrom, hearsay checks the errors 20 and 22" : "";
-      const message = `no order of the operations on ${name} explains the last of these${note}`;
+      const note = hasRefusal ? "; unlike Maelstrom, hearsay checks error codes 20 and 22" : "";
+      const message = `no order of the operations on ${name} explains the last one listed${note}`;
       return { message, proof };
     }
     if (found.verdict === "linearizable") continue;
-    const message = `the search for an order of the operations on ${name} got too long; lower the rate, or the number of clients`;
+    const message = `the linearizability check of ${name} reached its step limit; lower the rate or the number of clients`;
     undecided ??= { message, proof: [], isUndecided: true };
   }
   return undecided;

@@ -14,7 +14,7 @@ const DEFINITE = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 const HEADER_FIELDS = ["type", "msg_id", "in_reply_to"];
 
 const TYPES = {
-  any: ["a value", (value: unknown) => value !== undefined],
+  any: ["present", (value: unknown) => value !== undefined],
   integer: ["an integer", Number.isInteger],
   // Go writes an empty slice as null, and Maelstrom accepts that.
   array: ["an array", (value: unknown) => value === null || Array.isArray(value)],
@@ -27,11 +27,11 @@ export function mistakeIn(
   fields: Workload["replies"][string] = {},
 ): string | undefined {
   if (reply["type"] === "error")
-    return Number.isInteger(reply["code"]) ? undefined : 'an error needs an integer as "code"';
+    return Number.isInteger(reply["code"]) ? undefined : '"code" of an error must be an integer';
   if (reply["type"] !== `${type}_ok`) return `the reply to ${type} must have the type "${type}_ok"`;
   for (const [name, kind] of Object.entries(fields)) {
     const [words, fits] = TYPES[kind];
-    if (!fits(reply[name])) return `${type}_ok needs ${words} as "${name}"`;
+    if (!fits(reply[name])) return `"${name}" of ${type}_ok must be ${words}`;
   }
   return undefined;
 }

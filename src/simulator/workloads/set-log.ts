@@ -77,7 +77,7 @@ export class SetLog {
     const present = new Uint8Array(this.values.length);
     for (const value of values) {
       if (typeof value === "number" && this.values[value] !== undefined) present[value] = 1;
-      else this.#invented ??= unexpected(read, value, "which nobody had written");
+      else this.#invented ??= unexpected(read, value, "which was never written");
     }
     for (let value = 0; value < present.length; value++) {
       const log = this.values[value];
@@ -105,7 +105,7 @@ export class SetLog {
     const { value, add, known, finalMiss } = missing[0]!;
     const count = missing.length === 1 ? "" : ` (${missing.length} of ${all.length} are missing)`;
     return {
-      message: `node ${finalMiss!.node} lacks the value ${value} in the end${count}`,
+      message: `node ${finalMiss!.node} is missing the value ${value} at the end${count}`,
       proof: add.outcome === "ok" ? [add, finalMiss!] : [add, known!, finalMiss!],
     };
   }

@@ -17,7 +17,8 @@ export const uniqueIds: Workload = {
         if (op.outcome !== "ok") continue;
         const id = canonical(op.reply!["id"]);
         const first = firsts.get(id);
-        if (first !== undefined) return { message: `the id ${id} comes twice`, proof: [first, op] };
+        if (first !== undefined)
+          return { message: `the id ${id} was generated twice`, proof: [first, op] };
         firsts.set(id, op);
       }
       return undefined;

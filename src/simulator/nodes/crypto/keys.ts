@@ -146,7 +146,10 @@ export function randomPrivateKey(type: string, options: KeyOptions): KeyObject {
   }
   const plain = PLAIN[type];
   if (plain === undefined)
-    throw refusal(`a new key of type ${type}`, `use ec, rsa, ${Object.keys(PLAIN).join(", ")}`);
+    throw refusal(
+      `generating a key of type ${type}`,
+      `use ec, rsa, ${Object.keys(PLAIN).join(", ")}`,
+    );
   const key = Buffer.concat([Buffer.from(plain[0], "hex"), randomBuffer(plain[1])]);
   return createPrivateKey({ key, format: "der", type: "pkcs8" });
 }

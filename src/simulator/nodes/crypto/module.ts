@@ -80,7 +80,7 @@ export function privateKeys(): readonly [object, object] {
   const original = Reflect.get(prototype, "export") as (options?: object) => unknown;
   function checked(this: KeyObject, options?: { cipher?: string }): unknown {
     if (options?.cipher === undefined) return original.call(this, options);
-    throw refusal("the export of a key with a passphrase", "export it without `cipher`");
+    throw refusal("exporting a key with a passphrase", "export it without `cipher`");
   }
   return [prototype, { export: checked }];
 }

@@ -59,7 +59,7 @@ export function optionsOf([first, second]: readonly unknown[]): ConnectOptions {
     : { port: first, host: typeof second === "string" ? second : undefined };
   if (options.path || (typeof first === "string" && Number.isNaN(Number(first))))
     throw refusal("a Unix socket", "use a port");
-  if (options.family === 6 || options.family === "IPv6") throw refusal("IPv6", "use the family 4");
+  if (options.family === 6 || options.family === "IPv6") throw refusal("IPv6", "use family: 4");
   if (options.port === undefined && ("fd" in options || "_handle" in options))
     throw refusal("a socket from a descriptor or handle", "use a port");
   return options;

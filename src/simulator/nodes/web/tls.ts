@@ -27,7 +27,7 @@ const overSocket = (): Error =>
 function protocolsOf({ ALPNProtocols, ALPNCallback }: Options): readonly string[] {
   const names = ALPNProtocols ?? [];
   if (ALPNCallback === undefined && Array.isArray(names)) return names.map(String);
-  throw refusal("ALPN with a callback or a buffer", "give ALPNProtocols a list of strings");
+  throw refusal("ALPN with a callback or a buffer", "set ALPNProtocols to an array of strings");
 }
 
 class TLSSocket extends Socket {

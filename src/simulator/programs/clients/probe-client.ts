@@ -8,7 +8,7 @@ import type { Servers } from "./servers.js";
 
 /** Above the number of any client of the load. */
 const NAME = "c9999999";
-export const NOT_LOCAL = "a node did not answer a probe read at once";
+export const NOT_LOCAL = "a node did not answer a probe read immediately";
 
 export class ProbeClient {
   readonly #log: SetLog;

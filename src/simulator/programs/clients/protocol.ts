@@ -18,21 +18,17 @@ export const FINAL_TRIES = 10;
 const BACKOFF_SECONDS = 240;
 
 const LOAD = {
-  rate: real("operations a second, of all clients together", [20, 0.01, 1e5]),
-  timeLimit: real("how long the load lasts", [20, 0.1, 86_400], "s"),
-  concurrency: whole("clients; 0: one or two for each node, by workload", [0, 0, 1e6]),
+  rate: real("operations per second across all clients", [20, 0.01, 1e5]),
+  timeLimit: real("duration of the load", [20, 0.1, 86_400], "s"),
+  concurrency: whole("clients; 0: one or two per node, depending on the workload", [0, 0, 1e6]),
   clientTimeout: real("how long a client waits for its reply", [5, 0.001, 3600], "s"),
   warmup: real("when the load begins", [2, 2, 3600], "s"),
-  recovery: real(
-    "the time from the last fault, or the load, to the final reads",
-    [10, 0, 3600],
-    "s",
-  ),
-  servers: whole("the nodes that get requests, from node 0; 0: all", [0, 0, 1e6]),
+  recovery: real("wait before the final reads, after the load and all faults", [10, 0, 3600], "s"),
+  servers: whole("number of nodes that get requests, starting at node 0; 0: all", [0, 0, 1e6]),
   firstNodeName: whole("the number in the name of node 0; 1 gives n1, n2, …", [0, 0, 1e6]),
   strictReplies: onOff("fail on an extra field or a missing echo, as Maelstrom does", 0),
 };
-const topology = choice("the neighbours that nodes are offered", TOPOLOGIES);
+const topology = choice("topology suggested to the nodes", TOPOLOGIES);
 const probeReads = onOff("repeat each trial with probe reads, to measure spreading", 1);
 
 export type Load = Parameters<keyof typeof LOAD>;
@@ -81,7 +77,7 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   });
   return {
     named: {
-      messagesPerOperation: measure("number", "messages between nodes for an operation", "lower", {
+      messagesPerOperation: measure("number", "messages between nodes per operation", "lower", {
         label: "messages per operation",
         says: "# messages per operation",
       }),
@@ -94,7 +90,7 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
           says: "# node and client messages per operation",
         },
       ),
-      bytesPerOperation: measure("bytes", "between nodes for an operation", "lower", {
+      bytesPerOperation: measure("bytes", "traffic between nodes per operation", "lower", {
         label: "bytes per operation",
         says: "# per operation",
       }),
@@ -119,7 +115,7 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
           },
         ),
       }),
-      operations: measure("number", "requests of all clients", undefined, { label: "operations" }),
+      operations: measure("number", "total client requests", undefined, { label: "operations" }),
     },
     cells: sums(CELLS),
     derive: ([, unjudged = 0]) => ({ unjudged }),
@@ -147,7 +143,8 @@ export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["
   const most = isSet ? SET_OPERATIONS_MAX : OPERATIONS_MAX;
   return ({ nodes, parameters }) => {
     const { rate, timeLimit, servers } = parameters as Load;
-    if (servers > nodes) return `servers must be at most the ${nodes} nodes, got ${servers}`;
+    if (servers > nodes)
+      return `servers must not exceed the number of nodes (${nodes}), got ${servers}`;
     if (rate * timeLimit <= most) return undefined;
     return `rate times timeLimit must be at most ${most} operations, got ${rate * timeLimit}`;
   };

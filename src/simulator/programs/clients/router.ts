@@ -61,18 +61,18 @@ export class Router {
     try {
       message = parseExact(line);
     } catch {
-      return "prints a line that is not JSON; logs belong on stderr";
+      return "printed a line that is not JSON; logs belong on stderr";
     }
     if (!isMapping(message) || !isMapping(message["body"]))
-      return 'prints a line that is not an object with "src", "dest" and an object as "body"';
+      return 'printed a line that is not an object with "src", "dest" and a "body" object';
     // A node may pass on the request of a client as it is, so any known name can be the source.
     for (const field of ["src", "dest"]) {
       const name = message[field];
-      if (typeof name !== "string") return `prints a message without a name as "${field}"`;
+      if (typeof name !== "string") return `printed a message whose "${field}" is not a string`;
       if (this.#nodes.has(name) || this.#services.has(name) || CLIENT.test(name)) continue;
       const nodes = [...this.#nodes.keys()];
       const known = `${nodes[0]} to ${nodes.at(-1)}, a client, or ${[...this.#services.keys()].join(", ")}`;
-      return `prints a message whose "${field}" is unknown; it must be ${known}`;
+      return `printed a message whose "${field}" is unknown; it must be ${known}`;
     }
     return message as unknown as Message;
   }
