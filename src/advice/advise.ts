@@ -1,6 +1,4 @@
-/**
- * Answers a question about a configuration: the settings that were read, the results, and a change.
- */
+/** Produces the advice for a configuration: the settings that were read, the simulated results, and a suggested change. */
 import { findProtocol } from "../protocols/registry.js";
 import type { AdviceRecord } from "../records/advice/record.js";
 import type { GoalRecord } from "../records/run/record.js";
@@ -44,7 +42,7 @@ export interface AdviseOptions {
   readonly onProgress?: (text: string, step: number, steps: number) => void;
 }
 
-/** Confirmations take their seeds this far from those of the search. No study has as many trials. */
+/** The seed offset between the search and each confirmation. It exceeds any study's trial count, so seeds never overlap. */
 const SEED_STRIDE = 100_000;
 const SEEDS = 2 ** 32 - SEED_STRIDE;
 const STEPS = ["crashes, pauses and loss", "larger clusters", "search for a change", "trade-off"];
@@ -160,7 +158,7 @@ async function searched(
   search: Search,
 ): Promise<[Findings, Study?]> {
   const { answers, outcome, stalls } = findings;
-  // No timer gives a replica or a majority.
+  // No timer setting can make up for a missing replica or majority.
   const hasNoFailover = answers.causes?.some(
     ({ trials, lateMs }) => lateMs === null && trials === answers.trials,
   );
@@ -172,7 +170,7 @@ async function searched(
   if (answers.goals.some(({ measure, limit }) => measure === NEEDLESS && unknown > limit)) {
     return [{ ...findings, outcome: "undecided", undecidedBy: "stalls" }];
   }
-  // Other settings would lack the same trials.
+  // If only the number of trials is too low, other settings would be undecided too.
   if (
     outcome === "undecided" &&
     answers.goals.every((goal) => goal.state === "met" || lacksOnlyTrials(goal))
@@ -190,7 +188,7 @@ async function searched(
 }
 
 /**
- * Adds the goal that stalls have by default.
+ * Validates the question, and adds the default goal for --stalls.
  * @throws InputError
  */
 function checked(question: Question, nodes: number): Question {

@@ -1,6 +1,6 @@
 /**
- * A change of keys as a diff in the syntax of the user's file. A line is shown only when it has nothing but the key,
- * its value and punctuation: all other text may be a secret.
+ * Renders changed keys as a diff in the syntax of the user's file. A line is shown only if it contains nothing but the
+ * key, its value and punctuation, because any other text may be a secret.
  */
 import type { Hunk } from "../records/advice/record.js";
 import { asStored, isHarmless } from "./patch.js";
@@ -140,7 +140,7 @@ function additions(
   const candidates = (inBlock.length > 0 ? inBlock : own).filter(
     ({ origin, syntax, path, key }) =>
       syntax !== "paste" &&
-      // The variable of a role has a name of its own.
+      // Skip the variables of Ansible roles, whose names differ from the keys.
       !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name) &&
       key.file.path !== GIVEN &&
       (block === undefined || inBlock.length > 0 || path.at(-2) !== "performance") &&
@@ -149,7 +149,7 @@ function additions(
   );
   const inFiles = candidates.filter(({ origin }) => origin === "file");
   const shared = inFiles.length > 0 ? inFiles : candidates;
-  // git apply takes a hunk without a flag only if the line after it is shown.
+  // Prefer lines that can be shown: by default, git apply needs a line of context after each hunk.
   const fitness = (entry: Entry): number =>
     isFirst(entry)
       ? 1 +

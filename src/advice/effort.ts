@@ -1,12 +1,12 @@
-/** How many trials fit into the time. The numbers follow from an estimate of the cost, so every machine runs the same trials. */
+/** Decides how many trials fit in the time budget. It uses estimated costs, so every machine runs the same trials. */
 
-/** The answers get all of the time. A value that the search tries gets a part, and so does a row of a table. */
+/** What a study is for. The main answer gets the whole budget; search candidates and table rows get a fraction. */
 export type Purpose = "answer" | "search" | "row";
 
 export interface Effort {
   /** Trials with a crash. */
   readonly crashes: number;
-  /** Trials of a length of a pause: on the rise of the curve, at its start, and for --longest-pause. */
+  /** Trials per pause length: on the rising part of the risk curve, at its start, and for --longest-pause. */
   readonly rise: number;
   readonly start: number;
   readonly goal: number;
@@ -20,7 +20,7 @@ export interface Cost {
   /** Processor time of a trial with a crash or a pause, and with the loss of a zone. */
   readonly trialMs: number;
   readonly lossMs: number;
-  /** true: one trial with a crash decides most lengths of a pause. */
+  /** Whether one crash trial determines the outcome for most pause lengths. */
   readonly isDecidedByCrash: boolean;
   /** true: a search needs pauses for each value that it tries. */
   readonly searchesPauses: boolean;
@@ -29,7 +29,10 @@ export interface Cost {
 export const CRASHES_MAX = 30;
 const CRASHES_MIN = 4;
 const PAUSES_MAX = 300;
-/** Processor time for the answers about one set of values. On two cores an advice with a change takes twice this. */
+/**
+ * The CPU budget for one set of values, for small and large clusters. On two cores, advice with a change takes twice
+ * this.
+ */
 const SMALL_NODES = 100;
 const SMALL_MS = 12_000;
 const LARGE_MS = 50_000;

@@ -1,4 +1,4 @@
-/** A record shows the name of a file only when it has nothing but usual words, because a name may be that of a host. */
+/** Decides whether a record may show a file's name. It must consist of common words, so that no host name leaks. */
 import { basename } from "node:path";
 
 const WORDS = new Set(

@@ -44,7 +44,7 @@ export function layoutOf(configuration: Configuration): Layout | undefined {
     nodes.length === size?.nodes &&
     sum(nodes, ({ slots }) => slots) >= SLOTS &&
     live.every(({ master, host }) => ids.has(master!) && host !== "") &&
-    // Beside other addresses, a loopback address may be any of these hosts.
+    // Mixed with other addresses, a loopback address could be any of those hosts.
     new Set(live.map(({ host }) => LOOPBACK.test(host))).size === 1;
   const shards = nodes
     .filter(({ hasSlots }) => hasSlots)

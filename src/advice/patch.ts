@@ -13,7 +13,10 @@ const PUNCTUATION = /^[\s"',\\{}[\]()#-]*$/;
 const SETTING =
   /^[\s"'-]*([A-Za-z][A-Za-z_-]{0,50})["']?(?:\s*[:=]\s*|\s+)["']?(yes|no|true|false|[\d.]{1,7}m?s?)["']?[\s,\\]*$/;
 
-/** Whether a line can hold no secret. A number may be a password, so it needs a key that hearsay prints anyway. */
+/**
+ * Whether a line cannot contain a secret. A number could be a password, so it is allowed only for keys that are printed
+ * anyway.
+ */
 export function isHarmless(line: string, { settings }: Configuration): boolean {
   if (line.length > 200) return false;
   const [, name = "", value] = SETTING.exec(line) ?? [];
@@ -29,7 +32,7 @@ function storedLines({ path, text }: SourceFile): string[] {
   return (isFile(path) ? readFileSync(path, "utf8") : text).split(/(?<=\n)/);
 }
 
-/** A hunk stays one of whole lines only if the file has exactly these lines. */
+/** Adapts hunks to the stored bytes. A hunk whose line differs from the stored one becomes a manual edit. */
 export function asStored(hunks: readonly Hunk[], configuration: Configuration): Hunk[] {
   const stored = new Map<SourceFile, string[]>();
   return hunks.map((hunk) => {
@@ -71,7 +74,7 @@ export function patchPathsOf(
   files: readonly SourceFile[],
   hunks: readonly Hunk[],
 ): { readonly folder: string | undefined; readonly paths: ReadonlyMap<number, string> } {
-  // Neither program writes through a link.
+  // Neither git apply nor patch writes through a symbolic link.
   const changed = files
     .filter(({ number, path }) => hunks.some(({ file }) => file === number) && isFile(path))
     .map(({ number, path }) => [number, realpathSync(path)] as const);

@@ -5,11 +5,11 @@
 import type { PauseCurve, PausePoint } from "../records/advice/record.js";
 import { highestChance } from "../shared/statistics/interval.js";
 
-/** Each bound fails in one of 20 cases. So 300 pauses without an alarm give a risk below 1 %. */
+/** The error rate of each bound. With it, 300 pauses without an alarm show a risk below 1 %. */
 const DOUBT = 0.05;
 /** The search for the first alarms ends when its bounds differ by this share. */
 const PRECISION = 0.03;
-/** Lengths from the first alarms to the length at which all pauses cause one. */
+/** The number of points between the first alarms and the length at which every pause causes one. */
 const RISE_POINTS = 6;
 /** Where the timers prove little, pauses below this share of the longest one without an alarm count as harmless. */
 const HARMLESS_SHARE = 0.75;
@@ -17,13 +17,13 @@ const HARMLESS_SHARE = 0.75;
 export interface PauseTrials {
   /** The longest pause that the timers prove to be safe. */
   readonly safeMs: number;
-  /** The numbers of trials of a length: at first, on the rise of the curve, and while there is no alarm. */
+  /** Trials per pause length: initially, on the rising part of the curve, and at most while no alarm occurs. */
   readonly counts: { readonly first: number; readonly rise: number; readonly most: number };
   /** The number of alarms in the first `trials` trials. */
   readonly alarmsAt: (ms: number, trials: number) => Promise<number>;
 }
 
-/** The bounds of Clopper and Pearson 1934, each one-sided. */
+/** A point with one-sided Clopper-Pearson bounds (1934). */
 export function pointOf(ms: number, alarms: number, trials: number): PausePoint {
   const highest = (seen: number): number =>
     Number(highestChance(seen, trials, 1 - DOUBT, 1e-7).toPrecision(4));
@@ -44,7 +44,7 @@ export async function tried({ counts, alarmsAt }: PauseTrials, ms: number): Prom
   }
 }
 
-/** Three significant digits, and at most tenths of a second. */
+/** Rounds down to three significant digits, in steps of at most 100 ms. */
 function rounded(ms: number): number {
   const unit = 10 ** Math.max(0, Math.min(2, Math.floor(Math.log10(Math.max(1, ms))) - 2));
   return Math.floor(ms / unit) * unit;
@@ -109,7 +109,10 @@ export function clearMs({ safeMs, points }: Pick<PauseCurve, "safeMs" | "points"
   return (first < 0 ? points.at(-1) : points[first - 1])?.ms ?? safeMs;
 }
 
-/** A bound from trials holds for one stall. Times millions of short stalls it would mean nothing. */
+/**
+ * Pauses up to this length count as risk-free. Multiplying a per-stall bound by millions of short stalls would be
+ * meaningless.
+ */
 export function harmlessMs(curve: PauseCurve): number {
   return Math.max(curve.safeMs, rounded(HARMLESS_SHARE * clearMs(curve)));
 }

@@ -49,7 +49,7 @@ export interface Profile {
   readonly reactionMs: (cluster: Cluster) => number;
   /** The time until the nodes' timers have drifted apart, and the detectors have enough samples. */
   readonly warmUpMs: (cluster: Cluster) => number;
-  /** true: a trial with a crash first ends after `reactionMs`, because the model's default is longer than needed. */
+  /** Try ending crash trials after `reactionMs`, because the model's default length is longer than needed. */
   readonly endsEarly?: true;
   /** Parameters that no key sets. */
   readonly workload?: (cluster: Cluster, isCalm: boolean) => Values;
@@ -68,11 +68,11 @@ export interface Profile {
 interface PauseRules {
   /** The longest pause that cannot cause an alarm when no message is lost. */
   readonly safeMs: (cluster: Cluster) => number;
-  /** true: alarms begin soon after that length, so an advised value should have this proof. */
+  /** Whether alarms begin soon after `safeMs`. If so, a recommended value should be provably safe. */
   readonly isProofTight: boolean;
   /** Periods after a pause in which its alarm can still come. */
   readonly echo: number;
-  /** Set where a pause causes an alarm only if a crash had its verdict by then: the blur of that rule. */
+  /** Set if a pause causes an alarm only when a crash would have been detected by its end. This is the rule's tolerance. */
   readonly blurMs?: number;
   /** Other measures that are 0 unless there was an alarm. */
   readonly signs?: readonly string[];
@@ -203,7 +203,8 @@ const redis: Profile = {
   nodes: [3, 2000],
   victim: "0",
   times: { promotedFirst: "a new master works", ...REDIS_KNOWN },
-  // Pings come in waves that follow whole seconds. At one phase of them, all pauses of a length would end alike.
+  // Pings come in waves aligned to whole seconds. With a fixed phase, all pauses of one length would have the same
+  // outcome.
   workload: () => ({ randomPhase: 1 }),
   warmUpMs: ({ nodes, parameters }) =>
     parameters.nodeTimeout! * Math.min(20, Math.max(0.5, 100 / nodes)),
@@ -342,7 +343,7 @@ const cassandra: Profile = {
   victim: "1",
   // The first interval of a detector counts as 2 s, and fades slowly.
   warmUpMs: () => 120_000,
-  // A heartbeat spreads by gossip, so no silence is impossible.
+  // Heartbeats spread by gossip and can be delayed arbitrarily, so no pause is provably safe.
   pauses: { safeMs: () => 0, isProofTight: false, echo: 10 },
   // In a small cluster the empty ticks take most of the time.
   costMs: ({ nodes }) => Math.max(0.45, 0.02 + 0.006 * nodes),

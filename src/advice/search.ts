@@ -1,7 +1,7 @@
 /**
- * The smallest change that meets the goals: one key, else two. Times and pauses grow along the values of a key, and
- * bytes and alarms fall. So bisection finds the nearest value that is enough. A value must hold with a margin,
- * and then again on seeds that the search has not seen.
+ * Searches for the smallest change that meets the goals: one key if possible, otherwise two. Along a key's values,
+ * detection times and tolerated pauses rise while traffic and alarms fall, so bisection finds the nearest sufficient
+ * value. It must meet the goals with a margin, and is then confirmed on fresh seeds.
  */
 import type { GoalRecord } from "../records/run/record.js";
 import { lacksOnlyTrials } from "../simulator/metrics/goals.js";
@@ -14,16 +14,16 @@ import type { Question, Study } from "./study.js";
 
 /** This many trials are enough to drop values that clearly miss a goal. */
 const QUICK_TRIALS = 6;
-/** Bytes that differ by less are equal. */
+/** Traffic that differs by less than this fraction counts as equal. */
 const BYTES_NOISE = 0.03;
 
-/** Pauses, stalls and the times after a crash count as this much longer. If no value holds with that, the search goes on without it. */
+/** The safety margin added to pauses, stalls and detection times. If no value passes, the search is repeated without it. */
 const MARGIN = 0.1;
-/** So many values may fail on new seeds. */
+/** The search gives up after this many values have failed on fresh seeds. */
 const CONFIRMATIONS_MAX = 4;
 
 export interface Advised {
-  /** It has the new seeds. */
+  /** The confirming study, on fresh seeds. */
   readonly study: Study;
   readonly margin: number;
 }
@@ -206,7 +206,7 @@ export class Search {
     );
   }
 
-  /** Whether a goal that asks for this direction is not surely met. */
+  /** Whether any goal that pushes in this direction is missed or uncertain. */
   async #misses(study: Study, direction: Direction, margin: number): Promise<boolean> {
     if (direction === "slower" && !(await this.#survives(study, margin))) return true;
     if ((await study.goals(0)).every((goal) => directionOf(goal) !== direction)) return false;

@@ -48,9 +48,9 @@ export interface Machines {
 /** Trials without an alarm meet --longest-pause only when they show a risk below this. That takes 59 of them. */
 const RISK_MAX = 0.05;
 const LOSSES = [0, 0.01, 0.05];
-/** A trial with the loss of a zone lasts longer than one with a crash, and has more news. */
+/** The cost of a zone loss trial relative to a crash trial: it runs longer and spreads more updates. */
 const LOSS_COST = 6;
-/** Up to this size each zone is tried, because one master more can cost the majority. */
+/** Up to this size every zone is tried, because one extra master in a zone can cost the majority. */
 const UNEVEN_NODES_MAX = 24;
 
 /** Processor time to start a trial and to read its result. */
@@ -224,7 +224,7 @@ export class Study {
       const found = await firstAlarms(this.#pauseTrials(this.effort.start), alarmMs);
       const firstMs = found.find(({ alarms }) => alarms > 0)?.ms ?? alarmMs;
       const clear = clearMs({ safeMs: this.safeMs, points: found });
-      // The pause that was asked for belongs to the curve where it moves the start, or has alarms.
+      // Include the requested pause in the curve if it caused alarms or moves the curve's start.
       const belongs =
         asked !== null && (asked.alarms > 0 || (asked.ms > clear && asked.ms < firstMs));
       if (!belongs) return found;
@@ -303,7 +303,7 @@ export class Study {
     };
   }
 
-  /** The hosts that must not fail, and the failovers that make them fewer. */
+  /** The hosts whose loss is fatal, and the manual failovers that would reduce their number. */
   async hosts(): Promise<{ hosts?: Hosts }> {
     const { layout } = this.#question.machines ?? {};
     if (layout === undefined) return {};
@@ -328,7 +328,10 @@ export class Study {
     return [...real, ...(await Promise.all(assumed))];
   }
 
-  /** The model's shards have equal sizes and consecutive ids. Each master fails with the replicas that its shard then lacks. */
+  /**
+   * Simulates losing a real host. The model's shards are equal in size, so crash enough replicas to leave the real
+   * number.
+   */
   async #realLoss(layout: Layout, lost?: string): Promise<Loss[]> {
     const losses = lossesOf(layout);
     const { nodes, spare } = losses.find(({ host }) => host === lost) ?? losses[0]!;
@@ -363,7 +366,7 @@ export class Study {
     return { unit, of: all, nodes: size, ...(await this.#after(setup)) };
   }
 
-  /** The time of some failovers is no time of all. */
+  /** Whether some failover never happened. If so, the time of the others is not a recovery time. */
   async #hasFailed(setup: Setup, trial: number): Promise<boolean> {
     const record = await this.#trials.one(setup, trial);
     return causesOf(await this.#trials.scenario(setup), [record])[0]?.lateMs === null;

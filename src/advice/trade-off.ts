@@ -1,10 +1,10 @@
-/** The price of fewer needless failovers: the time of a real one, along the values of one key. */
+/** Computes the trade-off between needless failovers and failover time across the values of one key. */
 import type { TradeOff } from "../records/advice/record.js";
 import type { Values } from "./read/rules.js";
 import type { Search } from "./search.js";
 import type { Study } from "./study.js";
 
-/** Values beside the user's and the advised one. They reach this far beyond both. */
+/** The number of extra values to plot, and the factor by which they extend beyond the current and recommended ones. */
 const POINTS = 5;
 const REACH = 1.6;
 

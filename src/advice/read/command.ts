@@ -1,8 +1,8 @@
-/** One command: its variables, flags and program, and the files that it names. */
+/** Parses one command line: its variables, flags and program, and the files that it refers to. */
 import { isStatement } from "./templates.js";
 import { Path, type Found, type Sink, type Text } from "./text.js";
 
-/** Names of the entries for the first word of a container's command, and for the file that a server of Redis is given. */
+/** The entry names for the first word of a container's command, and for a Redis server's file argument. */
 export const START = "first word";
 export const FILE = "file argument";
 /** The name of the entries for the addresses of `redis-cli --cluster create`. */
@@ -18,7 +18,7 @@ const FIRST_ARGUMENT =
   /^--(?:name|data-dir|listen|initial|config|advertise|election|heartbeat|port|cluster|append)|\.conf$/;
 /** Words that start the next word as a program. */
 const WRAPPER = /^(?:exec|nohup|sudo|env|time|setsid|\$)$/;
-/** These search for their arguments, so a key among them is not set. */
+/** The arguments of these programs are search patterns, so a key among them sets nothing. */
 const SEARCHER = /^(?:sed|awk|perl|[ef]?grep)$/;
 const TEST = /^(?:\[\[?|test)$/;
 const DECLARATION = /^(?:export|local|readonly|declare)$/;
@@ -101,7 +101,7 @@ function readMembers(words: readonly Text[], sink: Sink): void {
   );
   const members = start < 0 ? [] : rest.filter(({ text }) => ADDRESS.test(text));
   const isOpen = ({ text }: Text): boolean => /[${`\ue000]/.test(text) && !ADDRESS.test(text);
-  // Redis needs three masters. With fewer addresses, a substitution was taken apart.
+  // Redis needs three masters, so fewer addresses must be fragments of a command substitution.
   if (members.length < 3 || rest.some(isOpen)) return;
   for (const key of members) sink.add(programEntry(MEMBER, key));
 }
@@ -207,7 +207,7 @@ function readFlag(
   const isNext = key.text === word.text && next?.text.startsWith("-") === false;
   const value = isNext ? next : word.slice(whole.length);
   const holds = isNext ? "next" : undefined;
-  // Most flags of a script have one letter, and no key has.
+  // Skip single-letter flags, which are common in scripts and are never keys.
   if (name.length > 1)
     sink.add({
       path: Path.of(name),

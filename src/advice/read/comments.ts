@@ -1,6 +1,6 @@
 /**
- * Finds the comments of a text in any syntax, without the readers. In doubt, text is not a comment: the guard then
- * refuses a line, and loses no key.
+ * Finds comments in any syntax, independently of the parsers. Ambiguous text is not treated as a comment, so at worst
+ * the guard rejects a line rather than missing a key.
  */
 import type { SourceFile } from "./text.js";
 
@@ -47,7 +47,7 @@ function commentsOf(text: string): Uint8Array {
       end = Math.min(next("\n", at), next("\\n", at), quote === "" ? Infinity : next(quote, at));
     } else if (sign.length > 1 && sign !== "//" && text[at - 1] !== "$") {
       end = next(sign === "{#" ? "#}" : sign === "<%#" ? "%>" : CLOSINGS[sign[0]!]!, at + 2);
-      // In a script, /* is a pattern of files.
+      // In a script, /* is a glob.
       const isPattern =
         sign === "/*" && (quote !== "" || !isAfterBlank || (!isFirst && end > next("\n", at)));
       if (isPattern || end === text.length) end = at;
@@ -58,7 +58,10 @@ function commentsOf(text: string): Uint8Array {
   return mask;
 }
 
-/** indexOf for rising offsets, which searches no part twice. It gives the length of the text when there is no more. */
+/**
+ * A cached indexOf for increasing offsets, which never scans text twice. Returns the text's length if there is no
+ * match.
+ */
 function finder(text: string): (wanted: string, from: number) => number {
   const found = new Map<string, number>();
   return (wanted, from) => {

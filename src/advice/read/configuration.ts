@@ -1,4 +1,4 @@
-/** The settings that a system takes from its entries: which entry wins, what it means, and whether it is accepted. */
+/** Resolves the parsed entries into a system's effective settings, and validates them. */
 import { findProtocol } from "../../protocols/registry.js";
 import { refusalOf, type System, type SystemKey } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
@@ -162,7 +162,7 @@ function unmodelledOf(context: Context): Configuration["unmodelled"] {
   });
 }
 
-/** An image or a download of Consul, if all of them are older than its pre-votes. */
+/** The first mention of a Consul image or download, if all of them predate pre-vote. */
 function consulWithoutPreVotes(files: readonly SourceFile[]): Text | undefined {
   const named = files.flatMap((file) =>
     [...findOutsideComments(file, /\bconsul(?::latest|[:_]1\.(\d+))\b/g)].map(
@@ -233,7 +233,7 @@ function releaseNotes(
   );
 }
 
-/** A value may be a secret, so the message does not repeat it. */
+/** Parses the values of --set. They may be secrets, so the error does not repeat them. */
 function statedOf(given: readonly string[], keys: readonly string[]): Map<string, string> {
   const plain = (name: string): string => name.replace(/[-_]/g, "").toLowerCase();
   return new Map(
@@ -282,7 +282,7 @@ function othersOf(all: readonly Entry[], otherPool: string, context: Context): E
   });
 }
 
-/** A file with one of these blocks at its top is Consul's own, so its other strings set nothing. */
+/** The free text in Consul's own files, which sets nothing. Such files are recognised by their top-level blocks. */
 function textsOf(all: readonly Entry[]): Excuse[] {
   const isOfKeys = ({ path }: Entry): boolean =>
     /^(?:gossip_[lw]an|performance)$/.test(path.at(0)!);

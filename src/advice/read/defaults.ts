@@ -1,11 +1,11 @@
-/** A default counts only when the input shows the place where its key would stand. */
+/** Checks that defaults can be assumed: the input must include the place where a key would be set. */
 import type { Reading } from "./files.js";
 import { spellings } from "./guard.js";
 import { ASK, isProgram } from "./recognize.js";
 import { setText, type Context } from "./resolver.js";
 import { Text, type Entry } from "./text.js";
 
-/** Usual keys of a server's own file that other programs have too. They count once the system is named. */
+/** Common keys in a server's own file. Other programs have them too, so they count only once the system is known. */
 const USUAL = {
   consul: /^(?:server|data_dir|node_name|bind_addr|performance)$/,
   redis: /^(?:port|bind|dir)$/,
@@ -21,8 +21,8 @@ const isShown = ({ origin, syntax, path }: Entry): boolean =>
     : path.length === 1 && !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name));
 
 /**
- * @param hasValue another key is set or stated.
- * @throws InputError when nothing speaks for the defaults
+ * @param hasValue whether another key is set, in a file or with --set
+ * @throws InputError if there is no evidence that the defaults apply
  */
 export function checkDefaults(
   unset: readonly string[],
@@ -55,13 +55,14 @@ export function checkDefaults(
       "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
     );
   const isPasted = marks.length < servers.marks.length;
-  // A running Redis can be asked. An etcd without flags has its cluster in variables that are not shown.
+  // A bare program name is not evidence: a running Redis can be queried, and an etcd without flags uses unseen
+  // variables.
   const isBare = ({ key }: Entry): boolean =>
     isPasted || (family === "etcd" && `${key.lineHead}${key.lineTail}`.trim() === "");
   const isPlace = (entry: Entry): boolean =>
     (isProgram(family, entry) && !(entry.origin === "program" && isBare(entry))) ||
     USUAL[family].test(entry.name);
-  // A file as its package ships it has the keys in comments.
+  // Stock configuration files list the keys in comments.
   const hasComment = !isPasted && reading.files.some(({ text }) => text.search(names) >= 0);
   if (!hasValue && marks.length === 0 && !entries.some(isPlace) && !hasComment) {
     throw Text.of(reading.files[0]!).failure(

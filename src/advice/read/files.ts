@@ -55,7 +55,7 @@ export interface Gap extends Scope {
 /** All that was found in the files of one command. */
 export class Reading {
   readonly files: SourceFile[] = [];
-  /** Those of the files that a reader was given. The others are only searched. */
+  /** The files that were parsed. The others are only searched. */
   readonly parsed = new Set<SourceFile>();
   entries: Entry[] = [];
   readonly gaps: Gap[] = [];
@@ -106,12 +106,12 @@ export class Reading {
     }
   }
 
-  /** The first place with this pattern in the files that lie anywhere in the given folders, and were not loaded. */
+  /** Finds the first match in the files under the given folders that were not loaded. */
   findUnread(pattern: RegExp): Text | undefined {
     for (const path of this.#folders.flatMap((folder) => filesBelow(folder, SEARCHED))) {
       if (this.#byPath.has(realPath(path))) continue;
       let text = "";
-      // A file that is too large or not readable is no configuration of this user.
+      // Ignore files that are too large or unreadable: they are not this user's configuration.
       attempt(Text.of(this.files[0]!), () => (text = readTextFile(path, LIMITS)));
       const file = new SourceFile(path, this.files.length + 1, text);
       const [found] = RECORD.test(file.text) ? [] : findOutsideComments(file, pattern);
@@ -236,7 +236,7 @@ export class Reading {
     }
   }
 
-  /** A reference may need a variable or a mount from further down, so these come first. */
+  /** Adds a file's items. Variables and mounts come first, because a reference may use one that is defined further down. */
   #take(items: readonly Item[], template: Template): void {
     this.#open.push(template.source.file);
     const implied: (readonly [Reference, Scope])[] = [];
@@ -330,7 +330,7 @@ export class Reading {
     this.#read(file, scope, kind === "variables" ? { reader: readShell } : {});
   }
 
-  /** A file that another one refers to counts only there. */
+  /** Drops a file's standalone entries once another file refers to it, so that it counts only in that context. */
   #forgetAlone(file: SourceFile): void {
     const alone = new Set(this.#alone.get(file));
     if (this.#alone.delete(file)) this.entries = this.entries.filter((entry) => !alone.has(entry));
@@ -351,7 +351,7 @@ function checkOneProject(paths: readonly string[]): void {
 interface Started {
   readonly entrypoint?: Start | undefined;
   readonly command?: Start | undefined;
-  /** Those of the latest part. */
+  /** The scope and template of the most recent part. */
   readonly scope: Scope;
   readonly template: Template;
 }

@@ -1,4 +1,7 @@
-/** Decides about what was not read: a file that is missing, a placeholder for whole arguments, an unknown syntax. */
+/**
+ * Decides whether a gap in the input may hide a key. A gap is a missing file, an unresolved placeholder or an unknown
+ * syntax.
+ */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
 import type { Gap, Reading } from "./files.js";
@@ -84,7 +87,7 @@ class Judge {
   readonly #context: Context;
   /** Names of the files and objects in the input, also of files within a ConfigMap. */
   readonly #provided = new Set<string>();
-  /** For files and for variables: the missing paths for which a text of the input with keys of the system stands. */
+  /** The missing configuration and env files whose content is assumed to appear elsewhere in the input. */
   readonly #replaced = { file: new Set<string>(), env: new Set<string>() };
   readonly #mounts: ReturnType<typeof knownMounts>;
   readonly #lacksVariables: boolean;

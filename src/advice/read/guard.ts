@@ -1,6 +1,6 @@
 /**
- * The second reading. It searches the raw text for the names of the keys, and uses none of the readers. Each place
- * outside a comment must be accounted for, or the run stops.
+ * A safety net that is independent of the parsers. It searches the raw text for key names, and stops the run unless
+ * every mention outside a comment is accounted for.
  */
 import { statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -20,7 +20,7 @@ export interface Watched {
   readonly flag: string;
 }
 
-/** Words of a name in any case, joined by a sign, by nothing, or by the nesting of YAML. */
+/** Matches a name's words in any letter case, joined by punctuation, by nothing, or by YAML nesting. */
 export function spellings(name: string): RegExp {
   const words = name
     .replace(/.*\.|^cluster-(?:replica-)?(?=node-|no-|message-|validity-)/, "")
@@ -36,7 +36,7 @@ const BASE64 = /(?<![\w+/])[A-Za-z0-9+/]{24,}/g;
 const PATH = new RegExp(String.raw`(?<![\w./-])[\w./-]{1,200}\.(?:${EXTENSIONS})(?![\w./-])`, "g");
 const NAMES_MAX = 500;
 
-/** The places whose effect is known, and the notes about them. */
+/** Records which parts of the files are accounted for, and the notes about them. */
 export class Ledger {
   readonly notes: Note[] = [];
   readonly #known = new Map<SourceFile, Uint8Array>();
@@ -142,7 +142,7 @@ export class Ledger {
     return undefined;
   }
 
-  /** The decoded texts of a file. Secrets of Kubernetes and files of cloud-init are encoded. */
+  /** Decodes the base64 text in a file, as used by Kubernetes Secrets and cloud-init. */
   #encodedIn(file: SourceFile): { text: string; index: number }[] {
     const known = this.#known.get(file);
     return [...findOutsideComments(file, BASE64)]
@@ -161,8 +161,8 @@ export class Ledger {
 }
 
 /**
- * Loads the files that the text names in any syntax, and that lie beside it: a template of Ansible, a patch of
- * Kustomize, an argument of cat. The guard then searches them too.
+ * Loads nearby files that the input mentions in any syntax, such as an Ansible template, a Kustomize patch or an
+ * argument of cat, so that the guard searches them too.
  */
 export function loadMentioned(reading: Reading): void {
   const tried = new Set<string>();

@@ -24,7 +24,7 @@ class HclReader {
   readonly #source: Text;
   #at = 0;
   #depth = 0;
-  /** The reader is within a free field, which has no entries. */
+  /** Whether the reader is inside a free-form field, which yields no entries. */
   #isFree = false;
 
   constructor(source: Text) {

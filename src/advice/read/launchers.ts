@@ -1,4 +1,4 @@
-/** Units of systemd and Dockerfiles: their commands, variables and files. */
+/** Parses systemd units and Dockerfiles for their commands, variables and files. */
 import { readImage, readVariable } from "./command.js";
 import { isInstalled } from "./locate.js";
 import { readShell } from "./shell.js";

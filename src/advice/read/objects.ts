@@ -15,7 +15,7 @@ const matching = (entries: readonly Entry[], form: RegExp): Entry[] =>
 const field = (entries: readonly Entry[], form: RegExp): Map<number, string> =>
   new Map(matching(entries, form).map(({ document, value }) => [document, value.plain]));
 
-/** The documents of the objects that no server's workload refers to. Without a workload in the input, there are none. */
+/** The documents of ConfigMaps and Secrets that no server workload refers to. Empty if the input has no workload. */
 export function unreferenced(entries: readonly Entry[], servers: Servers): ReadonlySet<number> {
   const kinds = field(entries, KIND);
   if (kinds.size === 0) return new Set();
@@ -45,8 +45,8 @@ export const mountKey = (member: number, path: string): string =>
   `${member} ${path.replace(/\/$/, "")}`;
 
 /**
- * The mounts that hide nothing, by `mountKey`: those whose objects are in the input, and an emptyDir. A script may fill
- * that from any ConfigMap of its pod, so these must all be in the input.
+ * The mounts whose content is known, by `mountKey`: objects that are in the input, and emptyDirs. A script could fill
+ * an emptyDir from any ConfigMap of its pod, so those must all be in the input.
  */
 export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | "emptyDir"> {
   const kinds = field(entries, KIND);

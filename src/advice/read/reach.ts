@@ -1,4 +1,4 @@
-/** A line that sets a key counts only if a server reads it. */
+/** Checks that a server actually reads each line that sets a key. */
 import { FILE } from "./command.js";
 import type { Gap } from "./files.js";
 import { ignoreText } from "./guard.js";

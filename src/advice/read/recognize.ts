@@ -9,7 +9,7 @@ import { Text, type Entry, type SourceFile } from "./text.js";
 const FAMILIES = ["consul", "redis", "etcd", "cassandra"] as const;
 export type Family = (typeof FAMILIES)[number];
 
-/** How to get what a running server has, in a form that hearsay reads. */
+/** How to get a running server's configuration in a form that hearsay can read. */
 export const ASK: Readonly<Record<Family, string>> = {
   consul: "pass the files in the agent's -config-dir",
   redis: "pass the output of: redis-cli config get 'cluster-*'",
@@ -29,7 +29,7 @@ export const UNINTERPRETED = "Consul does not read this text as a setting";
 const K3S =
   /^(?:cluster-init|tls-san|write-kubeconfig-mode)$|(?:^|\.)etcd-(?:arg\+?|expose-metrics|snapshot-(?:retention|schedule-cron))$/;
 
-/** Paths with dots that only this system has, and the names of its programs and images. */
+/** For each system: the dotted key paths that are unique to it, and the names of its programs and images. */
 const MARKS: Readonly<Record<Family, readonly [keys: RegExp, programs: RegExp]>> = {
   consul: [
     /(?:^|\.)gossip_[lw]an(?:\.|$)|^(?:(?:retry|start)[_-]join(?:[_-]wan)?|bootstrap[_-]expect|(?:primary_)?datacenter|encrypt|client_addr|ui_config|auto_encrypt)$|raft_multiplier$/,
@@ -153,7 +153,7 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
     });
   const marked = firsts(isMark);
   const other = otherSystem(files) ?? nomadAgent(entries);
-  // These two have most keys of Cassandra and of Consul.
+  // Scylla shares most keys with Cassandra, and Nomad with Consul.
   const isLookalike = other?.name === "Scylla" || other?.name === "Nomad";
   if (other !== undefined && (marked.length === 0 || isLookalike)) throw other.failure;
   const started = (family: Family, entry: Entry): boolean =>

@@ -1,4 +1,4 @@
-/** The value of a key: which entries name it, which of them win, and why the others do not. */
+/** Resolves the value of a key: finds the entries that set it, applies precedence, and notes the overridden ones. */
 import type { System } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
 import { ignoreText, type Ledger } from "./guard.js";
@@ -23,7 +23,7 @@ export interface Wanted {
   readonly names?: RegExp;
   /** How the user states the value. Default: --set KEY=VALUE. */
   readonly flag?: string;
-  /** Servers that do not set the key are no contradiction. */
+  /** Whether it is acceptable for only some servers to set the key. */
   readonly isPartial?: boolean;
   /** An entry that counts although it is set under a condition. */
   readonly isSure?: (entry: Entry) => boolean;
@@ -110,7 +110,7 @@ export function entriesOf(
     if (origin === "env") return path.name === variable;
     return own.test(name) ? !servers.doubts(entry) : origin === "file" && role.test(name);
   });
-  // Beside the key itself, the variable of a role counts only where the key's value uses it.
+  // If the key itself is set, a role's variable counts only where the key's value refers to it.
   const direct = found.filter(({ origin, name }) => origin !== "file" || own.test(name));
   return direct.length > 0 && names === undefined ? direct : found;
 }
@@ -189,7 +189,7 @@ function winnersOf(
     lose(earlier, entry);
   }
   const groups = new Map<number, Group>();
-  // An entry under a condition does not replace others, so it stays beside them.
+  // A conditional entry overrides nothing, so it is kept alongside the winners.
   const unsure = [...left].filter((entry) => servers.conditionOf(entry) !== undefined);
   for (const entry of unsure) left.delete(entry);
   for (const entry of [...left].sort((a, b) => rankOf(b) - rankOf(a))) {
@@ -240,7 +240,7 @@ function checkBoth(key: string, flag: Entry, variable: Entry, context: Context):
   );
 }
 
-/** The other assignments of a variable that gave a value have no effect on it. */
+/** Marks an entry as accounted for, along with every assignment of the variables that its value uses. */
 function account(entry: Entry, filled: Filled | undefined, { ledger, variables }: Context): void {
   const definitions = (filled?.via ?? []).flatMap((each) => [
     each,

@@ -291,7 +291,7 @@ function redisShape({ entries, variables }: Found): (Counted & { masters: number
 
 function redisCluster(found: Found, given: Sized | undefined): Size {
   const shape = redisShape(found);
-  // What the running cluster reports needs no second reading.
+  // Trust the size that a running cluster reports, without a cross-check.
   const { size, notes } =
     given ?? (shape === undefined ? sizeOf(found, listedNodes(found)) : { size: shape, notes: [] });
   const sized = (value: number, from: Partial<Fact>, ...texts: readonly string[]): Size => ({

@@ -5,7 +5,7 @@ import type { Branch, Entry, Scope, SourceFile } from "./text.js";
 
 /** Keys of etcd that many other programs have too. */
 const GENERIC = /(?<!etcd.)(?:heartbeat.interval|election.timeout)$/i;
-/** First arguments before which the images put their server. */
+/** If the first argument looks like this, the official images prepend their server's command. */
 const OF_IMAGE = /^(?:-|agent\b|\S+\.conf\b)/;
 const CLIENT = /^(?:(?:redis|valkey)-(?:cli|trib.rb|sentinel)|etcd[cu]tl)$/;
 
@@ -44,14 +44,14 @@ export class Servers {
   /** For each file, the offsets of its first and last entry of the system. */
   readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
 
-  /** Containers and commands that run the program, and are no nodes of the cluster. */
+  /** Containers and commands that run the program but are not cluster nodes. */
   readonly #outside = new Set<number>();
   /** Containers whose image starts the server, and that have no key of the system. */
   readonly #plain = new Set<number>();
-  /** Containers whose command is not that of their image, and shows no server. */
+  /** Containers with a custom command that does not visibly start a server. */
   readonly #hidden = new Set<number>();
 
-  /** Only then does a property of Java replace a key of cassandra.yaml (maybeAddSystemProperties in YamlConfigurationLoader.java). */
+  /** Whether Java properties override cassandra.yaml (maybeAddSystemProperties in YamlConfigurationLoader.java). */
   readonly #allowsProperties: boolean;
 
   /** @param isRaft the cluster is that of Consul's servers */
@@ -114,7 +114,8 @@ export class Servers {
   }
 
   #findPlain(programs: readonly Entry[]): void {
-    // Beside known servers, the image is not enough: Redis needs keys, and the other systems need the image's own command.
+    // If other servers are known, the image alone is not enough: Redis needs keys, and other systems the default
+    // command.
     const hasServers = this.all.some(({ member }) => member > 0);
     if (hasServers && this.#family === "redis") return;
     for (const { member, isHelper, syntax } of programs) {
@@ -123,7 +124,10 @@ export class Servers {
     }
   }
 
-  /** A server of Redis without any key of the cluster is a cache beside it. Consul's clients take no part in Raft. */
+  /**
+   * Finds servers outside the cluster: a Redis without cluster keys is a separate cache, and Consul clients are not in
+   * Raft.
+   */
   #findOutside(entries: readonly Entry[]): void {
     // Keys outside of all containers may be those of any file that a server is given.
     const hasLoose = this.marks.some(({ member }) => member === 0);
@@ -168,7 +172,7 @@ export class Servers {
     return (this.runsIn(member) || this.#plain.has(member)) && !this.#outside.has(member);
   }
 
-  /** Whether only its own command decides if this container is a node. */
+  /** Whether a custom command hides if this container is a node. */
   isHidden(member: number): boolean {
     return this.#hidden.has(member);
   }
@@ -215,7 +219,7 @@ export class Servers {
     return path.length > 1 && !path.names.some((part) => /etcd/i.test(part));
   }
 
-  /** The branch of an entry, unless all else of the system in its file is in that branch too. */
+  /** The conditional branch that an entry depends on. Undefined if the system's whole configuration is in that branch. */
   conditionOf(entry: Entry): Branch | undefined {
     const { branch } = entry;
     if (branch === undefined) return undefined;

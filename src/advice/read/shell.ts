@@ -68,7 +68,7 @@ function localTest(source: Text): (name: string) => boolean {
   return (name) => starts && !exportsAll && !exported.has(name);
 }
 
-/** Keeps only the commands of one line, because their here-documents follow it. */
+/** Yields the commands. Those of one line are buffered until its here-documents have been read. */
 function* commandsOf(source: Text): Generator<Command> {
   const { text } = source;
   let command: Command = { words: [], after: "", documents: [], isCut: false };

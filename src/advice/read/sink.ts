@@ -32,7 +32,7 @@ interface Shared {
 export class Collector implements Sink {
   readonly scope: Scope;
   readonly #shared: Shared;
-  /** The number of strings around the text. */
+  /** How many levels deep the text is embedded in strings. */
   readonly #depth: number;
 
   constructor(shared: Shared, scope: Scope, depth = 0) {

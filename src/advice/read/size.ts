@@ -1,6 +1,6 @@
 /**
- * The size of the cluster. It has two readings: the lists of members, and the containers that run the system. Where
- * they contradict each other, or where a container may or may not be a node, the user must give the size.
+ * Determines the cluster size from two sources: member lists, and the containers that run the system. If they disagree,
+ * or it is unclear whether a container is a node, the user must give the size.
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { rankOf, type Context } from "./resolver.js";
@@ -26,7 +26,7 @@ interface Found extends Pick<Context, "variables" | "servers"> {
 interface Containers extends Counted {
   /** The services or workloads that were added up. */
   readonly parts: number;
-  /** One workload has all of them. A workload with one pod is often one of several. */
+  /** Whether a single workload sets the count. One with a single pod does not, because it is often one of several. */
   readonly isWritten: boolean;
 }
 
@@ -141,7 +141,7 @@ function containersOf(found: Found): Containers | undefined {
   const counts = [...services.values(), ...workloads];
   const nodes = sum(counts, (entry) => (entry ? countOf("replicas", entry, variables) : 1));
   const at = counts.find((entry) => entry !== undefined)?.value;
-  // One container without a number is the file of one node among others.
+  // A single container without a count is probably one node's file, not the whole cluster.
   if (at === undefined && nodes <= 1) return undefined;
   const first = [...containers.values()][0]!.key;
   return {
@@ -167,7 +167,7 @@ function hasSeveralClusters({ all, variables }: Found): boolean {
   return texts.size > 1 || names.some(({ name }) => APART.test(name));
 }
 
-/** The entry with the number of each workload; undefined for one with a single pod. */
+/** Each workload's replica count entry (undefined for a single pod). Returns undefined if any count is uncertain. */
 function workloadCounts(
   all: readonly Entry[],
   documents: ReadonlySet<number>,

@@ -1,4 +1,4 @@
-/** Chooses the reader of a text by all its lines. */
+/** Detects the syntax of a text by a majority vote of its lines, and returns its parser. */
 import { readHcl } from "./hcl.js";
 import { readDockerfile, readUnit } from "./launchers.js";
 import { PASTED_LINE, readDirectives, readPaste } from "./redis.js";

@@ -1,4 +1,4 @@
-/** Templates of Go, Jinja, ERB and Terraform, and placeholders of shells. They are masked, and never evaluated. */
+/** Masks Go, Jinja, ERB and Terraform template tags and shell placeholders. They are never evaluated. */
 import { MASK, Text, type Branch, type SourceFile } from "./text.js";
 import { countBefore } from "../../shared/bisect.js";
 

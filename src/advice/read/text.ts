@@ -236,7 +236,7 @@ export interface Scope {
   readonly unit: number;
   /** The system applies these entries after the others of their origin: -hcl, --include, and EnvironmentFile. */
   readonly isLate?: boolean | undefined;
-  /** The container ends before the servers start. */
+  /** Whether this is an init container, which exits before the servers start. */
   readonly isHelper?: boolean | undefined;
   readonly branch?: Branch | undefined;
 }
@@ -322,5 +322,5 @@ export interface Sink {
   fresh(name?: string): number;
 }
 
-/** No configuration is nested so deeply, and the readers recurse. */
+/** Limits the parsers' recursion. No real configuration is nested this deeply. */
 export const DEPTH_MAX = 100;

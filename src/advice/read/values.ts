@@ -53,7 +53,7 @@ export class Variables {
     this.#pending.push(entry);
   }
 
-  /** Most configurations have no placeholder in a key, so the entries are sorted in only for a lookup. */
+  /** Indexes the entries lazily, because most configurations have no placeholders in their keys. */
   #definitions(key: string): readonly Entry[] {
     for (const entry of this.#pending.splice(0)) this.#sortIn(entry);
     return this.#defined.get(key) ?? [];
@@ -191,7 +191,7 @@ export class Variables {
       count--;
     const own = list[count - 1];
     if (own === undefined) return undefined;
-    // Of two ConfigMaps, or of two containers, neither is the later one.
+    // There is no precedence between two ConfigMaps or two containers.
     const isApart = key.startsWith("*") || (own.member === 0 && list[0]!.unit !== own.unit);
     const isUnsure = isApart && this.#mixed.has(list);
     return isUnsure || (own.branch !== undefined && own.branch !== branch) ? false : own;

@@ -34,7 +34,7 @@ function textOf(source: Text, scalar: ScalarEvent): Text {
   const indexes: number[] = [];
   let at = 0;
   for (let index = 0; index < value.length; index++) {
-    // The search ends at the first sign that is no blank, escape or doubled quote.
+    // Skip whitespace, escapes and doubled quotes to find this character in the source.
     let found = at;
     if (value[index]! > " ") while (raw[found] !== value[index] && isFiller(raw[found])) found++;
     indexes.push(Math.min(found, raw.length));
@@ -49,7 +49,7 @@ const isFiller = (sign: string | undefined): boolean =>
 const ESCAPE = /\\(?:U\w{8}|u\w{4}|x\w{2}|[^])/g;
 const NAMED: Readonly<Record<string, string>> = { N: "\x85", _: "\xa0", L: "\u2028", P: "\u2029" };
 
-/** The character of an escape, padded to the same length. That of a blank or a control is left out. */
+/** Decodes an escape, padded to its original length. Whitespace and control characters become padding too. */
 function unescaped(escape: string): string {
   const letter = escape[1]!;
   const sign =

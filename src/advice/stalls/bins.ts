@@ -1,4 +1,4 @@
-/** What the readers of stalls take and return. */
+/** Types and parsing functions shared by the readers of stall files. */
 import { shortUnitMs } from "../../shared/units.js";
 
 /** A line without the space around it, and its "FILE:LINE". */
@@ -7,7 +7,7 @@ export interface Line {
   readonly place: string;
 }
 
-/** Stalls whose lengths lie between two ends. A measured duration has equal ends. */
+/** A count of stalls within a range of durations. For an exact duration, both bounds are equal. */
 export interface Bin {
   readonly fromMs: number;
   /** Infinity beyond the last bucket of a histogram. */

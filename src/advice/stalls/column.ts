@@ -1,4 +1,4 @@
-/** Stalls as a column of durations: alone, beside dates, or in a table whose first line names its columns. */
+/** Reads stalls from a column of durations: on its own, next to dates, or in a table with a header. */
 import { InputError } from "../../shared/errors.js";
 import { cellsOf, TWO_WAYS, type Separator } from "../../shared/text/cells.js";
 import { quantityIn, unitMs } from "../../shared/units.js";
@@ -11,7 +11,7 @@ const COUNT_NAME =
 /** Names of figures that sum up many stalls, as dashboards export them. */
 const FIGURE_NAME =
   /(?<![a-z])(?:sum|avg|average|mean|median|max|p\d\d+|\d\dth|quantile|percentile|rate|cumulative)(?![a-z])|s_total/i;
-/** Names of columns with numbers that are no counts. */
+/** Names of columns with numbers that are not counts. */
 const LABEL_NAME = /^\W*$|(?<![a-z])(?:id|no|nr|row|index|time|[kmg]i?b|bytes)(?![a-z])/i;
 /** A date or a time of day. */
 const MOMENT = /^\d{1,4}[-/.]\d\d?[-/.]\d|^\d\d?:\d\d/;
@@ -83,7 +83,7 @@ interface Row {
   readonly cells: readonly string[];
 }
 
-/** @throws InputError for a row that is no stall, and for counts that number the rows */
+/** @throws InputError for a row that is not a stall, and for counts that number the rows */
 function checkRows(rows: readonly Row[], { width, count }: Layout): void {
   for (const { line, cells } of rows) {
     if (cells.length !== width) {
@@ -103,8 +103,8 @@ function checkRows(rows: readonly Row[], { width, count }: Layout): void {
 }
 
 /**
- * Stalls in the order of time have no order of length. Sorted lengths beside other numbers are those of a table of
- * frequencies, or they are moments.
+ * Rejects a table with sorted durations next to an unidentified numeric column. A log of stalls is not sorted by
+ * duration, so this is probably a frequency table, or the durations are timestamps.
  * @throws InputError
  */
 function checkUnknown(
@@ -122,7 +122,7 @@ function checkUnknown(
   );
 }
 
-/** The signs that certainly mark decimals. Where semicolons divide the columns, a point often marks thousands. */
+/** The characters that are certainly decimal separators. In semicolon-separated files, a point often marks thousands. */
 function decimalMarks(cells: readonly string[], separator: string | undefined): string[] {
   const shown = [".", ","].filter((sign) =>
     cells.some((cell) => /^\d*([.,])\d/.exec(cell)?.[1] === sign && !TWO_WAYS.test(cell)),
@@ -171,7 +171,10 @@ function namedLayout(names: readonly string[], { place }: Line): Layout {
   };
 }
 
-/** Another column could be a count or a node, so only dates may stand beside the lengths. */
+/**
+ * The layout of a table without a header. Other columns must be dates, because anything else could be a count or a
+ * node.
+ */
 function plainLayout(cells: readonly string[], { place }: Line): Layout {
   const others = cells.filter((cell) => !MOMENT.test(cell));
   if (others.length !== 1) {

@@ -18,7 +18,7 @@ const LABEL = /\b(\w+) ?= ?"((?:[^"\\]|\\.)*)"/g;
 const ROUNDING = 1e-12;
 
 interface Bucket {
-  /** Its other labels; those without the scraper's; and those that name a node. */
+  /** Grouping keys: all labels except `le`; the same without scraper labels; and only the labels that identify a node. */
   readonly scrape: string;
   readonly series: string;
   readonly node: string;
@@ -45,7 +45,7 @@ export function readHistogram(label: string, lines: readonly Line[]): Counted {
   }
   const buckets = own.map(bucketOf);
   const total = (bins: readonly Bin[]): number => sum(bins, ({ count }) => count);
-  // Of the copies of a series, the latest has counted most.
+  // If a series was scraped more than once, use the latest copy, which has the highest count.
   const series = [...Map.groupBy(buckets, (each) => each.series).values()].map((copies) =>
     [...Map.groupBy(copies, ({ scrape }) => scrape).values()]
       .map((copy) => binsOf(copy, unit))
@@ -96,7 +96,7 @@ function bucketOf({ text, place }: Line): Bucket {
   };
 }
 
-/** A bucket counts all stalls up to its edge. */
+/** Converts cumulative buckets to bins. */
 function binsOf(series: readonly Bucket[], unit: number): Bin[] {
   const sorted = series.toSorted((a, b) => Number(a.edge > b.edge) - Number(a.edge < b.edge));
   if (sorted.at(-1)!.edge !== Infinity) {

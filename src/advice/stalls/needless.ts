@@ -1,4 +1,4 @@
-/** Needless failovers in a week that has the measured stalls, and goals for them. */
+/** Estimates the needless failovers per week that the measured stalls cause, and checks goals on that rate. */
 import type { Needless, PauseCurve } from "../../records/advice/record.js";
 import type { GoalRecord } from "../../records/run/record.js";
 import { stateWithin } from "../../simulator/metrics/goal-statistics.js";
@@ -25,7 +25,7 @@ export interface Exposure {
   readonly stretch: number;
 }
 
-/** How often in a week the cluster has a stall that the file has once. */
+/** The factor that converts a count in the file to a count per week for the whole cluster. */
 export function weekly({ stalls, nodes }: Omit<Exposure, "stretch">): number {
   return ((WEEK_MS / stalls.overMs) * nodes) / stalls.nodes;
 }
@@ -67,7 +67,7 @@ export function needlessLimit(text: string): Pick<GoalRecord, "comparison" | "li
   );
 }
 
-/** The bounds decide, not the estimate. */
+/** Judges a goal by the confidence bounds, not by the point estimate. */
 export function judgeNeedless(
   text: string,
   { perWeek, low, high }: Needless,

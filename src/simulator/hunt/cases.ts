@@ -1,7 +1,7 @@
 /**
- * The random cases of a hunt. They come in chains. The first case of a chain is new. A later one may keep the start of
- * the case before it, and add faults where the states of nodes changed in that case. So a case depends only on the seed
- * and on its own chain and the first case, and not on the order in which workers finish.
+ * Generates the random cases of a hunt, in chains. A chain starts with a fresh case. Each later case may keep the
+ * beginning of the previous one and add faults at the moments when its nodes changed state. A case depends only on the
+ * seed, its own chain and the hunt's first case, never on the order in which workers finish.
  */
 import type { Case, Fault, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -22,11 +22,14 @@ const STYLES = ["mixed", "pursuit", "storm"] as const;
 export const styleOf = (index: number): (typeof STYLES)[number] =>
   STYLES[Math.floor(index / CHAIN_LENGTH) % STYLES.length]!;
 
-/** Whether the next case needs the changes of states in this one. */
+/** Whether the next case builds on the state changes of this one. */
 export const isContinued = (index: number): boolean =>
   (index + 1) % CHAIN_LENGTH !== 0 && styleOf(index) !== "storm";
 
-/** One of this many turns of the styles has all kinds alike, because nodes may use a socket or a file only after a fault. */
+/**
+ * Every fourth cycle of styles weights all fault kinds equally, because nodes may first use a socket or file after a
+ * fault.
+ */
 const EVEN_EVERY = 4;
 /** A partition, a cut, loss and a slow link only delay the bytes of a connection. Only a reset loses them. */
 const RESET_WEIGHT = 3;
@@ -35,8 +38,8 @@ export const isWeighted = (index: number): boolean =>
   Math.floor(index / (CHAIN_LENGTH * STYLES.length)) % EVEN_EVERY !== 0;
 
 /**
- * Prefers the kinds of faults that act on what the nodes use.
- * @param untested of the case without faults
+ * Favours the fault kinds that affect what the nodes actually use.
+ * @param untested what the fault-free case did not exercise
  */
 export function weighted(space: Space, untested: readonly Untested[] | undefined): Space {
   if (untested === undefined) return space;
@@ -52,14 +55,14 @@ export function weighted(space: Space, untested: readonly Untested[] | undefined
 
 /** Short seeds are easier to read and to type. */
 const SEEDS = 100_000;
-/** The shortest fault, as a share of the time that the laws have. It is 6 ms of a minute. */
+/** The shortest fault, as a fraction of the liveness deadline (6 ms for a deadline of one minute). */
 const SHORTEST = 1e-4;
-/** Times of one case lie within this factor of its own scale. */
+/** The durations in a case lie within this factor of its time scale. */
 const SPREAD = 6;
 const PERCENTS = { loss: [20, 50, 80, 95], duplicates: [10, 30, 60] } as const;
 const DELAY_MS = { min: 20, max: 10_000 } as const;
 const SKEW_MS = { min: 50, max: 600_000 } as const;
-/** A fault is near a change within this share of that time. It is 200 ms of a minute. */
+/** How close a fault must be to count as near a state change, as a fraction of the deadline (200 ms for one minute). */
 const NEAR = 1 / 300;
 /** The faults of a poor network: nodes still work together, but their messages cross and repeat. */
 const POOR_PERCENTS = { loss: [20, 35, 50], duplicates: [30, 60, 90] } as const;
@@ -78,7 +81,7 @@ const OUTAGES = [
   "reset",
 ] as const;
 const ALL_LINKS = { first: 0, count: 1 } as const;
-/** The streams of chains come after those of cases. */
+/** The offset of the chains' random streams, which keeps them apart from those of single cases. */
 const CHAIN_STREAMS = 2 ** 30;
 
 const restarts = (kind: FaultKind): boolean =>
@@ -86,7 +89,7 @@ const restarts = (kind: FaultKind): boolean =>
 /** These act within a node, so they reach all links only if they hit all nodes. */
 const isOfEachNode = (kind: FaultKind): boolean => kind === "split" || kind === "slowdisk";
 
-/** The case before, and the changes of states in its trial. */
+/** The previous case of the chain, and the state changes in its trial. */
 export interface Earlier {
   readonly case: Case;
   readonly changes: readonly Change[];
@@ -118,16 +121,16 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
   return schedule.case;
 }
 
-/** The fault that a storm or a pursuit repeats. A quick restart is its own test: the peers have noticed nothing yet. */
+/** Picks the fault that a storm or pursuit repeats. Restarts are often short, to test peers that have not noticed them. */
 function repeatedFault({ kinds }: Space, stream: SeededStream) {
   const outages = OUTAGES.flatMap((outage) => kinds.filter((kind) => kind === outage));
   const kind = stream.pick(outages.length > 0 ? outages : kinds);
   return { kind, isShort: stream.below(6) < (restarts(kind) ? 4 : 1) };
 }
 
-/** The changes of each part of the states, in a random order in which rare parts tend to come first. */
+/** Groups state changes by the part of the state that changed, in a random order that favours rarely changing parts. */
 function byRarity(changes: readonly Change[], stream: SeededStream): Change[][] {
-  // The first value of a part is no change.
+  // The initial value of a part does not count as a change.
   const seen = new Set<string>();
   const later = changes.filter(({ node, part }) => seen.size === seen.add(`${node} ${part}`).size);
   return [...Map.groupBy(later, ({ part }) => part)]
@@ -143,7 +146,7 @@ class Schedule {
   readonly #space: Space;
   readonly #stream: SeededStream;
   readonly #kinds: readonly FaultKind[];
-  /** The timeouts of a subject are unknown. So each case has a scale of its own, and some have none. */
+  /** The case's time scale, if it has one. It is random because the timeouts of the code under test are unknown. */
   readonly #scale: number | undefined;
 
   constructor(space: Space, stream: SeededStream, start: Case) {
@@ -164,14 +167,14 @@ class Schedule {
     }
   }
 
-  /** Keeps the faults before a change, so that it happens again. Then it hits the cluster at that moment. */
+  /** Adds faults around one state change. Earlier faults are kept, so that the change happens again. */
   addNear(changes: readonly Change[]): void {
     const { opening, within } = this.#space;
     const { faults } = this.case;
     const latest = opening + Math.max(0, ...faults.map(({ from, until }) => until ?? from));
     const early = changes.filter(({ at }) => at <= latest);
     const all = early.length > 0 ? early : changes.slice(0, 1);
-    // Each part of the states is as likely. So a rare change, such as a new leader, is hit more often than one of many.
+    // Pick a part of the state first, so that a rare change such as a new leader is not drowned out by frequent ones.
     const { at, node } = this.#stream.pick(
       this.#stream.pick([...Map.groupBy(all, ({ part }) => part).values()]),
     );
@@ -226,7 +229,7 @@ class Schedule {
   }
 
   /**
-   * Hits the next node whose state changes, and ends the fault before. So it may cut off each new leader in turn.
+   * Ends the previous fault and hits the next node that changes state, for example to cut off each new leader in turn.
    * @param ofChain is the same in all cases of a chain, so they choose the same fault, and mostly the same part
    * @returns false when no change is left, or the fault does not fit
    */
@@ -238,7 +241,7 @@ class Schedule {
     const isFromStart =
       last === undefined || (before.faults.length === 1 && this.#stream.pick([true, false]));
     const since = isFromStart ? 0 : last.from;
-    // What the last fault does to its own nodes is no reaction to it.
+    // Ignore changes that the last fault caused directly in the nodes that it hit.
     const isOwn = ({ at, node }: Change): boolean =>
       last?.kind === kind &&
       at <= endOf(last) &&
@@ -273,7 +276,7 @@ class Schedule {
       kind === "loss" || kind === "duplicates"
         ? this.#stream.pick(POOR_PERCENTS[kind])
         : this.#between(within / 600, within / 40);
-    // Each link has an end among these nodes.
+    // All nodes but one are enough to cover every link.
     const count = Math.max(1, this.case.nodes - (isOfEachNode(kind) ? 0 : 1));
     this.#put(kind, { first: 0, count }, 1, length, kind === "split" ? {} : { amount });
   }
@@ -299,7 +302,7 @@ class Schedule {
     );
   }
 
-  /** @returns undefined when the fault does not fit to the others */
+  /** Adds a fault to the case. Returns undefined if it conflicts with the others. */
   #put(
     kind: FaultKind,
     who: Pick<Fault, "first" | "count">,
@@ -322,7 +325,7 @@ class Schedule {
   }
 
   /**
-   * Nodes in a row.
+   * Picks a range of consecutive nodes that includes `node`.
    * @param node one of them
    */
   #who(
@@ -339,7 +342,7 @@ class Schedule {
     return { first: Math.max(0, Math.min(node - this.#stream.below(count), nodes - count)), count };
   }
 
-  /** The second group of a fault between two groups: nodes in a row, before or after the first group. */
+  /** Picks the second group of a two-group fault: consecutive nodes before or after the first group. */
   #others(
     kind: FaultKind,
     { first, count }: Pick<Fault, "first" | "count">,
@@ -386,7 +389,7 @@ class Schedule {
     return this.#between(scale / SPREAD, scale * SPREAD);
   }
 
-  /** A whole number, at least 1, that is even on a log scale. */
+  /** A log-uniform random integer, at least 1. */
   #between(min: number, max: number): number {
     const least = Math.max(1, min);
     return Math.round(least * (Math.max(least, max) / least) ** this.#stream.unit());

@@ -1,17 +1,17 @@
-/** The laws that the counts of every trial must keep. */
+/** Invariants on the message and node counts of every trial. */
 import type { TrialResult } from "../engine/trial-run.js";
 import { amount } from "../network/duration.js";
 import type { Network } from "../network/network.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/** Whether a cut may hold messages at the end of a round. Any steps may send over a connection. */
+/** Whether a partition may be holding messages at the end of a round. Any protocol may use connections, which do that. */
 export function isHolding(network: Network, round: number): boolean {
   return (network.environment?.partitions ?? []).some(
     ({ from, until }) => round + 1 > amount(from) && (until === null || round < amount(until)),
   );
 }
 
-/** @returns the first law that the counts of a trial break */
+/** Describes the first invariant that a trial's counts violate, if any. */
 export function brokenCounts(
   { clock, network, protocol }: Scenario,
   { series }: TrialResult,

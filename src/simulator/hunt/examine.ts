@@ -1,4 +1,7 @@
-/** Runs the trials of one case, and says what went wrong. It takes and returns plain data, so a runner of the queue can do it. */
+/**
+ * Runs the trials of one case and reports what failed. Input and output are plain data, so a queue runner can do this
+ * too.
+ */
 import type { Case, Finding, FindingKind, TimeUnit } from "../../records/hunt/record.js";
 import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
 import { mergeNotes, type NodeNotes } from "../../shared/node-notes.js";
@@ -24,24 +27,26 @@ import { brokenCounts } from "./counts.js";
 import { settingsOf } from "./faults.js";
 import { gapAt, lossesOf, relapseOf, RELAPSES } from "./lateness.js";
 
-/** How closely a case is looked at. */
+/** How thoroughly a case is checked. */
 export interface Depth {
   /**
-   * given: the case has its own length, and only laws that end a trial count. all: a law of `eventually` that is late
-   * counts as stuck. waiting: a longer trial tells slow from stuck.
+   * Which properties are checked.
+   * given: the case sets its own length, and only invariants are checked.
+   * all: liveness properties too; one that misses its deadline counts as stuck.
+   * waiting: like all, but a longer trial distinguishes slow from stuck.
    */
   readonly laws: "given" | "all" | "waiting";
-  /** The trial ends at this time at the latest, and no law can be late. */
+  /** The trial ends by this time. Liveness deadlines are not checked. */
   readonly until?: number;
-  /** The trial lasts exactly this long, and no law can be late. */
+  /** The trial lasts exactly this long. Liveness deadlines are not checked. */
   readonly length?: number;
-  /** true: the trial ends early if all laws hold soon after the last fault. */
+  /** End the trial early if all properties hold soon after the last fault. */
   readonly isBrief?: boolean;
-  /** true: the case runs twice, that of a model once on each backend, and must end in the same state. */
+  /** Run the case twice (a model once per backend), and require the same final state. */
   readonly compares?: boolean;
-  /** true: the outcome has the changes of the states. */
+  /** Record the nodes' state changes in the outcome. */
   readonly watchesStates?: boolean;
-  /** true: a failure is known, so an endless loop and a late law get less time. */
+  /** Use shorter limits for endless loops and liveness properties, because the failure is already known. */
   readonly isHurried?: boolean;
 }
 
@@ -56,21 +61,21 @@ export interface Outcome extends NodeNotes {
   readonly findings: readonly Finding[];
   /** Why the subject cannot run this case. */
   readonly refused?: string;
-  /** The limit of hearsay that ended the case, which has then neither passed nor failed. */
+  /** Set if one of hearsay's own limits ended the case, which then neither passed nor failed. */
   readonly limit?: string;
-  /** The length of the trial that shows the findings, for a case without its own. */
+  /** The length of the trial that produced the findings, unless the case sets its own. */
   readonly stop?: PlainSettings["stop"];
   readonly changes: readonly Change[];
-  /** The laws that the trial asked. WebAssembly programs name theirs only while they run. */
+  /** The properties that the trial checked. WebAssembly programs only report theirs at run time. */
   readonly eventually: readonly string[];
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
   readonly simulated: number;
   readonly messages: number;
   /** The end of the last fault, or the later time at which the bytes that TCP held until then have arrived. */
   readonly settled?: number;
-  /** The last few times at which each law of `eventually` was lost. */
+  /** The last few times at which each liveness property became false. */
   readonly losses?: readonly { readonly law: string; readonly times: readonly number[] }[];
-  /** What TypeScript nodes did not get to in this case. */
+  /** What the TypeScript nodes did not exercise in this case. */
   readonly untested?: ReturnType<typeof untestedIn>;
   /** The kinds of faults that did nothing to the nodes. */
   readonly idle?: ReturnType<typeof idleSpans>;
@@ -78,22 +83,25 @@ export interface Outcome extends NodeNotes {
   readonly clients?: Pick<ClientsOutput, "undecided" | "successes" | "warning">;
 }
 
-/** A law that is late gets this many times its time, to tell slow from stuck. A model may refuse the longest trial. */
+/** Multiples of the deadline to wait, to distinguish slow from stuck. The second applies if a model rejects the first. */
 const PATIENCE = [10, 3];
-/** A trial that ends before the held bytes have arrived runs again for longer, up to this many times the time of its laws. */
+/** If TCP still holds bytes at the end, the trial is rerun for longer, up to this multiple of the deadline. */
 const HELD_PATIENCE = 256;
-/** The share of the time of the laws that a brief trial lasts after its last fault. */
+/** How long a brief trial runs after its last fault, as a fraction of the deadline. */
 export const BRIEF = 1 / 4;
-/** Laws are asked this often on an event clock. */
+/** The interval between property checks on an event clock. */
 const STEP_ROUNDS = 0.1;
-/** The processor time of a round while an endless loop is shrunk. */
+/** The CPU time limit per round while shrinking a case that hangs. */
 const HURRIED_MS = 1500;
-/** A round of programs has many calls. The limit of one call comes first, because its message names the node. */
+/**
+ * A program's time limit per round, in multiples of the limit per call, which should fire first because it names the
+ * node.
+ */
 const ROUND_CALLS = 3;
 
 export const unitOf = ({ clock }: Scenario): TimeUnit => (clock.kind === "round" ? "rounds" : "ms");
 
-/** The threads and the memory on which one case after another runs. */
+/** The threads and memory that consecutive cases reuse. */
 export interface Station {
   readonly pool: WorkerPool;
   last?: TrialExecutor;
@@ -174,7 +182,7 @@ class CaseTrials {
     if (isHurried === true) return this.#judged(given, BRIEF * within, []);
     if (isBrief === true) {
       const [brief, found] = await this.#first(await this.#lasting(given, calm + BRIEF * within));
-      // A law that must stay true, and that the faults have disturbed, may be lost again later.
+      // An `eventuallyAlways` property that the faults disturbed may become false again, so it needs the full trial.
       const holds = brief.laws!.eventually.every(({ law, spans }) => {
         const [since = Infinity, lost] = spans.at(-1) ?? [];
         return (
@@ -186,12 +194,15 @@ class CaseTrials {
     return this.#judged(given, within, staying);
   }
 
-  /** @param staying the laws that must stay true. They are watched for `within` once more. */
+  /**
+   * Runs the case past its deadline and checks the liveness properties.
+   * @param staying the `eventuallyAlways` properties, which are watched for another `within`
+   */
   async #judged(given: Scenario, within: number, staying: readonly string[]): Promise<Finding[]> {
     const watched = staying.length === 0 ? within : 2 * within;
     let end = this.#calm + watched;
     let [trial, findings] = await this.#first(await this.#lasting(given, end));
-    // Held bytes may use up half of `within`. If they take longer, the trial has seen too little.
+    // Bytes held by TCP may use up half of `within`. If they take longer, rerun with a longer trial.
     for (let more = watched; findings.length === 0 && more <= HELD_PATIENCE * watched; more *= 2) {
       if (this.seen.settled! + watched <= end + within / 2) break;
       end = this.seen.settled! + more;
@@ -251,7 +262,7 @@ class CaseTrials {
     };
     const difference = other && (await this.#difference(scenario, trial, other));
     if (difference !== undefined) return [trial, [plainFinding("differs", difference)]];
-    // A trial that is watched ends with a death by itself.
+    // A watched trial throws as soon as a node dies. An unwatched one only records the crash.
     const [crash] = trial.output?.crashes ?? [];
     if (crash !== undefined) throw deathOf(crash);
     const counts = brokenCounts(scenario, trial);
@@ -277,7 +288,7 @@ class CaseTrials {
     return fast.digest === digest ? undefined : FALSE_BIT_ROUNDS;
   }
 
-  /** The laws of `eventually` that are false when they are due, and stay so for their whole time. */
+  /** Finds the liveness properties that are false at their deadline and stay false for all of `within`. */
   async #late(
     given: Scenario,
     first: FinishedTrial,
@@ -287,7 +298,7 @@ class CaseTrials {
     const { end } = first.laws!;
     const gapIn = ({ laws }: FinishedTrial, law: string, time: number) =>
       gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, calm);
-    // The trial ends with a whole round, which may be later than the time of the laws.
+    // Trials end on a round boundary, which may be after the deadline.
     const due = Math.min(end, calm + within);
     const open = this.seen.eventually.flatMap((law) => {
       const gap = gapIn(first, law, due);
@@ -302,7 +313,7 @@ class CaseTrials {
       ];
     });
     if (open.length === 0) return [];
-    // A law that held after the last fault, and was lost again, has its time from then.
+    // If a property held after the last fault and then became false, its deadline counts from that moment.
     const latest = Math.max(...open.map(({ at }) => at));
     const watches = "laws";
     // The views of a finding are those at the end of its trial.
@@ -332,7 +343,7 @@ class CaseTrials {
     });
   }
 
-  /** @returns undefined when no longer trial can run to its end. Another case will show why. */
+  /** Reruns the case for much longer. Returns undefined if no such trial completes; another case will show why. */
   async #wait(given: Scenario, from: number, within: number): Promise<FinishedTrial | undefined> {
     for (const patience of PATIENCE) {
       try {
@@ -387,7 +398,7 @@ function stopAt(scenario: Scenario, end: number): PlainSettings["stop"] {
   return { minRounds: rounds, maxRounds: rounds };
 }
 
-/** The last start or end of a fault, also of those that the user's settings have. */
+/** The time at which the last fault starts or ends, including faults from the user's settings. */
 export function lastFault(scenario: Scenario): number {
   const { outages = [], partitions = [] } = scenario.network.environment ?? {};
   const times = [...outages, ...partitions].map(lastSpan).map(({ from, until }) => until ?? from);

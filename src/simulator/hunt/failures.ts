@@ -1,4 +1,7 @@
-/** The distinct failures of a hunt. It tells slow from stuck, shrinks each new failure, and tests that it repeats. */
+/**
+ * Collects the distinct failures of a hunt: classifies them as slow or stuck, shrinks them, and checks that they
+ * reproduce.
+ */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
@@ -15,9 +18,9 @@ import { isAllowed, type Space } from "./space.js";
 const TRIES_MAX = 500;
 /** Each try of a case that still hangs takes seconds. */
 const HANG_TRIES_MAX = 30;
-/** The long trials of one slow law, in search of a case in which it is stuck. */
+/** The maximum number of long trials spent on a slow property, looking for a case in which it is stuck. */
 const WAITS_MAX = 12;
-/** A failure is shrunk again from a later case that is smaller than its smallest, up to this many times. */
+/** How often shrinking may restart from a later case that is smaller than the best one so far. */
 const RESTARTS_MAX = 3;
 /** The depth of a kept case, and of the last run of a failure. */
 export const FULL: Depth = { laws: "waiting", compares: true };
@@ -54,7 +57,7 @@ export class Failures {
   }
 
   /**
-   * Takes a kept case, which ran at full depth.
+   * Records the findings of a kept case, which ran at full depth.
    * @returns the index of its first failure
    */
   addKept({ index, case: one, outcome }: Examined, protocol: string): number {
@@ -77,7 +80,7 @@ export class Failures {
     return [...this.#all.keys()].indexOf(keyOf(outcome.findings[0]!));
   }
 
-  /** Takes a finding of a random case. */
+  /** Records a finding of a random case, and shrinks it if it is new. */
   async add({ index, case: one, outcome }: Examined, first: Finding): Promise<void> {
     const { onEvent, elapsedMs } = this.#setup;
     const found = { case: one, number: index + 1, isKept: false, elapsedMs: elapsedMs() };
@@ -97,7 +100,7 @@ export class Failures {
     onEvent?.({ kind: "shrunk", failure });
   }
 
-  /** A law that is stuck is also false in short trials. So only the smallest case needs a long one. */
+  /** Shrinks with short trials, in which a stuck property is false too, and confirms only the result with a long one. */
   async #shrunkIfStuck(first: Broken): Promise<Shrunk | undefined> {
     const { case: one, isSmallest } = await this.#shrink(first, { laws: "all", isHurried: true });
     const again = await this.#examine(one, FULL);
@@ -107,14 +110,17 @@ export class Failures {
     );
   }
 
-  /** @returns false for a new failure */
+  /** Counts another occurrence of a known failure. Returns false for a new one. */
   #count(key: string): boolean {
     const known = this.#all.get(key);
     if (known !== undefined) this.#all.set(key, { ...known, count: known.count + 1 });
     return known !== undefined;
   }
 
-  /** The long trial is dear. So once a law is known to be stuck, or was slow often enough, its later cases count as that. */
+  /**
+   * Long trials are expensive, so once a property is known to be stuck, or was slow often enough, that verdict is
+   * reused.
+   */
   async #slowOrStuck(one: Case, finding: Finding): Promise<Finding> {
     const { law } = finding;
     const waits = this.#waits.get(law) ?? 0;
@@ -140,7 +146,7 @@ export class Failures {
     this.#setup.onEvent?.({ kind: "shrunk", failure, replaces: known.case });
   }
 
-  /** Shrinks with cheap trials first. If their result is another failure at full depth, it shrinks with dear ones. */
+  /** Shrinks with cheap trials first, and falls back to expensive ones if the result fails differently at full depth. */
   async #shrunk(first: Broken, outcome: Outcome): Promise<Shrunk> {
     const { finding } = first;
     const key = keyOf(finding);
@@ -161,7 +167,7 @@ export class Failures {
     let last = whole;
     for (const candidate of candidates) {
       const simplest = await candidate();
-      // A slow law looks stuck in a cheap trial.
+      // A slow property looks stuck in a cheap trial.
       if (simplest.finding.kind === finding.kind) last = simplest;
       const again = await this.#examine(simplest.case, FULL);
       if (again === undefined || again.limit !== undefined)
@@ -203,7 +209,7 @@ export class Failures {
     });
   }
 
-  /** @returns undefined when the time is over */
+  /** Returns undefined once the time budget has run out. */
   #examine(one: Case, depth: Depth): Promise<Outcome | undefined> {
     const { examiner, protocol, signal } = this.#setup;
     if (signal.aborted) return Promise.resolve(undefined);

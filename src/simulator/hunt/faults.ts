@@ -1,4 +1,4 @@
-/** The faults of a case as settings of `run`, and back. */
+/** Converts between the faults of a case and the settings of `hearsay run`. */
 import type { Case, Fault, TimeUnit } from "../../records/hunt/record.js";
 import {
   FAULT_KINDS,
@@ -55,7 +55,7 @@ export function settingsOf({ nodes, seed, unit, faults, settings }: Case): Plain
   return all;
 }
 
-/** The case that flags describe. A flag with a fault that no hunt makes, such as leader@5s, stays among the settings. */
+/** Builds a case from flags. Faults that a hunt never generates, such as leader@5s, stay in its settings. */
 export function caseOf(
   { nodes, seed, ...given }: PlainSettings & Pick<Case, "nodes" | "seed">,
   unit: TimeUnit,
@@ -65,7 +65,7 @@ export function caseOf(
   for (const flag of FAULT_NAMES) {
     const read = (given[flag] ?? []).map((text) => faultOf(flag, text, nodes, unit));
     const isOurs = read.every((each) => each !== undefined);
-    // The order of the texts is a part of the trial.
+    // The order of the flags affects the trial, so faults that sorting would reorder stay in the settings too.
     if (!isOurs || inOrder(read).some((each, index) => each !== read[index])) continue;
     faults.push(...read);
     delete settings[flag];

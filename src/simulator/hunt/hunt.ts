@@ -1,4 +1,7 @@
-/** A hunt: random schedules of faults against the laws of a model, a protocol, a program or a TypeScript node. It prints nothing. */
+/**
+ * Runs a hunt: checks the properties of a model, protocol, program or TypeScript node under random faults. Prints
+ * nothing.
+ */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult, KeptOutcome } from "../../records/hunt/record.js";
 import { LimitReached } from "../../shared/errors.js";
@@ -19,11 +22,14 @@ import { watchSources } from "./vitest-watch.js";
 const BUDGET_MS = 60_000;
 /** A failure that is found late may still be shrunk for this long after the budget. */
 const SHRINK_MS = 60_000;
-/** A hunt without bounds ends when as many cases as before, and at least these, have shown no new failure. */
+/**
+ * Without explicit limits, a hunt ends once it has doubled its cases since the last new failure, adding at least this
+ * many.
+ */
 const MORE_CASES_MIN = 24;
-/** One of this many cases also runs on the other backend. It is no multiple of the length of a chain. */
+/** Every 25th case also runs on the other backend. This is deliberately not a multiple of the chain length. */
 const COMPARED_EVERY = 25;
-/** One of this many cases lasts the whole time of the laws, also when they hold early. */
+/** Every fifth case runs until the deadline, even if its properties hold early. */
 const WHOLE_EVERY = 5;
 /** Later failures are mostly effects of the first ones. */
 const FAILURES_MAX = 10;
@@ -39,7 +45,7 @@ export async function hunt(subject: string, options: HuntOptions): Promise<HuntR
 }
 
 /**
- * The same for a subject that is open.
+ * Like `hunt`, for a subject that is already open.
  * @param remote runs the random cases; the caller closes it
  */
 export async function huntIn(
@@ -61,7 +67,7 @@ export async function huntIn(
 // oxlint-disable-next-line no-restricted-properties -- It says how long the hunt took, and has no effect on a case.
 const realMs = (): number => performance.now();
 
-/** Most cases are looked at only as closely as is cheap. */
+/** Most cases get only the cheap checks. */
 function depthOf(index: number): Depth {
   return {
     laws: "all",
@@ -190,7 +196,7 @@ class Hunt {
   }
 
   /**
-   * A harmless edit moves the random latencies, and may hide a bug from one seed.
+   * Reruns a kept case with other seeds, because a harmless edit shifts the random latencies and may hide the bug.
    * @returns the first case that fails
    */
   async #withOtherSeeds(

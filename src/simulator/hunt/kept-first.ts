@@ -8,11 +8,11 @@ import type { HuntOptions } from "./options.js";
 
 /** A case has its own size and seed, and the hunt sets its subject and length. */
 const NOT_KEPT = ["protocol", "nodes", "seed", "stop", "scenarios"];
-/** A bug that shows with half of all seeds then slips through once in 32 times. */
+/** With five seeds in all, a bug that shows with half of all seeds is missed once in 32 times. */
 const OTHER_SEEDS = 4;
 
 /**
- * A kept case that the subject refuses is a doubt, so the hunt does not pass.
+ * Runs `hunt` with the kept cases first. If the subject rejects one of them, the hunt is inconclusive.
  * @param keeps true: the failures of the hunt are added to the file
  * @throws InputError for a file that cannot be used, before the hunt
  */
@@ -60,7 +60,7 @@ export async function withKeptFirst(
   };
 }
 
-/** A file that cannot be written does not end the hunt, because its failures must still be shown. */
+/** Saves new failures. A write error does not end the hunt, because its failures must still be shown. */
 class Keeper {
   readonly #file: string;
   readonly #added = new Set<Case>();
@@ -85,7 +85,7 @@ class Keeper {
   write(): void {
     try {
       for (const [failure, replaces] of this.#waiting) {
-        // Only a case of this hunt may go.
+        // Only replace a case that this hunt added.
         const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
         const workload = workloadToKeep(failure, this.#file);
         const replaced = outdated && { ...outdated, ...workload };

@@ -5,16 +5,16 @@ import { examine, type Examination, type Outcome, type Station } from "./examine
 
 /** Where cases run: here, or on the runners of a queue. */
 export interface Examiner {
-  /** Cases that it takes at a time. */
+  /** How many cases run concurrently. */
   readonly width: number;
-  /** @param order of the cases that wait, the one with the lowest runs first */
+  /** @param order the priority among waiting cases; the lowest runs first */
   examine(examination: Examination, order?: number): Promise<Outcome>;
-  /** Ends the cases that run. Their promises may never settle. */
+  /** Aborts the running cases. Their promises may never settle. */
   close(): Promise<void>;
 }
 
 interface Lane {
-  /** It starts with its first case. */
+  /** Created for the lane's first case. */
   station?: Station | undefined;
 }
 
@@ -24,7 +24,7 @@ export class Lanes implements Examiner {
   readonly #lanes: Slots<Lane>;
   #isClosed = false;
 
-  /** @param threads of each lane; they share one trial */
+  /** @param threads per lane; they work on the same trial */
   constructor(width: number, threads = 1) {
     this.width = width;
     this.#threads = threads;

@@ -1,12 +1,12 @@
-/** Judges the laws of liveness by the spans in which they held. */
+/** Evaluates liveness properties from the time spans in which they held. */
 
-/** A law that is lost this often is lost again and again. */
+/** A property that becomes false this many times counts as flapping. */
 export const RELAPSES = 3;
 
-/** The spans in which a law held. The last one has no end if it held to the end of the trial. */
+/** The spans in which a property held. The last one has no end if it held to the end of the trial. */
 export type Spans = readonly (readonly [from: number, until: number | null])[];
 
-/** A span in which a law was false. */
+/** A span in which a property was false. */
 export interface Gap {
   readonly from: number;
   /** null: to the end of the trial. */
@@ -14,7 +14,7 @@ export interface Gap {
 }
 
 /**
- * The gap that contains a time; undefined when the law held then.
+ * The gap that contains a time; undefined when the property held then.
  * @param calm a gap counts from this time at the earliest
  */
 export function gapAt(spans: Spans, time: number, calm: number): Gap | undefined {
@@ -24,10 +24,10 @@ export function gapAt(spans: Spans, time: number, calm: number): Gap | undefined
   return { from: Math.max(calm, lost), until: spans.find(([from]) => from > time)?.[0] ?? null };
 }
 
-/** The times at which a law became false after it had held. */
+/** The times at which a property went from true to false. */
 export const lossesOf = (spans: Spans): number[] => spans.flatMap(([, until]) => until ?? []);
 
-/** The last loss of a law that must stay true from `due` on, if the law was false at that time or later. */
+/** When a property last became false, provided that it was false at `due` or later. */
 export function relapseOf(spans: Spans, due: number): number | undefined {
   const [from = 0, until = null] = spans.at(-1) ?? [];
   return until !== null || from > due ? lossesOf(spans).at(-1) : undefined;

@@ -1,13 +1,13 @@
-/** The cases of plain `hearsay check`, and how they become simpler. */
+/** Generates and simplifies the cases of plain `hearsay check`. */
 import type { ParameterSpec, Protocol } from "../../protocols/protocol.js";
 import type { Case } from "../../records/hunt/record.js";
 import type { SeededStream } from "../../shared/seeded.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
-/** Numbers of nodes: one shard, where a law sees the whole state, and several shards, which workers share. */
+/** The largest clusters with one shard, where a property sees the whole state, and with several, which workers share. */
 const NODES_MAX = 1000;
 const SHARED_NODES_MAX = 5000;
-/** Protocols with laws of their own are tried on small clusters, where each fault hits much of the state. */
+/** Protocols with properties of their own are tried on small clusters, where each fault hits much of the state. */
 const SMALL_NODES = { min: 5, max: 13 } as const;
 const ROUNDS = 40;
 /** A changed parameter is at most this far above its minimum. Large values take time and find no more errors. */

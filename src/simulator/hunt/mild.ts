@@ -52,7 +52,7 @@ export interface ChecksDone {
   readonly warnings?: readonly MetamorphicWarning[];
 }
 
-/** @throws FailedCase with the law, the settings and the seed of the first case that breaks one */
+/** @throws FailedCase for the first case that violates an invariant */
 export async function checkProtocol(
   protocol: Protocol,
   options: CheckOptions,
@@ -156,16 +156,16 @@ function failedCase(protocol: Protocol, { case: one, finding }: Broken, seed: nu
   return new FailedCase(message, seed, settings as Settings, isError, replay);
 }
 
-/** A broken law, and the settings that repeat it. */
+/** A violated invariant, and the settings that reproduce it. */
 export class FailedCase extends TrialFailure {
   readonly law: string;
   readonly seed: number;
   readonly settings: Settings;
   /** The settings that matter, as JSON. */
   readonly given: string;
-  /** true: it is no law, but an error that ended the trial, such as an index outside its list. */
+  /** Whether an error ended the trial, such as an index out of bounds, rather than an invariant violation. */
   readonly isError: boolean;
-  /** The arguments of `hearsay` that replay it. A law that compares several trials has none. */
+  /** The `hearsay` arguments that replay the case; undefined for a check that compares several trials. */
   readonly replay: readonly string[] | undefined;
 
   constructor(law: string, seed: number, settings: Settings, isError = false, replay?: string[]) {

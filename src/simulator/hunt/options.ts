@@ -1,4 +1,4 @@
-/** What a hunt takes. src/records/hunt/record.ts has what it returns. */
+/** The options of a hunt. Its result is defined in src/records/hunt/record.ts. */
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
 import type { FaultKind, FaultName } from "../../shared/fault-kinds.js";
 import type { Examiner } from "./lanes.js";
@@ -6,11 +6,14 @@ import type { PlainSettings } from "../scenario/schema.js";
 
 export interface HuntOptions {
   readonly seed: number;
-  /** The most random cases. With it, and without `budgetMs`, the result is the same on every machine. */
+  /** The maximum number of random cases. With this and no `budgetMs`, the result is the same on every machine. */
   readonly cases?: number | undefined;
-  /** Real time for the search. Without it and `cases`: a minute, or less after a failure. */
+  /** The wall-clock budget of the search. If `cases` is unset too: one minute, or less after a failure. */
   readonly budgetMs?: number | undefined;
-  /** all: those that the subject can have, and does not exclude. Default: the same without `stop`. */
+  /**
+   * The fault kinds to inject. "all": every kind that the subject supports and does not exclude. Default: all but
+   * `stop`.
+   */
   readonly faults?: readonly (FaultKind | FaultName)[] | "all" | undefined;
   /** The sizes to choose from. A failure shrinks only to these. */
   readonly nodes?: readonly number[] | undefined;
@@ -26,16 +29,16 @@ export interface HuntOptions {
   readonly otherSeeds?: number | undefined;
   /** true: the hunt ends with its first failure. */
   readonly failFast?: boolean | undefined;
-  /** Trials at a time. Default: all cores, as far as memory allows. It changes no case. */
+  /** Concurrent trials. Default: one per core, as far as memory allows. Does not affect the cases. */
   readonly workers?: number | undefined;
   /** Only for a replay: runs its one case, in place of the cores of this machine. The hunt closes it. */
   readonly examiner?: Examiner | undefined;
-  /** Ends the hunt early, with the result until then. */
+  /** Ends the hunt early, with the results so far. */
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: ((event: HuntEvent) => void) | undefined;
 }
 
-/** At `found`, a law that is late counts as stuck. `shrunk` tells whether it is only slow. */
+/** `found` reports every late liveness property as stuck. `shrunk` shows whether it is merely slow. */
 type HuntEvent =
   | { readonly kind: "case"; readonly cases: number }
   | { readonly kind: "warning"; readonly message: string }

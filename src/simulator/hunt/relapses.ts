@@ -1,6 +1,7 @@
 /**
- * Finds laws of `eventually` that are lost again and again long after the last fault, and never without faults. Such a law
- * need not stay true, so that is no failure. But it is the mark of a reconnect loop or of a flapping member, so it is no pass.
+ * Finds liveness properties that keep flapping long after the last fault, but never without faults. `eventually` does
+ * not require them to stay true, so this is not a failure. It does suggest a reconnect loop or a flapping member, so it
+ * makes the hunt inconclusive.
  */
 import type { Case, Doubt } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
@@ -10,15 +11,15 @@ import { settingsOf } from "./faults.js";
 import { RELAPSES } from "./lateness.js";
 import { replayArguments } from "./repeat.js";
 
-/** The long trials last this many times the time of the laws, after the last fault. */
+/** How long a long trial runs after the last fault, as a multiple of the deadline. */
 const PATIENCE = 10;
-/** Long trials are dear. A law gets a few at once, and then one for this many cases. */
+/** Long trials are expensive, so each property gets `first` of them, and then one more per `cases` cases. */
 const TRIES = { first: 3, cases: 25 } as const;
 
 export class Relapses {
   readonly doubts: Doubt[] = [];
   readonly #setup: HuntSetup;
-  /** Laws that have a doubt, or that are lost without faults too. */
+  /** Properties that have already been reported, or that also flap without faults. */
   readonly #decided = new Set<string>();
   readonly #tries = new Map<string, number>();
   #cases = 0;

@@ -15,14 +15,14 @@ import { lastFault } from "./examine.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** true for what one trial may not show: a difference, or an error of steps, which may be that of one backend. */
+/** Whether a replay must run both backends: for a mismatch, or an error in a model's steps that only one may raise. */
 export function needsComparison({ kind }: Pick<Finding, "kind">, protocol: string): boolean {
   return kind === "differs" || (kind === "error" && findProtocol(protocol)?.program === undefined);
 }
 
 /**
- * The arguments of `hearsay` for the settings of a trial. Those that have no flag follow `--with`, and those that change no trial are
- * left out. With a `stop`, the replay lasts its `maxRounds`.
+ * Converts a trial's settings to `hearsay` arguments. Settings without a flag go into `--with`, and those that do not
+ * affect the trial are omitted. If there is a `stop`, the replay lasts its `maxRounds`.
  */
 export function replayArguments(subject: string, all: PlainSettings, compares = false): string[] {
   const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, environment, stop } = all;
@@ -70,7 +70,7 @@ export function trialArguments(
   const isInTime = at !== undefined && at <= due;
   const maxRounds =
     at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
-  // The settings have the values of their preset.
+  // The preset's values are already merged into the settings.
   const own = {
     ...settings,
     protocol: protocol.id,

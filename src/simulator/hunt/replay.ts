@@ -30,7 +30,7 @@ export interface Replay {
 }
 
 /**
- * A case with a `stop` of its own lasts that long, so no law can be late in it.
+ * A case with its own `stop` lasts exactly that long, and its liveness deadlines are not checked.
  * @throws InputError
  */
 export async function replay(
@@ -57,7 +57,7 @@ export async function replay(
 }
 
 class ReplayPool extends WorkerPool {
-  /** Of the case's own trial, which is the first one. */
+  /** The log and recording of the first trial, which is the case itself. */
   seen: Omit<Replay, "result"> | undefined;
   readonly #records: boolean;
 

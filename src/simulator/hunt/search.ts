@@ -1,4 +1,4 @@
-/** Runs chains of cases side by side, and hands their outcomes over in the order of the cases. */
+/** Runs chains of cases concurrently, and yields their outcomes in case order. */
 import type { Case } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
 import type { Earlier } from "./cases.js";
@@ -14,7 +14,7 @@ export interface Examined {
 export interface Search {
   readonly cases: number;
   readonly chainLength: number;
-  /** Chains that may be under way. */
+  /** How many chains may be in progress at once. */
   readonly ahead: number;
   /** @param earlier undefined for the first case of a chain */
   readonly caseAt: (index: number, earlier: Earlier | undefined) => Case | Promise<Case>;
@@ -36,7 +36,7 @@ export async function* search(plan: Search): AsyncGenerator<Examined> {
       let before: Promise<Examined> | undefined;
       for (const end = Math.min(cases, next + chainLength); next < end; next++) {
         before = start(next, before);
-        // An error is thrown when its case is due. The search may end before that.
+        // Avoid an unhandled rejection: the error is thrown when its case is awaited, but the search may end first.
         before.catch(() => undefined);
         waiting.push(before);
       }

@@ -16,11 +16,11 @@ export interface Shrinking {
   /** Cases that are tested at a time. */
   readonly width: number;
   readonly triesMax: number;
-  /** true: no more cases may begin. */
+  /** Returns true once no more cases may start. */
   readonly isOver: () => boolean;
 }
 
-/** @returns `isSmallest` false when the tries or the time were over first */
+/** `isSmallest` is false if the attempts or the time ran out first. */
 export async function shrink(
   first: Broken,
   { stages, isAllowed, test, width, triesMax, isOver }: Shrinking,
@@ -37,7 +37,7 @@ export async function shrink(
       if (tried.size === triesMax || isOver()) return { ...simplest, isSmallest: false };
       const batch = open.splice(0, Math.min(width, triesMax - tried.size));
       const findings = await Promise.all(batch.map(([, each]) => test(each)));
-      // Cases behind the first success do not count, because one worker would not have run them.
+      // Ignore the cases after the first one that reproduces, because a single worker would not have run them.
       for (const [index, [key, each]] of batch.entries()) {
         const finding = findings[index];
         tried.add(key);
@@ -52,7 +52,10 @@ export async function shrink(
   return { ...simplest, isSmallest: !isOver() };
 }
 
-/** Findings with one key are the same failure. The text of an error may contain ids and times, but its place does not. */
+/**
+ * Findings with the same key are the same failure. Errors are keyed by location, because messages may contain ids and
+ * times.
+ */
 export function keyOf({ kind, law, stack }: Finding): string {
   if (["always", "slow", "stuck", "unstable"].includes(kind)) return `${kind} ${law}`;
   const [place] = stack ?? [];

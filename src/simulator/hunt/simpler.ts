@@ -1,14 +1,14 @@
-/** The smaller cases that shrinking tries, in stages. The steps that help a reader most come first. */
+/** Proposes smaller cases for shrinking, in stages. The stages that make a case easiest to understand come first. */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, Fault, Finding } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { hitsAllLinks, inOrder } from "./faults.js";
 
-/** Proposes cases. It may propose some that are no simpler, or not valid: they are not run. */
+/** Proposes candidates. The caller skips those that are invalid or not simpler. */
 export type Stage = (current: Case, finding: Finding) => Iterable<Case>;
 
-/** Another size or schedule has other random latencies. So a failure that needs luck gets more seeds. */
+/** Seeds per candidate. A new size or schedule changes the random latencies, which a failure may depend on. */
 const SEEDS = 3;
 /** Times are rounded to these, the roundest first. */
 const GRAINS = { ms: [1000, 100, 10], rounds: [1] } as const;
@@ -38,7 +38,7 @@ export function stagesFor({ program, parameters }: Protocol): readonly Stage[] {
 type Load = Readonly<Record<"rate" | "timeLimit", number>>;
 const loadOf = ({ parameters }: Case["settings"]): Partial<Load> => parameters ?? {};
 
-/** A shorter load keeps its first operations. Another rate changes them all. */
+/** Shortens the load first, which keeps its early operations, and then lowers the rate, which changes them all. */
 function* lessLoad(current: Case, usual: Load): Generator<Case> {
   const load = { ...usual, ...loadOf(current.settings) };
   for (const name of ["timeLimit", "rate"] as const) {
@@ -52,7 +52,7 @@ function* lessLoad(current: Case, usual: Load): Generator<Case> {
   }
 }
 
-/** true when a reader prefers the first case. No chain of ever simpler cases is endless. */
+/** Whether the first case is simpler. The order is well-founded, so shrinking terminates. */
 export function isSimpler(one: Case, other: Case): boolean {
   const costs = costsOf(one);
   const others = costsOf(other);
@@ -122,7 +122,7 @@ function* fewerFaults(current: Case, { at = Infinity }: Finding): Generator<Case
   }
 }
 
-/** Removes nodes in a row: many before few, and the last ones first. */
+/** Removes ranges of consecutive nodes, large ranges and high ids first. */
 function* fewerNodes(current: Case): Generator<Case> {
   const { nodes } = current;
   for (let left = 2; left < nodes; left = left < 8 ? left + 1 : Math.ceil((left + nodes) / 2)) {

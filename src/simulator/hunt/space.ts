@@ -1,4 +1,4 @@
-/** The cases that a hunt may try: sizes, kinds of faults, and the scale of times. They follow from the subject and the options. */
+/** The search space of a hunt: the cluster sizes, fault kinds and time scale that the subject and the options allow. */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, Fault, TimeUnit } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
@@ -25,11 +25,11 @@ export interface Space {
   /** A kind that is listed twice is twice as likely. */
   readonly kinds: readonly FaultKind[];
   readonly unit: TimeUnit;
-  /** The time that the laws have after the last fault. */
+  /** The deadline of liveness properties, counted from the last fault. */
   readonly within: number;
   /** The first fault of a case begins before this time. */
   readonly opening: number;
-  /** Partitions and cuts at a time. */
+  /** The maximum number of simultaneous partitions and cuts. */
   readonly cutsMax: number;
   readonly settings: Case["settings"];
   readonly laws: ReturnType<typeof lawsOf>;
@@ -37,13 +37,13 @@ export interface Space {
 
 /** Most bugs show with three nodes (Yuan et al., Simple Testing Can Prevent Most Critical Failures, OSDI 2014). */
 const SMALL_SIZES = [3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
-/** Models are cheap, and some need more nodes than a link has neighbours. */
+/** Models are cheap to run, and some need more nodes than a node has neighbours. */
 const MODEL_SIZES = [9, 12, 16, 24, 40];
 /** Latencies that differ change the order of messages. */
 const LATENCY = { latency: "uniform", latencyMsMin: 5, latencyMsMax: 50 } as const;
-/** Programs take some seconds to join, whatever time their laws have. */
+/** Programs take a few seconds to join, whatever their deadline is. */
 const OPENING_MS = { min: 5000, max: 20_000 } as const;
-/** It leaves outages for the user's preset, and for nodes that die. */
+/** The maximum per case. It leaves some of the engine's outage slots for the user's preset and for nodes that die. */
 const FAULTS_MAX = 20;
 
 /** @throws InputError for settings or options that the subject cannot have */
@@ -79,7 +79,7 @@ function withLatency({ clocks }: Protocol, settings: PlainSettings): PlainSettin
   return { ...settings, network: { ...network, ...LATENCY } };
 }
 
-/** A size that the user chose must work. Of the others, those are left out that the subject refuses. */
+/** Builds a scenario per cluster size. Sizes that the user chose must work; default sizes are dropped if rejected. */
 async function scenariosBySize(
   { id, program }: Protocol,
   settings: PlainSettings,
@@ -109,7 +109,7 @@ async function scenariosBySize(
   return sizes.flatMap((nodes) => built.get(nodes) ?? []);
 }
 
-/** A law that counts all nodes cannot hold after a `stop`, so that kind must be asked for. */
+/** The fault kinds to inject. `stop` is opt-in, because a property that counts all nodes cannot hold after it. */
 function kindsOf(
   scenario: Scenario,
   excluded: readonly string[],
@@ -129,7 +129,7 @@ function kindsOf(
   return FAULT_KINDS.filter((kind) => chosen.includes(kind));
 }
 
-/** The one rule for the cases that the search makes, and for those that shrinking makes. */
+/** Whether a case lies in the search space. Both generation and shrinking use this check. */
 export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults }: Case): boolean {
   const stopped = sum(faults, ({ kind, count }) => (kind === "stop" ? count : 0));
   if (!allowsSize(nodes) || faults.length > FAULTS_MAX || 2 * stopped >= nodes) return false;
@@ -166,7 +166,7 @@ function hasFittingOthers(fault: Fault, nodes: number): boolean {
   return isApart && count >= 1 && first + count <= nodes && count + fault.count < nodes;
 }
 
-/** Two such faults would be one longer fault, and their words would mislead. */
+/** Whether two similar faults overlap on a node. They would act as one longer fault, and the report would mislead. */
 function collide(one: Fault, other: Fault): boolean {
   return (
     (one.kind === other.kind || (stopsNodes(one) && stopsNodes(other))) &&

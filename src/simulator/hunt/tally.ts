@@ -1,14 +1,14 @@
-/** Counts what a hunt has tried, and says why that may show too little. */
+/** Counts what a hunt has tried, and lists the reasons why it may be inconclusive. */
 import type { Case, Doubt, HuntResult, Tried, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { mergeNotes, type NodeNotes } from "../../shared/node-notes.js";
 import type { Outcome } from "./examine.js";
 import type { Space } from "./space.js";
 
-/** A few refused cases are normal: a model has limits. With more, the hunt was not the one that was asked for. */
+/** Models have limits, so a few rejected cases are normal. A larger share makes the hunt inconclusive. */
 const REFUSED_SHARE_MAX = 0.25;
 
-/** Each is also the reason why some kinds of faults had no effect. */
+/** The note for each untested feature, and the fault kinds whose lack of effect it explains. */
 const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly FaultKind[] }>> = {
   connection: {
     reason: "no connection broke, because the nodes opened none",
@@ -32,15 +32,15 @@ const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly Faul
 export class Tally {
   readonly #space: Space;
   readonly #faults: Map<FaultKind, number>;
-  /** For each kind that a case had: why it did nothing, or null once it has acted. */
+  /** For each injected fault kind: why it had no effect, or null once it has had one. */
   readonly #idle = new Map<FaultKind, string | null>();
   readonly #eventually: Set<string>;
   readonly #sometimes: Map<string, number>;
   readonly #sizes = new Set<number>();
   readonly #refusedCases: string[] = [];
-  /** What no case so far got to. */
+  /** What no case has exercised so far. */
   #untested: Outcome["untested"];
-  /** Of each case with a workload: why it has no verdict. */
+  /** For each case with a workload: why it has no verdict, or undefined if it has one. */
   readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
   /** One case that wrote to `disk` is enough for its note. */
   #usesDisk = false;
@@ -89,7 +89,7 @@ export class Tally {
     const all = [
       ...new Set([...(this.#untested ?? []), ...(this.#usesDisk ? ["disk" as const] : [])]),
     ];
-    // No connection broke where none was opened.
+    // If no connection was opened, there is no need to add that none broke.
     const untested = all.filter(
       (what) => what !== "broken connection" || !all.includes("connection"),
     );
@@ -125,8 +125,8 @@ export class Tally {
   }
 
   /**
-   * Of a hunt without failures.
-   * @param isSearch false: only given cases ran, and they need not reach anything
+   * The reasons why a hunt without failures is inconclusive.
+   * @param isSearch false if only given cases ran, which need not cover anything
    */
   doubts(isSearch: boolean): Doubt[] {
     const { always, eventually, sometimes } = this.laws;
@@ -137,7 +137,8 @@ export class Tally {
       doubts.push({ kind: "refused", cases, reason });
     if (this.#sizes.size === 0 || (isSearch && this.#cases === 0))
       return [{ kind: "no case" }, ...doubts];
-    // Faults may let all requests of a type fail in some cases, but not in all. A shrunk case may have too few requests for that.
+    // A request type may never succeed in some cases of a search, but not in all. A given case may be shrunk to very
+    // few requests, so there any success is enough.
     const isAllIdle = isSearch ? !this.#unjudged.includes(undefined) : this.#successes === 0;
     const open = this.#unjudged.filter((each) => each !== undefined && (isAllIdle || !each.isIdle));
     if (open.length > 0)

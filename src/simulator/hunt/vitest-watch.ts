@@ -12,7 +12,7 @@ interface VitestWorker {
   readonly rpc: { ensureModuleGraphEntry(file: string, importer: string): Promise<void> };
 }
 
-/** It does nothing outside a test of Vitest, and for another subject than a TypeScript node. */
+/** Does nothing outside Vitest, or if the subject is not a TypeScript node. */
 export async function watchSources({ program }: Protocol): Promise<void> {
   const worker = (globalThis as { __vitest_worker__?: VitestWorker }).__vitest_worker__;
   const map = program !== undefined && "map" in program.module ? program.module.map : undefined;

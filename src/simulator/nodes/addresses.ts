@@ -8,7 +8,7 @@ const FIRST = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
 export const ADDRESSED_NODES_MAX = 2 ** 17 - 2;
 export const LOOPBACK = "127.0.0.1";
 export const ANY = "0.0.0.0";
-/** Linux takes ports that nobody asked for from this range. */
+/** Linux's ephemeral port range. */
 const FREE_PORTS = { first: 32_768, count: 28_232 } as const;
 
 const addresses: string[] = [];
@@ -47,7 +47,7 @@ export function addressWord(address: string): number {
   return address.split(".").reduce((word, part) => 256 * word + Number(part), 0);
 }
 
-/** true for an address that means the machine itself. */
+/** True for an address that means the machine itself. */
 export function isLocal(address: string): boolean {
   return address.startsWith("127.") || [ANY, "::", "::1"].includes(address);
 }
@@ -96,12 +96,12 @@ export function blocked(address: string): Error {
   return coded("ERR_IP_BLOCKED", `IP(${address}) is blocked by net.BlockList`);
 }
 
-/** Linux lets two sockets have one port, if they ask for it or have different addresses. */
+/** The error for port sharing, which Linux allows on request or with different addresses, but which is not simulated. */
 export function sharedPort(port: number): Error {
   return refusal(`a second socket on port ${port}`, "give each socket its own port");
 }
 
-/** true when Linux would not refuse the second of two sockets on one port. */
+/** Whether two addresses do not overlap, so that Linux would let their sockets share a port. */
 export function areApart(one: string, other: string): boolean {
   return one !== other && ![one, other].some((address) => address === ANY || address === "::");
 }
@@ -130,7 +130,7 @@ export function freePort(taken: { has(port: number): boolean }): number | undefi
   return undefined;
 }
 
-/** true when a socket that is bound to `bound` gets what this peer sends. */
+/** True when a socket that is bound to `bound` gets what this peer sends. */
 export function isReachable(bound: string, peer: number): boolean {
   return peer === running().id || !(bound.startsWith("127.") || bound === "::1");
 }

@@ -1,4 +1,4 @@
-/** A copy of a bundle's modules that is no node. It gives the definition, and runs the laws. */
+/** Loads a copy of a bundle that does not run as a node, to read its definition and evaluate its properties. */
 import type { NodeBundle } from "../../protocols/program.js";
 import { InputError } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";

@@ -1,6 +1,6 @@
 /**
- * Small buffers share a pool, as in Node, so code that forgets `byteOffset` fails as it would there. But Node's pool holds
- * the bytes of other nodes and of earlier trials, at places that depend on the real heap. So each node has a cleared one.
+ * Gives each node its own zeroed Buffer pool. Small buffers share a pool as in Node, so code that forgets `byteOffset`
+ * fails here too. Node's real pool would expose the bytes of other nodes and earlier trials, at unpredictable offsets.
  */
 import { types } from "node:util";
 import type { PatchSet } from "./patch-set.js";

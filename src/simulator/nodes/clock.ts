@@ -9,7 +9,7 @@ const NS_PER_MS = 1e6;
 const NS_PER_S = 1e9;
 /** Monotonic clocks do not begin at 0, which code often takes for "never". */
 const BOOT_MS = 1000;
-/** A node that reads one time so often is waiting for it to change. In a process, these readings take about 0.3 s. */
+/** A node that reads the same time this often is busy-waiting. In a real process, these readings take about 0.3 s. */
 const READINGS_MAX = 1e7;
 
 const lastReading = perNode(() => ({ ms: 0, count: 0 }));
@@ -39,7 +39,7 @@ export function uptimeMs(): number {
 
 const hrtimeReadings = perNode(() => ({ count: 0 }));
 
-/** Each reading adds a nanosecond for good, so readings are unique, and no interval is shorter than its timer. */
+/** Each reading permanently adds a nanosecond, so readings are unique and no interval is shorter than its timer. */
 function uptimeNs(): number {
   const readings = hrtimeReadings();
   const extraNs = running().isObserved ? readings.count : readings.count++;
@@ -54,7 +54,7 @@ export const hrtime = Object.assign(
   { bigint: () => BigInt(uptimeNs()) },
 );
 
-/** The arguments of `new Date` as one that does not depend on the machine's zone. */
+/** Reduces the arguments of `new Date` to one value that does not depend on the machine's time zone. */
 function timeOf(values: unknown[]): unknown {
   if (values.length === 0) return wallMs();
   if (values.length > 1) return Date.UTC(...(values as [number]));

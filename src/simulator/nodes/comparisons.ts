@@ -1,5 +1,5 @@
 /**
- * The deep comparisons of `node:assert` and `node:util`, for laws. Each node loads its own copy of every class, so Node's
+ * The deep comparisons of `node:assert` and `node:util`, for properties. Each node loads its own copy of every class, so Node's
  * own would tell equal instances of two nodes apart by their prototypes. Here the copies of a class count as one class.
  */
 import assert from "node:assert";
@@ -13,7 +13,7 @@ const STRICT = new Set<unknown>([
   isDeepStrictEqual,
 ]);
 
-/** The `require` of the copy of the modules that runs the laws. */
+/** The `require` of the copy of the modules that runs the properties. */
 export function requireInConditions(name: string): unknown {
   const module = requireModule(name);
   return /^(node:)?(assert|assert\/strict|util)$/.test(name)

@@ -33,7 +33,7 @@ export interface NodeContext {
   readonly disk: NodeDisk;
   /** Feeds the node's `process.stdin`. */
   readonly stdin: { write(data: string | Uint8Array): void; end(): void };
-  /** The listener gets each line that the node writes to its standard output from now on, in place of the log. */
+  /** The listener gets each line that the node writes to its standard output from now on, instead of the log. */
   readonly onStdout: (listener: (line: string) => unknown) => void;
   /** The value of `--set name=value`, else `otherwise`, which must be a constant. */
   readonly setting: (name: string, otherwise: number) => number;
@@ -51,7 +51,7 @@ export interface NodeContext {
 // oxlint-disable-next-line typescript/no-explicit-any -- The fields depend on the workload.
 type NodeHandlers = Readonly<Record<string, (request: any) => unknown>>;
 
-/** Conditions by their names. Each gets the views of the nodes that run, and the numbers of these nodes. It returns true or false, or asserts. */
+/** Properties by name. Each receives the views and ids of the running nodes, and returns a boolean or uses assertions. */
 type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean | void>>;
 
 /** A value for all nodes, or a function that gives one for each. */
@@ -61,7 +61,7 @@ type Started<View> = (() => View) | void;
 
 /** The default export of NAME.node.ts. */
 export interface NodeDefinition<View = unknown> {
-  /** Starts a node, also after a crash. It may return a function for the view of the node: all that laws see of it. */
+  /** Starts or restarts a node. May return a function for the node's view, which is all that properties can see of it. */
   start(context: NodeContext): Started<View> | Promise<Started<View>>;
   /** The arguments in `process.argv`, after the program. They are set just before `start`. */
   readonly argv?: ForEachNode<readonly (string | number)[]>;
@@ -71,15 +71,15 @@ export interface NodeDefinition<View = unknown> {
   readonly files?: readonly string[];
   /** A supervisor restarts the node this long after `process.exit` or an uncaught error. A number counts seconds. */
   readonly restartAfter?: number | string;
-  /** Conditions that must hold at all times. */
+  /** Invariants, which must hold at all times. */
   readonly always?: NodeLaws<View>;
-  /** Conditions that should hold in the end. Each is measured as the time until it holds. */
+  /** Liveness properties, which must eventually hold. A run measures the time until each does. */
   readonly eventually?: NodeLaws<View>;
-  /** The same, and a hunt demands that they stay true from then on. */
+  /** Like `eventually`, but a hunt also requires them to stay true. */
   readonly eventuallyAlways?: NodeLaws<View>;
-  /** Conditions that must be true at some time in some case of a hunt. They show that the hunt reached what matters. */
+  /** Properties that must be true at least once in a hunt, to show that it reached the interesting states. */
   readonly sometimes?: NodeLaws<View>;
-  /** Numbers that a run plots over time, by their names. Each gets what a condition gets. */
+  /** Named values that a run plots over time. Each receives the same arguments as a property. */
   readonly gauges?: Readonly<Record<string, (views: View[], ids: number[]) => number>>;
   /** Kinds of faults that the node does not claim to survive, such as "wipe". A hunt leaves them out. */
   readonly excludedFaults?: readonly string[];

@@ -104,7 +104,7 @@ class Socket extends inheritable(EventEmitter) {
     else signal?.addEventListener("abort", close, { once: true });
   }
 
-  /** Every use of the network begins here. A package may create a socket of IPv6 that it never uses. */
+  /** All network use starts here, so udp6 is rejected only now: packages may create an IPv6 socket and never use it. */
   bind(...values: unknown[]): this {
     this.#checkOpen();
     if (this.type === "udp6") throw refusal("a socket of type udp6", "use udp4");
@@ -344,7 +344,7 @@ const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Al
 function same(this: Socket): Socket {
   return this;
 }
-/** The operating system has the socket only once it is bound. */
+/** A socket option that has no effect here. As in Node, setting it fails until the socket is bound. */
 const setter = (name: string) =>
   function (this: Socket, value: unknown): void {
     try {

@@ -1,4 +1,7 @@
-/** What a node keeps through a crash: its files, and values. These are copied in and out, so only `set` changes them. */
+/**
+ * A node's persistent storage: its files and a key-value store. Values are copied in and out, so only `set` changes
+ * them.
+ */
 import { posix } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { NodeBundle } from "../../protocols/program.js";
@@ -77,7 +80,7 @@ export class Disk implements NodeDisk {
   }
 }
 
-/** Packages look here to learn which machine they are on, and do without. */
+/** Packages probe these folders to detect their platform, and cope if files are missing. */
 const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
 /** Loaders of native add-ons search these folders, and listing them would not help. */
 const ADD_ON_FOLDER = /\/(build\/(Release|Debug)|prebuilds)$/;
@@ -86,7 +89,7 @@ const ADVICE = "if it is a project file, add it to `files` in the node's definit
 
 type Disks = readonly (Disk | undefined)[];
 
-/** Counts of all nodes of a trial. One that is 0 is left out. */
+/** Totals for all nodes of a trial. Zero counts are omitted. */
 export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: number } {
   const filesWritten = disks.reduce((sum, disk) => sum + (disk?.filesWritten ?? 0), 0);
   const diskWrites = disks.reduce((sum, disk) => sum + (disk?.writes ?? 0), 0);
@@ -94,8 +97,8 @@ export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: num
 }
 
 /**
- * The note on data files that the bundle lacks. A node's own state is also missing at its first start, but then some node
- * creates that file, or a folder above it.
+ * Returns a note about data files that are missing from the bundle. A path is ignored if some node creates it or a
+ * parent folder, because a node's own state is always missing at its first start.
  */
 export function missingFiles(disks: Disks): string[] {
   const all = disks.flatMap((disk) => disk ?? []);

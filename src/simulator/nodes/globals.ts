@@ -1,6 +1,6 @@
 /**
- * The globals during a trial. A trial never waits, so the real globals of its thread are replaced while it runs. Code
- * that finds them by a trick, such as `Function("return this")()`, also gets simulated time and randomness.
+ * Replaces the thread's globals with simulated ones during a trial, which is safe because a trial is synchronous. Even
+ * code that reaches them indirectly, as with `Function("return this")()`, gets simulated time and randomness.
  */
 import { EventEmitter } from "node:events";
 import process from "node:process";
@@ -26,7 +26,7 @@ import { ofUndici, WEB_NAMES } from "./web/fetch.js";
 
 const realm = globalThis as unknown as Record<PropertyKey, unknown>;
 
-/** What libraries patch. Reading other globals would load parts of Node that a trial does not need. */
+/** The globals that libraries tend to patch. Reading the others would load parts of Node that a trial does not need. */
 const PATCHED =
   `Object Function Array String Number Boolean Symbol BigInt RegExp Date Error Promise Map Set WeakMap WeakSet Math JSON
   Reflect ArrayBuffer DataView Uint8Array Iterator Buffer Event EventTarget AbortController AbortSignal
@@ -42,7 +42,7 @@ const FAILURES = ["uncaughtException", "unhandledRejection", "rejectionHandled"]
 /** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
 
-/** Each copy of undici finds its pool of connections here. That of the real global cannot be replaced. */
+/** The keys under which undici stores its connection pool. They cannot be redefined on the real global object. */
 const DISPATCHERS: readonly PropertyKey[] = [1, 2].map((version) =>
   Symbol.for(`undici.globalDispatcher.${version}`),
 );
@@ -151,7 +151,7 @@ function replaceGlobals(patches: PatchSet): void {
   });
 }
 
-/** Clocks and chance that built-in objects have. */
+/** Replaces the sources of time and randomness in built-in objects. */
 function replaceMembers(patches: PatchSet): void {
   const { defineProperty } = Object;
   // A polyfill that cannot be removed would stay for the next trial.
@@ -200,7 +200,7 @@ function streamOfBlob(this: Blob): ReadableStream {
   return new ReadableStream({ type: "bytes", pull });
 }
 
-/** Settings of Node's modules that are no properties. */
+/** Saves the settings of Node's modules that are not plain properties. */
 function snapshotSettings(patches: PatchSet): void {
   const { defaultMaxListeners, captureRejections } = EventEmitter;
   const bytes = getDefaultHighWaterMark(false);
@@ -251,9 +251,9 @@ async function instantiateAtOnce(
 }
 
 /**
- * Gives the errors of Node's queues, and what Node's modules ask of the real process, to the running node.
- * @param allowed gets the real work that Node itself starts for an error
- * @returns the function that gives them back to the process
+ * Redirects uncaught errors, and the calls that Node's modules make on the real `process`, to the running node.
+ * @param allowed collects the real resources that Node itself creates for an error
+ * @returns a function that undoes the redirection
  */
 function takeProcess(allowed: string[]): () => void {
   const events: EventEmitter = process;
@@ -343,10 +343,10 @@ function checkNoRealWork(before: readonly string[]): void {
   throw new TrialFailure(`a node started a real ${started}, which the trial cannot wait for`);
 }
 
-/** Names of the real global that now ask the running node, each with whether the real global had it. */
+/** The globals that are forwarded to the running node, and whether each existed before. */
 const forwarded = new Map<PropertyKey, boolean>();
 
-/** Lets the bare name find what the running node has stored in its `globalThis`. */
+/** Makes a bare identifier resolve to the value in the running node's `globalThis`. */
 function forward(name: PropertyKey): void {
   if (forwarded.has(name)) return;
   const before = Reflect.getOwnPropertyDescriptor(realm, name);
@@ -379,7 +379,7 @@ const ownGlobals = perNode(() => {
   return { values, global };
 });
 
-/** The `globalThis` of the running node. What it stores there, no other node sees. */
+/** The running node's `globalThis`, which no other node can see. */
 export function ownGlobal(): object {
   return ownGlobals().global;
 }

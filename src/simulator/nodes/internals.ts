@@ -64,11 +64,11 @@ export function undiciSource(): string | undefined {
   }
 }
 
-/** How far a client of a server is. Node's parser would measure this in real time. */
+/** The progress of an HTTP request, for timeouts. Node's parser would track this in real time. */
 export interface Progress {
-  /** A request has begun, or the connection. */
+  /** Called when a connection or a request begins. */
   begin(): void;
-  /** Its headers are complete. */
+  /** Set once the request's headers are complete. */
   request: Http.IncomingMessage | undefined;
 }
 
@@ -106,7 +106,7 @@ export function serverFields(options: Http.ServerOptions): object {
   return Object.fromEntries(keys.map((key) => [key, Reflect.get(model, key) as unknown]));
 }
 
-/** Node keeps the text of the header Date for a real second, with a real timer. */
+/** Writes the Date header itself, because Node caches it for a second with a real timer. */
 function dated(storeHeader: Method<Response>, date: () => string): Method<Response> {
   return function (...values) {
     const { sendDate } = this;
@@ -118,7 +118,10 @@ function dated(storeHeader: Method<Response>, date: () => string): Method<Respon
   };
 }
 
-/** For one trial. A parser that was not freed would hold its socket, and so its whole node, for good. */
+/**
+ * Patches node:http for one trial. Open parsers are closed afterwards, or each would leak its socket and its whole
+ * node.
+ */
 export function replaceHttpInternals(patches: PatchSet, date: () => string): void {
   const responses = http().ServerResponse.prototype as Response;
   const { initialize } = parsers!;
@@ -145,8 +148,8 @@ function handles(): ZlibHandle[] {
 }
 
 /**
- * The step that zlib's streams do in the thread pool is done at once.
- * @param later calls their answer
+ * Makes zlib streams work synchronously instead of in the thread pool.
+ * @param later schedules the completion callback
  */
 export function replaceZlibWork(patches: PatchSet, later: (answer: () => void) => void): void {
   const answers = new WeakMap<ZlibHandle, Method<ZlibHandle>>();

@@ -1,6 +1,6 @@
 /**
- * The event loop of one life of a node. A turn runs one event, and all that follows from it, in no simulated time. Its
- * phases have the order of Node's: timers or input, immediates, close callbacks.
+ * The event loop of one node process. A turn handles one event and everything that follows from it, in zero simulated
+ * time. The phases are in Node's order: timers or input, immediates, close callbacks.
  */
 import { AsyncResource } from "node:async_hooks";
 import type { EventEmitter } from "node:events";
@@ -14,7 +14,7 @@ const WAIT_MS = 1;
 
 export type Callback = (...values: unknown[]) => unknown;
 
-/** Nothing of a node runs outside a turn, so one variable is exact. */
+/** Node code runs only inside a turn, so a single variable identifies the running node. */
 let runningLoop: Loop | undefined;
 
 /** The loop of the node that runs; undefined between turns. */
@@ -46,8 +46,8 @@ export function guarded(callback: Callback, values?: readonly unknown[], self?: 
 }
 
 /**
- * A function of Node that takes a callback as its last argument, and works in the thread pool. This one computes at
- * once, and calls back with the next input. Without a callback it returns the result.
+ * Wraps a synchronous function to imitate one of Node's thread pool APIs. It computes immediately and calls back in the
+ * next input phase. Without a callback, it returns the result.
  */
 export function withCallback(compute: (...values: never[]) => unknown): Callback {
   return (...values) => {
@@ -66,14 +66,14 @@ export function withCallback(compute: (...values: never[]) => unknown): Callback
   };
 }
 
-/** The callback, with the stores that each AsyncLocalStorage of the running node has now. */
+/** Binds a callback to the running node's current AsyncLocalStorage context. */
 export function inContext<T extends (...values: never[]) => unknown>(callback: T): T {
   return runningLoop?.keepsContext === true ? AsyncResource.bind(callback as never) : callback;
 }
 
 /**
- * Declares state that each life of a node has for itself.
- * @returns the state of the running node
+ * Declares state that is private to each node process.
+ * @returns a getter for the running node's state
  */
 export function perNode<T>(make: (loop: Loop) => T): () => T {
   const slot = slotCount++;
@@ -86,7 +86,7 @@ let slotCount = 0;
 
 export class Loop {
   readonly id: number;
-  /** Another world stands in while the host only looks at the node. */
+  /** Temporarily replaced while the host observes the node. */
   world: World;
   readonly startMs: number;
   readonly timers = new Schedule();
@@ -96,13 +96,13 @@ export class Loop {
   failure: { readonly error: unknown } | undefined;
   /** The node's `process`, once it has one. */
   events: (EventEmitter & { exitCode?: number }) | undefined;
-  /** true once the node has an AsyncLocalStorage. */
+  /** True once the node has an AsyncLocalStorage. */
   keepsContext = false;
   readonly #input: Callback[] = [];
   readonly #immediates: Callback[] = [];
   readonly #closing: Callback[] = [];
   readonly #last: (() => void)[] = [];
-  /** The engine holds one valid alarm for the node. */
+  /** The id of the latest alarm set in the engine. Older alarms are ignored. */
   #alarm = 0;
   #alarmMs = Infinity;
   #isExiting = false;
@@ -115,7 +115,7 @@ export class Loop {
     this.startMs = world.nowMs();
   }
 
-  /** true while the host only reads the node's state, which must not affect the trial. */
+  /** True while the host only reads the node's state, which must not affect the trial. */
   get isObserved(): boolean {
     return this.world !== this.#ownWorld;
   }
@@ -165,7 +165,7 @@ export class Loop {
     }
   }
 
-  /** For what the operating system answers at once: runs before the next immediates. */
+  /** Queues a callback for the input phase, which runs before the next immediates. */
   onInput(callback: Callback): void {
     this.#input.push(inContext(callback));
   }

@@ -23,7 +23,7 @@ import { tls } from "./web/tls.js";
 
 type Members = Record<string, unknown>;
 
-/** These have no clock, chance, input or output of their own. */
+/** Modules without clocks, randomness or I/O, which nodes can use unchanged. */
 const PURE =
   /^(assert|buffer|constants|events|path|punycode|querystring|readline|stream|string_decoder|url|util)(\/|$)/;
 /** Loading one of these changes the process, or fails in a thread. */
@@ -88,7 +88,7 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
   diagnostics_channel: ownChannels,
 };
 
-/** Carrying a context costs time, so a node begins to do it with its first storage. */
+/** Propagating async context is slow, so a node only starts doing it when it creates its first storage. */
 class Storage<T> extends AsyncLocalStorage<T> {
   constructor(...values: ConstructorParameters<typeof AsyncLocalStorage<T>>) {
     super(...values);
@@ -119,7 +119,7 @@ function lookup(host: string, ...values: unknown[]): void {
 
 Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: promisedLookup });
 
-/** Channels are found by name in the whole thread. So each node gets other names. */
+/** Channel names are global to the thread, so each node maps them to its own symbols. */
 function ownChannels(): Members {
   const channels = real("diagnostics_channel") as Record<string, Callback>;
   const symbols = new Map<unknown, symbol>();
@@ -210,7 +210,7 @@ function load(name: string): unknown {
   const refusals =
     refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
-  // Nodes share the prototypes of classes. The first load in a trial notes them.
+  // Class prototypes are shared between nodes, so snapshot them on the first load in a trial.
   if (patches?.has(refusals) === false) patches.snapshot([refusals, simulated], 2);
   const module = withOwnCopies(simulated, refusals);
   return name === "http" ? withWebClasses(module) : module;

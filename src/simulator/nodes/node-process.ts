@@ -26,7 +26,7 @@ import { hasReceiver, receiveDatagram } from "./udp.js";
 import { PACKET, type Packet, type World } from "./world.js";
 
 const PARAMETERS = "require, __need, __loaded, globalThis, global, process, console";
-/** The bundles of a mix are compiled once in a thread. */
+/** The size of the per-thread cache of compiled bundles. A mixed cluster needs several. */
 const COMPILED_MAX = 8;
 
 type Evaluate = (...values: unknown[]) => Promise<void>;
@@ -45,7 +45,7 @@ function compile({ key, code }: NodeBundle): Evaluate {
   return compiled.get(key)!;
 }
 
-/** The definition is known only after the modules have loaded, so those of `import` statements come too early for it. */
+/** Sets argv and env. The definition is known only after loading, so statically imported modules do not see them. */
 function setArguments({ argv = [], env = {} }: NodeDefinition, context: NodeContext): void {
   const given = (value: unknown): unknown =>
     typeof value === "function" ? (value as (context: NodeContext) => unknown)(context) : value;
@@ -74,7 +74,7 @@ export class NodeProcess {
     this.loop = new Loop(id, world);
   }
 
-  /** Evaluates the modules, without a start, for the laws. */
+  /** Evaluates the modules without calling `start`, for checking properties. */
   load(): void {
     this.#begin(() => this.#load(requireInConditions));
   }
@@ -93,7 +93,7 @@ export class NodeProcess {
     });
   }
 
-  /** The rumor begins at this node. One that is still starting gets it when it listens. */
+  /** Gives this node the rumor. A node that is still starting gets it when it registers a listener. */
   inform(): void {
     this.#hasRumor = true;
     for (const listener of this.#rumorListeners) this.loop.turn(listener);
@@ -122,13 +122,13 @@ export class NodeProcess {
     this.loop.turn(() => undefined);
   }
 
-  /** The engine gave up a packet that this node sent on a connection. The node learns that in its next turn. */
+  /** Returns an undeliverable stream packet to this node, which notices in its next turn. */
   takeBack(packet: Packet, fate: PeerFate): void {
     this.#inKernel(() => takeBackSegment(packet, fate));
   }
 
   /**
-   * Breaks this node's ends of the connections to some peers, in the same way.
+   * Breaks this node's side of its connections to the given peers. The node notices in its next turn.
    * @returns how many were in use
    */
   sever(isPeer: (peer: number) => boolean): number {
@@ -141,7 +141,10 @@ export class NodeProcess {
     this.#inKernel(() => remoteConnections().forEach((each) => each.closeAtExit()));
   }
 
-  /** The delay of the supervisor, if there is one. A restart must not hide a limit of the simulation, or a wrong definition. */
+  /**
+   * The supervisor's restart delay, if any. There is none after an unsupported API or an invalid definition, which it
+   * would hide.
+   */
   restartMs(): number | undefined {
     const delay = this.definition?.restartAfter;
     const error = this.loop.failure?.error;
@@ -149,12 +152,12 @@ export class NodeProcess {
     return typeof delay === "string" ? checkTime("restartAfter", delay) : 1000 * delay;
   }
 
-  /** Runs none of the node's own code. */
+  /** Runs simulated kernel work in this node's context, without running any of its code. */
   #inKernel<T>(work: () => T): T {
     return this.loop.look(this.loop.world, work);
   }
 
-  /** A node that cannot start has failed, also when it listens for errors. */
+  /** A node that cannot start has failed, even when it listens for errors. */
   #begin(run: () => Promise<void>): void {
     this.loop.turn(() => run().catch((error: unknown) => this.loop.exit(error, 1)));
   }

@@ -11,10 +11,10 @@ const NODES_OWN = /^Symbol\((undici|nodejs)\./;
 const isObject = (value: unknown): value is object =>
   typeof value === "function" || (typeof value === "object" && value !== null);
 
-/** What each object had when a trial first took its snapshot. undefined in a thread whose other code may change them between trials. */
+/** Caches each object's first snapshot. undefined if other code in this thread may change objects between trials. */
 let originals: WeakMap<object, Descriptors> | undefined;
 
-/** From now on only trials change objects in this thread. Each trial restores them, so they are read only once. */
+/** Enables the snapshot cache. Call it only in a thread where nothing but trials changes these objects. */
 export function rememberOriginals(): void {
   originals = new WeakMap();
 }
@@ -34,8 +34,8 @@ export class PatchSet {
   readonly #undos: (() => void)[] = [];
 
   /**
-   * Notes the properties of an object as they are now, and those that it inherits.
-   * @param depth also those of its members, this many levels down
+   * Records an object's current properties, including inherited ones.
+   * @param depth how many levels of its members to record too
    */
   snapshot(object: unknown, depth = 0): void {
     if (!isObject(object) || this.#objects.has(object)) return;
@@ -48,7 +48,7 @@ export class PatchSet {
     );
   }
 
-  /** For state that is no property. */
+  /** Registers a cleanup for state that is not a property. */
   atRestore(undo: () => void): void {
     this.#undos.push(undo);
   }
@@ -95,7 +95,7 @@ function propertyName(object: object, key: PropertyKey): string {
   return `the property ${String(key)} of ${owner}`;
 }
 
-/** Writing a property of a built-in object slows down optimised code, also when the value is the same. */
+/** Writing a property of a built-in object slows down optimised code, even when the value is the same. */
 function isSame(one: PropertyDescriptor, other: PropertyDescriptor | undefined): boolean {
   if (other === undefined || !Object.is(one.value, other.value)) return false;
   return one.get === other.get && one.set === other.set;

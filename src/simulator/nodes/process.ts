@@ -14,7 +14,7 @@ import { ownStdio, print } from "./stdio.js";
 
 const MS_PER_S = 1000;
 const MEMORY_BYTES = 2 ** 32;
-/** The number of a node's user, and of its group. */
+/** The uid and gid of every node. */
 export const USER = 1000;
 
 /** Warnings that Node gives once in a thread are left out: the log of a trial must not depend on earlier trials. */
@@ -34,7 +34,7 @@ function exit(given?: number): never {
   throw error;
 }
 
-/** Those of an idle process. The real figures would differ from run to run. */
+/** The memory use of an idle process. Real figures would differ between runs. */
 const MEMORY = {
   rss: 2 ** 26,
   heapTotal: 2 ** 24,
@@ -128,7 +128,7 @@ export function newProcess(getBuiltinModule: (name: string) => unknown): object 
   return Object.defineProperties(Object.assign(events, SHARED, own), ON_DEMAND);
 }
 
-/** A Console and its streams take 10 kB and most of the time of a line. Most nodes need neither. */
+/** Created on demand: a Console and its streams cost 10 kB and make logging much slower, and most nodes need neither. */
 const realConsole = perNode(() => {
   const { stdout, stderr } = ownStdio();
   return new Console({ stdout, stderr, colorMode: false });
@@ -146,7 +146,10 @@ const PRINTING =
   ) as "log"[];
 const LINES = { log: 1, info: 1, warn: 2, error: 2, debug: 1 } as const;
 
-/** Until a node has a stream of output, it cannot have replaced its `write`, or begun a group. */
+/**
+ * Skips the real Console until the node has an output stream. Before that it cannot have patched `write` or begun a
+ * group.
+ */
 function printLine(name: keyof typeof LINES, values: unknown[]): void {
   const stdio = ownStdio();
   if (stdio.hasOutputStream) realConsole()[name](...values);

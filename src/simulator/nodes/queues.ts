@@ -1,6 +1,6 @@
 /**
- * Node's own queues of ticks and promises. All nodes share them, so they are emptied before a call to a node returns.
- * Then one variable can name the node that runs, and Node's streams and events work as they are.
+ * Drains Node's nextTick and promise queues. All nodes share them, so they are emptied before each call into a node
+ * returns. That way every callback belongs to the running node, and Node's streams and events work unchanged.
  */
 import process from "node:process";
 import { setImmediate } from "node:timers";

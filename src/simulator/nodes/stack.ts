@@ -1,4 +1,4 @@
-/** Turns places in a bundle into places in the user's files. */
+/** Maps positions in a bundle back to the user's source files. */
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { inspect, types } from "node:util";
 import type { NodeBundle } from "../../protocols/program.js";
@@ -13,7 +13,7 @@ const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
 /** Enough to get past the frames of node:http and undici. */
 const CALLER_FRAMES_MAX = 40;
 
-/** The maps of the last bundles. Reading one takes up to a second. */
+/** Caches recent source maps, because parsing one takes up to a second. */
 const maps = new Map<string, SourceMap>();
 const MAPS_MAX = 4;
 
@@ -33,14 +33,14 @@ export function placeIn(
   return `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
 }
 
-/** The text with the user's files in its stacks. Frames of Node and of hearsay are left out. */
+/** Maps the stack traces in a text to the user's files, and drops the frames of Node and hearsay. */
 export function withSources(bundle: NodeBundle, text: string): string {
   if (!text.includes("  at ")) return text;
   const isForeign = (line: string): boolean =>
     FRAME.test(line) &&
     /(:\d+:\d+|<anonymous>)\)?( \{|,)?$/.test(line) &&
     !line.includes(BUNDLE_URL);
-  // util.inspect goes on behind the last frame of an error.
+  // Keep the punctuation that util.inspect prints after an error's last frame.
   const shown = (line: string): string =>
     isForeign(line) ? (/( \{|,)$/.exec(line)?.[0] ?? "") : `\n${line}`;
   return text

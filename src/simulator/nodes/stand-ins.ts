@@ -1,6 +1,6 @@
 /**
- * Each node gets its own copy of a function or object that stands in for one of Node. Libraries store their state on them,
- * as gun does on `setTimeout`. Classes can also be called without `new`, as those of Node can.
+ * Gives each node its own copy of the simulated functions and objects, because libraries store state on them (gun does
+ * so on `setTimeout`). Like Node's own classes, the copies can be called without `new`.
  */
 import { perNode, type Callback } from "./loop.js";
 
@@ -43,7 +43,7 @@ function copyOfClass(original: Class): object {
   return Object.setPrototypeOf(copy, original) as object;
 }
 
-/** It is no arrow, because code calls functions such as `Buffer.allocUnsafeSlow` with `new`. */
+/** The copy is not an arrow function, because some code calls functions such as `Buffer.allocUnsafeSlow` with `new`. */
 function copyOfFunction(original: Callback): object {
   function copy(this: unknown, ...values: unknown[]): unknown {
     return original.apply(this, values);

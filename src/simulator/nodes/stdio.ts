@@ -31,7 +31,7 @@ class Stdio {
     return this.#output(2);
   }
 
-  /** Also true after bytes that may end within a character. */
+  /** Also true after a write of raw bytes, which may have ended in the middle of a character. */
   get hasOutputStream(): boolean {
     return this.#outputs.length + this.#decoders.length > 0;
   }

@@ -5,11 +5,11 @@ import { guarded, inContext, perNode, running, type Callback, type Loop } from "
 import { emitWarning } from "./process.js";
 import type { Scheduled } from "./schedule.js";
 
-/** Node takes 1 ms for a longer delay. */
+/** Node treats longer delays as 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 const state = perNode(() => ({
-  /** Timers that were turned into a number, which can clear them too. */
+  /** Timers that were converted to a number, which `clearTimeout` also accepts. */
   numbered: new Map<number, Timeout>(),
   lastNumber: 0,
 }));
@@ -130,7 +130,7 @@ interface Options {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A promise of the value for the time when a timer fires. The signal clears the timer. */
+/** Resolves with `value` when the timer fires. The signal cancels the timer. */
 function awaited<T>(
   start: (done: () => void) => Timeout | Immediate,
   value: T,

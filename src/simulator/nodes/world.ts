@@ -1,7 +1,7 @@
-/** What the nodes of one trial share, and what they ask of the engine. Each call is about the node that runs. */
+/** The interface between TypeScript nodes and the engine. Every call applies to the running node. */
 import type { Disk } from "./disk.js";
 
-/** What a packet is. All but a datagram travel on the engine's connections. */
+/** The kinds of packets. All but datagrams travel on the engine's connections. */
 export const PACKET = {
   datagram: 0,
   open: 1,
@@ -28,14 +28,14 @@ export interface Packet {
   /** Names the sender's end of a connection. `end ^ 1` names the other end. */
   readonly end: number;
   /**
-   * Counts the packets that one end has sent with data, and its last one. In `open`: the earlier attempts. In a datagram:
-   * its broadcast or multicast address, or 0.
+   * The sequence number of a data or `end` packet. In `open`: the number of earlier attempts. In a datagram: its
+   * broadcast or multicast address, or 0.
    */
   readonly number: number;
   readonly body: Buffer;
 }
 
-/** What the kernel of a node asks about its connections, and tells of them. */
+/** The limits and counters that the engine provides for a node's TCP connections. */
 export interface StreamRules {
   /** The most bytes that may be under way to a peer, or unread there. */
   windowBytes(peer: number): number;
@@ -64,7 +64,7 @@ export interface World {
   send(packet: Packet): void;
   /** Asks for a call of `fireTimers(id)`, not before this time. */
   setAlarm(id: number, atMs: number): void;
-  /** A number for the first end of a connection. It is even, and no earlier life of any node had it. */
+  /** Allocates the id of a new connection's first endpoint: an even number that is unique within the trial. */
   newConnection(): number;
   readonly streams: StreamRules;
   diskOf(node: number): Disk;

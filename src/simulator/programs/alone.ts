@@ -2,7 +2,7 @@
 import { instantiate } from "./instantiate.js";
 import { HOST_MODULE, type NodeExports } from "./interface.js";
 
-/** What a node may ask of its host, and who it is. */
+/** The node's identity, and the host functions that it can call. */
 export interface Surroundings {
   readonly seed: number;
   readonly node: number;

@@ -7,7 +7,7 @@ export interface Bytes {
 }
 
 export const WORD_BYTES = 4;
-/** A call to copy takes as long as a loop over this many bytes (measured). */
+/** Up to this many bytes, a loop is faster than `TypedArray.set` (measured). */
 const COPIED_SINGLY = 128;
 
 /** @param buffer of whole words */

@@ -1,4 +1,4 @@
-/** What a program may ask of its host: the imports of its module. */
+/** The host functions that a program imports: sending, timers, the clock, random numbers, settings, reports and logging. */
 import { BrokenLaw } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
 import type { Beliefs } from "./beliefs.js";
@@ -19,17 +19,17 @@ import { Skews } from "./skews.js";
 import type { Stage } from "./stage.js";
 import { ALARM } from "../../../assembly/runtime/layout/message.js";
 
-/** Stream of the programs' random words: the range of the one protocol that runs. */
+/** The id of the programs' random stream. It lies in the range reserved for the running protocol. */
 export const OWN_STREAM = 0x80000000;
 const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
 const LOG_BYTES_MAX = 4096;
 const US_PER_MS = 1000;
 
-/** The parts of a trial that calls reach. */
+/** The trial state that the host functions use. */
 export interface Parts {
   readonly payloads: Payloads;
-  /** undefined where a rumor is spread. */
+  /** undefined if the trial spreads a rumor. */
   readonly beliefs: Beliefs | undefined;
   /** Counts the starts and stops of each node. Timers and stream data of an earlier life are dropped. */
   readonly lives: Uint32Array;
@@ -48,14 +48,14 @@ export class Calls {
   reportedMember = false;
   readonly held: HeldBytes;
   readonly laws = new ReportedLaws();
-  /** Set once: instances import from here. */
+  /** Assigned after construction, because the instances need `imports` first. */
   instances!: Instances;
   readonly #stage: Stage;
   readonly #parts: Parts;
   readonly #values: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
-  /** When the last bytes of a stream arrive. */
+  /** For each stream, the tick at which its last bytes arrive. */
   readonly #streams = new Map<number, number>();
   /** Nodes that reported that they are informed. */
   readonly #informed: Uint8Array;
@@ -106,7 +106,7 @@ export class Calls {
   };
 
   /**
-   * A call to a node begins.
+   * Begins a call into a node.
    * @param from the sender of the message that the call delivers
    */
   open(node: number, from: number): void {
@@ -114,7 +114,7 @@ export class Calls {
     this.#stage.from = from;
   }
 
-  /** A node stopped, or the host gives it the rumor. */
+  /** Called when a node stops, or when the host gives it the rumor. */
   setInformed(node: number, isInformed: boolean): void {
     this.#informed[node] = Number(isInformed);
   }
@@ -141,8 +141,8 @@ export class Calls {
   }
 
   /**
-   * Sends bytes that are kept at `place`.
-   * @param stream names the bytes that keep their order
+   * Sends the payload stored at `place`.
+   * @param stream identifies the connection, whose packets stay in order
    */
   post(to: number, place: number, length: number, how: number, stream: number): void {
     const { kernels, context, self, tick } = this.#stage;
@@ -231,7 +231,7 @@ export class Calls {
     for (const line of lines) this.note(line);
   };
 
-  /** A call to a node has finished: the next text belongs to another node, or another time. */
+  /** Flushes an unfinished line after a call, because the next output belongs to another node or time. */
   endLine(): void {
     if (this.#printed !== "") this.print("\n");
   }

@@ -1,6 +1,6 @@
 /**
- * Defaults of the settings of a program, and its memory, for a number of nodes. Only the program itself can report
- * them. So node 0 starts in a network that carries no messages.
+ * Finds a program's default settings and memory use at a given cluster size. Only the program knows them, so node 0 is
+ * started on its own, without a network.
  */
 import { freeBytes } from "../../shared/free-memory.js";
 import { InputError, TrialFailure } from "../../shared/errors.js";
@@ -32,13 +32,13 @@ export function checkNodes(program: Program, nodes: number, trials: number): voi
   checkMemory({ nodes, file, trials }, { bytes, instances, free: freeBytes() });
 }
 
-/** TypeScript nodes have addresses. Their memory is known only while they run: see memory-limit.ts. */
+/** TypeScript nodes are limited by the address range. Their memory is checked at run time, in memory-limit.ts. */
 function checkScripts({ file }: Program, nodes: number): void {
   if (nodes <= ADDRESSED_NODES_MAX) return;
   throw new InputError(`${file} supports at most ${ADDRESSED_NODES_MAX} nodes, got ${nodes}`);
 }
 
-/** @returns bytes that the node takes */
+/** Starts node 0, records its settings in `defaults`, and returns its memory use in bytes. */
 function startOne(
   module: WebAssembly.Module,
   file: string,
@@ -59,7 +59,7 @@ function startOne(
       node._initialize?.();
       node.start(0, nodes);
     } catch {
-      // It ends in the trial too, which reports the cause.
+      // The node will crash in the trial too, which reports the cause.
     }
   });
   if (hasReturned) return touchedBytes(node.memory.buffer);

@@ -2,14 +2,14 @@
  * Errors of a program that end one node like a crash. Their messages name the place in the code.
  */
 
-/** A call that no node may make. */
+/** An invalid call from a node to its host. */
 export class NodeFault extends Error {
   override readonly name = "NodeFault";
 }
 
 /**
- * "unreachable in handle_ack"; undefined for an error that is not the program's.
- * The innermost function is named where the module has names, else by its number.
+ * Describes a program's crash, such as "unreachable in handle_ack"; undefined if the error is not the program's. The
+ * innermost function is shown by name if the module has names, and otherwise by index.
  */
 export function faultOf(error: unknown): string | undefined {
   if (error instanceof NodeFault) return `${error.message}${placeOf(error)}`;

@@ -32,13 +32,13 @@ export class NodeFaults {
     scripts.diskDelayMs = (node) => this.#diskDelayMs(node);
   }
 
-  /** true while only the process of a node is down, and its machine lives. */
+  /** True while only the process of a node is down, and its machine lives. */
   isKilled(node: number): boolean {
     const crashes = this.#lasting("crash", node);
     return crashes.length > 0 && crashes.every(({ isKill }) => isKill);
   }
 
-  /** true while one of the node's outages empties its disk. */
+  /** True while one of the node's outages empties its disk. */
   losesDisk(node: number): boolean {
     const now = this.#stage.at(CONTEXT.OUTAGES_NOW);
     return [...this.#outages.values()]

@@ -1,13 +1,13 @@
 /**
- * Nodes written in Go. Its compiler builds for JavaScript (GOOS=js): what Go's runtime asks of it there, and hence what
- * `time`, `math/rand` and goroutines use, is answered by the simulation. A node sees no object of JavaScript but its own.
- * Offsets are those of arguments behind the stack pointer, as the declarations in Go's runtime and syscall/js have them.
+ * Runs nodes written in Go and built with GOOS=js. The simulation implements the imports of Go's runtime, and so
+ * controls `time`, `math/rand` and goroutines. A node can reach only its own JavaScript objects. Offsets are relative
+ * to Go's stack pointer, and follow the declarations in its runtime and syscall/js.
  */
 import { threefry } from "../../shared/kernels/random.js";
 import { NodeFault } from "./fault.js";
 import { GO_MODULES, HOST_MODULE, type NodeExports } from "./interface.js";
 
-/** Stream of the random words of Go's runtime; those of programs and their versions have the two before. */
+/** The random stream of Go's runtime. The two ids before it belong to calls.ts and mix.ts. */
 const GO_STREAM = 0x80000002;
 /** The linker leaves these addresses free for arguments. */
 const ARGUMENTS_AT = 4096;
@@ -34,7 +34,7 @@ type Call = (...values: unknown[]) => unknown;
 /** The handlers that the program registers with `host.Set`. */
 type Handlers = Partial<Record<"buffer" | "start" | "message" | "inform", Call>>;
 
-/** A class that Go may make objects of. */
+/** A JavaScript constructor that Go may call. */
 class Maker {
   readonly make: (size: number) => unknown;
   constructor(make: (size: number) => unknown) {
@@ -68,7 +68,7 @@ interface System {
   exit(cause: string, isPanic: boolean): Error;
 }
 
-/** An instance of the module, as the host of nodes sees all others. */
+/** Instantiates a Go module, and gives it the same exports as any other node. */
 export function goNode(
   module: WebAssembly.Module,
   host: Host,
@@ -104,14 +104,14 @@ class GoRuntime {
   readonly #handlers: Handlers = {};
   #exports!: GoExports;
   #view!: DataView;
-  /** What Go's references mean: the first seven are the same in each program. */
+  /** The JavaScript values that Go refers to by index. The first seven are predefined. */
   readonly #values: unknown[];
   readonly #ids: Map<unknown, number>;
   readonly #uses: number[];
   readonly #free: number[] = [];
   /** Handles calls into Go. */
   readonly #go: Record<string, unknown>;
-  /** Files: there are none but what a program prints. */
+  /** Go's `fs` object. Without a `System`, it can only print. */
   readonly #files: Record<string, unknown>;
   readonly #system: System | undefined;
   #printed = "";
@@ -157,7 +157,7 @@ class GoRuntime {
     this.#uses = this.#values.map(() => Infinity);
   }
 
-  /** Runs `main` until it waits, and returns the calls of the host. */
+  /** Returns the node's exports. `_initialize` runs `main` until it blocks. */
   open(go: GoExports): NodeExports {
     this.#exports = go;
     this.#view = new DataView(go.mem.buffer);
@@ -194,7 +194,7 @@ class GoRuntime {
     };
   }
 
-  /** By name, what Go's runtime and its package syscall/js import. */
+  /** The imports of Go's runtime and syscall/js, by name. */
   readonly calls: Readonly<Record<string, (sp: number) => void>> = {
     "runtime.wasmExit": (sp) => {
       const code = this.#view.getInt32(sp + 8, true);
@@ -409,7 +409,7 @@ class GoRuntime {
     this.#printed = lines.pop()!;
     for (const line of lines) {
       if (/^(panic|fatal error): /.test(line)) this.#panic ||= line;
-      // The innermost function of the program's own.
+      // Find the innermost frame in the program's own code.
       else if (this.#panic !== "" && !this.#panic.includes(" in ")) {
         const place = /^((?!panic\(|runtime\.|created by)[\w./*()]+\.[\w*().]+)\(.*\)$/.exec(line);
         if (place !== null) this.#panic += ` in ${place[1]}`;

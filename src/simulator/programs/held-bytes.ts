@@ -1,7 +1,7 @@
 /**
- * The bytes that TCP holds when the last fault ends: those under way, and those in send buffers. The deadline of a
- * liveness property starts when they have arrived. The engine predicts only a part of their delay as they leave, because a
- * link's queue or a later cut adds to it. So each such packet is followed until it arrives.
+ * Tracks the bytes that TCP still holds, in flight or in send buffers, when the last fault ends. Liveness deadlines
+ * start once they have arrived. Link queues and later partitions make the arrival time unpredictable, so each packet is
+ * tracked until it arrives.
  */
 import { NEVER } from "../engine/environment/environment.js";
 import type { Stage } from "./stage.js";
@@ -9,7 +9,7 @@ import type { Stage } from "./stage.js";
 interface Sent {
   readonly from: number;
   readonly to: number;
-  /** The sum of the lives of both nodes. It rises when one of them goes down, which may lose the packet. */
+  /** The sum of both nodes' start and stop counts. It changes if either goes down, which may lose the packet. */
   readonly lives: number;
 }
 
@@ -18,7 +18,7 @@ export class HeldBytes {
   readonly #lives: Uint32Array;
   /** The last tick at which a fault begins or ends. */
   readonly #calmFrom: number;
-  /** By their place in `Payloads`. */
+  /** Packets in flight, by their offset in `Payloads`. */
   readonly #underWay = new Map<number, Sent>();
   /** The bytes of each stream that have not left its send buffer yet. */
   readonly #buffered = new Map<number, number>();
@@ -35,12 +35,12 @@ export class HeldBytes {
     this.#calmFrom = Math.max(0, ...edges.filter((tick) => tick < NEVER));
   }
 
-  /** The tick at which they have arrived, and their backoff is over. While some are under way, it is a lower bound. */
+  /** The tick by which the held bytes have arrived and backoff has ended. A lower bound while some are in flight. */
   get until(): number {
     const { kernels, context, tick } = this.#stage;
     if (tick < this.#calmFrom) return this.#until;
     for (const [place, { from, to, lives }] of this.#underWay) {
-      // By now a pause has no end.
+      // A node that is still paused now will never resume.
       const isPaused = kernels.isPaused(context, from) + kernels.isPaused(context, to) > 0;
       if (lives === this.#lives[from]! + this.#lives[to]! && !isPaused)
         return Math.max(this.#until, tick);

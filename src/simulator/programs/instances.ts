@@ -26,7 +26,7 @@ export function touchedBytes(memory: ArrayBufferLike): number {
   return bytes;
 }
 
-/** What the nodes of a program take beside the trial's own memory. */
+/** The memory that a program's nodes need in addition to the trial's own. */
 export function memoryOfNodes(program: Program | undefined, nodes: number): number {
   if (program === undefined) return 0;
   const { state, instanceBytes = 0 } = program;
@@ -153,7 +153,7 @@ export class SharedInstance implements Instances {
     return this.#exports;
   }
 
-  /** A node may end within a call, which leaves the stack as it is: the next one gets a new instance. */
+  /** A node that dies during a call leaves the stack pointer where it was, so the instance is replaced. */
   end(node: number): void {
     if (node !== this.#current) return;
     this.#exports = exportsOf(this.#make(0));

@@ -4,7 +4,7 @@ import { HOST_MODULE, isGo, type NodeExports } from "./interface.js";
 import { WASI_MODULE, wasiCalls } from "./wasi.js";
 
 export interface NodeHost {
-  /** The calls of the interface for nodes. */
+  /** The host functions of the node interface. */
   readonly imports: WebAssembly.Imports;
   /** Adds a line to the log. */
   readonly note: (line: string) => void;

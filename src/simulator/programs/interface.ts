@@ -9,7 +9,7 @@ import { WASI_CALLS, WASI_MODULE } from "./wasi.js";
 /** Increase it when a call is removed or changes its meaning. It is part of the name of the import module. */
 const INTERFACE_VERSION = 1;
 export const HOST_MODULE = `hearsay_${INTERFACE_VERSION}`;
-/** What Go's runtime imports from, until Go 1.20 and since. */
+/** The import module of Go's runtime: "go" up to Go 1.20, and "gojs" since. */
 export const GO_MODULES: readonly string[] = ["go", "gojs"];
 
 /** Events of `report`. */
@@ -23,10 +23,10 @@ export const REPORT = {
   expected: 7,
   reached: 8,
 } as const;
-/** How `send` sends, and how `message` reports that it came. */
+/** The transport modes of `send` and `message`. */
 export const DATAGRAM = 0;
 export const STREAM = 1;
-/** Longest datagram of UDP over IPv4, and most bytes that one call puts into a stream. */
+/** The largest UDP datagram over IPv4, and the largest single write to a stream. */
 export const DATAGRAM_BYTES_MAX = 65_507;
 export const STREAM_BYTES_MAX = 16 * 1024 * 1024;
 
@@ -46,11 +46,11 @@ export interface NodeExports {
   inform?(): void;
   /** Some compilers export this function. The host calls it first. */
   _initialize?(): void;
-  /** true when the node spreads a rumor. For programs whose exports do not show this. */
+  /** True when the node spreads a rumor. For programs whose exports do not show this. */
   spreads?(): boolean;
 }
 
-/** @throws InputError in one line for a module that is no node */
+/** @throws InputError in one line for a module that is not a node */
 export function checkInterface(file: string, module: WebAssembly.Module): void {
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
     const version = /^hearsay_(\d+)$/.exec(from)?.[1];
@@ -90,17 +90,17 @@ function checkSystemCalls(file: string, module: WebAssembly.Module): void {
   );
 }
 
-/** true for the code of a TypeScript node. */
+/** True for the code of a TypeScript node. */
 export function isBundle(module: Program["module"]): module is NodeBundle {
   return !(module instanceof WebAssembly.Module);
 }
 
-/** true for a module that Go's compiler built. */
+/** True for a module that Go's compiler built. */
 export function isGo(module: WebAssembly.Module): boolean {
   return WebAssembly.Module.imports(module).some(({ module: from }) => GO_MODULES.includes(from));
 }
 
-/** true for a module whose nodes spread a rumor. */
+/** True for a module whose nodes spread a rumor. */
 export function spreadsRumor(module: WebAssembly.Module): boolean {
   return WebAssembly.Module.exports(module).some(({ name }) => name === "inform");
 }

@@ -20,7 +20,7 @@ import type { Stage } from "./stage.js";
 const US_PER_MS = 1000;
 const TICKS_MAX = 2 ** 30;
 
-/** Replaces the life in a timer of the host, at which a node restarts to run another program. */
+/** Stored instead of a life number to mark the timer of a rolling upgrade. */
 const UPGRADE = 0xffffffff;
 
 const STATE = {
@@ -38,7 +38,7 @@ const STATE = {
 export class NodeLifecycle {
   /** The nodes that have died by themselves. */
   readonly crashes: Crash[] = [];
-  /** true once a wipe has destroyed data. */
+  /** True once a wipe has destroyed data. */
   hasLostDisk = false;
   readonly #stage: Stage;
   readonly #calls: Calls;
@@ -72,7 +72,7 @@ export class NodeLifecycle {
     return this.#states[node] === STATE.running;
   }
 
-  /** true for a node that runs, or is about to start. */
+  /** True for a node that runs, or is about to start. */
   isAlive(node: number): boolean {
     return this.#states[node]! < STATE.down;
   }
@@ -176,7 +176,7 @@ export class NodeLifecycle {
     }
   }
 
-  /** Returns a stream packet that could not be delivered to its sender. */
+  /** Returns an undeliverable stream packet to its sender. */
   returnPacket(node: number, place: number, length: number, isEarly: boolean): void {
     const runner = this.#runner;
     if (runner.returned === undefined || !this.isRunning(node)) return;

@@ -1,8 +1,8 @@
-/** Several programs in one network: which of them a node runs, and when it restarts to run another. */
+/** Mixed-version clusters: decides which program each node runs, and when it restarts to upgrade. */
 import { threefry } from "../../shared/kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/program.js";
 
-/** Random stream of the mix; programs have stream 80. */
+/** The random stream of the mix. Programs use the id before it. */
 const VERSION_STREAM = 0x80000001;
 const WORDS = 2 ** 32;
 
@@ -14,14 +14,14 @@ interface Coming {
   readonly untilMs?: number;
 }
 
-/** When a node begins to run the program of a part that comes at a time. */
+/** The time from which a node runs the new version. */
 function startMs(part: Coming, seed: number, node: number): number {
   if (part.untilMs === undefined) return part.fromMs;
   const word = threefry(seed, VERSION_STREAM, 1, node) / WORDS;
   return part.fromMs + word * (part.untilMs - part.fromMs);
 }
 
-/** Programs that running nodes change to. */
+/** The versions that are rolled out by restarting running nodes. */
 function rollingParts({ mixed = [] }: Program): readonly Coming[] {
   return mixed.flatMap((each) => ("untilMs" in each && each.untilMs !== undefined ? [each] : []));
 }
@@ -31,14 +31,14 @@ export function restartsMs(program: Program, seed: number, node: number): number
   return rollingParts(program).map((part) => startMs(part, seed, node));
 }
 
-/** true where nodes restart by themselves. */
+/** Whether the mix includes a rolling upgrade. */
 export function isRolling(program: Program): boolean {
   return rollingParts(program).length > 0;
 }
 
 /**
- * The module that a node runs when it starts. A share of the nodes is chosen by the seed, and stays; a version that comes at
- * a time is run by all that start from then on.
+ * The module that a node runs if it starts now: the latest version that has been rolled out to it, or else the one that
+ * the seed assigns to it according to the shares.
  * @param ms simulated time
  */
 export function moduleOf(

@@ -5,20 +5,20 @@ import type { FaultsOutput } from "./faults.js";
 import type { Death, RunnerOutput } from "./runner.js";
 import type { ScriptOutput } from "./scripts.js";
 
-/** A node that stopped by a fault of its own. */
+/** A node that crashed by itself. */
 export interface Crash extends Death {
   readonly node: number;
   readonly ms: number;
 }
 
-/** The output of the nodes in a trial beside its counts. */
+/** What a trial of programs reports in addition to the engine's counts. */
 export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, FaultsOutput {
   readonly crashes: readonly Crash[];
   /** The settings that nodes asked for with `setting`, with their defaults. */
   readonly settings: Readonly<Record<string, number>>;
   readonly log: readonly string[];
   readonly usesStreams: boolean;
-  /** When the bytes arrive that TCP held at the end of the last fault, even if the trial ends before. Absent without any. */
+  /** When TCP delivers the bytes that it held at the end of the last fault, if any. May be after the trial's end. */
   readonly heldUntilMs?: number;
   /** Each is set if it happened: a node sent a datagram; read a skewed clock; lost data with its disk. */
   readonly usesDatagrams?: boolean;

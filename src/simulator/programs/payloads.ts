@@ -1,4 +1,4 @@
-/** Bytes of messages under way, in blocks of 2^k bytes; a handle is where a block starts. */
+/** Stores the payloads of messages in flight, in power-of-two blocks. A payload's handle is the offset of its block. */
 import { bytesOf, copy, type Bytes } from "./bytes.js";
 
 const LEAST_SHIFT = 4;
@@ -12,7 +12,7 @@ export class Payloads {
   #end = 0;
   readonly #free: number[][] = Array.from({ length: 32 }, () => []);
 
-  /** @param headBytes whole words before the bytes of each message, which its length does not count */
+  /** @param headBytes the size of a header before each payload: whole words, not included in `length` */
   constructor(headBytes = 0) {
     this.#headBytes = headBytes;
   }
@@ -78,7 +78,7 @@ export class Payloads {
   }
 }
 
-/** A block has space for a whole word behind the bytes. */
+/** log2 of the block size, which leaves room for one word after the payload. */
 function shiftOf(length: number): number {
   return Math.max(LEAST_SHIFT, 32 - Math.clz32(length + 3));
 }

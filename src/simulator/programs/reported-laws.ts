@@ -1,20 +1,20 @@
-/** The laws of WebAssembly programs beside those that end a trial. A program names each by a number, with `report`. */
+/** Tracks the `eventually` and `sometimes` properties of WebAssembly programs, which `report` them by number. */
 import type { Law, LawKind } from "../../protocols/laws.js";
 import { NodeFault } from "./fault.js";
 import { REPORT } from "./interface.js";
 
-/** More are a mistake, such as a value in the place of the law's number. */
+/** More than this suggests a bug, such as passing a value instead of the property's number. */
 const LAWS_MAX = 64;
 
 export const lawName = (number: number): string => `law ${number}`;
 
 export class ReportedLaws {
-  /** For each law that must hold in the end, the nodes at which it does not hold now. */
+  /** For each liveness property, the nodes at which it is currently false. */
   readonly #pending = new Map<number, Set<number>>();
-  /** For each thing that must happen in some trial, whether it has. */
+  /** For each `sometimes` property, whether it has been reached. */
   readonly #reached = new Map<number, boolean>();
 
-  /** @returns false for an event that is not about such a law */
+  /** Records a report. Returns false if the event is not about one of these properties. */
   take(node: number, event: number, law: number): boolean {
     if (event === REPORT.pending || event === REPORT.holds) {
       const nodes = this.#pending.get(law) ?? new Set();
@@ -29,12 +29,12 @@ export class ReportedLaws {
     return true;
   }
 
-  /** A node has stopped. */
+  /** Clears the reports of a node that has stopped. */
   forget(node: number): void {
     for (const nodes of this.#pending.values()) nodes.delete(node);
   }
 
-  /** As they stand now. */
+  /** All reported properties, with their current values. */
   get all(): Law[] {
     if (this.#pending.size + this.#reached.size === 0) return [];
     const law = (kind: LawKind, number: number, holds: boolean): Law => ({

@@ -1,4 +1,7 @@
-/** What runs the code of the nodes. The host decides when a node starts, stops or is called. */
+/**
+ * The `Runner` interface, which executes node code, and its WebAssembly implementation. The host decides when to call
+ * it.
+ */
 import type { Program } from "../../protocols/program.js";
 import type { Calls } from "./calls.js";
 import { faultOf, NodeFault } from "./fault.js";
@@ -29,7 +32,7 @@ export type Ending = "process" | "machine";
 export interface SentPacket {
   readonly body: Uint8Array;
   readonly port?: number;
-  /** The part that it has in a connection, such as "open". */
+  /** The packet's role in its connection, such as "open". */
   readonly signal?: string | undefined;
   /** The sender's end of its connection. `end ^ 1` is the other end. */
   readonly end?: number;
@@ -37,9 +40,9 @@ export interface SentPacket {
 
 /** What a runner knows of the nodes after a trial. */
 export interface RunnerOutput {
-  /** The place that the module declares for all its state. */
+  /** The address range that holds all of the module's state. */
   readonly state?: readonly [number, number];
-  /** true when the nodes reported at run time that they spread a rumor. */
+  /** True when the nodes reported at run time that they spread a rumor. */
   readonly spreads?: boolean;
   /** Bytes of an instance; 0 when one instance serves all nodes. */
   readonly instanceBytes: number;
@@ -51,7 +54,10 @@ export interface RunnerOutput {
  */
 type Packet = [place: number, length: number, how: number];
 
-/** A method that runs the node's code may throw what ends the node. The optional members need sockets, an event loop or a disk. */
+/**
+ * Methods that run node code throw if the node crashes. The optional ones are for nodes with sockets, an event loop or
+ * a disk.
+ */
 export interface Runner {
   start(node: number): void;
   message(node: number, from: number, ...packet: Packet): void;
@@ -70,7 +76,7 @@ export interface Runner {
   end(node: number, ending: Ending): void;
   /** Empties the node's disk, and returns true if it held any data. */
   wipe?(node: number): boolean;
-  /** The node buffers its packets and timers until `wake`, because they have waited together. */
+  /** Buffers the node's packets and timers until `wake`, so that it handles a backlog in one turn. */
   hold?(node: number): void;
   /** Its keys are the nodes that need `wake`. */
   readonly held?: ReadonlyMap<number, unknown>;
@@ -79,7 +85,7 @@ export interface Runner {
   /** false when a running node has no socket for this packet. */
   hasSocket?(node: number, from: number, place: number): boolean;
   sentPacket(place: number, length: number): SentPacket;
-  /** true when a running node gets this packet. */
+  /** True when a running node gets this packet. */
   hears(node: number, ...packet: Packet): boolean;
   /**
    * undefined for an error that is not the node's.

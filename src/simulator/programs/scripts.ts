@@ -1,4 +1,4 @@
-/** Runs TypeScript nodes: it joins their world (src/simulator/nodes) to the engine's packets, timers and counts. */
+/** The `Runner` for TypeScript nodes: starts and ends their processes, and delivers their packets and timers. */
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { NodeBundle } from "../../protocols/program.js";
@@ -26,14 +26,14 @@ import { Streams, type StreamOutput } from "./streams.js";
 const US_PER_MS = 1000;
 /** Real time between two checks of the memory. */
 const CHECK_MS = 10;
-/** An estimate of a node's memory by the size of its code, for the number of trials side by side (bench/nodes). */
+/** Estimates a node's memory from its code size, to decide how many trials can run at once (see bench/nodes). */
 const NODE_BYTES = { least: 16_384, perChar: 2 } as const;
-/** A time that is this share of a tick too late is an error of rounding. */
+/** The rounding error, in ticks, that is tolerated in a timer's due time. */
 const ROUNDING = 1e-6;
 /** The id of a timer that only gives a node a turn. The alarms of a loop count from 1. */
 const WAKE = 0;
 
-/** What the nodes of a trial cost. It is measured, so a seed does not repeat it. */
+/** The real cost of a trial's nodes. It is measured, so it is not reproducible. */
 export interface ScriptWork {
   /** Processor time of the trial's thread. */
   readonly cpuMs: number;
@@ -48,7 +48,7 @@ export interface ScriptOutput extends StreamOutput, NodeNotes {
 
 type StateListener = (atMs: number, node: number) => void;
 
-/** Carries the end of a node from its turn to the host. */
+/** Thrown at the end of a turn to tell the host that the node has died. */
 class ScriptDeath extends Error {
   readonly death: Death;
   constructor(death: Death) {
@@ -59,7 +59,10 @@ class ScriptDeath extends Error {
 
 export class ScriptHost implements Runner {
   readonly streams: Streams;
-  /** The nodes that only buffer what reaches them, and their alarms that have rung. Each needs `wake` when the messages of the tick are delivered. */
+  /**
+   * The nodes that are buffering input, with their fired alarms. Each needs `wake` once the tick's messages are
+   * delivered.
+   */
   readonly held = new Map<number, number[]>();
   /** What a slow disk adds to an operation of a node now. */
   diskDelayMs: (node: number) => number = () => 0;
@@ -67,7 +70,7 @@ export class ScriptHost implements Runner {
   onServe: ((server: unknown) => void) | undefined;
   readonly #parts: RunnerParts;
   readonly #world: World;
-  /** The world of a node while the host reads its view. */
+  /** Replaces a node's world while its view is read, so that reading has no side effects. */
   readonly #idle: World;
   readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
@@ -75,18 +78,18 @@ export class ScriptHost implements Runner {
   /** The nodes whose process has ended, and whose machine answers with resets. */
   readonly #withoutProcess = new Set<number>();
   readonly #started = new Set<number>();
-  /** Each message, and its note with the first caller. */
+  /** Maps each "not simulated" message to a note that names its first caller. */
   readonly #refusals = new Map<string, string>();
   readonly #restarts = new Set<string>();
   readonly #memory = new HeldMemory();
-  /** All laws of a step get the same views, unless a node runs or ends between them. */
+  /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
   #seen: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
   #checkedMs = 0;
   #alone: NodeProcess | undefined;
   #listener: StateListener | undefined;
   #connections = 0;
   #work: ScriptWork | undefined;
-  /** An error of the engine during a turn. It must not pass through the node's code, which could catch it. */
+  /** An engine error raised during a turn. It is deferred, because the node's code could catch it. */
   #interrupted: { readonly error: unknown } | undefined;
 
   constructor(parts: RunnerParts) {
@@ -97,7 +100,7 @@ export class ScriptHost implements Runner {
     this.#world = this.#newWorld();
     this.#idle = {
       ...idleWorld(this.#world),
-      // The laws run as node 0, but a wrong clock of that node is not theirs.
+      // Properties run as node 0, but must not see that node's clock skew.
       skewMs: (node) => (running() === this.#alone?.loop ? 0 : this.#world.skewMs(node)),
       setting: (name, otherwise) => this.#world.setting(name, otherwise),
       noteRefusal: (message) => this.#world.noteRefusal(message),
@@ -120,12 +123,12 @@ export class ScriptHost implements Runner {
     });
   }
 
-  /** The default export of a copy of the modules that is no node. */
+  /** The node definition, from a separate copy of the modules that does not run as a node. */
   definition(): NodeDefinition {
     return this.#loadedAlone().definition!;
   }
 
-  /** The view of each node; undefined while it is down or still starts, and null when it has none. */
+  /** Each node's view: undefined while the node is down or starting, and null if it has none. */
   views(): readonly unknown[] {
     const { tick } = this.#parts.stage;
     if (this.#seen?.tick === tick) return this.#seen.views;
@@ -134,14 +137,14 @@ export class ScriptHost implements Runner {
     return views;
   }
 
-  /** true while a node is up, and its `start` has not returned. */
+  /** True while a node is up, and its `start` has not returned. */
   isAnyStarting(): boolean {
     return this.#processes.some(
       (nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined,
     );
   }
 
-  /** The same as text; null for a node that is down. */
+  /** Each node's view as text; null for a node that is down. */
   stateTexts(): (string | null)[] {
     return this.#processes.map((nodeProcess, node) => {
       if (nodeProcess !== undefined) return this.readState(node, stateText) ?? "(still in start)";
@@ -172,7 +175,7 @@ export class ScriptHost implements Runner {
     this.#listener?.(this.#parts.stage.now / US_PER_MS, node);
   }
 
-  /** Passes the view of a node to `read`, which has no effect on the trial. undefined while the node is down or still starts. */
+  /** Passes a node's view to `read`, without affecting the trial. Returns undefined while the node is down or starting. */
   readState<T>(node: number, read: (view: unknown) => T): T | undefined {
     const nodeProcess = this.#processes[node];
     const view = nodeProcess?.view;
@@ -181,7 +184,7 @@ export class ScriptHost implements Runner {
       : this.#look(nodeProcess!, () => read(atOnce(view())), node);
   }
 
-  /** Runs code of the definition, such as a law. It sees the simulated time, and has no effect on the trial. */
+  /** Runs code of the definition, such as a property. It sees the simulated time, and has no effect on the trial. */
   look<T>(read: () => T, what?: () => string): T {
     return this.#look(this.#loadedAlone(), read, undefined, what);
   }
@@ -215,7 +218,7 @@ export class ScriptHost implements Runner {
     this.#finishTurn(nodeProcess);
   }
 
-  /** The packets and alarms of a running node in this tick have waited together, so it gets one turn for all of them. */
+  /** Buffers this tick's packets and alarms, so that the node handles its backlog in one turn. */
   hold(node: number): void {
     if (!this.held.has(node)) this.held.set(node, []);
   }
@@ -229,9 +232,9 @@ export class ScriptHost implements Runner {
   }
 
   /**
-   * The fault `reset`, at one node of the shard that runs: its ends of the connections to these peers break, and it drops
-   * their bytes that are under way. Call it between turns, and for the peers too.
-   * @returns the ends that broke
+   * Applies the `reset` fault to one node of the current shard: breaks its side of the connections to these peers, and
+   * drops their bytes in flight. Call it between turns, for both sides.
+   * @returns the number of broken connections
    */
   reset(node: number, isPeer: (peer: number) => boolean): number {
     const { calls } = this.#parts;
@@ -249,7 +252,7 @@ export class ScriptHost implements Runner {
     if (this.#interrupted !== undefined) throw this.#interrupted.error;
   }
 
-  /** TCP would send the packet again until the node is there. */
+  /** Keeps a packet until the node starts, because TCP would retransmit it. */
   early(node: number, from: number, place: number, length: number): void {
     const packets = this.#early.get(node) ?? [];
     packets.push(loadPacket(this.#parts.payloads, place, length, from));
@@ -341,8 +344,8 @@ export class ScriptHost implements Runner {
   }
 
   /**
-   * A turn is over.
-   * @throws what ended the node, or the trial
+   * Checks for failures after a turn.
+   * @throws the error that ended the node or the trial
    */
   #finishTurn(nodeProcess: NodeProcess): void {
     const { loop, bundle } = nodeProcess;
@@ -482,7 +485,7 @@ export class ScriptHost implements Runner {
 
 const orNull = (view: unknown): unknown => view ?? null;
 
-/** A law would find none of its fields in a promise, and so could hold for any state. */
+/** Rejects a promise as a view: a property would find none of its fields, and might hold for any state. */
 function atOnce(view: unknown): unknown {
   if (view instanceof Promise)
     throw new TypeError("a view must not be a promise; remove async from its function");

@@ -5,7 +5,7 @@ import type { Stage } from "./stage.js";
 const US_PER_MS = 1000;
 
 export class Skews {
-  /** true once a node has read a clock that was off. */
+  /** True once a node has read a clock that was off. */
   isSeen = false;
   readonly #stage: Stage;
   /** Indexes among all outages. */

@@ -1,4 +1,4 @@
-/** What the parts of a trial of programs share: the engine's side of it, and which node runs. */
+/** The engine state that the parts of a program host share: the plan, the memory, and the current tick and node. */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import type { TrialPlan } from "../engine/plan/plan.js";
 import type { Kernels } from "../../shared/kernels/functions.js";
@@ -70,7 +70,7 @@ export class Stage {
     return this.tick * this.plan.clock.tickMs * US_PER_MS;
   }
 
-  /** Whole ticks of a time, at least one. */
+  /** Converts a duration to whole ticks, at least one. */
   ticksOf(microseconds: number): number {
     return Math.max(1, Math.round(microseconds / (US_PER_MS * this.plan.clock.tickMs)));
   }

@@ -1,4 +1,4 @@
-/** The engine's side of the connections of TypeScript nodes: the size of their windows and reads, and their traffic. */
+/** Models the TCP connections of TypeScript nodes on the engine's side: window sizes, read sizes and traffic. */
 import { threefry } from "../../shared/kernels/random.js";
 import { DATAGRAM_FLAG, PACKET, type Packet, type StreamRules } from "../nodes/world.js";
 import { OWN_STREAM } from "./calls.js";
@@ -13,14 +13,14 @@ const HEADER_BYTES = { tcp: 52, counted: 28 } as const;
 const SEGMENT_BYTES = 1448;
 /** A receiver acknowledges every second full segment (RFC 5681, 4.2). */
 const SEGMENTS_PER_ACK = 2;
-/** The length of a message is mostly among its first bytes, and a delimiter among its last. */
+/** Splits favour the edges of a read, where length prefixes and delimiters usually are. */
 const EDGE_BYTES = 8;
-/** The cuts of reads do not use up a node's own random numbers. */
+/** A separate random stream, so that splitting reads does not consume a node's own random numbers. */
 const SPLIT_STREAM = OWN_STREAM + 1;
 const US_PER_MS = 1000;
 
 export interface StreamOutput {
-  /** Of all nodes, without what a node sends to itself: bytes without headers, and calls that hand bytes to the kernel. */
+  /** Totals for all nodes, excluding loopback traffic: payload bytes, and write system calls. */
   readonly sent?: { readonly payloadBytes: number; readonly writes: number };
   /** Open connections that ended with an error at a living node. Absent when no node opened a connection. */
   readonly brokenConnections?: number;
@@ -29,7 +29,7 @@ export interface StreamOutput {
 }
 
 export class Streams implements StreamRules {
-  /** true while the reads of a node may end at any byte. */
+  /** True while the reads of a node may end at any byte. */
   splitsReads: (node: number) => boolean = () => false;
   readonly #stage: Stage;
   readonly #held: HeldBytes;

@@ -17,7 +17,7 @@ interface TapedCall {
   readonly kind: number;
   /** Simulated time in microseconds. */
   readonly us: number;
-  /** What it was called with; of a message without the address. */
+  /** The call's arguments. For a message: its sender and transport mode. */
   readonly values: readonly [number, number];
   readonly length: number;
   readonly bytes: Bytes;
@@ -28,7 +28,7 @@ const NO_BYTES = bytesOf(new ArrayBuffer(0));
 export class Tape {
   readonly node: number;
   readonly calls: TapedCall[] = [];
-  /** Packets that the node sent in them. */
+  /** The number of packets that the node sent during these calls. */
   sent = 0;
   #sending = 0;
 
@@ -95,7 +95,7 @@ export interface ReplayOptions {
   readonly clock: () => number;
 }
 
-/** The node of a tape, by itself. */
+/** Replays a tape on a standalone node. */
 export class Replay {
   /** Milliseconds spent in starts so far. They do not count as time of messages. */
   startMs = 0;

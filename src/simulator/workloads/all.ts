@@ -1,4 +1,4 @@
-/** The built-in workloads by name, and the check of a user's own. */
+/** Looks up built-in workloads by name, and validates custom ones. */
 import { isMapping } from "../../shared/json.js";
 import { checkChoice, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -19,10 +19,10 @@ const WORKLOADS: Readonly<Record<string, () => BuiltInWorkload>> = {
   echo: () => echo,
   "unique-ids": () => uniqueIds,
 };
-/** Maelstrom has these too. */
+/** Maelstrom workloads that hearsay does not support. */
 const LEFT_OUT = ["kafka", "txn-list-append", "txn-rw-register"];
 
-/** @throws InputError for an unknown name, and for an object that is no workload */
+/** @throws InputError for an unknown name, and for an object that is not a workload */
 export function workloadOf(given: unknown, field = "workload"): BuiltInWorkload {
   if (typeof given !== "string") return checked(given);
   const names = Object.keys(WORKLOADS);

@@ -8,9 +8,9 @@ import type { Operation, Violation, Workload } from "./workload.js";
 const VALUES = 5;
 /** The search is exponential in the operations of a key whose outcome is unknown, so clients move on to a new key. */
 const OPERATIONS_PER_KEY = 100;
-/** Steps of the search for all keys together: about 3 s. */
+/** The search budget for all keys together: about 3 s. */
 const STEPS_MAX = 2e6;
-/** Each operation adds this many, so that a long history is not undecided only for its length. */
+/** Extra budget per operation, so that length alone does not leave a history undecided. */
 const STEPS_PER_OPERATION = 4;
 
 export const linKv: Workload = {

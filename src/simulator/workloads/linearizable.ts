@@ -1,6 +1,6 @@
 /**
- * Linearizability of one register: the search of Wing and Gong (Testing and Verifying Concurrent Objects, 1993), with
- * Lowe's cache of the states that it has seen (Testing for Linearizability, 2017).
+ * Checks that the history of one register is linearizable. Uses the search of Wing and Gong (Testing and Verifying
+ * Concurrent Objects, 1993), with Lowe's cache of visited states (Testing for Linearizability, 2017).
  */
 
 /** A read `needs` a value, a write `sets` one, and a compare-and-set does both. One that is refused `excludes` a value. */
@@ -15,7 +15,7 @@ export interface Access {
 
 /** The value of a register that was never written. */
 export const ABSENT = "null";
-/** In place of a value: the register may hold any. No JSON text is empty. */
+/** A wildcard for an unknown register value. It cannot collide with a real one, because JSON is never empty. */
 const ANY = "";
 
 interface Budget {
@@ -27,9 +27,9 @@ type Result<Evidence> =
   | ({ readonly verdict: "violated" } & Evidence);
 
 /**
- * @param history in the order of the starts
- * @param budget is reduced by the steps that were taken
- * @returns with a violation, a few accesses, the last of which no order explains
+ * @param history sorted by start time
+ * @param budget reduced by the number of steps taken
+ * @returns for a violation, a few accesses as proof; no valid order explains the last one
  */
 export function checkRegister<T extends Access>(
   history: readonly T[],
@@ -40,7 +40,7 @@ export function checkRegister<T extends Access>(
   return { verdict: "violated", proof: proofOf(history, result.stuck, budget) };
 }
 
-/** @returns with a violation, the latest access that no order gets past */
+/** Searches depth-first for a valid order. For a violation, `stuck` is the latest access that no order gets past. */
 function search<T extends Access>(
   history: readonly T[],
   initial: string,
@@ -49,7 +49,7 @@ function search<T extends Access>(
   const entries = history.map((access, index) => ({ access, bit: 1n << BigInt(index) }));
   const certain = entries.filter(({ access }) => access.end < Infinity);
   const unknown = entries.filter(({ access }) => access.end === Infinity);
-  /** For each set of certain accesses and value: the sets of unknown accesses with which it was reached. */
+  /** Maps each visited state (completed accesses and register value) to the sets of unknown accesses used to reach it. */
   const seen = new Map<string, bigint[]>();
   let stuck: T | undefined;
 
@@ -67,7 +67,7 @@ function search<T extends Access>(
     const fits = ({ access: { start, needs = value, excludes } }: (typeof entries)[number]) =>
       start <= first.end && (value === ANY || (needs === value && excludes !== value));
     const next = open.filter(fits);
-    // A read that fits changes nothing, so no order is lost by taking it at once.
+    // A read of the current value changes nothing, so taking it first rules out no order.
     const read = next.find(({ access: { needs = value, sets } }) => !sets && needs === value);
     for (const entry of read === undefined ? next : [read]) {
       const rest = open.filter((other) => other !== entry);
@@ -75,7 +75,7 @@ function search<T extends Access>(
       if (completes(rest, done | entry.bit, used, sets)) return true;
     }
     if (read !== undefined) return false;
-    // Of equal unknown accesses that have all started, any serves as well as another.
+    // Identical unknown accesses that have all started are interchangeable, so try only one of each.
     const tried = new Set([value]);
     // An unknown write can stand in for a compare-and-set, but not the other way round, so both are tried.
     for (const entry of unknown) {
@@ -93,8 +93,8 @@ function search<T extends Access>(
 }
 
 /**
- * Each step only allows more orders, so what is left is still a proof: accesses at the edges of a window become optional,
- * the value before the window is open, and reads are left out.
+ * Shrinks a violating history to a short proof. It narrows the time window, makes accesses at its edges optional,
+ * allows any initial value, and drops reads. Each step only permits more orders, so a violation that remains is real.
  */
 function proofOf<T extends Access>(history: readonly T[], last: T, budget: Budget): T[] {
   const isInside = ({ start, end }: Access, from: number): boolean =>

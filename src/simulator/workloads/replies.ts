@@ -1,4 +1,4 @@
-/** Replies in Maelstrom's protocol (its doc/protocol.md): their shapes, their outcomes, and operations as text. */
+/** Validates, classifies and formats replies in Maelstrom's protocol (see its doc/protocol.md). */
 import type { Operation, Workload } from "./workload.js";
 
 export type Body = Readonly<Record<string, unknown>>;
@@ -8,7 +8,7 @@ export const ERROR = {
   keyDoesNotExist: 20,
   preconditionFailed: 22,
 } as const;
-/** The codes after which an operation has certainly had no effect. After any other it may have. */
+/** Error codes which guarantee that the operation had no effect. */
 const DEFINITE = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
 const HEADER_FIELDS = ["type", "msg_id", "in_reply_to"];
@@ -49,7 +49,7 @@ export function extraFieldIn(
   return `${String(reply["type"])} must not have the field ${shortened(JSON.stringify(extra))}`;
 }
 
-/** The reply as checkers get it: where an array is due, null is an empty one. */
+/** Replaces null with an empty array in the fields that must be arrays. */
 export function withArrays(reply: Body, fields: Workload["replies"][string]): Body {
   const empty = Object.keys(fields).filter((name) => fields[name] === "array" && !reply[name]);
   if (empty.length === 0 || reply["type"] === "error") return reply;

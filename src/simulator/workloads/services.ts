@@ -6,7 +6,7 @@ import { ERROR, type Body } from "./replies.js";
 export type Service = (client: string, request: Body) => Body;
 type Random = (below: number) => number;
 
-/** `seq-kv` serves any of this many last states, as the original does. */
+/** `seq-kv` may serve any of this many recent states, as in Maelstrom. */
 const OLD_STATES = 32;
 
 export const SERVICES: Readonly<Record<string, (random: Random) => Service>> = {
@@ -22,7 +22,7 @@ interface Version {
 
 const error = (code: number, text: string): Body => ({ type: "error", code, text });
 
-/** The reply of a key that has this version, and the key's new value if the request writes. */
+/** Applies a request to one version of a key. Returns the reply, and the new value if the request writes. */
 function apply(held: Version | undefined, request: Body): { reply: Body; written?: unknown } {
   const { type, value = null, from, to = null, create_if_not_exists: creates } = request;
   if (type === "write") return { reply: { type: "write_ok" }, written: value };
@@ -38,8 +38,8 @@ function apply(held: Version | undefined, request: Body): { reply: Body; written
 }
 
 /**
- * A request that changes nothing is served from any of the last states that is not older than its client's last one.
- * Any other request acts on the newest state. With one state, the store is linearizable.
+ * A sequentially consistent store. Read-only requests see a random recent state, but never one older than their client
+ * last saw. Other requests act on the newest state. With `states` = 1, the store is linearizable.
  */
 function sequential(states: number, random: Random): Service {
   const keys = new Map<string, Version[]>();

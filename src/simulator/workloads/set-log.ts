@@ -16,9 +16,9 @@ export interface SetNames {
 interface ValueLog {
   readonly value: number;
   readonly add: Operation;
-  /** The first operation to end that shows that the value was added: its acknowledgement, or a read. */
+  /** The earliest completed operation that proves the value was added: its acknowledgement, or a read. */
   known: Operation | undefined;
-  /** The last read to start that missed it. */
+  /** The most recently started read that missed the value. */
   lastMiss: Operation | undefined;
   /** A final read that missed it although it was already known. */
   finalMiss: Operation | undefined;

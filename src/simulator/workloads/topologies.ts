@@ -9,7 +9,7 @@ const tree =
     ...Array.from({ length: width }, (_, child) => width * node + child + 1),
   ];
 
-/** These may name nodes that do not exist. */
+/** These may return ids out of range, which `topologyOf` drops. */
 const SHAPES: Readonly<Record<string, Neighbours>> = {
   grid(node, nodes) {
     const side = Math.ceil(Math.sqrt(nodes));

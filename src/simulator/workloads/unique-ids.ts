@@ -5,7 +5,7 @@ import type { Operation, Workload } from "./workload.js";
 export const uniqueIds: Workload = {
   replies: { generate: { id: "any" } },
   generator: () => () => ({ type: "generate" }),
-  // Ids made from a clock collide only if requests come at one time. The final ones do, and each node gets two.
+  // Clock-based ids collide only for simultaneous requests, so each node gets two final requests at the same time.
   clientsPerNode: 2,
   final: { type: "generate" },
   // Nodes that share a counter contend for it, so most of these requests may be refused or time out.

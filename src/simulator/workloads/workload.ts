@@ -18,7 +18,7 @@ export interface Operation {
   readonly outcome: "ok" | "failed" | "unknown";
   /** The body of the reply, also of an error. Absent when none came. */
   readonly reply?: Readonly<Record<string, unknown>>;
-  /** true for the requests that follow the load, when the cluster has had time to recover. */
+  /** True for the requests that follow the load, when the cluster has had time to recover. */
   readonly isFinal?: true;
 }
 
@@ -31,7 +31,7 @@ export interface Violation {
   readonly isUndecided?: true;
 }
 
-/** Checkers by the names of their laws. Each gets all operations in the order of their starts, and returns nothing if the law holds. */
+/** Checkers by property name. Each receives all operations in start order, and returns nothing if its property holds. */
 type Checkers = Readonly<Record<string, (history: readonly Operation[]) => Violation | undefined>>;
 
 /** The types that a field of a reply can be required to have. */
@@ -62,9 +62,9 @@ export interface Workload {
   readonly final?: WorkloadRequest;
   /** true: the final requests only add to the history. They are not repeated, and need not succeed. */
   readonly finalMayFail?: boolean;
-  /** Safety: laws that hold whatever the faults are. */
+  /** Invariants, which must hold under any faults. */
   readonly always?: Checkers;
-  /** Liveness: laws that need all faults to end. */
+  /** Liveness properties, which must hold once all faults have ended. */
   readonly eventually?: Checkers;
   /** `stable` gives the measures stableMsP50, stableMsP95, stableMsP99 and stableMsMax. */
   readonly times?: Readonly<Record<string, WorkloadTime>>;

@@ -1,4 +1,4 @@
-/** Keys from the node's random numbers. OpenSSL would take its own, which no seed repeats. */
+/** Generates keys from the node's seeded random numbers, because OpenSSL's own are not reproducible. */
 import {
   checkPrimeSync,
   createECDH,
@@ -9,7 +9,7 @@ import {
 import { refusal } from "../errors.js";
 import { randomBuffer } from "../random.js";
 
-/** A private key of these kinds is any bytes behind the head of its PKCS #8 form (RFC 8410). */
+/** For these key types, a private key is a fixed PKCS #8 prefix followed by arbitrary bytes (RFC 8410). */
 const PLAIN: Readonly<Record<string, readonly [head: string, bytes: number]>> = {
   ed25519: ["302e020100300506032b657004220420", 32],
   x25519: ["302e020100300506032b656e04220420", 32],
@@ -18,7 +18,7 @@ const PLAIN: Readonly<Record<string, readonly [head: string, bytes: number]>> = 
 };
 
 export interface Curve {
-  /** In OpenSSL, and in a JSON Web Key. */
+  /** The curve's names in OpenSSL and in JSON Web Keys. */
   readonly names: readonly [string, string];
   readonly bytes: number;
   /** The order of the base point (SEC 2, version 2). */
@@ -65,7 +65,7 @@ export function bytesOf(number: bigint, length = 0): Buffer {
   return Buffer.from(hex.padStart(Math.max(2 * length, hex.length + (hex.length % 2)), "0"), "hex");
 }
 
-/** The inverse modulo a number, by the extended algorithm of Euclid. */
+/** The modular inverse, by the extended Euclidean algorithm. */
 export function inverse(number: bigint, modulus: bigint): bigint {
   let rest = modulus;
   let nextRest = number % modulus;
@@ -109,7 +109,7 @@ function fromParts(head: Record<string, string>, parts: Record<string, Buffer>):
   return createPrivateKey({ format: "jwk", key: { ...head, ...Object.fromEntries(texts) } });
 }
 
-/** Its two top bits are set, so that a product of two has all its bits. */
+/** The top two bits are set, so that the product of two such primes has the full length. */
 function randomPrime(bits: number, exponent: bigint): bigint {
   for (;;) {
     const random = BigInt.asUintN(bits, numberOf(randomBuffer(Math.ceil(bits / 8))));

@@ -8,7 +8,7 @@ import { randomPrivateKey, seededEcdh, type KeyOptions } from "./keys.js";
 import { seededSign, seededSigner } from "./signatures.js";
 import { viewOf, webcrypto } from "./web.js";
 
-/** These give the same result for the same input, at once. */
+/** These are deterministic and synchronous, so they need no replacement. */
 const PURE =
   `createHash hash Hash createHmac Hmac createCipheriv createDecipheriv Cipheriv Decipheriv createPrivateKey
   createPublicKey createSecretKey KeyObject X509Certificate createVerify Verify privateDecrypt publicDecrypt hkdfSync
@@ -71,7 +71,7 @@ const generateKeySync = (_: string, { length }: { length: number }): KeyObject =
 
 let privateKeyPrototype: KeyObject | undefined;
 
-/** The prototype of private keys, and its `export` without the random salt of a passphrase. */
+/** The prototype of private keys, and an `export` that rejects passphrases, whose salt would be random. */
 export function privateKeys(): readonly [object, object] {
   const seed = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
   const prototype = (privateKeyPrototype ??= Object.getPrototypeOf(

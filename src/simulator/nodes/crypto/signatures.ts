@@ -1,4 +1,4 @@
-/** Signatures that a seed repeats. EdDSA and RSA with PKCS #1 v1.5 use no chance. ECDSA takes its nonce from the node. */
+/** Reproducible signatures. EdDSA and RSA PKCS #1 v1.5 are deterministic, and ECDSA uses a seeded nonce. */
 import {
   constants,
   createHash,
@@ -24,8 +24,8 @@ function keyOf(given: unknown): KeyObject {
 }
 
 /**
- * @returns the key when it is one for ECDSA.
- * @throws a refusal for other signatures that use chance
+ * @returns the key if it is an ECDSA key
+ * @throws a refusal for other randomised signature schemes
  */
 function ecdsaKey(given: unknown): KeyObject | undefined {
   const key = keyOf(given);

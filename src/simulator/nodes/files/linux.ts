@@ -34,7 +34,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   };
   core.createNode = (mode) => {
     const inode = createNode(mode & ~UMASK);
-    // A new mode or owner is no change of the content.
+    // A new mode or owner is not a change of the content.
     for (const name of ["chmod", "chown"] as const) {
       const change = inode[name].bind(inode);
       inode[name] = (first: number, second: number = 0) => {

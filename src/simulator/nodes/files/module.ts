@@ -18,7 +18,7 @@ import { Timeout } from "../timers.js";
 import { fileClasses, Volume } from "./volume.js";
 
 type Functions = Record<string, Callback>;
-/** The system calls of one function. It yields the least time of each before it makes it. */
+/** The system calls behind one fs function. Before each call, it yields that call's minimum duration. */
 type Steps = (...values: unknown[]) => Generator<number, unknown>;
 
 interface Options {
@@ -30,7 +30,7 @@ interface Options {
   readonly fd?: number | { readonly fd: number };
 }
 
-/** A call takes up to three times as long, as on an SSD behind Node's thread pool. */
+/** Minimum durations. A call takes up to three times as long, as on an SSD behind Node's thread pool. */
 const CALL_MS = 1;
 const SYNC_MS = 5;
 const NAMES =
@@ -55,7 +55,7 @@ const NO_WATCH = "a node is the only writer of its files";
 
 const mounted = perNode((): { disk?: Disk; bundle?: NodeBundle } => ({}));
 
-/** Call it in the first turn of a life. The volume itself is made when the node first calls a function. */
+/** Call this in a process's first turn. The volume is created on first use. */
 export function attachDisk(disk: Disk, bundle: NodeBundle): void {
   Object.assign(mounted(), { disk, bundle });
   disk.volume?.restart();
@@ -259,7 +259,7 @@ Object.assign(WITH_CALLBACKS["exists"]!, {
     new Promise((done) => WITH_CALLBACKS["exists"]!(path, done)),
 });
 
-/** Node's stream, with the node's functions. It is no class, because graceful-fs calls it on an object of its own. */
+/** Node's stream, with the node's functions. It is not a class, because graceful-fs calls it on an object of its own. */
 function streamOf(name: "ReadStream" | "WriteStream") {
   function Stream(this: unknown, path?: unknown, given?: unknown): unknown {
     const self: unknown = this instanceof Stream ? this : Object.create(Stream.prototype as object);
@@ -286,7 +286,7 @@ const promised =
   (...values) =>
     own().promises[name]!(...values);
 
-/** The promises of `writeFile` and `appendFile` also take parts that come one by one. */
+/** The promise versions of `writeFile` and `appendFile` also accept iterables. */
 const withParts =
   (name: string): Callback =>
   async (file, data, options) => {

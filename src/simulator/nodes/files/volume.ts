@@ -22,7 +22,7 @@ const WRITE_BACK_MS = 30_000;
 const COMMIT_MS = 5000;
 /** A disk overwrites a sector whole or not at all. */
 const SECTOR_BYTES = 512;
-/** Node itself has the descriptors below. */
+/** Node itself uses the lower descriptors. */
 const FIRST_FD = 17;
 /** The flags of Linux, which memfs has on every machine. O_SYNC includes O_DSYNC. */
 const O_CREAT = 0o100;
@@ -48,7 +48,7 @@ interface NameChange {
 
 let memfs: Omit<typeof Memfs, "default"> | undefined;
 
-/** Only runs of nodes pay for it. It must not load during a trial, because it keeps the globals that it finds. */
+/** Loads memfs on demand. This must happen before a trial, because memfs captures the globals that it finds. */
 export async function loadMemfs(): Promise<void> {
   memfs ??= (await import("memfs")).default;
 }
@@ -112,7 +112,7 @@ export class Volume implements Files {
     core.getLinkOrThrow("/dev/null").node.write = (bytes, _, length = bytes.length) => length;
   }
 
-  /** The functions of memfs on these files, for one life. */
+  /** Returns the memfs API for these files, for one process. */
   mount(bundle: NodeBundle): Memfs.Volume {
     if (bundle.key !== this.#installed?.key) this.#install(bundle);
     this.#isRecording = true;
@@ -137,7 +137,7 @@ export class Volume implements Files {
     [this.#names, this.#data] = [[], []];
   }
 
-  /** fsync: the content of this file, and all names. */
+  /** fsync: makes this file's content and all directory changes durable. */
   sync(fd: number): void {
     if (fd === 1 || fd === 2) return;
     const { node } = this.#core.getFileByFdOrThrow(fd, "fsync");
@@ -145,7 +145,7 @@ export class Volume implements Files {
     this.#names = [];
   }
 
-  /** true for a descriptor whose writes are durable when they return. */
+  /** True for a descriptor whose writes are durable when they return. */
   isSynchronous(fd: unknown): boolean {
     return typeof fd === "number" && ((this.#core.fds[fd]?.flags ?? 0) & O_DSYNC) !== 0;
   }
@@ -255,7 +255,7 @@ function withRecent<T extends { atMs: number }>(changes: T[], change: T, ageMs: 
   return changes.filter(({ atMs }) => atMs + ageMs > change.atMs);
 }
 
-/** Keeps a random number of the first changes of a file, and a part of the next one. */
+/** Simulates a torn write: keeps a random prefix of a file's changes, and part of the next one. */
 function tear(changes: readonly DataChange[]): void {
   const lost = changes.slice(upTo(changes.length)).reverse();
   for (const change of lost) {

@@ -1,4 +1,4 @@
-/** A buffer of the kernel: bytes leave in the order in which they came, and keep no borders between the writes. */
+/** A FIFO of bytes that, like a kernel socket buffer, does not preserve the boundaries between writes. */
 
 export class ByteQueue {
   length = 0;
@@ -12,7 +12,7 @@ export class ByteQueue {
   }
 
   /**
-   * Removes the first bytes.
+   * Removes and returns up to `most` bytes.
    * @param most fewer come when the queue has fewer
    */
   take(most: number): Buffer {

@@ -16,7 +16,7 @@ import { ByteQueue } from "./byte-queue.js";
 const READ_BYTES_MAX = 2 ** 16;
 /** libuv reads a socket again while the reads are full, up to this many times in one poll. */
 const READS_MAX = 32;
-/** What the kernel takes beyond a full window. With the least window it is about Linux's first send buffer of 87 kB. */
+/** What the kernel buffers beyond a full window. With the minimum window, the total is about Linux's initial 87 kB. */
 const SPARE_BYTES = 2 ** 16;
 /** The sender asks for this many updates in each window, so the rest of the window keeps the link busy meanwhile. */
 const UPDATES_PER_WINDOW = 4;
@@ -28,7 +28,7 @@ const NOTHING = Buffer.alloc(0);
 
 export type Break = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
 
-/** What became of the peer to which the engine could not deliver a packet. down: it is silent, but TCP still tries. */
+/** Why the engine could not deliver a packet. "down" means that the peer is silent, but TCP is still retrying. */
 export type PeerFate = "silent" | "down" | "restarted" | "killed";
 
 /** The socket of a connection. */
@@ -36,9 +36,9 @@ export interface Owner {
   opened(): void;
   /** @param bytes null: the peer sends no more */
   read(bytes: Buffer | null): void;
-  /** A part of the write that waits has left. It must not call the node's code. */
+  /** Part of the blocked write has been sent. Must not call the node's code. */
   progressed(): void;
-  /** The write that waited has found room, or the connection is gone. */
+  /** The blocked write has completed, or the connection is gone. */
   written(): void;
   broke(code: Break): void;
 }
@@ -85,7 +85,7 @@ export class Connection {
   #isNew = false;
   #isClosed = false;
   #isPolling = false;
-  /** Ends the wait for an answer to the opening packet, or to a probe. */
+  /** The timeout for a reply to the opening packet or to a probe. */
   #patience: Timeout | undefined;
   #keepAlive: Timeout | undefined;
 
@@ -109,7 +109,7 @@ export class Connection {
   #received = 0;
   #peerEnd: "none" | "arrived" | "read" = "none";
 
-  /** @param end even at the node that opens the connection */
+  /** @param end the endpoint's id, which is an even number on the connecting side */
   constructor(peer: number, end: number, localPort: number, remotePort: number) {
     this.peer = peer;
     this.localPort = localPort;
@@ -160,14 +160,14 @@ export class Connection {
     this.#pollLater();
   }
 
-  /** This end sends no more. */
+  /** Half-closes the connection. */
   finish(): void {
     if (this.#ownEnd !== "none" || this.#state !== "open") return;
     this.#ownEnd = "waiting";
     this.#flush();
   }
 
-  /** The socket is closed. The send buffer still leaves. Bytes that are unread, or still arrive, cause a reset. */
+  /** Closes the socket. Buffered data is still sent. Unread or newly arriving bytes cause a reset. */
   close(): void {
     this.owner = undefined;
     this.#isClosed = true;
@@ -228,7 +228,7 @@ export class Connection {
     this.#pollLater();
   }
 
-  /** The engine gave up a packet of this connection. */
+  /** Handles a packet that the engine could not deliver. */
   takeBack({ kind }: Packet, fate: PeerFate): void {
     if (fate === "silent") this.#break("ETIMEDOUT");
     // The peer has lost this connection, so an empty packet does what the resent one would do.
@@ -240,8 +240,8 @@ export class Connection {
   }
 
   /**
-   * The fault `reset`.
-   * @returns false for a connection that still opens, which it spares
+   * Applies the `reset` fault, unless the connection is still opening.
+   * @returns whether a connection in use was broken
    */
   sever(): boolean {
     if (this.#state === "opening") return false;
@@ -280,7 +280,7 @@ export class Connection {
   }
 
   #takeInOrder({ number, kind, body }: Packet): void {
-    // The engine gave up a packet before this one, and its sender will learn that.
+    // A gap in the sequence: the engine gave up on an earlier packet.
     if (number !== this.#received++) {
       this.#send(PACKET.reset);
       return this.#break("ECONNRESET");
@@ -311,7 +311,7 @@ export class Connection {
     });
   }
 
-  /** After the peer's end Node does not read, so only a write finds a break. */
+  /** Node stops reading after the peer's FIN, so from then on only a write detects a broken connection. */
   #isReadable(): boolean {
     if (this.owner === undefined || !this.#isReading || this.#peerEnd === "read") return false;
     return this.#unread.length > 0 || this.#peerEnd === "arrived" || this.error !== undefined;

@@ -1,6 +1,6 @@
 /**
- * node:http and node:https. Parser, messages, client and agents are Node's own, because they need only a duplex stream.
- * The server, which would listen and measure its timeouts on the real machine, is made of a simulated one.
+ * node:http and node:https. The parser, messages, client and agents are Node's own, because they only need a duplex
+ * stream. The server is rebuilt on the simulated net.Server, because Node's would use real ports and real time.
  */
 import type * as Http from "node:http";
 import process from "node:process";
@@ -114,7 +114,7 @@ type Name = "http" | "https";
 
 const realOf = (name: Name) => process.getBuiltinModule(`node:${name}`) as typeof Http;
 
-/** For one trial. Node's agents ask the real node:net and node:tls for each connection, so none can reach the machine. */
+/** Patches the real node:net and node:tls for one trial, so that Node's agents open only simulated connections. */
 export function replaceHttp(patches: PatchSet, name: Name): void {
   const real = realOf(name);
   if (patches.has(real)) return;

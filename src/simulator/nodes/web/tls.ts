@@ -8,7 +8,7 @@ import type { Callback } from "../loop.js";
 import { Server as NetServer } from "../net/server.js";
 import { optionsOf, Socket, type SocketOptions } from "../net/socket.js";
 
-/** The server's name and the protocols of ALPN stand between these. The empty line makes a server of plain HTTP answer at once. */
+/** The delimiters around the server name and ALPN protocols. The blank line makes a plain HTTP server reply immediately. */
 const GREETING = { start: "\x16TLS", end: "\r\n\r\n" } as const;
 const IS_SERVER = Symbol("isServer");
 const NO_CERTIFICATE = "a simulated connection has no keys and no certificates";

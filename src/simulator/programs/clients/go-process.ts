@@ -42,7 +42,7 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
   let lastUs = 0;
   let readings = 0;
   const clock = {
-    /** Computing takes no time, but no two readings of a real clock are equal, and programs make ids of them. */
+    /** Computing takes no simulated time, but programs derive ids from the clock, so each reading adds a microsecond. */
     now() {
       const us = micros(readTime() + loop.world.skewMs(loop.id));
       readings = us === lastUs ? Math.min(readings + 1, US_PER_MS - 1) : 0;
@@ -67,10 +67,10 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
       isWoken = false;
       return Number(was);
     },
-    /** Without room it asks for a call of `wake`. */
+    /** A read of length 0 requests a `wake` call when input arrives. */
     read: (at: number, length: number) =>
       length === 0 ? files.whenReadable(wake) : files.take(memory(at, length)),
-    /** After 0, Go takes its usual way, and gets the error. */
+    /** Returns 0 on failure. Go then retries with its normal system call, which reports the error. */
     write: (file: number, at: number, length: number) =>
       Number(files.put(file, memory(at, length))),
   };
@@ -127,7 +127,10 @@ class Files {
     if (this.#reader !== undefined) this.whenReadable(this.#reader);
   }
 
-  /** A read always waits, and gets one line. So the handler of a line starts before the next line is read, as it mostly does in a process. */
+  /**
+   * Reads are always asynchronous and return one line, so its handler starts before the next is read, as is usual in a
+   * process.
+   */
   whenReadable(reader: () => void): void {
     this.#reader = this.#lines.length === 0 ? reader : undefined;
     if (this.#lines.length > 0) running().onInput(reader);
@@ -187,7 +190,7 @@ function attempt(name: string, values: unknown[]): [error: object | null, result
       isDirectory ? { ...Object(result), isDirectory: isDirectory.bind(result) } : result,
     ];
   } catch (error) {
-    // Go panics at a code that is no errno.
+    // Go panics at a code that is not an errno.
     const { code = "" } = error as { code?: string };
     return [{ code: /^E[A-Z]+$/.test(code) ? code : "ENOSYS" }];
   }

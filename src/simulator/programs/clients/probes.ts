@@ -14,7 +14,7 @@ const STEP = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
 const COST = { perProbe: 100, max: 1e8 } as const;
 export const TOO_COSTLY = "probe reads would cost too much with this many nodes and values";
 
-/** Each value takes about one probe per node, and this many of the nodes that it waits for. */
+/** Each value costs about one probe per node, plus this many repeated probes of nodes that do not have it yet. */
 const REPEATS = 20;
 
 export function canAffordProbes(nodes: number, values: number): boolean {

@@ -56,7 +56,7 @@ export function loadOf({ settings }: Program, parameters: Parameters): Parameter
   };
 }
 
-/** The cells that the clients fill. The count of successes makes the replies a part of the digest. */
+/** The counters that the clients write. Counting successes makes the digest depend on the replies. */
 export const CELLS = ["covered", "unjudged", "successes"];
 
 export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {

@@ -1,6 +1,6 @@
 /**
- * Carries the lines of Maelstrom programs. A line for a node is a datagram of any size. One for a service goes from the
- * node to itself and back, so it has the network's latency and is counted, but no partition cuts it.
+ * Routes the JSON lines of Maelstrom programs. A line to a node is sent as a datagram of unlimited size. A line to a
+ * service loops back to its sender, so it has network latency and is counted, but partitions do not affect it.
  */
 import { isMapping } from "../../../shared/json.js";
 import { dgram } from "../../nodes/dgram.js";
@@ -35,7 +35,7 @@ export class Router {
     dgram.createSocket("udp4").on("message", serve).bind(PORT.service);
   }
 
-  /** Takes a line that the running node has printed. */
+  /** Routes a line that the running node has printed. */
   readonly take = (line: string): void => {
     const loop = running();
     if (loop.failure !== undefined) return;

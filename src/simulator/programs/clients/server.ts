@@ -1,4 +1,4 @@
-/** How requests reach a node, and the server of a node that gives `context.serve` its handlers. */
+/** The interfaces between clients and nodes, and the server for nodes that pass handlers to `context.serve`. */
 import { isMapping } from "../../../shared/json.js";
 import { parseExact } from "../../workloads/json.js";
 import type { Body } from "../../workloads/replies.js";
@@ -6,7 +6,7 @@ import type { Death } from "../runner.js";
 import type { ScriptHost } from "../scripts.js";
 import type { Stage } from "../stage.js";
 
-/** What the clients need of the host of the nodes. */
+/** What the clients need from the program host. */
 export interface ClientHost {
   readonly stage: Stage;
   readonly scripts: ScriptHost;
@@ -14,7 +14,7 @@ export interface ClientHost {
   readonly lives: Uint32Array;
   /** The nodes that have died so far. */
   readonly crashes: readonly (Death & { readonly node: number; readonly ms: number })[];
-  /** The tick at which the bytes arrive that TCP held when the faults ended. */
+  /** The tick by which TCP has delivered everything that the faults held up. */
   heldUntil(): number;
   /** true: nobody reads the stderr of programs. */
   isQuiet(): boolean;
@@ -32,7 +32,7 @@ export interface Message {
 /** Call it within a turn of its node. */
 export type Deliver = (request: Message) => void;
 
-/** What a server may ask of the clients. */
+/** Receives the replies and protocol errors of servers. */
 export interface Desk {
   /**
    * Takes a message for a client.
@@ -42,8 +42,8 @@ export interface Desk {
   /** Checks the fields of a reply to a request of this type. false: it is malformed, and the trial will end. */
   accepts(node: number, reply: Body, type: string, line?: string): boolean;
   /**
-   * Ends the trial.
-   * @param what follows "node 3"
+   * Fails the trial with a protocol error.
+   * @param what completes a sentence that starts with "node 3"
    */
   mistake(node: number, what: string, line?: string): void;
 }
@@ -54,7 +54,7 @@ export function handlerServer(node: number, handlers: Handlers, desk: Desk): Del
   return ({ src, dest, body }) => {
     const type = body["type"] as string;
     const { msg_id: id, ...request } = body;
-    // The history must not change with the node's state, nor the other way round.
+    // Copy in both directions, so that the history and the node share no mutable objects.
     const copy = (value: object): Body => parseExact(JSON.stringify(value)) as Body;
     const reply = (fields: object): void =>
       desk.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });

@@ -1,4 +1,4 @@
-/** The curves of TypeScript nodes: the numbers that they declare, and their conditions. Each is one value for the whole cluster. */
+/** Turns the gauges and liveness properties of TypeScript nodes into curves, each with one value for the whole cluster. */
 import type { MeasureText } from "../../../protocols/measure-text.js";
 import type { DeclaredNode } from "../../../protocols/program.js";
 import type { Measures } from "../../../protocols/protocol.js";
@@ -32,7 +32,7 @@ export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Meas
   };
 }
 
-/** A condition of steps holds for a share of the nodes. One of TypeScript nodes is true or false, so its curve counts trials. */
+/** A model's condition holds for a share of the nodes. That of TypeScript nodes is true or false, so drop the share. */
 export function ofWholeCluster(measures: Measures): Measures {
   const texts = Object.entries(measures.named ?? {}).map(([name, text]): [string, MeasureText] => {
     if (text.condition === undefined) return [name, text];

@@ -38,7 +38,7 @@ export function declaredProtocol(
 ): Partial<Protocol> {
   const { always, eventually, gauges, withinMs, nodes } = declared;
   const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
-  // Without laws, the engine's own counts measure a rumor.
+  // Without properties, the engine's own counts measure a rumor.
   const isPlainRumor = spreads && always.length + eventually.length + gauges.length === 0;
   const own = withGauges(baseOf(spreads, declared), gauges);
   return {
@@ -63,7 +63,7 @@ function baseOf(spreads: boolean, { reportsMembers, workload }: DeclaredNode): M
   return reportsMembers ? detectorMeasures() : { ...COVERAGE_MEASURES, spreadsNothing: true };
 }
 
-/** A condition that held once and was lost again has not come true, so the first time is no answer. */
+/** The headline measures. They use the time from which a property stays true, not the time when it first held. */
 function answersOf(
   spreads: boolean,
   { eventually, reportsMembers, workload }: DeclaredNode,

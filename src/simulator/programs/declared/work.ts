@@ -11,7 +11,7 @@ interface HotFunction {
   readonly name: string;
   /** "node_modules/swim/lib/net.js:12"; "" for time outside the code of the nodes. */
   readonly place: string;
-  /** Of all samples of the trial. */
+  /** Its share of all samples in the trial. */
   readonly share: number;
 }
 
@@ -27,7 +27,7 @@ const SAMPLE_US = 500;
 /** Optimised code does not count the calls of its functions. */
 const COUNT_FLAGS = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
 
-/** One for the life of the thread: code that was compiled without counters would never get them. */
+/** One session for the thread's lifetime, because code compiled without counters never gets them. */
 let session: Session | undefined;
 let isCounting = false;
 
@@ -57,7 +57,7 @@ export async function withWatch<Result>(
   return [result, { profile: hotFunctions(profile, module) }];
 }
 
-/** A session of the own thread answers before the call returns. */
+/** Sends an inspector command. A session on the current thread replies synchronously. */
 function post<Answer>(method: string, parameters: object = {}): Answer {
   let answer: unknown;
   let failure: Error | null = null;
