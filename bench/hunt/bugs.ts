@@ -8,9 +8,9 @@ export interface Bug {
   readonly file: string;
   /** For one of the twelve: `--set NAME=1` turns it on. */
   readonly name: string;
-  /** The law that the schedule breaks. A hunt may break another one. */
+  /** The property that the schedule violates. A hunt may violate another one. */
   readonly law: string;
-  /** Flags of `run` that were written by hand, after `PROOF_FLAGS`. Without the switch they break no law. */
+  /** Flags of `run` that were written by hand, after `PROOF_FLAGS`. Without the switch they violate no property. */
   readonly schedule: string;
 }
 
@@ -141,7 +141,7 @@ export interface FixedBug {
   readonly name: string;
   /** In the package.json of that folder, its versions are ALIAS-bug and ALIAS-fixed. The default is `name`. */
   readonly alias?: string;
-  /** Matches the law of the failure, or the error of which a node dies. Any other failure is not this bug. */
+  /** Matches the violated property, or the error that kills a node. Any other failure is not this bug. */
   readonly symptom: RegExp;
 }
 

@@ -16,9 +16,9 @@ typedef unsigned int uint32_t;
 
 /* How a message travels: alone, and perhaps lost; or in order after those before it, and never lost on the way. */
 enum { DATAGRAM = 0, STREAM = 1 };
-/* What a node reports: that it has the rumor, or which other node it believes up or down; a law of its own that broke. */
+/* What a node reports: that it has the rumor, or which other node it believes up or down; a violated invariant. */
 enum { INFORMED = 1, UP = 2, DOWN = 3, BROKEN = 4 };
-/* For a hunt, with a number of your own: a law that must hold in the end; something that must happen in some case. */
+/* For a hunt, with a number of your own: a liveness property; something that must happen in some case. */
 enum { LAW_PENDING = 5, LAW_HOLDS = 6, LAW_EXPECTED = 7, LAW_REACHED = 8 };
 
 HEARSAY_IMPORT("send") void hearsay_send(uint32_t to, const void *bytes, uint32_t length, uint32_t how);

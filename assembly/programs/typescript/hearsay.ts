@@ -7,12 +7,12 @@
 export const DATAGRAM: u32 = 0;
 export const STREAM: u32 = 1;
 
-/** Events of `report`: the node has the rumor; it believes another one up, or down; a law of its own is broken. */
+/** Events of `report`: the node has the rumor; it believes another one up, or down; an invariant was violated. */
 export const INFORMED: u32 = 1;
 export const UP: u32 = 2;
 export const DOWN: u32 = 3;
 export const BROKEN: u32 = 4;
-/** For a hunt, with a number of your own: a law that must hold in the end; something that must happen in some case. */
+/** For a hunt, with a number of your own: a liveness property; something that must happen in some case. */
 export const LAW_PENDING: u32 = 5;
 export const LAW_HOLDS: u32 = 6;
 export const LAW_EXPECTED: u32 = 7;

@@ -99,10 +99,10 @@ func Up(node int) { host.Call("report", 2, node) }
 // Down reports that the node believes another one down.
 func Down(node int) { host.Call("report", 3, node) }
 
-// Broken reports that a law of the program's own is broken, by its number: the trial ends.
+// Broken reports that an invariant was violated, by its number: the trial ends.
 func Broken(law int) { host.Call("report", 4, law) }
 
-// Eventually reports to a hunt whether a law that must hold in the end holds at this node now.
+// Eventually reports to a hunt whether a liveness property holds at this node now.
 func Eventually(law int, holds bool) { reportEither(5, law, holds) }
 
 // Sometimes reports to a hunt whether something that must happen in some case happens now.

@@ -27,9 +27,9 @@ pub enum Report {
     /// It believes this node up again.
     Up(u32),
     Down(u32),
-    /// A law of its own, by its number: the trial ends.
+    /// A violated invariant, by its number: the trial ends.
     Broken(u32),
-    /// For a hunt: whether a law that must hold in the end holds at this node now.
+    /// For a hunt: whether a liveness property holds at this node now.
     Eventually(u32, bool),
     /// For a hunt: whether something that must happen in some case happens now.
     Sometimes(u32, bool),
