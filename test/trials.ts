@@ -1,7 +1,7 @@
 /** Trials of a scenario as `hearsay run` resolves it, run in this thread. */
 import type { TrialRecord } from "../src/records/run/record.js";
 import { compileWasm, wasmBackend } from "../src/shared/kernels/wasm.js";
-import { runInline, type Stage } from "../src/simulator/engine/inline.js";
+import { runInline, type InlineSetup } from "../src/simulator/engine/inline.js";
 import { prepareGraph, prepareTrial } from "../src/simulator/engine/plan/prepare.js";
 import { trialRecord } from "../src/simulator/run/trial-record.js";
 import type { SettingsLayer } from "../src/simulator/scenario/layer.js";
@@ -20,7 +20,7 @@ export function scenarioOf(settings: Settings): Promise<Scenario> {
   return resolveScenario([layerOf(settings)]).build();
 }
 
-export function stageOf(settings: Scenario): Stage {
+export function stageOf(settings: Scenario): InlineSetup {
   const { plan, memory } = prepareTrial(settings);
   return { settings, plan, memory, backend: wasmBackend(module, memory) };
 }

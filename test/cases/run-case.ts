@@ -10,7 +10,7 @@ import { KIND_BYTE, MESSAGE_INFO } from "../../assembly/runtime/layout/message.j
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { BrokenLaw } from "../../src/shared/errors.js";
 import type { Witness } from "../../src/shared/kernels/witness.js";
-import { runInline, type Stage } from "../../src/simulator/engine/inline.js";
+import { runInline, type InlineSetup } from "../../src/simulator/engine/inline.js";
 import type { TrialPlan } from "../../src/simulator/engine/plan/plan.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { Scenario } from "../../src/simulator/scenario/scenario.js";
@@ -52,7 +52,7 @@ function stateFields({ path, fields, digestFields, protocolFields }: TrialPlan):
 }
 
 /** The end of the trial and a hash of all its steps, or the law that was broken. Both backends must give the same. */
-export function outcomeOf(stage: Stage, seed: number): string {
+export function outcomeOf(stage: InlineSetup, seed: number): string {
   const plan = { ...stage.plan, digestFields: stateFields(stage.plan) };
   const digestEachRound = stateBytes(plan) <= EACH_STEP_BYTES_MAX;
   try {

@@ -4,7 +4,10 @@ import { setFlagsFromString } from "node:v8";
 /** The types of the package would redeclare Array for every file that imports them. */
 const BINARYEN: string = "assemblyscript/binaryen";
 
-/** V8 optimises a function of a module after it has run about so many bytes. A module keeps the value that it was compiled with. */
+/**
+ * V8 optimises a WebAssembly function after it has run about this many bytes of code. A module
+ * keeps the budget that it was compiled with.
+ */
 const FLAG = "--wasm-tiering-budget";
 /** In Node 22 to 26. */
 const BUDGET_DEFAULT = 13_000_000;

@@ -58,7 +58,7 @@ export function builtInLowering(
   change: (file: string, text: string) => string = (_, text) => text,
 ): (file: string, checksIndexes?: boolean) => string {
   const folderOf = (file: string): string => file.split("/")[0]!;
-  // A model that calls the engine's own functions computes in words, as they do.
+  // A model that calls engine functions uses wrapping 32-bit arithmetic, as they do.
   const isLow = (file: string): boolean =>
     /from "[./]+assembly\//.test(readFileSync(join(root, FOLDER, file), "utf8"));
   const low = new Set(stepFiles(root).filter(isLow).map(folderOf));

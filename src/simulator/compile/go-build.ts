@@ -45,7 +45,7 @@ export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
       );
     }
     const lines = stderr.split("\n").filter((line) => !/^(go: downloading|#|\s*$)/.test(line));
-    throw inLines(InputError, [`${path}: go build fails`, ...lines.slice(0, ERROR_LINES_MAX)]);
+    throw inLines(InputError, [`${path}: go build failed`, ...lines.slice(0, ERROR_LINES_MAX)]);
   } finally {
     await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   }

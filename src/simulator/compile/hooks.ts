@@ -24,8 +24,8 @@ export function hasExport(text: string, name: string): boolean {
 }
 
 /**
- * A function that the steps call themselves, or that is a law, is no hook. Steps that are older than the hooks may use
- * their names.
+ * Whether the steps define a hook. A function that they call themselves, or that is an invariant,
+ * is not a hook: steps that predate the hooks may use the same names.
  * @param text portable steps, with the calls of their gauges and conditions
  */
 export function hasHook(text: string, name: string, laws: readonly string[]): boolean {

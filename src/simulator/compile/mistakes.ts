@@ -1,6 +1,7 @@
 /**
- * Finds all errors of a folder whose declaration has one. The checks of a declaration end at their first error. So it is
- * put together again, part by part, without the parts that are refused. The steps are then checked against the rest.
+ * Collects all errors of a protocol whose declaration is invalid. The declaration checks stop at
+ * their first error, so the declaration is rebuilt part by part, leaving out the parts that fail.
+ * The steps are then checked against what remains.
  */
 import { InputError, inLines } from "../../shared/errors.js";
 import { isMapping, type Mapping } from "../../shared/json.js";
@@ -102,7 +103,10 @@ function withPart(to: Mapping, { path: [name = "", ...path], value }: Part): Map
   return { ...to, [name]: value === EMPTY ? old : value };
 }
 
-/** true: the text has a name that one of these parts declares. An error in it may follow from theirs. */
+/**
+ * Whether the text uses a name that one of these parts declares, so that its error may only be a
+ * consequence.
+ */
 function mentions(text: string, parts: readonly Part[]): boolean {
   const words = new Set(text.toLowerCase().match(/\w+/g));
   return parts

@@ -188,7 +188,7 @@ async function resolveImport(
   const other = packageFolder(found.path);
   if (other === undefined || other === own || !isNative(other)) return undefined;
   const { name = path } = manifestOf(other);
-  // An importer that can do without the package must see it fail, to use its other way.
+  // An importer with a fallback must see the optional package fail, so that it uses the fallback.
   if (own !== undefined && isOptional(own, name)) return undefined;
   const spare = own === undefined ? undefined : replacementOf(own, name);
   if (spare !== undefined) {
@@ -240,8 +240,9 @@ function isOptional(folder: string, name: string): boolean {
 }
 
 /**
- * A package with a native add-on may have the same functions in JavaScript, so it is loaded. If that fails, it is
- * replaced by an object of which each part refuses a call. Libraries import more than they use.
+ * A package with a native add-on may have a JavaScript fallback, so try to load it. If that fails,
+ * replace it with a proxy that throws only when called, because libraries import more than they
+ * use.
  */
 function nativeText(path: string, { name, missing }: NativePackage): string {
   const instead =

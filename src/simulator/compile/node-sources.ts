@@ -1,6 +1,7 @@
 /**
- * Prepares the modules that use their own place on the disk. A node has no real files, and the bundler follows
- * only imports. So the data files that such a module names are copied into the bundle, and the module gets a folder of its own.
+ * Prepares modules that use their own path (`__dirname`, `import.meta`). A node has no real files,
+ * and the bundler follows only imports. So the data files that such a module names are copied into
+ * the bundle, and the module gets a virtual folder.
  */
 import { readFileSync } from "node:fs";
 import { dirname, join, posix, relative } from "node:path";
@@ -25,13 +26,13 @@ const OWN_REQUIRE =
 const REQUIRE_AT_ONCE = /\b(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=\()/g;
 /** wasm-bindgen writes this for a plain name. */
 const RAW_REQUIRE = /(?<=\brequire\()String\.raw(?=`[^`\\$]*`\))/g;
-/** How a file of CommonJS asks whether it is the program. */
+/** How a CommonJS file tests whether it is the main module. */
 const IS_MAIN = /\brequire\.main *[!=]==? *module\b|\bmodule *[!=]==? *require\.main\b/g;
 /** What must stay at the start of a module. */
 const PROLOGUE =
   /^\uFEFF?(?:#!.*\s)?(?:(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)*["']use strict["'];?)?/;
 
-/** A statement that gives a module its place. */
+/** A statement that gives a module its virtual path. */
 export function placeText(filename: string, isMain = false): string {
   const url = pathToFileURL(filename, { windows: false }).href;
   const meta = { url, filename, dirname: posix.dirname(filename) };

@@ -1,11 +1,14 @@
-/** Steps that use `send` may decide the loss of their messages themselves. The engine must not lose these again. */
+/**
+ * Detects steps that apply message loss themselves, so that the engine does not apply it a second
+ * time.
+ */
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 const COMMENTS = /\/\*[\s\S]*?\*\/|\/\/.*/g;
 const LOSS_NAMES = /\b(?:isMessageLost|isPushLost|isReplyLost|resendTicks|LOSS_BELOW)\b/;
 
-/** true when a file of the protocol's folder asks for the loss. */
+/** true when a file in the protocol's folder uses one of the loss functions. */
 export function appliesLoss(folder: string): boolean {
   return globSync("**/*.ts", { cwd: folder, exclude: ["**/node_modules"] })
     .filter((file) => !file.endsWith(".test.ts"))

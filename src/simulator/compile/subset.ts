@@ -10,10 +10,10 @@ interface Rule {
 
 /** Applied to each line, without comments, strings and imports. */
 const RULES: readonly Rule[] = [
-  { pattern: /\bclass\b|\bnew\b/, rule: "no classes and no objects: state is in fields" },
+  { pattern: /\bclass\b|\bnew\b/, rule: "no classes and no objects: keep state in fields" },
   {
     pattern: /^(?:export )?(?:let|var)\b/,
-    rule: "no variables outside functions: state is in fields",
+    rule: "no variables outside functions: keep state in fields",
   },
   {
     pattern: /=>|\bfunction\s*\(/,
@@ -22,16 +22,16 @@ const RULES: readonly Rule[] = [
   { pattern: /["'`]/, rule: "no strings" },
   {
     pattern: /\b(?:i64|u64|f32|i8|u8|i16|u16|usize|isize|v128)\b/,
-    rule: "numbers are u32, i32 or f64",
+    rule: "numbers must be u32, i32 or f64",
   },
   {
     pattern: /\b(?:Math|Date|console|process|performance)\b/,
-    rule: "nothing of JavaScript: random numbers come from draw(c, number, node), logarithms from naturalLog(x)",
+    rule: "no JavaScript built-ins: random numbers come from draw(c, number, node), logarithms from naturalLog(x)",
   },
-  { pattern: /(?<!>)>>(?!>)/, rule: ">>> shifts whole numbers to the right, >> does not" },
+  { pattern: /(?<!>)>>(?!>)/, rule: "use >>> instead of >> to shift right" },
   {
     pattern: /(?<![\w.])(?:load|store)\s*</,
-    rule: "memory is read and written by getU32(base, index) and its like",
+    rule: "access memory only through accessors such as getU32(base, index)",
   },
 ];
 

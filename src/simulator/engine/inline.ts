@@ -8,13 +8,13 @@ import { executeTrial } from "./trial.js";
 import type { TrialResult, TrialTask } from "./trial-run.js";
 
 /** A trial's memory, laid out by the plan, with the network written into it. */
-export interface Stage extends Prepared {
+export interface InlineSetup extends Prepared {
   readonly backend: Backend;
 }
 
 /** @param other settings that differ from those of a worker in a pool: the origin, the clock, the digests */
 export function runInline(
-  { settings, plan, backend, memory }: Stage,
+  { settings, plan, backend, memory }: InlineSetup,
   seed: number,
   other: Partial<Omit<TrialTask, "plan" | "seed" | "worker">> = {},
 ): TrialResult {

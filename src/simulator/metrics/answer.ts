@@ -1,6 +1,6 @@
 /**
- * Chooses the main measures of a run (its answer), and the measures that mean nothing for it. Both follow from the model and
- * its faults.
+ * Chooses the headline measures of a run (its "answer"), and the measures that do not apply to it.
+ * Both depend on the model and its faults.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Answers } from "../../protocols/measure-text.js";
@@ -115,7 +115,7 @@ export function answerOfRun(run: AnsweredRun): string[] {
   return [...declared, ...died].filter((name) => whyAbsent(name, run) === undefined);
 }
 
-/** Counts that only a model with a rumor can divide into messages with it and without it. */
+/** Counts that apply only to rumor models, which separate rumor messages from control messages. */
 const OF_RUMORS = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
 
 /**

@@ -1,4 +1,6 @@
-/** The causes that a model gives for failovers that did not come or came late, counted over the trials of a run. */
+/**
+ * Counts the causes that a model reports for missing or late failovers, over all trials of a run.
+ */
 import type { Protocol } from "../../protocols/protocol.js";
 import { mean } from "../../shared/statistics/sum.js";
 

@@ -1,4 +1,4 @@
-/** The one table of the measures that do not belong to a model, and of the names under which records store figures. */
+/** Declares the measures that all models share, and the names under which records store them. */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText, MeasureUnit } from "../../protocols/measure-text.js";
 import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
@@ -47,33 +47,35 @@ export interface MeasuredRun {
 type Absence = (run: MeasuredRun) => string | undefined;
 
 export const onEventClock: Absence = ({ clock }) =>
-  clock.kind === "event" ? undefined : "needs an event clock (--clock event, or a latency)";
+  clock.kind === "event" ? undefined : "requires an event clock (--clock event, or a latency)";
 const inZones: Absence = ({ network }) =>
-  network.zones === undefined ? "needs a network with data centres (dcs)" : undefined;
+  network.zones === undefined ? "requires a network with data centres (dcs)" : undefined;
 const withBattery: Absence = ({ network }) =>
   network.environment?.energy === undefined
-    ? "needs the power of nodes (environment.awakeMilliwatts)"
+    ? "requires the nodes' power draw (environment.awakeMilliwatts)"
     : undefined;
 const amongViews: Absence = ({ network }) =>
   network.topology?.views === undefined
-    ? "needs a network whose nodes exchange views (--network cyclon)"
+    ? "requires a network whose nodes exchange views (--network cyclon)"
     : undefined;
 const ofRumors: Absence = ({ protocol }) =>
   protocol.measures === undefined && protocol.program === undefined
     ? undefined
-    : `${protocol.id} spreads no single rumor`;
+    : `does not apply: ${protocol.id} spreads no single rumor`;
 /** Models that only monitor nodes count all nodes as covered from the start. */
 const ofSpread: Absence = ({ protocol }) => {
   if (protocol.measures?.spreadsNothing === true) return `is not a measure of ${protocol.id}`;
   const cell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
   if (cell !== "observers") return undefined;
   return protocol.measures?.named?.["agreement"] === undefined
-    ? `${protocol.id} monitors nodes and spreads no news`
+    ? `does not apply: ${protocol.id} monitors nodes and spreads no news`
     : `is not a measure of ${protocol.id}; use agreement, the time until a change reaches all nodes`;
 };
 const ofSpreadWithEnd: Absence = (run) =>
   ofSpread(run) ??
-  (run.protocol.endless === true ? `${run.protocol.id} has no end at which all know` : undefined);
+  (run.protocol.endless === true
+    ? `does not apply: ${run.protocol.id} runs continuously`
+    : undefined);
 
 /** "timeTo99_9". */
 function timeToMeasure(percent: number): string {
@@ -103,7 +105,7 @@ export function spreadMeasures(reached = "know"): Measure[] {
     name: "coverage",
     unit: "share",
     better: "higher",
-    meaning: `nodes that ${reached} at the end, of all that are up or will return`,
+    meaning: `nodes that ${reached} at the end, out of those that are up or will return`,
     label: `share of nodes that ${reached}`,
     says: `# of the nodes ${reached}`,
   };
@@ -111,7 +113,7 @@ export function spreadMeasures(reached = "know"): Measure[] {
     name: "residue",
     unit: "share",
     better: "lower",
-    meaning: `nodes that do not ${reached} at the end, of all that are up or will return`,
+    meaning: `nodes that do not ${reached} at the end, out of those that are up or will return`,
     label: isRumor ? "share of nodes not reached" : `share of nodes that do not ${reached}`,
     says: isRumor ? "# of the nodes are not reached" : `# of the nodes do not ${reached}`,
     none: isRumor ? "without a missed node" : `in which all nodes ${reached}`,
@@ -124,7 +126,7 @@ interface CommonMeasure extends Measure {
   readonly absence?: Absence;
 }
 
-/** A figure that adds up over a trial, and of which less is better. */
+/** A cost: it accumulates over a trial, and lower is better. */
 const COST = { better: "lower", total: true } as const;
 
 export const COMMON: readonly CommonMeasure[] = [
@@ -145,7 +147,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "messagesPerNode",
     unit: "number",
     ...COST,
-    meaning: "messages with the rumor that a node sends",
+    meaning: "rumor messages sent per node",
     label: "rumor messages per node",
     says: "# rumor messages per node",
     leads: "a node sends # rumor messages",
@@ -155,7 +157,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "redundancy",
     unit: "number",
     better: "lower",
-    meaning: "messages with the rumor that a node receives beyond the first",
+    meaning: "rumor messages that a node receives beyond the first",
     label: "redundant messages per node",
     says: "a node receives # redundant messages",
     absence: ofRumors,
@@ -192,7 +194,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "crossDcShare",
     unit: "share",
     better: "lower",
-    meaning: "bytes between data centres, of all bytes",
+    meaning: "bytes between data centres, as a share of all bytes",
     label: "share of traffic between data centres",
     says: "# of the bytes cross between data centres",
     absence: inZones,
@@ -209,7 +211,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "crossRackShare",
     unit: "share",
     better: "lower",
-    meaning: "bytes between racks of a data centre, of all bytes",
+    meaning: "bytes between racks of a data centre, as a share of all bytes",
     label: "share of traffic between racks",
     absence: inZones,
   },
@@ -217,7 +219,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "joulesPerNode",
     unit: "joules",
     ...COST,
-    meaning: "that a node takes from its battery in a trial",
+    meaning: "that a node consumes in a trial",
     label: "energy per node",
     says: "# per node",
     leads: "a node uses #",
@@ -227,17 +229,17 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "joulesPerReached",
     unit: "joules",
     ...COST,
-    meaning: "of all nodes for each that knows at the end",
-    label: "energy per node that knows",
-    says: "# for each node that knows",
+    meaning: "consumed by all nodes, per informed node",
+    label: "energy per informed node",
+    says: "# per informed node",
     absence: withBattery,
   },
   {
     name: "viewBytesPerNode",
     unit: "bytes",
     ...COST,
-    meaning: "that a node sends to learn of others, beside the protocol's own",
-    label: "traffic for views per node",
+    meaning: "that a node sends for peer discovery, on top of the protocol's traffic",
+    label: "view exchange traffic per node",
     says: "# per node for views",
     absence: amongViews,
   },
@@ -245,17 +247,17 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "viewMessagesPerNode",
     unit: "number",
     total: true,
-    meaning: "messages in which a node exchanges views",
+    meaning: "view exchange messages per node",
     absence: amongViews,
   },
-  { name: "messages", unit: "number", total: true, meaning: "messages with the rumor, all nodes" },
+  { name: "messages", unit: "number", total: true, meaning: "total rumor messages" },
   {
     name: "requests",
     unit: "number",
     total: true,
-    meaning: "messages without the rumor, all nodes",
+    meaning: "total control messages (those without the rumor)",
   },
-  { name: "lost", unit: "number", total: true, meaning: "lost messages with the rumor, all nodes" },
+  { name: "lost", unit: "number", total: true, meaning: "total rumor messages lost" },
   { name: "bytes", unit: "bytes", total: true, meaning: "that all nodes send" },
   {
     name: "rounds",
@@ -274,7 +276,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "nsPerNodeRound",
     unit: "ns",
     better: "lower",
-    meaning: "that this machine took for a node and round",
+    meaning: "that this machine took per node per round",
   },
 ];
 

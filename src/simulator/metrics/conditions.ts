@@ -1,6 +1,6 @@
 /**
- * The times of a named condition (src/protocols/shared/conditions.ts), from the steps at which it held. A time that the
- * trial did not see is null.
+ * Computes the time measures of a named condition (src/protocols/shared/conditions.ts) from the
+ * steps at which it held. A time is null if the trial ended before the event.
  */
 import { countBefore } from "../../shared/bisect.js";
 import type { Protocol } from "../../protocols/protocol.js";
@@ -17,7 +17,9 @@ interface Span {
   readonly every: Time | null;
 }
 
-/** With more faults, only the longest time is a measure. */
+/**
+ * Up to this many faults get a recovery measure each. Above it, only the longest time is reported.
+ */
 const NUMBERED_MAX = 8;
 
 /** The faults that a condition can recover from, the earliest first. A rolling restart is one fault. One that lasts for the whole trial is a setting, not an event. */

@@ -95,7 +95,8 @@ function binomialTest(
   level: number,
 ): Decision["state"] {
   const hits = trials - misses;
-  // One trial can settle a minimum or a maximum. No number of trials proves the opposite, so a fixed number must do.
+  // One counterexample settles a goal on a minimum or maximum. Its absence can never be proven, so
+  // we accept a fixed number of unanimous trials.
   const isEnough = trials >= UNANIMOUS_TRIALS_MIN;
   if (allowed === 0) return misses > 0 ? "missed" : isEnough ? "met" : "undecided";
   if (allowed === 1) return hits > 0 ? "met" : isEnough ? "missed" : "undecided";

@@ -36,7 +36,7 @@ export interface GoalResult extends Goal, Decision {
   readonly nodeDied?: true | undefined;
   /** true: undecided, because the goal holds only for trials that the round limit ended too early. */
   readonly cutShort?: true | undefined;
-  /** true: undecided, because the model cannot tell the measure with these settings. */
+  /** true: undecided, because the model cannot predict the measure with these settings. */
   readonly unsure?: true | undefined;
   /** true: undecided, because the value is only a lower bound. */
   readonly lowerBound?: true | undefined;
@@ -95,7 +95,9 @@ function limitIn(
 ): number {
   const names = Object.keys(UNITS[measured] ?? {});
   if (unit === "" && measured === "share" && Math.abs(limit) > 1) {
-    throw new InputError(`${field}: a share is 0 to 1, or has a %, got ${shown(text)}`);
+    throw new InputError(
+      `${field}: a share must be between 0 and 1 or end in %, got ${shown(text)}`,
+    );
   }
   if (unit === "" && (limit === 0 || !UNIT_NEEDED.includes(measured))) return limit;
   const value = quantityIn(measured, `${limit} ${unit}`);
@@ -114,11 +116,11 @@ export interface GoalSample {
   readonly fates?: readonly Fate[] | undefined;
   /** true: a trial ended before it could break the goal. */
   readonly isUnfinished?: boolean;
-  /** true: the model cannot tell the measure for some trial. */
+  /** true: the model cannot predict the measure for at least one trial. */
   readonly isUnsure?: boolean;
   /** true: in some trial the true value may be higher than the measured one. */
   readonly isLowerBound?: boolean;
-  /** For each trial that the round limit kept from having a value: the least value that it could have had. */
+  /** For each trial that hit the round limit before it had a value: a lower bound on that value. */
   readonly atLeast?: readonly (number | undefined)[];
 }
 
@@ -190,7 +192,7 @@ export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalRes
   return { ...result, trialsMissed, state: "undecided", cutShort: true };
 }
 
-/** Whether trials without a value miss the goal however they would have gone on. */
+/** Whether the trials without a value would miss the goal even if they had run longer. */
 function isSurelyMissed(
   goal: Goal,
   { values, hours, atLeast = [] }: GoalSample,
@@ -223,7 +225,7 @@ function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
   return { ...goal, value, ci95, trials, trialsMissed, ...decide(goal, observed, level) };
 }
 
-/** true when nothing speaks against an undecided goal, but the trials are too few to rule out a rare miss. */
+/** true when all trials support an undecided goal, but they are too few to rule out a rare miss. */
 export function lacksOnlyTrials(goal: GoalResult): boolean {
   if (goal.trialsNeeded === undefined || goal.trialsMissed > 0) return false;
   return goal.of !== "mean" || stateWithin(goal, goal.ci95) === "met";

@@ -21,7 +21,10 @@ interface EndedTrial {
 
 /** A rumor has died out when it stops before this share of the nodes knows it. */
 const DIED_OUT_BELOW = 0.5;
-/** Where a rumor misses fewer nodes, an early death is too rare to widen an interval for. A note still states it. */
+/**
+ * If a rumor misses a smaller share of nodes, it dies out too rarely to justify a wider interval.
+ * The run still gets a note.
+ */
 const MISSED_MIN = 0.01;
 
 /** The measures of a trial whose rumor never leaves its origin, as far as they have a value then. */
@@ -50,7 +53,10 @@ export function fatesOf(trials: readonly EndedTrial[]): Fate[] | undefined {
   }));
 }
 
-/** The highest chance of an outcome that none of the trials had, at a one-sided level: about 3 / trials at 95 %. */
+/**
+ * Upper confidence bound on the probability of an outcome that no trial had: about 3 / trials at 95
+ * %.
+ */
 export function unseenChance(trials: number, level = 0.95): number {
   return 1 - (1 - level) ** (1 / trials);
 }
@@ -68,7 +74,7 @@ export function trialInterval(
   const known = values.filter((value) => value !== null);
   if (known.length < 2) return [null, null];
   if (name === "diedOut") return binomialInterval(sum(known), known.length, level);
-  const { mean, reach } = meanAndReach(known, level);
+  const { mean, reach } = meanAndMargin(known, level);
   // A further trial may take a round more or less. The length of a trial is often fixed, and so is a time of 0.
   if (reach === 0 && unit === "rounds" && name !== "rounds" && Number.isInteger(mean) && mean > 0) {
     const chance = unseenChance(known.length, level);
@@ -79,15 +85,16 @@ export function trialInterval(
   return [mean + Math.min(-reach, ...shifts), mean + Math.max(reach, ...shifts)];
 }
 
-function meanAndReach(values: readonly number[], level: number): { mean: number; reach: number } {
+function meanAndMargin(values: readonly number[], level: number): { mean: number; reach: number } {
   const { mean, stddev } = meanInterval(values);
   const t = studentTQuantile((1 + level) / 2, values.length - 1);
   return { mean, reach: (t * stddev!) / Math.sqrt(values.length) };
 }
 
 /**
- * How far the true mean may lie from the trials' mean, to either side. It mixes the trials that died with the others, by a
- * chance that has a binomial interval. Both errors add up as in Zou and Donner 2008 (MOVER).
+ * How far the true mean may lie from the sample mean, in each direction. The mean is a mixture of
+ * trials that died out and trials that did not, and the mixing probability has a binomial interval.
+ * The two errors are combined as in Zou and Donner 2008 (MOVER).
  */
 function shiftsByDeaths(
   ifDead: number,
@@ -103,7 +110,7 @@ function shiftsByDeaths(
   const [least, most] = binomialInterval(dead.length, values.length, level);
   // On a random graph, a rumor fails to start about as often as it fails to reach a given node.
   const likely = dead.length > 0 ? most : Math.min(most, missed);
-  const { mean, reach } = meanAndReach(alive, level);
+  const { mean, reach } = meanAndMargin(alive, level);
   const gap = (dead.length > 0 ? sum(dead) / dead.length : ifDead) - mean;
   const shift = (chance: number): number => Math.hypot(gap * chance, reach * (1 - share));
   const side = gap < 0 ? -1 : 1;

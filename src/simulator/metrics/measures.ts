@@ -41,19 +41,19 @@ export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
     better: "lower",
     meaning: "messages that a node sends",
   },
-  messages: { unit: "number", total: true, meaning: "messages, all nodes" },
-  lost: { unit: "number", total: true, meaning: "messages lost on the way, all nodes" },
+  messages: { unit: "number", total: true, meaning: "total messages" },
+  lost: { unit: "number", total: true, meaning: "total messages lost in transit" },
   diedNodes: {
     label: "nodes that die",
-    says: "# nodes die of their own faults",
-    none: "without a node that dies of its own fault",
+    says: "# nodes die unexpectedly",
+    none: "in which no node dies unexpectedly",
     unit: "number",
     better: "lower",
-    meaning: "nodes that died of a fault of their program",
+    meaning: "nodes that died from an error in their program",
   },
 };
 
-/** The processor time is not the same in each run. So a trial stores it beside its metrics, like `elapsedMs`. */
+/** CPU time varies between runs, so a trial stores it outside its metrics, like `elapsedMs`. */
 export const NODE_TEXTS = {
   cpuMsPerNode: {
     label: "processor time per node",
@@ -62,7 +62,7 @@ export const NODE_TEXTS = {
     unit: "ms",
     better: "lower",
     meaning:
-      "that this machine's processor took for a node in a trial, with its start and the simulator",
+      "spent on this machine's CPU per node per trial, including start-up and simulator overhead",
   },
   workPerNode: {
     label: "blocks of code per node",
@@ -83,7 +83,7 @@ const SOCKET_TEXTS = {
     unit: "bytes",
     better: "lower",
     meaning:
-      "that a node sends in a trial, exactly; its traffic adds an estimate of headers and acknowledgements",
+      "that a node sends as payload in a trial (exact); traffic also includes estimated headers and acknowledgements",
   },
   writesPerNode: {
     label: "writes per node",
@@ -91,7 +91,7 @@ const SOCKET_TEXTS = {
     total: true,
     unit: "number",
     better: "lower",
-    meaning: "system calls with which a node writes to its sockets in a trial",
+    meaning: "socket write system calls per node per trial",
   },
 } as const satisfies Record<string, MeasureText>;
 
@@ -119,8 +119,8 @@ const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: st
   rounds: ["rounds ", "rounds"],
   share: ["", "share"],
   bytes: ["bytes ", "bytes"],
-  "bytes/s": ["bytes a second ", "bytes/s"],
-  "per hour": ["times an hour ", "per hour"],
+  "bytes/s": ["bytes per second ", "bytes/s"],
+  "per hour": ["times per hour ", "per hour"],
   "per second": ["", "per second"],
   joules: ["joules ", "J"],
   number: ["", "number"],
@@ -137,7 +137,10 @@ export function measureLine(measure: Measure): string {
   return `${measurePhrase(measure)} (${UNIT_WORDS[measure.unit][1]}${direction})`;
 }
 
-/** Texts that a record must carry, because only the model has them: its own measures, and its words for coverage. */
+/**
+ * Descriptions that a record must store because only the model knows them: its own measures, and
+ * its wording for coverage.
+ */
 export function recordedMeasures(run: MeasuredRun): Measure[] {
   const reached = run.protocol.measures?.reached;
   return [
@@ -181,10 +184,10 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   }
   if (own.unit === "per hour" && clock.kind !== "event") return onEventClock(run);
   if (own.condition?.part === "afterFault" && !hasFaults(run))
-    return "needs a fault that begins or ends during the trial (--crash 10%@5s, --partition)";
+    return "requires a fault that begins or ends during the trial (--crash 10%@5s, --partition)";
   const { outages = [], churn } = network.environment ?? {};
   const isCalm = outages.length === 0 && churn === undefined;
-  return own.needs !== undefined && isCalm ? "needs a node that crashes (--crash)" : undefined;
+  return own.needs !== undefined && isCalm ? "requires a node that crashes (--crash)" : undefined;
 }
 
 /** Data of a finished or stored trial. */

@@ -1,4 +1,7 @@
-/** Rates in place of totals. Trials with a fixed number of periods differ in length when a setting changes the period. */
+/**
+ * Converts totals to rates. Trials with a fixed number of periods differ in length when a setting
+ * changes the period, so their totals are not comparable.
+ */
 import type { MeasuredRun, Measure } from "./common.js";
 import { measurePhrase, SHARED_MEASURES, type MeasuredTrial } from "./measures.js";
 
@@ -14,7 +17,7 @@ export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): 
     rateOf: measure.name,
     unit: isTimed ? timed : measure.unit,
     ...(measure.better === undefined ? {} : { better: measure.better }),
-    meaning: `${measurePhrase(measure)}, in a ${span}`,
+    meaning: `${measurePhrase(measure)}, per ${span}`,
     label: `rate of ${measure.label ?? measurePhrase(measure)}`,
   };
 }

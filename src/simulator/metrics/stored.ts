@@ -1,4 +1,7 @@
-/** Looks up the names in a record in the texts of the record, or in the table of common measures. Nothing is guessed. */
+/**
+ * Looks up a stored measure by name, in the record's own descriptions or else in the table of
+ * common measures.
+ */
 import { STORED_TIMES, type Measure } from "./common.js";
 import { countedIn, onClock, SHARED_MEASURES } from "./measures.js";
 

@@ -44,7 +44,7 @@ function emptySummary(): SampleSummary {
   return { count: 0, ...none, ci95: [null, null] };
 }
 
-/** Whether an interval can be written as the mean ± a half. */
+/** Whether an interval is symmetric, so that it can be written as mean ± margin. */
 export function isCentred(mean: number, [low, high]: Readonly<Interval>): boolean {
   return low === null || high === null || Math.abs(low + high - 2 * mean) <= 0.01 * (high - low);
 }

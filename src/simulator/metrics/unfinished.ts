@@ -1,6 +1,8 @@
 /**
- * A time is measured only for work that finished, so it improves when the slowest work never does. Such a measure names
- * the measures that count its unfinished work (`MeasureText.unfinished`), and this file draws the consequences.
+ * Corrects for survivorship bias. A time covers only work that finished, so it improves when the
+ * slowest work never does. Each such measure names the measures that count its unfinished work
+ * (`MeasureText.unfinished`). If too much is unfinished, the time is dropped or marked as a lower
+ * bound.
  */
 import type { Measure } from "./common.js";
 import type { Metrics } from "./counts.js";

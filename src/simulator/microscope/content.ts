@@ -1,4 +1,7 @@
-/** What a packet of a program or a TypeScript node says: a short name for its arrow, its port, its size and its first bytes. */
+/**
+ * Describes a packet of a program or TypeScript node for the microscope: a short label for its
+ * arrow, its port, its size and its first bytes.
+ */
 import { CONTENT_BYTES_MAX, type SeenMessage } from "../../records/microscope/record.js";
 import { jsonIn } from "../../shared/json.js";
 import type { SentPacket } from "../programs/runner.js";

@@ -1,9 +1,13 @@
-/** The last part of a long recording, for a failure that comes after more events than a page can show. */
+/**
+ * Trims a long recording to its last part, for a failure that comes after more events than a page
+ * can show.
+ */
 import type { Known, SeenEvent } from "../../records/microscope/record.js";
 
 /**
- * Of the time before `from` it keeps the faults, and the messages that are still on their way. What each node knows
- * becomes one event at `from`. Messages keep their objects and numbers.
+ * Drops the events before `from`, except faults and messages that are still in flight. Each node's
+ * earlier state changes are merged into one event at `from`. Messages keep their objects and
+ * numbers.
  */
 export function lastPart(events: readonly SeenEvent[], from: number): SeenEvent[] {
   const known = new Map<number, Known>();

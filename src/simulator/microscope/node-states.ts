@@ -1,4 +1,7 @@
-/** The states of TypeScript nodes as the knowledge of a recording. Each field of a small object is a value of its own. */
+/**
+ * Reports changes in the state of TypeScript nodes to the recorder. Each field of a small object is
+ * reported separately.
+ */
 import { types } from "node:util";
 import { VALUE_CHARS_MAX, type Known } from "../../records/microscope/record.js";
 import { withNodeNames } from "../../shared/node-names.js";
@@ -13,7 +16,7 @@ const WORD = /^[a-z$][\w$-]{0,39}$/i;
 /** The name of a state that is not split. */
 const WHOLE = "view";
 
-/** What a recorder asks for the knowledge of the nodes. */
+/** The recorder's source of node state changes. */
 export interface News {
   hasChanged(): boolean;
   /** Values that have changed since the last call for this node; undefined when none has. */
@@ -64,7 +67,7 @@ export class NodeStates implements News {
     return news.length === 0 ? others : { ...others, ...(Object.fromEntries(news) as Known) };
   }
 
-  /** It runs no code of the node, such as a getter. */
+  /** Splits a state into fields without running any of the node's code, such as a getter. */
   #fieldsOf(state: unknown): [string, unknown][] {
     const isObject = typeof state === "object" && state !== null && !types.isProxy(state);
     if (!isObject || Object.getPrototypeOf(state) !== Object.prototype) return [[WHOLE, state]];

@@ -27,8 +27,8 @@ import { namedParameters } from "../engine/memory/node-state.js";
 export interface RecordedTrial {
   readonly recording: Recording;
   /**
-   * Digest of the trial, to compare with a trial that is not recorded. There is none when a law was broken or the trial
-   * did not finish.
+   * The digest of the trial, to compare with an unrecorded run. Absent if an invariant was violated
+   * or the trial did not finish.
    */
   readonly digest?: string;
 }
@@ -61,7 +61,9 @@ export function recordTrial(
   return recordWith(settings, seed, { onlyMessages });
 }
 
-/** Records the events that lead to the end of a trial, to a broken law, or to the time `endAt`. */
+/**
+ * Records the events leading up to the end of a trial, a violated invariant, or the time `endAt`.
+ */
 export async function recordEnd(
   settings: Settings,
   seed: number,
@@ -85,7 +87,8 @@ async function record(settings: TrialSettings, seed: number, focus: Focus): Prom
     focus,
   );
   if ("result" in ending) return { recording, digest: ending.result };
-  // The recording is kept when a law was broken or there are too many messages, because its beginning is useful.
+  // Keep the recording after a violation or too many messages, because its beginning is still
+  // useful.
   if ([BrokenLaw, RecordingFull, RecordingOver].some((kind) => ending.error instanceof kind))
     return { recording };
   throw ending.error;
@@ -94,14 +97,14 @@ async function record(settings: TrialSettings, seed: number, focus: Focus): Prom
 interface Recordable {
   readonly protocol: Protocol;
   readonly plan: TrialPlan;
-  /** It has the network of the trial. */
+  /** Already holds the network of the trial. */
   readonly memory: WebAssembly.Memory;
   readonly seed: number;
 }
 
 type Ending<T> = { readonly result: T } | { readonly error: unknown };
 
-/** Records the trial that `run` runs on the backend that it gets, up to its end or its error. */
+/** Calls `run` with an instrumented backend, and records the trial until it ends or throws. */
 export async function recordOn<T>(
   { protocol, plan, memory, seed }: Recordable,
   run: (backend: Backend, host: ProgramHost | undefined) => T,
@@ -133,7 +136,7 @@ export async function recordOn<T>(
   bundle.listen(recorder);
   const running = backend.run((): Ending<T> => {
     try {
-      return { result: run(lookedAt(backend, look, memory, onlyMessages), backend.host) };
+      return { result: run(withInspection(backend, look, memory, onlyMessages), backend.host) };
     } catch (error) {
       // The nodes exist only within this call.
       states?.readAllAgain();
@@ -145,7 +148,7 @@ export async function recordOn<T>(
   const ending = await running.finally(() => bundle.listen(undefined));
   const error = "error" in ending ? ending.error : undefined;
   const broken = breachOf(error);
-  // A broken law is noticed only at the end of its step.
+  // A violation is noticed only at the end of its step.
   const until = broken?.at ?? clock.timeOf(recorder.lastTick);
   const recording: Recording = {
     heading: {
@@ -190,13 +193,16 @@ function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): re
 /** On a round clock a trial ends when the next round begins, so the messages of that round are never received. */
 function eventsUntil(events: readonly SeenEvent[], until: number, broken?: SeenEvent): SeenEvent[] {
   const seen = events.filter((event) => {
-    const isVain = broken === undefined && "message" in event && event.at === until && until > 0;
-    return event.at <= until && !isVain;
+    const isNeverReceived =
+      broken === undefined && "message" in event && event.at === until && until > 0;
+    return event.at <= until && !isNeverReceived;
   });
   return broken === undefined ? seen : [...seen, broken];
 }
 
-/** The death of a node has an event of its own. */
+/**
+ * The event for a violated invariant. A node's death is not included, because it has its own event.
+ */
 function breachOf(error: unknown): SeenEvent | undefined {
   if (!(error instanceof BrokenLaw) || error.broken.stack !== undefined) return undefined;
   const { at, node, law } = error.broken;
@@ -204,7 +210,7 @@ function breachOf(error: unknown): SeenEvent | undefined {
 }
 
 /** The same steps, but they also inspect all nodes at the start and after all nodes have acted. */
-function lookedAt(
+function withInspection(
   backend: Backend,
   look: (c: number, tick: number) => void,
   memory: WebAssembly.Memory,

@@ -1,6 +1,7 @@
 /**
- * Records the events that a trial's portable code reports (assembly/runtime/witness.ts): each message with its fate,
- * the knowledge that its receiver gained, and its answer. The trial has one shard and is run tick by tick.
+ * Records the events that a trial's portable code reports (assembly/runtime/witness.ts): each
+ * message, whether it arrived, how it changed the receiver's state, and the replies. The trial has
+ * one shard and runs tick by tick.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
@@ -27,10 +28,10 @@ import { UNNAMED, type Content } from "./content.js";
 import { lastPart, renumbered } from "./last-part.js";
 import type { News } from "./node-states.js";
 
-type Open<T> = { -readonly [K in keyof T]: T[K] };
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 /** Identifies a message among those that are due in the same tick. */
-interface Waiting {
-  readonly seen: Open<SeenMessage>;
+interface InFlightMessage {
+  readonly seen: Mutable<SeenMessage>;
   readonly key: string;
 }
 
@@ -68,13 +69,13 @@ export class Recorder implements Witness {
   readonly #knowledge: News;
   readonly #keepsEnd: boolean;
   readonly #clock: Clock;
-  readonly #due = new Map<number, Waiting[]>();
+  readonly #due = new Map<number, InFlightMessage[]>();
   readonly #fates: SeenFateName[] = [];
   readonly #names = new Set<string>();
   readonly #ofStreams = new Set<number | undefined>();
   /** For each node: the last packet of a stream that it got in this tick. */
   readonly #unread = new Map<number, number>();
-  /** Of the packet that the engine is about to report. */
+  /** The content of the packet that the engine is about to report. */
   #content: Content | undefined;
   #cut = "";
   #count = 0;
@@ -82,7 +83,7 @@ export class Recorder implements Witness {
   #taken: { readonly node: number; readonly message?: number } | undefined;
   /** The last message that arrived. */
   #arrival:
-    | { readonly seen: Open<SeenMessage> | undefined; readonly isSecond: boolean }
+    | { readonly seen: Mutable<SeenMessage> | undefined; readonly isSecond: boolean }
     | undefined;
   /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
   readonly #pushed = new Set<string>();
@@ -154,7 +155,7 @@ export class Recorder implements Witness {
     this.#settle(c, tick);
     this.lastTick = tick;
     this.#due.delete(tick);
-    this.#surroundings(c, tick);
+    this.#recordFaults(c, tick);
     this.askAll(this.#at(c, CONTEXT.NODES));
     this.#unread.clear();
     if (this.events.length > EVENTS_MAX && !this.#keepsEnd) throw new RecordingFull();
@@ -175,7 +176,7 @@ export class Recorder implements Witness {
     this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
   }
 
-  /** The engine does not know whether the node has a socket for the last arrival. */
+  /** Records whether a socket read the last arrival, which the engine does not know. */
   delivered(isRead: boolean): void {
     const { seen, isSecond } = this.#arrival!;
     if (seen === undefined) return;
@@ -194,7 +195,7 @@ export class Recorder implements Witness {
     const kind = others.length === 0 && pushed !== undefined ? pushed : "message";
     for (const event of this.events) {
       if ("message" in event && event.kind === UNKNOWN_KIND)
-        (event as Open<SeenMessage>).kind = kind;
+        (event as Mutable<SeenMessage>).kind = kind;
     }
     return this.from === undefined ? this.events : renumbered(this.events);
   }
@@ -213,10 +214,10 @@ export class Recorder implements Witness {
     this.events.push(after === undefined ? change : { ...change, after });
   }
 
-  #note(tick: number, kind: string, from: number, to: number): Open<SeenMessage> {
+  #note(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
     if (this.#count === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
     const after = this.#taken?.node === from ? this.#taken.message : this.#unread.get(from);
-    const seen: Open<SeenMessage> = {
+    const seen: Mutable<SeenMessage> = {
       at: this.#clock.timeOf(tick),
       message: ++this.#count,
       kind,
@@ -230,13 +231,13 @@ export class Recorder implements Witness {
     return seen;
   }
 
-  #wait(due: number, waiting: Waiting): void {
+  #wait(due: number, waiting: InFlightMessage): void {
     const others = this.#due.get(due);
     if (others === undefined) this.#due.set(due, [waiting]);
     else others.push(waiting);
   }
 
-  #take(tick: number, m: number): Waiting | undefined {
+  #take(tick: number, m: number): InFlightMessage | undefined {
     const waiting = this.#due.get(tick) ?? [];
     const key = this.#keyOf(m);
     const index = waiting.findIndex((each) => each.key === key);
@@ -259,7 +260,7 @@ export class Recorder implements Witness {
   }
 
   /** Records which nodes are down or paused, and the partitions. */
-  #surroundings(c: number, tick: number): void {
+  #recordFaults(c: number, tick: number): void {
     const at = this.#clock.timeOf(tick);
     const canChange =
       this.#at(c, CONTEXT.MORTAL) !== 0 || this.#at(c, CONTEXT.PAUSING_OUTAGES) !== 0;

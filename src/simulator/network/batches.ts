@@ -8,7 +8,7 @@ export type Span = Pick<Outage, "from" | "until">;
 
 /** Each outage takes one bit in the state of a node. */
 export const OUTAGES_MAX = 31;
-/** Bits of a rolling restart that reuses them, without a notice. */
+/** The outage bits that a rolling restart cycles through, if it gives no advance notice. */
 const ROLLING_BITS = 3;
 
 /**

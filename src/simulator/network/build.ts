@@ -143,7 +143,7 @@ async function buildFirst(
   return { network, graphOfSeed };
 }
 
-interface Growth {
+interface GraphOptions {
   readonly seed: number;
   readonly onRound?: OnRound | undefined;
 }
@@ -153,7 +153,7 @@ async function topologyBuilder(
   spec: NetworkSpec,
   reader: Reader,
   nodes: number,
-): Promise<(growth: Growth) => Described<Topology>> {
+): Promise<(growth: GraphOptions) => Described<Topology>> {
   const { topology } = spec;
   if (topology === "file") {
     const read = await topologyOfFile(spec, reader);
@@ -183,7 +183,7 @@ async function overlayBuilder(
   name: OverlayTopology,
   reader: Reader,
   nodes: number,
-): Promise<(growth: Growth) => Described<Topology>> {
+): Promise<(growth: GraphOptions) => Described<Topology>> {
   const { buildOverlay } = await import("../../library/views/overlay.js");
   const most = name === "hyparview" ? Math.min(ACTIVE_MAX, nodes - 1) : nodes - 1;
   const degree = name === "scamp" ? undefined : degreeOf(spec, reader, nodes, most);
@@ -339,7 +339,7 @@ function latencyOf(
       }
       const got = spec.file === undefined ? `topology ${spec.topology}` : shown(spec.file);
       throw new InputError(
-        `${reader.field("latency")} edge needs a file of edges with one-way latencies, got ${got}`,
+        `${reader.field("latency")} edge requires an edge list with one-way latencies, got ${got}`,
       );
     }
     case "cities": {

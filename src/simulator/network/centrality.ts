@@ -1,6 +1,6 @@
 /**
- * How central the nodes of a graph are: f64[nodes], above 0. Computed once per network on the host,
- * from the edges alone (and the seed, where sources are sampled).
+ * Centrality scores for the nodes of a graph: f64[nodes], all positive. They are computed once per
+ * network on the host, from the edges alone (and the seed, where sources are sampled).
  */
 import { invariant } from "../../shared/errors.js";
 import type { Csr } from "./network.js";

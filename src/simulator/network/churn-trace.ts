@@ -25,7 +25,7 @@ const STILL_UP = -1;
 const HEAD_CHARS = 2 ** 20;
 const SAMPLE_ROWS = 100;
 const LINE_BYTES_MAX = 2 ** 16;
-/** A trace whose first session begins after 31 years has Unix times. */
+/** If the first session begins later than this (31 years), the times are Unix timestamps. */
 const UNIX_SECONDS_MIN = 1e9;
 
 /** Words in the names of the columns, the clearest first. */
@@ -37,7 +37,7 @@ const WORDS = {
 const DATE = /^\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?)?$/;
 
 const OTHER_DATE = /^\d{1,4}([-./ ])(?:\d\d?|[a-z]{3,9})\1\d{1,4}\b|^[a-z]{3,9}\.? \d/i;
-/** The names that spreadsheets give to a row of sums. */
+/** Labels that spreadsheets give to a totals row. */
 const SUMS = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|mean):?$/i;
 
 interface Column {
@@ -96,7 +96,7 @@ function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layo
   const comment = { cells: cellsOf(commentAbove(first) ?? "", ""), line: first.line - 1 };
   for (const header of [...rows.slice(0, firstNumbers < 0 ? undefined : firstNumbers), comment]) {
     const next = rows.find(({ line }) => line > header.line);
-    // R writes no name above the names of the rows.
+    // R writes no header cell for the column of row names.
     const hasRowNames = next?.cells.length === header.cells.length + 1 && next.cells.at(-1) !== "";
     const names = hasRowNames ? ["", ...header.cells] : header.cells;
     const [node, up, down] = Object.values(WORDS).map((words) =>
@@ -153,12 +153,12 @@ function sessionOf(row: Row, layout: Layout): Session {
     throw new InputError(`${place(node)} must name a node, got ${shown(cell(node))}`);
   if (SUMS.test(host)) {
     throw new InputError(
-      `${place(node)} is ${shown(host)}, which looks like a row of sums; remove the row, or rename the node`,
+      `${place(node)} is ${shown(host)}, which looks like a totals row; remove the row, or rename the node`,
     );
   }
   const upS = secondsOf(cell(up), up, layout.decimals, () => place(up));
   if (!(upS >= 0))
-    throw new InputError(`${place(up)} must be a time from 0 on, got ${shown(cell(up))}`);
+    throw new InputError(`${place(up)} must be a non-negative time, got ${shown(cell(up))}`);
   if (isMissing(cell(down)) || quantityOf(cell(down))?.number === STILL_UP)
     return { host, upS, downS: STILL_UP, line };
   const downS = secondsOf(cell(down), down, layout.decimals, () => place(down));
@@ -204,7 +204,7 @@ function hostRanks(sessions: readonly Session[]): Map<string, number> {
   return new Map(hosts.map((host) => [host, ranks.get(keyOf(host))!]));
 }
 
-/** Sessions that touch become one. */
+/** Builds the trace, and merges back-to-back sessions. */
 function traceOf(sessions: readonly Session[], label: string): ChurnTrace {
   const ranks = hostRanks(sessions);
   const sorted = sessions
@@ -223,7 +223,7 @@ function traceOf(sessions: readonly Session[], label: string): ChurnTrace {
     if (isNew) offsets.push(times.length);
     else if (upS < times.at(-1)!) {
       throw new InputError(
-        `${label}:${line}: sessions of node ${shown(host)} must not overlap, and this one overlaps that of line ${before.session.line}`,
+        `${label}:${line}: sessions of node ${shown(host)} must not overlap, but this one overlaps the session on line ${before.session.line}`,
       );
     }
     if (!isNew && upS === times.at(-1)!) times.pop();

@@ -97,7 +97,7 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
     for (let entry = first; entry < middle; entry++) listed[entry - first] = targets[entry]!;
     listed[middle - first] = NO_NODE;
     let last = -1;
-    // No branch chooses the smaller one: a processor could not predict it.
+    // Picks the smaller id without a branch, because the CPU could not predict it.
     for (let own = 0, mirrored = middle, left = end - first; left > 0; left--) {
       const dialled = listed[own]!;
       const caller = mirrored < end ? targets[mirrored]! | 0 : NO_NODE;

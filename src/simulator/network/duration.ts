@@ -6,7 +6,7 @@ import type { Duration } from "./network.js";
 
 export type DurationText = number | string;
 
-/** The ticks of a trial cannot represent longer spans. */
+/** A trial's tick counter cannot represent longer durations. */
 const ROUNDS_RANGE = { min: 0, max: 1e9, unit: "rounds" } as const;
 const MS_MAX = 1e12;
 
@@ -26,7 +26,7 @@ export function parseDuration(
   if (!(ms >= 0 && ms <= MS_MAX)) {
     const units = Object.keys(UNITS["ms"]!).join(", ");
     throw new InputError(
-      `${field} must be a number of rounds, or one with its unit (${units}), got ${shown(value)}`,
+      `${field} must be a number of rounds, or a time with a unit (${units}), got ${shown(value)}`,
     );
   }
   if (clock === "round") {
@@ -80,7 +80,7 @@ export function onAxis(duration: Duration, clock: AxisClock): number {
   return "ms" in duration ? duration.ms : duration.rounds * roundLength(clock);
 }
 
-/** Not rounded. */
+/** Converts a duration to ticks, without rounding. */
 export function inTicks(duration: Duration, { tickMs, periodTicks }: Ticks): number {
   return "rounds" in duration ? duration.rounds * periodTicks : duration.ms / tickMs;
 }

@@ -95,9 +95,9 @@ function deadEndFailure(label: string, id: number | string): InputError {
 }
 
 /**
- * Chooses the reader by the first bytes of the file.
- * @param attempt the number of readers that the whole file has ruled out
- * @returns undefined when it rules out this one too
+ * Chooses a reader from the first bytes of the file.
+ * @param attempt how many candidate readers have already failed on the whole file
+ * @returns undefined if this reader fails too
  */
 async function readEdges(
   { head, isWhole, chunks }: FileText,
@@ -132,7 +132,7 @@ interface Compacted {
  */
 const LOOK_UP_RATIO = 4;
 
-/** Distinct ids or names in their order, and each one's place among them. */
+/** Sorts the distinct ids or names, and maps each to its index. */
 function compacted({ sources, targets, names }: FoundEdges): Compacted {
   if (names !== undefined) return compactedNames(sources, targets, names);
   const ends = sources.length + targets.length;

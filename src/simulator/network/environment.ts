@@ -93,7 +93,7 @@ function sleepOf(
   const sleeps = awakeShare < 1;
   if (sleeps !== (wakeEvery !== undefined)) {
     throw new InputError(
-      `${reader.field("awakeShare")} below 1 and environment.wakeEvery need each other`,
+      `${reader.field("awakeShare")} below 1 and environment.wakeEvery must be used together`,
     );
   }
   if (awakeMilliwatts === undefined && sendMicrojoules !== undefined) {
@@ -103,7 +103,7 @@ function sleepOf(
   }
   if (clock === "round" && (sleeps || awakeMilliwatts !== undefined)) {
     const name = sleeps ? "awakeShare" : "awakeMilliwatts";
-    throw new InputError(`${reader.field(name)} needs an event clock: set network.latency`);
+    throw new InputError(`${reader.field(name)} requires an event clock: set network.latency`);
   }
   const every = sleeps ? parseDuration(reader.field("wakeEvery"), wakeEvery!, clock) : undefined;
   const energy =
@@ -133,13 +133,13 @@ function churnOf(spec: ChurnSpec, place: Surroundings): Churn {
   const time = (name: "session" | "downtime" | "hour"): Duration => {
     const value = spec[name];
     if (value === undefined)
-      throw new InputError(`${reader.field(name)} must be set for law ${law}`);
+      throw new InputError(`${reader.field(name)} is required for ${law} churn`);
     return parseDuration(reader.field(name), value, place.clock);
   };
   reader.refuseUnused();
   if (law === "trace") {
     if (spec.file === undefined) {
-      throw new InputError(`${reader.field("file")} must name a trace for law trace, got nothing`);
+      throw new InputError(`${reader.field("file")} is required for trace churn`);
     }
     const { offsets, timesMs, lengthMs } = readChurnTrace(spec.file);
     return { kind: "trace", offsets, timesMs, lengthMs, hour: time("hour"), stateLost };

@@ -40,7 +40,7 @@ export interface Surroundings extends FieldNames {
   readonly hasCallers?: boolean;
   /** Names of the protocol's roles. */
   readonly roles?: readonly string[];
-  /** The most nodes that have a role; by default all. */
+  /** The maximum number of nodes that can have each role; by default all. */
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
 }
 
@@ -72,7 +72,7 @@ function cutOff(
     throw new InputError(`${field("count")} has no effect without first: leave it out`);
   }
   if (spec.first === undefined) return rangeOf(spec, field, place);
-  const { first, end } = idsInARow(spec, field, place);
+  const { first, end } = consecutiveIds(spec, field, place);
   if (end - first < place.nodes) return { first, end };
   throw new InputError(`${field("count")} must leave a node on the other side, got ${end - first}`);
 }
@@ -92,11 +92,16 @@ function othersOf(
     throw new InputError(`${field("otherCount")} has no effect without otherFirst: leave it out`);
   }
   const names = ["otherFirst", "otherCount"] as const;
-  const { first, end } = idsInARow({ first: otherFirst, count: otherCount }, field, place, names);
+  const { first, end } = consecutiveIds(
+    { first: otherFirst, count: otherCount },
+    field,
+    place,
+    names,
+  );
   const shared = Math.max(first, own.first ?? 0);
   if (shared >= Math.min(end, own.end ?? 0)) return { others: { first, end } };
   throw new InputError(
-    `${field("otherFirst")} must begin a second group, but node ${shared} is in both`,
+    `${field("otherFirst")}: the two groups must not overlap, but both contain node ${shared}`,
   );
 }
 
@@ -104,7 +109,7 @@ function checkOneOf(ways: Readonly<Record<"share" | "dc" | "first", unknown>>, f
   const given = Object.entries(ways).filter(([, value]) => value !== undefined);
   if (given.length === 1) return;
   const got = given.length === 0 ? "none" : given.map(([name]) => name).join(" and ");
-  throw new InputError(`${field()} must have one of share, dc and first, got ${got}`);
+  throw new InputError(`${field()} must have exactly one of share, dc and first, got ${got}`);
 }
 
 function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surroundings): Span {
@@ -121,7 +126,7 @@ function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surro
 function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: Surroundings): Ids {
   if (share !== undefined) {
     const end = Math.round(checkNumber(field("share"), share, PARTITION.share.range) * nodes);
-    // Each side has a node, however few there are.
+    // Keep at least one node on each side, even in a tiny network.
     return { first: 0, end: share > 0 && share < 1 ? Math.min(nodes - 1, Math.max(1, end)) : end };
   }
   const dcs = zones?.dcs ?? 1;
@@ -145,16 +150,16 @@ export function outageOf(spec: OutageSpec, field: Field, place: Surroundings): O
   const stateLost = state !== "kept";
   const effect = reader.choice("effect") as Effect;
   if (stateLost && !EFFECTS[effect].endsProcess) {
-    throw new InputError(`${field("effect")} ${effect} needs kept state, got ${state}`);
+    throw new InputError(`${field("effect")} ${effect} requires state kept, got ${state}`);
   }
   if (state === "wiped" && spec.until === undefined) {
     throw new InputError(
-      `${field("until")} must be set, because only a node that returns can miss its disk`,
+      `${field("until")} must be set, because a wiped disk only affects a node that restarts`,
     );
   }
   if (place.clock === "round" && FAULTS[effect].needs !== undefined) {
     throw new InputError(
-      `${field("effect")} ${effect} needs an event clock, got a round clock: set a latency`,
+      `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency`,
     );
   }
   reader.refuseUnused();
@@ -162,12 +167,14 @@ export function outageOf(spec: OutageSpec, field: Field, place: Surroundings): O
   const { isInstant } = EFFECTS[effect];
   if (isInstant && given.until !== null)
     throw new InputError(
-      `${field("until")} has no effect, because a ${effect} happens at one moment: leave it out`,
+      `${field("until")} has no effect, because a ${effect} is instantaneous: leave it out`,
     );
   const span = isInstant ? { ...given, until: given.from } : given;
   const every = everyOf(spec, span, field, place);
   const notice = noticeOf(spec, effect, field, place);
-  const nodes = isOfLinks(effect) ? noNodes(spec, effect, field) : failing(spec, field, place);
+  const nodes = isOfLinks(effect)
+    ? noNodes(spec, effect, field)
+    : affectedNodes(spec, field, place);
   const batches = batchesOf(spec, { ...given, every, nodes }, field, place);
   const tracked = spec.tracked ?? OUTAGE.tracked.default;
   return {
@@ -221,7 +228,7 @@ function offsetOf({ offset }: OutageSpec, field: Field): number {
   const ms = quantityIn("ms", time) ?? NaN;
   if (/[a-z]$/.test(time) && ms > 0 && ms <= OFFSET_MS_MAX) return sign === "-" ? -ms : ms;
   throw new InputError(
-    `${field("offset")} must be a time such as +5s or -500ms, not 0 and up to 365 d, got ${shown(offset)}`,
+    `${field("offset")} must be a non-zero time of at most 365 d, such as +5s or -500ms, got ${shown(offset)}`,
   );
 }
 
@@ -240,7 +247,7 @@ function delayOf({ delay, effect }: OutageSpec, field: Field): Duration {
   const time = parseDuration(field("delay"), delay, "event");
   if ("ms" in time && time.ms > 0 && time.ms <= LATENCY_MS_MAX) return time;
   throw new InputError(
-    `${field("delay")} must be a time above 0 and up to 1 min, such as 500ms, got ${shown(delay)}`,
+    `${field("delay")} must be a positive time of at most 1 min, such as 500ms, got ${shown(delay)}`,
   );
 }
 
@@ -262,7 +269,7 @@ function noticeOf(
   return parseDuration(field("notice"), notice, clock);
 }
 
-/** Time from one beginning to the next: longer than the outage itself. */
+/** The repeat interval, from one start to the next. It must be longer than the outage. */
 function everyOf(
   spec: OutageSpec,
   { from, until }: Span,
@@ -280,18 +287,18 @@ function everyOf(
 }
 
 /** The nodes that an outage names: a data centre, consecutive ids, or a share of all units. */
-function failing(spec: OutageSpec, field: Field, place: Surroundings): Outage["nodes"] {
+function affectedNodes(spec: OutageSpec, field: Field, place: Surroundings): Outage["nodes"] {
   const { dc, first, share, role } = spec;
   if (role !== undefined) return withRole(spec, role, field, place);
   if (first !== undefined && share !== undefined && dc === undefined) {
-    return shareInARow(spec, field, place);
+    return consecutiveShare(spec, field, place);
   }
   checkOneOf({ share, dc, first }, field);
   if (spec.of !== undefined && share === undefined) {
     throw new InputError(`${field("of")} has no effect without share: leave it out`);
   }
   if (dc !== undefined) return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, place) };
-  if (first !== undefined) return { kind: "range", ...idsInARow(spec, field, place) };
+  if (first !== undefined) return { kind: "range", ...consecutiveIds(spec, field, place) };
   const reader = new SettingsReader(OUTAGE, spec, field);
   const of = reader.choice("of");
   if (of !== "nodes" && place.zones === undefined) {
@@ -309,16 +316,14 @@ function withRole(
 ): Outage["nodes"] & { kind: "role" } {
   const { roles = [], nodes } = place;
   if (roles.length === 0) {
-    throw new InputError(
-      `${field("role")} needs a protocol that declares roles, got ${shown(name)} and one without any`,
-    );
+    throw new InputError(`${field("role")} is ${shown(name)}, but the protocol declares no roles`);
   }
   const role = checkChoice(field("role"), name, roles);
   const beside = spec.share === undefined ? [] : (["count"] as const);
   for (const other of ["dc", "first", "of", ...beside] as const) {
     if (spec[other] === undefined) continue;
     const given = other === "count" ? "role and share" : "role";
-    throw new InputError(`${field(other)} has no effect beside ${given}: leave it out`);
+    throw new InputError(`${field(other)} cannot be used together with ${given}: leave it out`);
   }
   const reader = new SettingsReader(OUTAGE, spec, field);
   if (spec.share !== undefined) return { kind: "role", role, share: reader.number("share") };
@@ -327,10 +332,12 @@ function withRole(
 }
 
 /** A range of consecutive ids, at least one, whose length is a share of the nodes. */
-function shareInARow(spec: OutageSpec, field: Field, place: Surroundings): Outage["nodes"] {
+function consecutiveShare(spec: OutageSpec, field: Field, place: Surroundings): Outage["nodes"] {
   for (const name of ["count", "of"] as const) {
     if (spec[name] === undefined) continue;
-    throw new InputError(`${field(name)} has no effect beside first and share: leave it out`);
+    throw new InputError(
+      `${field(name)} cannot be used together with first and share: leave it out`,
+    );
   }
   const first = firstId(spec, field, place);
   const share = new SettingsReader(OUTAGE, spec, field).number("share");
@@ -347,7 +354,7 @@ function firstId(
   if (typeof first === "string") {
     const node = names?.findIndex((each) => String(each) === normalName(first)) ?? -1;
     if (node >= 0) return node;
-    const where = names === undefined ? "of a network from a file" : "that the file has";
+    const where = names === undefined ? "name from a network file" : "name from the file";
     throw new InputError(`${field(name)} must be a number or a node ${where}, got ${shown(first)}`);
   }
   if (first !== undefined && first > 0 && first < 1) {
@@ -357,7 +364,7 @@ function firstId(
 }
 
 /** @param names the fields that messages name */
-function idsInARow(
+function consecutiveIds(
   spec: Pick<OutageSpec, "first" | "count">,
   field: Field,
   place: Surroundings,

@@ -1,6 +1,6 @@
 /**
- * Which random graph a trial runs on. Trials that share a graph share its luck, so their interval would leave out a
- * part of the chance. So the graph of a trial follows from the trial's seed.
+ * Selects the random graph of a trial from the trial's seed. If all trials shared one graph, their
+ * confidence interval would miss the variance between graphs.
  */
 import type { Network } from "./network.js";
 

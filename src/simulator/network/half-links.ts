@@ -46,7 +46,7 @@ export function halfLinks({ offsets, targets, callers }: Csr): HalfLinks {
 
 function oneWay(): InputError {
   return new InputError(
-    "network.directed must be false for a protocol that uses links: what one end sends, the other " +
-      "answers; the first column of an edge list dials the second",
+    "network.directed must be false for a protocol that uses links, because replies travel " +
+      "back over them; the first column of an edge list dials the second",
   );
 }

@@ -1,4 +1,4 @@
-/** Hilbert's curve: an order of the cells of a square in which neighbours in order are neighbours. */
+/** The Hilbert curve, which orders the cells of a square so that consecutive cells are adjacent. */
 
 /**
  * Position along the curve of cell (x, y): Hilbert 1891; quadrant by quadrant, turning the frame.

@@ -106,11 +106,13 @@ export interface Outage {
   readonly effect: Effect;
   /** The delay that a slow node adds to each message from it or to it, or a slow disk to each operation. */
   readonly delay?: Duration;
-  /** Of loss or duplicates on all links: the probability. The range of its nodes is empty. */
+  /**
+   * The probability, for loss or duplicates on all links. Such an outage has an empty node range.
+   */
   readonly ratio?: number;
   /** How far skewed clocks are ahead. */
   readonly offsetMs?: number;
-  /** Of a reset: only the connections to these ids break. */
+  /** For a reset: only the connections to these ids break. */
   readonly others?: Ids;
   /** The nodes lose their disks too. */
   readonly diskLost?: true;
@@ -268,7 +270,10 @@ export interface Network {
   readonly order: "id" | "hilbert";
   /** Cities of the nodes, in the order of the nodes' ids, for a network of cities. */
   readonly cityPlaces?: readonly CityPlace[];
-  /** Where each trial has its own random graph. Without it all trials use `topology` and `selection`. */
+  /**
+   * Set when each trial has its own random graph. Otherwise all trials use `topology` and
+   * `selection`.
+   */
   readonly graphs?: Graphs;
 }
 

@@ -6,31 +6,33 @@ import type { Field } from "../settings/read.js";
 import type { Outage } from "./network.js";
 
 type Rolling = Pick<Outage, "batches" | "batchSize">;
-type Given = { readonly [Name in keyof Rolling]?: number | undefined };
+type RollingSpec = { readonly [Name in keyof Rolling]?: number | undefined };
 
-interface Place {
+interface ClusterSizes {
   readonly nodes: number;
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
 }
 
 /** @returns nothing when all nodes of the outage fail together */
 export function batchesOf(
-  given: Given,
+  given: RollingSpec,
   outage: Pick<Outage, "until" | "every" | "nodes">,
   field: Field,
-  place: Place,
+  place: ClusterSizes,
 ): Rolling {
   const { until, every, nodes } = outage;
   const name = given.batches === undefined ? "batchSize" : "batches";
   if (given[name] === undefined) return {};
   if (name === "batches" && given.batchSize !== undefined) {
-    throw new InputError(`${field("batchSize")} has no effect beside batches: leave it out`);
+    throw new InputError(
+      `${field("batchSize")} cannot be used together with batches: leave it out`,
+    );
   }
   const isKnown = nodes.kind === "range" || (nodes.kind === "role" && name === "batchSize");
   if (!isKnown || until === null || every !== null) {
     const who = `consecutive ids (first, count or dc)${name === "batches" ? "" : " or a role"}`;
     throw new InputError(
-      `${field(name)} needs ${who}, until, and no every, got ${shown(given[name])}`,
+      `${field(name)} requires until and ${who}, and cannot be used with every, got ${shown(given[name])}`,
     );
   }
   const most = nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, place);
@@ -43,7 +45,7 @@ export function batchesOf(
 
 function mostHolders(
   { role, share = 1, count = Infinity }: Outage["nodes"] & { kind: "role" },
-  { nodes, roleSizes }: Place,
+  { nodes, roleSizes }: ClusterSizes,
 ): number {
   return Math.min(count, Math.round(share * Math.min(nodes, roleSizes?.[role] ?? nodes)));
 }

@@ -1,6 +1,6 @@
 /**
- * How nodes choose their peers, from a user's settings. It checks the fields and builds the tables from which
- * assembly/runtime/peers/selection.ts chooses. Without such settings the choice is uniform.
+ * Builds the peer selection rule from a user's settings. It validates the fields and builds the
+ * tables that assembly/runtime/peers/selection.ts samples from. By default, selection is uniform.
  */
 import { InputError } from "../../shared/errors.js";
 import { checkBudget } from "../../shared/memory/layout.js";
@@ -86,7 +86,7 @@ function ruleOf(
     case "nearest": {
       if (latency.kind !== "edge" && latency.kind !== "distance") {
         throw new InputError(
-          `${reader.field("selection")} nearest needs delays that belong to pairs: set ${reader.field("latency")} to ` +
+          `${reader.field("selection")} nearest requires per-pair latencies: set ${reader.field("latency")} to ` +
             "cities or edge",
         );
       }
@@ -213,6 +213,6 @@ function rowOf(reader: Reader, spec: NetworkValues, nodes: number): number {
   while (nodes % rows !== 0) rows--;
   if (nodes / rows <= ASPECT_MAX * rows) return nodes / rows;
   throw new InputError(
-    `${reader.field("space")} torus needs nodes that make nearly square rows, such as 100 x 100, got ${nodes}`,
+    `${reader.field("space")} torus requires a node count that forms a nearly square grid, such as 100 x 100, got ${nodes}`,
   );
 }

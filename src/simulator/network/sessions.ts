@@ -18,9 +18,12 @@ export interface SessionTables {
   readonly rest: Float64Array;
 }
 
-/** The tables of the last shapes. They take longer than a small trial, and each memory of a run needs them. */
-const kept = new Map<number, SessionTables>();
-const KEPT_MAX = 16;
+/**
+ * Caches the tables of recent shapes. Building them takes longer than a small trial, and every
+ * memory of a run needs them.
+ */
+const tablesByShape = new Map<number, SessionTables>();
+const CACHED_SHAPES_MAX = 16;
 
 /**
  * Weibull distribution of mean 1. Callers share the tables: read them, and change none.
@@ -28,9 +31,9 @@ const KEPT_MAX = 16;
  */
 export function weibullTables(shape: number): SessionTables {
   const tables =
-    kept.get(shape) ?? sessionTables((survival) => (-Math.log(survival)) ** (1 / shape));
-  if (kept.size === KEPT_MAX) kept.clear();
-  kept.set(shape, tables);
+    tablesByShape.get(shape) ?? sessionTables((survival) => (-Math.log(survival)) ** (1 / shape));
+  if (tablesByShape.size === CACHED_SHAPES_MAX) tablesByShape.clear();
+  tablesByShape.set(shape, tables);
   return tables;
 }
 

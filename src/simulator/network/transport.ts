@@ -31,7 +31,7 @@ export function transportOf(spec: TransportSpec, place: Surroundings): Transport
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
   const named = [...OF_RATES, ...OF_QUEUES, ...OF_CONNECTIONS].find(isSet);
   if (named !== undefined && clock === "round") {
-    throw new InputError(`${field(named)} needs an event clock: set network.latency`);
+    throw new InputError(`${field(named)} requires an event clock: set network.latency`);
   }
   const idle = OF_RATES.some(isSet) ? undefined : OF_QUEUES.find(isSet);
   if (idle !== undefined) {

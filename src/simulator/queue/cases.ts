@@ -9,7 +9,7 @@ import { FILES_MISSING } from "./jobs.js";
 import type { Queued, Sender } from "./sender.js";
 import { checkFinished, placeOf, POLL_MS, SILENT_POLLS } from "./submit.js";
 
-/** A hunt keeps three times as many cases in the queue. */
+/** The nominal parallelism. A hunt keeps three times this many cases in the queue. */
 const WIDTH = 64;
 
 interface Pending {
@@ -86,7 +86,7 @@ export class QueuedCases implements Examiner {
         this.#done.push(job);
       }
       silent = finished.length > 0 || this.#pending.size === 0 ? 0 : silent + 1;
-      if (silent > 0 && silent % SILENT_POLLS === 0) await this.#sender.look(this.#waiting);
+      if (silent > 0 && silent % SILENT_POLLS === 0) await this.#sender.checkStalled(this.#waiting);
       await delay(POLL_MS);
     }
   }

@@ -1,5 +1,5 @@
 /**
- * The trials that a runner has taken. It takes them from the queue, reports that it is still working on them, and
+ * Tracks the trials that a runner has claimed: fetches them from the queue, sends heartbeats, and
  * completes them.
  */
 import type { Job } from "pg-boss";
@@ -28,7 +28,7 @@ export class Claims {
     this.#timer = setInterval(() => void this.#beat(), BEAT_MS);
   }
 
-  /** @returns undefined when no trial waits that fits into the memory that is free now */
+  /** @returns undefined when no waiting trial fits into the free memory */
   take(): Promise<Claim | undefined> {
     // Slots take trials one at a time. Otherwise each slot would count on the same free memory.
     const taken = this.#taking.then(() => this.#takeFitting());
@@ -59,7 +59,7 @@ export class Claims {
     this.#drop(claim);
   }
 
-  /** Another runner may take it immediately. */
+  /** Returns a trial to the queue, so that another runner can take it immediately. */
   async giveBack(claim: Claim): Promise<void> {
     await this.#database.use((boss) =>
       boss.fail(claim.name, claim, { message: "the runner stopped" }),

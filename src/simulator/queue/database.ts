@@ -95,7 +95,7 @@ export class QueueDatabase implements QueueAccess {
     for (;;) {
       try {
         const result = await work(this.#boss);
-        if (isLost) note("the queue works again");
+        if (isLost) note("the queue is available again");
         return result;
       } catch (error) {
         const kind = kindOf(error);
@@ -134,8 +134,8 @@ export class QueueDatabase implements QueueAccess {
 
 function lostText(kind: "away" | "empty", reason: string): string {
   return kind === "away"
-    ? `waits for the queue's database: ${reason}`
-    : "the queue's database came back empty: the queue is made again";
+    ? `waiting for the queue's database: ${reason}`
+    : "the queue's database came back empty: recreating the queue";
 }
 
 async function newBoss(options: ConstructorOptions): Promise<PgBoss> {

@@ -44,8 +44,7 @@ export type TrialOutcome =
   | { readonly failure: string; readonly isLimit?: true };
 
 /** The failure of a trial whose files are not in the queue. A sender that waits for it adds the trial and its files again. */
-export const FILES_MISSING =
-  "the queue no longer has the files of this run: give its command again";
+export const FILES_MISSING = "the queue no longer has the files of this run: rerun the command";
 
 /** Memory in MiB that a runner must have. Each size has its own queue. */
 export const SIZES_MIB = [256, 1024, 4096] as const;

@@ -37,7 +37,7 @@ export function packFiles(
   const bytes = sum(Object.values(packed), ({ length }) => length);
   if (bytes > PARCEL_BYTES_MAX) {
     throw new InputError(
-      `${files[0]} must have at most ${formatBytes(PARCEL_BYTES_MAX)} when packed to go through the queue, got ${formatBytes(bytes)}`,
+      `${files[0]} must compress to at most ${formatBytes(PARCEL_BYTES_MAX)} to be sent through the queue, got ${formatBytes(bytes)}`,
     );
   }
   return { id: hashOf(packed), files: packed };
@@ -54,7 +54,7 @@ export function packFolder(folder: string): Parcel {
 export function unpack({ id, files }: Parcel): string {
   const folder = cacheFolder("queue", id);
   if (existsSync(folder)) return folder;
-  if (hashOf(files) !== id) throw new InputError(`files of a run are damaged in the queue (${id})`);
+  if (hashOf(files) !== id) throw new InputError(`a run's files in the queue are corrupt (${id})`);
   const target = `${folder}.${process.pid}`;
   mkdirSync(target, { recursive: true });
   try {

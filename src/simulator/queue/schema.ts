@@ -31,5 +31,7 @@ export async function hasQueue(client: Client): Promise<boolean> {
   ) {
     return true;
   }
-  throw new InputError(`--queue: hearsay did not make the schema ${SCHEMA}: use another database`);
+  throw new InputError(
+    `--queue: hearsay did not create the schema ${SCHEMA}: use another database`,
+  );
 }

@@ -131,8 +131,11 @@ export class Sender {
     }
   }
 
-  /** Called when there has been no result for some time. */
-  async look(jobs: readonly Queued[]): Promise<void> {
+  /**
+   * Called when there has been no result for some time. Requeues missing trials, and tells the user
+   * if no suitable runner is connected.
+   */
+  async checkStalled(jobs: readonly Queued[]): Promise<void> {
     // A database that was restored from an older copy may lack some trials.
     await this.put(jobs);
     const sizes = [...byQueue(jobs).keys()].map((name) => Number(name.split("/")[1]));
@@ -146,10 +149,10 @@ export class Sender {
         others.size === 0
           ? ""
           : `; runners of other versions are connected: ${[...others].join(", ")}`;
-      this.#note(`waits for a runner of this version (${this.engine})${other}`);
+      this.#note(`waiting for a runner of this version (${this.engine})${other}`);
     } else if (largest < needed) {
       this.#note(
-        `waits for a runner with ${formatCount(needed)} MiB: the largest has ${formatCount(largest)} MiB`,
+        `waiting for a runner with ${formatCount(needed)} MiB: the largest has ${formatCount(largest)} MiB`,
       );
     }
   }

@@ -66,7 +66,7 @@ export async function connectedRunners(
  * @returns number of these trials
  */
 export async function cancelAll(database: QueueAccess): Promise<number> {
-  return each(database, ["waiting", "running"], async (name, jobs) => {
+  return forEachQueue(database, ["waiting", "running"], async (name, jobs) => {
     const ids = jobs.map(({ id }) => id);
     await database.use((boss) => boss.cancel(name, ids));
   });
@@ -77,7 +77,7 @@ export async function cancelAll(database: QueueAccess): Promise<number> {
  * @returns number of these trials
  */
 export async function retryAll(database: QueueAccess): Promise<number> {
-  return each(database, ["failed", "cancelled"], async (name, jobs) => {
+  return forEachQueue(database, ["failed", "cancelled"], async (name, jobs) => {
     const ids = jobs.map(({ id }) => id);
     await database.use((boss) => boss.deleteJob(name, ids));
     await database.use((boss) => boss.insert(name, [...jobs]));
@@ -89,7 +89,7 @@ interface StoredJob {
   readonly data: TrialJob;
 }
 
-async function each(
+async function forEachQueue(
   database: QueueAccess,
   states: readonly QueueState[],
   work: (queue: string, jobs: readonly StoredJob[]) => Promise<void>,

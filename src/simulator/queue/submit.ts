@@ -72,7 +72,7 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
           await fill();
         } else if (++silent === SILENT_POLLS) {
           silent = 0;
-          await sender.look([...pending.values()].map(({ job }) => job));
+          await sender.checkStalled([...pending.values()].map(({ job }) => job));
         } else await delay(POLL_MS);
       }
     } finally {
@@ -131,7 +131,7 @@ export function checkFinished({ state, output }: Finished, name: string): void {
   if (state === "cancelled")
     throw new Interrupted(`the trials of ${name} were cancelled in the queue`);
   if (state === "failed") {
-    throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while they ran it`);
+    throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while running it`);
   }
   if (output?.failure === undefined) return;
   throw "isLimit" in output ? new LimitReached(output.failure) : new TrialFailure(output.failure);

@@ -1,4 +1,7 @@
-/** Notes on results that depend on a limit of the engine: the end of a latency's tail, and the end of a trial. */
+/**
+ * Notes for results that depend on an engine limit: a truncated latency tail, or the length of a
+ * trial.
+ */
 import { lettersOf } from "../../protocols/model.js";
 import { connectedKinds } from "../../protocols/protocol.js";
 import { formatCount, trimmed } from "../../shared/units.js";
@@ -25,7 +28,7 @@ function cutTail(scenario: Scenario): string[] {
   if (hasDriftingLatency(scenario) && hasShippedTimes !== true) {
     const longest = (latency.kind === "zones" ? latency.acrossMs : latency.quantilesMs).at(-1)!;
     notes.push(
-      `latencies over connections have no tail: they end at ${msText(longest)}, their 99.95th percentile`,
+      `connection latencies have no tail: they are capped at ${msText(longest)}, their 99.95th percentile`,
     );
   }
   const endMs = DELAY_TICKS_MAX * clock.tickMs;
@@ -33,7 +36,7 @@ function cutTail(scenario: Scenario): string[] {
   if (share > CUT_SHARE_MAX) {
     notes.push(
       `1 in ${formatCount(Number((1 / share).toPrecision(2)))} latencies is cut off at ${msText(endMs)}, ` +
-        `because a delay has at most ${formatCount(DELAY_TICKS_MAX)} ticks; a longer clock.tickMs keeps more of the tail`,
+        `because delays are limited to ${formatCount(DELAY_TICKS_MAX)} ticks; a longer clock.tickMs keeps more of the tail`,
     );
   }
   return notes;
@@ -49,7 +52,7 @@ function hasDriftingLatency({ protocol, parameters }: Scenario): boolean {
   return lettersOf(model).some(({ isTimer, isOverLink }) => !isTimer && !isOverLink);
 }
 
-/** A trial cannot wait for the end of faults that have none. */
+/** Churn and repeating faults never end, so coverage depends on when the trial stops. */
 function changingCoverage(scenario: Scenario): string[] {
   const { churn, outages = [] } = scenario.network.environment ?? {};
   const hasReturns = churn !== undefined && (churn.kind === "trace" || churn.down !== null);
@@ -60,5 +63,5 @@ function changingCoverage(scenario: Scenario): string[] {
   const cause = hasReturns
     ? "under churn, coverage counts only the nodes that are up when a trial ends"
     : "nodes lose their state again after a trial ends";
-  return [`${cause}, so a longer trial (--min-rounds) can give another coverage`];
+  return [`${cause}, so a longer trial (--min-rounds) can give a different result`];
 }

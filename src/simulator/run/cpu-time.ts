@@ -7,9 +7,10 @@ function cpuMs(): number {
 }
 
 /**
- * A clock for the work of one thread, in ms. Real time is too fast for that on a busy machine, and the CPU time of the
- * process when other trials run beside it. So it follows the slower one.
- * @param threads that are known to share the CPU time
+ * Estimates the CPU time of one thread, in ms. Wall time overestimates it on a busy machine, and
+ * process CPU time does when other trials run in parallel, so the clock advances by the smaller of
+ * the two.
+ * @param threads the number of threads known to share the CPU time
  */
 export function workClock(threads: number): () => number {
   let last = { cpu: cpuMs(), real: performance.now() };

@@ -31,9 +31,9 @@ export async function runUntried(
     if (round !== last || isChecking || isDebugged()) [last, since] = [round, now];
     else if (now.cpu - since.cpu > endlessMs) {
       const seconds = endlessMs / 1000;
-      endless.reject(new Hangs(`a loop does not end: a round took over ${seconds} s`));
+      endless.reject(new Hangs(`infinite loop: a round took over ${seconds} s`));
     } else if (now.clock - since.clock > STUCK_MS) {
-      endless.reject(new Hangs("threads wait for each other without end"));
+      endless.reject(new Hangs("deadlock: the threads are waiting for each other"));
     }
   };
   const result = await Promise.race([executor.runTrial(backend, seed, watch), endless.promise]);

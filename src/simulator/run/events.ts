@@ -1,4 +1,6 @@
-/** Outages and partitions of a scenario, as spans of the time axis that the series of its trials have. */
+/**
+ * Converts a scenario's outages and partitions to labelled spans on the time axis of its charts.
+ */
 import { onAxis } from "../network/duration.js";
 import type { ScenarioRecord } from "../../records/run/record.js";
 import { formatCount, formatShare } from "../../shared/units.js";

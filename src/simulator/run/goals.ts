@@ -21,7 +21,7 @@ export function hoursOf({ clock }: Pick<Scenario, "clock">, { series }: TrialRec
   return clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0;
 }
 
-/** true when the model cannot tell the measure of a goal for this trial. */
+/** true when the model cannot predict the goal's measure for this trial. */
 function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
   return unsure?.measures.includes(measure) === true;
 }
@@ -46,8 +46,9 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
 }
 
 /**
- * The least value of a measure that the round limit kept a trial from having. Undefined where the lack is a result: the
- * trial had its usual length, and has watched the event for longer than the goal allows.
+ * A lower bound on a measure that has no value because the trial hit the round limit. Undefined if
+ * the missing value is itself the result: the trial ran to its usual length, and waited for the
+ * event longer than the goal allows.
  */
 function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
   if (trial.stopped !== "round-limit" || measured(trial, goal.measure) !== null) return undefined;

@@ -1,4 +1,4 @@
-/** Finds settings of the network and of faults that had no effect on a trial, or only on a part of it. */
+/** Finds network and fault settings that had no effect on a trial, or only a partial one. */
 import { connectedKinds } from "../../protocols/protocol.js";
 import type { Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -26,7 +26,7 @@ export function idleSettings(settings: TrialSettings, result: FinishedTrial): st
     ...idleWipe(settings, result),
     ...[...new Set(result.scarceRoles)].map(
       (role) =>
-        `the fault of the role ${role} hit fewer nodes than its count: no more nodes had the role and were up`,
+        `the fault on role ${role} hit fewer nodes than requested: too few live nodes had that role`,
     ),
     ...unfinishedRestarts(settings, result),
     ...idleLinks(settings, result),
@@ -67,7 +67,7 @@ export function idleSpans(
     [
       "skew",
       output?.sawSkew,
-      "the skew has no effect: no node read its wall clock while that was wrong",
+      "the skew has no effect: no node read its wall clock while it was skewed",
     ],
     ["reset", output?.resetConnection, "the reset has no effect: its nodes had no open connection"],
     [
@@ -87,7 +87,7 @@ export function idleSpans(
     if (protocol.program === undefined && isConnected && !duplicatesAll) {
       add(
         "duplicates",
-        "the span of duplicates has no effect: connections deliver each message once; environment.duplicated: all changes that",
+        "the duplicates fault has no effect: connections deliver each message once; environment.duplicated: all changes that",
       );
     } else if (output?.usesStreams === true && output.usesDatagrams !== true) {
       add(
@@ -106,7 +106,7 @@ export function idleSpans(
   return idle;
 }
 
-/** What TypeScript nodes did not get to in a trial; undefined for other subjects. */
+/** Features that the TypeScript nodes did not exercise in a trial; undefined for other subjects. */
 export function untestedIn(
   { protocol }: TrialSettings,
   { output }: FinishedTrial,
@@ -139,12 +139,12 @@ export function heavyLoss(settings: TrialSettings): string[] {
   ];
 }
 
-/** The same for the size of messages. */
+/** A note when messages under loss are larger than the size that was validated against real TCP. */
 export function longUnderLoss({ largestUnderLoss = 0 }: TrialResult): string[] {
   if (largestUnderLoss <= MEASURED_BYTES_MAX) return [];
   return [
     `under loss, real TCP may take up to twice as long for messages above ${MEASURED_BYTES_MAX / 1000} kB; ` +
-      "after an idle time it also starts slowly (environment.connections: idle)",
+      "it also re-enters slow start when idle (environment.connections: idle)",
   ];
 }
 
@@ -177,7 +177,7 @@ function idleLinks(settings: TrialSettings, { departures, series }: TrialResult)
     departures?.datagrams === 0 &&
     partitions.some(({ isOfDatagrams }) => isOfDatagrams === true)
   ) {
-    notes.push("the cut of datagrams has no effect: all messages went over connections");
+    notes.push("the datagram partition has no effect: all messages went over connections");
   }
   if (bandwidth === undefined || departures === undefined) return notes;
   const { rumor, control } = protocol.wireBytes(parameters);
@@ -185,7 +185,7 @@ function idleLinks(settings: TrialSettings, { departures, series }: TrialResult)
   if (departures.bytes < CARRIED_MIN * (1 - highestRatio(network, "lossy")) * counted) {
     const percent = Math.round((100 * departures.bytes) / counted);
     notes.push(
-      `the rates of links apply to only ${percent} % of the bytes: the model counts the others without sending them`,
+      `bandwidth limits apply to only ${percent} % of the bytes: the model counts the others without sending them`,
     );
   }
   return notes;

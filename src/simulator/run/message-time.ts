@@ -1,6 +1,6 @@
 /**
- * Times a message in a user's program, as a bench of the gate. It replays the inputs that one node had in a trial. Built
- * into dist/measure/program.js, which the gate loads.
+ * A gate benchmark for the time that a user's program takes per message. It replays the inputs that
+ * one node received in a trial. Built into dist/measure/program.js, which the gate loads.
  */
 import { join } from "node:path";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";
@@ -25,12 +25,12 @@ const WORLD = {
   clock: { tickMs: 10 },
 };
 /**
- * The number of periods. Enough messages must hide the costs of a node's start, such as new memory pages. Go's messages
- * are slow.
+ * Enough periods to amortise a node's start-up costs, such as new memory pages. Go gets fewer
+ * because its messages are slow.
  */
 const PERIODS = { go: 60, others: 600 } as const;
 /** The recorded node. It is not the first node, which others may join. */
-const HEARD = 1;
+const RECORDED_NODE = 1;
 
 /** One bench, in the form that src/gate/processes/child.ts takes. */
 export interface MessageBench {
@@ -78,7 +78,7 @@ export async function taped(
   const known = await loadProgram(file);
   const { state: _, ...program } = known.program!;
   const { module } = program;
-  if (isBundle(module)) throw new Error(`${file} is no WebAssembly module`);
+  if (isBundle(module)) throw new Error(`${file} is not a WebAssembly module`);
   const stop = { maxRounds: isGo(module) ? PERIODS.go : PERIODS.others };
   const scenario = await scenarioOf({ ...WORLD, stop, protocol: known.id });
   // Runs until the last period, at any coverage.
@@ -86,12 +86,12 @@ export async function taped(
   const settings = { ...scenario, stop: lasting, workers: 1, observe: false };
   const protocol = { ...settings.protocol, program };
   const { plan, memory } = prepareTrial(settings);
-  const tape = new Tape(HEARD);
+  const tape = new Tape(RECORDED_NODE);
   const engine = wasmBackend(compileWasm(), memory);
   const backend = withPrograms(engine, protocol, { plan, seed: SEED, memory }, tape);
   runInline({ settings, plan, backend, memory }, SEED, { reachable: Infinity });
   const { messages, sent } = tape;
-  if (messages === 0) throw new Error(`node ${HEARD} of ${NODES} gets no message`);
+  if (messages === 0) throw new Error(`node ${RECORDED_NODE} of ${NODES} received no messages`);
   const replay = new Replay(module, tape, {
     seed: SEED,
     settings: settings.parameters,
@@ -99,7 +99,9 @@ export async function taped(
   });
   replay.runTrial();
   if (replay.sent !== sent) {
-    throw new Error(`node ${HEARD} sends ${replay.sent} messages where it sent ${sent} before`);
+    throw new Error(
+      `node ${RECORDED_NODE} sent ${replay.sent} messages in the replay, but ${sent} in the recorded trial`,
+    );
   }
   return { replay, messages };
 }

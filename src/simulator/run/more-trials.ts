@@ -1,7 +1,7 @@
 /**
- * How many trials a run gets when the user names no number. Five give a rough interval, so a small scenario gets more.
- * Their cost is estimated from what the first trials counted, never from the clock, so a seed gives the same trials on
- * any machine, backend and number of workers.
+ * Chooses the number of trials when the user does not. Five give only a rough interval, so a small
+ * scenario gets more. Their cost is estimated from the counts of the first trials, never from
+ * elapsed time, so a seed gives the same trials on any machine, backend and number of workers.
  */
 import type { TrialRecord } from "../../records/run/record.js";
 import { sum } from "../../shared/statistics/sum.js";

@@ -1,4 +1,4 @@
-/** Number of trials that fit into a record which `hearsay report` can still read. */
+/** Limits the size of a record, so that `hearsay report` can still read it. */
 import { stepsPerRound } from "../engine/plan/plan.js";
 import { InputError } from "../../shared/errors.js";
 import { formatCount } from "../../shared/units.js";
@@ -53,7 +53,7 @@ export function checkRecordSize({
   if (each * trials <= NUMBERS_MAX) return;
   const fitting = Math.floor(NUMBERS_MAX / each);
   throw new InputError(
-    `a record holds ${formatCount(NUMBERS_MAX)} numbers, and ${trials} trials of ${stop.maxRounds} rounds have ` +
+    `a record holds at most ${formatCount(NUMBERS_MAX)} numbers, but ${trials} trials of ${stop.maxRounds} rounds produce ` +
       `${formatCount(each * trials)}: ` +
       `--trials ${fitting} fits`,
   );

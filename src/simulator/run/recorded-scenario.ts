@@ -1,4 +1,7 @@
-/** Makes a scenario from the `scenario` of a record. A record only describes its scenario, so not each can be run again. */
+/**
+ * Rebuilds a runnable scenario from a record. A record only describes its scenario, so this is not
+ * always possible.
+ */
 import type { ScenarioRecord } from "../../records/run/record.js";
 import { InputError } from "../../shared/errors.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -46,6 +49,6 @@ export async function scenarioFrom(
   ];
   if (lost.length === 0) return scenario;
   throw new InputError(
-    `the scenario of this record cannot be run again: it describes ${lost.join(", ")}, but not the settings behind that; pass the settings of its run`,
+    `the scenario of this record cannot be run again: it describes ${lost.join(", ")}, but not the underlying settings; pass the original settings instead`,
   );
 }

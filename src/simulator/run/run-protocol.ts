@@ -38,14 +38,17 @@ export async function runScenario(
   return runResolved(await scenarioFrom(scenario, networkFields, build), hooks);
 }
 
-/** To a program, an entry that is undefined is one that is left out. */
+/** Drops undefined entries, which callers expect to be treated as omitted. */
 function defined<T extends object>(entries: T | undefined): T {
   return Object.fromEntries(
     Object.entries(entries ?? {}).filter(([, value]) => value !== undefined),
   ) as T;
 }
 
-/** A record without the trials that failed would look like a result. A caller that listens for failures gets it. */
+/**
+ * Throws if a trial fails, because a partial record would look like a result. A caller that passes
+ * `onFailure` gets the partial record instead.
+ */
 async function runResolved(scenario: Scenario, hooks: RunHooks): Promise<RunRecord> {
   await addModuleFor(scenario);
   const causes: string[] = [];
@@ -82,7 +85,8 @@ async function checkedScenario(id: string, given: Partial<ScenarioSettings>): Pr
   );
   const { parseSettings, pathText } = await import("../scenario/schema.js");
   const { scenarios } = parseSettings({ ...settings, name: "run", protocol: id }, pathText);
-  // A scenario file needs a name that is fit for a file. Here it is optional, and any text.
+  // In a scenario file, the name must be a valid file name. Here it is optional, and may be any
+  // text.
   const { name: _, ...checked } = scenarios[0]!;
   return scenarioOf(settings.name === undefined ? checked : { ...checked, name: settings.name });
 }

@@ -83,7 +83,7 @@ export class TrialPool {
 
   async #runIn(slot: Slot, { scenario, trial }: WantedTrial, signal: AbortSignal | undefined) {
     signal?.throwIfAborted();
-    if (this.#isClosed) throw new Error("the trials are closed");
+    if (this.#isClosed) throw new Error("the trial pool is closed");
     if (slot.scenario !== scenario) {
       slot.executor = new TrialExecutor(scenario, this.#pool, { workers: this.#workers });
       slot.scenario = scenario;

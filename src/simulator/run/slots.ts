@@ -21,7 +21,9 @@ export class Slots<Slot> {
     this.#free = all.toReversed();
   }
 
-  /** @param order of the jobs that wait, the one with the lowest starts first, and of equal ones the earliest */
+  /**
+   * @param order the priority: waiting jobs start in ascending order, and ties in order of arrival
+   */
   async use<T>(job: (slot: Slot) => Promise<T>, order = 0): Promise<T> {
     const slot = await new Promise<Slot>((start) => {
       const before = this.#waiting.findLastIndex((other) => other.order <= order);
@@ -32,7 +34,7 @@ export class Slots<Slot> {
       return await job(slot);
     } finally {
       this.#free.push(slot);
-      // A job that follows from this one asks within this turn, and may have the lowest order.
+      // Wait one event loop turn, because a follow-up job may be queued with a lower order.
       setImmediate(() => this.#startNext());
     }
   }

@@ -1,6 +1,6 @@
 /**
- * The times at which the views of nodes changed. When one part of the views has too many, every second one is dropped.
- * So the few changes of a role stay beside the many of a counter.
+ * Records when the views of nodes changed. Each field is downsampled separately once it has too
+ * many changes, so that a busy counter does not crowd out the rare changes of a role.
  */
 
 export interface Change {
@@ -10,7 +10,7 @@ export interface Change {
   readonly part: string;
 }
 
-/** Of one part: enough to aim faults at, and little to send between threads. */
+/** The limit per field: enough to aim faults at, and cheap to send between threads. */
 const CHANGES_MAX = 200;
 const PARTS_MAX = 32;
 

@@ -1,6 +1,7 @@
 /**
- * Spaces the looks at a model's state. Reading a value by its name takes longer than to simulate a message. So a look
- * that read many values is followed by some steps without one. It counts values, not time, so a seed repeats it.
+ * Throttles inspections of a model's state. Reading a value by name is slower than simulating a
+ * message, so an inspection that read many values is followed by some steps without one. It counts
+ * values rather than time, to stay deterministic.
  */
 
 /** The mean number of values that a step may read. */
@@ -11,7 +12,7 @@ export class Pace {
   #reads = 0;
   #waited = 0;
 
-  /** @param stepsMax from one look to the next */
+  /** @param stepsMax the maximum number of steps from one inspection to the next */
   constructor(stepsMax: number) {
     this.#stepsMax = stepsMax;
   }
@@ -19,7 +20,8 @@ export class Pace {
   /** Call it once in each step. */
   isDue(): boolean {
     if (++this.#waited < Math.min(this.#stepsMax, this.#reads / READS_PER_STEP)) return false;
-    [this.#reads, this.#waited] = [0, 0];
+    this.#reads = 0;
+    this.#waited = 0;
     return true;
   }
 

@@ -1,13 +1,13 @@
 /**
- * Tells cheaply which parts of a node's state have changed. It runs after each turn, and only aims the faults of a hunt.
- * So it reads only a sample of a large state, and may miss a change.
+ * Detects cheaply which fields of a node's state have changed. It runs after every turn and is only
+ * used to aim a hunt's faults, so it samples a large state and may miss a change.
  */
 
-/** Fields of a state that are told apart. */
+/** The maximum number of fields that are hashed separately. */
 const PARTS_MAX = 16;
-/** Values that are read of one part. */
+/** The maximum number of values read per field. */
 const VALUES_MAX = 96;
-/** Of a list, its length and this many of its last items are read. */
+/** A list is hashed by its length and this many of its last items. */
 const ITEMS_MAX = 12;
 const DEPTH_MAX = 4;
 

@@ -14,7 +14,10 @@ const SPARE_BYTES_MAX = 2 ** 28;
 const WARM_MS = 2000;
 
 export class IdleThreads {
-  /** Spares change no result, but they make the time of a trial depend on the runs before it. */
+  /**
+   * Off by default: reusing threads changes no result, but makes a trial's time depend on earlier
+   * runs.
+   */
   keepsSpares = false;
   /** Threads whose trials all ended well and ran no program, by their number. */
   readonly #spares = new Map<number, Threads>();

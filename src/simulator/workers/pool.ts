@@ -1,6 +1,6 @@
 /**
- * The pool of threads: a thin wrapper over piscina. A trial over several workers is a group of tasks
- * that share its jobs, so the pool holds one thread per worker.
+ * The worker pool, built on piscina. A trial with several workers is a group of tasks that share
+ * one memory, so the pool holds one thread per worker.
  */
 import { Piscina } from "piscina";
 import { unlessAborted } from "../../shared/aborted.js";
@@ -58,7 +58,10 @@ export class WorkerPool {
   readonly threads: number;
   readonly #pool: Threads;
   readonly #setups = new WeakMap<WebAssembly.Memory, SharedSetup & { readonly id: number }>();
-  /** Trials that still run, that have failed, or that ran a program, and the end of the threads. Only with 0 are they passed on. */
+  /**
+   * Counts the reasons not to reuse the threads: trials that are running, failed or ran a program,
+   * and the shutdown of the threads. They are passed on only if this is 0.
+   */
   #unclean = 0;
   #isPassedOn = false;
 

@@ -1,14 +1,17 @@
-/** What to write in place of what steps cannot have. advice.test.ts follows each line, and compiles the result. */
-const CONSTANT = "use an enumeration of the model in place of a text";
+/**
+ * Suggested alternatives for constructs that steps do not support. advice.test.ts follows each
+ * suggestion and compiles the result.
+ */
+const CONSTANT = "use an enum from the model instead of a string";
 const FLAT = "declare the function outside of other functions, and call it by its name";
-const STATE = "declare a list, a set or a record in the model; scratch has them for one step";
+const STATE = "declare a list, a set or a record in the model; use scratch for temporary values";
 const TYPES = "declare it under types in the model";
 const LOOP = "use a loop with for … of";
 
 export const ONLY_CONSTANTS =
   "a variable outside functions must be a const: state is declared in the model";
 
-/** By the kind of a node. */
+/** By the kind of syntax node. */
 export const FOR_FORMS: Readonly<Record<string, string>> = {
   Text: CONSTANT,
   TemplateLiteral: CONSTANT,
@@ -19,12 +22,12 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   NewExpression: STATE,
   ClassDeclaration: STATE,
   ObjectExpression: "name each member, as in { term: m.term }",
-  Pattern: "give each variable a statement of its own",
+  Pattern: "declare each variable in its own statement",
   LoopPattern: "count the index yourself, as in for (let i = 0; i < list.length; i++)",
   ForInStatement: LOOP,
   SpreadElement: LOOP,
   LabeledStatement: "move the loops into a function, and leave it with return",
-  ThrowStatement: "declare a law under never, or count the case",
+  ThrowStatement: "declare an invariant under never, or count the case",
   EnumDeclaration: "declare it under enums in the model",
   TSTypeAliasDeclaration: TYPES,
   TSInterfaceDeclaration: TYPES,
@@ -47,12 +50,12 @@ export const FORM_NAMES: Readonly<Record<string, string>> = {
   TypeExport: "exports of types",
 };
 
-/** By a name that JavaScript has. */
+/** By the name of a JavaScript global. */
 export const FOR_NAMES: Readonly<Record<string, string>> = {
   undefined: "write null",
   console: "use a count or a gauge, or look at the nodes with --microscope",
-  Date: "now is the time, in ticks",
-  performance: "now is the time, in ticks",
+  Date: "use now, the current time in ticks",
+  performance: "use now, the current time in ticks",
   setTimeout: "declare a timer, and set it with node.later",
 };
 
@@ -66,7 +69,7 @@ export const FOR_MEMBERS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     ["push", "pop", "shift", "unshift", "insert", "remove", "removeAt"].map((name) => [
       name,
-      'only a list like "u32[<=8]" changes its length',
+      'only a list like "u32[<=8]" can change its length',
     ]),
   ),
 };
@@ -80,10 +83,10 @@ export function forTypes(
   const isNumber = (type: string): boolean => ["u32", "i32", "f64"].includes(type);
   if (given === "bool" && isNumber(wanted)) return "Number(x) is 1 or 0";
   if (wanted === "bool") return isNumber(given) ? "compare it with 0" : "compare it with null";
-  if (given === "f64") return "Math.floor makes a whole number";
+  if (given === "f64") return "use Math.floor to get an integer";
   if (given === "i32" && wanted === "u32") return "write `as u32` if it cannot be negative";
   if (!isNumber(given)) return undefined;
-  if (wanted === "Node") return "nodes[i] is the node with a number";
+  if (wanted === "Node") return "use nodes[i] to get a node by its id";
   return isEnumeration ? `write \`as ${wanted}\`` : undefined;
 }
 

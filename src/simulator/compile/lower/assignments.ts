@@ -1,4 +1,4 @@
-/** Assignments, `++` and `--`: as statements, and as values. */
+/** Lowers assignments, `++` and `--`, both as statements and as values. */
 import { compute } from "./arithmetic.js";
 import { checkedOwner, convert, everyOne, indexCode, shapeOf, valueOf, valuesOf } from "./frame.js";
 import type { Frame } from "./frame.js";
@@ -9,8 +9,8 @@ import { contains, type Ast } from "./syntax.js";
 import { assigned } from "./variables.js";
 import { literal } from "./whole.js";
 
-/** What can be assigned. */
-interface Place {
+/** The target of an assignment: a variable or a member. */
+interface AssignmentTarget {
   readonly old: Value;
   /** @param counts true: the value is the old one plus 1 */
   readonly write: (node: Ast, value: Value, counts?: boolean) => string;
@@ -45,7 +45,7 @@ function assign(frame: Frame, node: Ast, before: string[], isNeeded: boolean) {
   const isStep = node.kind !== "Assignment";
   if (/^(&&|\|\||\?\?)=/.test(node.sign))
     frame.file.fail(node, `${node.sign} must be a statement, without calls on its left; use if`);
-  const [given, place] = everyOne(frame, [0, 1], (side): Value | Place =>
+  const [given, place] = everyOne(frame, [0, 1], (side): Value | AssignmentTarget =>
     side === 1
       ? placeOf(
           frame,
@@ -56,11 +56,11 @@ function assign(frame: Frame, node: Ast, before: string[], isNeeded: boolean) {
       : isStep
         ? literal(1)
         : valueOf(frame, node.right),
-  ) as [Value, Place];
+  ) as [Value, AssignmentTarget];
   const isOld = isNeeded && node.kind === "UpdateAfter";
   const old = isOld ? hold(frame, node, place.old, before) : place.old;
   let value = node.sign === "=" ? given : compute(frame, node, node.sign.slice(0, -1), old, given);
-  // The next node is a node too.
+  // Incrementing a typed value, such as a Node, keeps its type.
   if (isStep && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
   const counts = node.sign === "++" && old.exact === undefined;
   if (isNeeded && !isOld) value = hold(frame, node, value, before);
@@ -85,7 +85,7 @@ function swap(frame: Frame, node: Ast): string {
 }
 
 /** @param waits true: other code runs before the value is written */
-function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): Place {
+function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): AssignmentTarget {
   const { file } = frame;
   const target = given.kind === "Assertion" && given.toType === null ? given.expression : given;
   if (target.kind.endsWith("Access"))
@@ -107,7 +107,12 @@ function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): Pl
   };
 }
 
-function memberPlace(frame: Frame, target: Ast, before: string[], waits: boolean): Place {
+function memberPlace(
+  frame: Frame,
+  target: Ast,
+  before: string[],
+  waits: boolean,
+): AssignmentTarget {
   const { file } = frame;
   const owner = checkedOwner(frame, target, valueOf(frame, target.expression));
   const member = memberOf(frame, target, owner);

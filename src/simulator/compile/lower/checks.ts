@@ -1,6 +1,7 @@
 /**
- * Adds the checks of checked steps, which only TypeScript can run. They call src/shared/kernels/step-checks.ts, and change
- * no result. In other steps each function here returns the code as it is.
+ * Adds runtime checks to the checked variant of steps, which runs only in TypeScript. The checks
+ * call src/shared/kernels/step-checks.ts and change no result. For unchecked steps, each function
+ * here returns the code unchanged.
  */
 import { NONE, contextWord } from "../vocabulary/shapes.js";
 import type { StepFile } from "./source.js";

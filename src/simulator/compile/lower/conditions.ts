@@ -1,4 +1,4 @@
-/** Conditions, and the operators that choose a value: `?:`, `&&`, `||`, `??` and `?.`. */
+/** Lowers conditions, and the operators that choose a value: `?:`, `&&`, `||`, `??` and `?.`. */
 import { NONE, withoutNull } from "../vocabulary/shapes.js";
 import {
   anyActs,
@@ -22,8 +22,8 @@ const bool = (code: string, ...from: Value[]): Value => ({
   acts: anyActs(...from),
 });
 
-/** true for a node, a link, a record and their like. Each counts as true, also node 0. */
-const isThing = (frame: Frame, type: string): boolean =>
+/** true for a node, link, record or similar. All of them are truthy, even node 0. */
+const isObjectLike = (frame: Frame, type: string): boolean =>
   shapeOf(frame, type) !== undefined && !isEnumeration(frame, type);
 
 function isPresent(frame: Frame, value: Value): Value {
@@ -35,8 +35,8 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
   if (type === "bool") return value;
   if (type === "null") return bool("false");
   if (type === "void" || shapeOf(frame, type)?.isScope === true)
-    frame.file.fail(node, `${frame.file.source(node)} is no condition`);
-  if (isThing(frame, type)) {
+    frame.file.fail(node, `${frame.file.source(node)} cannot be used as a condition`);
+  if (isObjectLike(frame, type)) {
     checkNullTest(frame, node, value);
     return isPresent(frame, value);
   }
@@ -47,7 +47,7 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
   return bool(`(${code} != 0)`, value);
 }
 
-/** An expression of which only the truth counts. */
+/** Lowers an expression that is only tested for truthiness. */
 export function condition(frame: Frame, node: Ast): Value {
   if (node.kind === "Logical" && node.sign !== "??") {
     const [a, b] = everyOne(frame, [node.left, node.right], (each) => condition(frame, each));
@@ -118,8 +118,8 @@ export function logical(frame: Frame, node: Ast): Value {
       `${frame.file.source(node)} is ${shownType(a.type)} or ${shownType(b.type)}; write !!(…) for a bool, or choose with ? :`,
     );
   if (a.type === "bool" || b.type === "bool") mixed();
-  if (isThing(frame, a.type)) checkNullTest(frame, left, a);
-  if (sign === "&&" && isThing(frame, a.type)) {
+  if (isObjectLike(frame, a.type)) checkNullTest(frame, left, a);
+  if (sign === "&&" && isObjectLike(frame, a.type)) {
     if (b.type === "f64" || b.type === "i32") mixed();
     return choose(frame, node, isPresent(frame, a), b, NULL);
   }

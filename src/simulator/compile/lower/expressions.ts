@@ -158,7 +158,7 @@ function named(frame: Frame, node: Ast, call?: Ast): Value {
   if (local !== undefined) {
     return call === undefined
       ? readLocal(frame, name, local)
-      : file.fail(node, `${name} is no function`);
+      : file.fail(node, `${name} is not a function`);
   }
   if (found !== undefined)
     return call === undefined ? constant(frame, node, found) : called(frame, call, found);
@@ -191,7 +191,7 @@ function use(frame: Frame, node: Ast, member: Member, self: Value, call: Ast | u
   if ((takes === undefined) !== (call === undefined)) {
     frame.file.fail(
       node,
-      `${frame.file.source(node)} ${call ? "is no function" : "must be called"}`,
+      `${frame.file.source(node)} ${call ? "is not a function" : "must be called"}`,
     );
   }
   if (call === undefined) {
@@ -252,14 +252,14 @@ function checkContext({ file, scopes }: Frame, call: Ast): void {
   if (call.args[0]?.text === "c" && !isVariable) return;
   file.fail(
     call,
-    `the first parameter c of ${call.expression.text} stands for the context; give it another name`,
+    `the first parameter c of ${call.expression.text} is reserved for the context; rename it`,
   );
 }
 
 function called(frame: Frame, call: Ast, found: Declaration): Value {
   const { file, node } = found;
   const name = call.expression.text;
-  if (node.kind !== "FunctionDeclaration") frame.file.fail(call, `${name} is no function`);
+  if (node.kind !== "FunctionDeclaration") frame.file.fail(call, `${name} is not a function`);
   const takes = node.parameters.map((each) => {
     const type = file.parameterType(each);
     const given = each.initializer;

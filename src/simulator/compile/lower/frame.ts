@@ -1,4 +1,7 @@
-/** What is known at a place in the steps: the variables, and which types go together. */
+/**
+ * The context in which steps are lowered (scopes, variables and errors), and the rules for type
+ * compatibility and conversion.
+ */
 import { NONE, withoutNull, type Shape, type Vocabulary } from "../vocabulary/shapes.js";
 import { forTypes } from "./advice.js";
 import { checkedNumber, placeCode, warned } from "./checks.js";
@@ -27,7 +30,7 @@ export interface Frame {
   readonly changed?: Ast;
   /** Within `a?.b`: the conditions under which it has a value. */
   readonly guards?: string[];
-  /** true: a constant stands for its value, and not for its name. */
+  /** true: constants are replaced by their values. */
   readonly inlines?: boolean;
   readonly guesses: Guesses;
   readonly errors: StepError[];
@@ -59,7 +62,7 @@ export function attempt<T>(frame: Frame, lower: () => T): T | undefined {
   return result instanceof StepError ? undefined : result;
 }
 
-/** Lowers all of a list, also after an error in one. */
+/** Lowers every item of a list, continuing after an error so that all errors are reported. */
 export function everyOne<A, B>(
   frame: Frame,
   list: readonly A[],
@@ -79,7 +82,7 @@ export function learn({ guesses }: Frame, guess: Guess, news: Partial<Guess>): v
   Object.assign(guess, news);
 }
 
-/** Notes the variables of which this code needs more than the low bits. */
+/** Marks the variables whose exact value this code needs, rather than only their low 32 bits. */
 export function demand(frame: Frame, code: string): void {
   for (const [, id] of code.matchAll(/\u00a7(\d+)\u00a7/g))
     learn(frame, frame.guesses.all[Number(id)]!, { isRead: true });
@@ -110,7 +113,10 @@ export function shapeOf({ words }: Frame, type: string): Shape | undefined {
     : undefined;
 }
 
-/** Whether a null is possible where none may be is left to tsc, which follows conditions. */
+/**
+ * Whether `given` is assignable to `wanted`. Null safety is left to tsc, which narrows types by
+ * control flow.
+ */
 export function fits(frame: Frame, given: string, wanted: string): boolean {
   if (given === "null") return wanted.endsWith("?");
   const from = withoutNull(given);
@@ -178,7 +184,7 @@ export function checkNullTest({ file }: Frame, node: Ast, { type, isEntry, local
   const never = `${file.source(node)} is never null`;
   if ((isEntry ?? local?.isEntry) === true)
     file.fail(node, `${never}, not even beyond the end of its list; test the length of the list`);
-  if (local?.guess?.mayLack === true) file.fail(node, `${never}; give it the first value null`);
+  if (local?.guess?.mayLack === true) file.fail(node, `${never}; initialise it to null`);
 }
 
 /** In checked steps: warns of a negative number that is stored without its sign. */
@@ -233,8 +239,8 @@ export function commonType(frame: Frame, node: Ast, a: string, b: string): strin
   const isNullable = [a, b].some((each) => each.endsWith("?") || each === "null");
   const isPlain = [a, b].some((each) => each === "f64" || each === "i32");
   if (type === undefined || (isNullable && isPlain)) {
-    const advice = isNullable && isPlain ? "; use a number for none, such as -1 or Infinity" : "";
-    frame.file.fail(node, `${shownType(a)} and ${shownType(b)} do not go together${advice}`);
+    const advice = isNullable && isPlain ? "; use a sentinel value, such as -1 or Infinity" : "";
+    frame.file.fail(node, `${shownType(a)} and ${shownType(b)} are incompatible${advice}`);
   }
   return isNullable ? `${withoutNull(type)}?` : type;
 }

@@ -1,4 +1,4 @@
-/** Functions: those of a file, and the callbacks of the methods of lists. */
+/** Lowers function declarations, and the callbacks passed to list methods. */
 import { condition } from "./conditions.js";
 import {
   attempt,
@@ -30,7 +30,7 @@ type Result = Pick<Local, "type" | "guess">;
 /** The result of a function whose type has an error. Its body is still searched for other errors. */
 const UNKNOWN: Result = { type: "" };
 
-/** true: the function is readable, and gets the context without naming it. */
+/** true for a function in readable steps that receives the context as an implicit parameter. */
 export function hidesContext({ file, node }: Declaration): boolean {
   const [first] = node.parameters;
   // Portable code may call it.
@@ -47,10 +47,7 @@ export function resultOf(frame: Frame, { file, node }: Declaration): Result {
     return { type: "void" };
   const guess = guessOf(frame, node);
   if (guess.state === "open")
-    file.fail(
-      node,
-      `${node.name.text} calls itself, so it needs the type of its result, such as ): u32 {`,
-    );
+    file.fail(node, `${node.name.text} is recursive, so it needs a return type, such as ): u32 {`);
   if (guess.state === undefined) inferResult(topOf(frame, file), node, guess);
   if (guess.type === undefined) throw guess.error!;
   return { type: guess.type, guess };
@@ -125,7 +122,7 @@ export function callback(frame: Frame, given: Ast, takes: readonly string[], res
   const { file } = frame;
   const node = asFunction(frame, given, takes.length);
   if (node.parameters.length > takes.length)
-    file.fail(node, `this callback has at most ${takes.length} parameters`);
+    file.fail(node, `this callback takes at most ${takes.length} parameters`);
   const own = takes.map((type, index) => {
     const each = node.parameters[index];
     const declared = each?.type ? file.typeOf(each.type) : type;
@@ -145,7 +142,7 @@ export function callback(frame: Frame, given: Ast, takes: readonly string[], res
     if (result === "bool") return condition(inner, value).code;
     const order = valueOf(inner, value);
     if (order.type === "bool")
-      file.fail(value, "a comparator returns a number, as in (a, b) => a - b");
+      file.fail(value, "a comparator must return a number, as in (a, b) => a - b");
     return convert(inner, value, order, result);
   };
   const body = bodyText(

@@ -1,4 +1,7 @@
-/** Writes the calls of the functions that steps have for the engine: a ping goes to `onPing`. */
+/**
+ * Generates the calls from the engine to the handlers in steps. For example, a ping is dispatched
+ * to `onPing`.
+ */
 import { dirname } from "node:path";
 import { meantName } from "../../../shared/check.js";
 import { capitalised } from "../../../shared/capital.js";
@@ -66,7 +69,10 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
   };
 }
 
-/** A function such as `onTrun` would never be called. A law or `onTurn` with other parameters would get wrong ones. */
+/**
+ * Rejects misspelt handlers such as `onTrun`, which would never be called, and an invariant or
+ * `onTurn` with the wrong parameters.
+ */
 export function checkHandlers(frame: Frame): void {
   const { file, words } = frame;
   const { measuredAs, plainRumor } = words.model;
@@ -82,7 +88,7 @@ export function checkHandlers(frame: Frame): void {
   )) {
     const name = node.name.text;
     if (/^on[A-Z]/.test(name) && !known.includes(name)) {
-      const text = `${name} handles no message and no timer of the model${meantName(name, known)}`;
+      const text = `${name} does not match any message or timer in the model${meantName(name, known)}`;
       attempt(frame, () => file.fail(node.name, text));
     }
   }
@@ -100,7 +106,8 @@ export function checkHandlers(frame: Frame): void {
 }
 
 /**
- * A hook with other parameters would get wrong ones. One beside the steps' own loop would never be called.
+ * Rejects a hook with the wrong parameters, or one that is never called because the steps have
+ * their own loop.
  * @param code the lowered steps
  */
 export function checkHooks(frame: Frame, code: string): void {
@@ -126,7 +133,7 @@ export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => b
   if (begin === "") return "";
   const onStart = file.find("onStart");
   if (onStart !== undefined && has("handleMessages"))
-    onStart.file.fail(onStart.node.name, "onStart is not possible with handleMessages");
+    onStart.file.fail(onStart.node.name, "onStart and handleMessages cannot be used together");
   return `export function ${START_NODE}(c$: u32, node: u32): void {${begin} }\n`;
 }
 

@@ -1,4 +1,7 @@
-/** The calls on lists that no template can express: those with a callback or with a literal, and the random choice. */
+/**
+ * Lowers the list calls that no template can express: those with a callback or an object literal,
+ * and the random pick.
+ */
 import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
 import { codeAs, everyOne, shapeOf, shownType, valueOf } from "./frame.js";
@@ -9,7 +12,7 @@ import { fill, getterOf } from "./members.js";
 import { after, hold, sequence } from "./order.js";
 import type { Ast } from "./syntax.js";
 
-/** `list.sort((a, b) => a - b)` and its like. */
+/** Lowers a call with a callback, such as `list.sort((a, b) => a - b)`. */
 export function withCallback(frame: Frame, call: Ast, { type, loop }: Member, self: Value): Value {
   if (call.args.length !== 1)
     frame.file.fail(call, `${frame.file.source(call.expression)} takes one function`);

@@ -1,4 +1,4 @@
-/** `Math` and `Number`, so that both backends compute the same. */
+/** Lowers `Math` and `Number`, so that both backends compute identical values. */
 import { meantName } from "../../../shared/check.js";
 import { isUnsigned, numberOf, numberType, power, signed } from "./arithmetic.js";
 import { checkedNumber, warned } from "./checks.js";
@@ -167,18 +167,18 @@ export function math(frame: Frame, node: Ast, name: string, call: Ast | undefine
   if (name === "Math.random")
     file.fail(
       node,
-      "Math.random would give other results in each run; node.random() is a random number from 0 to 1",
+      "Math.random is not reproducible; use node.random() for a random number from 0 to 1",
     );
   if (!Object.hasOwn(FUNCTIONS, name)) {
     const [owner, member] = name.split(".") as [string, string];
     const known = Object.keys({ ...FUNCTIONS, ...CONSTANTS }).flatMap((each) =>
       each.split(`${owner}.`).slice(1),
     );
-    // A function of JavaScript is not a misspelt other one.
+    // Suggest no spelling for a real JavaScript function that is merely unsupported.
     const meant = Object.hasOwn(owner === "Math" ? Math : Number, member)
       ? ""
       : meantName(member, known);
-    file.fail(node, `steps have no ${name}${meant || `; ${owner} has ${known.join(", ")}`}`);
+    file.fail(node, `steps do not support ${name}${meant || `; ${owner} has ${known.join(", ")}`}`);
   }
   const [count, rule] = FUNCTIONS[name]!;
   const { args } = call ?? file.fail(node, `${name} must be called`);

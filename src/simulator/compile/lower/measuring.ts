@@ -135,7 +135,7 @@ export function measureText(top: Frame): string {
   const own = frame.file.find("measure");
   own?.file.fail(
     own.node.name,
-    "a model with measuredAs has no function measure: use counts and gauges",
+    "a model with measuredAs cannot define measure(): use counts and gauges",
   );
   const [before, each, after] = offeredParts(frame, model.measuredAs);
   const [functions, begin] = startParts(frame, model);

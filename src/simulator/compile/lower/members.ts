@@ -22,7 +22,7 @@ export function memberOf(frame: Frame, node: Ast, self: Value): Member {
     known.push(...Object.keys(shape.members));
   }
   const owner = shownType(self.type).replace("typeof ", "");
-  if (name === INDEX) return frame.file.fail(node, `${owner} is no list`);
+  if (name === INDEX) return frame.file.fail(node, `${owner} is not a list`);
   const advice = shapeOf(frame, self.type)?.each === undefined ? "" : advised(FOR_MEMBERS, name);
   const isSet = known.includes("isEmpty") && known.includes("add");
   const hint =

@@ -1,4 +1,7 @@
-/** Keeps the order of side effects. A value that is needed later, or twice, waits in a variable of its function. */
+/**
+ * Preserves the order of side effects. A value that is needed later, or twice, is held in a
+ * temporary variable.
+ */
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import type { Ast } from "./syntax.js";

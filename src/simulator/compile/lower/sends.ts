@@ -1,4 +1,7 @@
-/** Sends and timers. Each becomes a call of a small function, which passes the message to the engine and writes its members. */
+/**
+ * Lowers sends and timers. Each becomes a call to a small generated function, which passes the
+ * message to the engine and writes its members.
+ */
 import { STARTED_AT } from "../../../protocols/model-layout.js";
 import {
   contextWord,
@@ -83,7 +86,7 @@ function checkOf(frame: Frame, call: Ast, { route, letter }: Sending) {
   return { code: "checkNeighbour$(c$, from, to, place$); ", place };
 }
 
-/** `node.send.kind(to, { members }, { options })` and its like. */
+/** Lowers a call such as `node.send.kind(to, { members }, { options })`. */
 export function send(
   frame: Frame,
   call: Ast,

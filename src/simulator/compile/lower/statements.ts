@@ -75,7 +75,7 @@ export function variables(frame: Frame, node: Ast): string {
     attempt(frame, () => declare(frame, each, node.text === "const")),
   );
   if (node.text !== "const" && node.text !== "let")
-    file.fail(node, `write let in place of ${node.text}`);
+    file.fail(node, `use let instead of ${node.text}`);
   return `${node.text} ${list.join(", ")}`;
 }
 
@@ -192,7 +192,7 @@ function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
   const { operand } = ifTrue.expression;
   const local = frame.scopes.findLast((scope) => scope.has(operand.text))?.get(operand.text);
   if (operand.kind !== "Identifier" || local?.type !== "u32" || local.isFixed) return false;
-  // The variable learns that it counts.
+  // Lower the increment once, so that type inference knows the variable is a counter.
   effect(frame, ifTrue.expression);
   return valueOf(frame, operand).exact === undefined;
 }
@@ -206,7 +206,7 @@ function conditionalCount(frame: Frame, node: Ast): string {
 function countedLoop(frame: Frame, node: Ast): string {
   const { initializer: from, incrementor: step } = node;
   if (from?.kind === "Variable" && from.text === "const")
-    frame.file.fail(from, "write let in place of const");
+    frame.file.fail(from, "use let instead of const");
   const head = [
     from && attempt(frame, () => (from.kind === "Variable" ? variables : effect)(frame, from)),
     (node.condition as Ast | null) && testOf(frame, node.condition),
@@ -224,7 +224,7 @@ function walk(frame: Frame, node: Ast): string {
     const each = shapeOf(frame, over.type)?.each;
     return [
       over,
-      each ?? frame.file.fail(node, `a loop cannot go over ${shownType(over.type)}`),
+      each ?? frame.file.fail(node, `cannot iterate over ${shownType(over.type)}`),
     ] as const;
   });
   if (head instanceof StepError)

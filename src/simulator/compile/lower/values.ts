@@ -1,18 +1,21 @@
-/** What the lowering knows of an expression and of a variable. */
+/** What the lowering knows about expressions and variables. */
 import type { StepError } from "./source.js";
 import type { Ast } from "./syntax.js";
 
 /** An infinite end also stands for NaN and -0. */
 export type Range = readonly [least: number, most: number];
 
-/** A lowered expression. Its code is a name, a call, or stands in brackets. */
+/** A lowered expression. Its code is a name, a call, or parenthesised. */
 export interface Value {
   readonly code: string;
   readonly type: string;
   /** true: it calls a function or assigns, so it must be evaluated once. */
   readonly acts?: boolean;
   readonly local?: Local;
-  /** Of a whole number that may not fit its type: code of its value as an f64. Use either this or `code`. */
+  /**
+   * For an integer that may overflow its type: code for its exact value as an f64. Emit either this
+   * or `code`, not both.
+   */
   readonly exact?: string;
   /** Default: that of its type. */
   readonly range?: Range;
@@ -22,15 +25,15 @@ export interface Value {
   readonly isEntry?: boolean;
   /** true: only a `!` or an `as` says that it is not null. */
   readonly wasNullable?: boolean;
-  /** Of `a / b`: both. */
+  /** For `a / b`: the two operands. */
   readonly quotient?: readonly [Value, Value];
 }
 export const NULL: Value = { code: "", type: "null" };
-/** What is known of a variable, or of the result of a function, that has no declared type. */
+/** The inferred type and range of a variable or function result that has no declared type. */
 export interface Guess {
   readonly id: number;
   type?: string;
-  /** true: it has no first value. */
+  /** true: it has no initial value. */
   mayLack?: boolean;
   /** true: it began as null, and got another value, which may have been refused. */
   isTried?: boolean;
@@ -44,9 +47,9 @@ export interface Guess {
   clamps?: boolean;
   /** true: more than its low bits is needed. */
   isRead?: boolean;
-  /** Of a function: how far its result is known. */
+  /** For a function: whether its result is still being inferred. */
   state?: "open" | "known";
-  /** Of a function: the first error in its body. */
+  /** For a function: the first error in its body. */
   error?: StepError | undefined;
 }
 export interface Guesses {

@@ -1,6 +1,7 @@
 /**
- * Variables. One without a declared type must hold all that is assigned to it, also further down. So a function is lowered
- * again until nothing new is learnt about its variables.
+ * Lowers variables and infers their types. A variable without a declared type must hold every value
+ * assigned to it, including later ones, so a function is lowered repeatedly until the inferred
+ * types stop changing.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
 import { commonType, convert, demand, fits, learn, outcome, shapeOf, valueOf } from "./frame.js";
@@ -12,7 +13,10 @@ import { contains, type Ast } from "./syntax.js";
 import { bitsOf, floatOf, fromFloat, limitsOf, rangeOf, wordOf } from "./whole.js";
 import type { Range } from "./values.js";
 
-/** No step counts this far with `++`. The largest values of variables are rounded up to it, so that learning ends soon. */
+/**
+ * No step counts this far with `++`. Upper bounds are rounded up to a multiple of it, so that
+ * inference converges quickly.
+ */
 const COUNTED = 2 ** 29;
 
 export function newLocal(type: string, isFixed: boolean): Local {
@@ -185,7 +189,7 @@ function inferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean
   const name = node.name.text;
   const guess = guessOf(frame, node);
   if (value === null) guess.mayLack = true;
-  // Nothing has read the variable in this pass, so what is learnt here needs no other.
+  // Nothing has read the variable in this pass, so what is inferred here needs no further pass.
   const { version } = frame.guesses;
   const code = value && stored(frame, node.initializer!, guess, value);
   frame.guesses.version = version;

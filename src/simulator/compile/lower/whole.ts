@@ -1,6 +1,7 @@
 /**
- * Whole numbers. Each has code for its low 32 bits, which is all that a store or an index needs. Where its range shows
- * that the value of JavaScript may be another, such as for `a - b`, it also has code for that value, as an f64.
+ * How the lowering represents integers. Each has code for its low 32 bits, which is all that a
+ * store or an index needs. If its range shows that JavaScript's value may differ, as for `a - b`,
+ * it also has code for that exact value as an f64.
  */
 import { portableType } from "../vocabulary/shapes.js";
 import type { Range, Value } from "./values.js";
@@ -12,7 +13,7 @@ interface Frame {
 }
 
 export const ANY: Range = [-Infinity, Infinity];
-/** A node, or the length of a list. */
+/** The range of a node id or a list length, which fits both u32 and i32. */
 export const SMALL: Range = [0, 2 ** 31 - 1];
 
 export const limitsOf = (type: string): Range =>
@@ -24,7 +25,7 @@ export function rangeOf({ range, type }: Value): Range {
   return range ?? (type === "f64" ? ANY : type === "Node" ? SMALL : limitsOf(type));
 }
 
-/** The number that a value always is. */
+/** The value of a constant expression; otherwise undefined. */
 export function constantOf({ range, acts }: Value): number | undefined {
   return range !== undefined && range[0] === range[1] && acts !== true ? range[0] : undefined;
 }
@@ -40,7 +41,7 @@ export function literal(number: number, isFloat = false): Value {
     : { code: `(${number} as u32)`, type: "u32", range };
 }
 
-/** The value of JavaScript, as an f64. */
+/** Code for the value that JavaScript would compute, as an f64. */
 export function floatOf(frame: Frame, { code, type, exact }: Value): string {
   if (exact !== undefined || type === "f64") return exact ?? code;
   const digits = /^\((\d+) as u32\)$/.exec(code)?.[1];
@@ -61,14 +62,14 @@ export function bitsOf(value: Value, type: string): string {
   return value.type === "i32" ? value.code : `((${wordOf(value)} as i32) | 0)`;
 }
 
-/** A result. It keeps `exact` only if it needs it. */
+/** Finishes an integer result. It keeps `exact` only if the value may overflow its type. */
 export function whole(frame: Frame, value: Value & { exact: string; range: Range }): Value {
   const { code, type, range, acts = false } = value;
   if (frame.file.wraps) return { code, type, acts };
   return isWithin(range, limitsOf(type)) ? { code, type, range, acts } : value;
 }
 
-/** A whole number of which only the f64 is at hand. */
+/** An integer that is available only as an f64. */
 export function fromFloat(exact: string, type: string, range: Range, isClamped = false) {
   const code = isClamped ? `$floor_f64(${exact})` : bitsOf({ code: exact, type: "f64" }, type);
   return { code, type, exact, range, isClamped };
@@ -86,7 +87,7 @@ export const NUMBER_FUNCTIONS = {
   const low = Math.trunc(x) - Math.floor(Math.trunc(x) / 4294967296.0) * 4294967296.0;
   return low >= 0.0 ? $toU32(low) : 0;
 }`,
-  // WebAssembly stops at a whole division by 0, and has no remainder of floats.
+  // WebAssembly traps on integer division by 0, and has no float remainder.
   quotient$: "function quotient$(a: u32, b: u32): u32 { return b == 0 ? 0 : $div32(a, b); }",
   remainder$: "function remainder$(a: u32, b: u32): u32 { return b == 0 ? 0 : (a % b) >>> 0; }",
   modulo$: `function modulo$(a: f64, b: f64): f64 {

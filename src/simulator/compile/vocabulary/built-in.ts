@@ -180,13 +180,15 @@ export function builtInGlobals(): Record<string, Member> {
   };
 }
 
-/** These members would read or write the memory of something else. */
+/**
+ * Rejects the members that this model has no memory for. They would read or write unrelated memory.
+ */
 export function refuseMissing(node: Shape, isRumor: boolean, hasLinks: boolean): void {
   const refuse = (names: string, refusal: string): void => {
     for (const name of names.split(" ")) node.members[name] = { ...node.members[name]!, refusal };
   };
   if (!isRumor)
     refuse("isInformed wasInformed informedFor hops inform", 'needs measuredAs: "rumor"');
-  if (hasLinks) refuse("choosePeers gossip", "is not possible with link: choose among node.links");
-  else refuse("links dialled callers", "needs link in the model; node.neighbours does not");
+  if (hasLinks) refuse("choosePeers gossip", "cannot be used with link: choose among node.links");
+  else refuse("links dialled callers", "needs link in the model; without it, use node.neighbours");
 }

@@ -1,4 +1,7 @@
-/** Messages and timers: their types, and the methods that send them. */
+/**
+ * Adds "letters" (messages and timers) to the vocabulary: their types, and the methods that send
+ * them.
+ */
 import { HEADER_WORDS, STARTED_AT, type Layout } from "../../../protocols/model-layout.js";
 import {
   hasLength,
@@ -83,7 +86,8 @@ function checkLetter({ letters }: Draft, { name, kind, members }: Letter): void 
     throw new Error(`the number of ${name} must be from 1 to ${KIND_MAX}, got ${kind}`);
   }
   const taken = ["from", "to", "kind", "reply", "isOwn"].find((key) => Object.hasOwn(members, key));
-  if (taken !== undefined) throw new Error(`${name}.${taken}: every message has this name already`);
+  if (taken !== undefined)
+    throw new Error(`${name}.${taken}: every message already has a member with this name`);
 }
 
 function addSending(draft: Draft, letter: Letter, shape: string, transport: Transport): void {

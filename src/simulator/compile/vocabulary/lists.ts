@@ -1,6 +1,6 @@
 /**
- * The methods of lists. A bounded list is a word with its length, and then its entries. Those beyond its length are
- * zeros, so equal lists have equal bytes.
+ * Generates the methods of lists. A bounded list is stored as a length word followed by its
+ * entries. Unused entries are zero, so equal lists have equal bytes.
  */
 import { NONE, PLACE, method, portableType, withoutNull } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
@@ -15,7 +15,7 @@ export interface ListCode {
   /** The address of its first entry. */
   readonly start: string;
   readonly length: string;
-  /** Only of a bounded list. */
+  /** Set only for a bounded list. */
   readonly capacity: string | undefined;
 }
 

@@ -33,7 +33,9 @@ export interface Member {
     readonly result: string;
     readonly body: string;
   };
-  /** Of `push`: adds an entry of zeros, and gives its address, or 0. */
+  /**
+   * For `push`: code that appends a zeroed entry and returns its address, or 0 if the list is full.
+   */
   readonly grows?: string;
   /** true: it is `node.pick`, and `get` draws the index. */
   readonly picks?: boolean;
@@ -80,7 +82,7 @@ export interface Shape {
 export interface Vocabulary {
   readonly model: Model;
   readonly shapes: Record<string, Shape>;
-  /** Laws that the steps must have a function for. */
+  /** The `never` invariants, for each of which the steps must have a function. */
   readonly laws: readonly string[];
   /** true: the declaration has `always`, which reads the state of all nodes. */
   readonly hasInvariants: boolean;
@@ -88,7 +90,10 @@ export interface Vocabulary {
   readonly aliases: Record<string, string>;
   /** The values and functions of model.ts. */
   readonly globals: Record<string, Member>;
-  /** Messages and timers, each with the name of its type. A timer `m` has code for the start of its node that set it. */
+  /**
+   * Messages and timers, each with the name of its type. For a timer `m`, `startedAt` is code that
+   * reads when the node that set it had started.
+   */
   readonly letters: (Layout["letters"][number] & {
     readonly shape: string;
     readonly startedAt: string | undefined;

@@ -1,4 +1,7 @@
-/** The declared state as members of nodes, groups, links, shards and the world. */
+/**
+ * Adds the declared state to the vocabulary, as members of nodes, groups, links, shards and the
+ * world.
+ */
 import { isBit } from "../../../protocols/model-entries.js";
 import type { Column } from "../../../protocols/model-layout.js";
 import type { NumberType, RecordType } from "../../../protocols/model-types.js";

@@ -1,4 +1,4 @@
-/** Makes the table of types for the steps of a protocol or a family. */
+/** Builds the vocabulary of a protocol or family: the types and members that its steps can use. */
 import { SIZES_MAX } from "../../../../assembly/runtime/layout/context.js";
 import { checkModel } from "../../../protocols/model-check.js";
 import { layoutOf } from "../../../protocols/model-layout.js";
@@ -45,7 +45,7 @@ function draftOf(declaration: Declaration): Draft {
   const layout = layoutOf(model, Object.keys(declaration.parameters));
   if (layout.table.length > SIZES_MAX) {
     throw new Error(
-      `it needs ${layout.table.length} sizes and offsets, at most ${SIZES_MAX} are possible`,
+      `it needs ${layout.table.length} sizes and offsets, but the limit is ${SIZES_MAX}`,
     );
   }
   const { Field = [], Parameter = [], Cell = [] } = declaredNames(declaration);

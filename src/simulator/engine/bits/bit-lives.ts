@@ -1,6 +1,7 @@
 /**
- * The surroundings of a round on the bit path. A round has three moments: calls leave, calls arrive, answers arrive. Each
- * moment has a context, and a bit field of the nodes that are up. See assembly/runtime/rumor/bit-calls.ts.
+ * Tracks which nodes are up during a round on the bit path. A round has three moments: calls leave,
+ * calls arrive, and answers arrive. Each moment has its own context and bit field of live nodes.
+ * See assembly/runtime/rumor/bit-calls.ts.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -108,7 +109,7 @@ export class BitLives {
     for (const [word, value] of values) words[context / 4 + word] = value;
   }
 
-  /** One of several bit fields that lie in a row. */
+  /** One of several consecutive bit fields. */
   #field(name: string, index: number): Uint32Array {
     const first = this.#run.at(name) / 4 + index * this.#length;
     return this.#run.words.subarray(first, first + this.#length);

@@ -1,6 +1,7 @@
 /**
- * When the bits of the awake nodes are written, and when nodes lose their state; see assembly/runtime/nodes/awake.ts. An outage
- * of consecutive ids costs time only for its own nodes, so a rolling restart may have any number of batches.
+ * Decides when to update the bits of awake nodes, and when nodes lose their state; see
+ * assembly/runtime/nodes/awake.ts. An outage of consecutive ids costs time only for its own nodes,
+ * so a rolling restart may have any number of batches.
  */
 import { END, FIRST } from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -12,8 +13,8 @@ import { has } from "./effects.js";
 type Ids = Readonly<Record<"first" | "end", number>>;
 
 /**
- * Keeps the marks of each shard true. A thread does not see when another has marked a whole shard, and then marks it
- * again. That changes no result.
+ * Keeps the awake bits of each shard up to date. A thread may mark a shard that another thread has
+ * already marked, which is harmless.
  */
 export class AwakeMarks {
   readonly #run: TrialRun;
@@ -32,7 +33,7 @@ export class AwakeMarks {
   }
 
   /**
-   * Call it when the context has the surroundings of the tick.
+   * Call it once the active faults of the tick are in the context.
    * @param mayChange false: no outage begins or ends now
    */
   update(shard: number, tick: number, mayChange: boolean): void {

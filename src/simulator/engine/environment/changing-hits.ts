@@ -1,8 +1,11 @@
 /**
- * Outages whose nodes are marked during a trial: those of a role, and those that take turns in a long rolling restart.
- * A trial of one shard marks them in the tick in which they begin. With more shards thread 0 marks them before the
- * stretch of that tick, so a role is read less than one shortest latency earlier. For connections that hold messages, the
- * span of each crash is written for its nodes at the same time.
+ * Marks the nodes of outages that are resolved during a trial: outages of a role, and the batches
+ * of a long rolling restart.
+ *
+ * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0
+ * marks them before the stretch that contains that tick, so a role is read early by less than the
+ * shortest latency. If connections hold messages, each crashed node's downtime is recorded at the
+ * same time.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Protocol } from "../../../protocols/protocol.js";

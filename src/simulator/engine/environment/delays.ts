@@ -103,7 +103,10 @@ function tableOf(
   return table;
 }
 
-/** One by one, which is 28 times as fast as Uint16Array.from (measured): there may be many millions. */
+/**
+ * A plain loop is 28 times as fast as Uint16Array.from (measured), and there may be millions of
+ * values.
+ */
 function inTicks(values: Float32Array | Float64Array, ticks: (ms: number) => number): Uint16Array {
   const table = new Uint16Array(values.length);
   for (let at = 0; at < values.length; at++) table[at] = ticks(values[at]!);

@@ -5,13 +5,16 @@ import type { Duration, Outage } from "../../network/network.js";
 import { EFFECTS, type Effect } from "../../settings/faults.js";
 
 interface Applied {
-  /** The word of the context that has a bit for each such outage while it lasts. The runtime's rule reads it. null: the host has the rule. */
+  /**
+   * The context word with a bit for each active outage of this effect, which the runtime reads.
+   * null if the host applies the effect.
+   */
   readonly activeWord: number | null;
   /** The outage's entry in the table at OUTAGE_AMOUNTS_AT, a u32. */
   readonly amount: ((outage: Outage, ticksOf: (time: Duration) => number) => number) | null;
   /** true: the amount is the ticks that each end of a message adds to its delay. */
   readonly delaysByAmount: boolean;
-  /** The fast paths that have the rule too. A trial with this effect does not take the others. */
+  /** The fast paths that implement the effect. A trial with this effect cannot use the others. */
   readonly paths: { readonly bits: boolean; readonly batches: boolean };
 }
 
@@ -23,7 +26,10 @@ const OF_LINKS: Applied = {
   paths: { bits: false, batches: true },
 };
 
-/** The host of programs has the rule, and reads the amount from the plan. See src/simulator/programs/faults.ts. */
+/**
+ * The program host applies these effects, and reads the amount from the plan. See
+ * src/simulator/programs/faults.ts.
+ */
 const OF_HOST: Applied = {
   activeWord: null,
   amount: null,

@@ -1,4 +1,7 @@
-/** Loss and duplicates that last for a span. They act on all links, so they only change the thresholds in a worker's context. */
+/**
+ * Temporary loss and duplication faults. They affect all links, so they only change the thresholds
+ * in a worker's context.
+ */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Network } from "../../network/network.js";
 import type { PlannedOutage } from "./planned-faults.js";
@@ -39,8 +42,8 @@ export function unackedBelow(lossBelow: number): number {
   return Math.min(Math.round(lossBelow * (2 - lossBelow / WORDS)), WORDS - 1);
 }
 
-/** The part of a trial's plan that holds outside the spans. */
-interface Usual {
+/** The part of a trial's plan that applies while no such fault is active. */
+interface BaselinePlan {
   readonly lossBelow: number;
   readonly environment: {
     readonly duplicateBelow: number;
@@ -54,7 +57,7 @@ interface Usual {
  * @param lasting the outages that last, each with the tick of its end
  */
 export function writeRatios(
-  { lossBelow, environment }: Usual,
+  { lossBelow, environment }: BaselinePlan,
   words: Uint32Array,
   lasting: readonly (readonly [PlannedOutage, until: number])[],
 ): void {

@@ -32,7 +32,7 @@ export function pickOrigin(network: Network, seed: number): Origin {
     sampleOrigin(network, seed, (outage) => has(outage, "stopsNodes"));
   if (found !== undefined) return found;
   throw new InputError(
-    "environment must leave nodes up at the start, so that one can start the rumor; got none",
+    "environment must leave at least one node up at the start, to originate the rumor",
   );
 }
 

@@ -1,4 +1,7 @@
-/** Which nodes an outage hits: a pure function of the seed, for the memory and for the origin. */
+/**
+ * Chooses the nodes that an outage hits. It is a pure function of the seed, so the trial's memory
+ * and the choice of origin agree.
+ */
 import { mulHigh } from "../../../shared/kernels/memory.js";
 import { threefry } from "../../../shared/kernels/random.js";
 import type { Outage } from "../../network/network.js";
@@ -7,7 +10,7 @@ import type { ZoneSizes } from "../../network/zones.js";
 /** Random stream of outages; the low byte numbers the outage. */
 export const OUTAGE_STREAM = 0xe8000000;
 
-export interface Place {
+export interface ClusterShape {
   readonly nodes: number;
   readonly zones: ZoneSizes;
 }
@@ -17,20 +20,20 @@ export interface Place {
  * least one), and each set is equally likely (Knuth, The Art of Computer Programming 2, algorithm 3.4.2 S).
  */
 export function eachHit(
-  place: Place,
+  cluster: ClusterShape,
   who: Outage["nodes"],
   index: number,
   seed: number,
   hit: (node: number) => void,
 ): void {
-  const { nodes } = place;
+  const { nodes } = cluster;
   // Who has a role is known only when the outage begins; see changing-hits.ts.
   if (who.kind === "role") return;
   if (who.kind === "range") {
     for (let node = who.first; node < who.end; node++) hit(node);
     return;
   }
-  const starts = unitStarts(place, who.of);
+  const starts = unitStarts(cluster, who.of);
   const units = starts?.length ?? nodes;
   let wanted = Math.max(Math.ceil(who.share), Math.round(who.share * units));
   for (let unit = 0; unit < units && wanted > 0; unit++) {
@@ -43,7 +46,10 @@ export function eachHit(
 }
 
 /** First node of each rack or data centre; undefined where every node is a unit. */
-function unitStarts({ nodes, zones }: Place, of: "nodes" | "racks" | "dcs"): number[] | undefined {
+function unitStarts(
+  { nodes, zones }: ClusterShape,
+  of: "nodes" | "racks" | "dcs",
+): number[] | undefined {
   if (of === "nodes") return undefined;
   const { dc, rack } = zones;
   const starts: number[] = [];

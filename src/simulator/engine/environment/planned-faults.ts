@@ -26,7 +26,10 @@ export interface PlannedOutage
   readonly amount?: number;
   /** With `every`: from this tick on it does not begin again. */
   readonly ends?: number;
-  /** It serves a rolling restart of `nodes` in `batches`: first batch `first`, then every `step`-th one. */
+  /**
+   * Set for an outage that runs part of a rolling restart: batch `first` of `batches`, and every
+   * `step`-th one after it.
+   */
   readonly turns?: {
     readonly batches: number;
     readonly first: number;

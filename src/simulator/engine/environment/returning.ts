@@ -1,6 +1,6 @@
 /**
- * Counts the nodes that an outage keeps down for a while. They belong to the nodes that news must reach, as paused
- * nodes do. Otherwise "all know" would hold while some have yet to return and learn.
+ * Counts the nodes that are temporarily down. Like paused nodes, they count towards coverage.
+ * Otherwise "all know" would be true while some nodes have yet to return and learn the rumor.
  */
 import { popcount } from "../../../shared/kernels/memory.js";
 import { paddedBytes } from "../bits/bit-plan.js";
@@ -11,13 +11,16 @@ import type { PlannedOutage } from "./planned-faults.js";
 
 export interface Returning {
   readonly nodes: number;
-  /** Those of them that have kept the rumor. Only a model of one rumor tells this of a node that is down. */
+  /**
+   * Those that still have the rumor. Only single-rumor models can tell this for a node that is
+   * down.
+   */
   readonly informed: number;
 }
 
 export const NONE_RETURNING: Returning = { nodes: 0, informed: 0 };
 
-/** false too for an outage that begins again as it ends, forever. */
+/** Whether crashed nodes come back. false for an outage that repeats forever without a gap. */
 function hasEnd(outage: PlannedOutage): boolean {
   const { from, until, every, ends } = outage;
   const isUnbroken = every > 0 && every <= until - from && ends === undefined;
@@ -54,18 +57,18 @@ export class ReturningNodes {
     this.#until = nextChange(environment, tick);
     const isDown = (outage: PlannedOutage): boolean =>
       has(outage, "endsProcess") && ticksLeft(outage, tick) > 0;
-    const passing = maskOf(environment.outages, (outage) => isDown(outage) && hasEnd(outage));
-    const lasting = maskOf(environment.outages, isDown) & ~passing;
-    this.#counted = passing === 0 ? NONE_RETURNING : this.#scan(passing, lasting);
+    const temporary = maskOf(environment.outages, (outage) => isDown(outage) && hasEnd(outage));
+    const permanent = maskOf(environment.outages, isDown) & ~temporary;
+    this.#counted = temporary === 0 ? NONE_RETURNING : this.#scan(temporary, permanent);
     return this.#counted;
   }
 
-  #scan(passing: number, lasting: number): Returning {
+  #scan(temporary: number, permanent: number): Returning {
     const { nodes, fields, protocolFields } = this.#plan;
     const informedAt = protocolFields[0] === "informed" ? fields["informed"]!.at / 4 : undefined;
     const counted = { nodes: 0, informed: 0 };
     for (let word = 0; 32 * word < nodes; word++) {
-      const returning = this.#hitBy(passing, word) & ~this.#hitBy(lasting, word);
+      const returning = this.#hitBy(temporary, word) & ~this.#hitBy(permanent, word);
       counted.nodes += popcount(returning);
       if (informedAt !== undefined)
         counted.informed += popcount(returning & this.#words[informedAt + word]!);

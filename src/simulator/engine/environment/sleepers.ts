@@ -1,6 +1,6 @@
 /**
- * Nodes that are down or paused, and may act when they return. A silence of the other nodes proves nothing about them.
- * Only the methods `note…` change state.
+ * Tracks "sleepers": nodes that are down or paused, and may act when they return. A trial cannot
+ * end just because the other nodes are silent. Only the `note…` methods change state.
  */
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialRun } from "../trial-run.js";
@@ -8,12 +8,12 @@ import { has } from "./effects.js";
 import { NEVER, ticksLeft } from "./environment.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
-/** A connection tries again after at most as long as a cut has lasted, and this much more. */
+/** After a partition, a connection retries within the length of the partition plus this margin. */
 const RESEND_MS = 1000;
 /**
- * A turn at a random time finds a node awake with the share of time that it is awake. `turnTicks` has at least two
- * periods, so after this many of them, counted in time awake, a node is left without a turn with a chance of e^-16.
- * That is the one in ten million which ending.ts accepts for a Poisson wait.
+ * A randomly timed turn may fall while its node sleeps. `turnTicks` is at least two periods, so
+ * after this many times `turnTicks` of awake time, the probability that a node has had no turn is
+ * e^-16. That is the one in ten million that ending.ts accepts for a Poisson wait.
  */
 const RANDOM_TURNS = 8;
 
@@ -49,7 +49,7 @@ export class Sleepers {
     this.#repeated = stopping.filter(repeatsForever);
   }
 
-  /** true while an outage lasts that comes to an end. */
+  /** true while a temporary outage is active. */
   areAway(tick: number): boolean {
     for (const outage of this.#passing) if (ticksLeft(outage, tick) > 0) return true;
     return false;
@@ -62,7 +62,7 @@ export class Sleepers {
     );
   }
 
-  /** true while a cut that ends may still keep messages of connections back. */
+  /** true while a temporary partition may still delay messages on connections. */
   mayHoldMessages(tick: number): boolean {
     const { environment, clock } = this.#run.task.plan;
     const resendTicks = clock.kind === "event" ? RESEND_MS / clock.tickMs : 0;
@@ -86,7 +86,10 @@ export class Sleepers {
     this.#unseen = undefined;
   }
 
-  /** Call it before `areIdle`, after each further step of a silence. It notes the nodes that churn has let have a turn. */
+  /**
+   * Call it before `areIdle`, after each silent step. Under churn, it records which nodes stay up
+   * long enough for a turn.
+   */
   noteSilentStep(tick: number): void {
     const { churn, churnForgets } = this.#run.task.plan.environment;
     if (churn === 0 || churnForgets) return;

@@ -1,4 +1,7 @@
-/** What loss and cuts do to connections; the rules are in resends.ts, stalls.ts and breaks.ts of assembly/runtime/network. */
+/**
+ * Plans how loss and partitions affect connections. The rules are in resends.ts, stalls.ts and
+ * breaks.ts of assembly/runtime/network.
+ */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { PACKET } from "../../../../assembly/runtime/layout/message.js";
 import {
@@ -52,7 +55,7 @@ export function planResends({ protocol, parameters, network, clock }: TrialSetti
   };
 }
 
-/** Plain numbers: a plan crosses threads. */
+/** Plain data, because a plan is sent between threads. */
 export interface BreakPlan {
   readonly ticks: number;
   /** The kind of the timer that reports a break; 0 = none. */

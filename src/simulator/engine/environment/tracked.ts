@@ -1,7 +1,7 @@
 /**
- * Which nodes a failure detector's model tracks, and how many nodes each of them stands for. They are spread evenly
- * over the ids. Where outages or partitions hit nodes, a table names them anew for each trial: every group that is hit
- * has tracked nodes, and these stand for their own group alone.
+ * Chooses the nodes that a failure detector model tracks, and how many nodes each one represents.
+ * By default they are spread evenly over the ids. With outages or partitions, each trial builds a
+ * table instead: every affected group gets tracked nodes, which represent only that group.
  */
 import type { Outage } from "../../network/network.js";
 

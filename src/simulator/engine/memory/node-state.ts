@@ -1,4 +1,4 @@
-/** The memory of a trial as a declaration reads it: for `knows` and for `roles`. */
+/** Gives a protocol's `knows` and `roles` functions access to node state in a trial's memory. */
 import type { Model } from "../../../protocols/model.js";
 import { NULL, memberNames, readMembers } from "../../../protocols/model-values.js";
 import type { MemberPath, NodeState, Protocol } from "../../../protocols/protocol.js";
@@ -32,7 +32,7 @@ export function readersOf(
   const stored = (name: string, path: MemberPath): ArrayLike<number> => {
     if (!protocolFields.includes(name)) {
       const hint = meantName(name, [...(model ? memberNames(model) : []), ...protocolFields]);
-      throw new Error(`names no state of a node${hint}`);
+      throw new Error(`is not part of a node's state${hint}`);
     }
     if (path.length > 0) throw new Error("names a field, which has no members");
     const { type, count } = fields[name]!;
@@ -45,7 +45,7 @@ export function readersOf(
     try {
       const numbers = typed?.(name, path) ?? stored(name, path);
       if (reader === "member" && numbers.length > 1)
-        throw new Error("names several numbers; use row");
+        throw new Error("refers to several numbers; use row");
       return numbers;
     } catch (error) {
       const call = `${reader}(${JSON.stringify([name, ...path]).slice(1, -1)})`;

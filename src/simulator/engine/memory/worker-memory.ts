@@ -6,7 +6,7 @@ import { field } from "../../../protocols/shared/fields.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { messageSize } from "./posts.js";
 
-/** The parts of two workers do not share a line of the cache. */
+/** Padding, so that two workers never share a cache line. */
 const LINE_BYTES = 64;
 
 export function workerFields(settings: TrialSettings, asked: ProtocolSettings): FieldSpec[] {

@@ -5,8 +5,9 @@ import { isCalm, suitsBits, type EnvironmentPlan } from "../environment/environm
 export type Path = "bits" | "contacts" | "mailbox";
 
 /**
- * Whole blocks of nodes run uniform calls: in rounds by the bit kernels, on an event clock by
- * assembly/runtime/rumor/contacts.ts. This is possible only when no figure needs the sender of a copy or the load of a node.
+ * Uniform calls can run for whole blocks of nodes at once: with the bit kernels on a round clock,
+ * and with assembly/runtime/rumor/contacts.ts on an event clock. This is possible only when no
+ * measure needs the sender of a message or the load of a node.
  */
 export function pathOf(
   settings: TrialSettings,

@@ -1,6 +1,6 @@
 /**
- * Which settings make a trial too large for memory: each is changed alone, and named if the trial then fits.
- * Arithmetic only, as the plan is.
+ * Suggests remedies for a trial that does not fit into memory. It changes one setting at a time,
+ * and lists those that make the trial fit. Like planning, it allocates no trial memory.
  */
 import { InputError } from "../../../shared/errors.js";
 import { MEMORY_LIMIT_BYTES } from "../../../shared/memory/layout.js";
@@ -31,7 +31,7 @@ export function findRemedies(
     try {
       return bytesOf({ ...settings, ...changed }) + tableBytes <= MEMORY_LIMIT_BYTES;
     } catch (error) {
-      // A value that the rest of the settings does not allow is no remedy.
+      // A value that conflicts with the other settings is not a remedy.
       if (error instanceof InputError) return false;
       throw error;
     }
@@ -67,7 +67,7 @@ function withOneDelay(network: Network): { network: Network; tableBytes: number 
  */
 function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
   const { nodes, network, protocol } = settings;
-  // Models that have no path of bits are traced by default where nodes are few.
+  // Models without a bit path are traced by default in small runs.
   const observe = settings.observe || protocol.bitRounds === undefined;
   for (let power = 10 ** Math.floor(Math.log10(nodes)); power >= 1; power /= 10) {
     for (let digit = 9; digit >= 1; digit--) {

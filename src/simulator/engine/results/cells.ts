@@ -1,6 +1,7 @@
 /**
- * What a protocol measures of its own state. Every shard adds up its cells; thread 0 combines all
- * shards in their order, so any number of workers gives the same bits.
+ * Collects the cells (accumulators) in which a protocol measures its own state. Each shard fills
+ * its own cells, and thread 0 combines them in shard order, so the result is bit-identical for any
+ * number of workers.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { HISTOGRAM_DOUBLES } from "../../../../assembly/runtime/layout/measures.js";
@@ -141,7 +142,7 @@ export class Cells implements Question {
     this.#run.doubles.fill(NaN, this.#own, this.#own + 2 * this.#count);
   }
 
-  /** Puts what follows from the values of all nodes into the cells of the first shard. */
+  /** Computes the cells that need the values of all nodes, and stores them in the first shard. */
   #gather(parity: number): void {
     const { gathered, cells } = this.#measures;
     if (gathered === undefined) return;

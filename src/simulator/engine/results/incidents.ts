@@ -1,4 +1,7 @@
-/** What happened in a trial that its result would hide: drops of full queues, faults that hit nobody, and what links carried. */
+/**
+ * Collects incidents that a trial's measures would hide: drops from full queues, faults that hit no
+ * node, and the traffic that links carried.
+ */
 import {
   BUSY_CLOSED,
   BYTES_LEFT,

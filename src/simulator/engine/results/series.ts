@@ -1,6 +1,6 @@
 /**
- * What a trial counts in each step. A simulated day has a million steps, and most values do not change from one to the
- * next. So a value is kept once, with the number of its steps. In this form it also crosses threads.
+ * The per-step series of a trial. A simulated day has a million steps, and most values rarely
+ * change, so series are run-length encoded. They are sent between threads in that form.
  */
 
 /** What a trial counts per round or window; arrays of equal length. */
@@ -118,7 +118,7 @@ export class SeriesWriter {
   }
 }
 
-/** Series that are 0 in all steps share one array: read them, and change none. */
+/** Decodes the series. All-zero series share one array, so treat them as read-only. */
 export function unpacked({ counts, measures }: PackedSeries): TrialSeries {
   const zeros = new Map<number, number[]>();
   const valuesOf = (runs: Runs): number[] => {

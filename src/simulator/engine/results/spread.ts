@@ -1,6 +1,7 @@
 /**
- * When nodes were informed, to the tick. A step counts the nodes that are up, and the informed ones, only at its end.
- * The values at earlier ticks follow from the nodes that each tick informed.
+ * Reconstructs coverage tick by tick. Live and informed nodes are counted only at the end of a
+ * step, so the values at earlier ticks are derived from the number of nodes that each tick
+ * informed.
  */
 import { NEVER, nextChange, type EnvironmentPlan } from "../environment/environment.js";
 import { has } from "../environment/effects.js";
@@ -8,7 +9,7 @@ import { COUNT_RING } from "../plan/plan.js";
 import type { TrialRun } from "../trial-run.js";
 
 /** Nodes that are up or will return, and of these the informed ones. */
-interface Counted {
+interface NodeCounts {
   readonly informed: number;
   readonly live: number;
 }
@@ -57,7 +58,7 @@ export class Spread {
    * @param gained nodes that the step informed
    * @param reported for a model that does not count these nodes: the last tick at which an item arrived, or -1
    */
-  note(step: number, before: Counted, gained: number, reported: number): void {
+  note(step: number, before: NodeCounts, gained: number, reported: number): void {
     const { isRumor, informings } = this.#run;
     const { informed, live } = this.#run.reach;
     this.lastInformedTick = Math.max(this.lastInformedTick, reported);
@@ -69,7 +70,7 @@ export class Spread {
   }
 
   /** Counts forwards until the first outage of the step, and backwards until the last. Churn counts from the step's start. */
-  #noteTicks(step: number, before: Counted, gained: number): void {
+  #noteTicks(step: number, before: NodeCounts, gained: number): void {
     const { doubles, task } = this.#run;
     const { informed, live } = this.#run.reach;
     const { first = -1, last = -1 } = this.#outages;

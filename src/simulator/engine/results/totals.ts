@@ -94,7 +94,8 @@ export class Totals {
     }
     this.rounds = event ? time / plan.clock.periodTicks : time;
     this.duplicates += at(DUPLICATED);
-    // Contacts are no messages of the wheel: the number under way follows from their counts.
+    // Contacts are not counted by the wheel, so the number in flight is derived from sends and
+    // arrivals.
     const arrived = gained + redundant + at(REQUESTS_ARRIVED);
     this.#copies += sent - lost - gained - redundant;
     this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : at(UNDER_WAY);

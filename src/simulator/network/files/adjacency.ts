@@ -1,6 +1,7 @@
 /**
- * Networks with a line for each node: its name and its neighbours (networkx, "a: b c"), or its neighbours after a first
- * line with counts (METIS). They are distinguished from edge lists by features that edge lists never have.
+ * Reads adjacency lists, which have one line per node: its name and neighbours (networkx, "a: b
+ * c"), or only its neighbours, after a header line with counts (METIS). They are recognised by
+ * features that edge lists never have.
  */
 import { InputError } from "../../../shared/errors.js";
 import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
@@ -9,14 +10,16 @@ import { EdgeStore, type FoundEdges } from "./edge-store.js";
 import { LineSplitter, LONG_LINE_BYTES } from "./lines.js";
 import { isComment } from "./table.js";
 
-/** list: the name of the file or the colons show it. ragged: only the lengths of its lines do. */
+/**
+ * "list" is recognised by the file extension or by colons, "ragged" only by varying line lengths.
+ */
 export type AdjacencyKind = "list" | "ragged" | "metis";
 
-/** The number of lines that show the separator. */
+/** The number of lines sampled to detect the separator. */
 const SAMPLE_LINES = 100;
 /** The columns of a usual edge list: from, to, weight and time. */
 const EDGE_COLUMNS_MAX = 4;
-/** A Set of V8 holds no more. */
+/** The maximum size of a Set in V8. */
 const NAMES_MAX = 2 ** 24 - 1;
 
 /**
@@ -53,8 +56,8 @@ function isRagged(data: readonly string[]): boolean {
   return lengths.size > 1 && [...lengths].some((length) => length > 2);
 }
 
-/** The rules of a format, for one line after the other. */
-interface Check {
+/** Checks line by line whether a file follows the rules of a format. */
+interface FormatCheck {
   takes(line: string): boolean;
   readonly isComplete: boolean;
   /** The lines could as well be edges, some of them with further columns. */
@@ -62,7 +65,7 @@ interface Check {
 }
 
 /** "n m", then n lines of neighbours, 2 m in all. A line may be empty. */
-class MetisCheck implements Check {
+class MetisCheck implements FormatCheck {
   #nodes = NaN;
   #ends = 0;
   #row = -1;
@@ -89,7 +92,7 @@ class MetisCheck implements Check {
 }
 
 /** Each node that is named has exactly one line. */
-class RaggedCheck implements Check {
+class RaggedCheck implements FormatCheck {
   readonly #label: string;
   readonly #owners = new Set<string>();
   readonly #awaited = new Set<string>();
@@ -126,7 +129,8 @@ class RaggedCheck implements Check {
 }
 
 function ambiguous(label: string): InputError {
-  const way = "give all edges the same columns, or end the name of an adjacency list in .adjlist";
+  const way =
+    "give all edges the same columns, or use the extension .adjlist for an adjacency list";
   return new InputError(
     `${label} has lines of different lengths, which may be edges or neighbours; ${way}`,
   );
@@ -137,7 +141,7 @@ export class AdjacencyParser {
   readonly #kind: AdjacencyKind;
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
-  readonly #check: Check | undefined;
+  readonly #check: FormatCheck | undefined;
   readonly #wantsLatency: boolean;
   /** The number of nodes whose line has been read. */
   #nodes = 0;
@@ -165,8 +169,8 @@ export class AdjacencyParser {
   }
 
   /**
-   * @returns undefined when the file is not of this kind.
-   * @throws InputError when it has two readings, or latencies are asked for
+   * @returns undefined when the file is not of this kind
+   * @throws InputError when the format is ambiguous, or latencies were requested
    */
   finish(): FoundEdges | undefined {
     if (this.#fits) this.#lines.finish();

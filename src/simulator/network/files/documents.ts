@@ -1,6 +1,7 @@
 /**
- * Networks in documents, which are read as a whole: GraphML and GEXF, GML, and the JSON of networkx, D3, Cytoscape
- * and others. Each gives its edges with their attributes to one collector.
+ * Reads the network formats that must be parsed as a whole: GraphML, GEXF, GML, and the JSON of
+ * networkx, D3, Cytoscape and others. Each reader passes edges and their attributes to one
+ * collector.
  */
 import { InputError } from "../../../shared/errors.js";
 import { textOf } from "../../../shared/text/decode.js";
@@ -18,7 +19,7 @@ export function documentKind(head: string, label: string): DocumentKind | undefi
   if (bare.startsWith("<")) return "xml";
   if (/^(\[|\{)/.test(bare)) return "json";
   if (/^\s*(strict\s+)?(di)?graph\b[^[\n]*\{/i.test(bare)) {
-    throw new InputError(`${label} is in Graphviz's DOT; convert it to GML with gv2gml`);
+    throw new InputError(`${label} is a Graphviz DOT file; convert it to GML with gv2gml`);
   }
   return /^\s*(\w+\s+("[^"]*"|[-\d.]+)\s+)*graph\s*\[/i.test(bare) ? "gml" : undefined;
 }
@@ -41,7 +42,7 @@ export async function readDocument(
     parts.push(chunk);
     bytes += chunk.length;
     if (bytes > TEXT_BYTES_MAX) {
-      const limit = `${kind === "xml" ? "GraphML" : kind.toUpperCase()} of up to 512 MiB is read`;
+      const limit = `${kind === "xml" ? "GraphML" : kind.toUpperCase()} files are limited to 512 MiB`;
       throw new InputError(`${label}: ${limit}; convert it to an edge list, which may be larger`);
     }
   }

@@ -25,7 +25,7 @@ export class EdgeCollector {
   }
 
   edge(source: string, target: string, attributes: Attributes): void {
-    if (source === "" || target === "") throw this.failure("has an edge without two ends");
+    if (source === "" || target === "") throw this.failure("has an edge with a missing endpoint");
     this.#store.addNamed(source, target, this.#wantsLatency ? this.#latencyOf(attributes) : 0);
   }
 

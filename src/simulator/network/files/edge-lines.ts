@@ -1,6 +1,6 @@
 /**
- * The lines of an edge list. Two whole numbers at the start of a line are read in place, byte by byte; any other
- * line goes through its cells, which takes a few times as long.
+ * Parses the lines of an edge list. The fast path reads two leading integers directly from the
+ * bytes. Any other line is split into cells, which is a few times slower.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -68,7 +68,7 @@ export class EdgeLineParser {
     const lacking = `lines without two nodes are left out: ${this.#lacking}, the first is line ${this.#firstLacking}`;
     if (this.#store.size === 0) {
       const only = this.#layout.hasHeader ? "only a header" : "only comments";
-      throw new InputError(`${this.#label} has no edge, ${this.#lacking === 0 ? only : lacking}`);
+      throw new InputError(`${this.#label} has no edges, ${this.#lacking === 0 ? only : lacking}`);
     }
     const notes = this.#lacking === 0 ? [] : [lacking];
     const found = this.#store.finish([...this.#layout.notes, ...notes]);

@@ -1,6 +1,6 @@
 /**
- * Edges in growing typed arrays. An end is a number, its id. As soon as one end is a name, all ends are treated as
- * names, and each name is stored once.
+ * Stores edges in growing typed arrays. Endpoints are numeric ids until the first name appears.
+ * From then on, all endpoints are treated as names, and each name is stored once.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -79,7 +79,7 @@ export class EdgeStore {
 
   /** @throws InputError when there is no edge */
   finish(notes: readonly string[], nodes?: number): FoundEdges {
-    if (this.size === 0) throw new InputError(`${this.#label} has no edge`);
+    if (this.size === 0) throw new InputError(`${this.#label} has no edges`);
     return {
       sources: this.#sources.slice(0, this.size),
       targets: this.#targets.slice(0, this.size),
@@ -117,7 +117,7 @@ export class EdgeStore {
   #grow(): void {
     const { size } = this;
     if (size === EDGES_MAX) {
-      throw new InputError(`${this.#label}: more than ${formatCount(EDGES_MAX)} edges do not fit`);
+      throw new InputError(`${this.#label}: at most ${formatCount(EDGES_MAX)} edges are supported`);
     }
     this.#sources = grown(this.#sources, new Uint32Array(size * 2));
     this.#targets = grown(this.#targets, new Uint32Array(size * 2));

@@ -1,7 +1,7 @@
 /**
- * The text of a user's file as UTF-8 bytes, in chunks: unpacked where it is gzip, zip or zstd, decoded where it
- * is UTF-16, with "\n" where lines end in "\r" alone. A file that changes meanwhile is refused. This is the form of
- * shared/text/file.ts for files that are too large for one string.
+ * Streams a user's file as chunks of UTF-8. It decompresses gzip, zip and zstd, decodes UTF-16, and
+ * turns a lone "\r" into "\n". A file that changes while it is being read is rejected. This is the
+ * counterpart of shared/text/file.ts for files that are too large for one string.
  */
 import { open, stat, type FileHandle } from "node:fs/promises";
 import { Writable, type Transform } from "node:stream";
@@ -88,7 +88,9 @@ async function readPacked<T>(
   return pipeline(bytesOf(handle, size), unpack({ chunkSize: READ_BYTES }), reading);
 }
 
-/** Unpacks the file once without reading its lines, which takes a small part of the time. */
+/**
+ * Guards against decompression bombs by unpacking the file once without parsing it, which is fast.
+ */
 async function checkExpansion(
   packed: AsyncIterable<Buffer>,
   unpacker: Transform & Zlib,
@@ -131,7 +133,8 @@ async function readPlain<T>(
     else bytes += next.value.length;
     if (next.done !== true) first.push(next.value);
   }
-  if (bytes === 0) throw new InputError(`${label} is empty inside, expected an edge list`);
+  if (bytes === 0)
+    throw new InputError(`${label} is empty after decompression, expected an edge list`);
   const raw = first.length === 1 ? first[0]! : Buffer.concat(first);
   const convert = converterOf(raw, label);
   const text = convert(raw, isWhole);

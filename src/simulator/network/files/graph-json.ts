@@ -1,6 +1,6 @@
 /**
- * Networks in JSON: nodes and links (networkx, D3, Cytoscape, vis.js, JSON Graph), a list of pairs or of objects, a matrix,
- * lists of neighbours by name, and one object a line.
+ * Reads networks in JSON: nodes and links (networkx, D3, Cytoscape, vis.js, JSON Graph), a list of
+ * pairs or objects, a matrix, neighbour lists by name, and JSON Lines.
  */
 import { isMapping, type Mapping } from "../../../shared/json.js";
 import { endColumns } from "./columns.js";
@@ -77,7 +77,7 @@ function parsed(text: string, collector: EdgeCollector): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    // One object a line, as logs and databases write it.
+    // Try JSON Lines: one object per line, as logs and databases write it.
     const lines = text.split("\n").filter((line) => line.trim() !== "");
     try {
       if (lines.length > 1) return lines.map((line) => JSON.parse(line) as unknown);

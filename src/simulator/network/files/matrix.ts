@@ -1,6 +1,6 @@
 /**
- * Networks as a square matrix, with or without names above the columns and before the rows. A cell above 0 is an edge.
- * A matrix is distinguished from an edge list by its names, or by its diagonal or symmetry.
+ * Reads a network from a square matrix, with or without row and column names. A positive cell is an
+ * edge. A matrix is distinguished from an edge list by its names, diagonal or symmetry.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -111,7 +111,7 @@ function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | 
   for (const nameColumn of new Set([margin, top.length - 1])) {
     const labels = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
     const distinct = new Set(labels);
-    // Above an edge list of numbers there is no word in this corner.
+    // A number in the corner cell, or many repeated row labels, indicates an edge list.
     if (quantityOf(top[nameColumn] ?? "") !== undefined || distinct.size * 2 <= rows.length)
       continue;
     const isRemark = (column: number): boolean =>
@@ -127,7 +127,8 @@ function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | 
     const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
     const hasNumbers =
       oddShare(values) <= ODD_SHARE_MAX && values.some((cell) => numberIn(cell) !== undefined);
-    // Marks such as x are then refused by their cell. Lists of neighbours have names in their cells.
+    // Accept a square table of marks such as "x", so that the error can name the cell. Cells with
+    // node names indicate an adjacency list instead.
     const isSquare =
       keys.length > 2 && named === keys.length && !values.some((cell) => known.has(keyOf(cell)));
     if (!hasNumbers && !isSquare) continue;
@@ -228,7 +229,7 @@ export class MatrixParser {
     if (this.#waiting.size === names.length && !this.#waiting.has("")) return;
     const name = names.find((each, at) => each === "" || names.indexOf(each) < at)!;
     const place = cellPlace(label, header!.line, layout.columns[names.lastIndexOf(name)]!, name);
-    throw new InputError(`${place} needs a name that no other column of the matrix has`);
+    throw new InputError(`${place} must have a unique name`);
   }
 
   push(chunk: Buffer): void {

@@ -82,7 +82,9 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
     ? { ...latencyOf(label, columns, names, notes), decimals }
     : undefined;
   if (latency !== undefined && ends.includes(latency.column)) {
-    throw new InputError(`${label}: expected two columns of nodes beside ${shown(latency.name)}`);
+    throw new InputError(
+      `${label}: expected two node columns in addition to ${shown(latency.name)}`,
+    );
   }
   const hasIds = edges.every(({ cells }) =>
     ends.every((end) => /^(\d+|NA)$/.test(cells[end] ?? "")),
@@ -165,7 +167,7 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   const known = new Set(others.flatMap(({ cells }) => cells));
   const [from, to] = endColumns(names) ?? [0, 1];
   if (known.has(names[from]!) || known.has(names[to] ?? "")) return undefined;
-  // "host1 host2" may be nodes; beside a third column they are not.
+  // On their own, "host1 host2" may be node names. With a third column they are a header.
   const ends = names.length > 2 ? endColumns(names) : endsByWord(names);
   const isKnown = ends !== undefined && names[from]!.length > 1;
   return isKnown ? { names, rows: 1 } : undefined;
@@ -204,7 +206,9 @@ function endsOf(
   const [from, to] = named ?? candidates;
   if (from === undefined || to === undefined) {
     const header = `only ${(names ?? []).join(", ")}`;
-    throw new InputError(`${label} has no two columns of nodes, ${header}; call them from and to`);
+    throw new InputError(
+      `${label} does not have two node columns, ${header}; name them from and to`,
+    );
   }
   // "from to latency" has a note of its own; the attributes that networkx writes are not a column.
   if (!(wantsLatency && columns === 3) && !edges[0]!.cells[2]!.startsWith("{")) {

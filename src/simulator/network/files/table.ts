@@ -80,7 +80,10 @@ export function sampleOf(
   };
 }
 
-/** Titles come first, and may contain anything. So may a remark below a wide table. */
+/**
+ * Detects the separator from the later lines, because titles at the top may contain anything. So
+ * may a footnote below a wide table.
+ */
 function separatorIn(lines: readonly string[]): Separator {
   const later = lines.slice(lines.length > 3 ? lines.length >> 1 : 0);
   const found = separatorOf(later);
@@ -113,7 +116,7 @@ export function rowCells(
   // Spreadsheets write empty rows as separators alone.
   if (cells.every((cell) => cell === "")) return undefined;
   if (line.includes('"') && line.split('"').length % 2 === 0) {
-    throw new InputError(`${place()}: a quoted cell must end in its line, got ${shown(line)}`);
+    throw new InputError(`${place()}: a quoted cell must end on the same line, got ${shown(line)}`);
   }
   return cells;
 }

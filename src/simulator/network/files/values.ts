@@ -4,8 +4,8 @@ import { InputError } from "../../../shared/errors.js";
 import { TWO_WAYS } from "../../../shared/text/cells.js";
 
 /**
- * The decimal mark of a table. "comma": a cell such as 0,5 shows it. "either": no cell shows it, and semicolons
- * separate the cells, as in countries with a decimal comma.
+ * The decimal mark of a table. "comma": a cell such as 0,5 proves it. "either": no cell is
+ * conclusive, and the separator is a semicolon, as is usual in countries with a decimal comma.
  */
 export type Decimals = "point" | "comma" | "either";
 
@@ -62,7 +62,7 @@ export function checkOneReading(cell: string, decimals: Decimals, place: () => s
   if (mark === undefined || decimals === "either" || mark === (decimals === "comma" ? "," : "."))
     return;
   const way = `write it without a ${mark === "," ? "comma" : "point"}`;
-  throw new InputError(`${place()} ${shown(cell)} can be read in two ways; ${way}`);
+  throw new InputError(`${place()} ${shown(cell)} is ambiguous; ${way}`);
 }
 
 const FLOAT = /^(\d+)\.0*$/;

@@ -1,4 +1,7 @@
-/** Metamorphic relations by which the means of two runs must agree. They take many trials where the first few differ. */
+/**
+ * Metamorphic relations that require the means of two runs to agree. More trials are run if the
+ * first few differ.
+ */
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import { answerOfRun } from "../../metrics/answer.js";
 import { measuresOf } from "../../metrics/measures.js";

@@ -1,4 +1,7 @@
-/** A protocol in small settings, on which a relation tries changes that should be harmless. */
+/**
+ * Runs a protocol in small scenarios, so that a metamorphic relation can try changes that should be
+ * harmless.
+ */
 import type { Protocol } from "../../../protocols/protocol.js";
 import { TrialFailure } from "../../../shared/errors.js";
 import type { Metrics } from "../../metrics/counts.js";

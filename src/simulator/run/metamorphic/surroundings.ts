@@ -1,7 +1,9 @@
 /**
- * Metamorphic tests of the network: each setting of the network or of faults changes the result of a protocol, or is refused, or
- * the run has a note that it has no effect. The share of lost datagrams is the loss that was set. Duplicates reach the
- * steps. No message is faster than its size and its links allow.
+ * Metamorphic tests of network conditions. They check that:
+ * - each network or fault setting changes the result, is rejected, or is noted as having no effect
+ * - the share of lost datagrams matches the configured loss
+ * - duplicates reach the steps
+ * - no message arrives sooner than its size and bandwidth allow
  */
 import type { Protocol } from "../../../protocols/protocol.js";
 import { InputError } from "../../../shared/errors.js";
@@ -57,10 +59,10 @@ const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environm
   ),
   churn: { environment: { churn: { law: "exponential", session: 5, downtime: 5 } } },
   "a partition": { environment: { partitions: [half] } },
-  "a cut of one direction": {
+  "a one-way partition": {
     environment: { partitions: [{ ...half, direction: "out" }] },
   },
-  "a cut of datagrams": {
+  "a datagram partition": {
     environment: { partitions: [{ ...half, transport: "datagrams" }] },
   },
   "an uplink": { environment: { ...narrow, uplinkKbps: 0.5 } },
@@ -160,7 +162,7 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
       if (trial.result.digest !== (await trials.plainDigest(later))) break;
       if (later === SEEDS - 1)
         return {
-          difference: `the result with ${name} is the same as without, and the run has no note on it`,
+          difference: `the result with ${name} is the same as without, and no note explains why`,
           settings: trial.settings,
         };
     }

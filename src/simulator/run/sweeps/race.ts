@@ -46,7 +46,7 @@ export interface Standing {
  * A setting is still considered when its cost is this many standard errors too high. The chance of a larger error is 1
  * in 40.
  */
-const REACH = 2;
+const STANDARD_ERRORS = 2;
 /** Assumed relative error of a cost until a setting has two trials. */
 const SPREAD_AT_FIRST = 0.05;
 /** The confidence level of each decision. It is high because settings are judged many times. */
@@ -82,8 +82,8 @@ export class Race {
   }
 
   /**
-   * Number of trials without an event after which a goal on a rare event is met: the limit allows 4.6 events in the
-   * hours of these trials. Undefined when no goal is about such an event.
+   * The number of event-free trials needed to meet a goal on a rare event: enough simulated hours
+   * for the limit to allow 4.6 events. Undefined if there is no such goal.
    */
   unseenTrials(): { readonly goal: Goal; readonly trials: number } | undefined {
     const [goal] = this.#options.goals
@@ -148,7 +148,7 @@ export class Race {
     const { setting, cost } = standing;
     if (cost === null) return this.#trials[setting]!.length === 0 ? -Infinity : Infinity;
     const error = (this.#spread() * Math.abs(cost)) / Math.sqrt(this.#trials[setting]!.length);
-    return this.#rank(standing) - REACH * error;
+    return this.#rank(standing) - STANDARD_ERRORS * error;
   }
 
   /** Standard deviation of the cost divided by its mean, pooled over all settings with two trials or more. */

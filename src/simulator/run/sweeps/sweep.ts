@@ -35,16 +35,16 @@ export async function runSweepTasks(
     finished: 0,
     trials: [] as TrialRecord[],
   }));
-  type Open = (typeof open)[number];
+  type PendingTask = (typeof open)[number];
   interface Wanted {
     readonly scenario: Scenario;
     readonly trial: number;
-    readonly of: Open;
+    readonly of: PendingTask;
   }
   const trialCount = sum(tasks, ({ scenario }) => scenario.trials);
   const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
   let fresh = 0;
-  const isLeft = (each: Open): boolean => each.begun < each.planned;
+  const isLeft = (each: PendingTask): boolean => each.begun < each.planned;
   const next = (last: Wanted | undefined): Wanted | undefined => {
     // A slot continues with the same scenario, which needs no new memory. Then it takes one that no other slot runs.
     // At the end all slots help.
