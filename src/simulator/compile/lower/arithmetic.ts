@@ -1,70 +1,112 @@
-/** Operators on numbers. They give the values of JavaScript, except that the bits of numbers without a sign have none. */
+/**
+ * Lowers arithmetic, comparison and bitwise operators. Results match JavaScript, except that a
+ * bitwise operation on unsigned operands stays unsigned.
+ *
+ * An integer result has `code` for its low 32 bits, `exact` for its full value as an f64, and a
+ * `range`. `whole` (whole.ts) drops `exact` when the range proves that 32 bits are enough.
+ */
 import { withoutNull } from "../vocabulary/shapes.js";
 import { checkedNumber } from "./checks.js";
 import { anyActs, checkNullTest, checkType, commonType, convert, fits, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
-import type { Value } from "./values.js";
+import type { Range, Value } from "./values.js";
 import type { Ast } from "./syntax.js";
 import { ANY, SMALL, bitsOf, constantOf, floatOf, fromFloat, isWithin } from "./whole.js";
 import { limitsOf, literal, rangeOf, whole, wordOf } from "./whole.js";
-import type { Range } from "./values.js";
 
-/** The type in which numbers are computed together. */
+const EQUALITY_OPERATORS = ["==", "!=", "===", "!=="];
+const ORDER_OPERATORS = ["<", "<=", ">", ">="];
+const ARITHMETIC_OPERATORS = ["+", "-", "*", "/", "%", "**"];
+const BITWISE_OPERATORS = ["&", "|", "^", "<<", ">>", ">>>"];
+
+/** The type in which these operands are combined. */
 export function numberType(values: readonly Value[]): string {
-  return ["f64", "i32"].find((type) => values.some((value) => value.type === type)) ?? "u32";
+  if (values.some(({ type }) => type === "f64")) return "f64";
+  return values.some(({ type }) => type === "i32") ? "i32" : "u32";
 }
 
-/** true: its code is its value, as a u32. */
+/** Whether `code` is the exact value as a u32, with no sign, fraction or overflow. */
 export const isUnsigned = ({ type, exact }: Value): boolean =>
   type !== "f64" && type !== "i32" && exact === undefined;
 
-/** `a sign b`. */
-export function compute(frame: Frame, node: Ast, sign: string, left: Value, right: Value): Value {
-  if (/^[=!]==?$/.test(sign)) return compare(frame, node, sign.slice(0, 2), left, right);
+/** Lowers `left operator right`. */
+export function compute(
+  frame: Frame,
+  node: Ast,
+  operator: string,
+  left: Value,
+  right: Value,
+): Value {
+  if (EQUALITY_OPERATORS.includes(operator)) {
+    const looseOperator = operator.slice(0, 2);
+    return compare(frame, node, looseOperator, left, right);
+  }
+  // The node of `x++` has an operand instead of two sides.
   const a = checkedNumber(frame, node.left ?? node.operand, left);
   const b = checkedNumber(frame, node.right ?? node, right);
-  if (/^[<>]=?$/.test(sign)) return compare(frame, node, sign, a, b);
-  if (!/^([-+*/%&|^]|\*\*|<<|>>>?)$/.test(sign)) frame.file.refuse(node);
+  if (ORDER_OPERATORS.includes(operator)) return compare(frame, node, operator, a, b);
+
+  const isBitwise = BITWISE_OPERATORS.includes(operator);
+  if (!isBitwise && !ARITHMETIC_OPERATORS.includes(operator)) frame.file.refuse(node);
   checkType(frame, node.left ?? node, a.type, "f64");
   checkType(frame, node.right ?? node, b.type, "f64");
+
+  if (isBitwise) return bitwise(frame, operator, a, b);
+  if (operator === "/") return divide(frame, a, b);
+  if (operator === "%") return remainder(frame, a, b);
+  if (operator === "**") return power(frame, a, b);
+  return sumOrProduct(frame, operator, a, b);
+}
+
+/** Code for `a operator b` as an f64. */
+function floatCode(frame: Frame, operator: string, a: Value, b: Value): string {
+  return `(${floatOf(frame, a)} ${operator} ${floatOf(frame, b)})`;
+}
+
+/** Code for `a operator b`, wrapped to an i32 or a u32. */
+function wrappedCode(type: string, operator: string, a: Value, b: Value): string {
+  const wrap = type === "i32" ? "| 0" : ">>> 0";
+  return `((${bitsOf(a, type)} ${operator} ${bitsOf(b, type)}) ${wrap})`;
+}
+
+/** Lowers `+`, `-` and `*`. */
+function sumOrProduct(frame: Frame, operator: string, a: Value, b: Value): Value {
   const type = numberType([a, b]);
   const acts = anyActs(a, b);
-  const exact = `(${floatOf(frame, a)} ${sign} ${floatOf(frame, b)})`;
-  if (sign === "/") return { code: exact, type: "f64", acts, quotient: [a, b] };
-  if (sign === "**") return power(frame, a, b);
-  if (sign === "%") return remainder(frame, a, b);
-  if (!"+-*".includes(sign)) return bitwise(frame, sign, a, b);
+  const exact = floatCode(frame, operator, a, b);
   if (type === "f64") return { code: exact, type, acts };
-  const x = bitsOf(a, type);
-  const y = bitsOf(b, type);
-  const isCall = sign === "*" && (frame.result !== undefined || type === "i32");
-  const code = isCall
-    ? `$${type === "i32" ? "mulSigned" : "mul32"}(${x}, ${y})`
-    : `((${x} ${sign} ${y}) ${type === "i32" ? "|" : ">>>"} 0)`;
-  return whole(frame, { code, type, exact, acts, range: rangeAfter(sign, rangeOf(a), rangeOf(b)) });
+
+  const code =
+    operator === "*" ? productCode(frame, type, a, b) : wrappedCode(type, operator, a, b);
+  const range = resultRange(operator, rangeOf(a), rangeOf(b));
+  return whole(frame, { code, type, exact, acts, range });
 }
 
-function rangeAfter(sign: string, [a, b]: Range, [c, d]: Range): Range {
-  if (sign === "+") return [a + c, b + d];
-  if (sign === "-") return [a - d, b - c];
-  if (a === b && c === d && a * c !== 0) return [a * c, a * c];
-  return a < 0 || c < 0 ? ANY : [a * c, Math.max(b, d) === Infinity ? Infinity : b * d];
+/** JavaScript's `*` loses the low bits of a large product, so products normally call a helper. */
+function productCode(frame: Frame, type: string, a: Value, b: Value): string {
+  const operands = `${bitsOf(a, type)}, ${bitsOf(b, type)}`;
+  if (type === "i32") return `$mulSigned(${operands})`;
+  const isTopLevelConstant = frame.result === undefined;
+  return isTopLevelConstant ? wrappedCode(type, "*", a, b) : `$mul32(${operands})`;
 }
 
-function compare(frame: Frame, node: Ast, sign: string, a: Value, b: Value): Value {
-  const isNumber = [a, b].every((each) => fits(frame, each.type, "f64"));
-  if (b.type === "null") checkNullTest(frame, node.left, a);
-  const shared = numberType([a, b]);
-  const type = isNumber && shared !== "u32" ? shared : commonType(frame, node, a.type, b.type);
-  const isOutside = (each: Value): boolean =>
-    each.exact !== undefined || !isWithin(rangeOf(each), limitsOf(type));
-  const wanted = isNumber && !frame.file.wraps && [a, b].some(isOutside) ? "f64" : type;
-  // A null may be compared with a number that has a sign: it equals none.
-  const plain = (each: Value): Value =>
-    wanted === "f64" || wanted === "i32" ? { ...each, type: withoutNull(each.type) } : each;
-  const x = convert(frame, node.left, plain(a), wanted);
-  const y = convert(frame, node.right, plain(b), wanted);
-  return { code: `(${x} ${sign} ${y})`, type: "bool", acts: anyActs(a, b) };
+/** Interval arithmetic for `+`, `-` and `*`. */
+function resultRange(operator: string, [aMin, aMax]: Range, [bMin, bMax]: Range): Range {
+  if (operator === "+") return [aMin + bMin, aMax + bMax];
+  if (operator === "-") return [aMin - bMax, aMax - bMin];
+
+  const min = aMin * bMin;
+  const areConstants = aMin === aMax && bMin === bMax;
+  if (areConstants && min !== 0) return [min, min];
+  // A negative factor can give -0, which only an unbounded range includes.
+  if (aMin < 0 || bMin < 0) return ANY;
+  const isUnbounded = Math.max(aMax, bMax) === Infinity;
+  return [min, isUnbounded ? Infinity : aMax * bMax];
+}
+
+/** Keeps the operands, so that `Math.floor(a / b)` can become an integer division. */
+function divide(frame: Frame, a: Value, b: Value): Value {
+  return { code: floatCode(frame, "/", a, b), type: "f64", acts: anyActs(a, b), quotient: [a, b] };
 }
 
 function remainder(frame: Frame, a: Value, b: Value): Value {
@@ -72,92 +114,154 @@ function remainder(frame: Frame, a: Value, b: Value): Value {
   const acts = anyActs(a, b);
   const exact = `modulo$(${floatOf(frame, a)}, ${floatOf(frame, b)})`;
   if (type === "f64") return { code: exact, type, acts };
-  const plain = `((${bitsOf(a, type)} % ${bitsOf(b, type)}) ${type === "i32" ? "|" : ">>>"} 0)`;
-  if (frame.file.wraps) return { code: plain, type, acts };
-  const [least, most] = rangeOf(a);
-  const [low, high] = rangeOf(b);
-  const isFinite = low >= 1 && most + high < Infinity;
-  const range: Range = least < 0 ? ANY : [0, isFinite ? Math.min(most, high - 1) : Infinity];
+
+  const unguarded = wrappedCode(type, "%", a, b);
+  if (frame.file.wraps) return { code: unguarded, type, acts };
+
+  const [dividendMin, dividendMax] = rangeOf(a);
+  const [divisorMin, divisorMax] = rangeOf(b);
+  const isNeverNaN = divisorMin >= 1 && dividendMax + divisorMax < Infinity;
+  const max = isNeverNaN ? Math.min(dividendMax, divisorMax - 1) : Infinity;
+  const range: Range = dividendMin < 0 ? ANY : [0, max];
   if (![a, b].every(isUnsigned)) return whole(frame, { ...fromFloat(exact, type, range), acts });
-  const code = isFinite ? plain : `remainder$(${a.code}, ${b.code})`;
+
+  // WebAssembly traps on a zero divisor, which `remainder$` guards against.
+  const code = isNeverNaN ? unguarded : `remainder$(${a.code}, ${b.code})`;
   return whole(frame, { code, type, exact, range, acts });
 }
 
-export function power(frame: Frame, a: Value, b: Value): Value {
-  const base = floatOf(frame, a);
-  const acts = anyActs(a, b);
-  const exact = isUnsigned(b)
-    ? `$power_f64(${base}, ${b.code})`
-    : `power$(${base}, ${floatOf(frame, b)})`;
-  if (numberType([a, b]) !== "u32") return { code: exact, type: "f64", acts };
-  const known = (constantOf(a) ?? NaN) ** (constantOf(b) ?? NaN);
-  if (
-    !acts &&
-    Number.isInteger(known) &&
-    constantOf(a) !== undefined &&
-    isWithin([known, known], SMALL)
-  )
-    return literal(known);
-  const range: Range = [rangeOf(a)[0] < 0 ? -Infinity : 0, Infinity];
+/** Lowers `**` and `Math.pow`. */
+export function power(frame: Frame, base: Value, exponent: Value): Value {
+  const acts = anyActs(base, exponent);
+  const exact = isUnsigned(exponent)
+    ? `$power_f64(${floatOf(frame, base)}, ${exponent.code})`
+    : `power$(${floatOf(frame, base)}, ${floatOf(frame, exponent)})`;
+  if (numberType([base, exponent]) !== "u32") return { code: exact, type: "f64", acts };
+
+  const folded = foldPower(constantOf(base), constantOf(exponent));
+  if (folded !== undefined) return literal(folded);
+
+  const range: Range = mayBeNegative(base) ? ANY : [0, Infinity];
   return whole(frame, { ...fromFloat(exact, "u32", range, true), acts });
 }
 
-/** A word whose value has a sign, in a type that may have none. */
+/** The power of two constants, if it is a small integer. */
+function foldPower(base: number | undefined, exponent: number | undefined): number | undefined {
+  if (base === undefined || exponent === undefined) return undefined;
+  const result = base ** exponent;
+  return Number.isInteger(result) && isWithin([result, result], SMALL) ? result : undefined;
+}
+
+function mayBeNegative(value: Value): boolean {
+  const [min] = rangeOf(value);
+  return value.type === "f64" || min < 0;
+}
+
+function compare(frame: Frame, node: Ast, operator: string, a: Value, b: Value): Value {
+  if (b.type === "null") checkNullTest(frame, node.left, a);
+  const type = comparisonType(frame, node, a, b);
+  // A nullable value may be compared with an f64 or an i32, although those cannot be null.
+  const asOperand = (value: Value): Value =>
+    type === "f64" || type === "i32" ? { ...value, type: withoutNull(value.type) } : value;
+  const left = convert(frame, node.left, asOperand(a), type);
+  const right = convert(frame, node.right, asOperand(b), type);
+  return { code: `(${left} ${operator} ${right})`, type: "bool", acts: anyActs(a, b) };
+}
+
+/** The common type of both operands, or f64 if one of them may not fit that type. */
+function comparisonType(frame: Frame, node: Ast, a: Value, b: Value): string {
+  const areNumbers = fits(frame, a.type, "f64") && fits(frame, b.type, "f64");
+  if (!areNumbers) return commonType(frame, node, a.type, b.type);
+
+  // Nodes, links and enums are all stored as u32. `commonType` rejects a mix of them.
+  const numeric = numberType([a, b]);
+  const type = numeric === "u32" ? commonType(frame, node, a.type, b.type) : numeric;
+  if (frame.file.wraps) return type;
+
+  const mayOverflow = (value: Value): boolean =>
+    value.exact !== undefined || !isWithin(rangeOf(value), limitsOf(type));
+  return mayOverflow(a) || mayOverflow(b) ? "f64" : type;
+}
+
+/** A 32-bit result whose exact value is signed, even if `type` is u32. */
 export function signed(frame: Frame, code: string, type: string, acts: boolean): Value {
   const exact = `(${bitsOf({ code, type }, "i32")} as f64)`;
   return whole(frame, { code, type, exact, range: limitsOf("i32"), acts });
 }
 
-function bitwise(frame: Frame, sign: string, a: Value, b: Value): Value {
+function bitwise(frame: Frame, operator: string, a: Value, b: Value): Value {
   const acts = anyActs(a, b);
-  const first = rangeOf(a);
-  const second = rangeOf(b);
-  const hasSign = (each: Value): boolean => each.type === "f64" || rangeOf(each)[0] < 0;
-  const type = sign !== ">>>" && [a, b].some((each) => each.type === "i32") ? "i32" : "u32";
-  const isSigned =
-    type === "i32" ||
-    (sign === "&" ? hasSign(a) && hasSign(b) : sign !== ">>>" && hasSign(a)) ||
-    (sign === "|" && constantOf(b) === 0) ||
-    ("|^".includes(sign) && hasSign(b));
-  const asSigned = `((${bitsOf(a, "i32")} ${sign} ${bitsOf(b, "i32")}) | 0)`;
-  const code =
-    type === "i32"
-      ? asSigned
-      : sign === ">>" && isSigned
-        ? wordOf({ code: asSigned, type: "i32" })
-        : sign.startsWith(">>")
-          ? `(${wordOf(a)} >>> ${wordOf(b)})`
-          : `((${wordOf(a)} ${sign} ${wordOf(b)}) >>> 0)`;
-  const small = [first, second].filter((each) => isWithin(each, SMALL));
-  if (sign === "&" && small.length > 0)
-    return { code, type, acts, range: [0, Math.floor(Math.min(...small.map(([, most]) => most)))] };
-  if (isSigned) return signed(frame, code, type, acts);
-  const isShortened = sign.startsWith(">>") && ((constantOf(b) ?? 0) & 31) > 0;
-  const isSmall = isShortened || (sign !== "<<" && small.length === 2);
-  return { code, type, acts, ...(isSmall && { range: SMALL }) };
+  const hasI32 = a.type === "i32" || b.type === "i32";
+  const type = hasI32 && operator !== ">>>" ? "i32" : "u32";
+  const code = type === "i32" ? wrappedCode(type, operator, a, b) : bitwiseU32Code(operator, a, b);
+
+  // A mask without the sign bit bounds the result, whatever the other operand is.
+  const smallRanges = [rangeOf(a), rangeOf(b)].filter((range) => isWithin(range, SMALL));
+  if (operator === "&" && smallRanges.length > 0) {
+    const bound = Math.min(...smallRanges.map(([, max]) => max));
+    return { code, type, acts, range: [0, Math.floor(bound)] };
+  }
+  if (type === "i32" || hasSignedResult(operator, a, b)) return signed(frame, code, type, acts);
+
+  const constantShift = (constantOf(b) ?? 0) & 31;
+  const clearsSignBit = operator.startsWith(">>") && constantShift > 0;
+  const staysSmall = operator !== "<<" && smallRanges.length === 2;
+  return clearsSignBit || staysSmall ? { code, type, acts, range: SMALL } : { code, type, acts };
 }
 
-/** `-x`, `+x` and `~x`. */
-export function unary(frame: Frame, node: Ast): Value {
-  const { sign } = node;
-  if (!"-+~".includes(sign)) frame.file.refuse(node);
-  const value = checkedNumber(frame, node.operand, valueOf(frame, node.operand));
-  if (sign === "+") return numberOf(frame, node.operand, value);
-  checkType(frame, node.operand, value.type, "f64");
-  const acts = anyActs(value);
-  if (sign === "~") {
-    return value.type === "i32"
-      ? { code: `(~${value.code} | 0)`, type: "i32", acts }
-      : signed(frame, `(~${wordOf(value)} >>> 0)`, "u32", acts);
+function bitwiseU32Code(operator: string, a: Value, b: Value): string {
+  const extendsSign = operator === ">>" && mayBeNegative(a);
+  if (extendsSign) return wordOf({ code: wrappedCode("i32", operator, a, b), type: "i32" });
+  if (operator.startsWith(">>")) return `(${wordOf(a)} >>> ${wordOf(b)})`;
+  return wrappedCode("u32", operator, a, b);
+}
+
+/** Whether the top bit of a bitwise result counts as a sign. */
+function hasSignedResult(operator: string, a: Value, b: Value): boolean {
+  switch (operator) {
+    case "&":
+      return mayBeNegative(a) && mayBeNegative(b);
+    case "|":
+      // `x | 0` is the idiom for converting to a signed integer.
+      return mayBeNegative(a) || mayBeNegative(b) || constantOf(b) === 0;
+    case "^":
+      return mayBeNegative(a) || mayBeNegative(b);
+    case "<<":
+    case ">>":
+      return mayBeNegative(a);
+    default:
+      return false;
   }
+}
+
+/** Lowers `-x`, `+x` and `~x`. */
+export function unary(frame: Frame, node: Ast): Value {
+  const { sign: operator, operand } = node;
+  if (!["-", "+", "~"].includes(operator)) frame.file.refuse(node);
+  const value = checkedNumber(frame, operand, valueOf(frame, operand));
+  if (operator === "+") return numberOf(frame, operand, value);
+  checkType(frame, operand, value.type, "f64");
+  return operator === "~" ? complement(frame, value) : negate(frame, value);
+}
+
+function complement(frame: Frame, value: Value): Value {
+  const acts = anyActs(value);
+  if (value.type === "i32") return { code: `(~${value.code} | 0)`, type: "i32", acts };
+  return signed(frame, `(~${wordOf(value)} >>> 0)`, "u32", acts);
+}
+
+function negate(frame: Frame, value: Value): Value {
+  const acts = anyActs(value);
   const exact = `(-${floatOf(frame, value)})`;
-  const known = constantOf(value);
   if (value.type === "f64") return { code: exact, type: "f64", acts };
-  const range: Range = known === undefined || known === 0 ? ANY : [-known, -known];
+
+  // Negating 0 gives -0, which only an unbounded range includes.
+  const constant = constantOf(value);
+  const range: Range = constant === undefined || constant === 0 ? ANY : [-constant, -constant];
   return whole(frame, { code: `(-${bitsOf(value, "i32")} | 0)`, type: "i32", exact, range, acts });
 }
 
-/** `Number(x)`. */
+/** Lowers `Number(x)`. */
 export function numberOf(frame: Frame, node: Ast, value: Value): Value {
   const acts = anyActs(value);
   if (value.type === "bool")

@@ -1,6 +1,7 @@
 /**
- * The knowledge of the nodes of a trial, read from its memory. The protocol may declare it (`knows`). Otherwise it is
- * all fields that have one value for each node.
+ * Reads what each node knows from a trial's memory, as named values such as `{ informed: true }`.
+ * The microscope, the playground and property checks use it. A protocol can define these values
+ * with `knows`; otherwise they are derived from its model or from its per-node fields.
  */
 import { bitAt, fieldValues, readersOf } from "./node-state.js";
 import type { TrialPlan } from "../plan/plan.js";
@@ -9,115 +10,120 @@ import type { Protocol } from "../../../protocols/protocol.js";
 import { RUMOR_FIELDS } from "../../../protocols/shared/rumor.js";
 import { spreadNodes } from "../environment/tracked.js";
 
-type Known = ReturnType<NonNullable<Protocol["knows"]>>;
-type Settings = Readonly<Record<string, number>>;
+type NodeView = ReturnType<NonNullable<Protocol["knows"]>>;
+type ParameterValues = Readonly<Record<string, number>>;
+
+interface WatchedField {
+  /** The field's bytes in the trial's memory. */
+  readonly live: Uint8Array;
+  /** A copy from the last call of `hasChanged`, or from the first read. */
+  readonly snapshot: Uint8Array;
+}
 
 export class Knowledge {
+  readonly #model: Protocol["model"];
+  readonly #knows: Protocol["knows"];
   readonly #plan: TrialPlan;
-  readonly #parameters: Settings;
-  readonly #values: (name: string) => ArrayLike<number>;
-  readonly #knows: (node: number) => Known;
-  readonly #last: Known[];
-  /** Fields that have been read, with their values at the last check. */
-  readonly #seen: { readonly name: string; readonly now: Uint8Array; readonly then: Uint8Array }[] =
-    [];
+  readonly #parameters: ParameterValues;
   readonly #memory: WebAssembly.Memory;
+  readonly #fieldValues: (name: string) => ArrayLike<number>;
+  /** Each node's view when `newsOf` last reported a change. */
+  readonly #reportedViews: NodeView[];
+  /** The fields that views have read so far, by name. Only these can change a view. */
+  readonly #watchedFields = new Map<string, WatchedField>();
 
-  /** @param memory in which the trial is run */
   constructor(
-    { model, knows = model?.measuredAs && modelKnows(model) }: Protocol,
+    { model, knows }: Protocol,
     plan: TrialPlan,
-    parameters: Settings,
+    parameters: ParameterValues,
     memory: WebAssembly.Memory,
   ) {
+    this.#model = model;
+    this.#knows = knows ?? (model?.measuredAs === undefined ? undefined : modelKnows(model));
     this.#plan = plan;
-    this.#memory = memory;
     this.#parameters = parameters;
-    this.#values = fieldValues(plan, memory);
-    const readers = (node: number) => readersOf(model, plan, node, (name) => this.#valuesOf(name));
-    this.#knows =
-      knows === undefined
-        ? (node) => this.#plain(node)
-        : (node) =>
-            knows({ node, nodes: plan.nodes, parameters, tracked: this.tracked, ...readers(node) });
-    this.#last = Array.from({ length: plan.nodes }, () => ({}));
+    this.#memory = memory;
+    this.#fieldValues = fieldValues(plan, memory);
+    this.#reportedViews = Array.from({ length: plan.nodes }, () => ({}));
   }
 
-  /** false while the knowledge of the nodes cannot have changed since the last call. Most ticks change nothing. */
+  /**
+   * Whether any view may have changed since the last call. Most ticks change nothing, and comparing
+   * bytes is much cheaper than building every view.
+   */
   hasChanged(): boolean {
-    let isChanged = this.#seen.length === 0;
-    for (const { now, then } of this.#seen) {
-      if (areEqual(now, then)) continue;
-      then.set(now);
+    if (this.#watchedFields.size === 0) return true;
+    let isChanged = false;
+    for (const { live, snapshot } of this.#watchedFields.values()) {
+      if (areEqual(live, snapshot)) continue;
+      snapshot.set(live);
       isChanged = true;
     }
     return isChanged;
   }
 
-  /** The nodes that a failure detector tracks. */
+  /** The nodes that a failure detector tracks, as in assembly/runtime/models/tracked.ts. */
   get tracked(): readonly number[] {
-    return trackedOf(this.#plan, this.#parameters, this.#memory);
+    const { nodes, environment, fields } = this.#plan;
+    const { subjects, writers } = this.#parameters;
+    const count = subjects ?? writers ?? 0;
+    const hasTable = environment.tracked > 0;
+    if (!hasTable) return spreadNodes(nodes, count);
+    return [...new Uint32Array(this.#memory.buffer, fields.tracked!.at, count)];
   }
 
-  /** All that a node knows now. */
-  of(node: number): Known {
-    return this.#knows(node);
-  }
-
-  /** Values that have changed since the last call for this node; undefined when none has. */
-  newsOf(node: number): Known | undefined {
-    const now = this.#knows(node);
-    const before = this.#last[node]!;
-    const names = Object.keys(now).filter((name) => now[name] !== before[name]);
-    if (names.length === 0) return undefined;
-    this.#last[node] = now;
-    return Object.fromEntries(names.map((name) => [name, now[name]!]));
-  }
-
-  /** Fields with one value for each node. Other fields of a rumor show when the node was informed. */
-  #plain(node: number): Known {
-    const { fields, nodes, protocolFields } = this.#plan;
-    const shown = protocolFields.filter((name) => {
-      const { count, shared } = fields[name]!;
-      if (shared !== undefined || count !== nodes) return false;
-      return name === "informed" || !RUMOR_FIELDS.includes(name);
+  /** The node's current view. */
+  of(node: number): NodeView {
+    const knows = this.#knows;
+    if (knows === undefined) return this.#defaultView(node);
+    return knows({
+      node,
+      nodes: this.#plan.nodes,
+      parameters: this.#parameters,
+      tracked: this.tracked,
+      ...readersOf(this.#model, this.#plan, node, (name) => this.#readAndWatch(name)),
     });
-    return Object.fromEntries(
-      shown.map((name): [string, Known[string]] => {
-        const values = this.#valuesOf(name);
-        return [name, fields[name]!.type === "bits" ? bitAt(values, node) === 1 : values[node]!];
-      }),
-    );
   }
 
-  #valuesOf(name: string): ArrayLike<number> {
-    if (this.#seen.every((seen) => seen.name !== name)) {
-      const { at, bytes } = this.#plan.fields[name]!;
-      const now = new Uint8Array(this.#memory.buffer, at, bytes);
-      this.#seen.push({ name, now, then: now.slice() });
+  /** The values that changed since the last call for this node; undefined if none did. */
+  newsOf(node: number): NodeView | undefined {
+    const view = this.of(node);
+    const reported = this.#reportedViews[node]!;
+    const changes = Object.entries(view).filter(([name, value]) => value !== reported[name]);
+    if (changes.length === 0) return undefined;
+    this.#reportedViews[node] = view;
+    return Object.fromEntries(changes);
+  }
+
+  /** The view of a protocol without `knows`: every field with exactly one value per node. */
+  #defaultView(node: number): NodeView {
+    const { fields, nodes, protocolFields } = this.#plan;
+    const view: Record<string, number | boolean> = {};
+    for (const name of protocolFields) {
+      const { type, count, shared } = fields[name]!;
+      const isPerNode = shared === undefined && count === nodes;
+      const isRumorBookkeeping = name !== "informed" && RUMOR_FIELDS.includes(name);
+      if (!isPerNode || isRumorBookkeeping) continue;
+      const values = this.#readAndWatch(name);
+      view[name] = type === "bits" ? bitAt(values, node) === 1 : values[node]!;
     }
-    return this.#values(name);
+    return view;
+  }
+
+  /** Returns a field's values, and includes the field in `hasChanged` from now on. */
+  #readAndWatch(name: string): ArrayLike<number> {
+    if (!this.#watchedFields.has(name)) {
+      const { at, bytes } = this.#plan.fields[name]!;
+      const live = new Uint8Array(this.#memory.buffer, at, bytes);
+      this.#watchedFields.set(name, { live, snapshot: live.slice() });
+    }
+    return this.#fieldValues(name);
   }
 }
 
-/** Node's Buffer compares many times as fast as a loop. A browser has no Buffer. */
+/** Node's `Buffer.compare` is many times as fast as the loop, which is the fallback for browsers. */
 function areEqual(one: Uint8Array, other: Uint8Array): boolean {
   if (typeof Buffer !== "undefined") return Buffer.compare(one, other) === 0;
   for (let at = 0; at < one.length; at++) if (one[at] !== other[at]) return false;
   return true;
-}
-
-/**
- * The tracked nodes as in assembly/runtime/models/tracked.ts: from a table that is written when the trial begins, or spread
- * evenly.
- */
-function trackedOf(
-  { nodes, environment, fields }: TrialPlan,
-  { writers = 0, subjects = writers }: Settings,
-  memory: WebAssembly.Memory,
-): readonly number[] {
-  if (environment.tracked > 0) {
-    return [...new Uint32Array(memory.buffer, fields.tracked!.at, subjects)];
-  }
-  return spreadNodes(nodes, subjects);
 }
