@@ -123,9 +123,10 @@ async function measureRounds(
     if (signal.aborted) break;
     const trials = flags.rounds ?? cell.trials;
     const name = `whole round, ${formatCount(cell.nodes)} nodes, ${plural(cell.workers, "worker")}`;
-    const row = await measureRound({ ...cell, trials }, signal, (trial) =>
-      progress.step(`${name}: pair ${trial + 1} of ${trials}`, index, cells.length),
-    );
+    const row = await measureRound({ ...cell, trials }, signal, (trial) => {
+      const phase = trial === "warm-up" ? trial : `pair ${trial + 1} of ${trials}`;
+      progress.step(`${name}: ${phase}`, index, cells.length);
+    });
     if (row !== undefined) rows.push(row);
   }
   return rows;

@@ -57,7 +57,7 @@ export function planRounds(
 export async function measureRound(
   cell: RoundCell,
   signal: AbortSignal,
-  onTrial: (trial: number) => void,
+  onTrial: (trial: number | "warm-up") => void,
 ): Promise<BenchRow | undefined> {
   const scenario = await scenarioOf({
     ...cell,
@@ -71,7 +71,7 @@ export async function measureRound(
   const roundNs = { wasm: [] as number[], ts: [] as number[] };
   const { arms, agreement, comparison, status } = await runScenario(scenario, {
     signal,
-    onProgress: ({ trial }) => onTrial(trial),
+    onProgress: ({ trial, isWarmUp }) => onTrial(isWarmUp ? "warm-up" : trial),
     onRoundTimes: (backend, times) => roundNs[backend].push(...times.map((ms) => ms * NS_PER_MS)),
     onFailure: (cause, error) => {
       throw error ?? new Error(cause);
