@@ -134,7 +134,9 @@ export const wrong = () => runProtocol("push", { nodes: true });`,
 
   it("writes a protocol, and runs it when the right compilers are installed", () => {
     expect(hearsay("new protocol mine").code).toBe(0);
-    expect(hearsay("run ./mine").text).toMatch(/needs its compilers: npm install .*script@\d/);
+    expect(hearsay("run ./mine").text).toMatch(
+      /requires AssemblyScript and esbuild: npm install .*script@\d/,
+    );
     link("esbuild");
     const other = join(project, "node_modules", "assemblyscript");
     mkdirSync(other);

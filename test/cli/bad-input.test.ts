@@ -38,7 +38,7 @@ const CASES: readonly (readonly [command: string, message: RegExp])[] = [
   ["run", /missing required argument 'scenario'/],
   [
     "run swim-basic --nodes 2 --trials 200 --max-rounds 1000",
-    /a record holds 40,000,000 numbers, and 200 trials of 1000 rounds have [\d,]+: --trials \d+ fits/,
+    /a record holds at most 40,000,000 numbers, but 200 trials of 1000 rounds produce [\d,]+: --trials \d+ fits/,
   ],
   ["run push pull", /too many arguments/],
   ...["0", "1", "-5", "1e12", "1.5", "NaN", "abc", "Infinity", "''"].map(

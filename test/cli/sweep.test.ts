@@ -86,7 +86,7 @@ describe("run with ranges", () => {
     ["run push --nodes 2..1e9", /at most 10,000 combinations/],
     ["run push --set fanout=1..64 --nodes 100..500", /at most 10,000 combinations, got 25,664/],
     ["run push --nodes 100 --set fanout=1,x", /--set fanout must be a whole number .*got "x"/],
-    ["run swim-basic --nodes 50 --goal allKnow<=5s", /allKnow needs a node that crashes/],
+    ["run swim-basic --nodes 50 --goal allKnow<=5s", /allKnow requires a node that crashes/],
     ["run push --nodes 50 --crash 60@5", /--crash 60@5.*must be a whole number from 0 to 49/],
     ["run push --nodes 50 --crash 6", /--crash must be WHO@TIME/],
     [

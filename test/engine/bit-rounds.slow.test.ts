@@ -32,7 +32,7 @@ export function onCopy(node: Node, m: Copy): void { node.inform(m.hops); }`,
 }
 
 const PUSH = "bitRounds: { push: true, pull: false },";
-const MESSAGE = "the steps give another result than the fast path that bitRounds declares";
+const MESSAGE = "the steps give a different result from the fast path that bitRounds declares";
 
 it("suggests bitRounds for a protocol that is a plain push", async () => {
   const { code, stdout } = await check("plain", "", "true");

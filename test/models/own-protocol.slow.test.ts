@@ -108,7 +108,8 @@ describe("a protocol in the portable form", () => {
     const hasLost =
       "export function hasLost(c: u32, node: u32): u32 {\n  return onDisk(c, node) > inMemory(c, node) ? 1 : 0;\n}\n";
     writeFileSync(steps, `${text}\n${hasLost}`);
-    const broken = /never: a node that knows less than its disk; node \d+ did it in tick \d+/;
+    const broken =
+      /never: a node that knows less than its disk; node \d+ violated this in tick \d+/;
     await expect(checkProtocol(await loadProtocol(law), { seed: 1, cases: 40 })).rejects.toThrow(
       broken,
     );
@@ -120,7 +121,7 @@ describe("a protocol in the portable form", () => {
     const lost = { environment: { outages: [{ ...outage, state: "lost" as const }] } };
     // Half of all nodes come back at once: the first of them is named.
     await expect(runProtocol(law, { ...run, ...lost })).rejects.toThrow(
-      /node 0 did it in tick 16 /,
+      /node 0 violated this in tick 16 /,
     );
   });
 });

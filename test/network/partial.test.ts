@@ -63,7 +63,7 @@ it.each([{}, { topology: "cyclon", degree: 6 }] as const)(
 it.each([
   [{ partial: ["1@3..5"] }, /must be WHO\/OTHERS@FROM..UNTIL/],
   [{ partial: ["1/leader@3..5"] }, /must be WHO\/OTHERS@FROM..UNTIL/],
-  [{ partial: ["1..3/3..4@3..5"] }, /node 3 is in both/],
+  [{ partial: ["1..3/3..4@3..5"] }, /both contain node 3/],
   [{ partial: ["1/9@3..5"] }, /otherFirst must be a whole number from 0 to 8/],
   [{ cut: ["1@3..5"] }, /must be WHO:in@FROM..UNTIL or WHO:out/],
   [{ kill: ["1@3..5"] }, /effect kill needs TypeScript nodes/],

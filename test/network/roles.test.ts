@@ -365,11 +365,11 @@ it.each([
   ],
   [
     { protocol: "push", crash: ["leader@1s"] },
-    "crash leader@1s: role needs a protocol that declares roles",
+    'crash leader@1s: role is "leader", but the protocol declares no roles',
   ],
   [{ pause: ["3@5s..2s"] }, "pause 3@5s..2s: until must be later than from"],
   [{ slow: ["3@5s"] }, "slow must be WHO:DELAY@FROM..UNTIL"],
-  [{ slow: ["3:2min@5s"] }, "slow 3:2min@5s: delay must be a time above 0 and up to 1 min"],
+  [{ slow: ["3:2min@5s"] }, "slow 3:2min@5s: delay must be a positive time of at most 1 min"],
   [{ partition: ["leader:up@5s"] }, "partition must be WHO[:datagrams]@FROM..UNTIL"],
   [{ partition: ["leder:in@5s"] }, "partition leder:in@5s: role must be one of leader"],
   [{ restart: ["all@5s"] }, "restart must be WHO[:BATCH]@FROM..UNTIL"],

@@ -122,7 +122,7 @@ const CONNECTED = `{ name: connected, protocol: raft-gossip, nodes: 5, network: 
 it.each([
   [
     ["raft-gossip", "--nodes", "3", "--partition", "1:datagrams@1s"],
-    "the cut of datagrams has no effect",
+    "the datagram partition has no effect",
   ],
   [["raft-gossip", "--nodes", "3", "--crash", "leader@0s"], "no node had the role leader"],
   [["push", "--nodes", "9", "--crash", "100%@1"], "with 100 % down:"],
@@ -162,6 +162,6 @@ it.each(["raft-gossip --nodes 3", "swim-basic --nodes 5 --partition 1:datagrams@
     const flags = "--trials 1 --max-rounds 20 --backend wasm --json --quiet --no-report";
     const { code, stdout } = await hearsayHere(`run ${line} ${flags}`.split(" "), emptyFolder());
     expect(code).toBe(0);
-    expect(stdout).not.toContain("the cut of datagrams");
+    expect(stdout).not.toContain("the datagram partition");
   },
 );

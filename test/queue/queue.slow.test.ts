@@ -94,7 +94,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     lost.child.kill("SIGKILL");
     await lost.end;
     server.stop();
-    await queued.printed("waits for the queue's database");
+    await queued.printed("waiting for the queue's database");
     server.start();
     // Pretend that the runner's heartbeat has timed out.
     await query(
@@ -102,7 +102,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     );
     const runner = start("runner", "--queue", url);
     const { code, text } = await queued.end;
-    expect([code, text]).toEqual([0, expect.stringContaining("the queue works again")]);
+    expect([code, text]).toEqual([0, expect.stringContaining("the queue is available again")]);
     runner.child.kill("SIGTERM");
     expect((await runner.end).code).toBe(130);
     const alone = recordOf("alone");
@@ -222,7 +222,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     writeFileSync(join(folder, "links.txt"), LINKS.join("\n"));
     const sweep = ["run", "push", "--network", "links.txt", "--set", "fanout=1,2"];
     const queued = start(...sweep, "--queue", url);
-    await queued.printed("waits for a runner of this version");
+    await queued.printed("waiting for a runner of this version");
     const [, place = "", name = ""] = /^(.*\/)(\w+)$/.exec(url)!;
     const admin = new pg.Client(`${place}postgres`);
     await admin.connect();
@@ -230,7 +230,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     await queued.printed("came back empty");
     await admin.query(`CREATE DATABASE ${name}`);
     await admin.end();
-    await queued.printed("the queue works again");
+    await queued.printed("the queue is available again");
     // The trials are queued again.
     const waiting = () => run("queue", "--queue", url).stdout;
     await expect.poll(waiting).toMatch(/ 10 +0 +0 +0 +0\n/);
@@ -271,7 +271,7 @@ describe.skipIf(!isThere)("a queue of runs", () => {
     const refusal = {
       code: 2,
       stderr:
-        "hearsay: --queue: hearsay did not make the schema hearsay_queue: use another database\n",
+        "hearsay: --queue: hearsay did not create the schema hearsay_queue: use another database\n",
     };
     await query("SELECT hearsay_queue.create_queue('mail/out', '{\"policy\": \"standard\"}')");
     expect(await show(url, "--cancel")).toMatchObject(refusal);

@@ -16,6 +16,6 @@ it("refuses more kinds of messages than the engine can count", () => {
 it("names the place of an entry that stands in the model by mistake", () => {
   const model = { timers: {}, sizes: {}, needsLinks: true };
   expect(() => checkPlaces({ ...findProtocol("push")!, model }, "protocol.ts")).toThrow(
-    "protocol.ts: needsLinks belongs beside the model",
+    "protocol.ts: needsLinks belongs outside the model",
   );
 });

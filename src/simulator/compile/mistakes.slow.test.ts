@@ -48,7 +48,7 @@ export function onRing(node: Node): void {
         "Entry.age: there is no type u9",
         "sise is neither",
         "no entry mesages",
-        "needsLinks belongs beside the model",
+        "needsLinks belongs outside the model",
         "hearsay measures rounds itself",
         "summary must describe",
         "steps.ts:7: Entry has no pear",

@@ -78,7 +78,7 @@ describe("the times of a condition", () => {
   });
 
   it("have no time after a fault that lasts for the whole trial", () => {
-    expect(whyAbsent("doneAfterFault", runWith([{ from: at(0) }]))).toMatch(/^needs a fault/);
+    expect(whyAbsent("doneAfterFault", runWith([{ from: at(0) }]))).toMatch(/^requires a fault/);
     expect(whyAbsent("doneAfterFault", runWith([{ from: at(1) }]))).toBeUndefined();
   });
 });

@@ -37,7 +37,7 @@ describe("a goal", () => {
   });
 
   it.each([
-    ["coverage >= 1.01", "a share is 0 to 1"],
+    ["coverage >= 1.01", "a share must be between 0 and 1"],
     ["timeTo100 > 1", "must have one of the units ms, s, min, h, d"],
     ["timeTo100 > 0 kB", "must have one of the units ms, s, min, h, d"],
     ["messagesPerNode < 5 s", "must have no unit"],
@@ -173,9 +173,9 @@ describe("a measure", () => {
   it.each([
     ["coverage", runOf("swim-basic"), "swim-basic monitors nodes and spreads no news"],
     ["redundancy", runOf("push-sum"), "push-sum spreads no single rumor"],
-    ["falseAlarmsPerNodeHour", runOf("swim-basic", "round"), "needs an event clock"],
-    ["joulesPerNode", runOf("push"), "needs the power of nodes"],
-    ["viewBytesPerNode", runOf("push"), "needs a network whose nodes exchange views"],
+    ["falseAlarmsPerNodeHour", runOf("swim-basic", "round"), "requires an event clock"],
+    ["joulesPerNode", runOf("push"), "requires the nodes' power draw"],
+    ["viewBytesPerNode", runOf("push"), "requires a network whose nodes exchange views"],
   ])("%s is absent for a reason", (name, run, reason) => {
     expect(whyAbsent(name, run)).toContain(reason);
   });

@@ -43,8 +43,12 @@ describe("parseGoal", () => {
 
   it("refuses a measure that the run cannot have", () => {
     const calm = { ...swim, network: {} };
-    expect(() => parseGoal("--goal", "allKnow <= 20 s", calm)).toThrow(/needs a node that crashes/);
-    expect(() => goal("coverage >= 99", push)).toThrow(/a share is 0 to 1, or has a %/);
+    expect(() => parseGoal("--goal", "allKnow <= 20 s", calm)).toThrow(
+      /requires a node that crashes/,
+    );
+    expect(() => goal("coverage >= 99", push)).toThrow(
+      /a share must be between 0 and 1 or end in %/,
+    );
   });
 });
 

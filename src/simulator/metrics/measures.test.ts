@@ -53,7 +53,7 @@ describe("the measures that a run can have", () => {
 
   it("need the event that they measure", () => {
     expect(whyAbsent("allKnow", run({}))).toBeUndefined();
-    expect(whyAbsent("allKnow", run({ network: {} }))).toContain("needs a node that crashes");
+    expect(whyAbsent("allKnow", run({ network: {} }))).toContain("requires a node that crashes");
     expect(whyAbsent("allKnow", run({ protocol: push }))).toBe("is not a measure of push");
     expect(whyAbsent("coverage", run({}))).toContain("spreads no news");
     expect(whyAbsent("bytesPerNodeSecond", run({ clock: { kind: "round" } }))).toContain("event");

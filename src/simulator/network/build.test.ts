@@ -173,7 +173,7 @@ describe("refusals", () => {
     ],
     [
       { latency: "edge" },
-      "network.latency edge needs a file of edges with one-way latencies, " +
+      "network.latency edge requires an edge list with one-way latencies, " +
         "got topology complete",
     ],
     [{ topology: "file" }, "network.file must name an edge list for topology file, got nothing"],

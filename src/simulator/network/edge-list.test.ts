@@ -164,7 +164,7 @@ describe("a broken line", () => {
     ["0 1\n1,,2\n", 'graph.txt:2: expected "from to", got "1,,2"'],
     ["0 1 5\n1 2\n0 2 5\n", 'graph.txt:2: expected 3 columns as in the first edge, got "1 2"'],
     ["0 1 5\n1,2,\n", 'graph.txt:2: latency must be a number from 0 to 60000 ms, got ""'],
-    ['a,b\n"c,b\n', 'graph.txt:2: a quoted cell must end in its line, got "\\"c,b"'],
+    ['a,b\n"c,b\n', 'graph.txt:2: a quoted cell must end on the same line, got "\\"c,b"'],
     [
       "1.23457E+11,2\n",
       "graph.txt:1: a spreadsheet has rounded node 1.23457E+11; " +
@@ -172,7 +172,7 @@ describe("a broken line", () => {
     ],
     [
       'from,to,latency_us\n1,2,"1,250"\n',
-      'graph.txt:2: latency "1,250" can be read in two ways; write it without a comma',
+      'graph.txt:2: latency "1,250" is ambiguous; write it without a comma',
     ],
     ["0 1 -2\n", 'graph.txt:1: latency must be a number from 0 to 60000 ms, got "-2"'],
     ["0 1 NaN\n", 'graph.txt:1: latency must be a number from 0 to 60000 ms, got "NaN"'],
@@ -193,19 +193,19 @@ describe("a file that is not an edge list", () => {
   const packed = gzipSync("0 1\n".repeat(50_000), { level: 0 });
   it.each<[string, string | Buffer, string]>([
     ["a.txt", "", "a.txt is empty, expected an edge list"],
-    ["a.txt", "# nothing\n\n", "a.txt has no edge, only comments"],
+    ["a.txt", "# nothing\n\n", "a.txt has no edges, only comments"],
     ["a.txt", "3 3\n", "a.txt: a network needs at least 2 nodes, got 1"],
     ["a.txt", "1 1\n2 2\n", "a.txt has no edge between two nodes"],
     ["a.gz", "", "a.gz is empty, expected an edge list"],
-    ["a.gz", gzipSync(""), "a.gz is empty inside, expected an edge list"],
+    ["a.gz", gzipSync(""), "a.gz is empty after decompression, expected an edge list"],
     ["a.gz", packed.subarray(0, 5000), GZIP_CUT],
     ["a.gz", packed.subarray(0, 5), GZIP_CUT],
     [
       "a.dot",
       "digraph {\n a -> b\n}\n",
-      "a.dot is in Graphviz's DOT; convert it to GML with gv2gml",
+      "a.dot is a Graphviz DOT file; convert it to GML with gv2gml",
     ],
-    ["a.xml", "<svg/>", "a.xml has no edge"],
+    ["a.xml", "<svg/>", "a.xml has no edges"],
     ["a.json", '{"nodes": [{"id": 1}, {"id": 2}]}', 'a.json has neither "links" nor "edges"'],
     ["a.json", '{"nodes": 3}', 'a.json has neither "links" nor "edges"'],
     [

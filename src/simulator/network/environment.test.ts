@@ -56,14 +56,14 @@ describe("an environment", () => {
     expect(named.description["outages"]).toContain("nodes 7 to 7 down");
     expect(crash("db", ["api", "db"]).environment.outages[0]!.nodes).toMatchObject({ first: 1 });
     expect(crash(2, ids).environment.outages[0]!.nodes).toMatchObject({ first: 2 });
-    expect(() => crash("9", ids)).toThrow('a node that the file has, got "9"');
-    expect(() => crash("9")).toThrow("a node of a network from a file");
+    expect(() => crash("9", ids)).toThrow('a node name from the file, got "9"');
+    expect(() => crash("9")).toThrow("a node name from a network file");
   });
 
   it("needs both settings of a duty cycle, and an event clock", () => {
-    expect(() => build({ awakeShare: 0.1 })).toThrow("need each other");
-    expect(() => build({ wakeEvery: "10 s" })).toThrow("need each other");
-    expect(() => build({ awakeMilliwatts: 50 }, "round")).toThrow("needs an event clock");
+    expect(() => build({ awakeShare: 0.1 })).toThrow("must be used together");
+    expect(() => build({ wakeEvery: "10 s" })).toThrow("must be used together");
+    expect(() => build({ awakeMilliwatts: 50 }, "round")).toThrow("requires an event clock");
     const { environment, description } = build({
       awakeShare: 0.1,
       wakeEvery: "10 s",
@@ -137,7 +137,7 @@ describe("an environment", () => {
     ],
     [
       { outages: [{ from: "soon", share: 1 }] },
-      'environment.outages[0].from must be a number of rounds, or one with its unit (ms, s, min, h, d), got "soon"',
+      'environment.outages[0].from must be a number of rounds, or a time with a unit (ms, s, min, h, d), got "soon"',
     ],
   ])("refuses %j", (spec, message) => {
     expect(() => build(spec)).toThrow(message);
@@ -149,7 +149,7 @@ describe("an environment", () => {
         'in a file, allows times), got "30 min"',
     );
     expect(() => build({ uplinkKbps: 1 }, "round")).toThrow(
-      "environment.uplinkKbps needs an event clock: set network.latency",
+      "environment.uplinkKbps requires an event clock: set network.latency",
     );
   });
 });

@@ -164,6 +164,6 @@ describe("selection", () => {
 
   it("refuses a torus whose nodes do not fill whole rows", async () => {
     const spec = { selection: "spatial", space: "torus" } as const;
-    await expect(build(spec, 101)).rejects.toThrow("nearly square rows");
+    await expect(build(spec, 101)).rejects.toThrow("nearly square grid");
   });
 });

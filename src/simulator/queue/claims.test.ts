@@ -134,14 +134,14 @@ describe("a sender", () => {
   });
 
   it.each([
-    [["sender e"], "waits for a runner of this version (e)"],
+    [["sender e"], "waiting for a runner of this version (e)"],
     [
       ["runner f 4096"],
-      "waits for a runner of this version (e); runners of other versions are connected: f",
+      "waiting for a runner of this version (e); runners of other versions are connected: f",
     ],
     [
       ["runner e 256", "runner e 1023"],
-      "waits for a runner with 1,024 MiB: the largest has 1,023 MiB",
+      "waiting for a runner with 1,024 MiB: the largest has 1,023 MiB",
     ],
     [["runner e 256", "runner e 1024"], ""],
   ])("reports once why it waits among %j", async (members, reason) => {

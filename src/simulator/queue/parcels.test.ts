@@ -17,7 +17,7 @@ it("unpacks a folder once under the hash of its content, and refuses damaged fil
   for (const file of files) writeFileSync(file, `text of ${file.at(-1)}`);
   const parcel = packFolder(join(root, "own"));
   expect(packFiles(files).id).toBe(parcel.id);
-  expect(() => unpack({ ...parcel, files: { a: parcel.files["a"]! } })).toThrow("are damaged");
+  expect(() => unpack({ ...parcel, files: { a: parcel.files["a"]! } })).toThrow("are corrupt");
   const folder = unpack(parcel);
   expect(folder).toBe(join(root, "cache", "hearsay", "queue", parcel.id));
   const texts = readdirSync(folder).map((name) => readFileSync(join(folder, name), "utf8"));

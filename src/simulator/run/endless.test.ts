@@ -20,7 +20,7 @@ it("stops a round with an endless loop, but not one that waits for a busy machin
     },
     ...(["ts", 1, LIMIT_MS] as const),
   );
-  await expect(computes).rejects.toThrow("a loop does not end");
+  await expect(computes).rejects.toThrow("infinite loop");
   open = false;
   const waits = runUntried(
     {

@@ -62,7 +62,7 @@ it("reports that a script without the ending is no node, and what else a path is
     await expect(open("./push")).rejects.toThrow("./push cannot be read: no such file");
   }
   await expect(openSuite(naming)).rejects.toThrow("only if its name ends in .node.ts");
-  await expect(openProtocol(naming)).rejects.toThrow("is neither the folder of a protocol nor");
+  await expect(openProtocol(naming)).rejects.toThrow("is neither a protocol folder nor");
 });
 
 it("refuses a mix of a rumor and a detector, and names the field of the file", async () => {

@@ -157,7 +157,7 @@ it("refuses trials of an endless model whose series exceed 40 million numbers", 
       checkRecordSize({ ...scenario, trials, stop: { coverage: 1, maxRounds } });
     };
   expect(check(250, 1000)).not.toThrow();
-  expect(check(251, 1000)).toThrow("rounds have 40,160,000: --trials 250 fits");
+  expect(check(251, 1000)).toThrow("rounds produce 40,160,000: --trials 250 fits");
   expect(check(251, 1000, false)).not.toThrow();
   // A longer series is thinned to 2000 points.
   expect(check(1250, 250_000)).not.toThrow();

@@ -181,7 +181,7 @@ describe("the plan of an environment", () => {
     // A message has 308 bytes, and 8 kbit/s are 2 bytes in a tick.
     expect(() => planOf(links(8, 8, 308))).not.toThrow();
     expect(() => planOf(links(8, 0, 306))).toThrow(
-      "environment.queueMs must be at least 308 ms, the time of one message of 308 bytes on the uplink, got 306",
+      "environment.queueMs must be at least 308 ms, the time to transmit one message of 308 bytes on the uplink, got 306",
     );
     expect(() => planOf(links(80, 8, 306))).toThrow("on the downlink");
   });

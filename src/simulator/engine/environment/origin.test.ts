@@ -79,7 +79,7 @@ describe("the origin", () => {
     ];
     expect(originsOf(within({ outages }))).toBe("2:5 3:5");
     expect(() => pickOrigin(within({ outages: [outage({ ms: 0 }, range(0, 5))] }), 1)).toThrow(
-      "environment must leave nodes up at the start",
+      "environment must leave at least one node up at the start",
     );
   });
 

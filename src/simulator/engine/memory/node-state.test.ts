@@ -50,10 +50,10 @@ it("row lists the numbers of a member, and the words of a set", () => {
 });
 
 it.each<[[string, ...(string | number)[]], string]>([
-  [["ofset"], 'own: member("ofset") names no state of a node; did you mean offset?'],
+  [["ofset"], `own: member("ofset") is not part of a node's state; did you mean offset?`],
   [["view", 0, "aeg"], "Entry has no member aeg"],
   [["offset", 0], "i32 has no entry 0"],
-  [["view", 0], "names several numbers; use row"],
+  [["view", 0], "refers to several numbers; use row"],
 ])("member%j is refused", (path, message) => {
   expect(() => first!.member(...path)).toThrow(message);
 });

@@ -214,7 +214,7 @@ describe("a plan", () => {
     const endless = (maxRounds: number) => () =>
       planOf({ protocol: "swim-basic", clock, maxRounds });
     expect(endless(2 ** 29 - 1)).not.toThrow();
-    expect(endless(2 ** 29)).toThrow("swim-basic may have 536870912 ticks, got 536870912");
+    expect(endless(2 ** 29)).toThrow("swim-basic is limited to 536870912 ticks, got 536870912");
     const long = { clock: { ...EVENTS, periodTicks: 2 ** 10 }, maxRounds: 2 ** 19 };
     expect(() => planOf({ protocol: "swim-basic", ...long })).toThrow("got 536870912");
     expect(() => planOf(long)).not.toThrow();
@@ -235,7 +235,7 @@ describe("a plan", () => {
     const settings = settingsOf({ protocol: "push-sum", nodes: 10 });
     const fields = () => [{ name: "lists", type: "u8", count: 1, meaning: "" } as const];
     expect(() => planTrial({ ...settings, protocol: { ...settings.protocol, fields } })).toThrow(
-      'push-sum: no field may be called "lists": the engine has one',
+      'push-sum: the field name "lists" is reserved by the engine',
     );
   });
 

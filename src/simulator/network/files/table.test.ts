@@ -84,7 +84,7 @@ describe("a matrix", () => {
     ["0 1 0 1 / 1 0 O 1 / 0 1 0 1 / 1 1 1 0", 'f:2: column 3 must be a number, got "O"'],
     [
       ',a,b,c / a,0,"1,250",0 / b,1,0,2 / c,0,2,0',
-      'f:2: column 3 ("b"): latency "1,250" can be read in two ways',
+      'f:2: column 3 ("b"): latency "1,250" is ambiguous',
     ],
     [
       ",a,b,c / a,0,1,0 / b,1,0 / c,0,2,0",
@@ -127,7 +127,7 @@ describe("an edge list", () => {
 
   it("does not take a point for the decimal mark beside a decimal comma", async () => {
     await expect(edges("from;to;ms / 1;2;0,5 / 2;3;1.200", true)).rejects.toThrow(
-      'f:3: latency "1.200" can be read in two ways',
+      'f:3: latency "1.200" is ambiguous',
     );
   });
 });
@@ -161,8 +161,8 @@ describe("a churn trace", () => {
 
   it.each([
     ["node,up,down / 1,0,5", 'f:2: column 2 ("up") has no unit; add _s'],
-    ['node,up_s,down_s / 1,0,"1,800"', 'f:2: column 3 ("down_s"): "1,800" can be read in two ways'],
-    ["node,up_s,down_s / 1,,5", 'f:2: column 2 ("up_s") must be a time from 0 on, got ""'],
+    ['node,up_s,down_s / 1,0,"1,800"', 'f:2: column 3 ("down_s"): "1,800" is ambiguous'],
+    ["node,up_s,down_s / 1,,5", 'f:2: column 2 ("up_s") must be a non-negative time, got ""'],
     [
       "node,up_s,down_s / 1,0,5 / 1,6,7,5 / 1,8,9",
       "f:3: expected 3 columns as in the header, got 4",
@@ -173,7 +173,7 @@ describe("a churn trace", () => {
     ],
     [
       "node,up_s,down_s / 1,0,5 / Total,0,5",
-      'f:3: column 1 ("node") is "Total", which looks like a row of sums',
+      'f:3: column 1 ("node") is "Total", which looks like a totals row',
     ],
     ["node,up_s,up_ms,down_s / 1,0,0,5", "f:1: columns 2 and 3 both mean up"],
     ["1,0,5 / 2,0,7", "f:1: the header must be node,up_s,down_s"],
