@@ -21,7 +21,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
         label: COMMON.includes(kind)
           ? `messages of the kind ${kind} per node`
           : `${kind} messages per node`,
-        meaning: `${kind} messages sent per node: ${meaning}`,
+        meaning: `${kind} that a node sends: ${meaning}`,
       },
     ],
     [
@@ -30,7 +30,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
         unit: "bytes",
         label: `${kind} traffic per node`,
         total: true,
-        meaning: `sent per node in ${kind} messages: ${meaning}`,
+        meaning: `of ${kind} that a node sends: ${meaning}`,
       },
     ],
   ]);

@@ -41,15 +41,15 @@ export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
     better: "lower",
     meaning: "messages that a node sends",
   },
-  messages: { unit: "number", total: true, meaning: "total messages" },
-  lost: { unit: "number", total: true, meaning: "total messages lost in transit" },
+  messages: { unit: "number", total: true, meaning: "messages, all nodes" },
+  lost: { unit: "number", total: true, meaning: "messages lost on the way, all nodes" },
   diedNodes: {
     label: "nodes that die",
     says: "# nodes die unexpectedly",
     none: "in which no node dies unexpectedly",
     unit: "number",
     better: "lower",
-    meaning: "nodes that died from an error in their program",
+    meaning: "nodes that died of a fault of their program",
   },
 };
 
@@ -62,7 +62,7 @@ export const NODE_TEXTS = {
     unit: "ms",
     better: "lower",
     meaning:
-      "spent on this machine's CPU per node per trial, including start-up and simulator overhead",
+      "that this machine's processor took for a node in a trial, with its start and the simulator",
   },
   workPerNode: {
     label: "blocks of code per node",
@@ -83,7 +83,7 @@ const SOCKET_TEXTS = {
     unit: "bytes",
     better: "lower",
     meaning:
-      "that a node sends as payload in a trial (exact); traffic also includes estimated headers and acknowledgements",
+      "that a node sends in a trial, exactly; its traffic adds an estimate of headers and acknowledgements",
   },
   writesPerNode: {
     label: "writes per node",
@@ -91,7 +91,7 @@ const SOCKET_TEXTS = {
     total: true,
     unit: "number",
     better: "lower",
-    meaning: "socket write system calls per node per trial",
+    meaning: "system calls with which a node writes to its sockets in a trial",
   },
 } as const satisfies Record<string, MeasureText>;
 
@@ -119,8 +119,8 @@ const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: st
   rounds: ["rounds ", "rounds"],
   share: ["", "share"],
   bytes: ["bytes ", "bytes"],
-  "bytes/s": ["bytes per second ", "bytes/s"],
-  "per hour": ["times per hour ", "per hour"],
+  "bytes/s": ["bytes a second ", "bytes/s"],
+  "per hour": ["times an hour ", "per hour"],
   "per second": ["", "per second"],
   joules: ["joules ", "J"],
   number: ["", "number"],

@@ -17,7 +17,7 @@ export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): 
     rateOf: measure.name,
     unit: isTimed ? timed : measure.unit,
     ...(measure.better === undefined ? {} : { better: measure.better }),
-    meaning: `${measurePhrase(measure)}, per ${span}`,
+    meaning: `${measurePhrase(measure)}, in a ${span}`,
     label: `rate of ${measure.label ?? measurePhrase(measure)}`,
   };
 }
