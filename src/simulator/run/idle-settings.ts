@@ -87,7 +87,7 @@ export function idleSpans(
     if (protocol.program === undefined && isConnected && !duplicatesAll) {
       add(
         "duplicates",
-        "the duplicates fault has no effect: connections deliver each message once; environment.duplicated: all changes that",
+        "the duplication burst has no effect: connections deliver each message once; environment.duplicated: all changes that",
       );
     } else if (output?.usesStreams === true && output.usesDatagrams !== true) {
       add(
