@@ -43,7 +43,7 @@ function announce(node: Node, link: Link): void {
   if (reconciles(node, link)) divide(node, link, items);
   sendInv(node, link, items);
 }
-/** Leaves in `items` those that the link floods. The others join its set. */
+/** Keeps in `items` the ids to flood on this link, and moves the others to its reconciliation set. */
 function divide(node: Node, link: Link, items: Items): void {
   scratch.rest.copy(items);
   keepFlooded(node, link, items);
@@ -122,7 +122,7 @@ export function onSketch(node: Node, m: Sketch): void {
   const mine = scratch.items;
   mine.copy(link.set);
   if (isFound) mine.deleteAll(m.items);
-  // Also after a failure the peer announces no id of the inv that it has just received.
+  // Even after a failed reconciliation, the peer does not announce ids from the inv that it has just received.
   m.items.deleteAll(link.set);
   link.set.clear();
   sendInv(node, link, mine);

@@ -35,7 +35,7 @@ export function onComes(node: Node, m: Comes): void {
   if (hasChurn()) comeAt(node, nextReturn(node));
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function start(): void {
   cells.elapsedMs = 0;

@@ -103,7 +103,7 @@ function applyDelta(node: Node, m: Syn): void {
   const hasDeletions = deletes();
   let news = 0;
   let wasted = 0;
-  // No branch depends on the versions, because a processor cannot predict them.
+  // Branch-free, because version comparisons are unpredictable.
   for (let writer = 0; writer < versions.length; writer++) {
     const last = delta[writer].last;
     const before = last - delta[writer].count;
@@ -120,7 +120,7 @@ function applyDelta(node: Node, m: Syn): void {
   if (news == 0) countRedundant();
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 /** For speed: an ACK without entries needs no state of its receiver, so the engine does not read it ahead. */
 export function start(): void {

@@ -107,8 +107,8 @@ function take(node: Node, revision: u32, chunks: u32): bool {
 }
 
 /**
- * Counts chunks that are sent.
- * @returns their size
+ * Counts the chunks as sent.
+ * @returns their size in bytes
  */
 function countedBytes(chunks: u32): u32 {
   count.chunks += popcount(chunks);
@@ -119,7 +119,7 @@ function allChunks(): u32 {
   return 0xffffffff >>> (32 - settings.chunks);
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function eachTick(): void {
   const published = publishedBy(now);

@@ -60,7 +60,7 @@ export function onFound(node: Node, m: Found): void {
   count.hops[Math.min(m.hops, count.hops.length) - 1]++;
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function start(): void {
   cells.elapsedMs = 0;

@@ -159,7 +159,7 @@ function idBytes(items: Items): u32 {
   return items.count() * (settings.idBytes + 2);
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function start(): void {
   startItems(c, settings.settle * period);

@@ -26,7 +26,7 @@ export function onTurn(node: Node): void {
   tendViews(node);
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function start(): void {
   for (const node of shard.nodes) openViews(node);

@@ -93,7 +93,7 @@ export function onExchangeAnswer(node: Node, m: ExchangeAnswer): void {
   learnAll(node, m.changes);
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function start(): void {
   sampleChanges();

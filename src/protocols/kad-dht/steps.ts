@@ -46,7 +46,7 @@ function begin(node: Node, lookup: u32): void {
   if (!lookUp(node, target, Purpose.measured, record, null, began)) node.inTicks.again(sizes.lostTicks, { lookup });
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function start(): void {
   placeBuckets();

@@ -53,7 +53,7 @@ const measures = decisionMeasures({
   }),
   named: {
     votesSent: measure("number", "votes sent over all links", "lower"),
-    filteredVotes: measure("number", "votes not forwarded, counted per link"),
+    filteredVotes: measure("number", "votes not forwarded, counted once per node"),
     duplicateShare: measure("share", "received votes that were duplicates", "lower", {
       population: "received votes",
     }),

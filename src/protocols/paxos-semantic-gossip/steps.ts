@@ -33,7 +33,7 @@ function countIfLeader(node: Node, mark: f64): void {
   if (acceptors.has(node) && (node as Acceptor).leads) countLeaderBytes(mark);
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 export function onMessage(node: Node, m: Message): void {
   const mark = acceptors.has(node) ? bytesMark() : 0.0;

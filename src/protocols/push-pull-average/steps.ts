@@ -103,8 +103,8 @@ function driftBy(epoch: u32): f64 {
 }
 
 /**
- * Sums and variance are those of all nodes, estimates those of the nodes that are up. The variance is
- * taken around the mean of the last round, which keeps its digits when it is small.
+ * Sums and variance cover all nodes, estimates only live nodes. The variance is computed around the previous round's
+ * mean to preserve precision.
  */
 export function measure(): void {
   const rounds = now / period;

@@ -43,7 +43,7 @@ export function onTurn(node: Node): void {
   else askFor(node, nodes[node.drawBelow(ASKED, voters.length)]);
 }
 
-// --- What the engine calls
+// --- Engine hooks
 
 export function onMessage(node: Node, m: Message): void {
   if (voters.has(node)) receiveAsVoter(node as Voter, m);

@@ -59,7 +59,7 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
 function review(node: Node, own: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
-  // From this heartbeat on none is too old, whatever its phase.
+  // Heartbeats with at least this number cannot have timed out, whatever their phase.
   const recent = now > timeout ? Math.floor((now - timeout) / beatTicks()) + 3 : now + beatTicks() > timeout ? 2 : 1;
   const entries = node.entries;
   const subjects = settings.subjects;
@@ -173,7 +173,7 @@ function merge(node: Node, m: Entries, share: f64): bool {
   return isNew;
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 /** At the start every node knows a first heartbeat of every instance. */
 export function start(): void {

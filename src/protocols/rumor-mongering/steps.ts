@@ -11,11 +11,11 @@ import {
 } from "./model";
 import { admitCallers, countBearers, isFirstCopy, isLimited, isRefused } from "./steps/admission";
 import { otherPeer } from "./steps/hunt";
-import { REMOVED, comparesCounters, sampleConclusions, noteContact } from "./steps/interest";
+import { REMOVED, comparesCounters, updateInterest, noteContact } from "./steps/interest";
 
 export function onTurn(node: Node): void {
   if (isLimited()) node.admitted = 0;
-  sampleConclusions(node);
+  updateInterest(node);
   const isInfective = isInfectiveIn(node, round);
   if (isInfective) stayActive();
   else if (settings.mode == Mode.push) return;
@@ -107,7 +107,7 @@ function isBlind(): bool {
   return settings.interest == Interest.blind;
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 /** The calls of a round arrive together. A random number decides which one comes first, not their order in memory. */
 export function beforeMessages(): void {

@@ -62,7 +62,7 @@ function takeNewer(node: Node, m: Update, kind: Kind): u32 {
   return taken;
 }
 
-/** A peer computes its routes a little later, once for all changes that come until then. */
+/** Schedules a route computation, which covers all changes that arrive before it runs. */
 function computeRoutes(node: Node): void {
   if (node.routes <= now) node.routes = now + sizes.routesTicks;
 }
@@ -148,7 +148,7 @@ function msOf(ticks: u32): f64 {
   return (ticks * 1000.0) / period;
 }
 
-// --- The start, the ticks and the measures
+// --- Engine hooks and measures
 
 /** The first shard chooses the tracked links. */
 export function start(): void {

@@ -29,7 +29,7 @@ const CELL: f64 = 12;
 const STRATA: u32 = 32;
 const STRATUM_CELLS: f64 = 80;
 const HASHES: f64 = 4;
-/** Parts of a range, fingerprint of one, and the fewest ids that are not listed. */
+/** Range reconciliation: subranges per split, bytes per fingerprint, and the size below which ids are listed. */
 export const BUCKETS_BITS: u32 = 4;
 const BUCKETS: f64 = 16;
 const FINGERPRINT: f64 = 16;
@@ -39,7 +39,7 @@ export const LIST_BELOW: f64 = 32;
 export function summaryBytes(keys: f64): f64 {
   return varintBytes(keys) + SUM;
 }
-/** Seven bits a byte. */
+/** The size of a varint, which holds seven bits per byte. */
 export function varintBytes(value: f64): f64 {
   let bytes: f64 = 1;
   for (let rest = value; rest >= 128.0; rest = rest / 128.0) bytes = bytes + 1.0;
@@ -69,7 +69,7 @@ export function writeCosts(table: Costs, method: u32, keys: f64, most: u32, size
   if (method == RANGE) first = splitBytes(table) - table.boundBytes + 1.0;
   if (method == IBLT) first = summary + 1.0 + strataBytes(keys);
   table.firstBytes = whole(first);
-  // Equal sets cost a request and a word, if the method compares checksums first.
+  // Equal sets cost one request and a one-byte reply, if the method compares checksums first.
   setCost(table, 0, HEADER + table.firstBytes + HEADER + TAG, 1.0);
   if (method == IBLT) writeIblt(table, keys, most);
   else if (method == RATELESS) writeRateless(table, keys, most, size);
@@ -117,7 +117,10 @@ function tagBytes(ids: f64, share: f64): f64 {
   return 1.0 + 2.0 * normalBelow(-63.5 / deviation) + 2.0 * normalBelow(-8191.5 / deviation);
 }
 
-/** b streams messages of `symbols` symbols, later a sixteenth of all symbols so far, until a stops it. */
+/**
+ * The callee streams symbols until the caller stops it. A message has `symbols` of them, or a sixteenth of all sent so
+ * far if that is more.
+ */
 function writeRateless(table: Costs, keys: f64, most: u32, symbols: u32): void {
   const summary = summaryBytes(keys);
   const ends = HEADER + summary + HEADER + TAG;
@@ -191,7 +194,7 @@ export function skipBytes(table: Costs): f64 {
   return table.boundBytes + TAG;
 }
 
-/** Leading bytes that distinguish two neighbours among random ids, and the byte of their number. */
+/** The mean size of a range bound: a length byte, plus the prefix that distinguishes two adjacent random ids. */
 function boundMean(keys: f64): f64 {
   let bytes: f64 = 1;
   let apart = keys;

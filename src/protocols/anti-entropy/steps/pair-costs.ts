@@ -147,7 +147,10 @@ function distinctPrefixes(bits: u32): u32 {
   return prefixes;
 }
 
-/** The number of such prefixes above 0 whose predecessor does not occur. `bits` is above 0. */
+/**
+ * The number of runs of consecutive differing prefixes, except a run that starts at 0. Each needs a skip. `bits` is
+ * above 0.
+ */
 function startedPrefixes(bits: u32): u32 {
   let prefixes: u32 = 0;
   let next: u32 = 0;

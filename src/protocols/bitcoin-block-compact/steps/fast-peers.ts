@@ -8,7 +8,7 @@ import { Link, Node, Sendcmpct, settings } from "../model";
 const FIRST_PEER_STREAM: u32 = 0x20000;
 const SENDCMPCT_BYTES: u32 = 9;
 
-/** At first they are some of the dialled peers. */
+/** The initial high-bandwidth peers are chosen among the outbound peers. */
 export function askFirstPeers(node: Node): void {
   const dialled = node.dialled.length;
   if (dialled == 0) return;
@@ -29,7 +29,7 @@ export function prefer(node: Node, link: Link): void {
   list[place] = link;
   if (isNew) node.send.sendcmpct(link, { isWanted: true }, { bytes: SENDCMPCT_BYTES });
 }
-/** Call it only for a full list. */
+/** Whether the first peer is the only outbound one. The list must be full. */
 function isFirstOnlyDialled(node: Node): bool {
   let dialled = 0;
   for (const link of node.fastPeers) if (node.dialled.has(link!)) dialled++;

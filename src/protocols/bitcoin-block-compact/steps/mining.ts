@@ -49,9 +49,9 @@ function forget(slot: u32): void {
   }
 }
 
-// --- Figures
+// --- Measures
 
-/** Whether nodes can fail. Then a block counts for the nodes that are up when it loses its slot, or when a step ends. */
+/** If nodes can fail, a block's coverage is counted over live nodes when its slot is reused or a step ends. */
 function canFail(): bool {
   return getU32(c, MORTAL) != 0;
 }

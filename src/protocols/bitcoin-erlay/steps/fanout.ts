@@ -14,14 +14,14 @@ const FAN_OUT: u32 = 0x66616e6f;
 export function speaks(node: Node): bool {
   return settings.adoption >= 1 || isChosen(c, node, SPEAKS, settings.adoption);
 }
-/** true when the link has sets. */
+/** Whether the link uses set reconciliation. */
 export function reconciles(node: Node, link: Link): bool {
   if (!speaks(node) || !speaks(link.peer)) return false;
   if (settings.variant != Variant.backup) return true;
   // Both ends count from the end that dialled, which never changes.
   return (node.dialled.has(link) ? placeOf(node, link) : placeOf(link.peer, link.mirror)) >= settings.floodLinks;
 }
-/** Leaves in `items` those that a link with sets gets in an inv. */
+/** Filters `items` to those that a reconciling link still floods. */
 export function keepFlooded(node: Node, link: Link, items: Items): void {
   if (settings.variant == Variant.hybrid) {
     for (const item of items) if (!isFanout(node, link, item)) items.delete(item);

@@ -37,7 +37,7 @@ function refill(bucket: Bucket, perSecond: u32): void {
   bucket.lacks = lacks > 0 ? Math.floor(lacks) : 0;
   bucket.since = now;
 }
-/** Call it before a node gets a transaction. Its slot may still be marked as released, for an older transaction. */
+/** Call this before a node receives a transaction, whose slot may still be marked as released for an older one. */
 export function forgetReleased(node: Node): void {
   for (const bucket of node.buckets) bucket.released.keepOnly(node.have);
 }

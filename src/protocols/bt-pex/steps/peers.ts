@@ -9,8 +9,8 @@ const CANDIDATE_STREAM: u32 = 0x80000000;
 const RECONNECT_MS: u32 = 60_000;
 const FAILURES_MAX: u32 = 3;
 
-// --- Slots. `linked` has their peers again, so that a kernel can compare four at a time.
-// `weakness` has the complement of each connection's rank, or without ranks of its start. It is 0 for other slots.
+// --- Slots. `linked` duplicates their peer ids, so that a kernel can compare four at a time. `weakness` holds the
+// bitwise complement of each connection's rank (or start time, without ranking), and 0 for other slots.
 
 /** BEP 40: both ends of a connection give it the same rank. */
 export function rankOf(node: Node, peer: Node): u32 {
@@ -85,7 +85,7 @@ export function freeSlot(node: Node, slot: Slot): void {
 
 function findCandidate(node: Node, peer: Node): u32 | null {
   const used = node.known + node.resting;
-  // Up to three words behind the last one are compared too.
+  // The kernel compares four words at a time, so it may read up to three past the end.
   const index = slotOf(node.candidates as u32, (used + 3) & ~3, peer);
   return index < used ? index : null;
 }

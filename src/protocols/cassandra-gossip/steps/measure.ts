@@ -1,4 +1,4 @@
-/** The verdicts, and how far the version of node 0 has spread. */
+/** Measures failure verdicts, and how far node 0's version has spread. */
 import { believersOf, isDownNow } from "../../../../assembly/internal";
 import { VERSION_MASK, measureVerdicts } from "../../shared/steps/arrivals";
 import { addTallies, c, cells, lastCells, nodes, now, period, shard, sizes } from "../model";

@@ -1,6 +1,6 @@
 /**
- * The entries for a packet. When they do not all fit, the writers compete for its space. Depth: first all entries of the
- * writer that is furthest behind. Breadth: the same number of each writer, and the rest by depth.
+ * Chooses the entries of a packet. If they do not all fit, depth order serves the writer that is furthest behind first.
+ * Breadth order takes the same number from each writer, and fills the rest in depth order.
  */
 import { widestGap, writeGaps } from "../../../../assembly/kernels/version-gaps";
 import { Node, Order, Syn, count, scratch, settings, sizes } from "../model";

@@ -1,4 +1,4 @@
-/** How far the nodes are behind the writers, and the deleted keys that they still have. */
+/** Measures how far nodes lag behind the writers, and the deleted keys that they still hold. */
 import { gapsBelow } from "../../../../assembly/kernels/version-gaps";
 import { MORTAL, OUTAGES_NOW, getU32, isDownNow, nextUp } from "../../../../assembly/internal";
 import { measureVerdicts, nodeOf } from "../../shared/steps/arrivals";

@@ -1,6 +1,6 @@
 /**
- * The versions that the writers have written so far. One of `deleteEvery` versions is a tombstone, which nodes keep for
- * a while. A node that does not hear of it in this time keeps the deleted key, unless it is reset.
+ * The writers' versions and tombstones. Every `deleteEvery`-th version is a tombstone, which nodes keep for a grace
+ * period. A node that misses it during that time keeps the deleted key, unless it is reset.
  */
 import { Node, count, now, period, settings, sizes } from "../model";
 
@@ -14,7 +14,7 @@ export function deletes(): bool {
   return settings.deleteEvery > 1;
 }
 
-/** The newest version that no node keeps any more if it is a tombstone. */
+/** The newest version whose tombstone, if it is one, has been garbage-collected. */
 function collected(): u32 {
   const grace = settings.graceRounds * period;
   return now < grace ? 0 : writtenBy(now - Math.floor(grace));
@@ -32,8 +32,8 @@ export function liveAgain(version: u32): u32 {
 }
 
 /**
- * The versions after `own` up to `last` come without the tombstones that were collected. So the node keeps the keys that
- * these deleted. With resets it drops the writer's keys first.
+ * Handles a delta from `own` to `last` that lacks garbage-collected tombstones. The node keeps the keys that they
+ * deleted, unless resets make it drop the writer's keys first.
  */
 export function missDeletions(node: Node, writer: u32, own: u32, last: u32): void {
   if (!isTooOld(own)) return;

@@ -24,13 +24,13 @@ export function onDataTurn(node: Node, m: DataTurn): void {
 }
 /** @returns the ticks that a part takes; 0 when the peer lacks none */
 function sendData(node: Node, link: Link): u32 {
-  const isBeside = link.height == node.height && link.round == node.round && node.proposal != 0;
+  const isInSameRound = link.height == node.height && link.round == node.round && node.proposal != 0;
   const isInLastRound = link.height + 1 == node.height && link.round == node.lastRound && node.lastProposal != 0;
   if (link.height < node.height) helpPeer(node, link, isInLastRound);
-  if (!isBeside && !isInLastRound) return 0;
+  if (!isInSameRound && !isInLastRound) return 0;
   if (!link.hasProposal) {
     link.hasProposal = true;
-    const content = isBeside ? node.proposal : node.lastProposal;
+    const content = isInSameRound ? node.proposal : node.lastProposal;
     node.send.proposal(
       link,
       { height: link.height, round: link.round, content },

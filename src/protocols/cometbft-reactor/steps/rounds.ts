@@ -137,7 +137,7 @@ export function decide(node: Node, content: u32): void {
   if (node.height < settings.heights) wait(node, Step.newHeight, settings.timeoutCommit);
 }
 
-// --- Measures and the law
+// --- Measures and the invariant
 
 function noteProposal(height: u32): void {
   if (world.heights[height].proposedAt != null) return;

@@ -5,7 +5,7 @@ import { ancestorAt, blockOf } from "./chain";
 import { nodeOf, quorum } from "./elections";
 import { keepsVotes, votesFor } from "./votes";
 
-/** The number of this law in the declaration. */
+/** This invariant's position in the declaration's `never`. */
 const TWO_FINAL_BLOCKS = 1;
 
 /**

@@ -10,7 +10,7 @@ import { countElections, nodeOf, producerOf } from "./elections";
 import { noteFinal, settleLegacy, settleSavanna } from "./finality";
 import { afterBlock, sendToProducers } from "./relay";
 
-/** The number of this law in the declaration. */
+/** This invariant's position in the declaration's `never`. */
 const CONFIRMS_TWICE = 2;
 
 /** Begins and ends blocks. All candidates share one clock. */

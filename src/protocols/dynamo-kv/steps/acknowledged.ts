@@ -1,8 +1,8 @@
 /**
- * The reference for the measures of reads and replicas: how many writes of a key each candidate has acknowledged. Only
- * that candidate writes the entry, and any shard reads it. A write counts from the next tick on, so the order of the
- * shards has no effect. An entry is one word, so no shard sees half of a change: a stamp of the tick, the count before
- * that tick, and the count now.
+ * The ground truth for measuring stale reads and replicas: how many writes of a key each candidate has acknowledged.
+ * Only that candidate writes its entry, but any shard may read it. A write becomes visible in the next tick, so shard
+ * order does not matter. To avoid torn reads, an entry is one word: a tick stamp, the count before that tick, and the
+ * current count.
  */
 import { Look, now, settings, shard, sizes, world } from "../model";
 import { candidateOf, placeOf } from "./ranges";
@@ -45,7 +45,7 @@ export function isInSync(look: Look): bool {
   return true;
 }
 
-/** Stamps repeat. Twice in that time each shard renews the older stamps of its nodes. */
+/** Tick stamps wrap around, so each shard refreshes its nodes' old stamps twice per cycle. */
 export function renewStamps(): void {
   if (now == 0 || now % (STAMPS >>> 1) != 0) return;
   for (const node of shard.nodes) {

@@ -59,7 +59,7 @@ function areDistinct(c: u32, r: u32, seam: u32, window: u32): bool {
   return true;
 }
 
-/** Node that a place belongs to. */
+/** The node that owns a ring position. */
 export function ringOwner(c: u32, r: u32, place: u32): u32 {
   const nodes = getU32(c, NODES);
   const t = div32(place, nodes);
@@ -88,7 +88,7 @@ export function placeBefore(r: u32, place: u32, steps: u32): u32 {
   return place >= steps ? place - steps : place + getU32(r, PLACES) - steps;
 }
 
-/** a b mod n, for a, b < n < 2^26. */
+/** (a * b) mod n, for a, b < n < 2^26. */
 function productBelow(a: u32, b: u32, n: u32): u32 {
   const product = toF64(a) * toF64(b);
   let rest = product - toF64(toU32(product / toF64(n))) * toF64(n);
@@ -98,7 +98,7 @@ function productBelow(a: u32, b: u32, n: u32): u32 {
   return toU32(rest);
 }
 
-/** A number below n that has no divisor in common with it. */
+/** A random number below n that is coprime to n. */
 function randomFactor(c: u32, nodes: u32, purpose: u32): u32 {
   let factor: u32 = 1 + drawBelow(getU32(c, SEED), purpose, 0, 0, nodes - 1);
   while (divisorOf(factor, nodes) != 1) factor = factor + 1 < nodes ? factor + 1 : 1;
@@ -114,7 +114,7 @@ function divisorOf(a: u32, b: u32): u32 {
   }
   return x;
 }
-/** x with a x = 1 mod n, by Euclid's algorithm; factors are kept mod n, so that none is negative. */
+/** The inverse of a modulo n, by the extended Euclidean algorithm. Coefficients are kept mod n to stay non-negative. */
 function inverseOf(a: u32, n: u32): u32 {
   let x = n;
   let y = a;

@@ -28,7 +28,7 @@ export function candidateOf(slot: u32): u32 {
 export function placeOf(node: Node, slot: u32): u32 {
   return placeBefore(shard.ring, ringPlace(c, shard.ring, node, Math.floor(slot / sizes.width)), candidateOf(slot));
 }
-export function lookAt(look: Look, node: Node, slot: u32): void {
+export function selectRange(look: Look, node: Node, slot: u32): void {
   look.node = node;
   look.slot = slot;
   look.place = placeOf(node, slot);

@@ -1,4 +1,4 @@
-/** Short loops that load what the next steps need, so that the waits for memory overlap. They change no result. */
+/** Prefetches the state that the next steps need, so that cache misses overlap. This never changes a result. */
 import { Get, Kind, MessageBatch, scratch, world } from "../model";
 
 /** Most messages need one cache line of their receiver. */

@@ -1,7 +1,7 @@
 /**
- * Vector clocks of a key with up to four coordinators, in one word: a counter of seven bits each, and above them a bit
- * that shows whether the coordinator's latest write is a live version (one that no other has replaced). A coordinator's
- * later write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
+ * Vector clocks for up to four coordinators, packed into one word: four 7-bit counters, then four flags. A flag is set
+ * while that coordinator's latest write is a live version, one that no other write has replaced. A coordinator's later
+ * write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
  */
 
 const COORDINATORS_MAX: u32 = 4;

@@ -1,6 +1,6 @@
 /**
- * The overlay at the start of a trial: a random graph in which all nodes have the same number of connections. It consists
- * of cycles through all nodes in random orders, and for an odd number also of pairs. So each node computes its own peers.
+ * Builds the initial overlay, a random regular graph. It is a union of random cycles through all nodes, plus a matching
+ * if the degree is odd, so each node can compute its peers independently.
  */
 import { threefrySecond } from "../../../../assembly/internal";
 import { permute, permuteInverse } from "../../../../assembly/kernels/permutation";

@@ -18,14 +18,14 @@ export function standsFor(): f64 {
   return hitNodes(c, shard.downNodes, getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW)) / tracked;
 }
 
-/** A change as a record of gossip. */
+/** The size of a change in a gossip packet. */
 export function recordBytes(change: u32): f64 {
   return isEndpoint(change) ? settings.endpointBytes : whole(standsFor() * NODE_NEWS_BYTES);
 }
 
 /**
- * A change for a watcher: the whole slice of each of its endpoints. A Consul server sends all instances of the service.
- * A node gets nothing of services that it does not follow, so this is the mean.
+ * The size of a change sent to a watcher: a full slice per endpoint, or in Consul all instances of the service. It is
+ * scaled by `watchShare` to give the mean over watchers.
  */
 export function watchBytes(change: u32): f64 {
   const endpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * standsFor();
@@ -34,12 +34,12 @@ export function watchBytes(change: u32): f64 {
   return whole(endpoints * sent * settings.endpointBytes * settings.watchShare);
 }
 
-/** All endpoints that a node follows, as a new watcher lists them, or as two agents exchange them. */
+/** The size of a full list of the endpoints that a node watches. */
 export function listBytes(): f64 {
   return whole(allEndpoints() * settings.endpointBytes * settings.watchShare);
 }
 
-/** The sum of whole bytes does not depend on the order of shards. */
+/** Rounds down to whole bytes, so that sums do not depend on shard order. */
 function whole(bytes: f64): f64 {
   return bytes < 4294967295.0 ? Math.floor(bytes) : bytes;
 }

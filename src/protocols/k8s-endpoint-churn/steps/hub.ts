@@ -58,7 +58,7 @@ export function actHub(hub: Node): void {
     if (change == null && spent == 0) break;
     credit -= spent;
   }
-  // An idle uplink saves nothing for later.
+  // Unused bandwidth does not carry over.
   world.credits[hub] = Math.min(credit, 0);
 }
 

@@ -1,4 +1,4 @@
-/** Compares the endpoints that the proxies follow with the truth. Cells follow the first 32 changes and all crashes. */
+/** Compares the proxies' endpoints with the true state. The first 32 changes and all crashes have their own cells. */
 import { isDownNow, trackedNode } from "../../../../assembly/internal";
 import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
 import { standsFor } from "./bytes";
@@ -18,7 +18,7 @@ export function measure(): void {
   for (let rest = happened[sizes.endpointWords]; rest != 0; rest &= rest - 1) cells.happened[CRASHES + lowestBit(rest)]++;
 }
 
-/** Nearly all proxies follow the same endpoints as their neighbours. So a run of them is compared with the truth once. */
+/** Consecutive nodes usually have the same state, so each run of equal proxies is compared only once. */
 function measureProxies(): void {
   let followed: Changes | null = null;
   let run = 0;

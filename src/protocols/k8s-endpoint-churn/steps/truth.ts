@@ -33,7 +33,7 @@ export function returnOf(s: u32): u32 {
   return deathOf(s) + 32;
 }
 
-/** Ticks of a millisecond. */
+/** Ticks per millisecond. */
 export function perMs(): f64 {
   return period / (settings.mode == Mode.gossip ? settings.gossipInterval : settings.proxySync);
 }

@@ -1,6 +1,6 @@
 /**
- * The contacts of a bucket that is not stored: random nodes of its range, as many as it holds. Each contact is
- * checked once in refreshMs. A contact that is down is replaced, and the others stay.
+ * Computes a lazy bucket on demand by filling it with random nodes from its id range. Each contact is checked once per
+ * refreshMs, and replaced only if it is down.
  */
 import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/internal";
 import { fixedBelow, fixedWord } from "../../shared/steps/keyed-random";
@@ -67,7 +67,7 @@ function pickNear(node: Node, bucket: u32, first: u32, size: u32, capacity: u32)
   return count;
 }
 
-/** The contact in one place of a bucket with a large range. The places divide the ranks, so no two have the same node. */
+/** Picks the contact for one slot of a bucket with a large range. Slots draw from disjoint ranks, so they never collide. */
 function pickFar(node: Node, bucket: u32, first: u32, size: u32, capacity: u32, place: u32): Node | null {
   const purpose = CONTACT_STREAM | (bucket << 18) | place;
   const offset = ((fixedWord(node, RANK_STREAM | bucket) % capacity) + place) % capacity;

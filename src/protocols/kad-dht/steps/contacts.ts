@@ -16,7 +16,7 @@ import {
 const PINGS_OF_OLD: u32 = 2;
 const FAILURES_MAX: u32 = 31;
 
-/** A contact that has ever answered is also good again when it asks something. */
+/** Records a message from a peer. A query also refreshes a contact, provided that it has answered before. */
 export function hear(node: Node, peer: Node, isAnswer: bool): void {
   if (isLazy() || node == peer) return;
   const bucket = bucketFor(node, peer);

@@ -24,11 +24,11 @@ const PROTECTED_BUCKETS: u32 = 2;
 // --- Begin
 
 /**
- * Begins a lookup with the nearest contacts of a node.
- * @param record what is looked for or stored; null for the nearest node
- * @param contact is asked too, even if the table lacks it. A probe asks no other node
- * @param began the tick from which its time counts
- * @returns false when the view is full now
+ * Starts a lookup from a node's nearest contacts.
+ * @param record the record to find or store; null to find the nearest node
+ * @param contact is queried too, even if the table lacks it. A probe queries no other node
+ * @param began the tick from which the lookup is timed
+ * @returns false if the shard has no free lookup slot
  */
 export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | null, contact: Node | null, began: u32): bool {
   const slot = findSlot();
@@ -54,7 +54,7 @@ export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | 
     for (let i = 0; i < known; i++) learn(lookup, scratch.nearest[i], 1);
   }
   node.inTicks.lookupDue(firstLimit(), { slot });
-  goOn(lookup);
+  advanceLookup(lookup);
   return true;
 }
 function findSlot(): u32 | null {
@@ -108,10 +108,10 @@ function isAwaited(entry: Entry): bool {
   return entry.fate == Fate.asked || entry.fate == Fate.slow;
 }
 
-// --- Questions and answers
+// --- Queries and responses
 
 /** Asks the next nodes, or ends the lookup. */
-function goOn(lookup: Lookup): void {
+function advanceLookup(lookup: Lookup): void {
   if (lookup.isFollowingUp || haveAnswered(lookup, settings.settled == 0 ? settings.k : settings.settled)) {
     if (!settings.followUp || haveAnswered(lookup, settings.k)) end(lookup);
     else if (!lookup.isFollowingUp) followUp(lookup);
@@ -205,7 +205,7 @@ export function onAnswer(node: Node, m: Nodes): void {
     if (lookup.purpose == Purpose.probe) hearOf(node, m.nearest[i]);
     else if (!lookup.isFollowingUp) learn(lookup, m.nearest[i], hops);
   }
-  goOn(lookup);
+  advanceLookup(lookup);
 }
 function entryOf(lookup: Lookup, peer: Node): Entry | null {
   for (let i = 0; i < lookup.size; i++) if (lookup.entries[i].peer == peer) return lookup.entries[i];
@@ -224,7 +224,7 @@ export function onLookupDue(node: Node, m: LookupDue): void {
   if (isRunning(lookup) && !node.isUp) stop(lookup);
   if (isRunning(lookup)) {
     const wait = noteOverdue(lookup);
-    goOn(lookup);
+    advanceLookup(lookup);
     if (isRunning(lookup)) {
       node.inTicks.lookupDue(wait, { slot: m.slot });
       return;

@@ -46,7 +46,7 @@ export function sizeOf(kind: Kind, nodes: u32 = 0): u32 {
   const digits = bytes < 10 ? 1 : bytes < 100 ? 2 : 3;
   return ANSWER_BYTES + (kind == Kind.peers ? TOKEN_BYTES : 0) + digits + bytes;
 }
-/** A node counts the questions that it sends for its table, and their answers. */
+/** Counts a table maintenance query or response as upkeep traffic. */
 export function countUpkeep(kind: Kind, nodes: u32 = 0): void {
   count.upkeepBytes += bytesOf(c, CONTROL, sizeOf(kind, nodes));
 }

@@ -4,7 +4,7 @@ import { Done, Node, Refused, Retry, c, count, now, settings, shard, sizes, worl
 import { keep } from "./infos";
 import { clientOf, storeOf } from "./stores";
 
-/** A histogram of the declaration. */
+/** The index of this histogram in the declaration. */
 const WRITE_TIMES = 1;
 
 /** Further tries count as this many. */

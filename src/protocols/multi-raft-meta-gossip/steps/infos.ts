@@ -5,7 +5,7 @@
 import { noteValue } from "../../../../assembly/internal";
 import { InfoMessage, Node, c, nodes, now, settings, sizes, ticks } from "../model";
 
-/** A histogram of the declaration. */
+/** The index of this histogram in the declaration. */
 const KNOWN_TIMES = 0;
 
 /** Stores an info that the node itself creates. */

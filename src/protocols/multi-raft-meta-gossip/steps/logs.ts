@@ -19,7 +19,7 @@ export function onWrite(store: Node, m: Write): void {
     return;
   }
   const pending = world.pending[range][m.place];
-  // The client asks again.
+  // Too many pending writes: drop this one, and let the client retry.
   if (replica.last - replica.finished >= pending.length) return;
   replica.last++;
   replica.lastTerm = replica.term;

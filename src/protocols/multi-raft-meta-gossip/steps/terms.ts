@@ -1,11 +1,11 @@
 /**
- * Logs as numbers: index and term of the last entry identify a whole log (section 3.5 of the thesis). The laws compare
- * each new leader and each finished write with the earlier ones.
+ * Represents a Raft log by the index and term of its last entry, which identify it (section 3.5 of Ongaro's thesis).
+ * Also checks the invariants, by comparing each new leader and completed write with the earlier ones.
  */
 import { noteBroken } from "../../../../assembly/internal";
 import { Replica, c, world } from "../model";
 
-/** The numbers of the laws in the declaration. */
+/** The invariants' positions in the declaration's `never`. */
 const TWO_LEADERS = 1;
 const LOST_WRITE = 2;
 

@@ -83,7 +83,10 @@ export function onAskVote(voter: Voter, m: AskPreVote): void {
   voter.send.vote(candidate, { term: voter.term, isGranted });
 }
 
-/** A leader ignores candidates, and so does a voter that has heard it lately. With a polled timer a voter does so until it looks. */
+/**
+ * Whether the voter ignores a candidate, because it leads or has recently heard from the leader. With a polled timer,
+ * the lease lasts until the next poll.
+ */
 function hasLease(voter: Voter, candidate: Voter): bool {
   if (isPolled()) return voter.role == Role.leader || (voter.leaseEnd != 0 && world.terms[voter.term].leader != candidate);
   return settings.quorumCheck && (voter.role == Role.leader || now < voter.leaseEnd);

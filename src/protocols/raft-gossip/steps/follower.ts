@@ -73,7 +73,7 @@ function refuse(voter: Voter, m: Append, leader: Voter): void {
   voter.send.appended(helper, { term: voter.term, shared, isTaken: false });
 }
 
-/** A follower that has the leader's entries sends them to another one. The leader would step down if it got them. */
+/** A follower sends missing entries to another voter, but never to the leader, which would step down on receiving them. */
 export function help(voter: Voter, other: Voter, shared: u32): void {
   if (voter.lastTerm != voter.term || voter.last <= shared || other == world.terms[voter.term].leader) return;
   sendEntries(voter, other, shared, voter.last, HELP);

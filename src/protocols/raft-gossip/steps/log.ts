@@ -1,6 +1,6 @@
 /**
- * Logs as numbers. Index and term identify an entry and all entries before it (log matching, section 3.5 of the
- * thesis). So the last entry identifies a whole log. A leader's first entry is empty. All others are requests, in order.
+ * Represents a Raft log by the index and term of its last entry, which identify all entries before it (log matching,
+ * section 3.5 of Ongaro's thesis). A leader's first entry is empty; all others are client requests, in order.
  */
 import { Voter, world } from "../model";
 

@@ -129,7 +129,7 @@ function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
   }
 }
 
-/** readEntries for a section without failures. A processor cannot predict which pong is later, so it has no branch. */
+/** A branch-free readEntries for sections without failures, because which pong is later is unpredictable. */
 function takePongs(node: Node, beat: Beat, time: u32): void {
   const entries = beat.entries;
   const length = beat.length;
@@ -169,9 +169,9 @@ function writeBeat(beat: Beat, node: Node, peer: Node): void {
 }
 
 /**
- * Distinct random columns, without sender, receiver and nodes that are PFAIL. Some tries fail, as in the original. In a
- * reduced table a section has the share of its entries that columns have of all nodes, rounded at random.
- * @returns how many there are
+ * Fills a gossip section with distinct random columns, excluding the sender, the receiver and PFAIL nodes. Attempts are
+ * limited, as in Redis. In a reduced table the entry count is scaled by columns / nodes and rounded stochastically.
+ * @returns the number of entries
  */
 function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   const columns = sizes.columns;

@@ -1,7 +1,7 @@
 /**
- * Failure reports: the masters that reported a node as failing. With enough memory a column has the time of each report.
- * With less memory it has a mark for each master in two windows of time. Otherwise it counts the reporters in both
- * windows, and a random number decides whether a reporter was counted before.
+ * Stores which masters have reported a node as failing, in one of three forms depending on memory: a timestamp per
+ * report; a bit per master in two time windows; or only a count per window, with a random draw deciding whether a
+ * reporter was already counted.
  */
 import { SEED, getU32, threefry, threefrySecond } from "../../../../assembly/internal";
 import {

@@ -24,7 +24,10 @@ export function mateOf(node: Node, member: u32): Node {
   return nodeAt(groupOf(node) * sizes.groupSize + member);
 }
 
-/** Each shard writes the same. Nodes that follow each other are in different zones, or with one zone on different hosts. */
+/**
+ * Assigns seats so that consecutive seats are in different zones, or on different hosts if there is one zone. Every
+ * shard writes the same values.
+ */
 export function dealSeats(): void {
   if (sizes.seats == 0) return;
   const isApart = settings.placement == Placement.apart && getU32(c, DC_SIZE) != 0;
@@ -34,7 +37,7 @@ export function dealSeats(): void {
   for (let place = 0; place < hostSize; place++) {
     for (let within = place; within < zoneSize; within += hostSize) {
       for (let id = within; id < nodes.length; id += zoneSize) {
-        const seat = turned(dealt, zoneSize < nodes.length ? zoneSize : hostSize);
+        const seat = rotatedSeat(dealt, zoneSize < nodes.length ? zoneSize : hostSize);
         world.seats[id] = seat;
         world.seated[seat] = nodes[id];
         dealt++;
@@ -43,8 +46,11 @@ export function dealSeats(): void {
   }
 }
 
-/** With groups of 2 in 2 zones, all masters would be in the first zone. So the master's place in a group moves on. */
-function turned(dealt: u32, zoneSize: u32): u32 {
+/**
+ * Rotates the master's position from group to group. Otherwise, with groups of 2 in 2 zones, all masters would share a
+ * zone.
+ */
+function rotatedSeat(dealt: u32, zoneSize: u32): u32 {
   const size = sizes.groupSize;
   const group = Math.floor(dealt / size);
   if ((group + 1) * size > nodes.length) return dealt;

@@ -13,7 +13,10 @@ import { mateOf, memberOf } from "./seats";
 export const RUNS = 10;
 /** Stamps repeat after this many tenths of a second. The stamp 0 means never. */
 const STAMPS = 65535;
-/** Events before the start of a trial also need smaller stamps. Stamps first repeat after an hour and a half. */
+/**
+ * Time starts at an offset, so that events before the trial have smaller stamps. Stamps first wrap after about 90
+ * minutes.
+ */
 const FIRST_TIME = 665350;
 const FIRST_REPEAT = 720885;
 const EPOCH_MAX = 4095;
@@ -103,7 +106,7 @@ export function listColumns(): void {
   }
 }
 
-/** The column that has the owner of a group's slots: that of its first member. Without one the roles never change. */
+/** The column that records who owns a group's slots: its first member's. A group without one never fails over. */
 export function slotsColumn(member: Node): u32 | null {
   return columnOf(mateOf(member, 0));
 }

@@ -47,7 +47,7 @@ function countEntries(node: Node): u32 {
   const subjects = settings.subjects;
   let beats = 0;
   let unusual = 0;
-  // Most rings have only heartbeats, so this loop has no branch. Only 0 - 1 has high bits set.
+  // Branch-free scan for the rare entry with flags or no heartbeat. `beats - 1` has high bits only if beats is 0.
   for (const entry of entries) {
     beats += entry.beats;
     unusual |= entry.flags | ((entry.beats - 1) >>> 16);

@@ -15,7 +15,7 @@ const SUSPICION_MS = 20000.0;
 const GOSSIP_TO_DEAD_MS = 30000.0;
 const LN_10 = 2.302585092994046;
 
-/** Each partition has its own time. A node follows at most 8 that last or have left forgotten members. */
+/** Tracks how long each partition has lasted. A node tracks at most 8 that are active or have left forgotten members. */
 export function watchPartitions(node: Node): void {
   for (let range = 0; range < cutRanges(c); range++) addSplit(node, rangeFirst(c, range), rangeEnd(c, range));
   for (let index = node.splitCount; index > 0; index--) {

@@ -1,11 +1,11 @@
 /**
- * The queue of received entries. A tracked entry brings the work of w instances, whose entries really come at other times. Its copies
- * must not crowd each other out w times as much as real ones do: a node would then miss all of them too often.
+ * Models a node's receive queue. A tracked entry carries the load of w instances whose entries would really arrive at
+ * different times. Its drop probability is therefore smoothed; otherwise nodes would miss all of its copies too often.
  */
 import { Node, count, now, settings, sizes } from "../model";
 import { ticksOf, weight } from "./times";
 
-/** The recent entries are this share of those in a heartbeat interval. That is about the time in which a heartbeat spreads. */
+/** The smoothing window as a share of the heartbeat interval, roughly the time that a heartbeat takes to spread. */
 const RECENT: f64 = 0.2;
 
 /**
@@ -22,7 +22,7 @@ export function enqueue(node: Node, tracked: u32, arriving: f64): f64 {
   node.countedAt = now;
   count.offered += arriving;
   count.dropped += dropping * arriving;
-  // Of the w entries only one is dropped as this message is. The others fare as the recent entries did.
+  // Only one of the w entries sees the current drop rate. The others see the recent average.
   const recent = node.dropping + (dropping - node.dropping) * Math.min(1.0, tracked / (RECENT * settings.subjects * sizes.transmits));
   node.dropping = recent;
   return 1.0 - recent - (dropping - recent) / weight();

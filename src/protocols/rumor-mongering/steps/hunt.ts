@@ -14,7 +14,7 @@ export function otherPeer(node: Node, refused: Node, attempt: u32): Node | null 
   const peers = isGraph ? node.neighbours.length : nodes.length - 1;
   if (peers < 2) return null;
   let place = seeded.below(HUNT | attempt, drawTick(c), node, peers - 1);
-  // Neighbours are distinct, so the last one can take the place of the one that refused.
+  // Neighbours are distinct, so the last one can stand in for the one that refused.
   if (isGraph) return node.neighbours[node.neighbours[place] == refused ? peers - 1 : place];
   if (place >= Math.min(node, refused)) place++;
   if (place >= Math.max(node, refused)) place++;

@@ -31,7 +31,7 @@ function isSpared(node: Node, otherCounter: u32): bool {
 }
 
 /** Updates a node's interest from its contacts since the last turn. Called before the node acts. */
-export function sampleConclusions(node: Node): void {
+export function updateInterest(node: Node): void {
   const contacts = node.contacts;
   if (contacts.all == 0 && settings.activeRounds == 0) return;
   if (node.counter != REMOVED && node.isInformed) {

@@ -1,4 +1,4 @@
-/** The filters of the nodes. A kernel judges a batch of copies at once, so that the loads of their filters overlap. */
+/** The nodes' deduplication filters. A kernel queries them in batches, so that cache misses overlap. */
 import {
   classicInsert, classicQuery, filterClear, hashKeys32, populationAddUnseen,
 } from "../../../../assembly/kernels/bloom";

@@ -15,7 +15,7 @@ export function bornBefore(tick: u32): u32 {
   return tick == 0 ? 0 : bornBy(tick - 1, birthInterval(), settings.rumors);
 }
 
-/** How many rumors are over before a tick. */
+/** The number of rumors that expired before a tick. */
 export function retiredBefore(tick: u32): u32 {
   const lifetime = ticksOf(settings.lifetimeRounds);
   return tick < lifetime ? 0 : bornBefore(tick - lifetime);

@@ -1,4 +1,7 @@
-/** Loads the rows that the next steps need, so that the waits for memory overlap. Most beats and pings need no row. */
+/**
+ * Prefetches the rows that the next steps need, so that cache misses overlap. Most gossip intervals and pings need
+ * none.
+ */
 import { readRows } from "../../../../assembly/kernels/read-ahead";
 import { TOUCHED, field, getU32, setU32 } from "../../../../assembly/internal";
 import { Gossip, MessageBatch, TurnBatch, c, scratch, sizes } from "../model";

@@ -1,14 +1,14 @@
 /**
- * The events of a trial: when each is born, which have a slot now, and how far they have spread. An event has its slot
- * until `slots` later ones are born. Then it is over.
+ * Tracks when events are created and how far they have spread. An event keeps its slot until `slots` newer events
+ * exist; it is then "over".
  */
 import { CHURN, MORTAL, bornBy, bornTick, getU32 } from "../../../../assembly/internal";
 import { addTallies, c, cells, count, lastCells, lowestBit, now, period, settings, shard, sizes, world } from "../model";
 
-/** With this shortest interval an event has a slot in the tick of its birth, and in the next. */
+/** The minimum interval, which guarantees that an event keeps its slot for at least two ticks. */
 const INTERVAL_MIN = 0.0625;
 
-/** Ticks between two births. */
+/** Ticks between consecutive events. */
 function interval(): f64 {
   return Math.max((settings.eventInterval / settings.gossipInterval) * period, INTERVAL_MIN);
 }
@@ -35,8 +35,8 @@ export function eventInSlot(slot: u32, first: u32): u32 {
   return first + slotOf(slot - first);
 }
 /**
- * The Lamport time of an event; 0 when its sender was down. There are twice as many times as slots, so no shard reads
- * one while another writes it.
+ * The Lamport time of an event; 0 if its sender was down. The array has two entries per slot, so no shard reads an
+ * entry while another writes it.
  */
 export function timeOf(event: u32): u32 {
   return world.times[event & (world.times.length - 1)];

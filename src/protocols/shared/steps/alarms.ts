@@ -1,6 +1,7 @@
 /**
- * Alarms of a committee. Each member has one tick at which it acts next without a message. All members are in the first
- * shard, so a table of ticks is enough, and a timer that is moved leaves no old message.
+ * Timers for a consensus committee: each member has one alarm, the tick at which it next acts without a message. All
+ * members live in the first shard, so a table of ticks is enough, and rescheduling leaves no stale timer message
+ * behind.
  */
 import { Node, nodes, now, sizes, world } from "./decision.model";
 
@@ -12,7 +13,10 @@ export function setAlarm(node: Node, tick: u32): void {
   if (tick < world.earliestAlarm) world.earliestAlarm = tick;
 }
 
-/** The next member from `from` on whose alarm is due. It must set its next alarm. One that is down or paused acts when it returns. */
+/**
+ * The next member at or after `from` whose alarm is due; the caller must then set its next alarm. Members that are down
+ * or paused are skipped until they return.
+ */
 export function nextAlarm(from: u32): Node | null {
   if (world.earliestAlarm > now) return null;
   for (let member = from; member < sizes.committee; member++) {

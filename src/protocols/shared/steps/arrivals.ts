@@ -13,7 +13,7 @@ import { withSample } from "./windows";
 export const PERIOD_UNITS = 256;
 const TIME_MASK = 0x3fffff;
 const TIME_HIGH_BITS = 6;
-/** A version is a generation above the heartbeats of that generation; 0 = never heard of. */
+/** A version holds the generation in its high bits and the heartbeat count in its low bits; 0 = never heard of. */
 const BEAT_BITS = 18;
 export const VERSION_MASK = 0x3ffffff;
 export const GENERATION_MASK = 0x3fc0000;
@@ -24,7 +24,7 @@ export function clock(): u32 {
   return Math.floor(((now as f64) * PERIOD_UNITS) / period) & TIME_MASK;
 }
 
-/** The tracked node that a node is, or null. */
+/** The node's index among the tracked nodes, or null if it is not tracked. */
 export function asTracked(node: Node): u32 | null {
   const s = trackedIndex(c, sizes.subjects, node);
   return s < sizes.subjects ? s : null;
@@ -36,7 +36,7 @@ export function nodeOf(s: u32): Node {
 export function generationOf(version: u32): u32 {
   return version >>> BEAT_BITS;
 }
-/** Units since the latest version came. */
+/** The time since the latest version arrived, in the units of `clock`. */
 export function silenceOf(node: Node, s: u32, time: u32): u32 {
   return (time - ((node.heard[s].timeHigh << 16) | node.timeLow[s])) & TIME_MASK;
 }

@@ -1,4 +1,7 @@
-/** A new leader must propose again each entry that may have been decided, with the content of the latest vote. */
+/**
+ * Entries carried over to a new leader. It must re-propose every entry that may have been decided, with the content of
+ * the latest vote.
+ */
 import { Carried, Node } from "./decision.model";
 
 /** @param informed of the nodes that answered the leader, the one that knows most decisions */

@@ -1,4 +1,4 @@
-/** A random number of a node in a tick, for an event with some probability. */
+/** Random draws that depend only on the seed, the purpose, the tick and the node. */
 import { NODES, SEED, TICK, drawBelow, getU32, threefry, toF64 } from "../../../../assembly/internal";
 
 /**

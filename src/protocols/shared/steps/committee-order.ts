@@ -1,11 +1,11 @@
 /**
- * The next receiver of a committee member. The committee is the first nodes. Each member has its own order, which
- * contains every other member once.
+ * The order in which a committee member sends to the others. Each member has its own random permutation. The committee
+ * consists of the nodes with the lowest ids.
  */
 import { permute } from "../../../../assembly/kernels/permutation";
 import { FIRST_KEY, SECOND_KEY, div32, getU32, mul32 } from "../../../../assembly/internal";
 
-/** The node at a place of `node`'s order; behind the last place another order begins. */
+/** The member at index `place` of `node`'s order. Each full pass uses a new permutation. */
 export function inOrder(c: u32, node: u32, place: u32, size: u32): u32 {
   const others = size - 1;
   const pass = div32(place, others);

@@ -1,11 +1,11 @@
 /**
- * Up to 32 small counters that only count down. Word k holds bit k of all of them, so one pass over the
- * words lowers all at once. When all words are zero, all counters are zero.
+ * Up to 32 bit-sliced countdown counters. Word k holds bit k of every counter, so one pass over the words decrements
+ * them all. Counters are selected by bit masks.
  */
 import { getU32, setU32 } from "../../../../assembly/internal";
 
 /**
- * Sets the number at `bit`.
+ * Sets the counter selected by the mask `bit`.
  * @param at u32[words], value < 2^words
  */
 export function setCountdown(at: u32, words: u32, bit: u32, value: u32): void {
@@ -15,14 +15,14 @@ export function setCountdown(at: u32, words: u32, bit: u32, value: u32): void {
   }
 }
 
-/** Bits of the numbers above zero. */
+/** The mask of the non-zero counters. */
 export function countingDown(at: u32, words: u32): u32 {
   let above: u32 = 0;
   for (let word: u32 = 0; word < words; word++) above = above | getU32(at, word);
   return above;
 }
 
-/** The highest of the numbers at the bits of `among`; 0 without any. */
+/** The largest counter in the mask `among`; 0 if the mask is empty. */
 export function highest(at: u32, words: u32, among: u32): u32 {
   let remaining = among;
   let number: u32 = 0;
@@ -34,7 +34,7 @@ export function highest(at: u32, words: u32, among: u32): u32 {
   }
   return number;
 }
-/** Bits of `among` whose numbers are `number`. */
+/** The mask of the counters in `among` that equal `number`. */
 export function equalTo(at: u32, words: u32, number: u32, among: u32): u32 {
   let remaining = among;
   for (let word: u32 = 0; word < words; word++) {
@@ -44,11 +44,11 @@ export function equalTo(at: u32, words: u32, number: u32, among: u32): u32 {
   return remaining;
 }
 
-/** Lowers every number above zero by one. */
+/** Decrements every non-zero counter. */
 export function countDown(at: u32, words: u32): void {
   lower(at, words, countingDown(at, words));
 }
-/** Lowers the numbers of some bits by one; all of them are above zero. */
+/** Decrements the counters in the mask `bits`, which must all be non-zero. */
 export function lower(at: u32, words: u32, bits: u32): void {
   let borrow = bits;
   for (let word: u32 = 0; word < words; word++) {

@@ -71,7 +71,7 @@ export function onPull(node: Node, m: Pull): void {
   if (node.decided > m.known) sendNews(node, m.from, m.known, node.decided);
 }
 
-// --- Measures and laws. They do not affect what nodes do.
+// --- Measures and invariants. They do not affect what nodes do.
 
 /** The entries from `from` to before `until` are decided now, for the first time. */
 export function noteDecided(from: u32, until: u32): void {
@@ -82,7 +82,7 @@ function addLatencies(histogram: u32, from: u32, until: u32): void {
   for (let request = from; request < until; request++) noteValue(c, histogram, now - bornTick(request, interval));
 }
 
-/** The first law of PBFT and Paxos: each decision of an entry equals the first one. */
+/** Checks the agreement invariant of PBFT and Paxos: every decision of an entry equals the first one. */
 export function checkDecision(ledger: Ledger, node: Node, entry: u32, content: u32): void {
   if (ledger.decisions[entry] == 0) {
     ledger.decisions[entry] = content;

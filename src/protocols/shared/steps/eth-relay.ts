@@ -10,7 +10,7 @@ import {
 import { Due, Hashes, Items, Link, Node, Request, Whole, c, scratch, settings, sizes } from "./eth.model";
 import { claim, unask } from "./items";
 
-/** A request has its number. A hash is announced with the type and size of its item. */
+/** A request carries a request id. A hash is announced with its item's type and size. */
 const REQUEST_BYTES: u32 = 8;
 const HASH_BYTES: u32 = 34;
 const OFFER_BYTES: u32 = 40;
@@ -53,7 +53,7 @@ function askOthers(node: Node, failed: Link | null, items: Items): void {
     ask(node, link, scratch.items);
   }
 }
-/** A node that has an item to check asks nobody for it. */
+/** Marks received items as requested, so that the node does not fetch them again while it validates them. */
 export function noteWhole(node: Node, m: Whole): void {
   m.link.known.addAll(m.items);
   node.asked.addAll(m.items);

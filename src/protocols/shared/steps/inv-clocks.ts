@@ -1,8 +1,8 @@
 /**
- * The Poisson clocks that release the queues of ids in Bitcoin Core. The queue of a link is what the node has and the peer
- * does not know.
- * - Each dialled link has a clock of its own. All callers share one, so many links to a node show no more than one.
- * - A clock runs only while its link has a queue. The clocks of k dialled links are one timer that is k times as fast.
+ * The Poisson clocks that trigger inv messages in Bitcoin Core. A link's queue holds the ids that the node has and the
+ * peer does not know. Each outbound link has its own clock. All inbound peers share one, so an observer learns nothing
+ * from extra links. A clock runs only while its queue is non-empty, and k outbound clocks are simulated by one timer at
+ * k times the rate.
  */
 import { countQueuedDialled, drawWait } from "../../../../assembly/internal";
 import { Items, Link, Node, c, settings } from "./transaction.model";

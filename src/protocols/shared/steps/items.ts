@@ -2,9 +2,9 @@
 import { Items, Link, Node } from "./item.model";
 
 /**
- * Leaves in `items` those that the node neither has nor asked for, and that are not in `open`. Adds them to `open`.
- * @param open node.asked when the node asks now, node.waiting when it will
- * @returns how many are left
+ * Filters `items` to those that the node lacks, has not requested, and are not in `open`, then adds them to `open`.
+ * @param open node.asked for an immediate request, node.waiting for a delayed one
+ * @returns how many items remain
  */
 export function claim(node: Node, items: Items, open: Items): u32 {
   items.deleteAll(node.have);

@@ -6,7 +6,7 @@ import { weighTracked } from "./swim-tracked";
 import { nodes, period, settings, shard, sizes } from "./memberlist.model";
 
 const LN_10 = 2.302585092994046;
-/** Logarithms of whole powers come out a little too high or too low. */
+/** Absorbs the rounding error in logarithms of exact powers. */
 const ROUNDING = 1e-9;
 
 export function startMemberlist(): void {

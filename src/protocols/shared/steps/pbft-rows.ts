@@ -1,4 +1,7 @@
-/** The quorum of PBFT, the entries that a validator has under way, and its timer. All but the timer is on disk. */
+/**
+ * A PBFT validator's state: quorum sizes, entries in progress, and the view-change timer. Everything but the timer
+ * survives a restart.
+ */
 import { NO_ALARM, setAlarm } from "./alarms";
 import { requestTick, ticksOf } from "./decisions";
 import { Phase, Slot, Validator, Votes, now, settings, validators } from "./pbft.model";
@@ -34,7 +37,7 @@ export function slotOf(replica: Validator, entry: u32): Slot {
   slot.entry = entry;
   return slot;
 }
-/** The lowest bit of a content keeps the two proposals of a liar apart. */
+/** The index of a vote set. The content's lowest bit distinguishes a lying primary's two proposals. */
 export function placeOf(phase: Phase, content: u32): u32 {
   return 2 * phase + (content % 2);
 }
@@ -58,7 +61,7 @@ export function openVotes(slot: Slot, view: u32): bool {
 
 // --- Time
 
-/** The validator waits again: for the next decision, or for the new primary. Each view without a decision doubles the wait. */
+/** Restarts the timeout for the next decision or the new primary. It doubles with each view that brings no decision. */
 export function restartPatience(replica: Validator): void {
   if (replica.decided >= settings.entries) replica.patienceEnd = NO_ALARM;
   else {

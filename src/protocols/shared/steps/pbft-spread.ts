@@ -81,7 +81,7 @@ export function sendMerged(replica: Validator): void {
     slot.fresh.clear();
   }
 }
-/** The lowest bit and the view name the content. A validator that has the proposal knows the rest. */
+/** Sends one merged vote set. The view and the content's lowest bit identify the proposal. */
 function sendSet(replica: Validator, slot: Slot, place: u32): void {
   const phase = Math.floor(place / 2) as Phase;
   const content = place % 2;

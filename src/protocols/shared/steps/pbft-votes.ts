@@ -47,7 +47,7 @@ function proposeTwo(replica: Validator, entry: u32): void {
   }
 }
 
-/** The first proposal of a view for an entry counts. One of a view that has not begun is kept. */
+/** Accepts the first proposal for an entry in a view. A proposal for a future view is kept for later. */
 export function takeProposal(replica: Validator, m: PrePrepare): void {
   const isWanted = m.view >= replica.view && isUnderWay(replica, m.entry) && openVotes(slotOf(replica, m.entry), m.view);
   const bound = boundContent(m.view, m.entry);

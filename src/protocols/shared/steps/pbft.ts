@@ -1,6 +1,6 @@
 /**
- * PBFT (Castro, Liskov 1999). Any two quorums share an honest validator, so up to a third may lie.
- * Votes: pbft-votes.ts. A new primary: pbft-views.ts. The paths of messages: pbft-spread.ts.
+ * The engine hooks of PBFT (Castro, Liskov 1999), which tolerates fewer than a third of lying validators. See
+ * pbft-votes.ts for the normal case, pbft-views.ts for view changes, and pbft-spread.ts for message routing.
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
 import { nextAlarm } from "./alarms";
@@ -65,7 +65,7 @@ function isPrimary(node: Node): bool {
   return validators.has(node) && primaryOf((node as Validator).view) == node;
 }
 
-// --- What the engine calls
+// --- Engine hooks
 
 export function onMessage(node: Node, m: Message): void {
   // Most messages are votes, which make nobody the primary.

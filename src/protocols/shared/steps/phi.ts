@@ -1,6 +1,6 @@
 /**
- * Phi of an accrual detector: how unlikely it is that a heartbeat still comes after such a silence, as
- * minus log10 of the tail of the law that intervals follow (Hayashibara et al. 2004).
+ * Computes phi for an accrual failure detector: -log10 of the probability that a heartbeat interval exceeds the current
+ * silence (Hayashibara et al. 2004).
  */
 import { exponential, naturalLog } from "../../../../assembly/internal";
 
@@ -51,7 +51,10 @@ function tailOverDensity(z: f64): f64 {
   return 1.0 / rest;
 }
 
-/** Akka's logistic approximation of the normal law (PhiAccrualFailureDetector). It reaches 8 at 5.2 deviations, not 5.6. */
+/**
+ * Akka's logistic approximation of the normal distribution (PhiAccrualFailureDetector). It reaches 8 at 5.2 deviations,
+ * not 5.6.
+ */
 export function phiLogistic(silence: f64, mean: f64, deviation: f64): f64 {
   const z = (silence - mean) / deviation;
   if (z < EARLY) return 0.0;

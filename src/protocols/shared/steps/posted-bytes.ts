@@ -4,7 +4,7 @@ import {
 } from "../../../../assembly/internal";
 import { sendPosted } from "../../../../assembly/runtime/stages/outbox";
 
-/** Grows with each message of the running shard. Only a difference within one call of the steps has a meaning. */
+/** The bytes sent by the current shard so far. Only differences within one call of the steps are meaningful. */
 export function postedBytes(c: u32): f64 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPosted(c);
   const counts = getU32(c, SENT_COUNTS_AT);

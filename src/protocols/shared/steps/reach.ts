@@ -1,13 +1,13 @@
 /**
- * The nodes that another node cannot reach because of outages and partitions. This replaces a node's beliefs about
- * nodes that it does not track. Churn is not read, since only the shard of a node knows it.
+ * Which nodes are unreachable because of outages and partitions. Models use this in place of a node's beliefs about
+ * untracked nodes. Churn is ignored, because only a node's own shard knows about it.
  */
 import {
   NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, hasCutIds, isCut, isDownNow, mul32,
   mulHigh, rangeEnd, rangeFirst, setU32, trackedIndex, threefry, toF64,
 } from "../../../../assembly/internal";
 
-/** Words of a memo: the outages that were counted last, and the nodes that they hit. */
+/** Layout of the cache of `hitNodes`: the last outage mask, and the number of nodes that it affects. */
 const COUNTED: u32 = 0;
 const HIT: u32 = 1;
 const SEARCH_STREAM: u32 = 0xfb000006;
@@ -50,7 +50,7 @@ function nodesBeyondCuts(c: u32, node: u32): u32 {
   return count;
 }
 
-/** A random node that is gone for `node` and is no tracked node; NONE when there is none. */
+/** A random untracked node that `node` cannot reach; NONE if there is none. */
 export function goneBeyondTracked(c: u32, trackedCount: u32, node: u32): u32 {
   const nodes = getU32(c, NODES);
   const first = threefry(getU32(c, SEED), SEARCH_STREAM, getU32(c, TICK), node);
@@ -62,7 +62,7 @@ export function goneBeyondTracked(c: u32, trackedCount: u32, node: u32): u32 {
 }
 
 /**
- * Nodes that some of these outages hit, counted again when they change.
+ * The number of nodes affected by any outage in the mask, cached until the mask changes.
  * @param memo as in goneNodes
  */
 export function hitNodes(c: u32, memo: u32, outages: u32): u32 {

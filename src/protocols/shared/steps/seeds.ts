@@ -1,4 +1,4 @@
-/** Seeds are ordinary nodes that get calls of their own. They are spread evenly over the ids, each in the middle of its part. */
+/** Places the seed nodes: the ids are split into equal ranges, with one seed in the middle of each. */
 import { Node, nodes } from "./plain.model";
 
 /** @param seeds how many there are, above 0 */

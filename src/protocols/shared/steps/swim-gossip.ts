@@ -94,7 +94,7 @@ export function reconnect(node: Node): void {
     }
   }
   if (coin(c, RECONNECT_COIN, node) * alive >= failed) return;
-  // Where few have failed, no attempt may find one. Then the last failed tracked node is called.
+  // If few members have failed, every attempt may miss them. The last failed tracked node is then the fallback.
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const peer = drawnMember(c, RECONNECT_PEER, node, attempt) as Node;
     const s = trackedOfNode(peer);

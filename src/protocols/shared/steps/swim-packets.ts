@@ -8,15 +8,15 @@ import { ACCUSER_MASK, hear } from "./swim-news";
 import { isHit, newsWeight } from "./swim-tracked";
 import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes } from "./swim.model";
 
-/** Purpose of the random number that decides whether a piece gets a place. */
+/** Random stream that decides whether an update fits into a packet. */
 const PLACES = 0xeb000000;
 
 /**
- * Takes news from the node's queue into `scratch.packet`. The news about a tracked node takes the space of the news about all
- * members that it represents. With less space than that, it gets a place by chance.
- * @param ownBytes of the message without news
- * @param number separates the node's packets of one tick
- * @returns bytes of the message with its news
+ * Moves queued updates into `scratch.packet`. An update about a tracked node needs space for all the members that it
+ * represents. If only part of that is free, it is included with the corresponding probability.
+ * @param ownBytes the message's size without updates
+ * @param number distinguishes the node's packets within a tick
+ * @returns the message's size with updates
  */
 export function pack(node: Node, ownBytes: u32, number: u32): u32 {
   if (node.busy) return ownBytes + packQueue(node, ownBytes, number);
@@ -91,7 +91,7 @@ function addPiece(s: u32, status: Status, incarnation: u32, accuser: u32): void 
   scratch.packet.count++;
 }
 
-/** Writes the packed news into a message that was just sent. All such messages have their packet where gossip has it. */
+/** Copies the packed updates into a message that was just sent. Every message kind has `packet` at the same offset. */
 export function attach(m: Message | null): void {
   if (m == null) return;
   const packet = (m as Gossip).packet;

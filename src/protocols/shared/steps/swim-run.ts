@@ -64,7 +64,7 @@ export function eachTick(): void {
   for (const node of shard.nodesAtPhase(sizes.timeout)) if (node.isProbing) probeIndirectly(node);
 }
 
-/** The loads for the targets of a whole batch overlap. One by one, each would wait for memory. */
+/** Picks the targets of a whole batch first, so that their cache misses overlap. */
 export function handleTurns(batch: TurnBatch): void {
   firstTargets(batch);
   batch.forEach((node, i) => onPeriod(node, scratch.targets[i]));

@@ -1,6 +1,6 @@
 /**
- * Nodes keep a state only for a few tracked members. This file decides which of them represents any other
- * member: one that the same outage hits, or one on the same side of a partition. It has no rule of SWIM.
+ * Maps untracked members to the tracked members that represent them: one hit by the same outage, or one on the same
+ * side of a partition. This is a simplification of the model, not part of SWIM.
  */
 import {
   OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, rangeEnd, rangeFirst, trackedNode, trackedIndex,
@@ -46,7 +46,7 @@ export function weighTracked(): void {
     group.weight = group.subjects > 0 && sizes.backgroundLoad == 1 ? group.members / group.subjects : 1.0;
   }
 }
-/** The number of members whose news the news about tracked node `s` represents in a packet. */
+/** How many members an update about tracked node `s` stands for in a packet. */
 export function newsWeight(s: u32): f64 {
   return shard.groups[groupOf(nodeOfTracked(s))].weight;
 }
@@ -74,7 +74,7 @@ function sideOf(node: Node): u32 {
   return side;
 }
 
-/** The tracked node whose death a node takes as the death of `peer`, which is not tracked. null: the peer counts as alive. */
+/** The tracked node that stands in for the untracked `peer` in `node`'s view. null: the peer counts as alive. */
 export function representativeOf(node: Node, peer: Node): u32 | null {
   const outages = outagesOf(peer) & getU32(c, OUTAGES_NOW);
   if (outages != 0) return shard.groups[lowestBit(outages)].firstSubject;

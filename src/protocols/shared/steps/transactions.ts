@@ -112,7 +112,7 @@ export function bearTransactions(): void {
   if (born < settings.items) keepRunning(c);
 }
 
-// --- Figures. A message counts where it is sent, and where it arrives.
+// --- Measures. A message is counted at both its sender and its receiver.
 
 /** @returns the counts of the reachable nodes, or of the others */
 export function countMessage(node: Node): Traffic {

@@ -1,6 +1,7 @@
 /**
- * A window of intervals in one word: their count above their sum. When it is full, each new interval replaces the mean
- * instead of the oldest interval; src/protocols/shared/arrivals.test.ts compares it with a ring of intervals.
+ * A sliding window of heartbeat intervals, packed into one word: the count in the high bits, the sum in the low bits.
+ * In a full window a new interval replaces the mean instead of the oldest sample. ../arrivals.test.ts compares this
+ * with a real ring buffer.
  */
 import { div32, mul32 } from "../../../../assembly/internal";
 
@@ -8,7 +9,7 @@ import { div32, mul32 } from "../../../../assembly/internal";
 const SUM_BITS: u32 = 22;
 const SUM_MASK: u32 = 0x3fffff;
 
-/** A window with one sample more. The share that leaves is rounded at random, so that it has no bias. */
+/** Adds a sample to a window. The evicted mean is rounded stochastically to avoid bias. */
 export function withSample(window: u32, sample: u32, size: u32, now: u32): u32 {
   const count = window >>> SUM_BITS;
   const sum = window & SUM_MASK;

@@ -3,7 +3,7 @@ import { countBytes, toU32 } from "../../../../assembly/internal";
 
 const BYTES_MAX: f64 = 4294967295.0;
 
-/** The size to send a message with. What exceeds a u32 is counted here. */
+/** Caps a message size to a u32, and adds any excess directly to the byte count. */
 export function wireSize(c: u32, bytes: f64): u32 {
   if (bytes < BYTES_MAX) return toU32(bytes);
   countBytes(c, bytes - BYTES_MAX);
