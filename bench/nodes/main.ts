@@ -82,7 +82,7 @@ async function measure({
     watch: (scripts, ms) => {
       if (ms !== 1000 * seconds - 1) return;
       const { user, system } = process.cpuUsage(cpu);
-      const missing = scripts.views().filter((view) => view !== true).length;
+      const missing = scripts.inspector.views().filter((view) => view !== true).length;
       if (missing > 0) throw new Error(`${missing} nodes lack messages`);
       const peakMb = (1024 * process.resourceUsage().maxRSS) / 1e6;
       figures = {

@@ -51,7 +51,7 @@ export class NodeStates implements News {
   newsOf(node: number): Known | undefined {
     const others = this.#others.newsOf(node);
     const state = this.#changed.delete(node)
-      ? this.#scripts.readState(node, (own) => own ?? null)
+      ? this.#scripts.inspector.readState(node, (own) => own ?? null)
       : undefined;
     const before = this.#last.get(node);
     // A node that is down keeps its last state.

@@ -6,6 +6,7 @@ import type { NodeDefinition } from "./definition.js";
 import { Disk } from "./disk.js";
 import { inSimulation } from "./globals.js";
 import { NodeProcess } from "./node-process.js";
+import { PatchSet } from "./patch-set.js";
 import { describeThrown } from "./stack.js";
 import type { World } from "./world.js";
 
@@ -15,11 +16,11 @@ const ALARMS_MAX = 10_000;
 const IDLE_WINDOW_BYTES = 2 ** 20;
 
 /** A world in which nothing that a node does has an effect on the trial. */
-export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): World {
+export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "skewMs">): World {
   const nothing = (): void => undefined;
   let count = 0;
   return {
-    ...clocks,
+    ...base,
     random: () => threefry(0, 0, 0, count++),
     send: nothing,
     setAlarm: nothing,
@@ -45,12 +46,12 @@ export function idleWorld(clocks: Pick<World, "nodes" | "nowMs" | "skewMs">): Wo
  * Call it within `inSimulation`.
  * @throws InputError when the modules throw, or export no node
  */
-export function loadAlone(bundle: NodeBundle, nodes: number): NodeProcess {
+export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet): NodeProcess {
   let nowMs = 0;
   let alarm = 0;
   let nextMs: number | undefined;
   const nodeProcess = new NodeProcess(bundle, 0, {
-    ...idleWorld({ nodes, nowMs: () => nowMs, skewMs: () => 0 }),
+    ...idleWorld({ nodes, patches, nowMs: () => nowMs, skewMs: () => 0 }),
     setAlarm: (id, atMs) => void ([alarm, nextMs] = [id, atMs]),
   });
   nodeProcess.load();
@@ -78,9 +79,10 @@ export function describeBundle(
   bundle: NodeBundle,
   guard: (load: () => void) => void = (load) => load(),
 ): Promise<NodeDefinition> {
-  return inSimulation(() => {
+  const patches = new PatchSet();
+  return inSimulation(patches, () => {
     let definition!: NodeDefinition;
-    guard(() => (definition = loadAlone(bundle, 1).definition!));
+    guard(() => (definition = loadAlone(bundle, 1, patches).definition!));
     return definition;
   });
 }

@@ -61,7 +61,9 @@ describe("an error", () => {
   });
 
   it("in a view stops the trial, and names the node", async () => {
-    const trial = runNodes("() => () => null.size", { watch: (scripts) => scripts.views() });
+    const trial = runNodes("() => () => null.size", {
+      watch: (scripts) => scripts.inspector.views(),
+    });
     await expect(trial).rejects.toThrow(
       /^the view of node 0 throws after 0 ms \(seed 1\): TypeError/,
     );

@@ -15,16 +15,15 @@ import { loadMemfs } from "./files/volume.js";
 import { checkInternals, replaceZlibWork } from "./internals.js";
 import { PatchSet } from "./patch-set.js";
 import { replaceLocale } from "./locale.js";
-import { guarded, perNode, running, runningOrNone, type Callback } from "./loop.js";
-import { trackModules, requireModule, ownProcess } from "./modules.js";
+import { guarded, running, runningOrNone, type Callback } from "./loop.js";
+import { requireModule, ownProcess } from "./modules.js";
+import { defineForEachNode, ownGlobal, realm, resetForwarding } from "./own-global.js";
 import { emitWarning, ownConsole, SHARED_BY_NODES } from "./process.js";
 import { checkQueues, outsideMicrotask } from "./queues.js";
 import { randomUnit } from "./random.js";
 import { ownCopy } from "./stand-ins.js";
 import { timeoutSignal, timers } from "./timers.js";
 import { ofUndici, WEB_NAMES } from "./web/fetch.js";
-
-const realm = globalThis as unknown as Record<PropertyKey, unknown>;
 
 /** The globals that libraries tend to patch. Reading the others would load parts of Node that a trial does not need. */
 const PATCHED =
@@ -41,11 +40,6 @@ const UNNAMED: readonly unknown[] = [[].values(), async function* () {}.prototyp
 const FAILURES = ["uncaughtException", "unhandledRejection", "rejectionHandled"] as const;
 /** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
-
-/** The keys under which undici stores its connection pool. They cannot be redefined on the real global object. */
-const DISPATCHERS: readonly PropertyKey[] = [1, 2].map((version) =>
-  Symbol.for(`undici.globalDispatcher.${version}`),
-);
 
 /** The garbage collector runs in real time. So a weak reference holds its target, and nothing is finalised. */
 class StrongRef {
@@ -92,22 +86,6 @@ function datedFile(): typeof File {
     }
   };
 }
-
-/** A global whose value depends on the running node, which may also replace it. */
-function defineForEachNode(name: string, get: () => unknown): void {
-  Object.defineProperty(realm, name, {
-    get: () => runningOrNone() && get(),
-    set: (value: unknown) => void Object.defineProperty(ownGlobal(), name, plain(value)),
-    configurable: true,
-  });
-}
-
-const plain = (value: unknown): PropertyDescriptor => ({
-  value,
-  writable: true,
-  enumerable: true,
-  configurable: true,
-});
 
 function replaceGlobals(patches: PatchSet): void {
   const { queueMicrotask, console } = globalThis;
@@ -296,15 +274,15 @@ const realWork = (): string[] =>
   process.getActiveResourcesInfo().filter((kind) => REAL_WORK.test(kind));
 
 /**
- * Runs a trial of nodes. `run` must not wait.
+ * Runs a trial of nodes. `run` must be synchronous.
+ * @param patches the same set as in the nodes' `World`; it is restored at the end
  * @throws InputError when this Node cannot run nodes; TrialFailure when a node reached the real event loop
  */
-export async function inSimulation<T>(run: () => T): Promise<T> {
+export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<T> {
   await loadMemfs();
   checkInternals(new PatchSet());
   return outsideMicrotask(() => {
     const before = realWork();
-    const patches = new PatchSet();
     const giveBack = takeProcess(before);
     try {
       checkQueues();
@@ -314,7 +292,6 @@ export async function inSimulation<T>(run: () => T): Promise<T> {
       for (const name of PATCHED) patches.snapshot(realm[name]);
       for (const prototype of UNNAMED) patches.snapshot(prototype);
       snapshotSettings(patches);
-      trackModules(patches, ownGlobal);
       replaceMembers(patches);
       replaceGlobals(patches);
       const result = run();
@@ -327,8 +304,7 @@ export async function inSimulation<T>(run: () => T): Promise<T> {
       return result;
     } finally {
       patches.restore();
-      trackModules(undefined);
-      forwarded.clear();
+      resetForwarding();
       giveBack();
     }
   });
@@ -341,45 +317,4 @@ function checkNoRealWork(before: readonly string[]): void {
   const started = after.find((kind) => count(after, kind) > count(before, kind));
   if (started === undefined) return;
   throw new TrialFailure(`a node started a real ${started}, which the trial cannot wait for`);
-}
-
-/** The globals that are forwarded to the running node, and whether each existed before. */
-const forwarded = new Map<PropertyKey, boolean>();
-
-/** Makes a bare identifier resolve to the value in the running node's `globalThis`. */
-function forward(name: PropertyKey): void {
-  if (forwarded.has(name)) return;
-  const before = Reflect.getOwnPropertyDescriptor(realm, name);
-  forwarded.set(name, name in realm);
-  Reflect.defineProperty(realm, name, {
-    configurable: true,
-    get: (): unknown => {
-      const own = runningOrNone() && ownGlobals().values;
-      if (own !== undefined && Object.hasOwn(own, name)) return own[name];
-      return before?.get === undefined ? before?.value : before.get.call(realm);
-    },
-    set: (value: unknown) => void Object.defineProperty(ownGlobals().values, name, plain(value)),
-  });
-}
-
-const ownGlobals = perNode(() => {
-  const values = Object.create(realm) as typeof realm;
-  const global = new Proxy(values, {
-    defineProperty: (target, name, descriptor) => {
-      if (!DISPATCHERS.includes(name)) forward(name);
-      return Reflect.defineProperty(target, name, descriptor);
-    },
-    has: (target, name) => Object.hasOwn(target, name) || (forwarded.get(name) ?? name in realm),
-    get: (target, name): unknown => target[name],
-  });
-  const itself = { value: global, writable: true, configurable: true };
-  Object.defineProperties(values, { globalThis: itself, global: itself });
-  for (const name of DISPATCHERS)
-    Object.defineProperty(values, name, { ...itself, value: undefined });
-  return { values, global };
-});
-
-/** The running node's `globalThis`, which no other node can see. */
-export function ownGlobal(): object {
-  return ownGlobals().global;
 }

@@ -152,7 +152,7 @@ export class Loop {
   }
 
   /** Calls a function that only reads the node's state. What it starts waits for the next turn. */
-  look<T>(world: World, read: () => T): T {
+  observe<T>(world: World, read: () => T): T {
     const own = this.world;
     this.world = world;
     enter(this);

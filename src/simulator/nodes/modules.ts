@@ -11,9 +11,9 @@ import { crypto, privateKeys } from "./crypto/module.js";
 import { dgram } from "./dgram.js";
 import { coded, INSTEAD, refusal, refused } from "./errors.js";
 import { fs, fsPromises } from "./files/module.js";
-import type { PatchSet } from "./patch-set.js";
 import { perNode, running, withCallback, type Callback } from "./loop.js";
 import { net } from "./net/module.js";
+import { ownGlobal } from "./own-global.js";
 import { newProcess, os, ownConsole } from "./process.js";
 import { ownCopy, withOwnCopies } from "./stand-ins.js";
 import { timerPromises, timers } from "./timers.js";
@@ -94,7 +94,7 @@ class Storage<T> extends AsyncLocalStorage<T> {
     super(...values);
     running().keepsContext = true;
     // Before Node 24, a storage that stays enabled slows down each later promise of the thread.
-    patches?.atRestore(() => this.disable());
+    running().world.patches.atRestore(() => this.disable());
   }
 }
 
@@ -164,21 +164,10 @@ function refusedModule(name: string): Members {
   return members;
 }
 
-let patches: PatchSet | undefined;
-let ownGlobal: (() => object) | undefined;
-
-/**
- * Modules that nodes load from now on are restored with the trial's other objects.
- * @param global of the running node
- */
-export function trackModules(ofTrial: PatchSet | undefined, global?: () => object): void {
-  [patches, ownGlobal] = [ofTrial, global];
-}
-
 /** node:http also exports some classes of undici, such as WebSocket. They load when a node first reads one. */
 function withWebClasses(module: object): object {
   for (const name of WEB_NAMES.filter((each) => each in module)) {
-    const get = (): unknown => ofUndici(name, requireModule, ownGlobal!());
+    const get = (): unknown => ofUndici(name, requireModule, ownGlobal());
     Object.defineProperty(module, name, { get, enumerable: true, configurable: true });
   }
   return module;
@@ -200,18 +189,19 @@ function load(name: string): unknown {
   if (name === "process") return ownProcess();
   if (name === "console") return ownConsole();
   if (name === "path") return load("path/posix");
-  if (name === "crypto" && patches?.has(crypto) === false) patches.replace(...privateKeys());
-  if (patches !== undefined && (name === "http" || name === "https")) replaceHttp(patches, name);
+  const { patches } = running().world;
+  if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeys());
+  if (name === "http" || name === "https") replaceHttp(patches, name);
   if (PURE.test(name)) {
-    patches?.snapshot(real(name), 1);
-    if (name.startsWith("readline")) patches?.replace(...timelessLines());
+    patches.snapshot(real(name), 1);
+    if (name.startsWith("readline")) patches.replace(...timelessLines());
     return real(name);
   }
   const refusals =
     refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
   // Class prototypes are shared between nodes, so snapshot them on the first load in a trial.
-  if (patches?.has(refusals) === false) patches.snapshot([refusals, simulated], 2);
+  if (!patches.has(refusals)) patches.snapshot([refusals, simulated], 2);
   const module = withOwnCopies(simulated, refusals);
   return name === "http" ? withWebClasses(module) : module;
 }

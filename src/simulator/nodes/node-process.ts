@@ -9,7 +9,7 @@ import { requireInConditions } from "./comparisons.js";
 import type { NodeContext, NodeDefinition } from "./definition.js";
 import { isRefusal } from "./errors.js";
 import { attachDisk } from "./files/module.js";
-import { ownGlobal } from "./globals.js";
+import { ownGlobal } from "./own-global.js";
 import { Loop, running } from "./loop.js";
 import { requireModule, ownProcess } from "./modules.js";
 import {
@@ -154,7 +154,7 @@ export class NodeProcess {
 
   /** Runs simulated kernel work in this node's context, without running any of its code. */
   #inKernel<T>(work: () => T): T {
-    return this.loop.look(this.loop.world, work);
+    return this.loop.observe(this.loop.world, work);
   }
 
   /** A node that cannot start has failed, even when it listens for errors. */

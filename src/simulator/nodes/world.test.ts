@@ -155,7 +155,10 @@ it("raises hrtime with each reading of the node, but not with those of its view"
     read(); read(); setTimeout(read, 5);
     return () => process.hrtime();
   }`;
-  const { printed } = await runNodes(start, { seconds: 1, watch: (scripts) => scripts.views() });
+  const { printed } = await runNodes(start, {
+    seconds: 1,
+    watch: (scripts) => scripts.inspector.views(),
+  });
   expect(printed(0)).toEqual(["1000000000", "1000000001", "1005000002"]);
 });
 
@@ -296,7 +299,7 @@ describe("a trial", () => {
     const trial = { crash: ["1@2s"], seconds: 3 };
     const watched = await runNodes(start, {
       ...trial,
-      watch: (scripts, ms) => [50, 1500, 2500].includes(ms) && seen.push(scripts.views()),
+      watch: (scripts, ms) => [50, 1500, 2500].includes(ms) && seen.push(scripts.inspector.views()),
     });
     expect(seen).toEqual([
       [undefined, undefined],

@@ -1,5 +1,6 @@
 /** The interface between TypeScript nodes and the engine. Every call applies to the running node. */
 import type { Disk } from "./disk.js";
+import type { PatchSet } from "./patch-set.js";
 
 /** The kinds of packets. All but datagrams travel on the engine's connections. */
 export const PACKET = {
@@ -54,6 +55,8 @@ export interface StreamRules {
 
 export interface World {
   readonly nodes: number;
+  /** Records changes to built-in objects and modules, which are undone after the trial. */
+  readonly patches: PatchSet;
   /** Simulated time since the trial began. */
   nowMs(): number;
   /** How far the wall clock of a node is ahead. */

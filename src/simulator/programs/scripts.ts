@@ -2,25 +2,22 @@
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { NodeBundle } from "../../protocols/program.js";
-import { LimitReached, TrialFailure } from "../../shared/errors.js";
+import { LimitReached } from "../../shared/errors.js";
 import { NOTES_MAX, type NodeNotes } from "../../shared/node-notes.js";
-import { idleWorld, loadAlone } from "../nodes/alone.js";
-import type { NodeDefinition } from "../nodes/definition.js";
 import { Disk, diskUse, missingFiles } from "../nodes/disk.js";
 import { inSimulation } from "../nodes/globals.js";
-import { NodeProcess } from "../nodes/node-process.js";
-import { checkNotExited, running } from "../nodes/loop.js";
+import { checkNotExited } from "../nodes/loop.js";
 import { resetFor } from "../nodes/net/connection.js";
-import { currentStack, describeThrown, withCaller, withSources } from "../nodes/stack.js";
-import { PACKET, type Packet, type World } from "../nodes/world.js";
-import { CALL } from "./deadline.js";
+import { NodeProcess } from "../nodes/node-process.js";
+import { describeThrown } from "../nodes/stack.js";
+import { PACKET, type Packet } from "../nodes/world.js";
+import { EngineBridge } from "./engine-bridge.js";
 import { NodeFault } from "./fault.js";
-import { DATAGRAM, REPORT, STREAM } from "./interface.js";
 import { HeldMemory } from "./memory-limit.js";
 import { moduleOf } from "./mix.js";
-import { loadPacket, storePacket } from "./packet-header.js";
+import { loadPacket } from "./packet-header.js";
 import type { Death, Ending, Runner, RunnerOutput, RunnerParts, SentPacket } from "./runner.js";
-import { stateText } from "./state-text.js";
+import { ScriptInspector } from "./script-inspector.js";
 import { Streams, type StreamOutput } from "./streams.js";
 
 const US_PER_MS = 1000;
@@ -28,8 +25,6 @@ const US_PER_MS = 1000;
 const CHECK_MS = 10;
 /** Estimates a node's memory from its code size, to decide how many trials can run at once (see bench/nodes). */
 const NODE_BYTES = { least: 16_384, perChar: 2 } as const;
-/** The rounding error, in ticks, that is tolerated in a timer's due time. */
-const ROUNDING = 1e-6;
 /** The id of a timer that only gives a node a turn. The alarms of a loop count from 1. */
 const WAKE = 0;
 
@@ -59,6 +54,7 @@ class ScriptDeath extends Error {
 
 export class ScriptHost implements Runner {
   readonly streams: Streams;
+  readonly inspector: ScriptInspector;
   /**
    * The nodes that are buffering input, with their fired alarms. Each needs `wake` once the tick's messages are
    * delivered.
@@ -69,86 +65,45 @@ export class ScriptHost implements Runner {
   /** Gets what a node passes to `context.serve`. */
   onServe: ((server: unknown) => void) | undefined;
   readonly #parts: RunnerParts;
-  readonly #world: World;
-  /** Replaces a node's world while its view is read, so that reading has no side effects. */
-  readonly #idle: World;
+  readonly #bridge: EngineBridge;
   readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
   readonly #early = new Map<number, Packet[]>();
   /** The nodes whose process has ended, and whose machine answers with resets. */
   readonly #withoutProcess = new Set<number>();
-  readonly #started = new Set<number>();
-  /** Maps each "not simulated" message to a note that names its first caller. */
-  readonly #refusals = new Map<string, string>();
   readonly #restarts = new Set<string>();
   readonly #memory = new HeldMemory();
-  /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
-  #seen: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
   #checkedMs = 0;
-  #alone: NodeProcess | undefined;
   #listener: StateListener | undefined;
-  #connections = 0;
   #work: ScriptWork | undefined;
-  /** An engine error raised during a turn. It is deferred, because the node's code could catch it. */
-  #interrupted: { readonly error: unknown } | undefined;
 
   constructor(parts: RunnerParts) {
     const { nodes } = parts.stage.plan;
     this.#parts = parts;
     this.streams = new Streams(parts.stage, parts.calls.held);
     this.#processes = new Array<NodeProcess | undefined>(nodes).fill(undefined);
-    this.#world = this.#newWorld();
-    this.#idle = {
-      ...idleWorld(this.#world),
-      // Properties run as node 0, but must not see that node's clock skew.
-      skewMs: (node) => (running() === this.#alone?.loop ? 0 : this.#world.skewMs(node)),
-      setting: (name, otherwise) => this.#world.setting(name, otherwise),
-      noteRefusal: (message) => this.#world.noteRefusal(message),
-      print: (text) =>
-        this.#print(running() === this.#alone?.loop ? `in a property: ${text}` : text),
-    };
+    this.#bridge = new EngineBridge(parts, {
+      streams: this.streams,
+      diskOf: (node) => this.diskOf(node),
+      diskDelayMs: (node) => this.diskDelayMs(node),
+      serve: (server) => this.onServe?.(server),
+      processOf: (node) => this.#processes[node]!,
+      runningBundle: () => this.inspector.runningBundle(),
+    });
+    this.inspector = new ScriptInspector(parts, this.#bridge.world, this.#processes);
   }
 
   /** Runs the trial, with simulated globals. */
   run<T>(trial: () => T): Promise<T> {
-    return inSimulation(() => {
+    return inSimulation(this.#bridge.world.patches, () => {
       const cpuMs = threadMs();
       try {
         return trial();
       } finally {
         this.#work = { cpuMs: threadMs() - cpuMs };
         this.#processes.fill(undefined);
-        this.#seen = undefined;
+        this.inspector.invalidateViews();
       }
-    });
-  }
-
-  /** The node definition, from a separate copy of the modules that does not run as a node. */
-  definition(): NodeDefinition {
-    return this.#loadedAlone().definition!;
-  }
-
-  /** Each node's view: undefined while the node is down or starting, and null if it has none. */
-  views(): readonly unknown[] {
-    const { tick } = this.#parts.stage;
-    if (this.#seen?.tick === tick) return this.#seen.views;
-    const views = this.#processes.map((_, node) => this.readState(node, orNull));
-    this.#seen = { tick, views };
-    return views;
-  }
-
-  /** True while a node is up, and its `start` has not returned. */
-  isAnyStarting(): boolean {
-    return this.#processes.some(
-      (nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined,
-    );
-  }
-
-  /** Each node's view as text; null for a node that is down. */
-  stateTexts(): (string | null)[] {
-    return this.#processes.map((nodeProcess, node) => {
-      if (nodeProcess !== undefined) return this.readState(node, stateText) ?? "(still in start)";
-      return this.#started.has(node) ? null : "(not started yet)";
     });
   }
 
@@ -175,20 +130,6 @@ export class ScriptHost implements Runner {
     this.#listener?.(this.#parts.stage.now / US_PER_MS, node);
   }
 
-  /** Passes a node's view to `read`, without affecting the trial. Returns undefined while the node is down or starting. */
-  readState<T>(node: number, read: (view: unknown) => T): T | undefined {
-    const nodeProcess = this.#processes[node];
-    const view = nodeProcess?.view;
-    return view === undefined
-      ? undefined
-      : this.#look(nodeProcess!, () => read(atOnce(view())), node);
-  }
-
-  /** Runs code of the definition, such as a property. It sees the simulated time, and has no effect on the trial. */
-  look<T>(read: () => T, what?: () => string): T {
-    return this.#look(this.#loadedAlone(), read, undefined, what);
-  }
-
   /** What a node stores survives its restarts, unless this disk is cleared. */
   diskOf(node: number): Disk {
     return (this.#disks[node] ??= new Disk(checkNotExited));
@@ -197,9 +138,9 @@ export class ScriptHost implements Runner {
   start(node: number): void {
     const { program, seed, now } = this.#parts.stage;
     const bundle = moduleOf(program, seed, node, now / US_PER_MS) as NodeBundle;
-    const nodeProcess = new NodeProcess(bundle, node, this.#world);
+    const nodeProcess = new NodeProcess(bundle, node, this.#bridge.world);
     this.#processes[node] = nodeProcess;
-    this.#started.add(node);
+    this.inspector.noteStart(node);
     this.#withoutProcess.delete(node);
     nodeProcess.start();
     for (const packet of this.#early.get(node) ?? []) nodeProcess.buffer(packet);
@@ -248,8 +189,8 @@ export class ScriptHost implements Runner {
   refuse(node: number, from: number, place: number): void {
     const reset = resetFor(loadPacket(this.#parts.payloads, place, 0, from));
     this.#parts.calls.open(node, from);
-    if (reset !== undefined) this.#send(reset);
-    if (this.#interrupted !== undefined) throw this.#interrupted.error;
+    if (reset !== undefined) this.#bridge.world.send(reset);
+    this.#bridge.throwDeferred();
   }
 
   /** Keeps a packet until the node starts, because TCP would retransmit it. */
@@ -305,11 +246,12 @@ export class ScriptHost implements Runner {
       this.#processes[node]?.closeSockets();
     } else {
       this.#withoutProcess.delete(node);
-      this.#disks[node]?.volume?.losePower(this.#world.nowMs());
+      this.#disks[node]?.volume?.losePower(this.#bridge.world.nowMs());
     }
-    this.#processes[node] = this.#seen = undefined;
+    this.#processes[node] = undefined;
+    this.inspector.invalidateViews();
     this.held.delete(node);
-    if (this.#interrupted !== undefined) throw this.#interrupted.error;
+    this.#bridge.throwDeferred();
   }
 
   wipe(node: number): boolean {
@@ -330,7 +272,7 @@ export class ScriptHost implements Runner {
 
   output(): RunnerOutput & ScriptOutput {
     const work = this.#work;
-    const refusals = [...this.#refusals.values(), ...missingFiles(this.#disks)];
+    const refusals = [...this.#bridge.refusals.values(), ...missingFiles(this.#disks)];
     const { code } = this.#parts.stage.program.module as NodeBundle;
     const instanceBytes = NODE_BYTES.least + NODE_BYTES.perChar * code.length;
     return {
@@ -350,9 +292,9 @@ export class ScriptHost implements Runner {
   #finishTurn(nodeProcess: NodeProcess): void {
     const { loop, bundle } = nodeProcess;
     const endMs = realMs();
-    this.#seen = undefined;
+    this.inspector.invalidateViews();
     if (endMs - this.#checkedMs > CHECK_MS) this.#checkMemory(endMs);
-    if (this.#interrupted !== undefined) throw this.#interrupted.error;
+    this.#bridge.throwDeferred();
     if (loop.failure === undefined) return;
     const death = describeThrown(bundle, loop.failure.error);
     const { calls } = this.#parts;
@@ -372,124 +314,6 @@ export class ScriptHost implements Runner {
     if (excess === undefined) return;
     throw new LimitReached(`after ${now / US_PER_MS} ms (seed ${seed}), ${excess}`);
   }
-
-  #loadedAlone(): NodeProcess {
-    const { stage } = this.#parts;
-    if (this.#alone !== undefined) return this.#alone;
-    stage.openCall(0, CALL.law);
-    this.#alone = loadAlone(stage.program.module as NodeBundle, stage.plan.nodes);
-    stage.closeCall();
-    return this.#alone;
-  }
-
-  /** @throws TrialFailure when `read` throws */
-  #look<T>(
-    { loop, bundle }: NodeProcess,
-    read: () => T,
-    node: number | undefined,
-    law?: () => string,
-  ): T {
-    const { stage, calls } = this.#parts;
-    calls.open(loop.id, loop.id);
-    stage.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
-    try {
-      return loop.look(this.#idle, read);
-    } catch (error) {
-      const what = node === undefined ? (law?.() ?? "a property") : `the view of node ${node}`;
-      const when = `after ${stage.now / US_PER_MS} ms (seed ${stage.seed})`;
-      throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
-    } finally {
-      calls.endLine();
-      stage.closeCall();
-    }
-  }
-
-  #newWorld(): World {
-    const { stage, calls } = this.#parts;
-    const { nodes, clock } = stage.plan;
-    const nowMs = (): number => stage.tick * clock.tickMs;
-    return {
-      nodes,
-      nowMs,
-      skewMs: (node) => calls.skews.aheadMs(node),
-      random: () => calls.random(),
-      send: (packet) => this.#send(packet),
-      // A timer never fires early.
-      setAlarm: (id, atMs) =>
-        calls.setTimer(id, Math.max(1, Math.ceil((atMs - nowMs()) / clock.tickMs - ROUNDING))),
-      newConnection: () => 2 * this.#connections++,
-      streams: this.streams,
-      diskOf: (node) => this.diskOf(node),
-      diskDelayMs: (node) => this.diskDelayMs(node),
-      setting: (name, otherwise) => {
-        if (typeof name === "string" && Number.isFinite(otherwise))
-          return calls.setting(name, otherwise);
-        throw new TypeError("setting() requires a name and a number");
-      },
-      reportInformed: () => this.#report(REPORT.informed, 0),
-      reportMember: (node, isUp) => {
-        if (!Number.isInteger(node) || node < 0)
-          throw new TypeError(`report.up() and report.down() require a node id, got ${node}`);
-        this.#report(isUp ? REPORT.up : REPORT.down, node);
-      },
-      serve: (server) => this.onServe?.(server),
-      print: (text) => this.#print(text),
-      noteRefusal: (message) => this.#noteRefusal(message),
-    };
-  }
-
-  #noteRefusal(message: string): void {
-    if (this.#refusals.has(message) || this.#refusals.size === NOTES_MAX) return;
-    const note = withCaller(message, this.#runningBundle(), currentStack());
-    this.#refusals.set(message, note);
-    this.#parts.calls.note(note);
-  }
-
-  #print(text: string): void {
-    this.#parts.calls.print(withSources(this.#runningBundle(), text));
-  }
-
-  #runningBundle(): NodeBundle {
-    const nodeProcess = this.#processes[running().id];
-    return (nodeProcess?.loop === running() ? nodeProcess : this.#alone!).bundle;
-  }
-
-  #report(event: number, about: number): void {
-    const { stage, calls } = this.#parts;
-    const { loop } = this.#processes[stage.self]!;
-    if (loop.failure !== undefined) return;
-    try {
-      calls.report(event, about);
-    } catch (error) {
-      if (error instanceof NodeFault) loop.fail(error);
-      else this.#interrupted ??= { error };
-    }
-  }
-
-  #send(packet: Packet): void {
-    const { kind, peer, end, number, body } = packet;
-    const { payloads, calls, stage } = this.#parts;
-    if (this.#interrupted !== undefined) return;
-    this.streams.notePacket(packet);
-    const place = storePacket(payloads, packet);
-    // A new socket does not wait for the resends of an old one.
-    if ((kind === PACKET.open && number === 0) || kind === PACKET.accept)
-      stage.kernels.reconnect(stage.context, stage.self, peer);
-    try {
-      calls.post(peer, place, body.length, kind === PACKET.datagram ? DATAGRAM : STREAM, end);
-    } catch (error) {
-      this.#interrupted = { error };
-    }
-  }
-}
-
-const orNull = (view: unknown): unknown => view ?? null;
-
-/** Rejects a promise as a view: a property would find none of its fields, and might hold for any state. */
-function atOnce(view: unknown): unknown {
-  if (view instanceof Promise)
-    throw new TypeError("a view must not be a promise; remove async from its function");
-  return view;
 }
 
 // oxlint-disable-next-line no-restricted-properties -- It spaces the checks of memory, and has no effect on the trial.

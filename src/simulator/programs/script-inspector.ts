@@ -1,0 +1,143 @@
+/** Reads the views of TypeScript nodes and evaluates their properties, without affecting the trial. */
+import type { NodeBundle } from "../../protocols/program.js";
+import { TrialFailure } from "../../shared/errors.js";
+import { idleWorld, loadAlone } from "../nodes/alone.js";
+import type { NodeDefinition } from "../nodes/definition.js";
+import { running } from "../nodes/loop.js";
+import type { NodeProcess } from "../nodes/node-process.js";
+import { describeThrown } from "../nodes/stack.js";
+import type { World } from "../nodes/world.js";
+import { CALL } from "./deadline.js";
+import type { RunnerParts } from "./runner.js";
+import { stateText } from "./state-text.js";
+
+const US_PER_MS = 1000;
+
+export class ScriptInspector {
+  readonly #parts: RunnerParts;
+  readonly #processes: readonly (NodeProcess | undefined)[];
+  /** Replaces a node's world while its view is read, so that reading has no side effects. */
+  readonly #idle: World;
+  readonly #started = new Set<number>();
+  /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
+  #cached: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
+  /** The copy of the modules in which properties run. */
+  #alone: NodeProcess | undefined;
+
+  /** @param processes the runner's live list, with undefined for a node that is down */
+  constructor(parts: RunnerParts, world: World, processes: readonly (NodeProcess | undefined)[]) {
+    this.#parts = parts;
+    this.#processes = processes;
+    this.#idle = {
+      ...idleWorld(world),
+      // Properties run as node 0, but must not see that node's clock skew.
+      skewMs: (node) => (running() === this.#alone?.loop ? 0 : world.skewMs(node)),
+      setting: (name, otherwise) => world.setting(name, otherwise),
+      noteRefusal: (message) => world.noteRefusal(message),
+      print: (text) =>
+        world.print(running() === this.#alone?.loop ? `in a property: ${text}` : text),
+    };
+  }
+
+  noteStart(node: number): void {
+    this.#started.add(node);
+  }
+
+  /** Call this whenever a node has run or ended. */
+  invalidateViews(): void {
+    this.#cached = undefined;
+  }
+
+  /** The node definition, from a separate copy of the modules that does not run as a node. */
+  definition(): NodeDefinition {
+    return this.#loadedAlone().definition!;
+  }
+
+  /** Each node's view: undefined while the node is down or starting, and null if it has none. */
+  views(): readonly unknown[] {
+    const { tick } = this.#parts.stage;
+    if (this.#cached?.tick === tick) return this.#cached.views;
+    const views = this.#processes.map((_, node) => this.readState(node, orNull));
+    this.#cached = { tick, views };
+    return views;
+  }
+
+  /** True while a node is up, and its `start` has not returned. */
+  isAnyStarting(): boolean {
+    return this.#processes.some(
+      (nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined,
+    );
+  }
+
+  /** Each node's view as text; null for a node that is down. */
+  stateTexts(): (string | null)[] {
+    return this.#processes.map((nodeProcess, node) => {
+      if (nodeProcess !== undefined) return this.readState(node, stateText) ?? "(still in start)";
+      return this.#started.has(node) ? null : "(not started yet)";
+    });
+  }
+
+  /** Passes a node's view to `read`, without affecting the trial. Returns undefined while the node is down or starting. */
+  readState<T>(node: number, read: (view: unknown) => T): T | undefined {
+    const nodeProcess = this.#processes[node];
+    const view = nodeProcess?.view;
+    return view === undefined
+      ? undefined
+      : this.#observe(nodeProcess!, () => read(rejectPromise(view())), node);
+  }
+
+  /** Runs code of the definition, such as a property. It sees the simulated time, and has no effect on the trial. */
+  evaluate<T>(read: () => T, what?: () => string): T {
+    return this.#observe(this.#loadedAlone(), read, undefined, what);
+  }
+
+  /** The bundle whose code is running, either as a node or to evaluate a property. */
+  runningBundle(): NodeBundle {
+    const nodeProcess = this.#processes[running().id];
+    return (nodeProcess?.loop === running() ? nodeProcess : this.#alone!).bundle;
+  }
+
+  #loadedAlone(): NodeProcess {
+    const { stage } = this.#parts;
+    if (this.#alone !== undefined) return this.#alone;
+    stage.openCall(0, CALL.law);
+    this.#alone = loadAlone(
+      stage.program.module as NodeBundle,
+      stage.plan.nodes,
+      this.#idle.patches,
+    );
+    stage.closeCall();
+    return this.#alone;
+  }
+
+  /** @throws TrialFailure when `read` throws */
+  #observe<T>(
+    { loop, bundle }: NodeProcess,
+    read: () => T,
+    node: number | undefined,
+    law?: () => string,
+  ): T {
+    const { stage, calls } = this.#parts;
+    calls.open(loop.id, loop.id);
+    stage.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
+    try {
+      return loop.observe(this.#idle, read);
+    } catch (error) {
+      const what = node === undefined ? (law?.() ?? "a property") : `the view of node ${node}`;
+      const when = `after ${stage.now / US_PER_MS} ms (seed ${stage.seed})`;
+      throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
+    } finally {
+      calls.endLine();
+      stage.closeCall();
+    }
+  }
+}
+
+const orNull = (view: unknown): unknown => view ?? null;
+
+/** Rejects a promise as a view: a property would find none of its fields, and might hold for any state. */
+function rejectPromise(view: unknown): unknown {
+  if (view instanceof Promise)
+    throw new TypeError("a view must not be a promise; remove async from its function");
+  return view;
+}
