@@ -50,7 +50,8 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
       // The mark must stay at the start of the file, so a new first line replaces the old one.
       if (removed.length === 0 && !isHarmless(line, configuration)) return byHand;
       added = removed.length === 0 ? [...added, line] : added;
-      [removed, added] = [[mark + line], added.with(0, mark + added[0]!)];
+      removed = [mark + line];
+      added = added.with(0, mark + added[0]!);
     }
     const crlf = (own.endsWith("\n") ? own : stored.get(file)![0]!).endsWith("\r\n");
     const after = removed.length === 0 ? own : next;

@@ -39,7 +39,7 @@ const DIRECTIONS = ["faster", "slower"] as const;
 type Direction = (typeof DIRECTIONS)[number];
 
 /** Whether a set of values must detect a crash sooner, later, both, or needs no change. */
-type Need = "faster" | "slower" | "both" | "nothing";
+type NeededChange = "faster" | "slower" | "both" | "nothing";
 
 export class Search {
   readonly #question: Question;
@@ -140,7 +140,7 @@ export class Search {
   #pairs(first: Dial, second: Dial): Promise<Study | undefined>[] {
     const { values } = this.#base;
     return DIRECTIONS.map(async (direction) => {
-      const need = await this.#need(values);
+      const need = await this.#neededChange(values);
       const fastest = second.values[0]!;
       const slowest = second.values.at(-1)!;
       if (need !== "both" && need !== direction && second !== this.#dials[1]) return undefined;
@@ -174,7 +174,7 @@ export class Search {
   }
 
   async #nearest(from: Values, dial: Dial): Promise<Study | undefined> {
-    const need = await this.#need(from);
+    const need = await this.#neededChange(from);
     if (need === "nothing") return this.#studyOf(from);
     if (need === "both") return undefined;
     const ladder = this.#beyond(from, dial, need)
@@ -189,10 +189,12 @@ export class Search {
       else high = next;
     }
     const found = ladder[high];
-    return found && (await this.#need(found)) === "nothing" ? this.#studyOf(found) : undefined;
+    return found && (await this.#neededChange(found)) === "nothing"
+      ? this.#studyOf(found)
+      : undefined;
   }
 
-  async #need(values: Values): Promise<Need> {
+  async #neededChange(values: Values): Promise<NeededChange> {
     const faster = await this.#lacks(values, "faster");
     const slower = await this.#lacks(values, "slower");
     return faster && slower ? "both" : faster ? "faster" : slower ? "slower" : "nothing";

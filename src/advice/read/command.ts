@@ -1,6 +1,6 @@
 /** Parses one command line: its variables, flags and program, and the files that it refers to. */
 import { isStatement } from "./templates.js";
-import { Path, type Found, type Sink, type Text } from "./text.js";
+import { Path, type RawEntry, type Sink, type Text } from "./text.js";
 
 /** The entry names for the first word of a container's command, and for a Redis server's file argument. */
 export const START = "first word";
@@ -39,7 +39,7 @@ function programOf({ text }: Text): string {
 }
 
 /** An entry about a program. The word is both its key and its value. */
-function programEntry(name: string, word: Text): Found {
+function programEntry(name: string, word: Text): RawEntry {
   return { path: Path.of(name), origin: "program", syntax: "word", key: word, value: word };
 }
 

@@ -195,7 +195,7 @@ export class Reading {
     return this.files.at(-1)!;
   }
 
-  #read(file: SourceFile, scope: Scope, { isNamed, reader, asLocal }: How = {}): void {
+  #read(file: SourceFile, scope: Scope, { isNamed, reader, asLocal }: FileOptions = {}): void {
     if ((this.#chars += file.text.length + 1000) > CHARS_MAX) {
       throw Text.of(file).failure(`a configuration can have at most ${CHARS_MAX} bytes in total`);
     }
@@ -356,7 +356,7 @@ interface Started {
   readonly template: Template;
 }
 
-interface How {
+interface FileOptions {
   /** The user named this file, so it must be understood. */
   readonly isNamed?: boolean;
   readonly reader?: Reader;

@@ -46,7 +46,7 @@ export interface Size extends Sized {
   readonly facts: readonly Fact[];
 }
 
-interface Found extends Context {
+interface ClusterContext extends Context {
   /** All entries, also those that the system ignores. */
   readonly all: readonly Entry[];
   readonly options: ReadOptions;
@@ -156,43 +156,43 @@ export function checkClustered({ entries, servers, stated }: Context): void {
   );
 }
 
-export function clusterOf(found: Found): Size {
-  const { family, entries, variables } = found;
-  const { nodes, replicas, pool } = found.options;
+export function clusterOf(context: ClusterContext): Size {
+  const { family, entries, variables } = context;
+  const { nodes, replicas, pool } = context.options;
   if (replicas !== undefined && family !== "redis") {
     throw new InputError("--replicas is only for Redis and Valkey");
   }
   const given: Sized | undefined = nodes === undefined ? undefined : { size: { nodes }, notes: [] };
-  if (family === "redis") return redisCluster(found, given);
+  if (family === "redis") return redisCluster(context, given);
   if (family === "etcd") {
     // Each member has the list of the time when it joined.
     const lists = named(entries, "initial-cluster", "ETCD_INITIAL_CLUSTER").map((entry) =>
       membersOf(entry, variables),
     );
-    return { ...(given ?? sizeOf(found, agreed("initial-cluster", lists))), facts: [] };
+    return { ...(given ?? sizeOf(context, agreed("initial-cluster", lists))), facts: [] };
   }
   if (pool === "raft") {
     const expected = (): Counted | undefined =>
-      agreed("bootstrap_expect", counted(found, /(?:^|[._])bootstrap.?expect$/i));
-    return { ...(given ?? serversOf(found, expected())), facts: [] };
+      agreed("bootstrap_expect", counted(context, /(?:^|[._])bootstrap.?expect$/i));
+    return { ...(given ?? serversOf(context, expected())), facts: [] };
   }
-  const facts = family === "consul" ? encryption(found) : seeds(found);
+  const facts = family === "consul" ? encryption(context) : seeds(context);
   // The WAN pool has the servers of all datacenters.
   const { size, notes } =
-    given ?? (pool === "wan" ? { size: undefined, notes: [] } : sizeOf(found, undefined));
+    given ?? (pool === "wan" ? { size: undefined, notes: [] } : sizeOf(context, undefined));
   const text = "The pool includes servers and clients. If this number is too low, use --nodes.";
   const at = family === "consul" ? size?.at : undefined;
   return { size, facts, notes: at === undefined ? notes : [{ text, at }] };
 }
 
-function encryption({ entries }: Found): Fact[] {
+function encryption({ entries }: ClusterContext): Fact[] {
   const entry = named(entries, "encrypt").findLast(({ path }) => path.length === 1);
   if (entry === undefined || entry.value.text === "") return [];
   const fact = { key: "encrypt", shown: "set", at: entry.key };
   return [{ ...fact, sets: "stateLimit", value: ENCRYPTED_STATE_MAX }];
 }
 
-function seeds({ entries, variables, ledger }: Found): Fact[] {
+function seeds({ entries, variables, ledger }: ClusterContext): Fact[] {
   const lists = named(entries, "seeds", "CASSANDRA_SEEDS")
     .filter(({ origin, path }) => origin === "env" || path.names.includes("seed_provider"))
     .map((entry) => {
@@ -226,15 +226,15 @@ function membersOf(entry: Entry, variables: Variables): Counted | undefined {
 }
 
 /** The entries of such a name, as sizes. In the values of a chart, null means unset. */
-function counted({ entries, variables }: Found, names: RegExp): Counted[] {
+function counted({ entries, variables }: ClusterContext, names: RegExp): Counted[] {
   return entries
     .filter(({ name, value }) => names.test(name) && !/^(?:0|null|~|)$/.test(value.text))
     .map((entry) => ({ nodes: countOf("the number of nodes", entry, variables), at: entry.value }));
 }
 
 /** The nodes that redis-cli makes a cluster of, or that the images and charts of Bitnami list. */
-function listedNodes(found: Found): Counted | undefined {
-  const { entries, variables } = found;
+function listedNodes(context: ClusterContext): Counted | undefined {
+  const { entries, variables } = context;
   const listed = named(entries, "REDIS_NODES", "VALKEY_NODES")
     .map((entry) => {
       const { size } = new Set(variables.fill(entry)?.text.match(/[^\s,]+/g));
@@ -250,33 +250,36 @@ function listedNodes(found: Found): Counted | undefined {
   const grows = entries.some(({ name, value }) => name === "cluster" && value.text === "add-node");
   return (
     agreed("the cluster", grows ? listed : [...listed, ...created]) ??
-    counted(found, /^(?:redis-cluster\.)?cluster\.nodes$/).at(-1)
+    counted(context, /^(?:redis-cluster\.)?cluster\.nodes$/).at(-1)
   );
 }
 
 /** The replicas with which the cluster is created. Without a number, redis-cli creates none. */
-function createdReplicas(found: Found): { value: number; at: Text } | undefined {
+function createdReplicas(context: ClusterContext): { value: number; at: Text } | undefined {
   const wanted = { key: REPLICAS.name, names: REPLICAS_NAME, flag: REPLICAS.flag };
   // In Bitnami's charts one pod creates the cluster, and only that one needs the number.
-  const creators = named(found.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
+  const creators = named(context.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
   const isSure = ({ branch }: Entry): boolean => creators.some((each) => each.branch === branch);
   const { value, sources } = resolve(
     { ...wanted, form: "whole", byDefault: -1, isPartial: true, isSure },
-    found,
+    context,
   );
-  const creates = found.entries.find(
+  const creates = context.entries.find(
     ({ origin, name, value: word }) =>
       origin === "flag" && name === "cluster" && word.text === "create",
   );
   const at = sources.at(-1)?.at ?? creates?.key;
   if (value > REPLICAS_MAX)
     throw at!.failure(`the model supports at most ${REPLICAS_MAX} replicas`);
-  const adds = found.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
+  const adds = context.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
   return at === undefined || (value < 0 && adds) ? undefined : { value: Math.max(0, value), at };
 }
 
 /** Nodes and masters from CLUSTER INFO, else from CLUSTER NODES. */
-function redisShape({ entries, variables }: Found): (Counted & { masters: number }) | undefined {
+function redisShape({
+  entries,
+  variables,
+}: ClusterContext): (Counted & { masters: number }) | undefined {
   const [known, size] = ["cluster_known_nodes", "cluster_size"].map((name) => {
     const entry = named(entries, name).at(-1);
     return entry && { nodes: countOf(name, entry, variables), at: entry.value };
@@ -289,11 +292,12 @@ function redisShape({ entries, variables }: Found): (Counted & { masters: number
   return lines.length === 0 ? undefined : { nodes: lines.length, masters, at: lines[0]!.key };
 }
 
-function redisCluster(found: Found, given: Sized | undefined): Size {
-  const shape = redisShape(found);
+function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
+  const shape = redisShape(context);
   // Trust the size that a running cluster reports, without a cross-check.
   const { size, notes } =
-    given ?? (shape === undefined ? sizeOf(found, listedNodes(found)) : { size: shape, notes: [] });
+    given ??
+    (shape === undefined ? sizeOf(context, listedNodes(context)) : { size: shape, notes: [] });
   const sized = (value: number, from: Partial<Fact>, ...texts: readonly string[]): Size => ({
     size,
     facts: [
@@ -301,9 +305,9 @@ function redisCluster(found: Found, given: Sized | undefined): Size {
     ],
     notes: [...notes, ...texts.map((text) => ({ text, at: from.at }))],
   });
-  const { replicas } = found.options;
+  const { replicas } = context.options;
   if (replicas !== undefined) return sized(replicas, { flag: "--replicas" });
-  const created = createdReplicas(found);
+  const created = createdReplicas(context);
   if (shape === undefined || shape.masters === 0) {
     if (created !== undefined) return sized(created.value, { at: created.at });
     // A failover needs three masters.

@@ -104,7 +104,8 @@ function* commandsOf(source: Text): Generator<Command> {
     }
     if (after === "\n" || pending.length === 0) {
       for (const each of line) yield each;
-      [line, pending] = [[], []];
+      line = [];
+      pending = [];
     }
     line.push((command = { words: [], after, documents: [], isCut }));
   }

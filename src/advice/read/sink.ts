@@ -5,7 +5,7 @@ import { MENTION } from "./recognize.js";
 import { readShell } from "./shell.js";
 import { readerOf } from "./syntax.js";
 import type { Template } from "./templates.js";
-import type { Entry, Found, Reference, Scope, Sink, Start, Text } from "./text.js";
+import type { Entry, RawEntry, Reference, Scope, Sink, Start, Text } from "./text.js";
 
 const EMBEDDED_MAX = 6;
 
@@ -54,7 +54,7 @@ export class Collector implements Sink {
     return new Collector(this.#shared, inner, depth);
   }
 
-  add({ path, origin, syntax, key, value, holds, hasProgram }: Found): void {
+  add({ path, origin, syntax, key, value, holds, hasProgram }: RawEntry): void {
     const { member, document, unit, isLate, isHelper, branch: outer } = this.scope;
     const own = this.#shared.template.branchAt(key.start);
     const branch = own !== undefined && own.start >= (outer?.start ?? 0) ? own : outer;

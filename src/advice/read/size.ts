@@ -18,7 +18,7 @@ export interface Sized {
   readonly notes: readonly Note[];
 }
 
-interface Found extends Pick<Context, "variables" | "servers"> {
+interface SizeContext extends Pick<Context, "variables" | "servers"> {
   /** All entries, also those that the system ignores. */
   readonly all: readonly Entry[];
 }
@@ -69,7 +69,7 @@ export function agreed<List extends Counted>(
  * @param listed the members that the input lists.
  * @throws InputError when a workload has another number
  */
-export function sizeOf(found: Found, listed: Counted | undefined): Sized {
+export function sizeOf(found: SizeContext, listed: Counted | undefined): Sized {
   const running = containersOf(found);
   if (listed === undefined) return { size: running, notes: sumNotes(running) };
   if (running === undefined || running.nodes === listed.nodes) return { size: listed, notes: [] };
@@ -83,7 +83,7 @@ export function sizeOf(found: Found, listed: Counted | undefined): Sized {
 }
 
 /** Consul's servers. More than bootstrap_expect may join, and they all vote. */
-export function serversOf(found: Found, expected: Counted | undefined): Sized {
+export function serversOf(found: SizeContext, expected: Counted | undefined): Sized {
   const running = found.servers.knowsRoles ? containersOf(found) : undefined;
   if (running !== undefined && running.nodes >= (expected?.nodes ?? 0))
     return { size: running, notes: sumNotes(running) };
@@ -101,7 +101,7 @@ function sumNotes(running: Containers | undefined): Note[] {
  * The sum over the containers that are nodes: `replicas` of a workload, `count` in Nomad, or a service of Compose.
  * Undefined if one of them has no certain number, or if they may form several clusters.
  */
-function containersOf(found: Found): Containers | undefined {
+function containersOf(found: SizeContext): Containers | undefined {
   const { all, variables, servers } = found;
   const containers = new Map<number, Entry>();
   for (const entry of all) {
@@ -152,7 +152,7 @@ function containersOf(found: Found): Containers | undefined {
   };
 }
 
-function hasSeveralClusters({ all, variables }: Found): boolean {
+function hasSeveralClusters({ all, variables }: SizeContext): boolean {
   const names = all.filter(
     ({ name, origin }) => origin !== "local" && (CLUSTER_NAME.test(name) || APART.test(name)),
   );

@@ -241,7 +241,7 @@ export interface Scope {
   readonly branch?: Branch | undefined;
 }
 
-export interface Found {
+export interface RawEntry {
   /** A flag's name has no dashes. */
   readonly path: Path;
   /** program: the name of a command or an image. local: a variable that no program gets. */
@@ -259,7 +259,7 @@ export interface Found {
   readonly hasProgram?: boolean | undefined;
 }
 
-export interface Entry extends Found, Scope {
+export interface Entry extends RawEntry, Scope {
   /** The end of the path, with dots. Its length is limited, so a pattern takes constant time. */
   readonly name: string;
 }
@@ -302,7 +302,7 @@ export type Reader = (source: Text, sink: Sink) => void;
 /** Where a reader puts what it finds. */
 export interface Sink {
   readonly scope: Scope;
-  add(entry: Found): void;
+  add(entry: RawEntry): void;
   /**
    * Reads text that may be a configuration of its own, such as an entry of a ConfigMap.
    * @param syntax if it is known

@@ -10,7 +10,7 @@ import {
 } from "./command.js";
 import { FREE_FIELD, UNINTERPRETED } from "./recognize.js";
 import { wordsIn } from "./shell.js";
-import { DEPTH_MAX, Path, Text, type Found, type Sink } from "./text.js";
+import { DEPTH_MAX, Path, Text, type RawEntry, type Sink } from "./text.js";
 import { documentsOf, type Node } from "./yaml-tree.js";
 
 const COMMANDS = ["entrypoint", "command", "args"];
@@ -149,7 +149,7 @@ class YamlReader {
     );
   }
 
-  #readPair(path: Path, syntax: Found["syntax"], key: Text, node: Node, sink: Sink): void {
+  #readPair(path: Path, syntax: RawEntry["syntax"], key: Text, node: Node, sink: Sink): void {
     const name = key.text;
     const origin = VARIABLE.test(name) ? "env" : "file";
     if (name === "etcd-arg" || name === "etcd-arg+") {

@@ -158,7 +158,7 @@ class CaseTrials {
   /** The time up to which the last trial is known to have run. */
   reached = 0;
   /** The end of the last fault. */
-  #calm = 0;
+  #faultsEnd = 0;
   readonly #firstFault: number;
   readonly #settings: PlainSettings;
   readonly #depth: Depth;
@@ -174,14 +174,17 @@ class CaseTrials {
   async findings(): Promise<Finding[]> {
     const given = await scenarioOf(this.#settings);
     const { laws, until, length, isBrief, isHurried } = this.#depth;
-    if (laws === "given") return (await this.#first(given))[1];
+    if (laws === "given") return (await this.#runAndCheck(given))[1];
     const { within, from, staying } = lawsOf(given);
-    const calm = (this.#calm = Math.max(from, lastFault(given)));
+    const calm = (this.#faultsEnd = Math.max(from, lastFault(given)));
     const end = length ?? (until === undefined ? undefined : Math.min(until, calm + within));
-    if (end !== undefined) return (await this.#first(await this.#lasting(given, end)))[1];
-    if (isHurried === true) return this.#judged(given, BRIEF * within, []);
+    if (end !== undefined)
+      return (await this.#runAndCheck(await this.#scenarioUntil(given, end)))[1];
+    if (isHurried === true) return this.#checkLiveness(given, BRIEF * within, []);
     if (isBrief === true) {
-      const [brief, found] = await this.#first(await this.#lasting(given, calm + BRIEF * within));
+      const [brief, found] = await this.#runAndCheck(
+        await this.#scenarioUntil(given, calm + BRIEF * within),
+      );
       // An `eventuallyAlways` property that the faults disturbed may become false again, so it needs the full trial.
       const holds = brief.laws!.eventually.every(({ law, spans }) => {
         const [since = Infinity, lost] = spans.at(-1) ?? [];
@@ -191,22 +194,26 @@ class CaseTrials {
       });
       if (found.length > 0 || holds) return found;
     }
-    return this.#judged(given, within, staying);
+    return this.#checkLiveness(given, within, staying);
   }
 
   /**
    * Runs the case past its deadline and checks the liveness properties.
    * @param staying the `eventuallyAlways` properties, which are watched for another `within`
    */
-  async #judged(given: Scenario, within: number, staying: readonly string[]): Promise<Finding[]> {
+  async #checkLiveness(
+    given: Scenario,
+    within: number,
+    staying: readonly string[],
+  ): Promise<Finding[]> {
     const watched = staying.length === 0 ? within : 2 * within;
-    let end = this.#calm + watched;
-    let [trial, findings] = await this.#first(await this.#lasting(given, end));
+    let end = this.#faultsEnd + watched;
+    let [trial, findings] = await this.#runAndCheck(await this.#scenarioUntil(given, end));
     // Bytes held by TCP may use up half of `within`. If they take longer, rerun with a longer trial.
     for (let more = watched; findings.length === 0 && more <= HELD_PATIENCE * watched; more *= 2) {
       if (this.seen.settled! + watched <= end + within / 2) break;
       end = this.seen.settled! + more;
-      [trial, findings] = await this.#first(await this.#lasting(given, end));
+      [trial, findings] = await this.#runAndCheck(await this.#scenarioUntil(given, end));
     }
     if (findings.length > 0) return findings;
     const { seen } = this;
@@ -223,7 +230,7 @@ class CaseTrials {
     });
   }
 
-  async #first(scenario: Scenario): Promise<[FinishedTrial, Finding[]]> {
+  async #runAndCheck(scenario: Scenario): Promise<[FinishedTrial, Finding[]]> {
     const { compares, watchesStates, laws } = this.#depth;
     const watches = laws === "given" ? undefined : watchesStates === true ? "states" : "laws";
     // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
@@ -245,7 +252,7 @@ class CaseTrials {
       sometimes,
       simulated: end,
       messages: sum(trial.series.sent) + sum(trial.series.requests),
-      settled: Math.max(this.#calm, trial.output?.heldUntilMs ?? 0),
+      settled: Math.max(this.#faultsEnd, trial.output?.heldUntilMs ?? 0),
       losses: eventually.map(({ law, spans }) => ({
         law,
         times: lossesOf(spans).slice(-RELAPSES),
@@ -320,7 +327,7 @@ class CaseTrials {
     const trial =
       latest <= end && end < latest + roundLength(given.clock)
         ? first
-        : await this.#run(await this.#lasting(given, latest), "wasm", { watches });
+        : await this.#run(await this.#scenarioUntil(given, latest), "wasm", { watches });
     const late = open.filter(({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at);
     const isWaiting = late.length > 0 && this.#depth.laws === "waiting";
     const longest = (isWaiting && (await this.#wait(given, latest - within, within))) || trial;
@@ -358,7 +365,7 @@ class CaseTrials {
     return undefined;
   }
 
-  #lasting(given: Scenario, end: number): Promise<Scenario> {
+  #scenarioUntil(given: Scenario, end: number): Promise<Scenario> {
     const stop = stopAt(given, end);
     this.seen = { ...this.seen, stop };
     return scenarioOf({ ...this.#settings, stop });

@@ -176,7 +176,8 @@ export class FailedCase extends TrialFailure {
     );
     const given = JSON.stringify(Object.fromEntries(own));
     super(`${law} with ${given}`);
-    [this.given, this.isError] = [given, isError];
+    this.given = given;
+    this.isError = isError;
     this.law = law;
     this.replay = replay;
     this.seed = seed;

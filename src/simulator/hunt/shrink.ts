@@ -1,6 +1,6 @@
 /** Finds the simplest case that still has the same failure. The result does not depend on the number of workers. */
 import type { Case, Finding } from "../../records/hunt/record.js";
-import { isSimpler, type Stage } from "./simpler.js";
+import { isSimpler, type ShrinkStage } from "./simpler.js";
 
 /** A case, and what went wrong in it. */
 export interface Broken {
@@ -9,7 +9,7 @@ export interface Broken {
 }
 
 export interface Shrinking {
-  readonly stages: readonly Stage[];
+  readonly stages: readonly ShrinkStage[];
   readonly isAllowed: (candidate: Case) => boolean;
   /** @returns the finding of a case, if it is the same failure */
   readonly test: (candidate: Case) => Promise<Finding | undefined>;
@@ -46,8 +46,10 @@ export async function shrink(
         break;
       }
     }
-    if (simplest === before) [stage, idle] = [(stage + 1) % stages.length, idle + 1];
-    else idle = 0;
+    if (simplest === before) {
+      stage = (stage + 1) % stages.length;
+      idle++;
+    } else idle = 0;
   }
   return { ...simplest, isSmallest: !isOver() };
 }

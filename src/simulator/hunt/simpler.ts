@@ -6,7 +6,7 @@ import { sum } from "../../shared/statistics/sum.js";
 import { hitsAllLinks, inOrder } from "./faults.js";
 
 /** Proposes candidates. The caller skips those that are invalid or not simpler. */
-export type Stage = (current: Case, finding: Finding) => Iterable<Case>;
+export type ShrinkStage = (current: Case, finding: Finding) => Iterable<Case>;
 
 /** Seeds per candidate. A new size or schedule changes the random latencies, which a failure may depend on. */
 const SEEDS = 3;
@@ -18,7 +18,7 @@ const MILDER: Readonly<Partial<Record<FaultKind, FaultKind>>> = {
   partial: "partition",
 };
 
-export const SCHEDULE_STAGES: readonly Stage[] = [
+export const SCHEDULE_STAGES: readonly ShrinkStage[] = [
   fewerFaults,
   withSeeds(fewerNodes),
   narrowerFaults,
@@ -29,7 +29,7 @@ export const SCHEDULE_STAGES: readonly Stage[] = [
 ];
 
 /** With a workload, its load shrinks too. */
-export function stagesFor({ program, parameters }: Protocol): readonly Stage[] {
+export function stagesFor({ program, parameters }: Protocol): readonly ShrinkStage[] {
   if (program?.declared?.workload === undefined) return SCHEDULE_STAGES;
   const usual = { rate: parameters["rate"]!.default, timeLimit: parameters["timeLimit"]!.default };
   return [...SCHEDULE_STAGES, withSeeds((current) => lessLoad(current, usual))];
@@ -85,7 +85,7 @@ const withFaults = (current: Case, faults: readonly Fault[]): Case => ({
   faults: inOrder(faults),
 });
 
-function withSeeds(stage: Stage): Stage {
+function withSeeds(stage: ShrinkStage): ShrinkStage {
   return function* (current, finding) {
     for (let later = 0; later < SEEDS; later++)
       for (const each of stage(current, finding)) yield { ...each, seed: each.seed + later };

@@ -52,7 +52,10 @@ export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet):
   let nextMs: number | undefined;
   const nodeProcess = new NodeProcess(bundle, 0, {
     ...idleWorld({ nodes, patches, nowMs: () => nowMs, skewMs: () => 0 }),
-    setAlarm: (id, atMs) => void ([alarm, nextMs] = [id, atMs]),
+    setAlarm: (id, atMs) => {
+      alarm = id;
+      nextMs = atMs;
+    },
   });
   nodeProcess.load();
   for (

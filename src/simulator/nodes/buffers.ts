@@ -20,8 +20,10 @@ export function replaceBuffers(patches: PatchSet): void {
     const isSmall = typeof size === "number" && size > 0 && size < POOL_BYTES / 2;
     if (!isSmall || runningOrNone() === undefined) return Buffer.alloc(size);
     const pool = ownPool();
-    if (pool.used + size > pool.memory.byteLength)
-      [pool.memory, pool.used] = [new ArrayBuffer(POOL_BYTES), 0];
+    if (pool.used + size > pool.memory.byteLength) {
+      pool.memory = new ArrayBuffer(POOL_BYTES);
+      pool.used = 0;
+    }
     const bytes = from(pool.memory, pool.used, size);
     pool.used += ALIGNMENT * Math.ceil(size / ALIGNMENT);
     return bytes;

@@ -42,7 +42,7 @@ const BYTES_MAX = 65_507;
 const BUFFER_BYTES = 212_992;
 const MULTICAST_DEFAULTS = { ttl: 1, loopsBack: true, interfaceAddress: ANY };
 
-interface Place {
+interface Endpoint {
   readonly address: string;
   readonly port: number;
 }
@@ -80,7 +80,7 @@ class Socket extends inheritable(EventEmitter) {
   readonly #options: Options;
   #state: "unbound" | "binding" | "bound" | "closed" = "unbound";
   #local: Binding | undefined;
-  #remote: Place | undefined;
+  #remote: Endpoint | undefined;
   #isConnecting = false;
   #mayBroadcast = false;
   readonly #multicast = { ...MULTICAST_DEFAULTS };
@@ -113,7 +113,7 @@ class Socket extends inheritable(EventEmitter) {
     const listener = takeCallback(values);
     const [first, second] = values;
     const isObject = typeof first === "object" && first !== null;
-    const { port, address } = (isObject ? first : { port: first, address: second }) as Place;
+    const { port, address } = (isObject ? first : { port: first, address: second }) as Endpoint;
     if (listener !== undefined) this.once("listening", listener);
     this.#state = "binding";
     process.nextTick(() => {
@@ -304,13 +304,13 @@ class Socket extends inheritable(EventEmitter) {
     this.#remote = undefined;
   }
 
-  remoteAddress(): Place & { family: string } {
+  remoteAddress(): Endpoint & { family: string } {
     this.#checkOpen();
     if (this.#remote === undefined) throw coded("ERR_SOCKET_DGRAM_NOT_CONNECTED", "Not connected");
     return { address: this.#remote.address, family: "IPv4", port: this.#remote.port };
   }
 
-  address(): Place & { family: string } {
+  address(): Endpoint & { family: string } {
     this.#checkOpen();
     if (this.#local === undefined) throw systemError("getsockname", "EBADF");
     return { address: this.#local.address, family: "IPv4", port: this.#local.port };

@@ -1,28 +1,28 @@
 /**
  * Records which tracked nodes each node reports as down, and passes this to the engine's counts.
  */
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 
 const WORD_BITS = 32;
 /** Words of a node in the field `downs`: a bit for each tracked node. */
 export const WORDS = 2;
 
 export class Beliefs {
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   readonly #trackedCount: number;
   /** The field `downs`. */
   readonly #verdicts: Uint32Array;
 
-  constructor(stage: Stage, trackedCount: number) {
-    this.#stage = stage;
+  constructor(engine: EngineState, trackedCount: number) {
+    this.#engine = engine;
     this.#trackedCount = trackedCount;
-    const at = stage.fieldAt("downs")!;
-    this.#verdicts = stage.words.subarray(at, at + WORDS * stage.plan.nodes);
+    const at = engine.fieldAt("downs")!;
+    this.#verdicts = engine.words.subarray(at, at + WORDS * engine.plan.nodes);
   }
 
   /** The running node reports that another one is down, or up. */
   note(peer: number, isDown: boolean): void {
-    const { kernels, context, self } = this.#stage;
+    const { kernels, context, self } = this.#engine;
     const s = kernels.trackedIndex(context, this.#trackedCount, peer);
     if (s === this.#trackedCount || peer === self) return;
     const word = WORDS * self + Math.floor(s / WORD_BITS);
@@ -40,7 +40,7 @@ export class Beliefs {
 
   /** Counts the shard's nodes [first, end) that believe a tracked node down. */
   measure(first: number, end: number): void {
-    const { kernels, context } = this.#stage;
+    const { kernels, context } = this.#engine;
     kernels.forgetBelievers(context, this.#trackedCount);
     for (let word = WORDS * first; word < WORDS * end; word++) {
       const base = (word % WORDS) * WORD_BITS;

@@ -16,7 +16,7 @@ import type { Instances } from "./instances.js";
 import type { Payloads } from "./payloads.js";
 import { lawName, ReportedLaws } from "./reported-laws.js";
 import { Skews } from "./skews.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 import { ALARM } from "../../../assembly/runtime/layout/message.js";
 
 /** The id of the programs' random stream. It lies in the range reserved for the running protocol. */
@@ -50,7 +50,7 @@ export class Calls {
   readonly laws = new ReportedLaws();
   /** Assigned after construction, because the instances need `imports` first. */
   instances!: Instances;
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   readonly #parts: Parts;
   readonly #values: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
@@ -63,13 +63,13 @@ export class Calls {
   /** Printed text whose line is not complete yet. */
   #printed = "";
 
-  constructor(stage: Stage, values: ReadonlyMap<string, number>, parts: Parts) {
-    this.#stage = stage;
-    this.skews = new Skews(stage);
+  constructor(engine: EngineState, values: ReadonlyMap<string, number>, parts: Parts) {
+    this.#engine = engine;
+    this.skews = new Skews(engine);
     this.#parts = parts;
     this.#values = values;
-    this.held = new HeldBytes(stage, parts.lives);
-    const { nodes } = stage.plan;
+    this.held = new HeldBytes(engine, parts.lives);
+    const { nodes } = engine.plan;
     this.#randomCount = new Uint32Array(nodes);
     this.#informed = new Uint8Array(nodes);
   }
@@ -84,9 +84,9 @@ export class Calls {
         this.#send(to >>> 0, at >>> 0, length >>> 0, how);
       },
       set_timer: (id: number, after: number) => {
-        this.setTimer(id >>> 0, this.#stage.ticksOf(after));
+        this.setTimer(id >>> 0, this.#engine.ticksOf(after));
       },
-      now: () => this.skews.nowOf(this.#stage.self),
+      now: () => this.skews.nowOf(this.#engine.self),
       random: () => this.random(),
       setting: (at: number, length: number, otherwise: number) =>
         this.setting(this.#text(at, length), otherwise),
@@ -110,8 +110,8 @@ export class Calls {
    * @param from the sender of the message that the call delivers
    */
   open(node: number, from: number): void {
-    this.#stage.self = node;
-    this.#stage.from = from;
+    this.#engine.self = node;
+    this.#engine.from = from;
   }
 
   /** Called when a node stops, or when the host gives it the rumor. */
@@ -120,7 +120,7 @@ export class Calls {
   }
 
   #send(to: number, at: number, length: number, how: number): void {
-    const { self, plan } = this.#stage;
+    const { self, plan } = this.#engine;
     if (to >= plan.nodes)
       throw new NodeFault(`send() to node ${to}, but there are only ${plan.nodes} nodes`);
     if (how !== DATAGRAM && how !== STREAM)
@@ -145,7 +145,7 @@ export class Calls {
    * @param stream identifies the connection, whose packets stay in order
    */
   post(to: number, place: number, length: number, how: number, stream: number): void {
-    const { kernels, context, self, tick } = this.#stage;
+    const { kernels, context, self, tick } = this.#engine;
     const { payloads } = this.#parts;
     this.onPost?.(place, length);
     if (how === DATAGRAM) {
@@ -162,7 +162,7 @@ export class Calls {
   }
 
   setTimer(id: number, ticks: number): void {
-    const { kernels, context, self } = this.#stage;
+    const { kernels, context, self } = this.#engine;
     if (Number.isNaN(ticks)) throw new NodeFault("set_timer() delay is not a number");
     // Later than any trial ends.
     if (ticks > TIMER_TICKS_MAX) return;
@@ -170,12 +170,12 @@ export class Calls {
   }
 
   random(): number {
-    const { seed, self } = this.#stage;
+    const { seed, self } = this.#engine;
     return threefry(seed, OWN_STREAM, self, this.#randomCount[self]!++);
   }
 
   setting(name: string, otherwise: number): number {
-    const { declared, settings } = this.#stage.program;
+    const { declared, settings } = this.#engine.program;
     // The defaults of a TypeScript node are read once, in a small trial.
     const first = Object.hasOwn(settings, name) ? settings[name] : this.settings[name];
     if (declared !== undefined && first !== undefined && first !== otherwise) {
@@ -188,7 +188,7 @@ export class Calls {
   }
 
   report(event: number, about: number): void {
-    const { kernels, context, self, from, plan, program } = this.#stage;
+    const { kernels, context, self, from, plan, program } = this.#engine;
     if (event === REPORT.informed) {
       if (!program.spreads && program.declared !== undefined)
         throw new NodeFault("report.informed() requires rumorAt in the default export");
@@ -208,9 +208,9 @@ export class Calls {
       this.endLine();
       const last = this.log.at(-1);
       throw new BrokenLaw(
-        `node ${self} reports that invariant ${about} was violated after ${this.#stage.now / US_PER_MS} ms ` +
-          `(seed ${this.#stage.seed})${last === undefined ? "" : `; last log: ${last}`}`,
-        { law: lawName(about), node: self, at: this.#stage.now / US_PER_MS },
+        `node ${self} reports that invariant ${about} was violated after ${this.#engine.now / US_PER_MS} ms ` +
+          `(seed ${this.#engine.seed})${last === undefined ? "" : `; last log: ${last}`}`,
+        { law: lawName(about), node: self, at: this.#engine.now / US_PER_MS },
       );
     } else if (!this.laws.take(self, event, about))
       throw new NodeFault(`report() of unknown event ${event}`);
@@ -219,7 +219,7 @@ export class Calls {
   /** Adds a line to the log. */
   readonly note = (text: string): void => {
     if (this.log.length === LOG_LINES_MAX) this.log.shift();
-    const { now, self } = this.#stage;
+    const { now, self } = this.#engine;
     this.log.push(`${(now / US_PER_MS / US_PER_MS).toFixed(3)} s node ${self}: ${text}`);
     this.onLog?.(now / US_PER_MS, self, text);
   };
@@ -237,7 +237,7 @@ export class Calls {
   }
 
   #text(at: number, length: number): string {
-    const { bytes } = this.instances.memoryOf(this.#stage.self);
+    const { bytes } = this.instances.memoryOf(this.#engine.self);
     const start = at >>> 0;
     const end = start + Math.min(length >>> 0, LOG_BYTES_MAX);
     return this.#decoder.decode(bytes.subarray(start, end));

@@ -44,9 +44,9 @@ export class EngineBridge {
   }
 
   #newWorld(): World {
-    const { stage, calls } = this.#parts;
-    const { nodes, clock } = stage.plan;
-    const nowMs = (): number => stage.tick * clock.tickMs;
+    const { engine, calls } = this.#parts;
+    const { nodes, clock } = engine.plan;
+    const nowMs = (): number => engine.tick * clock.tickMs;
     return {
       nodes,
       patches: new PatchSet(),
@@ -90,8 +90,8 @@ export class EngineBridge {
   }
 
   #report(event: number, about: number): void {
-    const { stage, calls } = this.#parts;
-    const { loop } = this.#host.processOf(stage.self);
+    const { engine, calls } = this.#parts;
+    const { loop } = this.#host.processOf(engine.self);
     if (loop.failure !== undefined) return;
     try {
       calls.report(event, about);
@@ -103,13 +103,13 @@ export class EngineBridge {
 
   #send(packet: Packet): void {
     const { kind, peer, end, number, body } = packet;
-    const { payloads, calls, stage } = this.#parts;
+    const { payloads, calls, engine } = this.#parts;
     if (this.#deferred !== undefined) return;
     this.#host.streams.notePacket(packet);
     const place = storePacket(payloads, packet);
     // A new socket does not wait for the resends of an old one.
     if ((kind === PACKET.open && number === 0) || kind === PACKET.accept)
-      stage.kernels.reconnect(stage.context, stage.self, peer);
+      engine.kernels.reconnect(engine.context, engine.self, peer);
     try {
       calls.post(peer, place, body.length, kind === PACKET.datagram ? DATAGRAM : STREAM, end);
     } catch (error) {

@@ -3,7 +3,7 @@ import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { nextBeginning, ticksLeft } from "../engine/environment/environment.js";
 import type { PlannedOutage } from "../engine/environment/planned-faults.js";
 import type { ScriptHost } from "./scripts.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 
 /** Each is set if it happened. */
 export interface FaultsOutput {
@@ -12,18 +12,18 @@ export interface FaultsOutput {
 }
 
 /** An outage, and its bit in the field `outageHits`. */
-type Marked = PlannedOutage & { readonly bit: number };
+type MarkedOutage = PlannedOutage & { readonly bit: number };
 
 export class NodeFaults {
   readonly output: { -readonly [Key in keyof FaultsOutput]: true } = {};
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   readonly #scripts: ScriptHost;
-  readonly #outages: ReadonlyMap<PlannedOutage["effect"], readonly Marked[]>;
+  readonly #outages: ReadonlyMap<PlannedOutage["effect"], readonly MarkedOutage[]>;
 
-  constructor(stage: Stage, scripts: ScriptHost) {
-    this.#stage = stage;
+  constructor(engine: EngineState, scripts: ScriptHost) {
+    this.#engine = engine;
     this.#scripts = scripts;
-    const marked = stage.plan.environment.outages.map((each, index) => ({
+    const marked = engine.plan.environment.outages.map((each, index) => ({
       ...each,
       bit: 1 << index,
     }));
@@ -40,7 +40,7 @@ export class NodeFaults {
 
   /** True while one of the node's outages empties its disk. */
   losesDisk(node: number): boolean {
-    const now = this.#stage.at(CONTEXT.OUTAGES_NOW);
+    const now = this.#engine.at(CONTEXT.OUTAGES_NOW);
     return [...this.#outages.values()]
       .flat()
       .some((each) => each.diskLost && (now & each.bit) !== 0 && this.#hits(each, node));
@@ -48,13 +48,13 @@ export class NodeFaults {
 
   /** Breaks the connections that a reset hits in this tick, at the nodes of the shard that runs. */
   reset(): void {
-    const stage = this.#stage;
+    const engine = this.#engine;
     for (const outage of this.#outages.get("reset") ?? []) {
-      if (nextBeginning(outage, stage.tick - 1) !== stage.tick) continue;
-      const { first, end } = outage.others ?? { first: 0, end: stage.plan.nodes };
+      if (nextBeginning(outage, engine.tick - 1) !== engine.tick) continue;
+      const { first, end } = outage.others ?? { first: 0, end: engine.plan.nodes };
       const reaches = (node: number, peer: number): boolean =>
         this.#hits(outage, node) && peer !== node && first <= peer && peer < end;
-      for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++) {
+      for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
         const isPeer = (peer: number): boolean => reaches(node, peer) || reaches(peer, node);
         if (this.#scripts.reset(node, isPeer) > 0) this.output.resetConnection = true;
       }
@@ -68,15 +68,15 @@ export class NodeFaults {
     return ms;
   }
 
-  #lasting(effect: PlannedOutage["effect"], node: number): Marked[] {
+  #lasting(effect: PlannedOutage["effect"], node: number): MarkedOutage[] {
     const outages = this.#outages.get(effect) ?? [];
     return outages.filter(
-      (each) => this.#hits(each, node) && ticksLeft(each, this.#stage.tick) > 0,
+      (each) => this.#hits(each, node) && ticksLeft(each, this.#engine.tick) > 0,
     );
   }
 
-  #hits({ bit }: Marked, node: number): boolean {
-    const stage = this.#stage;
-    return (stage.words[stage.fieldAt("outageHits")! + node]! & bit) !== 0;
+  #hits({ bit }: MarkedOutage, node: number): boolean {
+    const engine = this.#engine;
+    return (engine.words[engine.fieldAt("outageHits")! + node]! & bit) !== 0;
   }
 }

@@ -121,7 +121,7 @@ class GoRuntime {
   readonly #timeouts = new Map<number, number>();
   #timeout = 0;
   /** Time of the next alarm of the host. */
-  #rings = Infinity;
+  #alarmUs = Infinity;
 
   constructor(host: Host, seed: number, node: number) {
     this.#host = host.imports[HOST_MODULE] as Readonly<Record<string, Call>>;
@@ -188,7 +188,7 @@ class GoRuntime {
       message: (from, at, length, how) => void call("message", from, at, length, how),
       inform: () => void call("inform"),
       timer: () => {
-        this.#ring();
+        this.#fireTimeouts();
       },
       spreads: () => this.#handlers.inform !== undefined,
     };
@@ -302,14 +302,14 @@ class GoRuntime {
   /** Sets the host's alarm for the earliest timeout. One alarm serves many timeouts, which Go may cancel. */
   #setAlarm(): void {
     const due = Math.min(...this.#timeouts.values());
-    if (due >= this.#rings) return;
-    this.#rings = due;
+    if (due >= this.#alarmUs) return;
+    this.#alarmUs = due;
     this.#host["set_timer"]!(0, due - this.#now());
   }
 
-  #ring(): void {
+  #fireTimeouts(): void {
     const now = this.#now();
-    if (now >= this.#rings) this.#rings = Infinity;
+    if (now >= this.#alarmUs) this.#alarmUs = Infinity;
     // Go clears each timeout that it has handled.
     while ([...this.#timeouts.values()].some((due) => due <= now)) this.#exports.resume();
     this.#setAlarm();

@@ -4,9 +4,9 @@
  * tracked until it arrives.
  */
 import { NEVER } from "../engine/environment/environment.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 
-interface Sent {
+interface HeldPacket {
   readonly from: number;
   readonly to: number;
   /** The sum of both nodes' start and stop counts. It changes if either goes down, which may lose the packet. */
@@ -14,20 +14,20 @@ interface Sent {
 }
 
 export class HeldBytes {
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   readonly #lives: Uint32Array;
   /** The last tick at which a fault begins or ends. */
   readonly #calmFrom: number;
   /** Packets in flight, by their offset in `Payloads`. */
-  readonly #underWay = new Map<number, Sent>();
+  readonly #inFlight = new Map<number, HeldPacket>();
   /** The bytes of each stream that have not left its send buffer yet. */
   readonly #buffered = new Map<number, number>();
   #until = 0;
 
-  constructor(stage: Stage, lives: Uint32Array) {
-    this.#stage = stage;
+  constructor(engine: EngineState, lives: Uint32Array) {
+    this.#engine = engine;
     this.#lives = lives;
-    const { outages, partitions } = stage.plan.environment;
+    const { outages, partitions } = engine.plan.environment;
     const edges = [
       ...outages.flatMap(({ from, until, ends = 0 }) => [from, until, ends]),
       ...partitions.flatMap(({ from, until }) => [from, until]),
@@ -37,21 +37,21 @@ export class HeldBytes {
 
   /** The tick by which the held bytes have arrived and backoff has ended. A lower bound while some are in flight. */
   get until(): number {
-    const { kernels, context, tick } = this.#stage;
+    const { kernels, context, tick } = this.#engine;
     if (tick < this.#calmFrom) return this.#until;
-    for (const [place, { from, to, lives }] of this.#underWay) {
+    for (const [place, { from, to, lives }] of this.#inFlight) {
       // A node that is still paused now will never resume.
       const isPaused = kernels.isPaused(context, from) + kernels.isPaused(context, to) > 0;
       if (lives === this.#lives[from]! + this.#lives[to]! && !isPaused)
         return Math.max(this.#until, tick);
-      this.#underWay.delete(place);
+      this.#inFlight.delete(place);
     }
     return this.#until;
   }
 
   /** The window of a stream is full, and its send buffer has this many further bytes. */
   noteBuffered(stream: number, bytes: number): void {
-    if (this.#stage.tick < this.#calmFrom) this.#buffered.set(stream, bytes);
+    if (this.#engine.tick < this.#calmFrom) this.#buffered.set(stream, bytes);
   }
 
   /**
@@ -59,22 +59,22 @@ export class HeldBytes {
    * @param due the earliest tick at which it arrives
    */
   noteSent(to: number, place: number, length: number, stream: number, due: number): void {
-    const { kernels, context, self, tick } = this.#stage;
+    const { kernels, context, self, tick } = this.#engine;
     const buffered = this.#buffered.get(stream) ?? 0;
     if (buffered > 0 && length > 0) this.#buffered.set(stream, buffered - length);
     else if (tick >= this.#calmFrom) return;
     this.#until = Math.max(this.#until, due, kernels.stalledUntil(context, self, to));
     if (kernels.isUp(context, to) === 0) return;
-    this.#underWay.set(place, { from: self, to, lives: this.#lives[self]! + this.#lives[to]! });
+    this.#inFlight.set(place, { from: self, to, lives: this.#lives[self]! + this.#lives[to]! });
   }
 
   /** A packet has reached its receiver, or has come back to its sender. */
   noteTaken(place: number): void {
-    if (this.#underWay.size === 0) return;
-    const sent = this.#underWay.get(place);
+    if (this.#inFlight.size === 0) return;
+    const sent = this.#inFlight.get(place);
     if (sent === undefined) return;
-    this.#underWay.delete(place);
+    this.#inFlight.delete(place);
     if (sent.lives === this.#lives[sent.from]! + this.#lives[sent.to]!)
-      this.#until = Math.max(this.#until, this.#stage.tick);
+      this.#until = Math.max(this.#until, this.#engine.tick);
   }
 }

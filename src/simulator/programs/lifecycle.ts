@@ -15,7 +15,7 @@ import { STREAM } from "./interface.js";
 import { restartsMs } from "./mix.js";
 import type { Crash } from "./output.js";
 import type { Ending, Runner, RunnerParts } from "./runner.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 
 const US_PER_MS = 1000;
 const TICKS_MAX = 2 ** 30;
@@ -40,7 +40,7 @@ export class NodeLifecycle {
   readonly crashes: Crash[] = [];
   /** True once a wipe has destroyed data. */
   hasLostDisk = false;
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   readonly #calls: Calls;
   readonly #lives: Uint32Array;
   readonly #runner: Runner;
@@ -52,20 +52,20 @@ export class NodeLifecycle {
   readonly #pauses: Uint32Array;
 
   constructor(
-    { stage, calls, lives }: RunnerParts,
+    { engine, calls, lives }: RunnerParts,
     runner: Runner,
     faults: NodeFaults | undefined,
     beliefs: Beliefs | undefined,
   ) {
-    this.#stage = stage;
+    this.#engine = engine;
     this.#calls = calls;
     this.#lives = lives;
     this.#runner = runner;
     this.#faults = faults;
     this.#beliefs = beliefs;
-    this.#states = new Uint8Array(stage.plan.nodes);
-    this.#outages = new Uint32Array(stage.plan.shards);
-    this.#pauses = new Uint32Array(stage.plan.shards);
+    this.#states = new Uint8Array(engine.plan.nodes);
+    this.#outages = new Uint32Array(engine.plan.shards);
+    this.#pauses = new Uint32Array(engine.plan.shards);
   }
 
   isRunning(node: number): boolean {
@@ -78,19 +78,19 @@ export class NodeLifecycle {
   }
 
   isPaused(node: number): boolean {
-    return this.#stage.kernels.isPaused(this.#stage.context, node) === 1;
+    return this.#engine.kernels.isPaused(this.#engine.context, node) === 1;
   }
 
   /** Runs before the first tick of a shard. Node 0 starts before all others, which may want to join it. */
   open(): void {
-    const stage = this.#stage;
-    const first = stage.at(CONTEXT.FIRST);
-    const end = stage.at(CONTEXT.END);
-    if (stage.at(CONTEXT.CHURN) !== 0) {
+    const engine = this.#engine;
+    const first = engine.at(CONTEXT.FIRST);
+    const end = engine.at(CONTEXT.END);
+    if (engine.at(CONTEXT.CHURN) !== 0) {
       for (let node = first; node < end; node++) this.followChurn(node);
     }
     for (let node = first; node < end; node++) this.#planUpgrades(node);
-    if (first === 0 && stage.kernels.isUp(stage.context, 0) === 1) this.#start(0);
+    if (first === 0 && engine.kernels.isUp(engine.context, 0) === 1) this.#start(0);
   }
 
   startIfWaiting(node: number): void {
@@ -99,21 +99,21 @@ export class NodeLifecycle {
 
   /** Stops and starts the nodes of the current shard when an outage begins or ends. */
   followOutages(): void {
-    const stage = this.#stage;
-    const shard = stage.at(CONTEXT.SHARD);
-    const outages = stage.at(CONTEXT.OUTAGES_NOW);
+    const engine = this.#engine;
+    const shard = engine.at(CONTEXT.SHARD);
+    const outages = engine.at(CONTEXT.OUTAGES_NOW);
     if (outages === this.#outages[shard]) return;
     this.#outages[shard] = outages;
-    for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++)
+    for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++)
       this.#follow(node);
   }
 
   /** Stops or starts a node under churn, and sets a timer for its next change. */
   followChurn(node: number): void {
-    const { kernels, context, words, tick } = this.#stage;
+    const { kernels, context, words, tick } = this.#engine;
     this.#follow(node);
     // The churn of a node is not updated while an outage has it down.
-    const life = words[this.#stage.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
+    const life = words[this.#engine.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
     const ticks = life > tick ? life - tick : 1;
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
   }
@@ -123,16 +123,16 @@ export class NodeLifecycle {
    * One that was running continues with all of them at once.
    */
   endPauses(): void {
-    const stage = this.#stage;
-    const shard = stage.at(CONTEXT.SHARD);
-    const pauses = stage.at(CONTEXT.PAUSES_NOW);
+    const engine = this.#engine;
+    const shard = engine.at(CONTEXT.SHARD);
+    const pauses = engine.at(CONTEXT.PAUSES_NOW);
     const over = this.#pauses[shard]! & ~pauses;
     this.#pauses[shard] = pauses;
     if (over === 0) return;
-    const hits = stage.fieldAt("outageHits")!;
-    for (let node = stage.at(CONTEXT.FIRST); node < stage.at(CONTEXT.END); node++) {
-      const wasPaused = (stage.words[hits + node]! & over) !== 0;
-      if (!wasPaused || stage.kernels.isUp(stage.context, node) === 0) continue;
+    const hits = engine.fieldAt("outageHits")!;
+    for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
+      const wasPaused = (engine.words[hits + node]! & over) !== 0;
+      if (!wasPaused || engine.kernels.isUp(engine.context, node) === 0) continue;
       this.startIfWaiting(node);
       if (this.isRunning(node) && !this.isPaused(node)) this.#runner.hold?.(node);
     }
@@ -147,7 +147,7 @@ export class NodeLifecycle {
 
   /** @param at the index of the timer's message */
   fireTimer(node: number, at: number): void {
-    const { kernels, context, words } = this.#stage;
+    const { kernels, context, words } = this.#engine;
     const id = words[at + MESSAGE_PAYLOAD]!;
     const ticksLeft = words[at + ALARM_LEFT]!;
     const life = words[at + ALARM_LIFE]!;
@@ -198,22 +198,22 @@ export class NodeLifecycle {
   }
 
   #openCall(node: number, kind: number, from: number): void {
-    this.#stage.openCall(node, kind);
+    this.#engine.openCall(node, kind);
     this.#calls.open(node, from);
   }
 
   #closeCall(node: number): void {
     this.#calls.endLine();
-    this.#stage.closeCall();
+    this.#engine.closeCall();
     this.#runner.afterCall?.(node);
   }
 
   /** A rolling upgrade: see mix.ts. */
   #planUpgrades(node: number): void {
-    const { kernels, context, program, seed } = this.#stage;
+    const { kernels, context, program, seed } = this.#engine;
     for (const ms of restartsMs(program, seed, node)) {
       // The first tick at which the new program runs.
-      const ticks = Math.ceil(ms / this.#stage.plan.clock.tickMs);
+      const ticks = Math.ceil(ms / this.#engine.plan.clock.tickMs);
       kernels.setAlarm(context, node, ALARM, 0, Math.max(1, ticks), UPGRADE);
     }
   }
@@ -226,13 +226,13 @@ export class NodeLifecycle {
   }
 
   #restart(node: number): void {
-    this.#stage.kernels.forgetNode(this.#stage.context, node);
+    this.#engine.kernels.forgetNode(this.#engine.context, node);
     this.#start(node);
   }
 
   /** Stops or starts a node when the fault schedule requires it. */
   #follow(node: number): void {
-    const { kernels, context } = this.#stage;
+    const { kernels, context } = this.#engine;
     const state = this.#states[node];
     if (kernels.isUp(context, node) === 1) {
       if (state === STATE.down) this.#start(node);
@@ -265,19 +265,19 @@ export class NodeLifecycle {
 
   /** @throws the error, unless it is an error of the program */
   #handleDeath(node: number, kind: number, error: unknown): void {
-    const stage = this.#stage;
+    const engine = this.#engine;
     const death = this.#runner.deathOf(error, CALL_NAMES[kind]!);
     if (death === undefined) throw error;
     if (death.restartMs !== undefined) {
       this.#end(node, STATE.restarting, "process");
-      this.#calls.setTimer(0, stage.ticksOf(death.restartMs * US_PER_MS));
+      this.#calls.setTimer(0, engine.ticksOf(death.restartMs * US_PER_MS));
       return;
     }
-    this.crashes.push({ node, ms: stage.tick * stage.plan.clock.tickMs, ...death });
+    this.crashes.push({ node, ms: engine.tick * engine.plan.clock.tickMs, ...death });
     this.#end(node, STATE.dead, "process");
-    const hits = stage.fieldAt("outageHits");
+    const hits = engine.fieldAt("outageHits");
     // The last outage marks the nodes that crash by themselves; see planEnvironment.
     if (this.#beliefs !== undefined && hits !== undefined)
-      stage.words[hits + node]! |= 1 << (stage.plan.environment.outages.length - 1);
+      engine.words[hits + node]! |= 1 << (engine.plan.environment.outages.length - 1);
   }
 }

@@ -9,20 +9,20 @@ const WORDS = 2 ** 32;
 /**
  * From `fromMs` on, nodes that start run this program. With `untilMs`, each node restarts once between the two times.
  */
-interface Coming {
+interface Rollout {
   readonly fromMs: number;
   readonly untilMs?: number;
 }
 
 /** The time from which a node runs the new version. */
-function startMs(part: Coming, seed: number, node: number): number {
+function startMs(part: Rollout, seed: number, node: number): number {
   if (part.untilMs === undefined) return part.fromMs;
   const word = threefry(seed, VERSION_STREAM, 1, node) / WORDS;
   return part.fromMs + word * (part.untilMs - part.fromMs);
 }
 
 /** The versions that are rolled out by restarting running nodes. */
-function rollingParts({ mixed = [] }: Program): readonly Coming[] {
+function rollingParts({ mixed = [] }: Program): readonly Rollout[] {
   return mixed.flatMap((each) => ("untilMs" in each && each.untilMs !== undefined ? [each] : []));
 }
 

@@ -10,7 +10,7 @@ import { instantiate } from "./instantiate.js";
 import { STREAM } from "./interface.js";
 import { moduleOf } from "./mix.js";
 import type { Payloads } from "./payloads.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 import type { Tape } from "./tape.js";
 
 const US_PER_MS = 1000;
@@ -97,7 +97,7 @@ export interface Runner {
 
 /** The parts of a trial that a runner uses. */
 export interface RunnerParts {
-  readonly stage: Stage;
+  readonly engine: EngineState;
   readonly calls: Calls;
   readonly payloads: Payloads;
   /** Counts the starts and stops of each node. */
@@ -113,15 +113,15 @@ export class ModuleRunner implements Runner {
   #spreads = false;
 
   constructor(parts: RunnerParts, tape: Tape | undefined) {
-    const { stage, calls } = parts;
-    const { program, seed, plan } = stage;
+    const { engine, calls } = parts;
+    const { program, seed, plan } = engine;
     const make = (node: number): { readonly exports: object } => {
-      const module = moduleOf(program, seed, node, stage.now / US_PER_MS);
+      const module = moduleOf(program, seed, node, engine.now / US_PER_MS);
       const { imports, note, print } = calls;
       const open = (own: WebAssembly.Imports): { readonly exports: object } =>
         instantiate(
           module,
-          { imports: own, note, print, steadyNow: () => stage.now },
+          { imports: own, note, print, steadyNow: () => engine.now },
           { seed, node },
         );
       return tape === undefined ? open(imports) : tape.make(node, imports, open);
@@ -132,7 +132,7 @@ export class ModuleRunner implements Runner {
   }
 
   start(node: number): void {
-    this.#instances.create(node).start(node, this.#parts.stage.plan.nodes);
+    this.#instances.create(node).start(node, this.#parts.engine.plan.nodes);
     if (this.#instanceBytes !== undefined) return;
     this.#spreads = this.#instances.exportsOf(node).spreads?.() ?? false;
     this.#instanceBytes = this.#instances.instanceBytes;

@@ -55,7 +55,7 @@ export class ScriptInspector {
 
   /** Each node's view: undefined while the node is down or starting, and null if it has none. */
   views(): readonly unknown[] {
-    const { tick } = this.#parts.stage;
+    const { tick } = this.#parts.engine;
     if (this.#cached?.tick === tick) return this.#cached.views;
     const views = this.#processes.map((_, node) => this.readState(node, orNull));
     this.#cached = { tick, views };
@@ -98,15 +98,15 @@ export class ScriptInspector {
   }
 
   #loadedAlone(): NodeProcess {
-    const { stage } = this.#parts;
+    const { engine } = this.#parts;
     if (this.#alone !== undefined) return this.#alone;
-    stage.openCall(0, CALL.law);
+    engine.openCall(0, CALL.law);
     this.#alone = loadAlone(
-      stage.program.module as NodeBundle,
-      stage.plan.nodes,
+      engine.program.module as NodeBundle,
+      engine.plan.nodes,
       this.#idle.patches,
     );
-    stage.closeCall();
+    engine.closeCall();
     return this.#alone;
   }
 
@@ -117,18 +117,18 @@ export class ScriptInspector {
     node: number | undefined,
     law?: () => string,
   ): T {
-    const { stage, calls } = this.#parts;
+    const { engine, calls } = this.#parts;
     calls.open(loop.id, loop.id);
-    stage.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
+    engine.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
     try {
       return loop.observe(this.#idle, read);
     } catch (error) {
       const what = node === undefined ? (law?.() ?? "a property") : `the view of node ${node}`;
-      const when = `after ${stage.now / US_PER_MS} ms (seed ${stage.seed})`;
+      const when = `after ${engine.now / US_PER_MS} ms (seed ${engine.seed})`;
       throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
     } finally {
       calls.endLine();
-      stage.closeCall();
+      engine.closeCall();
     }
   }
 }

@@ -78,9 +78,9 @@ export class ScriptHost implements Runner {
   #work: ScriptWork | undefined;
 
   constructor(parts: RunnerParts) {
-    const { nodes } = parts.stage.plan;
+    const { nodes } = parts.engine.plan;
     this.#parts = parts;
-    this.streams = new Streams(parts.stage, parts.calls.held);
+    this.streams = new Streams(parts.engine, parts.calls.held);
     this.#processes = new Array<NodeProcess | undefined>(nodes).fill(undefined);
     this.#bridge = new EngineBridge(parts, {
       streams: this.streams,
@@ -127,7 +127,7 @@ export class ScriptHost implements Runner {
   }
 
   afterCall(node: number): void {
-    this.#listener?.(this.#parts.stage.now / US_PER_MS, node);
+    this.#listener?.(this.#parts.engine.now / US_PER_MS, node);
   }
 
   /** What a node stores survives its restarts, unless this disk is cleared. */
@@ -136,7 +136,7 @@ export class ScriptHost implements Runner {
   }
 
   start(node: number): void {
-    const { program, seed, now } = this.#parts.stage;
+    const { program, seed, now } = this.#parts.engine;
     const bundle = moduleOf(program, seed, node, now / US_PER_MS) as NodeBundle;
     const nodeProcess = new NodeProcess(bundle, node, this.#bridge.world);
     this.#processes[node] = nodeProcess;
@@ -153,7 +153,7 @@ export class ScriptHost implements Runner {
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(this.#parts.payloads, place, length, from);
     if (this.held.has(node)) {
-      nodeProcess.loop.onInput(() => (this.#parts.stage.from = from));
+      nodeProcess.loop.onInput(() => (this.#parts.engine.from = from));
       nodeProcess.buffer(packet);
     } else nodeProcess.receive(packet);
     this.#finishTurn(nodeProcess);
@@ -201,14 +201,14 @@ export class ScriptHost implements Runner {
   }
 
   returned(node: number, place: number, length: number, isEarly: boolean): void {
-    const { payloads, lives, stage } = this.#parts;
+    const { payloads, lives, engine } = this.#parts;
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(payloads, place, 0);
     const { peer } = packet;
     // A peer that is back starts later in this tick.
     const isNew =
       this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
-    const isBack = isNew && stage.kernels.isUp(stage.context, peer) === 1;
+    const isBack = isNew && engine.kernels.isUp(engine.context, peer) === 1;
     const silence = isEarly ? "down" : "silent";
     const fate = isBack ? "restarted" : this.#withoutProcess.has(peer) ? "killed" : silence;
     nodeProcess.takeBack(packet, fate);
@@ -273,7 +273,7 @@ export class ScriptHost implements Runner {
   output(): RunnerOutput & ScriptOutput {
     const work = this.#work;
     const refusals = [...this.#bridge.refusals.values(), ...missingFiles(this.#disks)];
-    const { code } = this.#parts.stage.program.module as NodeBundle;
+    const { code } = this.#parts.engine.program.module as NodeBundle;
     const instanceBytes = NODE_BYTES.least + NODE_BYTES.perChar * code.length;
     return {
       instanceBytes,
@@ -308,7 +308,7 @@ export class ScriptHost implements Runner {
   }
 
   #checkMemory(atMs: number): void {
-    const { now, seed, plan } = this.#parts.stage;
+    const { now, seed, plan } = this.#parts.engine;
     this.#checkedMs = atMs;
     const excess = this.#memory.excess(plan.nodes);
     if (excess === undefined) return;

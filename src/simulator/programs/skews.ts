@@ -1,32 +1,32 @@
 /** How far the wall clock of each node is off. Timers and monotonic clocks keep the true time. */
 import { ticksLeft } from "../engine/environment/environment.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 
 const US_PER_MS = 1000;
 
 export class Skews {
   /** True once a node has read a clock that was off. */
   isSeen = false;
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   /** Indexes among all outages. */
   readonly #indexes: readonly number[];
   /** The last result of `nowOf` for each node. */
   readonly #shownUs = new Map<number, number>();
 
-  constructor(stage: Stage) {
-    const { outages } = stage.plan.environment;
-    this.#stage = stage;
+  constructor(engine: EngineState) {
+    const { outages } = engine.plan.environment;
+    this.#engine = engine;
     this.#indexes = [...outages.keys()].filter((index) => outages[index]!.effect === "skew");
   }
 
   /** Negative for a clock that is behind. Skews that overlap add up. */
   aheadMs(node: number): number {
-    const stage = this.#stage;
+    const engine = this.#engine;
     let ms = 0;
     for (const index of this.#indexes) {
-      const outage = stage.plan.environment.outages[index]!;
-      const isHit = (stage.words[stage.fieldAt("outageHits")! + node]! & (1 << index)) !== 0;
-      if (isHit && ticksLeft(outage, stage.tick) > 0) ms += outage.amount!;
+      const outage = engine.plan.environment.outages[index]!;
+      const isHit = (engine.words[engine.fieldAt("outageHits")! + node]! & (1 << index)) !== 0;
+      if (isHit && ticksLeft(outage, engine.tick) > 0) ms += outage.amount!;
     }
     if (ms !== 0) this.isSeen = true;
     return ms;
@@ -34,7 +34,7 @@ export class Skews {
 
   /** The `now` of a program, in microseconds. It is the only clock of many programs, so it waits instead of going back. */
   nowOf(node: number): number {
-    const { now } = this.#stage;
+    const { now } = this.#engine;
     if (this.#indexes.length === 0) return now;
     const shown = Math.max(this.#shownUs.get(node) ?? 0, now + US_PER_MS * this.aheadMs(node));
     this.#shownUs.set(node, shown);

@@ -3,7 +3,7 @@ import { threefry } from "../../shared/kernels/random.js";
 import { DATAGRAM_FLAG, PACKET, type Packet, type StreamRules } from "../nodes/world.js";
 import { OWN_STREAM } from "./calls.js";
 import type { HeldBytes } from "./held-bytes.js";
-import type { Stage } from "./stage.js";
+import type { EngineState } from "./engine-state.js";
 
 /** The first window of a connection (RFC 6928), and the largest send buffer of Linux (net.ipv4.tcp_wmem). */
 const WINDOW_BYTES = { min: 14_600, max: 4 * 2 ** 20 } as const;
@@ -31,7 +31,7 @@ export interface StreamOutput {
 export class Streams implements StreamRules {
   /** True while the reads of a node may end at any byte. */
   splitsReads: (node: number) => boolean = () => false;
-  readonly #stage: Stage;
+  readonly #engine: EngineState;
   readonly #held: HeldBytes;
   readonly #sent = { payloadBytes: 0, writes: 0 };
   readonly #broken = new Set<number>();
@@ -39,13 +39,13 @@ export class Streams implements StreamRules {
   #splitReads = 0;
   #draws = 0;
 
-  constructor(stage: Stage, held: HeldBytes) {
-    this.#stage = stage;
+  constructor(engine: EngineState, held: HeldBytes) {
+    this.#engine = engine;
     this.#held = held;
   }
 
   windowBytes(peer: number): number {
-    const { kernels, context, self, plan } = this.#stage;
+    const { kernels, context, self, plan } = this.#engine;
     const { uplink, downlink } = plan.environment;
     if (peer === self || uplink + downlink === 0) return WINDOW_BYTES.max;
     const bytes = Math.floor(kernels.streamWindow(context, self, peer));
@@ -54,7 +54,7 @@ export class Streams implements StreamRules {
 
   /** Half of the reads stay whole, so a message has few pieces. The others end near an edge, or anywhere. */
   readBytes(waiting: number): number {
-    const { seed, self } = this.#stage;
+    const { seed, self } = this.#engine;
     if (waiting < 2 || !this.splitsReads(self)) return waiting;
     const below = (end: number): number => threefry(seed, SPLIT_STREAM, self, this.#draws++) % end;
     if (below(2) === 0) return waiting;
@@ -64,7 +64,7 @@ export class Streams implements StreamRules {
   }
 
   noteWrite(peer: number, addsSegment: boolean): void {
-    const { kernels, context, self } = this.#stage;
+    const { kernels, context, self } = this.#engine;
     if (peer === self) return;
     if (this.#isCounting) this.#sent.writes++;
     if (addsSegment) kernels.countHeaders(context, self, peer, HEADER_BYTES.tcp);
@@ -82,7 +82,7 @@ export class Streams implements StreamRules {
   notePacket({ kind, peer, end, body }: Packet): void {
     // A broadcast is one write, however many nodes get it.
     if (kind === PACKET.datagram && end === DATAGRAM_FLAG.copy) return;
-    const { kernels, context, self } = this.#stage;
+    const { kernels, context, self } = this.#engine;
     if (this.#isCounting) {
       this.#sent.payloadBytes += body.length;
       if (kind === PACKET.datagram) this.#sent.writes++;
@@ -103,7 +103,7 @@ export class Streams implements StreamRules {
 
   /** Like the other measures of traffic, these leave out the time before a rumor begins. */
   get #isCounting(): boolean {
-    const { program, now } = this.#stage;
+    const { program, now } = this.#engine;
     return !program.spreads || now >= US_PER_MS * (program.rumorAtMs ?? 0);
   }
 }

@@ -129,12 +129,14 @@ export class Volume implements Files {
     Object.assign(this.#core, { fds: {}, openFiles: 0 });
     const lostMs = this.#powerLostMs;
     if (lostMs === undefined) return;
-    [this.#powerLostMs, this.#isRecording] = [undefined, false];
+    this.#powerLostMs = undefined;
+    this.#isRecording = false;
     const names = this.#names.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
     for (const change of names.slice(upTo(names.length)).reverse()) change.undo();
     const dirty = this.#data.filter((each) => !each.isSynced && each.atMs + WRITE_BACK_MS > lostMs);
     for (const changes of Map.groupBy(dirty, ({ inode }) => inode).values()) tear(changes);
-    [this.#names, this.#data] = [[], []];
+    this.#names = [];
+    this.#data = [];
   }
 
   /** fsync: makes this file's content and all directory changes durable. */

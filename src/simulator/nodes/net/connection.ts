@@ -86,7 +86,7 @@ export class Connection {
   #isClosed = false;
   #isPolling = false;
   /** The timeout for a reply to the opening packet or to a probe. */
-  #patience: Timeout | undefined;
+  #replyTimeout: Timeout | undefined;
   #keepAlive: Timeout | undefined;
 
   readonly #unsent = new ByteQueue();
@@ -205,7 +205,7 @@ export class Connection {
     this.#keepAlive = undefined;
     if (idleMs === undefined || this.isGone) return;
     const probe = (): void => {
-      if (this.#state !== "open" || this.#patience !== undefined) return;
+      if (this.#state !== "open" || this.#replyTimeout !== undefined) return;
       this.#send(PACKET.probe);
       this.#waitFor(PROBING_MS);
     };
@@ -218,8 +218,8 @@ export class Connection {
     const isRepeated =
       kind === PACKET.open || (kind === PACKET.accept && this.#state !== "opening");
     if (isRepeated) return;
-    this.#patience?.close();
-    this.#patience = undefined;
+    this.#replyTimeout?.close();
+    this.#replyTimeout = undefined;
     this.#keepAlive?.refresh();
     if (kind === PACKET.probe) this.#send(PACKET.alive);
     else if (kind === PACKET.accept) this.#open();
@@ -259,7 +259,7 @@ export class Connection {
     const ms = OPEN.firstMs * 2 ** attempt;
     this.#send(PACKET.open, attempt);
     if (attempt === OPEN.repeats) this.#waitFor(ms);
-    else this.#patience = new Timeout(() => this.#dial(attempt + 1), ms, [], false);
+    else this.#replyTimeout = new Timeout(() => this.#dial(attempt + 1), ms, [], false);
   }
 
   #open(): void {
@@ -419,13 +419,13 @@ export class Connection {
   }
 
   #waitFor(ms: number): void {
-    this.#patience = new Timeout(() => this.#break("ETIMEDOUT"), ms, [], false);
+    this.#replyTimeout = new Timeout(() => this.#break("ETIMEDOUT"), ms, [], false);
   }
 
   #forget(): void {
     if (this.isGone) return;
     this.#state = "gone";
-    this.#patience?.close();
+    this.#replyTimeout?.close();
     this.#keepAlive?.close();
     tables().connections.delete(this.#end);
     if (this.#isDialled) tables().dialling.delete(this.localPort);

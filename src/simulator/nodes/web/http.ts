@@ -32,7 +32,8 @@ class Client implements Progress {
   request: Http.IncomingMessage | undefined;
 
   begin(): void {
-    [this.sinceMs, this.request] = [uptimeMs(), undefined];
+    this.sinceMs = uptimeMs();
+    this.request = undefined;
   }
 }
 

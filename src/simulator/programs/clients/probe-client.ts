@@ -17,10 +17,10 @@ export class ProbeClient {
   #sent = 0;
   #reply: Body | undefined;
 
-  constructor({ stage, scripts, lives }: ClientHost, servers: Servers, log: SetLog) {
+  constructor({ engine, scripts, lives }: ClientHost, servers: Servers, log: SetLog) {
     this.#log = log;
     this.#servers = servers;
-    this.#probes = new Probes(log, stage.program.probedNodes!, (node) => this.#read(node));
+    this.#probes = new Probes(log, engine.program.probedNodes!, (node) => this.#read(node));
     scripts.watchStates((_, node) => this.#probes.noteTurn(node, lives[node]!));
   }
 

@@ -8,7 +8,7 @@ import { running } from "../../nodes/loop.js";
 import { PACKET } from "../../nodes/world.js";
 import { parseExact } from "../../workloads/json.js";
 import { SERVICES, type Service } from "../../workloads/services.js";
-import type { Desk, Message } from "./server.js";
+import type { ReplySink, Message } from "./server.js";
 
 const PORT = { node: 1, service: 2 } as const;
 const CLIENT = /^c\d+$/;
@@ -16,12 +16,12 @@ const CLIENT = /^c\d+$/;
 export class Router {
   readonly #nodes: ReadonlyMap<string, number>;
   readonly #services: ReadonlyMap<string, Service>;
-  readonly #desk: Desk;
+  readonly #sink: ReplySink;
 
-  constructor(names: readonly string[], desk: Desk, random: (below: number) => number) {
+  constructor(names: readonly string[], sink: ReplySink, random: (below: number) => number) {
     this.#nodes = new Map(names.map((name, node) => [name, node]));
     this.#services = new Map(Object.entries(SERVICES).map(([name, make]) => [name, make(random)]));
-    this.#desk = desk;
+    this.#sink = sink;
   }
 
   /** From now on, `onLine` gets the lines for the running node. */
@@ -40,10 +40,10 @@ export class Router {
     const loop = running();
     if (loop.failure !== undefined) return;
     const message = this.#read(line);
-    if (typeof message === "string") return this.#desk.mistake(loop.id, message, line);
+    if (typeof message === "string") return this.#sink.mistake(loop.id, message, line);
     const peer = this.#nodes.get(message.dest);
     if (peer === undefined && !this.#services.has(message.dest))
-      return this.#desk.reply(loop.id, message, line);
+      return this.#sink.reply(loop.id, message, line);
     loop.send({
       kind: PACKET.datagram,
       peer: peer ?? loop.id,

@@ -4,11 +4,11 @@ import { parseExact } from "../../workloads/json.js";
 import type { Body } from "../../workloads/replies.js";
 import type { Death } from "../runner.js";
 import type { ScriptHost } from "../scripts.js";
-import type { Stage } from "../stage.js";
+import type { EngineState } from "../engine-state.js";
 
 /** What the clients need from the program host. */
 export interface ClientHost {
-  readonly stage: Stage;
+  readonly engine: EngineState;
   readonly scripts: ScriptHost;
   /** Counts the starts and stops of each node. */
   readonly lives: Uint32Array;
@@ -33,7 +33,7 @@ export interface Message {
 export type Deliver = (request: Message) => void;
 
 /** Receives the replies and protocol errors of servers. */
-export interface Desk {
+export interface ReplySink {
   /**
    * Takes a message for a client.
    * @param line what the node printed, if it is a program
@@ -50,14 +50,14 @@ export interface Desk {
 
 export type Handlers = Readonly<Record<string, (request: Body) => unknown>>;
 
-export function handlerServer(node: number, handlers: Handlers, desk: Desk): Deliver {
+export function handlerServer(node: number, handlers: Handlers, sink: ReplySink): Deliver {
   return ({ src, dest, body }) => {
     const type = body["type"] as string;
     const { msg_id: id, ...request } = body;
     // Copy in both directions, so that the history and the node share no mutable objects.
     const copy = (value: object): Body => parseExact(JSON.stringify(value)) as Body;
     const reply = (fields: object): void =>
-      desk.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
+      sink.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
     const succeed = (fields: unknown): void => {
       const own = isMapping(fields) && !(Symbol.iterator in fields) ? fields : {};
       reply({ ...own, type: `${type}_ok` });

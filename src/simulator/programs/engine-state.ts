@@ -6,7 +6,7 @@ import type { Program } from "../../protocols/program.js";
 
 const US_PER_MS = 1000;
 
-export class Stage {
+export class EngineState {
   readonly program: Program;
   readonly plan: TrialPlan;
   readonly seed: number;
