@@ -158,7 +158,12 @@ it.each([
     '"Nodes that never knew, of all that are up"',
     "Trials",
   ],
-])("the CSV of the sweep %s keeps the titles of commit 6d021e1c", async (command, ...titles) => {
+  [
+    "swim-basic --loss 0,0.1 --max-rounds 100",
+    "False alarms per node and hour",
+    "False alarms per node per hour",
+  ],
+])("the CSV of the sweep %s keeps the titles of earlier versions", async (command, ...titles) => {
   const cwd = emptyFolder();
   const flags = "--nodes 20 --trials 2 --workers 1 --no-report --quiet --json";
   writeFileSync(join(cwd, "s.json"), await output(`run ${command} ${flags}`.split(" "), cwd));
