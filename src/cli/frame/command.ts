@@ -27,7 +27,11 @@ const NEED_CURRENT_BUILD = [
   "calibrate",
   "check",
   "compare",
+  "hunt",
+  "replay",
   "run",
+  // hearsay maelstrom test
+  "test",
   "tune",
   "validate",
   "views",
