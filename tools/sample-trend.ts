@@ -15,9 +15,9 @@ import { addRound, emptyRow, pairOf } from "../src/gate/timing/row.js";
 import { renderTimingRecord, type TimingRow } from "../src/records/timing/record.js";
 import { SAMPLE_RECORDS } from "./site/trends.ts";
 
-/** Oldest first. The first is the reference, since earlier commits have another digest of the round. */
+/** Oldest first. The first is the reference, so all must have its digest of the round. */
 const COMMITS =
-  "aae556e3 66aa3581 65f9b67c 0ef7abea ac6a51fe 1099215f 9148db63 9f09242c fdd2b8f2 45a761c6";
+  "66aa3581 0ef7abea ac6a51fe 1099215f 9148db63 9f09242c fdd2b8f2 5ca42ed5 45a761c6 ae58c546";
 const BENCHES = [
   "peers/uniform",
   "bloom/population",

@@ -26,12 +26,13 @@ import {
 } from "./browser.js";
 import { HOSTILE_TEXTS, lcg } from "./fixture.js";
 
-/** @param rows the rows' names; the first becomes slower by `step` in the middle */
+/** @param rows the rows' names; the first becomes slower by `step`, from commit number `stepAt` on */
 function pageOf(
   rows: readonly string[],
   commits: number,
   options: TrendOptions = {},
   step = 0.06,
+  stepAt = commits / 2,
 ): string {
   const random = lcg(7);
   const entries: HistoryEntry[] = [];
@@ -55,7 +56,7 @@ function pageOf(
       figures.push({ key, id, metric: "raw", unit: "bytes", base: 190_000, head: bytes });
     }
     for (const [at, row] of rows.entries()) {
-      const slow = at === 0 && index >= commits / 2 ? step : 0;
+      const slow = at === 0 && index >= stepAt ? step : 0;
       const delta = slow + (random() - 0.5) / 100;
       points.push({ key, row, delta, low: delta - 0.008, high: delta + 0.008, floor: 0.02 });
     }
@@ -89,6 +90,19 @@ describe("trendContent", () => {
       expect(pageOf(["x/y", "z"], points)).not.toMatch(/No change in time/);
     }
     expect(pageOf(["x/y"], 12, {}, 0)).toContain("No change in time was found in x/y.");
+  });
+
+  it.each([10, 11])("names a slowdown from commit %i of 12 on as unconfirmed", (stepAt) => {
+    const html = pageOf(["x/y", "z"], 12, {}, Math.log(1.55), stepAt);
+    expect(html).toMatch(
+      /"answer">Unconfirmed: x\/y takes 5[456][.\d]*.% more time in the latest commit/,
+    );
+    expect(html).not.toContain("Unconfirmed: z");
+  });
+
+  it("calls neither a confirmed step nor a point near the level unconfirmed", () => {
+    expect(pageOf(["x/y"], 12, {}, 0.5)).not.toContain("Unconfirmed");
+    expect(pageOf(["x/y"], 12, {}, 0.03, 11)).not.toContain("Unconfirmed");
   });
 
   it("is a page before anything was measured", () => {

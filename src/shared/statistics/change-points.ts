@@ -29,7 +29,7 @@ export interface Fit {
 
 /** Only recent points are fitted: older ones are irrelevant to current regressions, and the fit takes quadratic time. */
 export const SERIES_POINTS_MAX = 400;
-const SIDE_POINTS_MIN = 3;
+export const SIDE_POINTS_MIN = 3;
 /** Fewer points can neither show a change nor rule one out. */
 export const POINTS_MIN = 2 * SIDE_POINTS_MIN;
 const WELCH_P_MAX = 0.001;

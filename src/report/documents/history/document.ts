@@ -21,6 +21,7 @@ import { rangeCell, rangeText, trendChart } from "./chart.js";
 import { figureChart, isDigest } from "./figure-chart.js";
 import { figuresTable, RECORD_CELLS, rowsTable } from "./tables.js";
 import { namedSeries, type NamedSeries, type Trend, type TrendBreak } from "./trend.js";
+import { unconfirmedChange } from "./unconfirmed.js";
 import { isWork, workAnswer, workCharts, workTable, type TimingOf } from "./work.js";
 import { COUNT_LIMITS } from "../timing/work.js";
 import { sum } from "../../../shared/statistics/sum.js";
@@ -129,7 +130,23 @@ function changesOf(named: readonly NamedSeries[]): readonly Change[] {
 }
 
 function largestChange({ series }: NamedSeries): number {
-  return Math.max(0, ...series.breaks.map(({ size }) => Math.abs(size)));
+  const sizes = [unconfirmedChange(series), ...series.breaks.map(({ size }) => size)];
+  return Math.max(...sizes.map(Math.abs));
+}
+
+/** @param size ln(new time / old time) */
+function timeText(size: number): string {
+  return `${formatValue(Math.abs(Math.expm1(size)), "percent")} ${size > 0 ? "more" : "less"} time`;
+}
+
+/** One sentence per benchmark whose latest point has left its level, largest slowdown first. */
+function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
+  return named
+    .map(({ name, series }) => ({ name, size: unconfirmedChange(series) }))
+    .filter(({ size }) => size !== 0)
+    .sort((a, b) => b.size - a.size)
+    .slice(0, FACTS_MAX)
+    .map(({ name, size }) => `Unconfirmed: ${name} takes ${timeText(size)} in the latest commit.`);
 }
 
 function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "facts" | "notes"> {
@@ -150,7 +167,13 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
   const notes =
     short === 0 ? [] : [`A benchmark needs at least ${POINTS_MIN} points to show a change.`];
   const [first] = changes;
+  const unconfirmed = unconfirmedSentences(named);
+  if (unconfirmed.length > 0)
+    notes.push("Measure more commits to confirm a change, or compare two with hearsay gate.");
   if (first === undefined) {
+    const [latest, ...others] = unconfirmed;
+    if (latest !== undefined)
+      return { answer: latest, facts: counts, notes: [...others, ...notes] };
     const rows =
       short > 0
         ? `${judged} of ${named.length} benchmarks`
@@ -171,10 +194,9 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
     note: rangeText(change.lastGood, change.firstBad),
   }));
   const { size, lastGood, firstBad } = first.change;
-  const amount = formatValue(Math.abs(Math.expm1(size)), "percent");
   const when = lastGood === firstBad ? "without any code change" : `since ${shortCommit(firstBad)}`;
-  const answer = `${first.name} takes ${amount} ${size > 0 ? "more" : "less"} time ${when}.`;
-  return { answer, facts: [...facts, counts[0]!], notes };
+  const answer = `${first.name} takes ${timeText(size)} ${when}.`;
+  return { answer, facts: [...facts, counts[0]!], notes: [...unconfirmed, ...notes] };
 }
 
 function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntry[]): string {
