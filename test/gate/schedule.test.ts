@@ -221,6 +221,12 @@ it("an unedited row gets one round, and the full timing only if that disagrees",
   expect(await session("e", { looks: [6] }, { e: UNEDITED })).toMatch(/^e{3}<e>e{3}\./);
 });
 
+it("confirms a slowdown that no count shows before it times the unedited rows", async () => {
+  expect(await session("sqe", {}, { q: UNEDITED })).toMatch(
+    /^(se|es)<s>s{7}S{8}q<e>e.*\n.* reg equ equ /,
+  );
+});
+
 it("only a run that fails fast skips trials and late rows, and only after a regression", async () => {
   const plan = { clearLevel: clearLevelOf(4), failsFast: true };
   const counts = { d: { head: 2000, isEqual: false }, y: UNEDITED, z: UNEDITED };
