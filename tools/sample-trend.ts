@@ -93,10 +93,14 @@ if (positionals[0] === "build") {
   for (const commit of commits) await measure(commit, store);
   fs.rmSync(join(root, SAMPLE_RECORDS), { recursive: true, force: true });
   fs.cpSync(join(store, "records"), join(root, SAMPLE_RECORDS), { recursive: true });
-  execFileSync(process.execPath, [hearsay, "history", "trend", "--store", store], {
-    cwd: root,
-    stdio: "inherit",
-  });
+  execFileSync(
+    process.execPath,
+    [hearsay, "history", "trend", "--store", store, "-o", "reports/trend.html"],
+    {
+      cwd: root,
+      stdio: "inherit",
+    },
+  );
 } else {
   console.error(
     'usage: npm run sample-trend -- build|measure [FOLDER] [--rounds N] [--commits "A B"]',

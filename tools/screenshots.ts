@@ -61,6 +61,8 @@ const GOSSIP: readonly Shot[] = [
   { file: "gossip-curves.png", width: 900, height: 1000, scheme: "light", part: "#coverage-round" },
 ];
 
+const TREND: readonly Shot[] = [{ file: "trend.png", width: 1440, height: 640, scheme: "light" }];
+
 const PLAYGROUND: readonly Shot[] = [
   { file: "playground-start.png", width: 1440, height: 824, scheme: "dark", address: "" },
   {
@@ -76,7 +78,7 @@ if (name === "playground") {
   const main = join(root, "dist", "cli", "main.js");
   execFileSync(process.execPath, [main, "playground", "-o", report], { stdio: "inherit" });
 }
-const shots = { gossip: GOSSIP, playground: PLAYGROUND }[name] ?? SAMPLE;
+const shots = { gossip: GOSSIP, playground: PLAYGROUND, trend: TREND }[name] ?? SAMPLE;
 const browser = await launchChromium();
 for (const { file, width, height, scheme, part, address, choose, step } of shots) {
   const context = await browser.newContext({

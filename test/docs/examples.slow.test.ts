@@ -44,13 +44,18 @@ describe("examples of the library", () => {
   });
 });
 
-it("the first use of the README prints what the README shows", async () => {
-  const [line] = commandsOf("README.md");
-  const { stdout } = await hearsayHere(
-    [...words(line!), "--backend", "wasm", "--no-report"],
-    emptyFolder(),
-  );
-  expect(stdout).toContain(codeBlocks("README.md", "text")[0]);
+it("the README's speed-ups by engine are those of the measured table", () => {
+  const figuresOf = (page: string, firstCell: string): number[] => {
+    const row = read(page)
+      .split("\n")
+      .findLast((line) => line.startsWith(`| ${firstCell}`))!;
+    return row.split("|").slice(2, -1).map(parseFloat);
+  };
+  for (const kernel of ["peer sampling", "Bloom dedup", "Merkle diffing"]) {
+    const id = kernel.toLowerCase().replace(" ", "-").replace("diffing", "diff");
+    const [node, bun, chromium, firefox] = figuresOf("docs/wasm.md", `\`${id}\`, `);
+    expect(figuresOf("README.md", kernel)).toEqual([node, chromium, bun, firefox]);
+  }
 });
 
 it("the hunt of the README repeats with the lines that the README shows", async () => {
