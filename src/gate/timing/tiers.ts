@@ -44,6 +44,12 @@ export function watchInstances(): void {
   }) as typeof WebAssembly.instantiate;
 }
 
+function exportedFunctions(): unknown[] {
+  return seen
+    .flatMap((instance) => Object.values(instance.exports))
+    .filter((value) => typeof value === "function");
+}
+
 /** Source text with natives parses only in a probe. */
 function native<T>(name: string): T | null {
   try {
@@ -99,6 +105,16 @@ interface Reading {
   readonly all: number;
 }
 
+function deoptsBetween(before: Reading, after: Reading): number {
+  const parts = ["run", "loop"] as const;
+  return parts.filter((part) => before[part] === true && after[part] === false).length;
+}
+
+/** Whether enough blocks, calls and time have passed since the last change of tier. */
+function isQuiet(blocks: number, callsPerBlock: number, ms: number): boolean {
+  return blocks >= QUIET_BLOCKS && blocks * callsPerBlock >= QUIET_CALLS && ms >= QUIET_MS;
+}
+
 /** Waits until V8 has compiled the probe's own code. After that its log is only about the variant. */
 async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): Promise<void> {
   let bytes = logBytes();
@@ -128,9 +144,7 @@ export async function probeTiers(
   const bits = learnBits(status);
   const isBaseline = native<Test>("IsLiftoffFunction");
   const isTop = native<Test>("IsTurboFanFunction");
-  const exports = seen
-    .flatMap((instance) => Object.values(instance.exports))
-    .filter((value) => typeof value === "function");
+  const exports = exportedFunctions();
   // Natives need the function itself. It is never called unbound.
   const variantFunction: unknown = variant.run;
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
@@ -168,8 +182,7 @@ export async function probeTiers(
     blocks++;
     const next = read();
     const now = watch.now();
-    if (last.run === true && next.run === false) deopts++;
-    if (last.loop === true && next.loop === false) deopts++;
+    deopts += deoptsBetween(last, next);
     const nextBytes = watch.logBytes();
     const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
     if (!isSame) {
@@ -178,10 +191,7 @@ export async function probeTiers(
     }
     last = next;
     logBytes = nextBytes;
-    const still = blocks - changed;
-    const isQuiet =
-      still >= QUIET_BLOCKS && still * calls >= QUIET_CALLS && now - changedMs >= QUIET_MS;
-    if (isQuiet || now - start >= PROBE_MS_MAX) break;
+    if (isQuiet(blocks - changed, calls, now - changedMs) || now - start >= PROBE_MS_MAX) break;
   }
   return {
     run: last.run ?? "unknown",
