@@ -62,10 +62,12 @@ function descend(
   const { type, bit } = found;
   if (type.sort === "record" || typeof step === "string") {
     const slot = type.sort === "record" ? type.slots.find(({ name }) => name === step) : undefined;
-    if (slot === undefined) throw new Error(`names nothing: ${type.text} has no member ${step}`);
+    if (slot === undefined)
+      throw new Error(`is not a valid path: ${type.text} has no member ${step}`);
     return { type: slot.type, bit: bit + 8 * size(slot.base) + slot.bit };
   }
-  if (type.sort === "number") throw new Error(`names nothing: ${type.text} has no entry ${step}`);
+  if (type.sort === "number")
+    throw new Error(`is not a valid path: ${type.text} has no entry ${step}`);
   if (!(Number.isInteger(step) && step >= 0 && step < lengthOf(found, size, data)))
     return undefined;
   if (type.sort === "set") return { type: wholeNumber(1), bit: bit + step };

@@ -30,7 +30,7 @@ export function withTable<T extends Tabled>(model: T, first = "Run") {
 function shortened(model: Tabled): Tabled {
   if (model.kind === "lines" || model.rows.length <= CHART_ROWS_MAX) return model;
   const top = <T>(all: readonly T[]): T[] => all.slice(0, CHART_ROWS_MAX);
-  const summary = `${model.summary} The chart has the first ${CHART_ROWS_MAX} rows.`.trim();
+  const summary = `${model.summary} The chart shows the first ${CHART_ROWS_MAX} rows.`.trim();
   const cut = { summary, rows: top(model.rows) };
   return model.kind === "bars"
     ? { ...model, ...cut, parts: model.parts.map((one) => ({ ...one, values: top(one.values) })) }

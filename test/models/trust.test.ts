@@ -28,7 +28,7 @@ const trustSchema = z.strictObject({
 const LEVELS = {
   system: "compared with the running system",
   figures: "compared with published figures or formulas",
-  "source code": "only read beside the source code",
+  "source code": "only reviewed against the source code",
   publication: "only built from a description",
   "own design": "not compared with any system",
 } as const;

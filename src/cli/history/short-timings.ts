@@ -1,4 +1,7 @@
-/** Reads the short timings of a history's counted rows. The index has only their steps. */
+/**
+ * Benchmarks that are judged by step counts are also timed briefly, as a cross-check. The history's index stores only
+ * the counts, so this module reads those timings from the full records.
+ */
 import type { HistoryEntry, HistoryFigure } from "../../records/history/findings.js";
 import type { HistoryStore } from "../../records/history/store.js";
 import { rowName } from "../../records/timing/record.js";
@@ -26,7 +29,7 @@ export async function readShortTimings(
     for (const row of rows.filter(({ kind }) => kind === "count")) {
       const change = isSameWork(row.work) ? 0 : clockChange(row);
       if (change === null) continue;
-      // A new reference continues from its change against the old one.
+      // Changes accumulate: add the base commit's own change, so that the series continues when the reference moves.
       const reference = timings.get(`${base} ${rowName(row)}`) ?? { change: 0, disagrees: false };
       timings.set(`${base} ${rowName(row)}`, reference);
       const disagrees = row.verdict.reason === "clock";

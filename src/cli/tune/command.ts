@@ -34,7 +34,7 @@ export const tuneCommand: CommandDefinition = {
         .argument("<scenario>", "built-in scenario, protocol or scenario file")
         .requiredOption(
           "--least <measure>",
-          "the measure to minimize, or to maximize if higher is better",
+          "the measure to minimise, or to maximise if higher is better",
         )
         .addOption(
           new Option("--budget <time>", "time limit, e.g. 90s")

@@ -1,6 +1,6 @@
 /**
  * Runs one round of a benchmark in two new processes: compares results, sizes the blocks, warms up, and times quads.
- * During the quads only one process runs at a time.
+ * A block is a timed batch of calls, and a quad is four blocks in ABBA or BAAB order, run one at a time.
  */
 import type { MeasuredRound, TimingRow, Quad } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";
@@ -45,8 +45,8 @@ export interface RoundPlan {
   /** Maximum number of quads. There are fewer when the round's median is known well enough. */
   readonly quads: number;
   /**
-   * The calls per block, from an earlier round of the row; null: this round finds the number and
-   * inspects the row.
+   * The calls per block, from an earlier round. Null in the first round, which calibrates and
+   * inspects the benchmark.
    */
   readonly calls: SideCalls | null;
   /**
@@ -60,7 +60,7 @@ export interface RoundPlan {
   readonly signal?: AbortSignal;
   readonly effort?: Effort;
   readonly machine?: Machine;
-  /** Called with every block as it ends: the order log. */
+  /** Called with every block as it ends, to log the order. */
   onBlock?(side: "A" | "B", block: Block): void;
 }
 
@@ -71,7 +71,7 @@ export interface Effort {
   readonly warmUpMs: number;
   /** Set when WASM is compared with TypeScript, where a plateau of half-optimised code does not cancel out. */
   readonly holdMs?: number;
-  /** Whether a first round looks for removed work, and counts allocations. */
+  /** Whether a first round checks for dead-code elimination, and counts allocations. */
   readonly inspects: boolean;
 }
 
@@ -99,8 +99,8 @@ const BACKENDS_EFFORT: Effort = {
   holdMs: HOLD_MS,
   inspects: true,
 };
-/** V8 compiles on other threads, so a process may need some blocks more than the probe. */
-const PROBED_SHARE = 1.5;
+/** V8 compiles on other threads, so a process may need a few more blocks than the probe. */
+const PROBE_MARGIN = 1.5;
 
 /** Rejects when a process fails, ends or hangs. */
 export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> {
@@ -156,8 +156,8 @@ async function runRound(
   random: () => number,
 ): Promise<RoundResult> {
   const { base: a, head: b, machine } = sides;
-  const isBackends = pair.head.suite === undefined && pair.base.variant !== pair.head.variant;
-  const { start, effort = isBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
+  const comparesBackends = pair.head.suite === undefined && pair.base.variant !== pair.head.variant;
+  const { start, effort = comparesBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
   const before = machine.readDisturbance();
   const isFirst = plan.calls === null;
   const { mismatch, tasks, digests, size } = await prepareBoth(sides, pair, isFirst);
@@ -234,11 +234,11 @@ function withFindings(
   inspected: readonly Inspected[] = [],
 ): Pick<RoundResult, "tasks"> {
   if (tasks === undefined) return {};
-  const of = (task: TaskFacts, at: number): TaskFacts => {
+  const annotated = (task: TaskFacts, at: number): TaskFacts => {
     const isEmpty = deadReason(inspected[at] ?? inspectionOf()) !== null;
     return { ...task, isEmpty, rare: sized[at]?.rare ?? null };
   };
-  return { tasks: { base: of(tasks.base, 0), head: of(tasks.head, 1) } };
+  return { tasks: { base: annotated(tasks.base, 0), head: annotated(tasks.head, 1) } };
 }
 
 function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Reply]> {
@@ -248,13 +248,13 @@ function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Rep
 /** @param isSame both sides have the same task */
 function chooseCalls([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
   const found = { base: base.calls!, head: head.calls! };
-  // One side may have missed the rare long calls that both have. So only their usual calls show that they differ.
+  // Calibration may catch an occasional slow call on only one side, so compare the sides by their typical calls.
   const usual = ({ calls, rare }: Reply): number => (rare ? callsOfTime(rare.medianNs) : calls!);
   const wanted = callsOfSides(found, isSame ? { base: usual(base), head: usual(head) } : found);
-  // All blocks of a side must have the same number of its rare long calls.
-  const whole = (calls: number, own: Reply): number =>
+  // Round to a multiple of the calibrated size, so that every block contains equally many slow calls.
+  const rounded = (calls: number, own: Reply): number =>
     own.rare === undefined ? calls : Math.round(calls / own.calls!) * own.calls!;
-  return { base: whole(wanted.base, base), head: whole(wanted.head, head) };
+  return { base: rounded(wanted.base, base), head: rounded(wanted.head, head) };
 }
 
 async function warmBoth(
@@ -263,7 +263,7 @@ async function warmBoth(
   probedBlocks: number,
   effort: Effort,
 ): Promise<MeasuredRound["warmUp"]> {
-  const probed = Math.ceil(PROBED_SHARE * probedBlocks);
+  const probed = Math.ceil(PROBE_MARGIN * probedBlocks);
   const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(USUAL_WARM_UP.blocksMin, probed));
   const { warmUpMs, holdMs } = effort;
   const least: WarmUpPlan = { msMin: warmUpMs, blocksMin, ...(holdMs !== undefined && { holdMs }) };

@@ -102,7 +102,7 @@ function lookLines(
       `p improved = ${digits(judgement.pImproved!)}; p equivalent = ${digits(judgement.pEquivalent!)}`,
     isJudged
       ? `Benjamini-Hochberg over ${family} rows at ${Number(rateOfLooks(rule).toFixed(4))} / ${judging.length} looks`
-      : `an early look can only call a row equivalent, at p <= ${SETTLED_P}`,
+      : `an early look can only declare a benchmark equivalent, at p <= ${SETTLED_P}`,
     `Hodges-Lehmann ${percent(judgement.hodgesLehmann ?? 0)}, ` +
       `signed ranks p = ${judgement.signFlip === null ? "not computed" : digits(judgement.signFlip)}`,
   ];

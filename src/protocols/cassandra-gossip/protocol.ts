@@ -136,7 +136,7 @@ export default defineProtocol({
   parameters: {
     subjects,
     seeds: {
-      ...whole("seed nodes, spread over the ids", [3, 1, 64], "nodes"),
+      ...whole("seed nodes, evenly spaced by id", [3, 1, 64], "nodes"),
       distinctPeers: true,
     },
     threshold: { ...threshold, tunable: [5, 6, 8, 10, 12, 16] },

@@ -43,7 +43,11 @@ const parameters = {
   chunksPerMessage: whole("maximum chunks per message", [8, 1, 32], "pieces"),
   changes: whole("number of consecutive changes", [1, 1, 10_000], "changes"),
   changeRounds: rounds("rounds from one change to the next", 40),
-  writers: whole("nodes that publish changes in turn, spread over the ids", [1, 1, 64], "nodes"),
+  writers: whole(
+    "nodes that take turns publishing changes, evenly spaced by id",
+    [1, 1, 64],
+    "nodes",
+  ),
   canaryShare: share("share of the nodes that try a change before the others; 1 = all at once", 1),
   canaryRounds: rounds("rounds until a change on the canaries is promoted or rolled back", 20),
   badChange: whole("which change is bad, counting from 1; 0 = none", [0, 0, 10_000], ""),

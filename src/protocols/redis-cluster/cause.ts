@@ -32,7 +32,7 @@ export const cause: NonNullable<Measures["cause"]> = (
   if (2 * up <= masters) return { text: noMajority(up, masters, "masters") };
   if (shardsLost > 0) {
     const reduced =
-      "; in a cluster with more nodes than `columns` the model puts replicas beside their masters";
+      "; in a cluster with more nodes than `columns`, the model puts replicas next to their masters";
     return {
       text: `a master is down with all its replicas${columnsOf(cluster) < nodes ? reduced : ""}`,
     };

@@ -17,7 +17,7 @@ import { ALARM_IS_RAISED, LIVE_ARE_UP, noDeadIsTrusted } from "../shared/laws.js
 
 /** The shortest partition that can make members forget each other. */
 const APART_MS = 60_000;
-/** An entry without its tokens, and a token in the packed list. */
+/** Wire sizes of a ring entry without its tokens, and of each token. */
 const ENTRY_BYTES = 100;
 const TOKEN_BYTES = 5;
 /** Time for a heartbeat to reach all nodes, and for one exchange to repair what it missed. */
@@ -25,8 +25,10 @@ const SPREAD_MS = 60_000;
 /** An entry counts heartbeats in 16 bits. */
 const HEARTBEATS_MAX = 65_000;
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+/** Counters that accumulate over the trial. */
 const TALLIES = ["offered", "dropped", "leftOut"] as const;
-const STEPS = ["ages", "known", "ghosts", "backlog", "oldest", "watchers"] as const;
+/** Sums over all nodes that are recomputed in each step; see steps/measure.ts. */
+const GAUGES = ["ages", "known", "ghosts", "backlog", "oldest", "watchers"] as const;
 
 const parameters = {
   subjects,
@@ -86,9 +88,9 @@ const entryBytes = ({ tokens }: { readonly tokens: number }): number =>
 
 /** A stride that visits each of `count` positions once, and spreads consecutive visits evenly. */
 function strideOf(count: number): number {
-  const divisor = (a: number, b: number): number => (b === 0 ? a : divisor(b, a % b));
+  const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
   let stride = Math.round(count / GOLDEN_RATIO);
-  while (divisor(count, stride) !== 1) stride++;
+  while (gcd(count, stride) !== 1) stride++;
   return stride;
 }
 
@@ -123,7 +125,8 @@ const measures = detectorMeasures({
   named,
   subjectsAt: 0,
   cells: [
-    ...sums([...TALLIES, ...STEPS]),
+    ...sums([...TALLIES, ...GAUGES]),
+    // For the first tracked instance: the newest heartbeat that any node has, and the newest that all have.
     { name: "firstBeats", combine: "max" },
     { name: "firstKnown", combine: "min" },
   ],
@@ -199,7 +202,7 @@ export default defineProtocol({
         flags: "u8 @0.24",
       },
       Beats: "u16[subjects]",
-      // A partition as a node sees it: its ids, and the turns that it has lasted.
+      // A partition as a node sees it: its range of node ids, and how many turns it has lasted.
       Split: { first: "u32", end: "u32", turns: "u32:31", isForgotten: "bool:1" },
     },
     node: {
@@ -215,6 +218,7 @@ export default defineProtocol({
       splits: "Split[8]",
     },
     tallies: { tallies: f64s(TALLIES) },
+    // For measuring: the instances left out of heartbeat ages, and how many nodes lack an entry for each.
     scratch: { ageless: "bits[64]", unknowing: "u32[subjects]", beats: "Beats" },
     // A heartbeat is 0 where the message has no entry.
     messages: {
@@ -236,7 +240,7 @@ export default defineProtocol({
       ),
     summary(series) {
       const last = (name: string): number => lastOf(series[name]);
-      const laterMean = (ages: readonly number[] = []): number =>
+      const secondHalfMean = (ages: readonly number[] = []): number =>
         meanOf(ages.slice(Math.floor(ages.length / 2)));
       return {
         ...measures.summary(series),
@@ -244,8 +248,8 @@ export default defineProtocol({
         overdueShare: overdueShare(series.firstBeats ?? [], series.firstKnownByAll ?? []),
         droppedShare: last("droppedShare"),
         entriesLeftOut: last("entriesLeftOut"),
-        heartbeatAgeTicks: laterMean(series.heartbeatAgeTicks),
-        oldestHeartbeatAgeTicks: laterMean(series.oldestHeartbeatAgeTicks),
+        heartbeatAgeTicks: secondHalfMean(series.heartbeatAgeTicks),
+        oldestHeartbeatAgeTicks: secondHalfMean(series.oldestHeartbeatAgeTicks),
         falseBeliefsAtEnd: last("falseBeliefs"),
         ghosts: last("ghosts"),
       };

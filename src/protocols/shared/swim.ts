@@ -47,7 +47,7 @@ export const memberSizes = {
   nameBytes: whole("length of a node's name", [12, 1, 128], "bytes"),
   metaBytes: whole("size of a node's metadata", [100, 0, 512], "bytes"),
   stateLimit: whole(
-    "size limit of a full state sync: 20 if encrypted, 40 after memberlist 0.6.0; 0 = no limit",
+    "size limit of a full state sync (memberlist: 20 MiB if encrypted, 40 MiB after v0.6.0); 0 = no limit",
     [0, 0, 4096],
     "MiB",
   ),

@@ -30,7 +30,7 @@ export function readTinybenchTable(name: string, rows: readonly Row[]): ToolResu
   return { tool: "tinybench", benches, empty };
 }
 
-/** The tables in the output of a program; null where it has none of tinybench. */
+/** Parses the tables in a program's output; null unless they are tinybench's. */
 export function printedRows(text: string): readonly Row[] | null {
   const rows: Row[] = [];
   let titles: readonly string[] = [];
@@ -65,8 +65,8 @@ function benchOf(name: string, id: string, row: Row): ForeignBench {
 }
 
 /**
- * Null for few samples, where tinybench has other factors than 1.96.
- * @param marginNs half of the mean's interval of 95 %
+ * Recovers the standard deviation. Returns null for small samples, where tinybench's critical value is not 1.96.
+ * @param marginNs half the width of the mean's 95 % confidence interval
  */
 function deviationOf(marginNs: number, count: number): number | null {
   return count > 31 && Number.isFinite(marginNs) ? (marginNs * Math.sqrt(count)) / 1.96 : null;

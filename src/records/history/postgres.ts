@@ -9,7 +9,7 @@ import { IndexTables } from "./index-tables.js";
 import { findLayout, prepareLayout, STORE_NAME, type Layout } from "./postgres-schema.js";
 import type { HistoryStorage } from "./store.js";
 
-/** @throws InputError, one line without the address */
+/** @throws InputError with a message that omits the address, which may contain a password */
 export async function postgresStorage(address: string): Promise<HistoryStorage> {
   const database = databaseOf((await connect("--store", address)).client);
   let layout: Layout;
@@ -25,9 +25,9 @@ export async function postgresStorage(address: string): Promise<HistoryStorage> 
     indexed: async () =>
       layout.index === undefined ? [] : new IndexTables(database, layout.index).all(),
     prepare: async () => {
-      const at = await prepareLayout(database);
-      layout = { archives: [at], index: at };
-      return new IndexTables(database, at);
+      const prefix = await prepareLayout(database);
+      layout = { archives: [prefix], index: prefix };
+      return new IndexTables(database, prefix);
     },
     close: () => database.close(),
   };
@@ -36,7 +36,7 @@ export async function postgresStorage(address: string): Promise<HistoryStorage> 
 function databaseOf(client: Client): Database {
   const query = async (sql: string, values: readonly SqlValue[] = []): Promise<SqlRow[]> => {
     let count = 0;
-    // A quoted name may contain a question mark.
+    // Turn `?` placeholders into $1, $2 and so on, except inside quoted names.
     const numbered = sql.replace(/"[^"]*"|\?/g, (found) => (found === "?" ? `$${++count}` : found));
     try {
       return (await client.query<Record<string, SqlValue>>(numbered, [...values])).rows;
@@ -65,24 +65,26 @@ function databaseOf(client: Client): Database {
 }
 
 /**
- * Stores records as rows of the tables `archive`.
- * @param places see Layout; a writer has one
+ * Stores records as rows of the `archive` table.
+ * @param schemaPrefixes the schemas to read from; after `prepare` there is only one, which is also written to
  */
-function tableArchive(database: Database, places: () => readonly string[]): Archive {
+function tableArchive(database: Database, schemaPrefixes: () => readonly string[]): Archive {
   const select = async (column: string, where = "", ...values: string[]): Promise<string[]> => {
     const found: SqlRow[][] = [];
-    for (const at of places()) {
-      found.push([...(await database.all(`SELECT ${column} FROM ${at}archive ${where}`, values))]);
+    for (const prefix of schemaPrefixes()) {
+      found.push([
+        ...(await database.all(`SELECT ${column} FROM ${prefix}archive ${where}`, values)),
+      ]);
     }
     return found.flat().map((row) => String(row[column]));
   };
   return {
     keys: async () => [...new Set(await select("key"))],
     put: (key, text) =>
-      database.run(`INSERT INTO ${places()[0]!}archive VALUES (?, ?) ON CONFLICT DO NOTHING`, [
-        key,
-        text,
-      ]),
+      database.run(
+        `INSERT INTO ${schemaPrefixes()[0]!}archive VALUES (?, ?) ON CONFLICT DO NOTHING`,
+        [key, text],
+      ),
     get: async (key) => {
       const [text = ""] = await select("text", "WHERE key = ?", key);
       return checkedText(`record ${key} of ${STORE_NAME}`, key, text);

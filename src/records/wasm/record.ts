@@ -1,7 +1,7 @@
 /**
  * The record of a comparison of WASM with TypeScript: start-up phases, V8 tiers, three scopes, the
- * boundary, memory and the
- * module's size. Times are nanoseconds, sizes bytes; each figure is stored with its raw samples.
+ * boundary, memory and the module's size. Times are in nanoseconds and sizes in bytes.
+ * Each figure is stored with its raw samples.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";

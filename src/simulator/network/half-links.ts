@@ -47,6 +47,6 @@ export function halfLinks({ offsets, targets, callers }: Csr): HalfLinks {
 function oneWay(): InputError {
   return new InputError(
     "network.directed must be false for a protocol that uses links, because replies travel " +
-      "back over them; the first column of an edge list dials the second",
+      "back over them; in an edge list, the first node of each pair dials the second",
   );
 }

@@ -11,7 +11,6 @@ import { storePacket } from "./packet-header.js";
 import type { RunnerParts } from "./runner.js";
 import type { Streams } from "./streams.js";
 
-const US_PER_MS = 1000;
 /** The rounding error, in ticks, that is tolerated in a timer's due time. */
 const ROUNDING = 1e-6;
 

@@ -1,7 +1,7 @@
 /**
- * Which nodes form a group: a master and its replicas. A node's seat is its group times the size of a group, plus its
- * position in it. Without zones, and in a reduced table, the seat is the id. With zones the nodes are dealt to the seats
- * zone by zone, so that the members of a group lie apart.
+ * Assigns nodes to groups, each a master and its replicas. A node's seat is `group * groupSize + position`.
+ * Without zones, and in a reduced table, the seat is the id. With zones the nodes are dealt to the seats
+ * zone by zone, so that the members of a group are in different zones.
  */
 import { DC_SIZE, RACK_SIZE, getU32 } from "../../../../assembly/internal";
 import { Node, Placement, c, nodes, settings, sizes, world } from "../model";
@@ -57,6 +57,7 @@ function rotatedSeat(dealt: u32, zoneSize: u32): u32 {
   // The last zone may be smaller, and is then used up first.
   const all = Math.ceil(nodes.length / zoneSize);
   const zones = group * size < all * (nodes.length - (all - 1) * zoneSize) ? all : all - 1;
+  // With `common` = gcd(size, zones), the pattern of zones repeats every zones / common groups. Rotate at each repeat.
   let common = size;
   while (size % common != 0 || zones % common != 0) common--;
   const turn = Math.floor((group * common) / zones) % common;

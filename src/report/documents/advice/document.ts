@@ -278,7 +278,7 @@ function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | 
     families: () => [
       {
         name: "hearsay_advise_seconds",
-        help: "Mean time from a crash, and the longest pause.",
+        help: "Mean times measured from a crash, and pause lengths that raise no alarm.",
         samples: samples("ms", 0.001),
       },
       {

@@ -12,7 +12,7 @@ export interface Task extends TaskFacts {
   readonly time: TaskTime | null;
   /** Why the task was not timed, unless another task is the cause. */
   readonly problem: string | null;
-  /** Why its time does not show what it claims. */
+  /** A defect in the benchmark that makes its time misleading. */
   readonly flaw?: Flaw | undefined;
 }
 
@@ -22,8 +22,9 @@ interface TaskTime {
    * by their paired ratio.
    */
   readonly ns: number;
-  /** Half the width of the 95 % interval, as a logarithm: of the time, and of its ratio to the first. */
+  /** Half-width of the time's 95 % confidence interval, on a log scale. */
   readonly reach: number;
+  /** The same for the ratio to the group's first task. */
   readonly ratioReach: number;
   readonly allocated: number | null;
 }
@@ -34,8 +35,8 @@ export type TimedTask = Task & { readonly time: TaskTime };
 export const timeText = (ns: number | undefined): string => formatValue(ns, "nanoseconds");
 
 /**
- * Lower limits of time, with a margin for the fastest processors. A step is a token: a loop that adds the elements of
- * an array has about 20, and takes a quarter of a nanosecond at best.
+ * The shortest plausible time per step and per built-in call, with a margin for fast CPUs. A step is one executed source
+ * token. One iteration of a loop that sums an array has about 20, and takes at least 0.25 ns.
  */
 const LEAST_NS = { step: 1 / 150, builtIn: 2 };
 
@@ -67,14 +68,14 @@ export function tasksOf(rows: readonly TimingRow[]): Task[] {
   return [...Map.groupBy(rows, titleOf)].flatMap(([title, group]) => tasksOfGroup(title, group));
 }
 
-/** true for rows whose tasks shared a process. Only a round of new processes has evidence. */
+/** Whether all tasks ran in one process. Only rounds in fresh processes record `evidence`. */
 export function isOneProcess(rows: readonly TimingRow[]): boolean {
   return rows.every(({ rounds }) => rounds.length <= 1 && rounds[0]?.evidence === undefined);
 }
 
 function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
   const timed = rows.filter(({ rounds }) => rounds.length > 0);
-  // Rows of one process repeat the blocks of the first task.
+  // In a single process, every row holds the same samples of the first task, so count them once.
   const independent = isOneProcess(timed) ? timed.slice(0, 1) : timed;
   const blocks = independent.flatMap((row) => blocksOfSide(row, "A"));
   const allocated = timed[0]?.evidence?.allocated?.base ?? null;

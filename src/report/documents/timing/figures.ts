@@ -135,7 +135,7 @@ function runFamilies(records: readonly Labelled[]): Family[] {
     },
     {
       name: "hearsay_measure_rows",
-      help: "Rows in each state.",
+      help: "Number of benchmarks in each state.",
       samples: records.flatMap(({ labels, rows }) =>
         verdictStateSchema.options.map((state) => ({
           labels: { ...labels, state },
@@ -177,7 +177,7 @@ function rowFamilies(records: readonly Labelled[]): Family[] {
     })),
     {
       name: "hearsay_measure_verdict",
-      help: "1, with the verdict and the status of a row as labels.",
+      help: "Always 1; the labels hold the benchmark's verdict and status.",
       samples: rows.map(({ row, labels }) => ({
         labels: { ...labels, state: row.verdict.state, status: row.status },
         value: 1,
@@ -193,7 +193,7 @@ function rowFamilies(records: readonly Labelled[]): Family[] {
     },
     {
       name: "hearsay_measure_exact",
-      help: "Value of an exact metric, in the unit of its row.",
+      help: "Value of an exact metric, in that metric's unit.",
       samples: ofSides((row, side) => row.exact?.[side] ?? null),
     },
   ];

@@ -61,7 +61,7 @@ export function viewsContent(
     families: () => [
       {
         name: "hearsay_views_in_degree_sd",
-        help: "Standard deviation of the in-degree before the crash, of each trial.",
+        help: "Standard deviation of the in-degree before the crash, per trial.",
         samples: records.flatMap(({ id, overlays: all }) =>
           all.flatMap(({ name, trials }) =>
             trials.map(({ seed, points }) => {

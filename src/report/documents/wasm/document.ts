@@ -233,7 +233,7 @@ function methodOf({ samples, rounds }: WasmParts): Block[] {
       ? []
       : [
           text(
-            `Each start is a new process; in each of ${plural(samples, "round")} all starts of a kernel ran once, in random order. Intervals of medians are BCa bootstraps at 95 %, ratios are paired by round.`,
+            `Each start is a new process; in each of ${plural(samples, "round")} all starts of a kernel ran once, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
           ),
         ]),
     ...(rounds === 0

@@ -1,4 +1,4 @@
-/** Lowers statements. Each stays on its line. */
+/** Lowers statements to portable code. Each keeps its line number, so that errors point to the source. */
 import { portableType } from "../vocabulary/shapes.js";
 import { effect, mayAct } from "./assignments.js";
 import { chain, condition } from "./conditions.js";
@@ -22,7 +22,7 @@ import { contains, goesOn, made, type Ast } from "./syntax.js";
 import { declare, failedLocal, isAssigned, newLocal } from "./variables.js";
 import { wordOf } from "./whole.js";
 
-/** The line breaks that take the lowered text to the line of a place in the source. Call it in the order of the text. */
+/** Returns the line breaks that advance the output to the line of source offset `at`. Call it in source order. */
 export function moveTo({ file, cursor }: Frame, at: number): string {
   if (cursor === undefined) return " ";
   const breaks = Math.max(0, file.line(at) - cursor.line);
@@ -30,13 +30,15 @@ export function moveTo({ file, cursor }: Frame, at: number): string {
   return "\n".repeat(breaks) || " ";
 }
 
-function rowsOf(name: string, { rows }: Local): string {
+/** Declares a constant with the address of each state row that is accessed through this variable. */
+function rowDeclarations(name: string, { rows }: Local): string {
   return [...rows].map(([row, address]) => ` const ${name}$${row}: u32 = ${address};`).join("");
 }
 
 /**
- * @param given variables that get their values before the block
- * @param first code with which it begins
+ * Lowers a block or a single statement, in a new scope.
+ * @param given variables that are bound on entry, such as parameters or a loop variable
+ * @param first code to insert at the start of the block
  */
 export function block(
   frame: Frame,
@@ -47,7 +49,7 @@ export function block(
   const statements = ["Block", "SwitchCase"].includes(node.kind) ? node.statements : [node];
   const scope = new Map<string, Local>();
   const inner = { ...frame, scopes: [...frame.scopes, given, scope] };
-  // Each variable gets a statement, because the next may use its rows.
+  // Split `let a, b` into two statements, because `b` may use the row addresses declared after `a`.
   const single = statements.flatMap((each) =>
     each.kind === "Variable"
       ? each.declarations.map((one, i) => ({
@@ -63,9 +65,9 @@ export function block(
   );
   const lines = single.map((each, index) => {
     const name = each.kind === "Variable" ? each.declarations[0]!.name.text : "";
-    return codes[index] + (scope.has(name) ? rowsOf(name, scope.get(name)!) : "");
+    return codes[index] + (scope.has(name) ? rowDeclarations(name, scope.get(name)!) : "");
   });
-  const head = [...given].map(([name, local]) => rowsOf(name, local)).join("");
+  const head = [...given].map(([name, local]) => rowDeclarations(name, local)).join("");
   return `{${first}${head}${lines.join("")}${moveTo(frame, node.range.end)}}`;
 }
 
@@ -90,7 +92,7 @@ function statement(frame: Frame, node: Ast): string {
     case "Variable":
       return `${variables(frame, node)};`;
     case "Expression":
-      return action(frame, node.expression);
+      return expressionStatement(frame, node.expression);
     case "If":
       if (isCounting(frame, node)) return conditionalCount(frame, node);
       return `if (${test()}) ${block(frame, node.ifTrue)}${node.ifFalse ? ` else ${block(frame, node.ifFalse)}` : ""}`;
@@ -101,11 +103,11 @@ function statement(frame: Frame, node: Ast): string {
     case "For":
       return countedLoop({ ...frame, scopes: [...frame.scopes, new Map<string, Local>()] }, node);
     case "ForOf":
-      return walk(frame, node);
+      return forOfLoop(frame, node);
     case "Switch":
-      return choice(frame, node);
+      return switchStatement(frame, node);
     case "Return":
-      return result(frame, node);
+      return returnStatement(frame, node);
     case "Break":
     case "Continue":
       return `${node.kind.toLowerCase()};`;
@@ -116,8 +118,8 @@ function statement(frame: Frame, node: Ast): string {
   }
 }
 
-/** An expression as a statement. */
-function action(frame: Frame, node: Ast): string {
+/** `a?.b()` and the assignments `&&=`, `||=` and `??=` become `if` statements. */
+function expressionStatement(frame: Frame, node: Ast): string {
   if (node.kind === "Chain") {
     const { guard, value } = chain(frame, node);
     return `if (${guard.code}) { ${value.code}; }`;
@@ -134,7 +136,7 @@ function action(frame: Frame, node: Ast): string {
   );
 }
 
-function result(frame: Frame, node: Ast): string {
+function returnStatement(frame: Frame, node: Ast): string {
   const { value } = node;
   if (value === null) {
     const isVoid = frame.result === "void" || frame.result === "";
@@ -146,9 +148,9 @@ function result(frame: Frame, node: Ast): string {
 }
 
 /** The switches that have a case for each value of an enumeration. */
-const complete = new WeakSet<Ast>();
+const exhaustiveSwitches = new WeakSet<Ast>();
 
-/** true: the statement, which has been lowered, may end without `return`, `break` or `continue`. */
+/** Whether control can reach the end of the statement. It must have been lowered already. */
 export function mayEnd(node: Ast): boolean {
   const isEndless = (node.condition as Ast | null) === null || node.condition?.kind === "True";
   switch (node.kind) {
@@ -166,7 +168,7 @@ export function mayEnd(node: Ast): boolean {
         (!isEndless && (mayEnd(node.body) || contains(node, ({ kind }) => kind === "Continue")))
       );
     case "Switch": {
-      const hasAll = complete.has(node) || node.cases.some(({ label }) => label === null);
+      const hasAll = exhaustiveSwitches.has(node) || node.cases.some(({ label }) => label === null);
       return !hasAll || mayEnd(node.cases.at(-1)!) || node.cases.some(breaks);
     }
     default:
@@ -176,7 +178,7 @@ export function mayEnd(node: Ast): boolean {
   }
 }
 
-/** true: it has a `break` that leaves the loop or the switch around it. */
+/** Whether the statement contains a `break` out of the enclosing loop or switch. */
 function breaks(node: Ast): boolean {
   if (node.kind === "If")
     return breaks(node.ifTrue) || (node.ifFalse !== null && breaks(node.ifFalse));
@@ -197,7 +199,7 @@ function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
   return valueOf(frame, operand).exact === undefined;
 }
 
-/** Adds the condition as a number. A processor often mispredicts the branch of such a count. */
+/** Adds the condition as 0 or 1, which avoids a branch that is often mispredicted. */
 function conditionalCount(frame: Frame, node: Ast): string {
   const name = node.ifTrue.expression.operand.text;
   return `${name} = (((${testOf(frame, node.condition)} ? 1 : 0) as u32) + ${name}) >>> 0;`;
@@ -216,7 +218,7 @@ function countedLoop(frame: Frame, node: Ast): string {
 }
 
 /** `for … of` becomes a counted loop. */
-function walk(frame: Frame, node: Ast): string {
+function forOfLoop(frame: Frame, node: Ast): string {
   const name = node.declarations[0]!.name.text;
   const head = outcome(frame, () => {
     if (node.declarations[0]!.kind === "LoopPattern") frame.file.refuse(node.declarations[0]!);
@@ -244,7 +246,7 @@ function walk(frame: Frame, node: Ast): string {
   return `for (let ${first}; ${limit}${at} ${each.isOpen ? "!=" : "<"} ${each.isLive ? code(each.end) : end}; ${at} = ${code(each.next ?? "%1 + 1")}) ${body}`;
 }
 
-function choice(frame: Frame, node: Ast): string {
+function switchStatement(frame: Frame, node: Ast): string {
   const value = attempt(frame, () => {
     const given = valueOf(frame, node.condition);
     if (given.type === "bool")
@@ -268,7 +270,7 @@ function choice(frame: Frame, node: Ast): string {
   if (value !== undefined && isEnumeration(frame, value.type) && !value.type.endsWith("?")) {
     const { members } = frame.words.shapes[`typeof ${value.type}`]!;
     if (Object.values(members).every(({ get }) => labels.includes(`case ${get}`)))
-      complete.add(node);
+      exhaustiveSwitches.add(node);
   }
   return `switch (${value && wordOf(value)}) {${cases.join("")}}`;
 }

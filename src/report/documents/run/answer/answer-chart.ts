@@ -34,54 +34,54 @@ export function answerChart(
 ): ChartWithTable | undefined {
   const runs = all.filter((run) => run.trials.length > 0 && answerNames(run).length > 0);
   if (runs.length === 0) return undefined;
-  const own = ownCurve(runs, curves);
+  const own = customMeasureChart(runs, curves);
   if (own !== undefined && runs.every(({ goals }) => goals.length === 0)) return own;
   const usual = usualChart(runs, best);
   const [goal] = runs.flatMap(({ goals }) => goals);
-  // A goal is the question, so the chart must have its measure on an axis.
+  // If the user set a goal, the chart must show the goal's measure on an axis.
   const showsGoal = goal === undefined || (usual && goalLines(usual.model, runs).length > 0);
   const chart = showsGoal === true ? usual : (rowsChart(runs, goal?.measure) ?? usual);
   return chart && marked(chart, runs, best);
 }
 
-/** For a few runs with a question of their own: its curve, if that has a line for each run. */
-function ownCurve(
+/** The curve of the model's own headline measure, if there are few runs and it has a line for each. */
+function customMeasureChart(
   runs: readonly Run[],
   curves: ReadonlyMap<string, readonly CourseChart[]>,
 ): ChartWithTable | undefined {
   const [name = ""] = runs.flatMap((run) => leadingCurve(run, answerNames(run)[0]!) ?? []);
   const [chart] = curves.get(name) ?? [];
-  const isWhole = chart?.model.kind === "lines" && chart.model.series.length === runs.length;
-  return isWhole && runs.length <= CURVES_MAX && isWorthDrawing(chart)
+  const coversAllRuns = chart?.model.kind === "lines" && chart.model.series.length === runs.length;
+  return coversAllRuns && runs.length <= CURVES_MAX && isWorthDrawing(chart)
     ? withNotes(chart)
     : undefined;
 }
 
 function usualChart(runs: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
   // If most runs have no baseline, a chart of the pairs would leave them out.
-  const isCompared = isAgainst(runs) && pairsOf(runs).length > runs.length / 3;
+  const isCompared = hasBaselines(runs) && pairsOf(runs).length > runs.length / 3;
   return (
     (isCompared ? pairsChart(runs) : undefined) ??
     sweptChart(runs) ??
-    alikeChart(runs, best) ??
+    tradeOffChart(runs, best) ??
     curvesChart(runs) ??
     rowsChart(runs)
   );
 }
 
-function isAgainst(runs: readonly Run[]): boolean {
+function hasBaselines(runs: readonly Run[]): boolean {
   return runs.some(({ record }) => record.scenario.against !== undefined);
 }
 
-/** The chart for runs that differ in one number. */
+/** The chart for runs that differ in one numeric setting. */
 function sweptChart(runs: readonly Run[]): ChartWithTable | undefined {
   const rumors = runs.filter((run) => !spreadsNothing(run));
   const sweeps = sweepsOf(rumors);
-  const isAsked = rumors.some(({ record }) => record.scenario.answer?.[0] === "residue");
+  const asksForResidue = rumors.some(({ record }) => record.scenario.answer?.[0] === "residue");
   const growth = (["round", "event"] as const).flatMap((clock) => {
     return growthChart(growthOf(sweeps, clock)) ?? [];
   });
-  return growth[0] ?? (isAsked ? reliabilityChart(sweeps) : undefined);
+  return growth[0] ?? (asksForResidue ? reliabilityChart(sweeps) : undefined);
 }
 
 /** The answer's measure for each run, with its interval, beside the value of its baseline. */
@@ -100,9 +100,11 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const protocols = [0, 1].map((side) => [
     ...new Set(shown.map((pair) => pair[side]!.record.scenario.protocol)),
   ]);
-  const isNamed =
+  const comparesTwoProtocols =
     protocols.every(({ length }) => length === 1) && protocols[0]![0] !== protocols[1]![0];
-  const [before, after] = isNamed ? protocols.map(([id]) => id!) : ["compared with", "this run"];
+  const [before, after] = comparesTwoProtocols
+    ? protocols.map(([id]) => id!)
+    : ["compared with", "this run"];
   const [base, first] = shown[0]!;
   if (shown.length === 1) return curvesOfPair(shown[0]!) ?? rowsChart(shown[0]!);
   const changed = shown.map(([, run]) => run);
@@ -137,7 +139,7 @@ function rowsChart(
   return dotsChart(name, "Means over the trials, with their 95 % intervals.", [{ runs: own }]);
 }
 
-/** @param series the runs of the first one name the rows; the default label is the name of the measure */
+/** @param series the first series provides the row labels; a series' label defaults to the measure's title */
 function dotsChart(
   name: string,
   summary: string,
@@ -202,8 +204,8 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   });
 }
 
-/** A plane invites a comparison of all its points, so they must do the same work. */
-function alikeChart(all: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
+/** A scatter plot of result against cost. It includes only runs with the same workload, which are comparable. */
+function tradeOffChart(all: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
   const [[first] = []] = alternativesOf(all);
   const runs = all.filter(
     (run) => isSameWork(run, first!) && isSameMeasure(run, first!, answerNames(first!)[0]!),

@@ -33,7 +33,7 @@ export function hoursOf(run: Measured): number {
   return (periods * tickMs * periodTicks) / 3_600_000;
 }
 
-/** No event in a short time proves little: by the rule of three, this rate is still possible. */
+/** The 95 % upper bound on the hourly rate of an event that never occurred (the rule of three). */
 export function unseenRate(run: Measured, name: string): number | undefined {
   const isUnseen = textOf(run.record, name).unit === "per hour" && meanOf(run, name) === 0;
   return isUnseen && hoursOf(run) > 0 ? 3 / hoursOf(run) : undefined;
@@ -100,14 +100,14 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   if (was === null || is === null) {
     const [without, other] = is === null ? [run, base] : [base, run];
     if (was === is || !lacks(without, name)) return undefined;
-    // A trial that was stopped earlier than the other one needed proves nothing.
+    // A missing value counts against a run only if it had at least as much time as the other.
     const isFair = (without.limit?.at ?? Infinity) >= (other.limit?.at ?? (was ?? is)!);
     const isSure = isFair && !lacks(other, name) && without.trials.length > 1;
     return !isSure ? "undecided" : without === run ? "worse" : "better";
   }
-  const a = unseenRate(base, name);
-  const b = unseenRate(run, name);
-  if (a !== undefined && b !== undefined) return undefined;
+  const baseBound = unseenRate(base, name);
+  const runBound = unseenRate(run, name);
+  if (baseBound !== undefined && runBound !== undefined) return undefined;
   // The mean of the trials that have a value looks too good.
   if (lacks(base, name) || lacks(run, name)) return "undecided";
   // A lower bound can only prove that its time is the longer one.
@@ -117,15 +117,18 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   if (!isFault(run, name) && [base, run].some((each) => isCutShort(each, name))) return undefined;
   if (was === is)
     return valueOf(run, name)!.stddev || valueOf(base, name)!.stddev ? "undecided" : "same";
-  const least = valueOf(a === undefined ? base : run, name)!.ci95[0] ?? 0;
-  if (!areApart(base, run, name) || least <= (a ?? b ?? -Infinity)) return "undecided";
+  // If one run saw no events, the other's interval must lie above that run's upper bound.
+  const lowerEnd = valueOf(baseBound === undefined ? base : run, name)!.ci95[0] ?? 0;
+  if (!areApart(base, run, name) || lowerEnd <= (baseBound ?? runBound ?? -Infinity))
+    return "undecided";
   // The shorter time may be shorter only because the slow work never finished.
   const isFlattered = unfinishedText(is < was ? run : base, name) !== undefined;
   if (better === undefined || isFlattered) return "changed";
-  return is > was === (better === "higher") ? "better" : "worse";
+  const hasImproved = better === "higher" ? is > was : is < was;
+  return hasImproved ? "better" : "worse";
 }
 
-/** A few nodes are missed by chance. From this share on they are shown, whatever was asked. */
+/** A few nodes are missed by chance. At this share or above, missed nodes always get a tile. */
 export const RESIDUE_SHOWN = 0.01;
 
 /** The share of nodes that were not reached; 0 where that means nothing for the run. */
@@ -135,7 +138,7 @@ export function residueOf(run: Measured): number {
     : (meanOf(run, "residue") ?? 0);
 }
 
-/** The measures for the tiles: the first one and the faults that happened always have room. */
+/** Chooses the measures for the tiles. The headline measure has priority, then faults that occurred. */
 export function tileNames(runs: readonly Measured[], asked: readonly string[]): string[] {
   const has = (name: string): boolean =>
     runs.some((run) => meanOf(run, name) !== null || lacks(run, name));
@@ -174,7 +177,7 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
   const { of, value, state, trials, trialsMissed } = goal;
   const fact = factOf(run, goal.measure);
   const advice = goal.trialsNeeded === undefined ? undefined : whyUndecided(goal);
-  const isLone = state === "met" && trialsMissed > 0;
+  const isMetDespiteMisses = state === "met" && trialsMissed > 0;
   return {
     ...fact,
     // The interval that left the goal undecided can be wider than that of the summary.
@@ -184,7 +187,7 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
       : { name: `${fact.name}, ${of} of the trials`, value, ci95: undefined, trials: undefined }),
     verdict: state,
     goal: goal.text,
-    note: isLone
+    note: isMetDespiteMisses
       ? `${trialsMissed} of ${trials} trials miss it`
       : (advice ?? unfinishedText(run, goal.measure)),
   };
@@ -193,17 +196,17 @@ function goalFact(run: Measured, goal: GoalRecord): Fact {
 /** The facts of a run, each with the value that it has in `base`. */
 export function comparedFacts(base: Measured, run: Measured, names: readonly string[]): Fact[] {
   const all = tileNames([run, base], names);
-  // That both runs reach every node is not worth a tile beside two others.
-  const isNews = (name: string): boolean =>
+  // Drop the missed-nodes tile if it is 0 for both runs and at least two other tiles remain.
+  const deservesTile = (name: string): boolean =>
     name !== "residue" ||
     name === all[0] ||
     all.length < 3 ||
     [run, base].some((each) => meanOf(each, name) !== 0);
-  return all.filter(isNews).map((name) => {
+  return all.filter(deservesTile).map((name) => {
     const fact = { ...factOf(run, name), of: run.label };
     if (valueOf(base, name) === undefined || !isSameMeasure(base, run, name)) return fact;
     const before = { ...readingOf(base, name), of: base.label };
-    const isAbove = (least: Measured, other: Measured): boolean =>
+    const isProvenLonger = (least: Measured, other: Measured): boolean =>
       isLeast(least, name) &&
       lacks(least, name) &&
       !lacks(other, name) &&
@@ -211,7 +214,11 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
       meanOf(least, name)! > (meanOf(other, name) ?? Infinity) &&
       areApart(least, other, name);
     // A time that is at least this long can still be proven to be the longer one.
-    const bound = isAbove(base, run) ? "better" : isAbove(run, base) ? "worse" : undefined;
+    const bound = isProvenLonger(base, run)
+      ? "better"
+      : isProvenLonger(run, base)
+        ? "worse"
+        : undefined;
     return { ...fact, before, verdict: bound ?? verdictOf(base, run, name) };
   });
 }
