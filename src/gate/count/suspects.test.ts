@@ -41,7 +41,8 @@ const SUSPECT =
     /\s+/,
   );
 const HARMLESS =
-  `LICENSE-MIT README.md dist/a.js.map docs/a.png reports/gate-0123abcd.jsonl src/a.rs
+  `LICENSE-MIT README.md dist/a.js.map dist/compiler.key docs/a.png lowered/key
+  reports/gate-0123abcd.jsonl src/a.rs
   src/b.ts src/config.js`.split(/\s+/);
 
 it("suspects each edited, added or removed file, except documents, pictures and source", async () => {
