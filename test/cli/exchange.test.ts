@@ -339,7 +339,7 @@ describe("comparing", () => {
     expect(refused.stderr).toMatch(/^hearsay: .*different machine classes .*--cross-class.*\n$/);
     const asked = await hearsayHere(["compare", "here.jsonl", "there.jsonl", "--cross-class"], cwd);
     expect(asked.code).toBe(0);
-    expect(asked.stdout).toContain(
+    expect(asked.stdout.replaceAll("\n", " ")).toContain(
       "Different machine classes: a change may come from the machines, not from the code.",
     );
   });

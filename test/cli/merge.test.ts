@@ -58,7 +58,7 @@ describe("merge", () => {
     );
     const unknown = await merged("abcdef0123", "2999-12-31");
     expect(unknown.code).toBe(1);
-    expect(unknown.stdout).toContain("entry of ana not used: other commits");
+    expect(unknown.stdout).toContain("entry by ana not applied: other commits");
     const late = await merged(second, "2020-01-01");
     expect(late).toMatchObject({ code: 2, stdout: "" });
     expect(late.stderr).toMatch(/"hearsay.accept.yaml": .*expired on 2020-01-01.*\n$/);

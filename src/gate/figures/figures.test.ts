@@ -119,8 +119,8 @@ describe("rows of figures", () => {
     expect(verdicts[0]![2]).toBeCloseTo(Math.log(1.2), 12);
     expect(verdicts.at(-1)![2]).toBeCloseTo(0.1 * Math.LN2, 12);
     expect(growthLines(judged.at(-1)!)).toEqual([
-      "time of the base grows as size^1.000 (1.000 to 1.000)",
-      "time of the head grows as size^1.100 (1.100 to 1.100)",
+      "base time grows as size^1.000 (1.000 to 1.000)",
+      "head time grows as size^1.100 (1.100 to 1.100)",
     ]);
   });
 

@@ -24,7 +24,10 @@ it.each([
   [{ start, eventually: { done: true } }, 'eventually["done"] must be a function of the views'],
   [{ start, eventually: { "a\nb": holds } }, "must be one line"],
   [{ start, within: "60" }, 'within must be a time from 1 ms to 1 d, such as "30 s", got "60"'],
-  [{ start, eventually: { a: holds }, eventuallyAlways: { a: holds } }, 'eventuallyAlways has "a"'],
+  [
+    { start, eventually: { a: holds }, eventuallyAlways: { a: holds } },
+    'eventuallyAlways already has "a"',
+  ],
   [{ start, within: 0 }, "within must be a number from 1 to 86400 seconds"],
   [{ start, within: NaN }, "got NaN"],
   [{ start, nodes: 2.5 }, "nodes must be a whole number"],

@@ -148,7 +148,7 @@ describe("a sender", () => {
     const { sender, log } = senderWith([], members);
     const waiting = [...trialsOf(1, "e/256"), ...trialsOf(1, "e/1024")];
     for (let look = 0; look < 2; look++) await sender.checkStalled(waiting);
-    expect(log.filter((line) => line.startsWith("waits")).join("\n")).toBe(reason);
+    expect(log.filter((line) => line.startsWith("waiting")).join("\n")).toBe(reason);
     expect(log.filter((line) => line.startsWith("insert"))).toHaveLength(4);
   });
 });

@@ -161,7 +161,7 @@ describe("the schema of a file", () => {
   });
 
   it.each<[object, string | RegExp]>([
-    [{ name: "a".repeat(65) }, /^name must be 1 to 64 of/],
+    [{ name: "a".repeat(65) }, /^name must be 1 to 64 characters from/],
     [many(0), "scenarios must contain at least one item, got an empty list"],
     [many(1001), "scenarios must contain at most 1000, got a list"],
     [{ nodes: [] }, "nodes must contain at least one item, got an empty list"],

@@ -256,7 +256,7 @@ describe("JUnit", () => {
     expect(text).toMatch(/<testsuites .*tests="5" failures="1" errors="0" skipped="1"/);
     expect(text).toMatch(/<failure message="\+[45]\.\d+.% time, 95 % interval .*, floor ±2.%"\/>/);
     expect(text).toContain('<testsuite name="a/slow" tests="1"');
-    expect(text).toMatch(/<skipped message="inconclusive: budget: finds [\d.]+.%"\/>/);
+    expect(text).toMatch(/<skipped message="inconclusive: budget: can detect [\d.]+.%"\/>/);
     expect(junit([failed])).toContain('<error message="failed: its process ended"/>');
     expect(junit([changed])).toContain('<skipped message="behaviour changed: 41 → 43 messages"/>');
   });
@@ -270,7 +270,7 @@ describe("JUnit", () => {
     const cut = { header, rows: record.rows.filter(({ id }) => id !== "a/slow/ts") };
     expect(junit([cut])).toContain('<error message="interrupted');
     const missing = { ...record, rows: cut.rows };
-    expect(junit([missing])).toContain('<error message="rows are missing');
+    expect(junit([missing])).toContain('<error message="benchmarks are missing');
     const rows = [...record.rows, open.rows.at(-1)!];
     const strict = junit([{ header: open.header, rows }], { accepted, strict: true });
     expect(strict).toContain('<failure message="a benchmark was inconclusive');
