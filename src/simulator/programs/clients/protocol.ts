@@ -90,7 +90,7 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
           says: "# node and client messages per operation",
         },
       ),
-      bytesPerOperation: measure("bytes", "traffic between nodes per operation", "lower", {
+      bytesPerOperation: measure("bytes", "sent between nodes per operation", "lower", {
         label: "bytes per operation",
         says: "# per operation",
       }),
