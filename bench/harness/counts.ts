@@ -95,7 +95,7 @@ function repository(folder: string, files: Readonly<Record<string, string>>): vo
 interface Gated {
   readonly code: number | null;
   readonly rows: readonly TimingRow[];
-  /** Without the builds. */
+  /** Wall time, including the builds. */
   readonly seconds: number;
 }
 
@@ -114,11 +114,10 @@ function gate(folder: string, ...flags: string[]): Gated {
     .split("\n")
     .slice(1)
     .map((line) => JSON.parse(line) as TimingRow);
-  const built = Number(/built in (\d+) s/.exec(ran.stderr)?.[1] ?? 0);
   return {
     code: ran.status,
     rows: rows.filter(({ scope, kind }) => scope !== "canary" && ["wall", "count"].includes(kind)),
-    seconds: (performance.now() - start) / 1000 - built,
+    seconds: (performance.now() - start) / 1000,
   };
 }
 
