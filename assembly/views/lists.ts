@@ -1,7 +1,6 @@
 /**
- * Lists of u32 that grow without limit, for views whose length no parameter bounds. A list is two
- * words, its length and its last chunk; a chunk is 16 words, the chunk before it and 15 values.
- * Chunks that become empty are used again.
+ * Growable u32 lists, for views of unbounded size. A list is two words: its length and its last chunk. A chunk is
+ * 16 words: a link to the previous chunk, and 15 values. Empty chunks are reused.
  */
 import { div32, getU32, setU32 } from "../memory";
 import {

@@ -1,6 +1,6 @@
 /**
- * Random numbers of events that need an unknown number of them (joins, walks): an event is keyed by what it
- * is, the round and the node, and counts its own random numbers.
+ * Random streams for events such as joins and walks, which need an unknown number of values. Each stream is keyed
+ * by event type, round and node, and has its own counter.
  */
 import { getU32, setU32 } from "../memory";
 import { drawBelow, threefry, threefrySecond } from "../kernels/random";
@@ -21,7 +21,7 @@ export function nextRandom(c: u32, bound: u32): u32 {
   return drawBelow(getU32(c, EVENT), IN_EVENT, count, getU32(c, EVENT_SECOND), bound);
 }
 
-/** A live node below `newcomer`, uniform over them; there must be one. */
+/** Picks a live node below `newcomer` uniformly at random. At least one must exist. */
 export function pickContact(c: u32, newcomer: u32): u32 {
   let attempt: u32 = 0;
   while (true) {

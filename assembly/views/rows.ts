@@ -36,7 +36,7 @@ export function isAlive(c: u32, node: u32): u32 {
   return getBit(getU32(c, ALIVE_AT), node);
 }
 
-/** true when `node` gets an answer from `peer`: that one lives, and no cut lies between them. */
+/** true if `peer` is alive and no partition separates it from `node`. */
 export function answers(c: u32, node: u32, peer: u32): bool {
   if (isAlive(c, peer) == 0) return false;
   const first = getU32(c, CUT_FIRST);
@@ -82,12 +82,12 @@ export function openBatch(c: u32, first: u32, end: u32): u32 {
   return count;
 }
 
-/** Reads the rows of u32[count] nodes ahead. So they wait for memory together, not one after the other in their turns. */
+/** Prefetches the rows of `count` nodes, so that the cache misses overlap. */
 export function fetchRows(c: u32, nodes: u32, count: u32): void {
   keep(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, 4, count));
 }
 
-/** The same for the first `bytes` bytes of each row, and for who of the nodes lives. */
+/** Prefetches the first `bytes` bytes of each node's row, and its alive bit. */
 export function fetchFronts(c: u32, nodes: u32, count: u32, bytes: u32): void {
   const rows = getU32(c, ROWS_AT);
   const rowBytes = getU32(c, ROW_BYTES);

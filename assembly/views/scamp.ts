@@ -20,12 +20,12 @@ const FORWARDS_MAX: u32 = 4096;
 /** Copies that walk at the same time. */
 const WALKERS_MAX: u32 = 512;
 
-/** Whom a node knows: its view. */
+/** The nodes that `node` knows: its view. */
 export function scampView(c: u32, node: u32): u32 {
   return getU32(c, ROWS_AT) + mul32(node, LIST_BYTES << 1);
 }
 
-/** Who knows a node. */
+/** The nodes whose views contain `node`. */
 function knownBy(c: u32, node: u32): u32 {
   return scampView(c, node) + LIST_BYTES;
 }
@@ -73,7 +73,7 @@ function subscribe(c: u32, newcomer: u32, contact: u32, more: u32): void {
   walk(c, walkers, count, newcomer);
 }
 
-/** All copies of a subscription take a step each, again and again, until each has been kept. */
+/** Advances all copies of a subscription in lockstep, until each has been kept. */
 function walk(c: u32, walkers: u32, walking: u32, newcomer: u32): void {
   let count = walking;
   for (let hop: u32 = 0; hop < FORWARDS_MAX && count > 0; hop++) {
@@ -88,7 +88,7 @@ function walk(c: u32, walkers: u32, walking: u32, newcomer: u32): void {
   }
 }
 
-/** Reads of every walker's list, in a loop of loads alone: they wait for memory together. */
+/** Prefetches every walker's list, so that the cache misses overlap. */
 function fetchLists(c: u32, walkers: u32, count: u32): void {
   let sum: u32 = 0;
   for (let k: u32 = 0; k < count; k++) {
@@ -155,11 +155,10 @@ export function scampLeave(c: u32, node: u32): u32 {
 }
 
 /**
- * Leases of the nodes at positions first .. end - 1 of this round's order: subscriptions that end
- * are forgotten by all, and a live node whose own expired, or whom no live node knows, subscribes
- * again through one it knows. The `copies` beyond those to the contact's view are left out here: at
- * every renewal they would add links, and views would grow for ever.
- * @returns the position at which chunks were wanting; `end` when all acted
+ * Processes the leases of the nodes at positions first .. end - 1 of this round's order. Expired subscriptions are
+ * removed from all views. A live node resubscribes through a known peer if its lease expired or no live node knows
+ * it. Renewals omit the extra `copies`, which would make views grow without bound.
+ * @returns the position at which the chunks ran out, or `end` if all nodes acted
  */
 export function scampRound(c: u32, first: u32, end: u32): u32 {
   const lease = getU32(c, P1);

@@ -1,4 +1,4 @@
-/** The contacts of rumor/contacts.ts, and their drafts. */
+/** Memory layout for rumor/contacts.ts. A contact is a compact call or reply, and a draft is a contact not yet sent. */
 // @values
 export const CONTACT_BYTES: u32 = 8;
 /** Drafts in a block. */
@@ -8,7 +8,7 @@ export const SORTED_LISTS: u32 = 8192;
 
 // @offsets contact u32[CONTACT_BYTES / 4]
 export const CONTACT_TO: u32 = 0;
-/** The sender, with as many bits as the last node needs; the place of the tick in its stretch; two bits of kind. */
+/** Packs the sender's id (in as few bits as possible), the tick's offset in its stretch, and a two-bit kind. */
 export const CONTACT_INFO: u32 = 1;
 
 // @bits contact

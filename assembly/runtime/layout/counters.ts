@@ -12,9 +12,9 @@ export const REQUESTS_LOST: u32 = 5;
 export const REQUESTS_ARRIVED: u32 = 6;
 /** Tick + 1 at which a node was last informed; combined by maximum, all others by sum. */
 export const LAST_TICK: u32 = 7;
-/** Messages that arrived where none is new or redundant: shares of a sum, answers. */
+/** Arrivals that count as neither new nor redundant, such as shares of a sum, and replies. */
 export const ARRIVED: u32 = 8;
-/** Nodes that acted while they spread the rumor: none for a while, and a rumor that dies is dead. */
+/** Nodes that acted while spreading the rumor. If this stays 0 for a while, the rumor has died out. */
 export const ACTIVE: u32 = 9;
 /** Bytes sent beyond the fixed sizes of messages. */
 export const BYTES: u32 = 10;
@@ -23,10 +23,10 @@ export const CROSS_DC: u32 = 11;
 export const CROSS_RACK: u32 = 12;
 /** Second copies of messages with the rumor, which the network created. */
 export const DUPLICATED: u32 = 13;
-/** As a step ends: nodes that are up, and of these the informed. */
+/** Live nodes, and informed live nodes, at the end of a step. */
 export const LIVE: u32 = 14;
 export const LIVE_INFORMED: u32 = 15;
-/** With zones: bytes that the network took from senders, lost ones not among them. */
+/** With zones: bytes that the network carried, excluding lost messages. */
 export const CARRIED: u32 = 16;
 /** With links, as a step ends: WAITING_BYTES of a worker. */
 export const WAITING: u32 = 17;

@@ -1,4 +1,4 @@
-/** The tables of partitions, rates, connections and places. */
+/** Memory layout of partitions, link rates, connections and geographic positions. */
 // @values
 export const CUT_WORDS: u32 = 6;
 export const PLANNED_CUT_WORDS: u32 = 8;
@@ -17,7 +17,7 @@ export const FIRST_ID: u32 = 0;
 export const END_ID: u32 = 1;
 export const ROLE_BIT: u32 = 2;
 export const CUT_PASSES: u32 = 3;
-/** Of a partial partition: the only ids from which it cuts its nodes off. Else both are 0. */
+/** For a partial partition: the id range from which its nodes are cut off. Otherwise both words are 0. */
 export const OTHERS_FIRST_ID: u32 = 4;
 export const OTHERS_END_ID: u32 = 5;
 // @offsets cut u32[CUT_WORDS..PLANNED_CUT_WORDS]
@@ -85,7 +85,7 @@ export const WAITING_SIZE: u32 = 3;
 export const ROUND_TRIP_EXCESS: u32 = 4;
 /** Bytes of the window that losses in large messages have left; 0 before the first. See congestion.ts. */
 export const SHRUNK_WINDOW: u32 = 5;
-/** The tick at which a message goes on that a cut interrupts; or NEVER_COMPLETE and the tick of the break. See interruptions.ts. */
+/** The tick at which a message interrupted by a cut resumes, or NEVER_COMPLETE and the tick of the break. See interruptions.ts. */
 export const INTERRUPTED_UNTIL: u32 = 6;
 /** The tick at which the connection breaks; 0 when its stall ends with an acknowledgement. */
 export const BREAKS_AT: u32 = 7;

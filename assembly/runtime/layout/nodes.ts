@@ -1,4 +1,4 @@
-/** Small records that belong to nodes, to their links and to their turns. */
+/** Memory layout of small per-node records: links, load counters, phases and turns. */
 // @values
 export const LOAD_BYTES: u32 = 12;
 export const TURN_WORDS: u32 = 3;

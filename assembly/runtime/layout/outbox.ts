@@ -5,10 +5,10 @@ export const BATCH: u32 = 252;
 export const OUTBOX_ENTRIES: u32 = 320;
 export const FRESH_BITS: u32 = 16384;
 export const LISTED_ACTORS: u32 = 128;
-/** Most deferred items, and most bytes of one behind its header. */
+/** Maximum number of deferred items, and maximum size of each without its header. */
 export const DEFERRED_MAX: u32 = 256;
 export const DEFERRED_BYTES: u32 = 32;
-/** Here begin the words of each entry, in rows of a message's size. */
+/** Start of the entries' own words, in one message-sized row per entry. */
 export const POST_WORDS: u32 = 54592;
 
 // @offsets outbox u8[POST_WORDS]

@@ -1,4 +1,4 @@
-/** Counts of a round on the bit path: indices of the doubles to which a worker adds. */
+/** Per-round counters of the bit path, which simulates a rumor with one bit per node. Each constant indexes an f64. */
 // @values
 export const ROUND_COUNTS: u32 = 10;
 
@@ -13,7 +13,7 @@ export const GAINED: u32 = 3;
 export const REQUESTS: u32 = 4;
 export const LIVE: u32 = 5;
 export const LIVE_INFORMED: u32 = 6;
-/** With zones: bytes that the network took, and those that went into another data centre or another rack. */
+/** With zones: total bytes carried, and bytes that crossed into another data centre or rack. */
 export const CARRIED: u32 = 7;
 export const CROSS_DC: u32 = 8;
 export const CROSS_RACK: u32 = 9;

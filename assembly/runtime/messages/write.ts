@@ -1,4 +1,7 @@
-/** Writes one message or timer into the wheel. The callers have emptied the outbox. */
+/**
+ * Writes one message or timer into the timing wheel. Callers must flush the outbox first, to preserve the send
+ * order.
+ */
 import { getU32, setU32 } from "../../memory";
 import {
   FIRST_LINKS_AT, LISTS_AT, MESSAGE_BYTES, NEAR_END, OVERFLOW, SHARD, STRETCH_END, TICK, WAITING_BYTES,
@@ -17,7 +20,7 @@ export function delayBits(ticks: u32): u32 {
   return (ticks < WAIT_MAX ? ticks : WAIT_MAX) << DELAY_SHIFT;
 }
 
-/** The work of `later` in mailbox.ts. */
+/** Implements `later` of mailbox.ts. */
 export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u32): u32 {
   const wait: u32 = ticks == 0 ? 1 : ticks;
   const m = writeMessage(c, node, node, kind | delayBits(wait), wait, payload);

@@ -3,7 +3,7 @@ import { addF64, getU32, leadingZeros, mul32, toU32 } from "../../memory";
 import { HISTOGRAMS_AT, SHARD, SHARDS } from "../layout/context";
 import { GROUP_BINS, GROUP_COUNTS, HISTOGRAM_DOUBLES, VALUES_COUNT, VALUES_SUM, VALUE_BINS } from "../layout/measures";
 
-/** Values below LARGE are sorted in units of 2^-12, which is 12 doublings. */
+/** Values below LARGE are binned in units of 2^-12, which adds 12 powers of two below 1. */
 const LARGE: f64 = 524288.0;
 const FINE_UNITS: f64 = 4096.0;
 const FINE_GROUPS: u32 = 12;

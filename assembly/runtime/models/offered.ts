@@ -1,4 +1,7 @@
-/** Fills the cells of the measures that `measuredAs` offers. Order of the cells: src/protocols/shared/offered.ts. */
+/**
+ * Updates the counters ("cells") behind the standard measures that a model selects with `measuredAs`.
+ * src/protocols/shared/offered.ts defines their order.
+ */
 import { clearBit, getBit, setBit, toF64 } from "../../memory";
 import { countBeliever, countRetraction, countVerdict, trackedNode, trackedIndex } from "./tracked";
 import { addCell, isWithin, lowerCell, raiseCell } from "./values";

@@ -35,8 +35,8 @@ export function chosenAmong(c: u32, count: u32, index: u32): u32 {
 }
 
 /**
- * Start of the places of a node's neighbours; endNeighbourPlace returns their end. On the complete graph all other
- * nodes are neighbours.
+ * Start of the index range of a node's neighbours; endNeighbourPlace returns its end. On the complete graph, all
+ * other nodes are neighbours.
  */
 export function firstNeighbourPlace(c: u32, node: u32): u32 {
   return getU32(c, GRAPH) == 0 ? 0 : getU32(getU32(c, OFFSETS_AT), node);
@@ -58,7 +58,10 @@ export function informedFor(c: u32, node: u32): u32 {
   return isEvent ? div32(time - stamp, getU32(c, PERIOD)) : time - stamp;
 }
 
-/** An exponential variate with the mean 1. It takes both words of Threefry, so that the least of many is still exact. */
+/**
+ * An exponential variate with mean 1. It uses both Threefry words, so that the minimum of many samples is still
+ * precise.
+ */
 export function seededExponential(c: u32, purpose: u32, first: u32, second: u32): f64 {
   const word = threefry(getU32(c, SEED), purpose, first, second);
   return 0.0 - naturalLog((toF64(word) + (toF64(threefrySecond()) + 0.5) / 4294967296.0) / 4294967296.0);
@@ -100,7 +103,7 @@ export function power_f64(base: f64, exponent: u32): f64 {
   }
   return result;
 }
-/** Rounds down. Numbers outside the range of u32 become its nearest end, on both backends. */
+/** Rounds down and clamps to the u32 range, identically on both backends. */
 export function floor_f64(x: f64): u32 {
   if (x >= 4294967295.0) return 0xffffffff;
   return x > 0.0 ? toU32(x) : 0;

@@ -15,7 +15,7 @@ export function hasCuts(c: u32): bool {
   return getU32(c, BLOCK_FIRST) != getU32(c, BLOCK_END) || getU32(c, FURTHER_CUTS) != 0;
 }
 
-/** The calls, or their answers, for which isBlocked of partitions.ts is true. */
+/** Returns a bit mask of the calls, or their answers, that a partition blocks; see isBlocked in partitions.ts. */
 export function blockedCalls(c: u32, node: u32, calls: u32, isAnswer: bool): u32 {
   let blocked = blockedBy(getU32(c, BLOCK_FIRST), getU32(c, BLOCK_END), getU32(c, BLOCK_PASSES), node, calls, isAnswer);
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {

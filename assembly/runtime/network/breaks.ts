@@ -79,7 +79,10 @@ export function hasSurvived(c: u32, m: u32): bool {
   return !wasDown(c, messageFrom(m), sent) && !wasDown(c, messageTo(m), sent);
 }
 
-/** Ticks until the sender of a message that is lost at its receiver learns of it; 0 when it does not ask, or for a datagram. */
+/**
+ * Ticks until the sender learns that a message was lost at its receiver. Returns 0 for datagrams, or if breaks are
+ * not reported.
+ */
 export function ticksUntilBreak(c: u32, m: u32): u32 {
   const kind = getU32(c, BREAK_KIND);
   if (kind == 0 || (getU32(getU32(c, KIND_FLAGS_AT), messageKind(m)) & OVER_TCP) == 0) return 0;

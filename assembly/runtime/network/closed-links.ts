@@ -1,4 +1,7 @@
-/** The messages by which the ends of a link learn that it closed or opened, and requests that return without an answer. */
+/**
+ * Handles the control messages that open and close links between peers, and returns unanswered requests to their
+ * senders.
+ */
 import { getU32, setU32 } from "../../memory";
 import { END, FIRST, MESSAGE_BYTES, OUTBOX_COUNT, RETURN_TICKS, STRETCH_TICKS } from "../layout/context";
 import { DELAY_SHIFT, HEADER_WORDS } from "../layout/message";

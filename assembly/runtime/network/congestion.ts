@@ -1,11 +1,14 @@
-/** A loss in a large message shrinks the window of its connection, so the next large messages take longer too. */
+/**
+ * Congestion control: a loss within a large message shrinks the connection's window, which also slows later large
+ * messages.
+ */
 import { getU32, setU32, toF64, toU32 } from "../../memory";
 import { LARGEST_UNDER_LOSS, LOSS_WINDOW } from "../layout/context";
 import { SHRUNK_WINDOW } from "../layout/network";
 import { SEGMENT_BYTES } from "./connections";
 import { stallOf } from "./stalls";
 
-/** The share of a window that is left after a loss (CUBIC, RFC 9438, 4.6), and the least window. */
+/** The share of the window that remains after a loss (CUBIC, RFC 9438, 4.6), and the minimum window. */
 const KEPT_SHARE: f64 = 0.7;
 const WINDOW_LEAST: f64 = 2920.0;
 const WINDOW_MAX: f64 = 1073741824.0;

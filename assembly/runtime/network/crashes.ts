@@ -1,6 +1,7 @@
 /**
- * A crash ends the transfers of its node. A message over a connection is lost when its sender goes down before the last byte
- * has left, or its receiver while the bytes arrive. Call these functions only while LAST_SENT_AT is set.
+ * Aborts transfers when a node crashes. A message over a connection is lost if its sender goes down before the
+ * last byte has left, or if its receiver goes down while the bytes arrive. Call these functions only while
+ * LAST_SENT_AT is set.
  */
 import { getF64, getU32, setF64, setU32, toF64 } from "../../memory";
 import { LAST_SENT_AT, TICK, UPLINK_AT } from "../layout/context";
@@ -21,7 +22,7 @@ export function isStopped(c: u32, from: u32, to: u32, tail: u32): bool {
   return wasDownWithin(c, from, sent, due - latency) || wasDownWithin(c, to, sent + latency, due);
 }
 
-/** A node is about to send. When it has restarted since its last message, it waits for nothing that it sent before. */
+/** Called before a node sends. After a restart, new messages must not wait for those sent before the crash. */
 export function noteSender(c: u32, node: u32): void {
   const now = getU32(c, TICK);
   const last = getU32(getU32(c, LAST_SENT_AT), node);

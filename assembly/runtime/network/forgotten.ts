@@ -9,7 +9,7 @@ import { FORGOTTEN_CELLS, FORGOTTEN_UNTIL } from "../layout/network";
 import { clearShort } from "../numbers/short-copies";
 import { mixed } from "../numbers/short-random";
 
-/** A full table closes the connection to `peer`, whose last message arrives at `last`. */
+/** Records that a full table evicted the connection to `peer`, whose last message arrives at `last`. */
 export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
   setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
   const row = rowOf(c, node);

@@ -1,6 +1,7 @@
 /**
- * A cut that begins while a message is still leaving. The rest of the message follows when a resent segment is acknowledged,
- * or is lost when the connection breaks first. Its first bytes keep their time, so the cut changes nothing before it begins.
+ * Handles a partition ("cut") that begins while a message is still being sent. The rest of the message follows
+ * once a retransmission is acknowledged, or is lost if the connection breaks first. The first bytes keep their
+ * arrival time, so a cut never affects earlier ticks.
  */
 import { getU32, setU32 } from "../../memory";
 import { BREAK_TICKS, DOWNLINK_AT, TICK } from "../layout/context";

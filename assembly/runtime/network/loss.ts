@@ -1,6 +1,7 @@
 /**
- * Losses that are decided before a message is sent: those of calls and answers by the caller's slot, as on the bit path,
- * and those that steps ask for. carry.ts decides the loss of all other datagrams.
+ * Decides losses before a message is sent. Calls and their answers are keyed by the caller's peer slot, to match
+ * the bit path (bit-calls.ts). Steps can also ask whether a message will be lost. carry.ts decides the loss of all
+ * other datagrams.
  */
 import { getU32, mul32, setU32 } from "../../memory";
 import { BLOCK_WORDS, rawBlock, threefry } from "../../kernels/random";
@@ -13,7 +14,7 @@ import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../peers/peer-words";
 import { openBlock } from "../peers/peers";
 import { sawLost, sawPushLost } from "../witness";
 
-/** Purpose of losses of single messages on an event clock. */
+/** Random stream for the loss of individual messages on an event clock. */
 const LOSS_OF_MESSAGE: u32 = 0x32000000;
 
 /** 1 when the push in `slot` of `node` is lost in this round or tick. */

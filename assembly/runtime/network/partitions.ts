@@ -1,4 +1,7 @@
-/** Partitions: which messages they drop, and which nodes they cut off. There is none while their words in the context are 0. */
+/**
+ * Decides which messages a partition ("cut") drops, and which nodes it isolates. No partition is active while the
+ * context's partition words are 0.
+ */
 import { getU32, mul32 } from "../../memory";
 import {
   ALL_CUTS, ALL_CUTS_AT, BLOCK_END, BLOCK_FIRST, BLOCK_PASSES, CUT_END, CUT_FIRST, FURTHER_CUTS, FURTHER_CUT_WORDS,
@@ -67,7 +70,7 @@ export function isCutOff(c: u32, node: u32): bool {
   return false;
 }
 
-/** true while a partition of ids lasts for which isCut is true somewhere. */
+/** true while an id-based partition is active that makes isCut true for some pair of nodes. */
 export function hasCutIds(c: u32): bool {
   if (getU32(c, CUT_FIRST) != getU32(c, CUT_END)) return true;
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) if (isPartial(furtherCut(c, index))) return true;

@@ -25,7 +25,7 @@ export const ACKED: u32 = 2;
 /** A random word with which no segment is lost. */
 export const NOT_LOST: u32 = 0xffffffff;
 
-/** Segments of the window of a connection that has had no loss (RFC 6928), and the fewest after losses. */
+/** Window in segments before any loss (RFC 6928), and the minimum window after losses. */
 const WINDOW_FIRST: u32 = 10;
 const WINDOW_LEAST: u32 = 2;
 /** The longest timeout (TCP_RTO_MAX of Linux). */

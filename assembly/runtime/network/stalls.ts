@@ -26,7 +26,7 @@ const SEGMENTS_AFTER_TIMEOUT: f64 = 2.0;
 /** Both ends of an empty stall. It is not 0, so it marks a connection that has recovered a segment. */
 const EMPTY_STALL: u32 = 1;
 
-/** The last words of a connection, when loss or cuts act on connections. */
+/** Address of a connection's stall record. It exists only when loss or cuts affect connections. */
 export function stallOf(c: u32, connection: u32): u32 {
   return connection + getU32(c, CONNECTION_BYTES) - (STALL_WORDS << 2);
 }
@@ -165,8 +165,8 @@ function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip
 }
 
 /**
- * The message is lost, and so are all behind it. The sender learns of that when the connection breaks. After that, a new
- * connection fails within a timeout.
+ * Drops the message and all messages queued behind it. The sender finds out when the connection breaks. After
+ * that, a new connection fails within one timeout.
  */
 function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
   const now = getU32(c, TICK);

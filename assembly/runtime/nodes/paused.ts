@@ -1,7 +1,7 @@
 /**
- * Messages and timers that wait for paused nodes, or on a round clock for the end of a cut.
- * Each shard has one list of them, in the order of their arrival. When a
- * pause ends, the shard reads this list before its inbox. So no message that arrives in that tick passes one that waited.
+ * Parks messages and timers for paused nodes, and on a round clock also messages that wait for a cut to end. Each
+ * shard keeps one list in arrival order. When a pause ends, the shard reads this list before its inbox, so new
+ * messages cannot overtake parked ones.
  */
 import { getU32, setU32 } from "../../memory";
 import {

@@ -1,7 +1,7 @@
 /**
- * Nodes that are programs of a user: their messages and timers within the engine. The host runs the programs and
- * stores the bytes of their messages; see src/simulator/programs. A message identifies its bytes by a handle. The
- * handle stays the same when the message returns to its sender undelivered.
+ * Messages and timers for nodes that are user programs. The host runs the programs and stores the message
+ * contents; see src/simulator/programs. A message refers to its contents by a handle, which stays the same if the
+ * message returns undelivered.
  */
 import { addF64, getF64, getU32, setU32, toF64 } from "../../memory";
 import { BANDWIDTH_AT, BYTES_LEFT, DC_SIZE, DOWNLINK_AT, SLOW_NOW, UPLINK_AT } from "../layout/context";

@@ -1,4 +1,4 @@
-/** How long a random timer (timers.ts) waits: for one node, and for the timers of a batch. */
+/** Samples the waiting times of random timers (timers.ts), for one node or for a whole batch. */
 import { clear, div32, getU32, loadU32, mul32, storeU32, toF64, toU32 } from "../../memory";
 import { roundExponentials } from "../../kernels/batch";
 import { drawBelow, threefry, threefryOfNodes } from "../../kernels/random";

@@ -1,4 +1,4 @@
-/** Sets of small numbers, a bit for each: the type `bits[n]` of readable steps. A set is the address of its words. */
+/** Bit sets, which implement the `bits[n]` type of readable steps. A set is passed as the address of its words. */
 import { getU32, lowestBit, popcount, setU32 } from "../../memory";
 
 export function bitsCount(set: u32, words: u32): u32 {

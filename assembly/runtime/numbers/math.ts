@@ -59,7 +59,7 @@ export function exponential(x: f64): f64 {
   return sum;
 }
 
-/** Share of a standard normal variable below x, error below 1e-7 (Abramowitz and Stegun 26.2.17). */
+/** The standard normal CDF at x, with an error below 1e-7 (Abramowitz and Stegun 26.2.17). */
 export function normalBelow(x: f64): f64 {
   const size: f64 = x < 0 ? 0.0 - x : x;
   const t = 1.0 / (1.0 + 0.2316419 * size);

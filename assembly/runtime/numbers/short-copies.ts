@@ -1,4 +1,4 @@
-/** `copy` and `clear` are calls that cost as much as a loop over 16 words. These functions use the loop for fewer words. */
+/** Copies and clears short ranges with a loop. A call to `copy` or `clear` costs as much as looping over 16 words. */
 import { clear, copy, getU32, setU32 } from "../../memory";
 
 const SHORT_BYTES: u32 = 64;

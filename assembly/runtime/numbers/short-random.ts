@@ -7,7 +7,7 @@ import { rejectBelow } from "../../kernels/random";
 import { FIRST_KEY, POSTED, SECOND_KEY, TICK } from "../layout/context";
 import { POST_NUMBERS } from "../layout/values";
 
-/** Keys of this tick; loops keep them. */
+/** The random keys for this tick. Loops compute them once. */
 export function firstKey(c: u32): u32 {
   return mul32(getU32(c, TICK), 0x9e3779b1) ^ getU32(c, FIRST_KEY);
 }

@@ -13,13 +13,13 @@ import { NODES, SEED, TICK } from "../layout/context";
 import { isUpAnywhere } from "../nodes/lives";
 import { closeLink, endLink, firstCaller, firstLink, mirrorOf, peerOf, setLink } from "./overlay";
 
-/** Kinds of messages between ends, above those of protocols: a link is opened, or there is none. */
+/** Control message kinds, numbered above the protocols' own: "link opened" and "no such link". */
 export const HELLO: u32 = 62;
 export const NO_SUCH_LINK: u32 = 63;
 export const NOWHERE_TO: u32 = 0xffffffff;
 
 const REDIALS: u32 = 0x83000000;
-/** One node in eleven can be dialled in the network of Bitcoin. */
+/** Attempts to find a peer to dial. In Bitcoin's network only one node in eleven accepts connections. */
 const TRIES: u32 = 64;
 
 /** The mirror of a closed end points to itself. */

@@ -1,6 +1,7 @@
 /**
- * A round of a rumor as bit operations, on a graph, with faults or with zones. kernels/rumor.ts has the same round
- * for the complete graph without these. Both choose the peers and losses that messages would have (peers.ts).
+ * Simulates a round of rumor spreading with bit operations, for scenarios with a graph, faults or zones.
+ * kernels/rumor.ts handles the plain complete graph. Both choose the same peers and losses as the message path
+ * (peers.ts).
  */
 import { addF64, getBit, getU32, loadU32, lowestBit, mul32, popcount, setU32, toF64 } from "../../memory";
 import { BLOCK_WORDS, drawBelow, peerBlock, rawBlock } from "../../kernels/random";

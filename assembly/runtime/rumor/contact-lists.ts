@@ -1,6 +1,7 @@
 /**
- * Stores contacts (contacts.ts) in the wheel. Each goes into the list for the first tick of its stretch, so that few
- * lists are written at a time. The receiver then sorts a stretch's contacts by tick, within its own cache.
+ * Stores contacts (the compact messages of contacts.ts) in the timing wheel. All contacts due in one stretch of
+ * ticks go into the list for its first tick, so that few lists are written at a time. The receiver then sorts them
+ * by tick, within its own cache.
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";
@@ -29,11 +30,11 @@ export function dueContacts(c: u32): u32 {
   return getU32(c, SCRATCH_AT) + SORTED_LISTS + (now << 4);
 }
 
-/** Address of the places of this tick and of the next ticks in their stretches. */
+/** Address of a table with the offset of this and each following tick within its stretch. */
 function placesFromNow(c: u32): u32 {
   return getU32(c, STRETCH_PLACES_AT) + (getU32(c, TICK) % getU32(c, STEP_TICKS));
 }
-/** Place of the sender in the second word of a contact. */
+/** Bit position of the sender in a contact's second word. */
 export function senderShift(c: u32): u32 {
   return leadingZeros((getU32(c, NODES) - 1) | 1);
 }
@@ -73,7 +74,10 @@ function mayKeep(c: u32, from: u32): bool {
   const owed = div32(CHUNKS_OWED, getU32(c, WORKERS));
   return loadU32(keptAt(c, worker, from)) <= loadU32(keptAt(c, from, worker)) + owed;
 }
-/** Address of the number of chunks that a worker has kept of another worker. Contacts need no cursors. */
+/**
+ * Address of the count of chunks that `worker` has kept from worker `from`. It reuses the cursors, which contacts
+ * do not need.
+ */
 function keptAt(c: u32, worker: u32, from: u32): u32 {
   const workers = getU32(c, WORKERS);
   const table = getU32(c, CURSORS_AT) - mul32(mul32(getU32(c, WORKER), workers), CURSOR_BYTES);

@@ -25,7 +25,7 @@ import { dueContacts, endOfChunk, post, senderShift } from "./contact-lists";
 
 const INFORMED_FIELD: u32 = 0;
 
-/** Receives all that is due in this shard. */
+/** Receives all contacts that are due in this shard. */
 export function receiveContacts(c: u32): void {
   const list = dueContacts(c);
   const first = getU32(list, LIST_FIRST);
@@ -70,7 +70,7 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
   post(c, answers);
 }
 
-/** The nodes of a list get the rumor. A node may be in it twice. */
+/** Informs the listed nodes. The list may contain duplicates. */
 function inform(c: u32, start: u32, end: u32): void {
   const informed = field(c, INFORMED_FIELD);
   let twice: u32 = 0;

@@ -1,8 +1,8 @@
 /**
- * Messages that the engine itself writes between the posts of a batch: random timers, and messages that wait for a link.
- * They are not counted and cannot be lost, but must enter the wheel behind the posts before them. So they are *items* in
- * a second set of columns, which the same kernels can read. An item is the address of its word in the first column.
- * Its POST_EDGE is the entry of the outbox before which it enters the wheel.
+ * Defers messages that the engine itself creates during a batch: random timers, and messages that wait for a link.
+ * They are neither counted nor lost, but must enter the wheel after the messages posted before them. They are
+ * stored as *items* in a second set of outbox columns, which the same kernels can read. An item is identified by
+ * its address in the first column. Its POST_EDGE holds the outbox entry that it must precede.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
 import { writeColumns, writeHeaders } from "../../kernels/batch";

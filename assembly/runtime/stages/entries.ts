@@ -1,4 +1,7 @@
-/** Entries of the outbox (outbox.ts). An entry is the address of its word in the first column. */
+/**
+ * Reads and writes outbox entries (outbox.ts). The outbox is stored by column, and an entry is identified by its
+ * address in the first column.
+ */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
 import { writeColumns } from "../../kernels/batch";
 import { OUTBOX_AT, OUTBOX_COUNT, OWN_WORDS_END, POST_ROWS_AT, POST_ROW_BYTES } from "../layout/context";

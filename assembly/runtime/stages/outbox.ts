@@ -1,6 +1,6 @@
 /**
- * Messages that steps have posted and that are not yet in the wheel. A batch passes the stages of stages.ts. The result
- * is the same as when each message is sent at once (carry.ts), so the engine may choose either way at any time.
+ * The outbox buffers posted messages, and sends them to the timing wheel in batches (stages.ts). The result is
+ * identical to sending each message immediately (carry.ts), so the engine can switch between the two at any time.
  */
 import { getU32, loadU32, setU32 } from "../../memory";
 import {

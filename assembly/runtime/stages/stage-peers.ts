@@ -1,4 +1,7 @@
-/** The first stage of a batch (stages.ts): messages to any peer get the peers that choosePeers would give. */
+/**
+ * The first batch stage (see stages.ts): chooses the receivers of messages flagged ANY_PEER, with the same results
+ * as choosePeers.
+ */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
 import { hasRepeats, readEdgeRows, readTargets, takeAnyEdges, takeAnyPeers, takeWordsOfBlock } from "../../kernels/batch";
 import { mixWords } from "../../kernels/random";
