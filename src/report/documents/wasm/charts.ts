@@ -236,7 +236,7 @@ export function boundaryFinding(each: Boundary): string {
     always: "WASM is faster at every size",
     never: "TypeScript is faster at every size",
     above: `WASM is faster ${breakEvenText(each)}`,
-    below: `WASM is faster ${breakEvenText(each)} only`,
+    below: `WASM is faster only ${breakEvenText(each)}`,
   }[breakEven.wasmFaster];
   // Lines may cross where no measured size separates the variants.
   const isOpen =
