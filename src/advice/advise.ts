@@ -32,9 +32,9 @@ export type Findings = Omit<
 >;
 
 export interface AdviseOptions {
-  /** false: only check the goals, and search for no change. */
+  /** If false, only check the goals and do not search for a change. */
   readonly searches: boolean;
-  /** false: skip the results for larger clusters. */
+  /** If false, skip the results for larger clusters. */
   readonly grows?: boolean;
   readonly budgetMs: number;
   readonly signal: AbortSignal;
@@ -47,7 +47,7 @@ const SEED_STRIDE = 100_000;
 const SEEDS = 2 ** 32 - SEED_STRIDE;
 const STEPS = ["crashes, pauses and loss", "larger clusters", "search for a change", "trade-off"];
 
-/** Makes the studies of a question. Those of the same cluster and seed share their trials. */
+/** Creates and caches the studies for a question. Studies with the same size, values and seed share their trials. */
 class Studies {
   readonly #pool: TrialPool;
   readonly #question: Question;
@@ -81,7 +81,7 @@ class Studies {
   }
 }
 
-/** @throws InputError for a size or a goal that does not fit; Interrupted when the signal aborts before the answers */
+/** @throws InputError for an unsupported size or goal; Interrupted if aborted before the first results */
 export async function advise(asked: Question, options: AdviseOptions): Promise<Findings> {
   const { configuration, seed, stalls } = asked;
   const { signal, onProgress } = options;
@@ -98,7 +98,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
   try {
     pool.signal = signal;
     const base = studies.of(valuesOf(configuration), "answer");
-    // A wrong goal is refused before the other trials start.
+    // Reject invalid goals before any trial starts.
     await base.goals(0);
     const answers = await base.answers();
     step++;
@@ -151,7 +151,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
   }
 }
 
-/** The findings after a search, and the study of the advised values. */
+/** Searches for a change. Returns the updated findings, and the study of the recommended values if there are any. */
 async function searched(
   findings: Findings,
   question: Question,
@@ -182,7 +182,7 @@ async function searched(
     return [{ ...found, outcome: outcome === "missed" ? "impossible" : outcome }];
   if (best === "unconfirmed") return [{ ...found, outcome: "undecided", undecidedBy: "seeds" }];
   const change = { ...(await changeOf(question.configuration, best.study)), margin: best.margin };
-  // In a very large cluster, too few trials may fit to decide a pause.
+  // In a very large cluster, the budget may allow too few trials to decide a pause goal.
   const isMet = worstState(change.answers.goals) === "met";
   return [{ ...found, outcome: isMet ? "changed" : "undecided", change }, best.study];
 }

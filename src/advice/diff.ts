@@ -96,7 +96,7 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   const tail = at.lineTail;
   const written = entry.key.text;
   const isGiven = by === "--env" || at.file.path === GIVEN;
-  // The name of a variable is shown only if it has the name of the key.
+  // Show a variable's name only if it is derived from the key's name.
   const rest = (head + tail).replaceAll(written, "").replace(variableForm(name), "");
   if (
     !isGiven &&
@@ -120,7 +120,8 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
 }
 
 /**
- * Inserts each missing key in each container: before an entry of its block, or else of its system.
+ * Adds the missing keys to each container, before another entry in the same block or, failing that, any key of the
+ * system.
  */
 function additions(
   configuration: Configuration,
@@ -133,7 +134,7 @@ function additions(
     return [{ ...unplaced("value", [], added), target }];
   }
   const servers = new Servers(configuration.family, configuration.entries);
-  // A key within a branch may have no effect.
+  // Never insert next to a conditional key, whose branch may not be taken.
   const own = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
   const inBlock = own.filter(({ path }) => block !== undefined && path.at(-2) === block);
   const isFirst = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
@@ -156,7 +157,7 @@ function additions(
         Number(isHarmless(entry.key.lineHead + entry.key.text + entry.key.lineTail, configuration))
       : 0;
   const ordered = shared.toSorted((a, b) => fitness(a) - fitness(b));
-  // Each container needs the key, and so does each command of a script and each file of a node.
+  // Insert the key once per container, script command or node file.
   const ownerOf = (entry: Entry): string =>
     servers.commandOf(entry) === undefined ? `member ${entry.member}` : `unit ${entry.unit}`;
   const anchors = [...new Map(ordered.map((entry) => [ownerOf(entry), entry])).values()];

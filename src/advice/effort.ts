@@ -10,19 +10,19 @@ export interface Effort {
   readonly rise: number;
   readonly start: number;
   readonly goal: number;
-  /** Trials in which a zone or a host is lost; 0 when one would take too long. */
+  /** Trials that simulate the loss of a zone or host; 0 if a single trial would take too long. */
   readonly losses: number;
 }
 
 export interface Cost {
   /** The size of the user's cluster. */
   readonly nodes: number;
-  /** Processor time of a trial with a crash or a pause, and with the loss of a zone. */
+  /** The estimated CPU time of a crash or pause trial (`trialMs`) and of a zone loss trial (`lossMs`). */
   readonly trialMs: number;
   readonly lossMs: number;
   /** Whether one crash trial determines the outcome for most pause lengths. */
   readonly isDecidedByCrash: boolean;
-  /** true: a search needs pauses for each value that it tries. */
+  /** Whether the search must run pause trials for each candidate value. */
   readonly searchesPauses: boolean;
 }
 
@@ -36,11 +36,11 @@ const PAUSES_MAX = 300;
 const SMALL_NODES = 100;
 const SMALL_MS = 12_000;
 const LARGE_MS = 50_000;
-/** Above this size, a search for pauses takes half of the time. The curves then get fewer trials. */
+/** Above this size, a search with pause trials uses half of the budget, leaving fewer trials for the risk curves. */
 const CHEAP_NODES = 25;
 const SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
 
-/** @param asked the value of --trials. The other numbers grow and shrink with it */
+/** @param asked the value of --trials, which scales all other trial counts */
 export function effortOf(cost: Cost, purpose: Purpose, asked: number | undefined): Effort {
   const { trialMs, lossMs, isDecidedByCrash } = cost;
   const scale = (asked ?? CRASHES_MAX) / CRASHES_MAX;
@@ -54,7 +54,7 @@ export function effortOf(cost: Cost, purpose: Purpose, asked: number | undefined
     asked ?? within(((purpose === "row" ? 0.08 : 0.3) * ownMs) / trialMs, CRASHES_MIN, most);
   const pauses = (share: number, ms = ownMs): number =>
     within((share * SHARES[purpose] * ms) / trialMs, crashes, PAUSES_MAX);
-  // The start of the curve takes two or three lengths, and its rise six.
+  // Finding the start of the risk curve takes two or three pause lengths; its rising part takes six.
   const start = pauses(isDecidedByCrash ? 0.6 : 0.2);
   return {
     crashes,

@@ -1,4 +1,4 @@
-/** The results at 2, 4 and 10 times the size, and the limits that each size crosses. */
+/** Projects the results to 2, 4 and 10 times the cluster size, and lists the limits exceeded at each size. */
 import type { Growth } from "../records/advice/record.js";
 import { formatDuration } from "../shared/units.js";
 import { holds } from "../simulator/metrics/goal-statistics.js";
@@ -6,7 +6,7 @@ import { profileOf } from "./profiles.js";
 import type { Question, Study } from "./study.js";
 
 const FACTORS = [1, 2, 4, 10];
-/** 10 Mbit/s, a hundredth of a usual link. */
+/** 10 Mbit/s, which is 1 % of a gigabit link. */
 const BYTES_MAX = 1_250_000;
 
 interface Figures extends Omit<Growth, "crosses"> {
@@ -43,7 +43,7 @@ export async function growthOf(
       ...missed.map((text) => `the goal ${text} is missed`),
       ...(isShort ? [`a pause of ${formatDuration(pauseMs)} is not survived`] : []),
     ];
-    // A goal that is missed today is not a limit of growth.
+    // Goals that are already missed at the current size are not caused by growth.
     if (index === 0) for (const text of goals) seen.add(text);
     const crosses = [
       ...goals,

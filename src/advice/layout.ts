@@ -1,4 +1,7 @@
-/** The real hosts of a Redis Cluster, from CLUSTER NODES: what the loss of each one does, and which failovers help. */
+/**
+ * Reads the host layout of a Redis Cluster from CLUSTER NODES. Works out the effect of losing each host, and which
+ * manual failovers would spread the masters more safely.
+ */
 import type { HostRisk } from "../records/advice/record.js";
 import { sum } from "../shared/statistics/sum.js";
 import type { Configuration } from "./read/configuration.js";
@@ -10,10 +13,10 @@ const FIELDS = /^ +([\w.:-]*):(\d+)\S* +(\S+) +(\S+)(?:[ \d]*(disconnected|conne
 const SLOTS = 16_384;
 const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
-/** The shards. Each has its master, then its live replicas. */
+/** One list per shard: the master, followed by its live replicas. */
 export type Layout = readonly (readonly ReturnType<typeof nodesOf>[number][])[];
 
-/** The members. One that is disconnected is down, though the cluster has not flagged it yet. */
+/** Parses the cluster members. A disconnected node counts as down even if it is not yet flagged as failed. */
 export function nodesOf({ entries }: Configuration) {
   const lines = nodeLines(entries).filter(({ name }) => name !== LEFTOVER);
   return lines.map(({ key, name }) => {
@@ -34,7 +37,7 @@ export function nodesOf({ entries }: Configuration) {
   });
 }
 
-/** Undefined unless the lines show all slots of the cluster that the question is about, and the host of each live node. */
+/** Groups the nodes into shards. Returns undefined unless the input shows all slots and every live node's host. */
 export function layoutOf(configuration: Configuration): Layout | undefined {
   const nodes = nodesOf(configuration);
   const { size, facts } = configuration;
@@ -52,7 +55,7 @@ export function layoutOf(configuration: Configuration): Layout | undefined {
   return isWhole && shards.length > 0 && !facts[0]?.flag ? shards : undefined;
 }
 
-/** The loss of each host, the worst first. A failover needs a live replica, and the votes of a majority of the masters. */
+/** The effect of losing each host, worst first. A failover needs a live replica and votes from a majority of masters. */
 export function lossesOf(layout: Layout) {
   const hosts = Map.groupBy(layout.flat(), ({ host }) => host);
   hosts.delete("");
@@ -69,7 +72,7 @@ export function lossesOf(layout: Layout) {
   return losses.sort((a, b) => +b.isFatal - +a.isFatal || b.spare.length - a.spare.length);
 }
 
-/** The layout after failovers that leave fewer than half of the masters on each host, where they can. */
+/** Plans failovers so that, where possible, each host has fewer than half of the masters. Returns the new layout. */
 export function balanced(layout: Layout): Layout {
   const shards = [...layout];
   const most = Math.floor((shards.length - 1) / 2);

@@ -1,4 +1,4 @@
-/** Fits hunks to the files as they are stored: their line ends, byte-order marks and paths. */
+/** Adapts diff hunks to the line endings, byte-order marks and paths of the files on disk. */
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname, isAbsolute, relative, sep } from "node:path";
 import type { Hunk } from "../records/advice/record.js";
@@ -9,7 +9,7 @@ import type { SourceFile } from "./read/text.js";
 
 const BOM = "\ufeff";
 const PUNCTUATION = /^[\s"',\\{}[\]()#-]*$/;
-/** A name with a switch or a short number, and punctuation. */
+/** Matches a line with only a name, a boolean or short number, and punctuation. */
 const SETTING =
   /^[\s"'-]*([A-Za-z][A-Za-z_-]{0,50})["']?(?:\s*[:=]\s*|\s+)["']?(yes|no|true|false|[\d.]{1,7}m?s?)["']?[\s,\\]*$/;
 
@@ -27,7 +27,7 @@ export function isHarmless(line: string, { settings }: Configuration): boolean {
   return isShown || /^[a-z]/.test(value);
 }
 
-/** The lines with their ends. The reader's text has other characters if the file is packed or not UTF-8. */
+/** The lines on disk, with their endings. They differ from the parsed text if the file is compressed or not UTF-8. */
 function storedLines({ path, text }: SourceFile): string[] {
   return (isFile(path) ? readFileSync(path, "utf8") : text).split(/(?<=\n)/);
 }
@@ -70,7 +70,7 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
   });
 }
 
-/** The folder in which a diff applies, unless it is the current one, and the paths of its files from there. */
+/** The folder in which to apply a diff (undefined for the current one), and the file paths relative to that folder. */
 export function patchPathsOf(
   files: readonly SourceFile[],
   hunks: readonly Hunk[],

@@ -1,6 +1,6 @@
 /**
- * The risk of a pause: the share of pauses that cause an alarm, as a curve over their length. A length is safe only
- * when the timers prove it. For all other lengths the trials give bounds.
+ * Estimates the risk curve: the probability that a paused node causes a false alarm, by pause length. A length counts
+ * as safe only if the system's timeouts guarantee it. For other lengths, trials give confidence bounds.
  */
 import type { PauseCurve, PausePoint } from "../records/advice/record.js";
 import { highestChance } from "../shared/statistics/interval.js";
@@ -11,11 +11,11 @@ const DOUBT = 0.05;
 const PRECISION = 0.03;
 /** The number of points between the first alarms and the length at which every pause causes one. */
 const RISE_POINTS = 6;
-/** Where the timers prove little, pauses below this share of the longest one without an alarm count as harmless. */
+/** Pauses shorter than this fraction of the longest alarm-free pause count as harmless, even without a guarantee. */
 const HARMLESS_SHARE = 0.75;
 
 export interface PauseTrials {
-  /** The longest pause that the timers prove to be safe. */
+  /** The longest pause that the timeouts guarantee to be safe. */
   readonly safeMs: number;
   /** Trials per pause length: initially, on the rising part of the curve, and at most while no alarm occurs. */
   readonly counts: { readonly first: number; readonly rise: number; readonly most: number };
@@ -36,7 +36,7 @@ export function pointOf(ms: number, alarms: number, trials: number): PausePoint 
   };
 }
 
-/** Adds trials until some have an alarm, or all have run. */
+/** Runs growing batches of trials at one pause length, until an alarm occurs or the maximum is reached. */
 export async function tried({ counts, alarmsAt }: PauseTrials, ms: number): Promise<PausePoint> {
   for (let trials = counts.first; ; trials = Math.min(counts.most, 3 * trials)) {
     const alarms = await alarmsAt(ms, trials);
@@ -51,8 +51,9 @@ function rounded(ms: number): number {
 }
 
 /**
- * Searches downwards for the longest pause without an alarm. It is the first point, unless it is the safe length.
- * @param alarmMs a length that has caused an alarm
+ * Searches downwards for the longest alarm-free pause. The returned points start with that pause, unless it is
+ * `safeMs`.
+ * @param alarmMs a pause length that is known to cause an alarm
  */
 export async function firstAlarms(trials: PauseTrials, alarmMs: number): Promise<PausePoint[]> {
   const points: PausePoint[] = [];
@@ -70,10 +71,10 @@ export async function firstAlarms(trials: PauseTrials, alarmMs: number): Promise
 }
 
 /**
- * Adds the rise of the curve.
- * @param known the points so far, the shortest first
- * @param lastMs a length at which each crash had a verdict
- * @param untilMs the curve may end at the first point from this length on
+ * Adds points on the rising part of the curve.
+ * @param known the points so far, shortest pause first
+ * @param lastMs the time by which every crash was detected
+ * @param untilMs stop after the first point at or beyond this length
  */
 export async function withRise(
   trials: PauseTrials,
@@ -96,14 +97,14 @@ export async function withRise(
   for (const ms of [...all].sort((a, b) => a - b)) {
     const count = Math.max(trials.counts.rise, known.find((each) => each.ms === ms)?.trials ?? 0);
     const point = pointOf(ms, await trials.alarmsAt(ms, count), count);
-    // Above the first alarms, a few trials without one show nothing.
+    // Drop alarm-free points beyond the first alarms: with so few trials they prove nothing.
     if (point.alarms > 0 || ms <= from) points.push(point);
     if (isFull(point) || (ms >= Math.max(from, untilMs) && points.at(-1) === point)) break;
   }
   return points;
 }
 
-/** The longest pause below the first alarm. */
+/** The longest tested pause before the first point with an alarm, or else `safeMs`. */
 export function clearMs({ safeMs, points }: Pick<PauseCurve, "safeMs" | "points">): number {
   const first = points.findIndex(({ alarms }) => alarms > 0);
   return (first < 0 ? points.at(-1) : points[first - 1])?.ms ?? safeMs;
@@ -123,7 +124,7 @@ export interface Risk {
   readonly high: number;
 }
 
-/** The risk at any length. A longer pause is never safer, so the bounds are those of the points on both sides. */
+/** Interpolates the risk at any length. A longer pause is never safer, so the neighbouring points give the bounds. */
 export function riskAlong(curve: PauseCurve): (ms: number) => Risk {
   const { points } = curve;
   const fromMs = harmlessMs(curve);
@@ -134,7 +135,7 @@ export function riskAlong(curve: PauseCurve): (ms: number) => Risk {
     const shareOf = (point: PausePoint | undefined): number =>
       point ? point.alarms / point.trials : 0;
     const low = before?.low ?? 0;
-    // Beyond the curve a pause is like a crash. Without a curve, no crash had a verdict.
+    // Treat a pause beyond the last point as a crash. An empty curve means that no crash was detected.
     if (after === undefined) return { share: before === undefined ? 0 : 1, low, high: 1 };
     const start = before?.ms ?? fromMs;
     const part = after.ms === start ? 1 : (ms - start) / (after.ms - start);

@@ -1,4 +1,6 @@
-/** For each system: how its crash is simulated, which values are searched, how it grows, and where its limits are. */
+/**
+ * Per-system knowledge for `advise`: how to simulate a crash, which values to search, scaling formulas and size limits.
+ */
 import { refusedState } from "../protocols/shared/swim.js";
 import type { Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
@@ -16,11 +18,11 @@ export interface Cluster {
 export interface Dial {
   /** The key's name without its block. */
   readonly key: string;
-  /** Round values to try. The first detects a crash soonest. */
+  /** Round values to try, ordered from the fastest crash detection to the slowest. */
   readonly values: readonly number[];
   /**
-   * Returns another key that must change with this one, or the value that the system would use.
-   * @param now the values of all keys, by their names without a block
+   * Returns dependent adjustments: another key that must change too, or this key as the system rounds it.
+   * @param now the values of all keys, by short name
    */
   readonly along?: (now: Values) => Values;
 }
@@ -32,33 +34,30 @@ export interface Profile {
   readonly victim: string;
   /** The victim's role, if the printed commands use it instead of the id. */
   readonly role?: string;
-  /** Measures of a crash with their labels; the first is the answer. */
+  /** Labels by measure name for the times after a crash. The first is the headline result. */
   readonly times: Readonly<Record<string, string>>;
-  /** The measure and the label of the time after the loss of a zone, if it is not the first of `times`. */
+  /** The measure and label for recovery from a zone loss. Default: the first of `times`. */
   readonly recovery?: readonly [measure: string, label: string];
-  /** true: zones of the same size can differ, because they have other roles. */
+  /** Set if equally large zones can differ in their mix of node roles. */
   readonly placesRoles?: true;
-  /** The measure for the time of the first verdict. A longer pause causes an alarm. */
+  /** The measure for the time to first detection of a crash. A pause longer than that causes an alarm. */
   readonly verdict: string;
   /** The measure that counts alarms, and its rate for each node (default: the count per hour). */
   readonly alarms: readonly [count: string, rate?: string];
   readonly pauses: PauseRules;
-  /** Processor time of a simulated second, in ms. Measured on one core of an AMD EPYC. */
+  /** CPU time per simulated second, in ms. Measured on one core of an AMD EPYC. */
   readonly costMs: (cluster: Cluster) => number;
-  /** About how long the cluster needs after a crash. */
+  /** Roughly how long the cluster takes to recover from a crash. */
   readonly reactionMs: (cluster: Cluster) => number;
   /** The time until the nodes' timers have drifted apart, and the detectors have enough samples. */
   readonly warmUpMs: (cluster: Cluster) => number;
   /** Try ending crash trials after `reactionMs`, because the model's default length is longer than needed. */
   readonly endsEarly?: true;
-  /** Parameters that no key sets. */
+  /** Model parameters that no configuration key sets. `isCalm` marks a trial without a crash or pause. */
   readonly workload?: (cluster: Cluster, isCalm: boolean) => Values;
   /** Growth is simulated up to this size. */
   readonly simulatedMax: number;
-  /**
-   * Extrapolates a simulated cluster to `nodes`: the ms added to times and pauses, and the factor
-   * of the bytes.
-   */
+  /** Extrapolates a simulated cluster to `nodes`. Returns offsets in ms for times and pauses, and a traffic multiplier. */
   readonly grows: (from: Cluster, nodes: number) => Grown;
   readonly limits: (cluster: Cluster, system: string) => readonly (string | false)[];
   readonly dials: readonly Dial[];
@@ -70,9 +69,12 @@ interface PauseRules {
   readonly safeMs: (cluster: Cluster) => number;
   /** Whether alarms begin soon after `safeMs`. If so, a recommended value should be provably safe. */
   readonly isProofTight: boolean;
-  /** Periods after a pause in which its alarm can still come. */
+  /** How many protocol periods after the end of a pause an alarm can still occur. */
   readonly echo: number;
-  /** Set if a pause causes an alarm only when a crash would have been detected by its end. This is the rule's tolerance. */
+  /**
+   * Set if crash trials predict pause trials: a pause causes an alarm only if it outlasts the crash detection time.
+   * Within this many ms of that time, the pause is simulated instead.
+   */
   readonly blurMs?: number;
   /** Other measures that are 0 unless there was an alarm. */
   readonly signs?: readonly string[];
@@ -121,10 +123,7 @@ const CONSUL_AGENTS = 5000;
 /** The model was compared with real agents only from this interval on. */
 const PROBE_MS_MIN = 500;
 
-/**
- * Bytes per second: a probe and its answer, and both sides of an exchange, whose interval grows
- * beyond 32 nodes.
- */
+/** Bytes per second for probes, their acks and push/pull exchanges, which become less frequent above 32 nodes. */
 function memberlistBytes({ nodes, parameters }: Cluster): number {
   const { probeInterval, pushPullInterval, nameBytes, metaBytes } = parameters;
   const stretch = 1 + Math.max(0, Math.ceil(Math.log2(nodes / 32)));
@@ -163,7 +162,7 @@ const consul: Profile = {
     {
       key: "probe_interval",
       values: roundTimes(PROBE_MS_MIN, 30_000),
-      // Helpers need time to answer before the next probe.
+      // Indirect probes need time to complete before the next probe.
       along: ({ probe_interval: interval, probe_timeout: timeout }) =>
         timeout! >= interval! ? { probe_timeout: Math.round(interval! / 2) } : {},
     },
@@ -188,8 +187,7 @@ const mastersOf = ({ nodes, parameters }: Cluster): number =>
   Math.ceil(nodes / (1 + parameters.replicas!));
 
 /**
- * A message has a header, and an entry for each node that is mentioned. The rate of pings grows
- * with the root of the size.
+ * Relative cluster bus traffic: the message size (header plus gossip entries) times a ping rate that grows with √nodes.
  */
 function busBytes({ nodes, parameters }: Cluster): number {
   return (2256 + 104 * Math.max(3, nodes / parameters.gossipDivisor!)) * Math.sqrt(nodes);
@@ -210,7 +208,7 @@ const redis: Profile = {
     parameters.nodeTimeout! * Math.min(20, Math.max(0.5, 100 / nodes)),
   recovery: ["promotedAll", "all new masters work"],
   placesRoles: true,
-  // PFAIL needs a ping without an answer for the whole timeout. Its age counts in runs of the cron.
+  // PFAIL requires a ping to go unanswered for the whole timeout, which is counted in cron ticks.
   pauses: {
     safeMs: ({ parameters, delayMs }) =>
       CRON_MS * (Math.floor(parameters.nodeTimeout! / CRON_MS) - 1) - 2 * delayMs,
@@ -253,11 +251,11 @@ const redisWithoutReplicas: Profile = {
   times: REDIS_KNOWN,
 };
 
-/** Entries are rare, so that heartbeats, not requests, keep the leader in place. */
+/** Log entries are infrequent, so that heartbeats rather than client requests keep the leader in place. */
 const entryIntervalOf = ({ parameters }: Cluster): number =>
   Math.max(1000, parameters.electionTimeoutMin!);
 
-/** A trial without a fault has an entry each minute, whatever the timeouts. It lasts an hour, or less in a large cluster. */
+/** A fault-free trial appends one log entry per minute. It lasts an hour, or less in a large cluster. */
 const calmWork = ({ nodes }: Cluster): Values => ({
   entryInterval: 60_000,
   entries: 1 + Math.max(2, Math.min(60, Math.floor(420 / nodes))),
@@ -322,7 +320,7 @@ const CONTACT_MS = 100;
 
 const consulRaft: Profile = {
   ...etcd,
-  // The leader steps down when its last answers are older than its lease. Followers wait twice as long.
+  // The leader steps down if it hears no replies within its lease. Followers wait twice as long.
   pauses: {
     ...RAFT_PAUSES,
     safeMs: ({ parameters, delayMs }) => parameters.leaderLease! - CONTACT_MS - 2 * delayMs,
@@ -341,7 +339,7 @@ const cassandra: Profile = {
   nodes: [2, 10_000],
   // Node 0 is a seed, whose heartbeats spread faster.
   victim: "1",
-  // The first interval of a detector counts as 2 s, and fades slowly.
+  // The detector's first heartbeat interval is seeded as 2 s, and that bias fades slowly.
   warmUpMs: () => 120_000,
   // Heartbeats spread by gossip and can be delayed arbitrarily, so no pause is provably safe.
   pauses: { safeMs: () => 0, isProofTight: false, echo: 10 },

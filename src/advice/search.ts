@@ -31,7 +31,7 @@ export interface Advised {
 interface Studies {
   /** Returns the same object for the same values. */
   readonly of: (values: Values) => Study;
-  /** A study with all trials, on seeds that no other study has. */
+  /** Creates a full-size study on unused seeds. */
   readonly fresh: (values: Values) => Study;
 }
 
@@ -45,7 +45,7 @@ export class Search {
   readonly #question: Question;
   readonly #base: Study;
   readonly #studies: Studies;
-  /** The directions in which values failed on new seeds. */
+  /** For each candidate that failed confirmation, the directions in which it still needs to change. */
   readonly #failed = new Map<Study, readonly Direction[]>();
   #margin = 0;
   readonly #dials: readonly Dial[];
@@ -68,7 +68,7 @@ export class Search {
     });
   }
 
-  /** All accepted values of the key that differs in `changed`, or of the first key. The other keys are the user's. */
+  /** The valid candidates for the key that differs in `changed` (default: the first key), with other keys unchanged. */
   ladder(changed: Values = this.#base.values): {
     key: string;
     ladder: Values[];
@@ -87,7 +87,7 @@ export class Search {
     };
   }
 
-  /** "unconfirmed": each value that the search found failed on new seeds. */
+  /** Returns the smallest confirmed change, "unconfirmed" if every candidate failed on fresh seeds, or undefined. */
   async best(): Promise<Advised | "unconfirmed" | undefined> {
     for (const margin of [MARGIN, 0]) {
       this.#margin = margin;
@@ -136,7 +136,7 @@ export class Search {
     return this.#cheapest([...found, ...double]);
   }
 
-  /** Moves the first key step by step in each direction, until the second one can do the rest. */
+  /** Searches two keys: steps the first in each direction until some value of the second meets the goals. */
   #pairs(first: Dial, second: Dial): Promise<Study | undefined>[] {
     const { values } = this.#base;
     return DIRECTIONS.map(async (direction) => {
@@ -149,7 +149,7 @@ export class Search {
         if (moved === undefined) continue;
         const found = await this.#nearest(moved, second);
         if (found !== undefined) return found;
-        // Further steps cannot help when the second key, at its end, no longer makes up for this one.
+        // Stop once even the second key's extreme value cannot compensate for the first.
         const end = this.#with(moved, second, direction === "slower" ? fastest : slowest);
         if (end === undefined || (await this.#lacks(end, opposite(direction)))) return undefined;
       }
@@ -180,7 +180,7 @@ export class Search {
     const ladder = this.#beyond(from, dial, need)
       .map((value) => this.#with(from, dial, value))
       .filter((values) => values !== undefined);
-    // Far values are slow to simulate, so the steps grow from the near end.
+    // Distant values are slow to simulate, so search exponentially from the near end, then bisect.
     let low = -1;
     let high = ladder.length;
     for (let step = 2; high - low > 1; step *= 3) {
@@ -216,7 +216,7 @@ export class Search {
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
     const quick = await own(QUICK_TRIALS);
     if (quick.some(({ state }) => state === "missed")) return true;
-    // No value could meet a goal that needs more trials than fit. The change is then reported as undecided.
+    // Accept a goal that only lacks trials, since no value could do better. It is reported as undecided.
     const isPromising = (goal: GoalRecord): boolean =>
       goal.state === "met" || lacksOnlyTrials(goal);
     return (await own()).some((goal) => !isPromising(goal) || isTight(goal, margin));

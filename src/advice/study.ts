@@ -1,4 +1,7 @@
-/** The answers for one size and one set of values. Each simulation runs when it is first needed. */
+/**
+ * A study simulates crashes, pauses and zone losses for one cluster size and one set of key values. Each simulation
+ * runs when its result is first needed.
+ */
 import type {
   Answers,
   Hosts,
@@ -35,17 +38,17 @@ export interface Question {
   readonly seed: number;
 }
 
-/** Where the nodes lie. Each zone and each host has consecutive ids. */
+/** How the nodes are placed. Node ids are consecutive within each zone and host. */
 export interface Machines {
   readonly zones: number;
-  /** Without it each node has its own host. */
+  /** Default: one host per node. */
   readonly hosts?: number | undefined;
   readonly placement?: "apart" | "together" | undefined;
   /** The real hosts. The fields above describe an assumed layout. */
   readonly layout?: Layout | undefined;
 }
 
-/** Trials without an alarm meet --longest-pause only when they show a risk below this. That takes 59 of them. */
+/** --longest-pause is met only if the risk is shown to be below this, which takes 59 alarm-free trials. */
 const RISK_MAX = 0.05;
 const LOSSES = [0, 0.01, 0.05];
 /** The cost of a zone loss trial relative to a crash trial: it runs longer and spreads more updates. */
@@ -73,7 +76,7 @@ export class Study {
   readonly #warmUpMs: number;
   readonly #once = new Once();
 
-  /** @param values of the system's keys, from which the cluster of `trials` was made */
+  /** @param values the key values from which `trials.cluster` was built */
   constructor(trials: Trials, question: Question, values: Values, purpose: Purpose) {
     const { cluster } = trials;
     const profile = profileOf(question.configuration);
@@ -140,7 +143,7 @@ export class Study {
   }
 
   /**
-   * The goals on a crash.
+   * Evaluates the goals on the crash trials.
    * @param count use only this many trials, for a quick check
    */
   async goals(count = this.effort.crashes): Promise<GoalRecord[]> {
@@ -152,13 +155,13 @@ export class Study {
     return measured(await this.#trials.one({}, 0), "bytesPerNodeSecond") ?? 0;
   }
 
-  /** The longest pause that caused no alarm in the trials. null: no pause did. */
+  /** The longest pause that caused no alarm in the trials, or null if no alarm occurred at all. */
   async longestPause(): Promise<number | null> {
     const points = await this.#start();
     return points === undefined ? null : clearMs({ safeMs: this.safeMs, points });
   }
 
-  /** The trials of one length, until one has an alarm. null: the timers prove that it is safe. */
+  /** Tests one pause length until an alarm occurs. Returns null if the timeouts guarantee that the pause is safe. */
   async pauseOf(ms: number): Promise<PausePoint | null> {
     return ms <= this.safeMs ? null : tried(this.#pauseTrials(this.effort.goal), ms);
   }
@@ -215,7 +218,7 @@ export class Study {
     return [{ ...goal, text, state, value, ci95: [null, null], trials, trialsMissed: alarms }];
   }
 
-  /** The start of the curve; undefined when neither a crash nor the pause that was asked for led to a verdict. */
+  /** The first points of the risk curve, or undefined if neither a crash nor the requested pause was detected. */
   #start(): Promise<PausePoint[] | undefined> {
     return this.#once.of("start", async () => {
       const asked = await this.pauseOf(this.#question.pauseMs ?? 0);
@@ -247,7 +250,7 @@ export class Study {
     };
   }
 
-  /** A pause looks like a crash until it ends. So the trial with a crash often decides it. */
+  /** Whether a pause causes an alarm. Until it ends, a pause looks like a crash, so the crash trial often tells. */
   async #hasAlarm(ms: number, trial: number): Promise<boolean> {
     const { verdict, alarms, pauses } = this.#profile;
     const isDecided = pauses.blurMs !== undefined;
@@ -262,7 +265,7 @@ export class Study {
     return [alarms[0], ...(pauses.signs ?? [])].some((name) => measured(paused, name) !== 0);
   }
 
-  /** The time of a verdict is known to a tenth of a period. */
+  /** The uncertainty of a detection time: by default, a tenth of a protocol period. */
   async #blurMs(): Promise<number> {
     return this.#profile.pauses.blurMs ?? (await this.#periodMs()) / 10;
   }
@@ -280,7 +283,7 @@ export class Study {
     };
   }
 
-  /** The times of the verdicts in the trials with a crash that the curve uses. */
+  /** The detection times in the crash trials that the risk curve uses. */
   async #verdicts(): Promise<number[]> {
     const { setup, trials } = await this.#crashes();
     const isDecided = this.#profile.pauses.blurMs !== undefined;
@@ -345,7 +348,10 @@ export class Study {
     ];
   }
 
-  /** The first zone or host is the largest, and has the leader. In a small cluster another can have more masters. */
+  /**
+   * Simulates losing a zone or host. Normally this is the first, which is the largest and contains the leader. In a
+   * small cluster another may contain more masters, so all are tried.
+   */
   async #loss(unit: Loss["unit"], all: number): Promise<Loss> {
     const { zones = 1, hosts, placement } = this.#question.machines ?? {};
     const { nodes } = this.cluster;

@@ -1,4 +1,4 @@
-/** The trials of one cluster with one set of values: their scenarios, their results, and the commands that repeat them. */
+/** Runs and caches the trials for one cluster configuration, and builds the commands that reproduce them. */
 import { findProtocol } from "../protocols/registry.js";
 import type { TrialRecord } from "../records/run/record.js";
 import { shellWord } from "../shared/shell.js";
@@ -10,7 +10,7 @@ import { profileOf, type Cluster } from "./profiles.js";
 import { defaultsOf, parametersOf, type Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
 
-/** What happens in a trial. Each field is a flag of `run`. Without a fault the trial is a calm one. */
+/** The faults and settings of a trial. Each field corresponds to a `hearsay run` flag. */
 export interface Setup {
   readonly nodes?: number;
   readonly crash?: string | readonly string[];
@@ -36,7 +36,7 @@ export function clusterOf(configuration: Configuration, nodes: number, values: V
   };
 }
 
-/** Runs each piece of work once, by its name. */
+/** Memoises asynchronous work by name. */
 export class Once {
   readonly #results = new Map<string, Promise<unknown>>();
 
@@ -83,8 +83,8 @@ export class Trials {
   }
 
   /**
-   * Only the measures of a trial are kept, and its last time.
-   * @param trial counts from 0
+   * Runs one trial, keeping only its measures and end time.
+   * @param trial the zero-based trial index
    */
   one(setup: Setup, trial: number): Promise<TrialRecord> {
     return this.#once.of(`${trial} ${JSON.stringify(setup)}`, async () =>

@@ -23,11 +23,11 @@ const SEARCHER = /^(?:sed|awk|perl|[ef]?grep)$/;
 const TEST = /^(?:\[\[?|test)$/;
 const DECLARATION = /^(?:export|local|readonly|declare)$/;
 const CONFIG_FLAGS = ["config-file", "config-dir", "include"];
-/** The images of the systems read these paths without a flag. */
+/** Paths that the systems' container images read by default. */
 export const IMAGE_PATH =
   /^\/consul\/config|\/mounted-etc|\/(?:etc\/cassandra|cassandra\/conf)\/?$|\/cassandra(?:\.yaml|-env\.sh)$|\/jvm[\w-]*\.options$|^(?:\/opt)?\/bitnami\/.*\.(?:conf|ya?ml|json|hcl)$/;
 const ADDRESS = /^[^-\s][^\s{},]*:[\w$\ue000]+$/;
-/** Flags of redis-cli and redis-trib. */
+/** The redis-cli and redis-trib flags that take a value. */
 const TAKES_VALUE = /^(?:-[ahpu]|--user|--pass|--(?:cluster-)?replicas)$/;
 const ONLY_PLACEHOLDERS = /^(?:\$?\ue000+|\$+\w+)$/;
 /** Names of variables that hold flags, and not the value of one flag. */
@@ -44,8 +44,8 @@ function programEntry(name: string, word: Text): RawEntry {
 }
 
 /**
- * Reads one command of a script, or the items of `command`, `args` or `environment` of a container.
- * @param staysLocal whether an assignment without a command stays in its script
+ * Reads one script command, or a container's `command`, `args` or `environment` list.
+ * @param staysLocal whether a bare assignment to this variable is local to the script
  */
 export function readCommand(
   words: readonly Text[],
@@ -107,8 +107,9 @@ function readMembers(words: readonly Text[], sink: Sink): void {
 }
 
 /**
- * Reads items of `etcd-arg`. k3s and RKE2 divide each at "=", and drop its dashes (ToConfigFile in pkg/daemons/executor).
- * @param list the name of a list that replaces all others; undefined for one that is appended
+ * Reads `etcd-arg` items. k3s and RKE2 split each at "=" and strip leading dashes (ToConfigFile in
+ * pkg/daemons/executor).
+ * @param list the list's key if it replaces earlier lists; undefined if it is appended to them
  */
 export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sink: Sink): void {
   if (list !== undefined) sink.add({ ...programEntry(EMBEDDED, list), holds: "command" });
@@ -122,7 +123,7 @@ export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sin
   }
 }
 
-/** The first argument of a server of Redis. "-" is stdin. */
+/** Reads the first argument of a Redis server: its configuration file, or "-" for stdin. */
 function readFile(file: Text, sink: Sink): void {
   sink.add(programEntry(FILE, file));
   if (!/^(?:\d?[<>]|\$[@*]|-$)/.test(file.text) && !MANY.test(file.plain)) {
@@ -135,7 +136,7 @@ export function readStart(words: readonly Text[], sink: Sink): void {
   const [first] = words;
   if (first === undefined) return;
   sink.add(programEntry(START, first));
-  // The images of Redis put the server before a first argument that ends in .conf.
+  // Redis images prepend the server command if the first argument ends in .conf.
   const file = /^\S+\.conf(?!\S)/.exec(first.text)?.[0];
   if (file !== undefined) readFile(first.slice(0, file.length), sink);
   if (words.length === 1) sink.embedded(first, "shell");
@@ -190,9 +191,9 @@ export function readMount(text: Text, sink: Sink): void {
 interface Command {
   readonly sink: Sink;
   readonly hasProgram: boolean;
-  /** docker run, whose flags name files and variables. */
+  /** Whether this is `docker run`, whose flags refer to files and variables. */
   readonly isContainer: boolean;
-  /** redis-trib, which created clusters before redis-cli did. */
+  /** Whether this is redis-trib, the predecessor of `redis-cli --cluster`. */
   readonly isTrib: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Finds comments in any syntax, independently of the parsers. Ambiguous text is not treated as a comment, so at worst
- * the guard rejects a line rather than missing a key.
+ * the check in guard.ts rejects a harmless line rather than missing a key.
  */
 import type { SourceFile } from "./text.js";
 

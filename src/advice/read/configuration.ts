@@ -40,11 +40,11 @@ export interface Configuration extends Size {
   readonly preset: string;
   readonly protocol: string;
   readonly settings: readonly Setting[];
-  /** Keys that are set, and that the model does not have. */
+  /** Keys that the input sets but the model does not simulate. */
   readonly unmodelled: readonly { readonly key: string; readonly at: Text }[];
   /** The entries that the system uses, in the order of reading. */
   readonly entries: readonly Entry[];
-  /** The etcd is that of k3s or RKE2. */
+  /** Whether this is the etcd embedded in k3s or RKE2. */
   readonly isEmbedded: boolean;
 }
 
@@ -57,11 +57,11 @@ const PROTOCOLS: Readonly<Record<Family, string>> = {
 
 const ETCD_VERSION = /etcd[._-]?(?:image[._])?(?:ver|version|tag)$|^spec\.version$/i;
 
-/** k3s and RKE2: the function cluster in pkg/etcd/etcd.go of k3s. */
+/** The defaults of k3s and RKE2, from `cluster` in k3s's pkg/etcd/etcd.go. */
 const EMBEDDED_DEFAULTS = { heartbeatInterval: 500, electionTimeoutMin: 5000 };
 /** The first minor version of etcd 3 with pre-votes by default. */
 const PRE_VOTE_MINOR = 5;
-/** Consul has this key and pre-votes from 1.20 (hashicorp/consul, pull request 21758). */
+/** Consul added pre-vote and this key in 1.20 (hashicorp/consul, pull request 21758). */
 const CONSUL_PRE_VOTE = "raft_prevote_disabled";
 const CONSUL_PRE_VOTE_MINOR = 20;
 
@@ -122,7 +122,7 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     const spec = system.keys[key]!;
     const { form = "whole", default: usual = defaults[spec.sets]! } = spec;
     const byDefault = oldConsul && key === CONSUL_PRE_VOTE ? 1 : usual;
-    // Only the servers among Consul's agents need the keys of Raft.
+    // Only Consul servers need the Raft keys; client agents do not.
     const isPartial = options.pool === "raft" && !servers.knowsRoles;
     return { key, spec, ...resolve({ key, form, byDefault, isPartial }, context) };
   });
@@ -153,7 +153,7 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   return configuration;
 }
 
-/** Keys that the model does not have, and that change its answer little. */
+/** Finds the keys that are set but not simulated. They have little effect on the results. */
 function unmodelledOf(context: Context): Configuration["unmodelled"] {
   return (context.system.unmodelled ?? []).flatMap((key) => {
     const entry = entriesOf({ key }, context, context.entries).at(-1);
@@ -181,7 +181,7 @@ interface Version {
   readonly at: Text;
 }
 
-/** The versions of etcd that an image, a download or a variable names, the oldest first. */
+/** The etcd versions mentioned in images, downloads or variables, oldest first. */
 function etcdVersions(
   files: readonly SourceFile[],
   all: readonly Entry[],
@@ -313,7 +313,7 @@ export function valuesOf({ settings }: Pick<Configuration, "settings">): Values 
   return Object.fromEntries(settings.map(({ key, value }) => [key, value]));
 }
 
-/** The parameters that these values of the keys set, with those that follow from them. */
+/** Converts key values to model parameters, including derived parameters. */
 export function parametersOf({ settings, facts }: Configuration, values: Values): Values {
   const own = settings.map(({ key, spec: { sets, convert } }) => {
     return [sets, convert?.(values[key]!) ?? values[key]!] as const;

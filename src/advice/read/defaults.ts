@@ -13,7 +13,7 @@ const USUAL = {
   cassandra: /^(?:cluster_name|num_tokens)$/,
 };
 
-/** Whether this key of the system is in the file or the command of a server, and not in a chart or a role. */
+/** Whether a key appears directly in a server's file or command, rather than in a Helm chart or Ansible role. */
 const isShown = ({ origin, syntax, path }: Entry): boolean =>
   origin === "flag" ||
   (origin === "env"
@@ -32,13 +32,13 @@ export function checkDefaults(
 ): void {
   if (unset.length === 0) return;
   const { family, entries, servers, ledger } = context;
-  // The output of CLUSTER NODES shows no key.
+  // Pasted output such as CLUSTER NODES does not show where keys are set.
   const marks = servers.marks.filter(({ syntax }) => syntax !== "paste");
   const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
   const unread = reading.findUnread(names);
   if (unread && marks.some(isShown))
     ledger.note("This file mentions a key, but was not read.", unread);
-  // A manifest shows the environment too.
+  // A bare command line hides the environment, whereas a manifest shows it.
   const isOnlyCommand =
     marks.some(({ origin }) => origin === "flag") &&
     entries.every(

@@ -1,4 +1,4 @@
-/** Reads files and folders into entries, and follows their references. What it cannot read, it lists as a gap. */
+/** Parses files and folders into entries, following their references. Anything unreadable is recorded as a `Gap`. */
 import { dirname, isAbsolute, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { InputError } from "../../shared/errors.js";
@@ -16,14 +16,14 @@ import { SourceFile, Text } from "./text.js";
 import type { Entry, Note, Reader, Reference, Scope, Start } from "./text.js";
 import { Variables } from "./values.js";
 
-/** Kubernetes limits an object to about 1.5 MB, and a rendered chart has a few. */
+/** Kubernetes limits an object to about 1.5 MB, and a rendered chart contains several objects. */
 export const CONFIG_BYTES_MAX = 2 ** 22;
 const LIMITS = { bytesMax: CONFIG_BYTES_MAX };
-/** All files together. A file counts again for each container that reads it. */
+/** The limit on the total input size. A file counts once per container that reads it. */
 const CHARS_MAX = 8 * CONFIG_BYTES_MAX;
 const INCLUDES_MAX = 8;
 const FILES_MAX = 1000;
-/** The name of the file that holds a value of --env. */
+/** The pseudo file name for text that comes from --env. */
 export const GIVEN = "--env";
 
 export const EXTENSIONS = "hcl|json|conf|cfg|ya?ml|service|env|sh|options|nomad|j2|tpl|tmpl|erb";
@@ -32,7 +32,7 @@ const SEARCHED = new RegExp(`\\.(?:${EXTENSIONS}|tf|tfvars|tftpl|toml)$`);
 /** hearsay's own records name the keys too. */
 const RECORD = /^\{\s*"schema":\s*"hearsay\./;
 const CONSUL_FILE = /\.(?:hcl|json)$/;
-/** In the files of Travis and GitLab, the services are a list. */
+/** Matches Compose's `services` mapping, but not the `services` list of Travis and GitLab files. */
 const SERVICES = /^services:[ \t]*(?:#.*)?$(?!(?:\s|#.*$)*-)/m;
 /** Lines of a server's own file. Redis, etcd and Cassandra read one such file, and never merge two. */
 const OF_ONE_NODE =
@@ -44,7 +44,7 @@ const RELATIVE =
 
 /** Something that may set keys, and that was not read. */
 export interface Gap extends Scope {
-  /** syntax: a file that no reader understood. */
+  /** "syntax" marks a file that could not be parsed. */
   readonly kind: Reference["kind"] | "syntax";
   readonly name: Text;
   /** The path, with its placeholders filled. */
@@ -52,7 +52,7 @@ export interface Gap extends Scope {
   readonly failure?: InputError;
 }
 
-/** All that was found in the files of one command. */
+/** Everything parsed from the input files of one `advise` run. */
 export class Reading {
   readonly files: SourceFile[] = [];
   /** The files that were parsed. The others are only searched. */
@@ -69,7 +69,7 @@ export class Reading {
   readonly #byPath = new Map<string, SourceFile>();
   readonly #folders: string[] = [];
   readonly #followed = new Set<string>();
-  /** The entries of each file that was read before any other referred to it. */
+  /** The entries of files that were read on their own, before another file referred to them. */
   readonly #alone = new Map<SourceFile, readonly Entry[]>();
   /** The command of each container. */
   readonly #starts = new Map<number, Started>();
@@ -96,7 +96,7 @@ export class Reading {
     for (const each of paths) {
       if (this.#byPath.has(realPath(each)) || (namesFolder && OVERRIDE.test(each))) continue;
       const file = this.#load(each);
-      // Only Consul merges the files of a folder. Other files may be those of different nodes.
+      // Only Consul merges the files in a folder. For other systems, each file may belong to a different node.
       const isApart = namesFolder ? !CONSUL_FILE.test(each) : OF_ONE_NODE.test(file.text);
       const scope = { ...TOP, unit: isApart ? ++this.#scopes : 0 };
       const { length } = this.entries;
@@ -151,7 +151,7 @@ export class Reading {
     }
   }
 
-  /** A later part replaces the earlier one. An entrypoint of Compose also removes the command of the image. */
+  /** Replaces a container's entrypoint or command. A Compose entrypoint also clears the image's command. */
   #start(start: Start, scope: Scope, template: Template): void {
     const { part, isOfImage } = start;
     const earlier = this.#starts.get(scope.member);
@@ -222,7 +222,7 @@ export class Reading {
     this.#take(items, template);
   }
 
-  /** An empty setting in a drop-in removes that of its unit. */
+  /** Applies systemd's reset rule: an empty ExecStart= or Environment= in a drop-in clears the earlier values. */
   #reset({ text }: SourceFile): void {
     for (const [name, origin] of Object.entries({ ExecStart: "flag", Environment: "env" })) {
       if (!new RegExp(`^${name}=[ \\t]*$`, "m").test(text)) continue;
@@ -259,7 +259,7 @@ export class Reading {
       else if ("start" in item) this.#start(item.start, item.scope, template);
       else if ("reference" in item) this.#follow(item.reference, item.scope);
     }
-    // Consul reads its folder in alphabetical order, not in that of the mounts.
+    // Consul reads its folder in alphabetical order, not in mount order.
     implied.sort(([a], [b]) => Number(a.path! > b.path!) - Number(a.path! < b.path!));
     for (const [reference, scope] of implied) this.#follow(reference, scope);
     this.#open.pop();
@@ -294,7 +294,7 @@ export class Reading {
     }
     const isInContainer = kind !== "variables" && (scope.member > 0 || scope.document > 0);
     const mounts = isInContainer ? (this.#mounts.get(scope.member) ?? []) : undefined;
-    // A path that begins with an unknown folder may still end in a file that is here.
+    // Even if the path's folder is an unresolved placeholder, its file name may match a local file.
     const found = locate(path ?? name.plain, name.file.path, mounts);
     if (found === undefined) {
       if (isOptional !== true) this.gaps.push({ ...scope, kind, name, path });
@@ -337,7 +337,7 @@ export class Reading {
   }
 }
 
-/** @throws InputError for the files of a folder that Compose could merge in any order, or not at all */
+/** @throws InputError if a folder contains several Compose files, because their merge order is unknown */
 function checkOneProject(paths: readonly string[]): void {
   const [first, second] = paths
     .filter((path) => /\.ya?ml$/.test(path) && !OVERRIDE.test(path))
@@ -357,10 +357,10 @@ interface Started {
 }
 
 interface FileOptions {
-  /** The user named this file, so it must be understood. */
+  /** Whether the user passed this file explicitly, in which case a parse failure is an error. */
   readonly isNamed?: boolean;
   readonly reader?: Reader;
-  /** Its variables only fill placeholders. */
+  /** Whether the file's variables only fill placeholders, and are not passed to programs. */
   readonly asLocal?: boolean;
 }
 

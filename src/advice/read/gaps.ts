@@ -38,7 +38,7 @@ const PROBLEMS: Readonly<Partial<Record<Gap["kind"], string>>> = {
     "this placeholder may hold keys; render the template, or give its value with --env NAME=VALUE",
 };
 
-/** @throws InputError for a file that no reader understood, unless the user states keys */
+/** @throws InputError for a file that could not be parsed, unless the user gives keys with --set */
 export function checkSyntax({ gaps }: Reading, statesKeys: boolean): void {
   const { failure, name } = gaps.find(({ kind }) => kind === "syntax") ?? {};
   if (failure === undefined || statesKeys) return;
@@ -49,8 +49,8 @@ export function checkSyntax({ gaps }: Reading, statesKeys: boolean): void {
 }
 
 /**
- * @param needsVariables a variable that was not read could change a key
- * @throws InputError for the first gap that may set a key of the system
+ * @param needsVariables whether an unread variable could change a key
+ * @throws InputError for the first gap that may set one of the system's keys
  */
 export function checkGaps(reading: Reading, context: Context, needsVariables: boolean): void {
   const { ledger } = context;
@@ -91,7 +91,7 @@ class Judge {
   readonly #replaced = { file: new Set<string>(), env: new Set<string>() };
   readonly #mounts: ReturnType<typeof knownMounts>;
   readonly #lacksVariables: boolean;
-  /** The files that are units of systemd. */
+  /** The systemd unit files. */
   readonly #units: ReadonlySet<SourceFile>;
 
   constructor({ parsed, gaps, entries }: Reading, context: Context, judged: readonly Gap[]) {
@@ -111,7 +111,7 @@ class Judge {
     const isLoose = (entry: Entry): boolean =>
       reaches(entry) && context.servers.commandOf(entry) === undefined;
     for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isLoose)) {
-      // Other output of redis-cli does not show what a file has.
+      // Only redis-cli output that shows a key can substitute for a missing file.
       if (syntax === "paste" && !(name in context.system.keys)) continue;
       const text = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
       if (origin === "file") texts.file.add(text);
@@ -119,7 +119,7 @@ class Judge {
     }
     this.#units = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
     this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
-    // A file may be copied under another name, and a manifest has it as an entry of a ConfigMap.
+    // A missing file may be in the input under another name, or as a ConfigMap entry.
     for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
       const origin = isFile(gap) ? "file" : "env";
       if (this.#isMissing(gap) && this.#replaced[origin].size < texts[origin].size)
@@ -127,7 +127,7 @@ class Judge {
     }
   }
 
-  /** An open gap may set a key. `note` states what is assumed about a closed one. */
+  /** `isOpen` means that the gap may set a key. Otherwise, `note` states any assumption made in dismissing the gap. */
   verdictOn(gap: Gap, needsVariables: boolean): { isOpen: boolean; note?: string } {
     const { kind, member } = gap;
     if (kind === "syntax")
@@ -155,7 +155,7 @@ class Judge {
     return reaches && !variables.knows(gap.name, gap);
   }
 
-  /** Whether a server reads the file or object, and the input has none of its name. */
+  /** Whether a server reads this file or Kubernetes object, but the input contains nothing with that name. */
   #isMissing(gap: Gap): boolean {
     const { servers } = this.#context;
     const { kind, name } = gap;

@@ -16,7 +16,7 @@ import { Text, type Note, type SourceFile } from "./text.js";
 export interface Watched {
   readonly name: string;
   readonly pattern: RegExp;
-  /** How the user states its value. */
+  /** The option with which the user can specify the value. */
   readonly flag: string;
 }
 
@@ -89,12 +89,12 @@ export class Ledger {
     this.#known.get(file)!.fill(1, start, end);
   }
 
-  /** A variable that gave a value may be read and exported elsewhere. */
+  /** Marks a variable as resolved, so that other lines may read or export it without causing an error. */
   accountVariable(name: string): void {
     this.#variables.add(name);
   }
 
-  /** Adds a note once for a place, and for a few places only. */
+  /** Adds a note at most once per line, and for at most `NOTES_MAX` lines. */
   note(text: string, at?: Text): void {
     const places = this.#noted.get(text) ?? new Set<string>();
     if (places.size >= NOTES_MAX) return;
@@ -103,7 +103,7 @@ export class Ledger {
     this.#noted.set(text, places.add(place));
   }
 
-  /** @throws InputError for the first place that names a key, and whose effect is not known */
+  /** @throws InputError for the first mention of a key whose effect is unknown */
   check(files: readonly SourceFile[], excuses: readonly Excuse[], keys: readonly Watched[]): void {
     for (const { at, reason } of excuses) {
       this.account(at);
@@ -111,7 +111,7 @@ export class Ledger {
       if (key === undefined || reason === undefined) continue;
       const index = at.text.search(key.pattern);
       const name = at.slice(index, index + 1);
-      // A note has no column, and a line may also hold the key that counts.
+      // Notes show no column, so use different wording if the same line mentions the key again.
       const isShared = `${name.lineHead} ${name.lineTail}`.search(key.pattern) >= 0;
       const what = isShared ? `Another mention of ${key.name}` : key.name;
       this.note(`${what} has no effect here: ${reason}.`, name);
@@ -167,7 +167,7 @@ export class Ledger {
 export function loadMentioned(reading: Reading): void {
   const tried = new Set<string>();
   const read = new Set(reading.files.map(({ path }) => basename(path)));
-  // The list grows while it is read.
+  // Files loaded in this loop are appended to the list, so they are searched too.
   for (const file of reading.files) {
     const folder = dirname(file.path);
     if (!isFile(file.path)) continue;

@@ -1,6 +1,6 @@
 /**
- * HCL 1, as Consul reads it: attributes, blocks with labels, lists, heredocs and three kinds of comment. In a job of
- * Nomad it also finds the tasks, with their commands, variables and templates.
+ * Parses HCL 1 as Consul does: attributes, labelled blocks, lists, heredocs and three comment styles. In a Nomad job,
+ * it also finds the tasks with their commands, variables and templates.
  */
 import { readCommand, readImage } from "./command.js";
 import { FREE_FIELD, UNINTERPRETED } from "./recognize.js";
@@ -12,7 +12,7 @@ const STRING = /"(?:[^"\\\n]|\\.)*"/y;
 const BARE = /[\p{L}\d_.+\ue000$-]+/uy;
 const OPERATOR = /(?=[([]|[ \t]+(?:[-+*?<>]|[=!]=|&&|\|\||\/ ))/y;
 const HEREDOC = /<<-?(\w+)\n/y;
-/** Attributes of Nomad and Terraform whose string is a file. */
+/** Nomad and Terraform attributes whose value is the content of a file. */
 const FILES = ["data", "content", "user_data"];
 
 /** @throws InputError with line and column */
@@ -31,7 +31,7 @@ class HclReader {
     this.#source = source;
   }
 
-  /** @param opened index of the block's brace; the file itself has none */
+  /** @param opened the offset of the block's opening brace; undefined at the top level */
   body(path: Path, opened: number | undefined, outer: Sink): void {
     const command: Text[][] = [[], []];
     const first = path.at(0);
@@ -104,7 +104,7 @@ class HclReader {
     return this.#source.slice(from, found.index);
   }
 
-  /** A scalar. A call or an operation of HCL 2 is kept as one text, which no key accepts. */
+  /** Reads a scalar. An HCL 2 call or operation is returned as raw text, which is never a valid value for a key. */
   #expression(): Text {
     const from = this.#at;
     const scalar = this.#scalar("a value");

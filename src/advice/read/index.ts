@@ -13,8 +13,8 @@ import { otherSystem } from "./recognize.js";
 export type Input = string | { readonly name: string; readonly text: string };
 
 /**
- * @param inputs where the system merges them, a later one wins.
- * @throws InputError "FILE:LINE:COLUMN: …", without any text of the file
+ * @param inputs in merge order: later inputs override earlier ones, if the system merges them
+ * @throws InputError "FILE:LINE:COLUMN: …", which never quotes the file
  */
 export function readConfiguration(
   inputs: readonly Input[],
@@ -27,7 +27,7 @@ export function readConfiguration(
   }
   reading.readStarts();
   const isBroken = reading.gaps.some(({ kind }) => kind === "syntax");
-  // The readers do not know the syntax of unsupported systems.
+  // A parse failure may mean that the file belongs to an unsupported system.
   const other = isBroken && options.system === undefined ? otherSystem(reading.files) : undefined;
   if (other !== undefined) throw other.failure;
   checkSyntax(reading, (options.set ?? []).length > 0);

@@ -4,7 +4,7 @@ import { isInstalled } from "./locate.js";
 import { readShell } from "./shell.js";
 import { Path, type Sink, type Text } from "./text.js";
 
-/** The lines with their continuations. Both formats skip a comment between continued lines. */
+/** Splits a file into statements, joining continued lines. Both formats skip comments between such lines. */
 function statementsOf(source: Text, form: RegExp): (readonly [name: string, value: Text])[] {
   const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
   const blanked = source.masked(text);
@@ -23,7 +23,7 @@ function statementsOf(source: Text, form: RegExp): (readonly [name: string, valu
   return statements;
 }
 
-/** An empty value removes the earlier values of its setting. */
+/** Reads a systemd unit. An empty value clears the earlier values of that setting. */
 export function readUnit(source: Text, sink: Sink): void {
   const found = statementsOf(source, /^[ \t]*(\w+)[ \t]*=[ \t]*/);
   const valuesOf = (name: string): Text[] => {
@@ -42,7 +42,7 @@ export function readUnit(source: Text, sink: Sink): void {
     const name = value.slice(/^-?/.exec(value.text)![0].length);
     const unit = /([^/\\@]+)(?:@[^/\\]*)?\.service/.exec(source.file.path)?.[1];
     const path = name.plain.replace(/%[pN]/g, (sign) => unit ?? sign);
-    // Among the installed units, a file that is missing here is missing for systemd too.
+    // If the unit is installed on this machine, a missing optional file is missing for systemd too.
     const isOptional = isInstalled(source.file.path) && name.text !== value.text;
     sink.within({ isLate: true }).refer({ kind: "variables", name, path, isOptional });
   }
@@ -72,7 +72,7 @@ export function readDockerfile(source: Text, outer: Sink): void {
   }
 }
 
-/** The strings of a list in brackets, or else the words between blanks. */
+/** Splits a Dockerfile value, which is either a JSON array or whitespace-separated words. */
 function wordsOf(value: Text): Text[] {
   const form = value.text.startsWith("[") ? /"((?:[^"\\]|\\.)*)"/dg : /([^\s\\]+)/dg;
   return [...value.text.matchAll(form)].map((match) => value.group(match, 1).unescaped);

@@ -1,4 +1,4 @@
-/** Finds the files that a configuration names: in the file system, behind a mount, or beside the file. */
+/** Locates the files that a configuration refers to: at the given path, through a mount, or next to the referring file. */
 import { globSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, posix, resolve } from "node:path";
 import { isFile, isFolder } from "../../shared/paths.js";
@@ -12,7 +12,7 @@ export interface Mount {
 export interface Located {
   /** Files or folders. A pattern may match none. */
   readonly paths: readonly string[];
-  /** They were found beside the file, and not at the written path. */
+  /** Whether the paths are substitutes found next to the referring file, rather than at the given path. */
   readonly standsIn: boolean;
 }
 
@@ -31,7 +31,7 @@ export function filesIn(folder: string, form: RegExp): string[] {
     .filter((path) => isFile(path));
 }
 
-/** The same in all subfolders too, except hidden ones and node_modules. */
+/** Like `filesIn`, but recursive. Skips hidden folders and node_modules. */
 export function filesBelow(folder: string, form: RegExp): string[] {
   const paths = globSync("**/*", { cwd: folder, exclude: ["**/node_modules"] }).sort();
   return paths.filter((path) => form.test(path)).map((path) => join(folder, path));
@@ -41,7 +41,7 @@ export function filesBelow(folder: string, form: RegExp): string[] {
 export const isInstalled = (path: string): boolean =>
   /^\/(?:etc|run|lib|usr\/lib)\/systemd\/system\//.test(path);
 
-/** The drop-ins of a unit or of k3s, in the order of their names. Of two with one name, that in /etc wins. */
+/** The drop-in files of a systemd unit or k3s configuration, sorted by name. If names collide, /etc takes precedence. */
 export function dropInsOf(unit: string): string[] {
   if (unit.endsWith("config.yaml") && isFolder(`${unit}.d`))
     return filesIn(`${unit}.d`, /\.ya?ml$/);
@@ -55,9 +55,9 @@ export function dropInsOf(unit: string): string[] {
 }
 
 /**
- * The written path comes first, as for the system itself.
- * @param from the file that names the path
- * @param mounts of the container in which the path is opened; undefined outside a container
+ * Tries the path as written, then looks for a substitute next to the referring file.
+ * @param from the referring file
+ * @param mounts the mounts of the container that opens the path; undefined outside a container
  */
 export function locate(
   path: string,
@@ -86,7 +86,7 @@ export function locate(
           : [];
   const paths = written.map(at).find((found) => found !== undefined);
   if (paths !== undefined) return { paths, standsIn: false };
-  // A copy of a configuration has the files of /etc/redis/conf.d in conf.d, or beside it.
+  // In a copied configuration, /etc/redis/conf.d/x may be at conf.d/x or just x, so try each suffix of the path.
   const parts = path.split("/").filter((part) => !/^\.{0,2}$/.test(part));
   const ends = parts.map((_, index) => join(folder, ...parts.slice(index)));
   for (const place of isPattern ? ends.slice(0, -1) : ends) {

@@ -1,4 +1,4 @@
-/** ConfigMaps and Secrets reach a server only through a reference in its workload. */
+/** Works out which Kubernetes ConfigMaps and Secrets reach a server, by following the references in its workload. */
 import { countBefore } from "../../shared/bisect.js";
 import type { Servers } from "./servers.js";
 import type { Entry } from "./text.js";
@@ -23,7 +23,7 @@ export function unreferenced(entries: readonly Entry[], servers: Servers): Reado
     ({ member, document }) => kinds.has(document) && servers.isNode(member),
   );
   if (nodes.length === 0) return new Set();
-  // An image alone may be that of a client, so then the references of all workloads count.
+  // A matching image may only run a client. If no server is known for certain, use the references of all workloads.
   const running = new Set(
     nodes.filter(({ member }) => servers.runsIn(member)).map(({ document }) => document),
   );
@@ -51,7 +51,7 @@ export const mountKey = (member: number, path: string): string =>
 export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | "emptyDir"> {
   const kinds = field(entries, KIND);
   const given = new Set([...field(entries, NAME)].map(([at, name]) => `${kinds.get(at)} ${name}`));
-  // Each item of a list has its own unit, and the lists within it have the next ones.
+  // Units are numbered in reading order, so an entry belongs to the last volume whose unit is not above its own.
   const volumes = matching(entries, /\.volumes\.name$/);
   const nameOf = (entry?: Entry): string => `${entry?.document} ${entry?.value.plain}`;
   const volumeOf = ({ unit }: Entry): string =>

@@ -1,18 +1,18 @@
 /**
- * Keys that the models do not have, and that make their answer wrong. They are from each system's list of settings:
- * src/config.c of Redis and Valkey, server/embed/config.go of etcd, agent/config/default.go of Consul, and
- * CassandraRelevantProperties.java with FailureDetector.java.
+ * Premises are settings that the models do not simulate, and whose non-default values can invalidate the results.
+ * Sources: src/config.c in Redis and Valkey, server/embed/config.go in etcd, agent/config/default.go in Consul, and
+ * CassandraRelevantProperties.java and FailureDetector.java in Cassandra.
  */
 import type { Family } from "./recognize.js";
 import type { Wanted } from "./resolver.js";
 import type { Form } from "./values.js";
 
 export interface Premise extends Wanted {
-  /** Whether the model is right for this value. Default: only for the default. */
+  /** Whether the model is valid for this value. If omitted, only the key's default is valid. */
   readonly holds?: (value: number) => boolean;
-  /** What another value does, as a clause. */
+  /** The effect of an unsupported value, as a clause for the error message. */
   readonly effect: string;
-  /** Its name is too common to search the text for. */
+  /** Set if the key's name is too common for the raw text search in guard.ts. */
   readonly isCommon?: true;
 }
 
@@ -39,7 +39,7 @@ export const PREMISES: Readonly<Record<Family, readonly Premise[]>> = {
       "no replica replaces a master that crashed",
     ),
     {
-      // A replica tries again after four timeouts, unless its data is older than this many. 0 is no limit.
+      // A replica retries after four timeouts, unless its data is older than this many timeouts. 0 means no limit.
       ...premise(
         "cluster-replica-validity-factor",
         "whole",

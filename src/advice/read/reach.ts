@@ -8,7 +8,7 @@ import type { Entry } from "./text.js";
 
 type Setting = Resolved & { readonly key: string };
 
-/** @throws InputError for a line that gave a value, and that no server of the input reads */
+/** @throws InputError if a value comes from a line that no server in the input reads */
 export function checkReached(
   settings: readonly Setting[],
   context: Context,
@@ -16,7 +16,7 @@ export function checkReached(
 ): void {
   checkObjects(settings, context);
   checkGivenFile(settings, context);
-  // An include that was not found may mean any of the files.
+  // A missing include could refer to any of the input files.
   if (!gaps.some(({ kind }) => kind === "include")) checkOneFile(settings, context);
 }
 
@@ -33,7 +33,7 @@ function checkObjects(settings: readonly Setting[], { unreferenced }: Context): 
   }
 }
 
-/** Redis reads one file and its includes. Without a command, that is a file which enables the cluster. */
+/** Redis reads only one file and its includes. If no command names it, assume the file with `cluster-enabled`. */
 function checkOneFile(settings: readonly Setting[], { servers }: Context): void {
   if (servers.all.some(({ at }) => at.syntax !== "directive")) return;
   const mains = servers.marks.filter(
@@ -53,7 +53,7 @@ function checkOneFile(settings: readonly Setting[], { servers }: Context): void 
   }
 }
 
-/** A file of Redis or etcd has no effect when the commands of all servers name no file. */
+/** A Redis or etcd configuration file has no effect if every server is started without a file argument. */
 function checkGivenFile(settings: readonly Setting[], context: Context): void {
   const { family, servers, entries, unused } = context;
   if (family !== "redis" && family !== "etcd") return;

@@ -1,4 +1,4 @@
-/** Finds the system of a configuration by its keys. */
+/** Detects which system a configuration belongs to, based on its keys. */
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { listInWords } from "../../shared/words.js";
@@ -17,11 +17,11 @@ export const ASK: Readonly<Record<Family, string>> = {
   cassandra: "pass the cassandra.yaml of a running node",
 };
 
-/** A string is read as a configuration only if it has one of these words. Others may be in any language. */
+/** An embedded string is parsed as configuration only if it contains one of these words. */
 export const MENTION =
   /\b(?:gossip_[lw]an|retry_join|bootstrap_expect|raft_(?:multiplier|prevote)|cluster-(?:enabled|node-timeout|message-gossip-perc|ping-interval|replica|slave)|cluster create|heartbeat-interval|election-timeout|initial-cluster|listen-client-urls|pre-vote|force-new-cluster|etcd-arg|cluster-init(?=:? *true)|ETCD_[A-Z_]{1,60}=|phi_convict_threshold|seed_provider|Dcassandra\.|(?:redis|valkey)-server |consul agent|etcd\s+(?:\\\s+)?--)|"encrypt"|^[ \t]*encrypt[ \t]*=/im;
 
-/** Fields of Consul's files with the user's own names and texts. */
+/** Consul fields that contain free-form user text. */
 export const FREE_FIELD = /^(?:node_meta|watches|checks?|services?\.(?:meta|tags|checks?))$/;
 export const UNINTERPRETED = "Consul does not read this text as a setting";
 
@@ -51,7 +51,7 @@ const MARKS: Readonly<Record<Family, readonly [keys: RegExp, programs: RegExp]>>
   ],
 };
 
-/** The content of a block of HCL, with two levels of blocks in it. */
+/** Matches the body of an HCL block, with up to two levels of nested blocks. */
 const NESTED = String.raw`(?:[^{}]|\{(?:[^{}]|\{[^{}]{0,999}\}){0,999}\}){0,2000}`;
 /** Unsupported systems: a pattern for the start of a line, and the scenario that runs their model. */
 const OTHERS: readonly (readonly [name: string, line: string, scenario: string])[] = [
@@ -80,7 +80,7 @@ const OTHERS: readonly (readonly [name: string, line: string, scenario: string])
 
 export function isMark(family: Family, { origin, name }: Entry): boolean {
   if (origin === "program" || !MARKS[family][0].test(name)) return false;
-  // Other programs write these two with "_" in their files.
+  // With underscores, these two keys in a file belong to other programs.
   return origin !== "file" || !/(?<!etcd.)(?:heartbeat_interval|election_timeout)$/.test(name);
 }
 
@@ -88,7 +88,7 @@ export function isProgram(family: Family, { origin, syntax, name }: Entry): bool
   return (origin === "program" || syntax === "directive") && MARKS[family][1].test(name);
 }
 
-/** An entry that shows that the etcd is that of k3s or RKE2. They can also use one that runs beside them. */
+/** Finds evidence that etcd is embedded in k3s or RKE2. Returns undefined if an external etcd is used instead. */
 export function embeddedIn(entries: readonly Entry[]): Entry | undefined {
   const isBeside = ({ origin, name, holds, syntax }: Entry): boolean =>
     name === "datastore-endpoint" ||
@@ -96,7 +96,7 @@ export function embeddedIn(entries: readonly Entry[]): Entry | undefined {
   return entries.some(isBeside) ? undefined : entries.find(({ name }) => K3S.test(name));
 }
 
-/** Valkey has the keys of Redis, so only its name tells them apart. */
+/** Valkey shares its keys with Redis, so look for its name or a Valkey-only key. */
 export function isValkey(files: readonly SourceFile[]): boolean {
   const name = /valkey|cluster-message-gossip-perc/gi;
   return files.some(
@@ -110,10 +110,7 @@ interface Other {
   readonly failure: InputError;
 }
 
-/**
- * Detects an unsupported system by its lines. So it needs no TOML parser, and works on a damaged
- * file.
- */
+/** Detects an unsupported system by matching raw lines, which needs no TOML parser and works on malformed files. */
 export function otherSystem(files: readonly SourceFile[]): Other | undefined {
   for (const [name, line, scenario] of OTHERS) {
     for (const file of files) {
@@ -133,7 +130,10 @@ function refusal(name: string, at: Text, scenario: string): Other {
   return { name, at, failure: at.failure(`advise does not support ${name}; ${instead}`) };
 }
 
-/** In Consul, `server` is a boolean and `client` does not exist. Its Helm chart has both as objects, but in camel case. */
+/**
+ * Tells Nomad from Consul by its `server` and `client` blocks. Consul has no such blocks, except in its Helm chart,
+ * whose keys are in camel case.
+ */
 function nomadAgent(entries: readonly Entry[]): Other | undefined {
   const own =
     /^(?:server|client)\.(?:bootstrap_expect|server_join|(?:retry|start)_join|raft_\w+|encrypt|servers|node_class)\b/;

@@ -1,4 +1,4 @@
-/** redis.conf and valkey.conf, and pasted output of redis-cli: CONFIG GET, CLUSTER INFO and CLUSTER NODES. */
+/** Parses redis.conf, valkey.conf and pasted redis-cli output (CONFIG GET, CLUSTER INFO and CLUSTER NODES). */
 import { posix } from "node:path";
 import { printsNoKey } from "./templates.js";
 import { MASK, Path, type Entry, type Sink, type Text } from "./text.js";
@@ -6,10 +6,10 @@ import { MASK, Path, type Entry, type Sink, type Text } from "./text.js";
 /** Paths of the entries for the lines of CLUSTER NODES. The key is the node's id. */
 export const MASTER = "cluster master";
 export const REPLICA = "cluster replica";
-/** A line that stands for no member: a handshake, or the old id of a node that was replaced. */
+/** Marks a line that is not a member: a pending handshake, or the old id of a replaced node. */
 export const LEFTOVER = "cluster leftover";
 
-/** The lines of CLUSTER NODES. Of two lines for one node, the later counts. */
+/** The CLUSTER NODES entries. If a node is listed twice, the later line is used. */
 export function nodeLines(entries: readonly Entry[]): Entry[] {
   const lines = entries.filter(({ name }) => [MASTER, REPLICA, LEFTOVER].includes(name));
   return [...new Map(lines.map((line) => [line.key.text, line])).values()];
@@ -20,7 +20,7 @@ const NODE_LINE = /^[ \t]*(?:\d+\) )?"?([0-9a-f]{40}) +\S+ +([a-z?,]+) .*/dgm;
 const INFO = /(?<!\w)(?:n(?<=\\n))?(cluster_known_nodes|cluster_size):(\d*)/dg;
 const NAME = String.raw`(cluster-[\w-]+|hz)`;
 const SET = new RegExp(String.raw`config set ${NAME} "?(\w+)"?\s+OK$`, "dgim");
-/** A name and its value: numbered and quoted, as a map of RESP3, or bare. */
+/** The three formats of a CONFIG GET reply: a numbered list, a RESP3 map, and raw text. */
 const GETS = [
   String.raw`^[ \t]*\d+\) "?${NAME}"?[ \t]*\n\s*\d+\) "?([^"\s]*)`,
   String.raw`^[ \t]*\d+# "${NAME}" => "([^"\n]*)"`,
@@ -53,7 +53,7 @@ export function readPaste(whole: Text, sink: Sink): void {
     const value = source.group(match, 2);
     sink.within({ unit }).add({ path: Path.of(name), origin: "file", syntax: "paste", key, value });
   };
-  // Two answers may come from two nodes, so only CONFIG SET replaces an answer.
+  // Replies may come from different nodes, so only CONFIG SET overrides an earlier reply.
   const units = new Map<string, number>();
   const matches = [...GETS, SET, INFO].flatMap((form) =>
     [...text.matchAll(form)].map((match) => ({ match, isSet: form === SET })),
@@ -84,7 +84,7 @@ export function readPaste(whole: Text, sink: Sink): void {
 
 /** One directive per line. "#" begins a comment only at the start of a line. */
 export function readDirectives(source: Text, sink: Sink): void {
-  /** `dir` changes the working folder at once, and so the meaning of a later relative path. */
+  /** The working directory. `dir` changes it immediately, which affects later relative paths. */
   let folder = ".";
   for (const { 0: whole, 1: content, index } of source.text.matchAll(/^[^\S\n]*([^#\s].*)/gm)) {
     const line = source.slice(index + whole.length - content!.length, index + whole.length);
@@ -98,7 +98,7 @@ export function readDirectives(source: Text, sink: Sink): void {
     const key = words[0]!;
     if (key.text.startsWith(MASK) && printsNoKey(line)) continue;
     const name = key.text.toLowerCase();
-    // Several arguments are one value, which no key with a number accepts.
+    // Keep multiple arguments together as one value, so that a numeric key rejects them.
     const value = words.length === 2 ? words[1]! : line.slice(line.text.search(/(?<=\s)\S|$/));
     const path = (): string =>
       posix.isAbsolute(value.plain) ? value.plain : posix.join(folder, value.plain);

@@ -17,7 +17,7 @@ export interface Wanted {
   /** The full name of the key. */
   readonly key: string;
   readonly form: Form;
-  /** The value without an entry. */
+  /** The value to use if nothing sets the key. */
   readonly byDefault: number;
   /** Matches the names of its entries, if the key's own name is not enough. */
   readonly names?: RegExp;
@@ -25,7 +25,7 @@ export interface Wanted {
   readonly flag?: string;
   /** Whether it is acceptable for only some servers to set the key. */
   readonly isPartial?: boolean;
-  /** An entry that counts although it is set under a condition. */
+  /** Whether to trust an entry even though it is inside a conditional branch. */
   readonly isSure?: (entry: Entry) => boolean;
 }
 
@@ -42,7 +42,7 @@ export interface Context {
   readonly system: System;
   /** The entries that the system uses, in the order of reading. */
   readonly entries: readonly Entry[];
-  /** Those that it does not use, and why. */
+  /** The entries that the system ignores, and why. */
   readonly unused: { readonly entries: readonly Entry[]; readonly reason: string };
   readonly servers: Servers;
   /** The documents of ConfigMaps and Secrets that reach no server. */
@@ -57,7 +57,10 @@ export interface Context {
 
 const RANKS = { program: 0, local: 0, file: 2, env: 4, flag: 6 };
 
-/** A container's own variable wins over one from a ConfigMap. Redis reads a file of --include among its flags. */
+/**
+ * An entry's precedence; higher wins. A container's own variable outranks a ConfigMap's, and a file that Redis reads
+ * through --include ranks with the flags.
+ */
 export function rankOf({ origin, syntax, isLate, member }: Entry): number {
   if (isLate === true && syntax === "directive") return RANKS.flag;
   return RANKS[origin] + (isLate === true || (origin === "env" && member > 0) ? 1 : 0);
@@ -76,7 +79,7 @@ export function variableOf(key: string, { variablePrefix }: System): string | un
 export const shortName = (key: string): string => key.slice(key.lastIndexOf(".") + 1);
 export const setText = (key: string): string => `--set ${shortName(key)}=VALUE`;
 
-/** Matches the variable of a role or a chart that has the name of the system and of the key: etcd_election_timeout. */
+/** Matches an Ansible or Helm variable named after the system and the key, such as etcd_election_timeout. */
 function roleForm(key: string, family: Family): RegExp {
   const words = key.split(/[-_.]/).join("[-_.]?");
   return new RegExp(
@@ -85,7 +88,7 @@ function roleForm(key: string, family: Family): RegExp {
   );
 }
 
-/** A key of a file may be within other blocks, such as those of a chart or an operator. */
+/** Matches the key itself, even when nested in other blocks, as in a Helm chart or an operator's resource. */
 function ownForm(key: string): RegExp {
   const name = key.replaceAll(".", "\\.").replace("-replica-", "-(?:replica|slave)-");
   return new RegExp(`(?:^|\\.)${name}$`);
@@ -159,16 +162,20 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
   return { value: last.value, sources, isStated: false };
 }
 
-/** The entries of a command, of a container, or for all servers. */
+/** The entries that share a scope: one command, one container, or all servers. */
 interface Group {
-  /** The last entry of each file or command, among those of the highest rank. */
+  /** The highest-ranking entries, at most one per file or command. */
   readonly top: Entry[];
   readonly lower: Entry[];
   beatenBy?: Entry;
   wins?: true;
 }
 
-/** @returns the entries that are in effect for some server, and a server that has none */
+/**
+ * Applies precedence in three steps: later lines override earlier ones in the same place, higher ranks override lower
+ * ones in a group, and then each server uses the best of the groups that reach it.
+ * @returns the entries in effect for at least one server, and a server for which nothing sets the key
+ */
 function winnersOf(
   candidates: readonly Entry[],
   { servers }: Context,
@@ -193,7 +200,7 @@ function winnersOf(
   const unsure = [...left].filter((entry) => servers.conditionOf(entry) !== undefined);
   for (const entry of unsure) left.delete(entry);
   for (const entry of [...left].sort((a, b) => rankOf(b) - rankOf(a))) {
-    // Units and containers have numbers from one counter. Only 0 is both.
+    // Unit and container ids share a counter and collide only at 0, so unit 0 is mapped to -1.
     const name = servers.commandOf(entry)
       ? entry.unit || -1
       : servers.runsIn(entry.member)
@@ -226,7 +233,7 @@ function winnersOf(
   return { winners: candidates.filter((entry) => winners.has(entry)), without };
 }
 
-/** etcd 3.4 and later: verifyEnv in pkg/flags/flag.go. */
+/** From 3.4, etcd rejects a key that is set by both a flag and a variable (verifyEnv in pkg/flags/flag.go). */
 function checkBoth(key: string, flag: Entry, variable: Entry, context: Context): void {
   if (!context.refusesBoth) return;
   const problem = `etcd 3.4 and later does not start when ${key} is set by both a flag and a variable`;
@@ -266,7 +273,7 @@ function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
       `${key} has a placeholder; give its value with --env NAME=VALUE, or specify the key with ${flag}`,
     );
   }
-  // etcd skips an empty variable (pkg/flags/flag.go). In Compose, one without a value is that of the shell.
+  // etcd ignores an empty variable (pkg/flags/flag.go), but in Compose it may inherit the shell's value.
   const isUnset =
     found.text === "" &&
     entry.origin === "env" &&

@@ -1,7 +1,4 @@
-/**
- * The rules of each system besides its table of keys: which entries it uses, and the cluster's
- * size.
- */
+/** System-specific rules: which entries take effect, and how to derive the cluster size. */
 import { consul } from "../../protocols/shared/consul.js";
 import { memberlistParameters } from "../../protocols/shared/memberlist.js";
 import { InputError } from "../../shared/errors.js";
@@ -20,10 +17,10 @@ export type Values = Readonly<Record<string, number>>;
 export interface ReadOptions {
   readonly system?: Family | "valkey" | undefined;
   readonly pool?: "lan" | "wan" | "raft" | undefined;
-  /** A goal names a measure of Raft. For Consul this means the pool "raft", unless `pool` is given. */
+  /** Whether a goal uses a Raft measure. For Consul, `pool` then defaults to "raft". */
   readonly asksForRaft?: boolean;
   readonly env?: ReadonlyMap<string, string> | undefined;
-  /** KEY=VALUE: the value of a key, whatever the files have. */
+  /** KEY=VALUE overrides, which take precedence over the files. */
   readonly set?: readonly string[] | undefined;
   /** FILE:LINE: a line that is not read. */
   readonly ignore?: readonly string[] | undefined;
@@ -52,13 +49,13 @@ interface ClusterContext extends Context {
   readonly options: ReadOptions;
 }
 
-/** The limit of memberlist for an encrypted exchange of full state, in MiB. */
+/** memberlist's size limit for an encrypted full state exchange, in MiB. */
 const ENCRYPTED_STATE_MAX = 20;
 const OWN_DETECTOR = /^(?:org\.apache\.cassandra\.gms\.)?FailureDetector$/;
 const SEEDS_MAX = 64;
 const REPLICAS_MAX = 15;
 
-/** The replicas of a master: for redis-cli --cluster create, and in images, charts and operators. */
+/** The number of replicas per master, as spelled by `redis-cli --cluster create`, images, charts and operators. */
 export const REPLICAS: Watched = {
   name: "the number of replicas",
   pattern:
@@ -74,7 +71,7 @@ const named = (entries: readonly Entry[], ...names: readonly string[]): Entry[] 
     .filter(({ origin, path }) => origin !== "program" && names.includes(path.name))
     .sort((a, b) => rankOf(a) - rankOf(b));
 
-/** The entries that a system uses, and the others. */
+/** Separates the entries that the system uses from those that it ignores. */
 export function effective(
   family: Family,
   entries: readonly Entry[],
@@ -105,7 +102,7 @@ export function effective(
       entry.value.text !== "" &&
       (entry.origin === "env" || (entry.origin === "flag" && servers.owns(entry))),
   );
-  // A variable for all servers names the file for all of them.
+  // A global ETCD_CONFIG_FILE applies to every server.
   const members = new Set<number>();
   const units = new Set<number>();
   for (const { origin, member, unit } of files) {
@@ -144,7 +141,7 @@ function checkDetector(entries: readonly Entry[]): void {
   }
 }
 
-/** Servers of Redis without any key of the cluster are single servers, or have Sentinel. */
+/** Rejects Redis servers with no cluster keys, which are standalone or managed by Sentinel. */
 export function checkClustered({ entries, servers, stated }: Context): void {
   if (servers.marks.length > 0 || stated.size > 0) return;
   const programs = entries.filter((entry) => isProgram("redis", entry));
@@ -165,7 +162,7 @@ export function clusterOf(context: ClusterContext): Size {
   const given: Sized | undefined = nodes === undefined ? undefined : { size: { nodes }, notes: [] };
   if (family === "redis") return redisCluster(context, given);
   if (family === "etcd") {
-    // Each member has the list of the time when it joined.
+    // The lists may differ, because each reflects the cluster at the time that member joined.
     const lists = named(entries, "initial-cluster", "ETCD_INITIAL_CLUSTER").map((entry) =>
       membersOf(entry, variables),
     );
@@ -225,14 +222,14 @@ function membersOf(entry: Entry, variables: Variables): Counted | undefined {
   return { nodes: names.size, at: entry.value };
 }
 
-/** The entries of such a name, as sizes. In the values of a chart, null means unset. */
+/** Parses the matching entries as node counts. In Helm values, null means unset. */
 function counted({ entries, variables }: ClusterContext, names: RegExp): Counted[] {
   return entries
     .filter(({ name, value }) => names.test(name) && !/^(?:0|null|~|)$/.test(value.text))
     .map((entry) => ({ nodes: countOf("the number of nodes", entry, variables), at: entry.value }));
 }
 
-/** The nodes that redis-cli makes a cluster of, or that the images and charts of Bitnami list. */
+/** Counts the nodes passed to `redis-cli --cluster create`, or listed for Bitnami's images and charts. */
 function listedNodes(context: ClusterContext): Counted | undefined {
   const { entries, variables } = context;
   const listed = named(entries, "REDIS_NODES", "VALKEY_NODES")
@@ -254,7 +251,7 @@ function listedNodes(context: ClusterContext): Counted | undefined {
   );
 }
 
-/** The replicas with which the cluster is created. Without a number, redis-cli creates none. */
+/** The replicas per master at cluster creation. redis-cli defaults to none. */
 function createdReplicas(context: ClusterContext): { value: number; at: Text } | undefined {
   const wanted = { key: REPLICAS.name, names: REPLICAS_NAME, flag: REPLICAS.flag };
   // In Bitnami's charts one pod creates the cluster, and only that one needs the number.

@@ -1,4 +1,7 @@
-/** The servers that a configuration starts, and the entries that reach each of them. */
+/**
+ * Identifies the servers that a configuration starts, and which entries apply to each. As in `Scope`, `member` is a
+ * container id (0 outside containers), and `unit` is the id of one command or of one file with its includes.
+ */
 import { FILE, START } from "./command.js";
 import { isMark, isProgram, type Family } from "./recognize.js";
 import type { Branch, Entry, Scope, SourceFile } from "./text.js";
@@ -25,9 +28,9 @@ export interface Server {
 
 export class Servers {
   all: Server[] = [];
-  /** The entries that only this system has. */
+  /** The entries whose keys are unique to this system. */
   readonly marks: readonly Entry[];
-  /** The input shows which servers are nodes, and `all` has only these. */
+  /** Whether the input shows which servers are cluster nodes. If so, `all` lists only the cluster nodes. */
   knowsRoles = false;
   readonly #family: Family;
   /** The command of each unit that starts a server. */
@@ -41,7 +44,7 @@ export class Servers {
   readonly #flagged = new Set<number>();
   readonly #bare = new Set<number>();
   readonly #running = new Set<number>();
-  /** For each file, the offsets of its first and last entry of the system. */
+  /** For each file, the offsets of the first and last entries that belong to the system. */
   readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
 
   /** Containers and commands that run the program but are not cluster nodes. */
@@ -54,7 +57,7 @@ export class Servers {
   /** Whether Java properties override cassandra.yaml (maybeAddSystemProperties in YamlConfigurationLoader.java). */
   readonly #allowsProperties: boolean;
 
-  /** @param isRaft the cluster is that of Consul's servers */
+  /** @param isRaft whether only Consul servers count as nodes, excluding client agents */
   constructor(family: Family, entries: readonly Entry[], isRaft = false) {
     this.#family = family;
     this.#allowsProperties = entries.some(
@@ -70,7 +73,7 @@ export class Servers {
       this.#units.add(unit);
       if (holds === "command") this.#commands.set(unit, entry);
     }
-    // Several files that each enable the cluster, or list its members, are those of several nodes.
+    // If several files each enable the cluster or list its members, treat each file as a separate node.
     const enabled = this.marks.filter(({ syntax, origin, name }) =>
       syntax === "directive"
         ? name === "cluster-enabled"
@@ -129,7 +132,7 @@ export class Servers {
    * Raft.
    */
   #findOutside(entries: readonly Entry[]): void {
-    // Keys outside of all containers may be those of any file that a server is given.
+    // Keys outside any container could belong to any configuration file that a server is given.
     const hasLoose = this.marks.some(({ member }) => member === 0);
     const signs =
       this.#family === "redis"
@@ -147,7 +150,7 @@ export class Servers {
       const isSure = this.all[index]!.member > 0 || this.#family !== "redis";
       if (owner > 0 && isSure && !inside.has(owner)) this.#outside.add(owner);
     }
-    // A container's own command may run a script of a ConfigMap, which starts the server.
+    // A container's custom command may start the server through a script in a ConfigMap.
     const hasScript =
       this.#family === "redis" &&
       this.all.some(({ member, at }) => member === 0 && at.document > 0);
@@ -172,7 +175,7 @@ export class Servers {
     return (this.runsIn(member) || this.#plain.has(member)) && !this.#outside.has(member);
   }
 
-  /** Whether a custom command hides if this container is a node. */
+  /** Whether a custom command makes it unclear that this container is a node. */
   isHidden(member: number): boolean {
     return this.#hidden.has(member);
   }
@@ -201,7 +204,7 @@ export class Servers {
     return this.#spans.has(file);
   }
 
-  /** Whether the entry is in a container without a sign of the system, while the system runs in another. */
+  /** Whether the entry is in an unrelated container: the system appears in other containers, but not in this one. */
   isForeign({ member }: Scope): boolean {
     const hasOwn = this.#members.size > Number(this.#members.has(0));
     return hasOwn && member > 0 && !this.#members.has(member);

@@ -1,4 +1,4 @@
-/** Scripts and env files: their commands, here-documents and branches. Nothing is run or expanded. */
+/** Parses shell scripts and env files into commands, here-documents and branches. Nothing is executed or expanded. */
 import { readCommand } from "./command.js";
 import type { Branch, Sink, Text } from "./text.js";
 
@@ -16,7 +16,7 @@ interface Command {
   /** The separator before the command. */
   readonly after: string;
   readonly documents: Text[];
-  /** A comment ended the command before it, although its line was continued. */
+  /** Whether a comment after a line continuation cut this text off from the previous command. */
   readonly isCut: boolean;
 }
 
@@ -47,12 +47,12 @@ export function readShell(source: Text, sink: Sink): void {
   }
 }
 
-/** The words of a text, as Compose divides a command that is one string. */
+/** Splits text into words, as Compose does with a command that is given as a string. */
 export function wordsIn(source: Text): Text[] {
   return [...commandsOf(source)].flatMap(({ words }) => words);
 }
 
-/** A script that starts a server passes it only the variables that it exports. */
+/** Returns a test for script-local variables. A script that starts etcd passes on only the variables that it exports. */
 function localTest(source: Text): (name: string) => boolean {
   if (!source.text.includes("etcd")) return () => false;
   const exported = new Set<string>();
@@ -96,7 +96,7 @@ function* commandsOf(source: Text): Generator<Command> {
       const last = new RegExp(`^[ \\t]*${closing}$`, "gm");
       last.lastIndex = at;
       const found = last.exec(text);
-      // <<- removes the tabs that begin a line. Without quotes, two backslashes at its end are one.
+      // <<- strips leading tabs. With an unquoted delimiter, two trailing backslashes collapse into one.
       let document = source.slice(at, found?.index);
       if (dash !== "") document = document.without(/^\t+/gm);
       documents.push(quote === "" ? document.without(/\\(?=\\$)/gm) : document);

@@ -1,4 +1,4 @@
-/** Collects what the readers find in one file. A file can have a million entries, so all have one shape. */
+/** Collects the parsers' output for one file. There can be a million entries, so they share one object shape for speed. */
 import { InputError } from "../../shared/errors.js";
 import { readHcl } from "./hcl.js";
 import { MENTION } from "./recognize.js";
@@ -23,7 +23,7 @@ export type Item =
 
 /** What all sinks of a file share. */
 interface Shared {
-  /** Takes the findings, in the order of reading. */
+  /** The output list, in reading order. */
   readonly items: Item[];
   readonly template: Template;
   readonly fresh: Sink["fresh"];
@@ -85,7 +85,7 @@ export class Collector implements Sink {
     const reader =
       syntax === undefined ? readerOf(text) : { shell: readShell, hcl: readHcl }[syntax];
     const inner = this.within(syntax === undefined ? { unit: this.fresh() } : {}, this.#depth + 1);
-    // A string may be in any language. The guard finds the keys of one that is not understood.
+    // The string may be in any language. If parsing fails, drop its items; guard.ts still finds any keys in it.
     const { items } = this.#shared;
     const { length } = items;
     if (attempt(text, () => reader(text, inner)) !== undefined) items.length = length;
@@ -112,7 +112,7 @@ export class Collector implements Sink {
   }
 }
 
-/** @returns why a reader did not understand the text */
+/** Runs a parser, and returns its InputError instead of throwing it. */
 export function attempt(source: Text, read: () => void): InputError | undefined {
   try {
     read();

@@ -13,7 +13,7 @@ export interface Counted {
 }
 
 export interface Sized {
-  /** Undefined when neither --nodes nor the configuration has it. */
+  /** Undefined if neither --nodes nor the configuration gives the size. */
   readonly size: Counted | undefined;
   readonly notes: readonly Note[];
 }
@@ -26,14 +26,14 @@ interface SizeContext extends Pick<Context, "variables" | "servers"> {
 interface Containers extends Counted {
   /** The services or workloads that were added up. */
   readonly parts: number;
-  /** Whether a single workload sets the count. One with a single pod does not, because it is often one of several. */
+  /** Whether the count comes from a single workload with several pods. A lone pod is often only part of a cluster. */
   readonly isWritten: boolean;
 }
 
 const WORKLOAD_FIELD =
   /^(?:items\.)?(?:kind|metadata\.name)$|(?:^|\.)spec\.replicas$|^group\..*\.count$/;
 const SERVICE_COUNT = /\.deploy\.replicas$|^services\.[^.]*\.scale$/;
-/** With these, other files or programs decide how many containers run: Compose, Kustomize and autoscalers. */
+/** Compose, Kustomize and autoscaler keys that let other files or programs change the number of containers. */
 const OPEN = /^(?:include|patches\w*|replicas\.count|scale)$|\.extends\.file$|\.minReplicas$/;
 /** Consul's keys for a second datacenter, and for a server without a vote. */
 const APART = /^(?:(?:(?:retry|start)[-_])?join[-_]wan|non[-_]voting[-_]server|read[-_]replica)$/;
@@ -66,8 +66,8 @@ export function agreed<List extends Counted>(
 }
 
 /**
- * @param listed the members that the input lists.
- * @throws InputError when a workload has another number
+ * @param listed the size according to the input's member list
+ * @throws InputError if a workload's replica count disagrees
  */
 export function sizeOf(found: SizeContext, listed: Counted | undefined): Sized {
   const running = containersOf(found);
@@ -98,8 +98,8 @@ function sumNotes(running: Containers | undefined): Note[] {
 }
 
 /**
- * The sum over the containers that are nodes: `replicas` of a workload, `count` in Nomad, or a service of Compose.
- * Undefined if one of them has no certain number, or if they may form several clusters.
+ * Counts the node containers from Kubernetes `replicas`, Nomad `count` or Compose services. Returns undefined if any
+ * count is uncertain, or if the containers may form several clusters.
  */
 function containersOf(found: SizeContext): Containers | undefined {
   const { all, variables, servers } = found;
@@ -120,13 +120,13 @@ function containersOf(found: SizeContext): Containers | undefined {
     if (isGlobal || (path.length === 3 && path.name === "profiles")) return undefined;
     services.set(member, SERVICE_COUNT.test(name) ? entry : services.get(member));
   }
-  // A service or a pod must be one node. Containers and documents have numbers from one counter.
+  // Each service or pod must run only one node. Container and document ids share a counter, so they never collide.
   const partOf = ({ member, document }: Entry): number =>
     services.has(member) ? member : document;
   const started = servers.all
     .filter(({ unit, at }) => unit !== undefined && containers.has(at.member))
     .filter(({ at }) => at.branch === undefined && at.isHelper !== true && partOf(at) > 0);
-  // A script that is named twice is read twice.
+  // Deduplicate by position, because a script is parsed once per reference.
   const places = new Set(
     started.map(({ at }) => `${partOf(at)} ${at.key.file.number} ${at.key.start}`),
   );
@@ -183,7 +183,7 @@ function workloadCounts(
   const counts: (Entry | undefined)[] = [];
   for (const { document, kind, name, count } of objects) {
     if (!documents.has(document)) continue;
-    // An object of the same name is a patch, a copy, or that of another namespace.
+    // A second object with the same name may be a patch, a copy, or in another namespace.
     const isRepeated = name !== "" && namesakes.get(`${kind} ${name}`)!.length > 1;
     if (kind === "DaemonSet" || isRepeated) return undefined;
     if (count !== undefined || /^(?:Pod|Deployment|StatefulSet)$/.test(kind)) counts.push(count);

@@ -6,7 +6,7 @@ import { readShell } from "./shell.js";
 import type { Reader, Text } from "./text.js";
 import { readYaml } from "./yaml.js";
 
-/** A line counts for the first syntax that it fits. Of two syntaxes with equal counts, the first is chosen. */
+/** Each line votes for the first syntax that it matches. Ties go to the earlier syntax. */
 const SYNTAXES: readonly (readonly [line: RegExp, reader: Reader])[] = [
   [PASTED_LINE, readPaste],
   [/^(?:---|%YAML|-(?: |$)|["']?[^\s"'=]+["']?\s*:(?:\s|$))/, readYaml],
@@ -40,7 +40,7 @@ export function readerOf({ text }: Text): Reader {
   if (most === 0) return readDirectives;
   const reader = SYNTAXES[counts.indexOf(most)]![1];
   const countOf = (wanted: Reader): number => counts[SYNTAXES.findIndex(([, r]) => r === wanted)]!;
-  // The reader of pastes also reads directives. Both HCL and scripts have lines such as a="b".
+  // `readPaste` handles directives too. Lines such as a="b" are valid in both HCL and shell scripts.
   if (reader === readDirectives && countOf(readPaste) > 0) return readPaste;
   return reader === readHcl && !hasBlock && countOf(readShell) > 0 ? readShell : reader;
 }

@@ -2,7 +2,7 @@
 import { MASK, Text, type Branch, type SourceFile } from "./text.js";
 import { countBefore } from "../../shared/bisect.js";
 
-/** No tag contains its own opening, so a search for all tags takes linear time. */
+/** A tag cannot contain its own opening delimiter, which keeps the search linear. */
 const TAG = String.raw`\{\{(?:(?!\{\{).){0,999}?\}\}|\{%(?:(?!\{%).){0,999}?%\}|<%(?:(?!<%).){0,999}?%>|%\{[^{}\n]*\}`;
 export const PLACEHOLDER = new RegExp(String.raw`\$\{[^{}\n]*\}|\$\([^()\n]*\)|${TAG}`, "g");
 const TAGS = new RegExp(TAG, "g");
@@ -27,17 +27,17 @@ export function isStatement(tag: string): boolean {
   return [OPENS, TURNS, CLOSES, SILENT].some((form) => form.test(tag));
 }
 
-/** Whether a text can print no key: it has only such tags, and closing brackets. */
+/** Whether a text consists only of control tags and closing brackets, and so cannot render a key. */
 export function printsNoKey({ plain }: Text): boolean {
   return /^[\s\]>]*$/.test(plain.replace(TAGS, (tag) => (isStatement(tag) ? "" : tag)));
 }
 
 export class Template {
-  /** The file with its placeholders masked. Comments of templates and lines of tags are blank. */
+  /** The file with placeholders masked, and with template comments and tag-only lines blanked out. */
   readonly source: Text;
   /** Lines that the template replaces with text that may have keys. */
   readonly unknown: Text[] = [];
-  /** From each offset on, the innermost branch. */
+  /** The innermost branch that applies from each offset onwards, sorted by offset. */
   readonly #marks: (readonly [offset: number, branch: Branch | undefined])[] = [];
 
   constructor(file: SourceFile) {
@@ -55,7 +55,7 @@ export class Template {
         if (!tags.every(isStatement)) {
           if (!isManifest || !UNREAD_FIELD.test(parent))
             this.unknown.push(Text.of(file).slice(at + line.search(/\S/), parentEnd));
-          // A further line of tags may print the next field.
+          // A second tag-only line may render a different field.
           parent = "";
         }
         return " ".repeat(line.length);

@@ -46,7 +46,7 @@ export class Text {
   readonly text: string;
   /** The offset of the first character: in the file, or in `#offsets`. */
   readonly #from: number;
-  /** The offset in the file of each character, if they do not follow each other there. */
+  /** Each character's file offset, if the characters are not contiguous in the file. */
   readonly #offsets: readonly number[] | undefined;
 
   private constructor(file: SourceFile, text: string, from: number, offsets?: readonly number[]) {
@@ -112,8 +112,8 @@ export class Text {
   }
 
   /**
-   * Makes a text whose characters come from these indexes.
-   * @param from the position of an empty text
+   * Creates a text whose characters map back to `indexes` in this text.
+   * @param from the position to use if `text` is empty
    */
   pick(text: string, indexes: readonly number[], from: number): Text {
     const offsets = (indexes.length > 0 ? indexes : [from]).map((index) => this.#offsetOf(index));
@@ -134,7 +134,7 @@ export class Text {
     return this.pick(text, indexes, 0);
   }
 
-  /** The content of a string of JSON or HCL, with its escapes of one letter replaced. */
+  /** The content of a JSON or HCL string, with single-character escapes decoded. */
   get unescaped(): Text {
     if (!this.text.includes("\\")) return this;
     const signs = [...this.text.matchAll(/\\?[^]/g)];
@@ -162,7 +162,7 @@ export class Text {
 /** A position as records store it. */
 export const placeOf = (at?: Text) => ({ file: at?.file.number ?? null, line: at?.line ?? null });
 
-/** The names of the enclosing blocks, then that of an entry. The entries of a block share its path. */
+/** An entry's name and its enclosing blocks, as a linked list, so that entries in one block share their parent. */
 export class Path {
   static readonly TOP = new Path(undefined, "");
   readonly parent: Path | undefined;
@@ -184,7 +184,7 @@ export class Path {
     return new Path(this, name);
   }
 
-  /** As for an array. */
+  /** Like `Array.prototype.at`. */
   at(index: number): string | undefined {
     if (this.parent === undefined) return undefined;
     const isLast = index === -1 || index === this.length - 1;
@@ -195,7 +195,7 @@ export class Path {
     return this.parent === undefined ? [] : [...this.parent.names, this.name];
   }
 
-  /** The last names with dots. Each is cut to its last 80 characters. */
+  /** The last `count` names, joined by dots. Each is truncated to its last 80 characters. */
   tail(count: number): string {
     const own = this.name.length > 80 ? this.name.slice(-80) : this.name;
     return count === 1 || this.length <= 1 ? own : `${this.parent!.tail(count - 1)}.${own}`;
@@ -228,13 +228,13 @@ export interface Branch {
 
 /** Where an entry is in effect. */
 export interface Scope {
-  /** Entries of one container have the same number; 0 is for all containers. */
+  /** The id of the entry's container, or 0 if the entry applies to all containers. */
   readonly member: number;
   /** The number of the entry's YAML document. */
   readonly document: number;
-  /** Entries of one command, or of one file with its includes, have the same number. Among them the later wins. */
+  /** The id of the entry's command, or of its file together with any includes. Within a unit, later entries win. */
   readonly unit: number;
-  /** The system applies these entries after the others of their origin: -hcl, --include, and EnvironmentFile. */
+  /** Whether the entry is applied after others of the same origin, as with -hcl, --include and EnvironmentFile. */
   readonly isLate?: boolean | undefined;
   /** Whether this is an init container, which exits before the servers start. */
   readonly isHelper?: boolean | undefined;
@@ -244,18 +244,18 @@ export interface Scope {
 export interface RawEntry {
   /** A flag's name has no dashes. */
   readonly path: Path;
-  /** program: the name of a command or an image. local: a variable that no program gets. */
+  /** "program" is a command or image name. "local" is a variable that is not passed to any program. */
   readonly origin: "file" | "flag" | "env" | "local" | "program";
   readonly syntax: Syntax;
   readonly key: Text;
   /** Empty for a block, a list, and a flag without a value. */
   readonly value: Text;
   /**
-   * block: it contains other entries. next: the word after a flag. reference: the name of a variable.
-   * command: the program is started here.
+   * Marks a special value: "block" contains other entries, "next" is the word after a flag, "reference" is a variable
+   * name, and "command" is a program that is started here.
    */
   readonly holds?: "block" | "next" | "reference" | "command" | undefined;
-  /** For a flag: its command begins with the name of a program. */
+  /** For a flag, whether its command begins with a program name. */
   readonly hasProgram?: boolean | undefined;
 }
 
@@ -285,15 +285,15 @@ export interface Reference {
   readonly name: Text;
   /** The path, if it is not the text of `name`. */
   readonly path?: string;
-  /** Nothing is wrong when the file does not exist. */
+  /** Whether the file may be missing. */
   readonly isOptional?: boolean;
 }
 
-/** A part of the command of a container. Another file may replace it, so it is read after all files. */
+/** A container's entrypoint or command. It is parsed last, because a later file may replace it. */
 export interface Start {
   readonly part: "entrypoint" | "command";
   readonly words: readonly Text[];
-  /** It is from a Dockerfile. */
+  /** Whether this part comes from a Dockerfile. */
   readonly isOfImage: boolean;
 }
 
@@ -314,11 +314,11 @@ export interface Sink {
   mount(source: Text, target: string): void;
   /**
    * Declares that keys in this text have no effect.
-   * @param reason ends a note; undefined for text that sets nothing
+   * @param reason the explanation shown in a note; omit it to show no note
    */
   excuse(text: Text, reason?: string): void;
   within(scope: Partial<Scope>): Sink;
-  /** A new number for a scope. The same name gives the same number. */
+  /** Allocates a scope id. Calls with the same name return the same id. */
   fresh(name?: string): number;
 }
 

@@ -14,14 +14,14 @@ export interface Filled {
   readonly via: readonly Entry[];
 }
 
-/** A text with placeholders, and where it stands. */
+/** A value that may contain placeholders, and its scope. */
 type Use = Pick<Entry, "value" | "holds" | "member" | "branch">;
 
 const ANY_PLACEHOLDER = new RegExp(`\\$?(?:${PLACEHOLDER.source}|\\$[A-Za-z_]\\w*)`, "g");
 /** Variables may refer to each other, so a value takes at most this many lookups. */
 const LOOKUPS_MAX = 200;
 const SHELL = /^\$+(?:[{(](\w+)(?:\[[@*]\]|:?\?.*|(?::?[-=]|:(?![?+]))(.*))?[})]|(\w+))$/;
-/** A name, and filters that keep a number as it is. Other expressions are not evaluated. */
+/** Matches a template variable with filters that leave numbers unchanged. Other expressions are not evaluated. */
 const TEMPLATE =
   /^(?:\{\{-?|<%=) *[$@.]*([\w.]+) *(?:\| *(?:quote|int|string|toString|d(?:efault)?[ (] *["']?([\w.]*)["']?\)?) *)*-?(?:\}\}|%>)$/;
 
@@ -36,7 +36,7 @@ function partsOf(placeholder: string): readonly [name: string, byDefault: string
 /** Values of placeholders: from --env, then from the configuration. The environment of this process is never read. */
 export class Variables {
   readonly #given: ReadonlyMap<string, string>;
-  /** Definitions in the order of reading, by "SPACE NAME". A space is a container, "*" for all of them, or "file". */
+  /** Definitions in reading order, keyed by "SCOPE NAME". The scope is a container id, "*" (any container) or "file". */
   readonly #defined = new Map<string, Entry[]>();
   /** Lists of `#defined` whose values differ. */
   readonly #mixed = new Set<readonly Entry[]>();
@@ -93,7 +93,7 @@ export class Variables {
     return isNew ? this.#definitions(key) : [];
   }
 
-  /** The value that --env gives to a text that is one placeholder. */
+  /** The --env value for a single placeholder, if any. */
   givenFor(placeholder: Text): string | undefined {
     return this.#givenAs(partsOf(placeholder.plain.trim())[0]);
   }
@@ -102,7 +102,7 @@ export class Variables {
     return this.#given.get(name) ?? this.#given.get(name.slice(name.lastIndexOf(".") + 1));
   }
 
-  /** Whether a text that is one placeholder has a definition or a default. */
+  /** Whether a single placeholder has a definition or a default. */
   knows(value: Text, { member }: Scope): boolean {
     const [name, byDefault] = partsOf(value.plain.trim());
     const spaces = [member, 0, "file", ...(member === 0 ? ["*"] : [])];
@@ -198,10 +198,10 @@ export class Variables {
   }
 }
 
-/** Go accepts fewer forms than hearsay does, and its servers refuse the others. */
+/** Go's duration syntax, which is stricter than hearsay's. */
 const GO_DURATION = /^\+?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[nuµμm]?s|m|h))+$/;
 
-/** Milliseconds of a duration of Go, such as "1m30s". Only "0" may lack a unit. */
+/** Converts a Go duration such as "1m30s" to milliseconds. Only "0" may omit the unit. */
 function goDuration(text: string): number | undefined {
   if (text === "0") return 0;
   return text.length <= 100 && GO_DURATION.test(text) ? quantityIn("ms", text) : undefined;

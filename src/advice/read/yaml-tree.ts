@@ -1,4 +1,4 @@
-/** YAML and JSON as a tree whose scalars stay text, with the place of each character in the file. */
+/** Parses YAML and JSON into a tree. Scalars remain text, and keep the file position of each character. */
 import { getScalarValue, SCALAR_STYLE, type ScalarEvent } from "js-yaml";
 import { eventsOf, treeOf, type Collection } from "../../shared/text/yaml-tree.js";
 import type { Text } from "./text.js";
@@ -23,7 +23,7 @@ export function documentsOf(source: Text, onName?: (name: Text) => void): Node[]
   });
 }
 
-/** The content of a scalar. Its characters are in the same order in the file, between escapes and blanks. */
+/** Decodes a scalar and maps each character back to its source position, skipping escapes and whitespace. */
 function textOf(source: Text, scalar: ScalarEvent): Text {
   const { valueStart: from, valueEnd: to, style } = scalar;
   const written = source.slice(from, to);

@@ -1,4 +1,4 @@
-/** YAML and JSON, also Kubernetes and Compose files: keys, variables, commands, and configurations within strings. */
+/** Extracts keys, variables, commands and embedded configurations from YAML and JSON, including Kubernetes and Compose. */
 import { Collection } from "../../shared/text/yaml-tree.js";
 import {
   IMAGE_PATH,
@@ -14,14 +14,14 @@ import { DEPTH_MAX, Path, Text, type RawEntry, type Sink } from "./text.js";
 import { documentsOf, type Node } from "./yaml-tree.js";
 
 const COMMANDS = ["entrypoint", "command", "args"];
-/** Aliases can multiply a small file. A file without them has at most one node for two characters. */
+/** Limits alias expansion. Without aliases, a file has at most one node per two characters. */
 const NODES_MAX = 500_000;
 /** kubectl keeps an older copy of the whole object among the annotations. */
 const COPY = /last-applied-configuration$|^managedFields$/;
 const SKIPPED = ["annotations", "status"];
-/** Fields of Ansible's tasks and of charts whose text is a title or a pattern. */
+/** Fields in Ansible tasks and Helm charts that contain a description or a search pattern. */
 const PROSE = ["description", "regexp", "search_string", "insertafter", "insertbefore", "msg"];
-/** With these tags, a later file of Compose removes what an earlier one set. */
+/** Tags with which a later Compose file removes settings from an earlier one. */
 const MERGE_TAG = /^[^#\n]*?:[ \t]+(!(?:reset|override))(?!\S)/dm;
 const VARIABLE = /^[A-Z][A-Z\d_]*$/;
 
@@ -122,11 +122,11 @@ class YamlReader {
     const hasCommand = COMMANDS.some(has);
     let sink = outer;
     if (isService || (path.length > 0 && (hasCommand || has("image")))) {
-      // Compose merges the services of one name in several files.
+      // Compose merges services with the same name across files.
       const member = outer.fresh(isService ? `service ${path.name}` : undefined);
       sink = outer.within({ member, isHelper: path.name === "initContainers" });
     }
-    // A task of Ansible may have a condition, or remove the line that it names.
+    // An Ansible task may be conditional, or may remove the line instead of adding it.
     if (has("when") || this.#word(map, "state")?.text === "absent") {
       const { file, start, end } = this.#spanOf(map);
       sink = sink.within({ branch: { file, start, end } });
@@ -198,7 +198,7 @@ class YamlReader {
     for (let at = 0; at < services.length; at += 2) {
       this.#services.set(this.#spanOf(services[at]!).text, services[at + 1]!);
     }
-    // Compose ignores its extensions. So the keys in them only name values, unless an alias brings them into a service.
+    // Compose ignores x- extensions, so their keys have no effect unless an alias pulls them into a service.
     const excuseKeys = (node: Node | undefined): void => {
       if (!isMap(node) || node.isAliased) return;
       for (const [at, item] of node.items.entries()) {
@@ -213,7 +213,7 @@ class YamlReader {
     }
   }
 
-  /** The service that this one extends in the same file, its files, and its command. */
+  /** Reads a Compose service: the service that it extends in the same file, its files, and its command. */
   #readService(map: Collection<Text>, path: Path, sink: Sink): void {
     const pairs = this.#pairs(map);
     const extended = fieldOf(pairs, "extends");
@@ -225,7 +225,7 @@ class YamlReader {
     for (const part of ["entrypoint", "command"] as const) {
       const node = fieldOf(pairs, part);
       if (node === undefined) continue;
-      // Flags in one string follow the entrypoint. Other strings are read as a script.
+      // A string of flags is appended to the entrypoint. Other strings are parsed as a script.
       const isFlags = node instanceof Text && node.text.startsWith("-") && !before.endsWith("-c");
       const words = isFlags ? wordsIn(node) : wordsOf(node).filter(({ text }) => text !== "");
       sink.start({ part, words, isOfImage: false });
@@ -235,7 +235,7 @@ class YamlReader {
 
   /** The files that a service of Compose builds, mounts, or takes its variables from. */
   #readFiles(pairs: Pairs, sink: Sink): void {
-    // The short form is the text itself.
+    // Compose accepts either a mapping or, as a short form, a plain string.
     const field = (node: Node | undefined, name: string): Text | undefined =>
       isMap(node) ? this.#word(node, name) : wordsOf(node)[0];
     const build = fieldOf(pairs, "build");

@@ -31,10 +31,10 @@ export function unitOfName(name: string): number | undefined {
   return shortUnitMs(words?.at(-1) ?? "");
 }
 
-/** Without a sign. */
+/** Matches an unsigned decimal number. */
 const ONLY_NUMBER = /^(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i;
 
-/** undefined for other text, and for a number that is too large. */
+/** Parses an unsigned number. Returns undefined for other text, or on overflow. */
 export function numberOf(text: string): number | undefined {
   return ONLY_NUMBER.test(text) && Number.isFinite(Number(text)) ? Number(text) : undefined;
 }

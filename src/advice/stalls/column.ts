@@ -8,7 +8,7 @@ const LENGTH_NAME = /duration|pause|stall|took|latency|fsync|elapsed|length/i;
 const MOMENT_NAME = /stamp|epoch|unix|date|start|uptime|^ts|_at(?:_|$)/i;
 const COUNT_NAME =
   /^(?:n|number|times|occurrences|frequency|stalls|pauses)$|(?<![a-z])counts?(?![a-z])|(?:stall|pause|event)counts?$/i;
-/** Names of figures that sum up many stalls, as dashboards export them. */
+/** Column names of aggregates, as exported by dashboards. */
 const FIGURE_NAME =
   /(?<![a-z])(?:sum|avg|average|mean|median|max|p\d\d+|\d\dth|quantile|percentile|rate|cumulative)(?![a-z])|s_total/i;
 /** Names of columns with numbers that are not counts. */
@@ -18,13 +18,13 @@ const MOMENT = /^\d{1,4}[-/.]\d\d?[-/.]\d|^\d\d?:\d\d/;
 /** The label of a row that a spreadsheet has computed from the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|avg|mean|median)\W*$/i;
 
-/** The indexes of the columns; -1 for one that the table does not have. */
+/** The number of columns (`width`), and the indexes of the duration (`length`), count and node columns; -1 if absent. */
 interface Layout {
   readonly width: number;
   readonly length: number;
   readonly count: number;
   readonly node: number;
-  /** The milliseconds of a number without a unit. */
+  /** Milliseconds per unit, for numbers written without a unit. */
   readonly unit: number | undefined;
   /** The other columns, whose names do not show what they hold. */
   readonly unknown: readonly number[];
@@ -32,13 +32,13 @@ interface Layout {
 
 /** @throws InputError "FILE:LINE: …" */
 export function readColumn(given: readonly Line[]): Counted {
-  // Spreadsheets write their separator above the table, and an empty row as separators.
+  // Skip the "sep=" line and the empty rows that spreadsheets export.
   const lines = given.filter(({ text }) => !/^(?:sep=.?|[,;"\s]*)$/.test(text));
   const [first, second] = lines;
   if (first === undefined) return { bins: [], nodes: 1 };
   const mark = (["\t", ";", ","] as const).find((each) => first.text.includes(each));
   let cells = split(first, mark);
-  // A first line such as "> 5s" must be refused, and not be taken for a name.
+  // A first line such as "> 5s" is invalid data, not a header.
   const isHead = cells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
   // The name of a single column may have several words.
   if (isHead && mark === undefined && second && split(second, mark).length === 1)
@@ -83,7 +83,7 @@ interface Row {
   readonly cells: readonly string[];
 }
 
-/** @throws InputError for a row that is not a stall, and for counts that number the rows */
+/** @throws InputError for a malformed or summary row, and for counts that look like row numbers */
 function checkRows(rows: readonly Row[], { width, count }: Layout): void {
   for (const { line, cells } of rows) {
     if (cells.length !== width) {
@@ -130,7 +130,7 @@ function decimalMarks(cells: readonly string[], separator: string | undefined): 
   return shown.length > 0 || separator === ";" ? shown : ["."];
 }
 
-/** Without a tab, semicolon or comma, spaces divide the columns. A space before a unit does not. */
+/** Splits a line at the separator or, if there is none, at spaces. A unit stays attached to the preceding word. */
 function split({ text }: Line, mark: Separator | undefined): string[] {
   if (mark !== undefined) return cellsOf(text, mark, true);
   const words = text.replace(/^"([^"]*)"$/, "$1").split(/ +/);

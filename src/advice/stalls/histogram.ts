@@ -1,14 +1,14 @@
-/** Stalls as a histogram in the text format of Prometheus: the answer of /metrics, or some of its lines. */
+/** Reads stalls from a histogram in the Prometheus text format: a /metrics response, or an excerpt. */
 import { unitMs } from "../../shared/units.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { NODE_NAME, numberOf, unitOfName, type Bin, type Counted, type Line } from "./bins.js";
 
-/** Among the many histograms of etcd, this one has the writes that hold up a leader. */
+/** The etcd histogram to use if there are several. WAL fsyncs are the writes that block a leader. */
 const KNOWN = "etcd_disk_wal_fsync_duration_seconds";
-/** etcd gives these no labels of its own. So any label that tells their series apart names a node. */
+/** etcd adds no labels to these metrics, so each distinct series comes from a different node. */
 const ONE_FOR_A_NODE = /^etcd_(?:disk|wal)_/;
-/** Labels that name who scraped a series. Two servers or two jobs may have scraped the same one. */
+/** Labels that identify the scraper. Two Prometheus servers or jobs may have scraped the same series. */
 const SCRAPER = /^(?:job|service|endpoint|prometheus|(?:prometheus_|__)?replica(?:__)?)$/;
 /** promtool writes "=>" before the value. A time or an exemplar may follow it. */
 const SAMPLE = /^[\w:]* ?\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*(?:=>\s*)?(\S+)/;
@@ -112,7 +112,7 @@ function binsOf(series: readonly Bucket[], unit: number): Bin[] {
         `${place}: duplicate bucket; pass a single scrape, or give each node an instance label`,
       );
     }
-    // The result of a query has errors of rounding.
+    // Query results can contain rounding errors.
     const own = count - (before?.count ?? 0);
     const isRounding = Math.abs(own) < count * ROUNDING;
     if (own < 0 && !isRounding) {

@@ -10,7 +10,7 @@ import { numberOf } from "./bins.js";
 import type { Stalls } from "./stalls.js";
 
 const WEEK_MS = 7 * 86_400_000;
-/** The stalls of a bucket are spread evenly over it, as in Prometheus. This many lengths stand for them. */
+/** Stalls are assumed to be uniform within a bucket, as in Prometheus. The risk is sampled at this many points. */
 const BUCKET_PARTS = 32;
 
 export const NEEDLESS = "needlessPerWeek";
@@ -21,7 +21,7 @@ export interface Exposure {
   readonly stalls: Stalls;
   /** The number of nodes whose stall can cause an alarm. */
   readonly nodes: number;
-  /** Each stall counts as longer by this factor. */
+  /** A safety factor by which each stall's duration is multiplied. */
   readonly stretch: number;
 }
 
@@ -40,7 +40,7 @@ export function needlessOf(curve: PauseCurve, exposure: Exposure): Needless {
       const from = bin.fromMs * stretch;
       const to = bin.toMs * stretch;
       const { low } = riskAt(from);
-      // Nobody knows how long these stalls were.
+      // The +Inf bucket has no upper bound, so assume that each of its stalls causes an alarm.
       if (to === Infinity) return { count, share: 1, low, high: 1 };
       const parts = Array.from({ length: from === to ? 1 : BUCKET_PARTS }, (_, part) =>
         riskAt(from + ((to - from) * (part + 0.5)) / BUCKET_PARTS),

@@ -1,4 +1,4 @@
-/** Reads the stalls that an operator has measured. Only numbers leave this folder, and no message quotes the file. */
+/** Reads a file of measured stalls. Only numbers are returned, and error messages never quote the file. */
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
 import { formatDuration } from "../../shared/units.js";
@@ -15,7 +15,7 @@ export interface Stalls extends Counted {
 export const STALLS_BYTES_MAX = 2 ** 24;
 /** Longer lines belong to another kind of file. */
 const LINE_CHARS_MAX = 10_000;
-/** The errors of a spreadsheet, such as #DIV/0!, are cells. */
+/** Matches comment lines, but not spreadsheet error cells such as #DIV/0!. */
 const COMMENT = /^#(?![A-Z/\d]+[!?]|N\/?[AV]\b|#*[,;])/;
 
 /** @throws InputError "FILE:LINE: …" */

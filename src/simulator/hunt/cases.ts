@@ -13,9 +13,9 @@ import { isAllowed, type Space } from "./space.js";
 export const CHAIN_LENGTH = 6;
 
 /**
- * The chains take turns, because each style finds bugs that the others miss (docs/hunt.md).
- * mixed: a few faults of any kind. pursuit: one kind of fault follows one kind of change, from node to node.
- * storm: many faults of one kind, in a poor network.
+ * Chains rotate through three styles, because each finds bugs that the others miss (docs/hunt.md). "mixed" injects a
+ * few faults of any kind. "pursuit" aims the same fault at each node that makes a certain state change. "storm" repeats
+ * one kind of fault many times on a degraded network.
  */
 const STYLES = ["mixed", "pursuit", "storm"] as const;
 
@@ -67,7 +67,7 @@ const NEAR = 1 / 300;
 /** The faults of a poor network: nodes still work together, but their messages cross and repeat. */
 const POOR_PERCENTS = { loss: [20, 35, 50], duplicates: [30, 60, 90] } as const;
 const POOR_KINDS: readonly FaultKind[] = ["slow", "loss", "duplicates", "split", "slowdisk"];
-/** The faults that take a node out. One that is listed twice is twice as likely. */
+/** Faults that take a node out of service. Kinds listed twice are twice as likely. */
 const OUTAGES = [
   "crash",
   "crash",
@@ -86,7 +86,7 @@ const CHAIN_STREAMS = 2 ** 30;
 
 const restarts = (kind: FaultKind): boolean =>
   kind === "crash" || kind === "wipe" || kind === "kill";
-/** These act within a node, so they reach all links only if they hit all nodes. */
+/** Whether a fault acts inside a node, so that it must target every node to affect every link. */
 const isOfEachNode = (kind: FaultKind): boolean => kind === "split" || kind === "slowdisk";
 
 /** The previous case of the chain, and the state changes in its trial. */
@@ -158,7 +158,7 @@ class Schedule {
     this.#scale = stream.below(3) === 0 ? undefined : this.#between(within / 600, within / 4);
   }
 
-  /** Most faults begin near the start or the end of another. */
+  /** Adds random faults, most of them near the start or end of another fault. */
   addSome(count: number): void {
     for (let left = count; left > 0; left--) {
       const { faults } = this.case;
@@ -183,7 +183,7 @@ class Schedule {
       1,
       Math.ceil(at) + this.#stream.pick([1, 1, near, -near, this.#length()]),
     );
-    // The end of a fault hits the cluster too, as when a node returns in the middle of an election.
+    // Sometimes end the active faults here, so that, for example, a node returns in the middle of an election.
     const heals = this.#stream.below(3) === 0;
     const kept = faults
       .filter((fault) => fault.from <= at)
@@ -203,7 +203,7 @@ class Schedule {
       last = last === undefined ? this.#add(from + this.#length()) : this.#addAfter(last);
   }
 
-  /** One fault follows another, about as fast as nodes may need to recover. */
+  /** Adds a series of faults, spaced roughly as far apart as nodes may need to recover. */
   addStorm(): void {
     const { kinds, opening } = this.#space;
     const end = 2 * opening;
@@ -324,10 +324,7 @@ class Schedule {
     return fault;
   }
 
-  /**
-   * Picks a range of consecutive nodes that includes `node`.
-   * @param node one of them
-   */
+  /** Picks a range of consecutive nodes that includes `node`. */
   #who(
     kind: FaultKind,
     node = this.#stream.below(this.case.nodes),
@@ -376,7 +373,7 @@ class Schedule {
     return { amount: this.#stream.pick([1, -1]) * this.#between(SKEW_MS.min, SKEW_MS.max) };
   }
 
-  /** Some faults hit the nodes while they start. */
+  /** A random start time, biased so that some faults occur during start-up. */
   #anyTime(): number {
     const { opening } = this.#space;
     return 1 + this.#stream.below(this.#stream.pick([Math.ceil(opening / 5), opening, opening]));

@@ -4,7 +4,7 @@ import { amount } from "../network/duration.js";
 import type { Network } from "../network/network.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/** Whether a partition may be holding messages at the end of a round. Any protocol may use connections, which do that. */
+/** Whether a partition is active in this round. It may then hold back messages that were sent over a connection. */
 export function isHolding(network: Network, round: number): boolean {
   return (network.environment?.partitions ?? []).some(
     ({ from, until }) => round + 1 > amount(from) && (until === null || round < amount(until)),

@@ -1,6 +1,6 @@
 /**
- * Runs the trials of one case and reports what failed. Input and output are plain data, so a queue runner can do this
- * too.
+ * Runs the trials of one case (a cluster size, seed and fault schedule) and reports what failed. Input and output are
+ * plain data, so that a remote queue runner can do the work.
  */
 import type { Case, Finding, FindingKind, TimeUnit } from "../../records/hunt/record.js";
 import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
@@ -30,10 +30,9 @@ import { gapAt, lossesOf, relapseOf, RELAPSES } from "./lateness.js";
 /** How thoroughly a case is checked. */
 export interface Depth {
   /**
-   * Which properties are checked.
-   * given: the case sets its own length, and only invariants are checked.
-   * all: liveness properties too; one that misses its deadline counts as stuck.
-   * waiting: like all, but a longer trial distinguishes slow from stuck.
+   * Which properties are checked. With "given", the case sets its own length and only invariants are checked. "all"
+   * adds liveness properties, which count as stuck if they miss their deadline. "waiting" also runs a longer trial to
+   * distinguish slow from stuck.
    */
   readonly laws: "given" | "all" | "waiting";
   /** The trial ends by this time. Liveness deadlines are not checked. */
@@ -71,7 +70,7 @@ export interface Outcome extends NodeNotes {
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
   readonly simulated: number;
   readonly messages: number;
-  /** The end of the last fault, or the later time at which the bytes that TCP held until then have arrived. */
+  /** When the last fault ended or, if later, when the TCP data that it delayed arrived. */
   readonly settled?: number;
   /** The last few times at which each liveness property became false. */
   readonly losses?: readonly { readonly law: string; readonly times: readonly number[] }[];
@@ -107,7 +106,7 @@ export interface Station {
   last?: TrialExecutor;
 }
 
-/** After a `limit`, or a finding of the kind `hangs` or `error`, the station may have threads that do not answer. */
+/** Checks one case. After a `limit`, or a `hangs` or `error` finding, the station's threads may be unresponsive. */
 export async function examine(examination: Examination, station: Station): Promise<Outcome> {
   const trials = new CaseTrials(examination, station);
   try {
@@ -323,7 +322,7 @@ class CaseTrials {
     // If a property held after the last fault and then became false, its deadline counts from that moment.
     const latest = Math.max(...open.map(({ at }) => at));
     const watches = "laws";
-    // The views of a finding are those at the end of its trial.
+    // A finding reports the node states at the end of its trial, so that trial must end at the deadline.
     const trial =
       latest <= end && end < latest + roundLength(given.clock)
         ? first
@@ -378,7 +377,7 @@ class CaseTrials {
   ): Promise<FinishedTrial> {
     const protocol = backend === "ts" ? withIndexChecks(scenario.protocol) : scenario.protocol;
     const { pool, last } = this.#station;
-    // TypeScript gets a new memory, so the comparison of a model also finds what an earlier case has left behind.
+    // The TypeScript backend gets fresh memory, so the comparison also detects state left over from earlier cases.
     const reuses = backend === "wasm" && this.#depth.laws !== "given";
     const all = { observe: true, after: reuses ? last : undefined, ...options };
     const executor = new TrialExecutor({ ...scenario, protocol }, pool, all);
@@ -400,7 +399,7 @@ class CaseTrials {
 function stopAt(scenario: Scenario, end: number): PlainSettings["stop"] {
   const rounds = Math.max(1, Math.ceil(end / roundLength(scenario.clock)));
   const { workload, eventually = [] } = scenario.protocol.program?.declared ?? {};
-  // A workload ends its trial with its verdict.
+  // A workload ends the trial itself, once it has a verdict.
   if (workload !== undefined) return eventually.length > 0 ? { minRounds: rounds } : {};
   return { minRounds: rounds, maxRounds: rounds };
 }

@@ -22,12 +22,12 @@ const HANG_TRIES_MAX = 30;
 const WAITS_MAX = 12;
 /** How often shrinking may restart from a later case that is smaller than the best one so far. */
 const RESTARTS_MAX = 3;
-/** The depth of a kept case, and of the last run of a failure. */
+/** The most thorough checks, used for cases saved by earlier hunts and to confirm a shrunk failure. */
 export const FULL: Depth = { laws: "waiting", compares: true };
 
 /** What the parts of one hunt share. */
 export interface HuntSetup {
-  /** As the user named it. */
+  /** The model or file under test, as the user named it. */
   readonly subject: string;
   readonly protocol: string;
   readonly space: Space;
@@ -195,7 +195,7 @@ export class Failures {
       (await this.#examine(one, depth))?.findings.find((each) => keyOf(each) === key);
     const failsCalm = async (nodes: number): Promise<boolean> =>
       (await test({ ...first.case, nodes, faults: [] })) !== undefined;
-    // A subject may be unable to work with fewer nodes than the search tried. That is not the failure that was found.
+    // Do not shrink to a cluster that is too small to work at all, because that is a different failure.
     const least = Math.min(...space.sizes);
     const isTooFew =
       least > 2 && space.allowsSize(2) && (await failsCalm(2)) && !(await failsCalm(least));

@@ -19,7 +19,7 @@ export const rowOf = ({ kind }: Pick<Fault, "kind">): FaultRow => FAULTS[faultNa
 export const hitsAllLinks = (fault: Pick<Fault, "kind">): boolean =>
   rowOf(fault).effect?.isOfLinks === true;
 
-/** false for a fault without `until`. */
+/** Whether this kind of fault has an `until` time. */
 export const hasEnd = (fault: Pick<Fault, "kind">): boolean =>
   fault.kind !== "stop" && rowOf(fault).effect?.isInstant !== true;
 
@@ -83,7 +83,7 @@ function faultOf(flag: FaultFlag, text: string, nodes: number, unit: TimeUnit): 
   const size = spec.delay ?? spec.offset;
   const isStop = flag === "crash" && until === undefined;
   const kind = isStop ? "stop" : direction === undefined ? faultKind(flag) : "cut";
-  // A hunt makes no partial partition in one direction.
+  // Hunts never generate one-way partial partitions.
   if (kind === "cut" && otherFirst !== undefined) return undefined;
   const fault: Fault = {
     kind,

@@ -23,8 +23,8 @@ const BUDGET_MS = 60_000;
 /** A failure that is found late may still be shrunk for this long after the budget. */
 const SHRINK_MS = 60_000;
 /**
- * Without explicit limits, a hunt ends once it has doubled its cases since the last new failure, adding at least this
- * many.
+ * Without explicit limits, a hunt that has found a failure ends when its case count has doubled since the last new
+ * failure, and has grown by at least this many.
  */
 const MORE_CASES_MIN = 24;
 /** Every 25th case also runs on the other backend. This is deliberately not a multiple of the chain length. */

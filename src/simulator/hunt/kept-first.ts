@@ -1,4 +1,4 @@
-/** Runs the kept failures of a subject before a hunt, and keeps each new one as soon as it is shrunk. */
+/** Reruns the failures saved by earlier hunts ("kept" cases) first, and saves each new failure as soon as it is shrunk. */
 import { caseOf, keepFailures, readKept } from "../../records/hunt/kept.js";
 import type { Case, Doubt, Failure, HuntResult } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
@@ -6,15 +6,15 @@ import { parseSettings, pathText } from "../scenario/schema.js";
 import { openKeptWorkloads, workloadToKeep } from "./kept-workloads.js";
 import type { HuntOptions } from "./options.js";
 
-/** A case has its own size and seed, and the hunt sets its subject and length. */
+/** Fields not allowed in saved settings: a case stores its size and seed separately, and the hunt sets the rest. */
 const NOT_KEPT = ["protocol", "nodes", "seed", "stop", "scenarios"];
 /** With five seeds in all, a bug that shows with half of all seeds is missed once in 32 times. */
 const OTHER_SEEDS = 4;
 
 /**
  * Runs `hunt` with the kept cases first. If the subject rejects one of them, the hunt is inconclusive.
- * @param keeps true: the failures of the hunt are added to the file
- * @throws InputError for a file that cannot be used, before the hunt
+ * @param keeps whether to add new failures to the file
+ * @throws InputError before the hunt starts, if the file is unusable
  */
 export async function withKeptFirst(
   subject: string,
@@ -44,7 +44,7 @@ export async function withKeptFirst(
       if (keeps && event.kind === "shrunk") keeper.add(event.failure, event.replaces);
     },
   });
-  // A disk that was full may have room by now.
+  // Retry any failed writes: a full disk may have room by now.
   keeper.write();
   const refused = result.kept.flatMap((kept, index): Doubt[] => {
     if (kept.outcome !== "refused") return [];
@@ -102,7 +102,7 @@ class Keeper {
   }
 }
 
-/** @throws InputError for settings that a scenario file could not have, or that are not those of a case */
+/** @throws InputError for settings that are invalid in a scenario file, or that are listed in `NOT_KEPT` */
 export function checkSettings(settings: object, place: string): void {
   const own = NOT_KEPT.find((name) => name in settings);
   if (own !== undefined) throw new InputError(`${place} must not have ${own}`);

@@ -1,4 +1,4 @@
-/** Stores the workload of a failure with its case, and opens the subject under that workload again. */
+/** Saves a failure's workload along with its case, so that later hunts rerun the case under the same workload. */
 import { dirname, relative, resolve, sep } from "node:path";
 import { findProtocol } from "../../protocols/registry.js";
 import type { KeptFile, KeptWorkload } from "../../records/hunt/kept.js";
@@ -40,7 +40,7 @@ export async function openKeptWorkloads(
   return failures.map((failure) => ids.get(keyOf(failure)));
 }
 
-/** Makes the path of a workload relative to another folder. The name of a built-in one stays. */
+/** Makes a workload's path relative to another folder. Built-in workload names are returned unchanged. */
 function rebased(name: string, from: string, to: string): string {
   if (!isWorkloadFile(name)) return name;
   const path = relative(to, resolve(from, name)).replaceAll(sep, "/");

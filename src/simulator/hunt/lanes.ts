@@ -1,4 +1,7 @@
-/** Examines cases on the cores of this machine. Each lane has threads of its own, so an endless loop stops no other case. */
+/**
+ * Runs hunt cases in parallel on this machine. Each lane runs one case at a time on its own threads, so an infinite
+ * loop cannot block other cases.
+ */
 import { Slots } from "../run/slots.js";
 import { WorkerPool } from "../workers/pool.js";
 import { examine, type Examination, type Outcome, type Station } from "./examine.js";

@@ -9,13 +9,13 @@ export type Spans = readonly (readonly [from: number, until: number | null])[];
 /** A span in which a property was false. */
 export interface Gap {
   readonly from: number;
-  /** null: to the end of the trial. */
+  /** Null if the property stayed false until the end of the trial. */
   readonly until: number | null;
 }
 
 /**
- * The gap that contains a time; undefined when the property held then.
- * @param calm a gap counts from this time at the earliest
+ * The gap that contains `time`, or undefined if the property held at that time.
+ * @param calm when the faults ended; the gap's start is clamped to this time
  */
 export function gapAt(spans: Spans, time: number, calm: number): Gap | undefined {
   const last = spans.findLast(([from]) => from <= time);

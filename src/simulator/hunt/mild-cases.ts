@@ -4,7 +4,7 @@ import type { Case } from "../../records/hunt/record.js";
 import type { SeededStream } from "../../shared/seeded.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
-/** The largest clusters with one shard, where a property sees the whole state, and with several, which workers share. */
+/** Size limits for single-shard clusters, where a property sees all state, and for clusters split across workers. */
 const NODES_MAX = 1000;
 const SHARED_NODES_MAX = 5000;
 /** Protocols with properties of their own are tried on small clusters, where each fault hits much of the state. */

@@ -46,9 +46,9 @@ export interface ChecksDone {
   readonly cases: number;
   /** Share of the cases with losses, outages, churn or duplicates. */
   readonly faulty: number;
-  /** The built-in rumor whose `bitRounds` the protocol could declare. */
+  /** The built-in rumor model whose `bitRounds` fast path this protocol could use, if any. */
   readonly faster?: Protocol;
-  /** Harmless changes that changed a measure, if any. */
+  /** Measures that were affected by changes that should not matter, if any. */
   readonly warnings?: readonly MetamorphicWarning[];
 }
 
@@ -96,7 +96,7 @@ export async function checkProtocol(
 }
 
 /**
- * Case k has the settings of the seed `seed + k`.
+ * Runs the random cases. Case k is generated from `seed + k`.
  * @returns the number of cases with faults
  */
 async function checkCases(

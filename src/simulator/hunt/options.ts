@@ -19,19 +19,19 @@ export interface HuntOptions {
   readonly nodes?: readonly number[] | undefined;
   /** Settings of every random case, such as parameters and network. */
   readonly settings?: PlainSettings | undefined;
-  /** The user's name of a field of `settings`, for messages. */
+  /** Maps a field of `settings` to the name that error messages show. */
   readonly label?: ((field: string) => string) | undefined;
-  /** Cases that run before the random ones, as they are. One that fails is not shrunk. */
+  /** Fixed cases that run before the random ones. They are not shrunk if they fail. */
   readonly first?: readonly Case[] | undefined;
   /** For each case of `first` that has its own workload, the id of the subject under that workload. */
   readonly firstProtocols?: readonly (string | undefined)[] | undefined;
   /** A case of `first` that passes also runs with this many other seeds. Default: 0. */
   readonly otherSeeds?: number | undefined;
-  /** true: the hunt ends with its first failure. */
+  /** Whether to stop at the first failure. */
   readonly failFast?: boolean | undefined;
   /** Concurrent trials. Default: one per core, as far as memory allows. Does not affect the cases. */
   readonly workers?: number | undefined;
-  /** Only for a replay: runs its one case, in place of the cores of this machine. The hunt closes it. */
+  /** Replaces the local workers that run the cases. Only replays set this. The hunt closes it. */
   readonly examiner?: Examiner | undefined;
   /** Ends the hunt early, with the results so far. */
   readonly signal?: AbortSignal | undefined;
@@ -46,6 +46,6 @@ type HuntEvent =
   | {
       readonly kind: "shrunk";
       readonly failure: Failure;
-      /** The larger case that an earlier event had for this failure. */
+      /** The larger case that an earlier event reported for this failure. */
       readonly replaces?: Case;
     };

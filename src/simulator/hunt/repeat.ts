@@ -1,4 +1,4 @@
-/** The command that repeats a case: `hearsay replay SUBJECT`, with the flags of `run`. */
+/** Builds the `hearsay replay` command that reproduces a case. */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Finding } from "../../records/hunt/record.js";
 import { isOneRandomGraph } from "../../shared/random-graphs.js";
@@ -49,9 +49,9 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
 }
 
 /**
- * The arguments for one trial of a run.
- * @param at the time of its failure, if that is known
- * @returns undefined where a replay would have another random graph than the trial had
+ * The arguments that replay one trial of a run.
+ * @param at the time of the failure, if known
+ * @returns undefined if a replay would generate a different random graph
  */
 export function trialArguments(
   scenario: Scenario,
@@ -92,7 +92,7 @@ const isEmpty = (value: unknown): boolean =>
 const faultFlags = (settings: PlainSettings): string[] =>
   FAULT_NAMES.flatMap((name) => (settings[name] ?? []).flatMap((text) => [`--${name}`, text]));
 
-/** @returns the flags, and the values that have none */
+/** @returns the flags, and the remaining values that have no flag */
 function tableFlags(table: Settings, values: Values): [string[], Values] {
   const flags: string[] = [];
   const left: Record<string, unknown> = {};

@@ -16,9 +16,9 @@ import type { Examiner } from "./lanes.js";
 import type { HuntOptions } from "./options.js";
 
 export interface ReplayOptions extends Pick<HuntOptions, "settings" | "signal"> {
-  /** true: the case also runs on the other backend and with two workers, and must end in the same state. */
+  /** Whether to also run the case on the other backend and with two workers, and require the same final state. */
   readonly compares: boolean;
-  /** true: the result has a recording, unless the cluster is too large for one. */
+  /** Whether to include a recording in the result. Ignored if the cluster is too large to record. */
   readonly records: boolean;
 }
 
@@ -67,7 +67,7 @@ class ReplayPool extends WorkerPool {
   }
 
   protected override async send(job: SentJob): Promise<TrialOutcome> {
-    // Steps run on the TypeScript backend only to check their indexes.
+    // Only the first WASM trial is recorded and debugged. The TypeScript run just checks array bounds.
     if (this.seen !== undefined || job.backend === "ts") {
       const { setup } = job;
       if (setup?.program === undefined) return super.send(job);

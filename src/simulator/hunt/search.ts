@@ -1,4 +1,7 @@
-/** Runs chains of cases concurrently, and yields their outcomes in case order. */
+/**
+ * Runs hunt cases and yields their outcomes in order. Cases within a chain run sequentially, because each builds on the
+ * previous one; separate chains run concurrently.
+ */
 import type { Case } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
 import type { Earlier } from "./cases.js";

@@ -13,7 +13,7 @@ export interface Shrinking {
   readonly isAllowed: (candidate: Case) => boolean;
   /** @returns the finding of a case, if it is the same failure */
   readonly test: (candidate: Case) => Promise<Finding | undefined>;
-  /** Cases that are tested at a time. */
+  /** How many candidates are tested concurrently. */
   readonly width: number;
   readonly triesMax: number;
   /** Returns true once no more cases may start. */

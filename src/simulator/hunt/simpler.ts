@@ -28,7 +28,7 @@ export const SCHEDULE_STAGES: readonly ShrinkStage[] = [
   rounderFaults,
 ];
 
-/** With a workload, its load shrinks too. */
+/** The shrinking stages for a protocol. A workload adds a stage that reduces the client load. */
 export function stagesFor({ program, parameters }: Protocol): readonly ShrinkStage[] {
   if (program?.declared?.workload === undefined) return SCHEDULE_STAGES;
   const usual = { rate: parameters["rate"]!.default, timeLimit: parameters["timeLimit"]!.default };
@@ -127,7 +127,7 @@ function* fewerNodes(current: Case): Generator<Case> {
   const { nodes } = current;
   for (let left = 2; left < nodes; left = left < 8 ? left + 1 : Math.ceil((left + nodes) / 2)) {
     const gone = nodes - left;
-    // With one node less, any node may go. Larger steps are tried at both ends.
+    // When removing one node from a small cluster, try each node. Otherwise remove from either end.
     const firsts = gone === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [left, 0];
     for (const first of firsts) {
       const renamed = (node: number): number => node - Math.min(gone, Math.max(0, node - first));
@@ -162,7 +162,7 @@ function narrowerFaults(current: Case): Generator<Case> {
   });
 }
 
-/** Fewer nodes of a group, from either of its ends. */
+/** Smaller ranges of nodes, taken from either end of a group. */
 const partsOf = ({ first, count }: Pick<Fault, "first" | "count">) =>
   [...new Set([1, count >> 1, count - 1])].flatMap((fewer) => [
     { first, count: fewer },

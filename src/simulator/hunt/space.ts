@@ -37,9 +37,9 @@ export interface Space {
 
 /** Most bugs show with three nodes (Yuan et al., Simple Testing Can Prevent Most Critical Failures, OSDI 2014). */
 const SMALL_SIZES = [3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
-/** Models are cheap to run, and some need more nodes than a node has neighbours. */
+/** Models are cheap to run, and some only work if the cluster is larger than a node's neighbour set. */
 const MODEL_SIZES = [9, 12, 16, 24, 40];
-/** Latencies that differ change the order of messages. */
+/** Variable latency reorders messages. */
 const LATENCY = { latency: "uniform", latencyMsMin: 5, latencyMsMax: 50 } as const;
 /** Programs take a few seconds to join, whatever their deadline is. */
 const OPENING_MS = { min: 5000, max: 20_000 } as const;
@@ -158,7 +158,7 @@ const isCut = (fault: Fault): boolean => rowOf(fault).adds === "partition";
 const stopsNodes = (fault: Fault): boolean =>
   rowOf(fault).adds === "crash" || rowOf(fault).effect?.stopsNodes === true;
 
-/** The two groups have no node in common, and a third node belongs to neither. */
+/** Whether a fault's second group is valid: disjoint from the first, with at least one node in neither group. */
 function hasFittingOthers(fault: Fault, nodes: number): boolean {
   if (fault.others === undefined) return rowOf(fault).others !== "needed";
   const { first, count } = fault.others;

@@ -42,7 +42,7 @@ export class Tally {
   #untested: Outcome["untested"];
   /** For each case with a workload: why it has no verdict, or undefined if it has one. */
   readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
-  /** One case that wrote to `disk` is enough for its note. */
+  /** Whether any case wrote to `disk`. */
   #usesDisk = false;
   #notes: NodeNotes = {};
   #successes = 0;
@@ -137,8 +137,8 @@ export class Tally {
       doubts.push({ kind: "refused", cases, reason });
     if (this.#sizes.size === 0 || (isSearch && this.#cases === 0))
       return [{ kind: "no case" }, ...doubts];
-    // A request type may never succeed in some cases of a search, but not in all. A given case may be shrunk to very
-    // few requests, so there any success is enough.
+    // In a search, at least one case must have had successes of every request type. A saved case may have been shrunk
+    // to very few requests, so any success is enough there.
     const isAllIdle = isSearch ? !this.#unjudged.includes(undefined) : this.#successes === 0;
     const open = this.#unjudged.filter((each) => each !== undefined && (isAllIdle || !each.isIdle));
     if (open.length > 0)

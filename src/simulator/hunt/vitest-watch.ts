@@ -1,6 +1,6 @@
 /**
- * Tells Vitest the source files of a node, so that watch mode runs a test again after an edit of any of them. An import
- * would do that only by running the node's modules outside the simulation. Vitest has no public function for it.
+ * Registers a node's source files with Vitest, so that watch mode reruns the test when they change. This uses a Vitest
+ * internal: there is no public API, and importing the files would run them outside the simulation.
  */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,4 +1,4 @@
-/** The addresses and names of nodes. They come from 198.18.0.0/15, which RFC 2544 reserves for benchmarks. */
+/** IP addresses and host names of simulated nodes. Addresses are in 198.18.0.0/15, reserved for benchmarks by RFC 2544. */
 import { isIP } from "node:net";
 import { coded, INSTEAD, refusal } from "./errors.js";
 import { running } from "./loop.js";
@@ -68,8 +68,8 @@ export type Lookup = (
 ) => void;
 
 /**
- * Calls `done` at once, unless the socket has a `lookup` of its own.
- * @param done gets the address, or an error
+ * Resolves a host name, synchronously unless the socket has a custom `lookup`.
+ * @param done receives the address or an error
  */
 export function lookUp(
   host: string,
@@ -130,7 +130,7 @@ export function freePort(taken: { has(port: number): boolean }): number | undefi
   return undefined;
 }
 
-/** True when a socket that is bound to `bound` gets what this peer sends. */
+/** Whether a socket bound to the address `bound` can receive from this peer. */
 export function isReachable(bound: string, peer: number): boolean {
   return peer === running().id || !(bound.startsWith("127.") || bound === "::1");
 }

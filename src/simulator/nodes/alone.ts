@@ -1,4 +1,6 @@
-/** Loads a copy of a bundle that does not run as a node, to read its definition and evaluate its properties. */
+/**
+ * Loads an extra copy of a node's bundled code outside the cluster, to read its definition and evaluate its properties.
+ */
 import type { NodeBundle } from "../../protocols/program.js";
 import { InputError } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
@@ -43,8 +45,8 @@ export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "ske
 }
 
 /**
- * Call it within `inSimulation`.
- * @throws InputError when the modules throw, or export no node
+ * Loads the bundle in an idle world. Must be called within `inSimulation`.
+ * @throws InputError if the modules throw or do not export a node
  */
 export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet): NodeProcess {
   let nowMs = 0;

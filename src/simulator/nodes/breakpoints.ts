@@ -1,14 +1,14 @@
-/** Lets a debugger stop in the source files of a node, or keeps it out of a trial that the user did not ask for. */
+/** Enables debugging of a node's source files, and disables it for the extra trials that hearsay runs internally. */
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { NodeBundle, Program } from "../../protocols/program.js";
 
 const MAP_COMMENT = "\n//# sourceMappingURL=data:application/json;base64,";
-/** esbuild prints each statement on a line of its own, or behind its `if`. */
+/** Matches `debugger` statements, which esbuild prints on their own line or directly after `if` or `else`. */
 const DEBUGGER = /(?<=^\s*(?:(?:\} )?else |(?:\} else )?if \(.*\) )?)debugger;$/gm;
 
-/** The bundle with an inline source map. It has the sources too, because a debugger in a browser cannot read files. */
+/** Adds an inline source map to the bundle. It embeds the sources, because browser debuggers cannot read local files. */
 export function withBreakpoints(bundle: NodeBundle): NodeBundle {
   if (bundle.map === undefined) return bundle;
   const map = JSON.parse(bundle.map) as { sources: string[] };
@@ -20,7 +20,7 @@ export function withBreakpoints(bundle: NodeBundle): NodeBundle {
   return { ...bundle, code: bundle.code + MAP_COMMENT + Buffer.from(text).toString("base64") };
 }
 
-/** Undoes `withBreakpoints`, and removes the statements `debugger`. Other programs stay as they are. */
+/** Undoes `withBreakpoints` and removes `debugger` statements. Programs without an inline source map are unchanged. */
 export function withoutBreakpoints(program: Program): Program {
   const plain = <T extends Pick<Program, "module">>(part: T): T => {
     const { module } = part;

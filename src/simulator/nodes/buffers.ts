@@ -7,7 +7,7 @@ import type { PatchSet } from "./patch-set.js";
 import { perNode, runningOrNone } from "./loop.js";
 
 const POOL_BYTES = 8192;
-/** Most nodes need little, and a trial may have 100,000 of them. */
+/** The first pool is small, because most nodes allocate little and a trial may have 100,000 nodes. */
 const FIRST_POOL_BYTES = 256;
 const ALIGNMENT = 8;
 
@@ -34,7 +34,7 @@ export function replaceBuffers(patches: PatchSet): void {
     own.set(bytes);
     return own;
   };
-  // None is an arrow or a method, because cbor-x and msgpackr call them with `new`.
+  // These must be plain functions, because cbor-x and msgpackr call them with `new`.
   patches.replace(Buffer, {
     allocUnsafe,
     allocUnsafeSlow: function (size: number) {

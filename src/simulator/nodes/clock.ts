@@ -1,4 +1,7 @@
-/** The clocks of a node. Apart from `hrtime`, they stand still within a turn. Only the wall clock can be skewed. */
+/**
+ * A node's simulated clocks. Except for `hrtime`, they do not advance while code runs. Only the wall clock can be
+ * skewed.
+ */
 import { refusal, refused } from "./errors.js";
 import { parseDate } from "./locale.js";
 import { perNode, running } from "./loop.js";
@@ -15,8 +18,8 @@ const READINGS_MAX = 1e7;
 const lastReading = perNode(() => ({ ms: 0, count: 0 }));
 
 /**
- * The time of the trial, for a clock of the running node.
- * @throws a refusal when the node polls it
+ * The current simulated time, on which all of a node's clocks are based.
+ * @throws if the node busy-waits on the clock
  */
 export function readTime(): number {
   const last = lastReading();
@@ -32,7 +35,7 @@ export function wallMs(): number {
   return EPOCH_MS + Math.floor(readTime() + world.skewMs(id));
 }
 
-/** The monotonic clock, which starts again with each life of a node. */
+/** The monotonic clock, which resets when the node restarts. */
 export function uptimeMs(): number {
   return BOOT_MS + readTime() - running().startMs;
 }
@@ -61,7 +64,7 @@ function timeOf(values: unknown[]): unknown {
   return typeof values[0] === "string" ? parseDate(values[0]) : values[0];
 }
 
-/** Its objects are real dates, so `instanceof` holds for those that Node's modules make. */
+/** A `Date` on the simulated clock. It is a proxy, so `instanceof` also works for dates from Node's own modules. */
 export const SimulatedDate: DateConstructor = new Proxy(Date, {
   apply: (real) => String(new real(wallMs())),
   construct: (real, values, target) =>

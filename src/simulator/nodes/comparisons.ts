@@ -1,6 +1,7 @@
 /**
- * The deep comparisons of `node:assert` and `node:util`, for properties. Each node loads its own copy of every class, so Node's
- * own would tell equal instances of two nodes apart by their prototypes. Here the copies of a class count as one class.
+ * Adapts the deep comparisons of `node:assert` and `node:util` for use in properties. Each node loads its own copy of
+ * every class, so equal instances from two nodes would differ by prototype. These versions treat the copies as one
+ * class.
  */
 import assert from "node:assert";
 import { isDeepStrictEqual } from "node:util";
@@ -13,7 +14,7 @@ const STRICT = new Set<unknown>([
   isDeepStrictEqual,
 ]);
 
-/** The `require` of the copy of the modules that runs the properties. */
+/** The `require` function for the copy of the bundle that evaluates properties. */
 export function requireInConditions(name: string): unknown {
   const module = requireModule(name);
   return /^(node:)?(assert|assert\/strict|util)$/.test(name)
@@ -65,7 +66,7 @@ function withSameClasses(values: readonly unknown[]): unknown[] {
   return values.map(copyOf);
 }
 
-/** undefined for an object whose state a copy would lose, such as a Date or a URL. */
+/** An empty container of the same kind, or undefined if copying would lose internal state, as with a Date or URL. */
 function emptyLike(value: object): object | undefined {
   if (Array.isArray(value)) return new Array<unknown>(value.length);
   if (value instanceof Map) return new Map();

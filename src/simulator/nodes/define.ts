@@ -1,7 +1,7 @@
-/** The one function of `hearsay/node`. */
+/** Defines `defineNode`, the only function that `hearsay/node` exports. */
 import type { NodeDefinition } from "./definition.js";
 
-/** Returns its argument. It gives `start` the type of its context, and the properties the type of the views. */
+/** Returns its argument unchanged. It lets TypeScript infer the parameter types of `start` and of the properties. */
 export function defineNode<View = undefined>(
   definition: NodeDefinition<View>,
 ): NodeDefinition<View> {

@@ -1,4 +1,4 @@
-/** node:crypto with the node's random numbers, and without the thread pool. What is not listed here is refused. */
+/** A deterministic node:crypto that uses seeded random numbers and no thread pool. Unlisted functions throw. */
 import real, { type KeyObject } from "node:crypto";
 import { promisify } from "node:util";
 import { coded, refusal } from "../errors.js";

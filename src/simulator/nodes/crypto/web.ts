@@ -1,6 +1,6 @@
 /**
- * WebCrypto on the synchronous calls of node:crypto. Node's own works in the thread pool, which answers in real time.
- * Keys are real CryptoKeys, because `importKey` alone does not wait.
+ * Implements WebCrypto with synchronous node:crypto calls, because Node's version uses the thread pool, whose timing is
+ * not reproducible. Keys are real CryptoKeys, since `importKey` does not use the pool.
  */
 import * as real from "node:crypto";
 import { types } from "node:util";
@@ -10,7 +10,7 @@ import { fillRandom, randomBuffer } from "../random.js";
 import { numberOf, randomPrivateKey } from "./keys.js";
 import { seededSign } from "./signatures.js";
 
-/** The members of all kinds of algorithms. */
+/** The union of the parameters of all WebCrypto algorithms. */
 interface Algorithm {
   readonly name: string;
   readonly hash?: Named;
@@ -34,7 +34,7 @@ const RANDOM_BYTES_MAX = 65_536;
 const PUBLIC_USES: readonly KeyUsage[] = ["verify", "encrypt", "wrapKey"];
 const subtleOfNode = real.webcrypto.subtle as SubtleCrypto;
 
-/** Names are compared without their case. */
+/** Normalises an algorithm. Names are case-insensitive. */
 function algorithmOf(given: Named): Algorithm {
   const algorithm = typeof given === "string" ? { name: given } : given;
   return { ...algorithm, name: algorithm.name.toUpperCase() };
@@ -61,7 +61,10 @@ function unknown(call: string, { name }: Algorithm): Error {
   return refusal(`crypto.subtle.${call} with ${name}`, instead);
 }
 
-/** @throws DOMException for a key that is not meant for this */
+/**
+ * Unwraps a CryptoKey.
+ * @throws DOMException if the key does not allow this algorithm or usage
+ */
 function opened(key: CryptoKey, { name }: Algorithm, use: KeyUsage): real.KeyObject {
   if (key.algorithm.name.toUpperCase() === name && key.usages.includes(use))
     return real.KeyObject.from(key);
@@ -202,7 +205,7 @@ function derive(use: KeyUsage, given: Named, key: CryptoKey, bits?: number | nul
   return ownBuffer(shared.subarray(0, typeof bits === "number" ? bits / 8 : undefined));
 }
 
-/** Computes at once, and answers after the ticks and promises of this event, as the thread pool would. */
+/** Computes immediately, but resolves after the pending ticks and microtasks, as a thread pool job would. */
 function answering<Values extends unknown[]>(compute: (...values: Values) => unknown) {
   return async (...values: Values): Promise<unknown> => {
     const result: unknown = await compute(...values);
@@ -212,7 +215,7 @@ function answering<Values extends unknown[]>(compute: (...values: Values) => unk
 }
 
 const subtle = {
-  // Newer versions of Node have more.
+  // Methods that exist only in newer Node versions, and are not simulated.
   ...Object.fromEntries(
     ["getPublicKey", "encapsulateBits", "encapsulateKey", "decapsulateBits", "decapsulateKey"]
       .filter((name) => name in subtleOfNode)
