@@ -1,4 +1,4 @@
-/** What the file of a TypeScript node exports, and what its `start` gets. docs/typescript-nodes.md describes both. */
+/** Types for a TypeScript node's default export and the context passed to its `start`. See docs/typescript-nodes.md. */
 import type { Workload } from "../workloads/workload.js";
 
 /** A store that survives a crash of its node. Values are copied as by `structuredClone`. */
@@ -10,13 +10,13 @@ export interface NodeDisk {
   keys(): string[];
 }
 
-/** Events of a node that are measured. */
+/** Events that a node reports for measurement. */
 interface NodeReports {
-  /** The node has the rumor. It needs `rumorAt` in the definition. */
+  /** Reports that this node has received the rumor. Requires `rumorAt` in the definition. */
   informed(): void;
-  /** The node believes that another one is up again. It needs `reportsMembers` in the definition. */
+  /** Reports that this node considers node `id` up again. Requires `reportsMembers` in the definition. */
   up(id: number): void;
-  /** The node believes that another one is down. It needs `reportsMembers` in the definition. */
+  /** Reports that this node considers node `id` down. Requires `reportsMembers` in the definition. */
   down(id: number): void;
 }
 
@@ -33,16 +33,16 @@ export interface NodeContext {
   readonly disk: NodeDisk;
   /** Feeds the node's `process.stdin`. */
   readonly stdin: { write(data: string | Uint8Array): void; end(): void };
-  /** The listener gets each line that the node writes to its standard output from now on, instead of the log. */
+  /** Redirects the node's standard output from the log to `listener`, line by line. */
   readonly onStdout: (listener: (line: string) => unknown) => void;
-  /** The value of `--set name=value`, else `otherwise`, which must be a constant. */
+  /** Returns the value of `--set name=value`, or the default `otherwise`, which must be a constant. */
   readonly setting: (name: string, otherwise: number) => number;
   readonly report: NodeReports;
   /** The listener is called if the rumor begins at this node. */
   readonly onRumor: (listener: () => unknown) => void;
   /**
-   * From now on the node takes the requests of a workload (docs/workloads.md). Give it a handler for each type of
-   * request, or a function that imports a Maelstrom program. Without a workload it does nothing.
+   * Starts serving a workload's requests (docs/workloads.md). Pass a handler per request type, or a function that
+   * imports a Maelstrom program. Has no effect without a workload.
    */
   readonly serve: (server: NodeHandlers | (() => Promise<unknown>)) => void;
 }
@@ -54,22 +54,22 @@ type NodeHandlers = Readonly<Record<string, (request: any) => unknown>>;
 /** Properties by name. Each receives the views and ids of the running nodes, and returns a boolean or uses assertions. */
 type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean | void>>;
 
-/** A value for all nodes, or a function that gives one for each. */
+/** A value shared by all nodes, or a function that computes it per node. */
 type ForEachNode<Value> = Value | ((context: NodeContext) => Value);
 
 type Started<View> = (() => View) | void;
 
 /** The default export of NAME.node.ts. */
 export interface NodeDefinition<View = unknown> {
-  /** Starts or restarts a node. May return a function for the node's view, which is all that properties can see of it. */
+  /** Starts or restarts a node. May return a function that returns its view: the state that properties can inspect. */
   start(context: NodeContext): Started<View> | Promise<Started<View>>;
   /** The arguments in `process.argv`, after the program. They are set just before `start`. */
   readonly argv?: ForEachNode<readonly (string | number)[]>;
   /** The variables in `process.env`. They are set just before `start`. */
   readonly env?: ForEachNode<Readonly<Record<string, string | number | undefined>>>;
-  /** Files and folders of the project that each node gets, relative to the nearest package.json. Use string literals. */
+  /** Project files and folders to copy to each node, relative to the nearest package.json. Use string literals. */
   readonly files?: readonly string[];
-  /** A supervisor restarts the node this long after `process.exit` or an uncaught error. A number counts seconds. */
+  /** Restart the node this long after `process.exit` or an uncaught error. Numbers are in seconds. */
   readonly restartAfter?: number | string;
   /** Invariants, which must hold at all times. */
   readonly always?: NodeLaws<View>;
@@ -83,13 +83,13 @@ export interface NodeDefinition<View = unknown> {
   readonly gauges?: Readonly<Record<string, (views: View[], ids: number[]) => number>>;
   /** Kinds of faults that the node does not claim to survive, such as "wipe". A hunt leaves them out. */
   readonly excludedFaults?: readonly string[];
-  /** How long a trial goes on after the last fault, or after the rumor began. A number counts seconds. Default: "60 s". */
+  /** How long a trial continues after the last fault or the rumor's start. Numbers are in seconds. Default: "60 s". */
   readonly within?: number | string;
-  /** The number of nodes, unless a run names another. Default: 16. */
+  /** The cluster size, unless a run overrides it. Default: 16. */
   readonly nodes?: number;
-  /** The second at which a rumor begins. With it, a run measures how the rumor spreads. */
+  /** When the rumor starts, in seconds. If set, a run measures how it spreads. */
   readonly rumorAt?: number;
-  /** true: the nodes call `report.down` and `report.up`, and a run has the measures of a failure detector. */
+  /** Set this if the nodes call `report.down` and `report.up`. A run then measures them as a failure detector. */
   readonly reportsMembers?: boolean;
   /** The load that clients put on the nodes, such as "broadcast". `--workload` replaces it. */
   readonly workload?: string | Workload;

@@ -36,7 +36,7 @@ import {
 } from "./udp.js";
 import { DATAGRAM_FLAG, PACKET, type Packet } from "./world.js";
 
-/** UDP over IPv4. */
+/** The maximum UDP payload over IPv4. */
 const BYTES_MAX = 65_507;
 /** Linux's default, net.core.rmem_default. Buffers never fill here. */
 const BUFFER_BYTES = 212_992;
@@ -186,7 +186,7 @@ class Socket extends inheritable(EventEmitter) {
     const address = resolveHost(host);
     const peer = address === undefined ? undefined : nodeOf(address);
     if (address !== undefined && peer === undefined && !isGroup(address)) noteUnreachable(address);
-    // Node looks up the address first, which takes a tick. It reads the bytes only then.
+    // As in Node, the buffer is not read until after the address lookup, which takes a tick.
     const transmit = (): void => {
       if (this.#state !== "bound") return;
       const error = address === undefined ? notFound(host) : this.#post(body, peer, address, port);
@@ -340,7 +340,7 @@ class Socket extends inheritable(EventEmitter) {
 
 const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Already connected");
 
-/** Options of the operating system change nothing here. */
+/** A chainable no-op, for `ref` and `unref`. */
 function same(this: Socket): Socket {
   return this;
 }

@@ -8,7 +8,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 import type { NodeDisk } from "./definition.js";
 import { withCaller } from "./stack.js";
 
-/** What the host needs of files/volume.ts. */
+/** The part of `Volume` (files/volume.ts) that the simulator uses. */
 export interface Files {
   readonly filesWritten: number;
   losePower(atMs: number): void;
@@ -18,11 +18,11 @@ export interface Files {
 export class Disk implements NodeDisk {
   /** undefined until the node calls a function of node:fs. */
   volume: Files | undefined;
-  /** The paths that the node wanted to read, and did not find, each with its first caller. */
+  /** The paths that the node tried to read but did not find, each with the stack of the first attempt. */
   readonly missing = new Map<string, { readonly bundle: NodeBundle; readonly stack: string }>();
-  /** The paths of the files and folders that it created. */
+  /** The files and folders that the node created. */
   readonly created = new Set<string>();
-  /** The calls of `set` and `delete`. */
+  /** The number of `set` and `delete` calls. */
   writes = 0;
   #wipedFiles = 0;
   readonly #stored = new Map<string, Buffer>();
@@ -36,7 +36,7 @@ export class Disk implements NodeDisk {
   /** A copy of the value, or undefined. */
   get<T = unknown>(key: string): T | undefined {
     const bytes = this.#stored.get(key);
-    // Typed arrays of the result are views of the bytes that it was read from.
+    // Copy the bytes first, because deserialised typed arrays are views into them.
     return bytes && (deserialize(Buffer.from(new Uint8Array(bytes).buffer)) as T);
   }
 
@@ -64,7 +64,7 @@ export class Disk implements NodeDisk {
     return [...this.#stored.keys()];
   }
 
-  /** The files whose content the node has changed, in all its lives. */
+  /** The number of files that the node has modified, across all restarts. */
   get filesWritten(): number {
     return this.#wipedFiles + (this.volume?.filesWritten ?? 0);
   }
@@ -82,7 +82,7 @@ export class Disk implements NodeDisk {
 
 /** Packages probe these folders to detect their platform, and cope if files are missing. */
 const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
-/** Loaders of native add-ons search these folders, and listing them would not help. */
+/** Native add-on loaders probe these folders. Adding them to `files` would not help. */
 const ADD_ON_FOLDER = /\/(build\/(Release|Debug)|prebuilds)$/;
 
 const ADVICE = "if it is a project file, add it to `files` in the node's definition";

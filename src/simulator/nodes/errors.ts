@@ -1,4 +1,4 @@
-/** The errors that a node gets: those that Node would give, and refusals of what is not simulated. */
+/** Builds the errors thrown to node code: imitations of Node's own, and "refusals" for APIs that are not simulated. */
 import { constants } from "node:os";
 import { runningOrNone } from "./loop.js";
 
@@ -25,7 +25,7 @@ export function abortError({ reason }: AbortSignal): Error {
   return Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
 }
 
-/** @throws as Node does for a number of the wrong type, or one that is not whole and within the range */
+/** @throws the same errors as Node, unless the value is an integer within the range */
 export function checkInteger(value: unknown, name: string, least: number, most: number): void {
   if (typeof value !== "number")
     throw coded("ERR_INVALID_ARG_TYPE", `The "${name}" argument must be of type number`, TypeError);

@@ -32,16 +32,16 @@ const PATCHED =
   TypeError RangeError SyntaxError AggregateError Int8Array Int16Array Int32Array Uint16Array Uint32Array
   Uint8ClampedArray Float32Array Float64Array BigInt64Array BigUint64Array URLSearchParams TextEncoder TextDecoder
   ReadableStream WritableStream TransformStream`.split(/\s+/);
-/** Prototypes that no global names. Polyfills add iterator helpers and `Symbol.asyncDispose` to them. */
+/** Prototypes without a global name. Polyfills add iterator helpers and `Symbol.asyncDispose` to them. */
 const UNNAMED: readonly unknown[] = [[].values(), async function* () {}.prototype].map(
   Object.getPrototypeOf,
 );
-/** Events of the real process that the trial takes for itself. */
+/** The events of the real `process` that are intercepted during a trial. */
 const FAILURES = ["uncaughtException", "unhandledRejection", "rejectionHandled"] as const;
 /** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
 
-/** The garbage collector runs in real time. So a weak reference holds its target, and nothing is finalised. */
+/** Replaces WeakRef. Garbage collection is not deterministic, so targets are held strongly and finalisers never run. */
 class StrongRef {
   readonly #target: unknown;
   constructor(target: unknown) {
@@ -58,7 +58,7 @@ class IdleRegistry {
   }
 }
 
-/** Libraries open one as they load, to reach other tabs and threads. A node has none, so nobody listens. */
+/** A no-op BroadcastChannel. Libraries open one on load to reach other tabs or threads, but a node has neither. */
 class LoneChannel extends EventTarget {
   readonly name: string;
   constructor(name: string) {
@@ -78,7 +78,7 @@ class LoneChannel extends EventTarget {
 const refusedAll = (names: string, instead: string): object =>
   Object.fromEntries(names.split(" ").map((name) => [name, refused(name, instead)]));
 
-/** A file without a date takes that of the wall clock. */
+/** A `File` class whose `lastModified` defaults to the simulated time. */
 function datedFile(): typeof File {
   return class extends File {
     constructor(parts: BlobPart[], name: string, options?: FilePropertyBag) {
@@ -96,7 +96,7 @@ function replaceGlobals(patches: PatchSet): void {
     localStorage: undefined,
     sessionStorage: undefined,
     File: datedFile(),
-    // esbuild keeps names with this helper. Code that a library rebuilds from `toString()` looks for it here.
+    // esbuild's keepNames helper must be global for functions that libraries rebuild from `toString()`.
     __name: (target: object, value: string) =>
       Object.defineProperty(target, "name", { value, configurable: true }),
     WeakRef: StrongRef,
@@ -132,7 +132,7 @@ function replaceGlobals(patches: PatchSet): void {
 /** Replaces the sources of time and randomness in built-in objects. */
 function replaceMembers(patches: PatchSet): void {
   const { defineProperty } = Object;
-  // A polyfill that cannot be removed would stay for the next trial.
+  // Force polyfills to be configurable, so that they can be removed before the next trial.
   patches.replace(Object, {
     defineProperty: (object: object, key: PropertyKey, given: PropertyDescriptor) => {
       const isRemovable =
@@ -169,7 +169,7 @@ function replaceMembers(patches: PatchSet): void {
   replaceLocale(patches);
 }
 
-/** Node's own waits for the real event loop. */
+/** Replaces `Blob.prototype.stream`, which would wait for the real event loop. */
 function streamOfBlob(this: Blob): ReadableStream {
   const pull = async (controller: ReadableByteStreamController): Promise<void> => {
     if (this.size > 0) controller.enqueue(new Uint8Array(await this.arrayBuffer()));
@@ -214,7 +214,7 @@ function replaceCalendars(patches: PatchSet): void {
   );
 }
 
-/** V8 compiles in other threads, and answers in real time. */
+/** Compiles synchronously, because V8's background compilation finishes at an unpredictable time. */
 function compileAtOnce(bytes: BufferSource): Promise<WebAssembly.Module> {
   return new Promise((resolve) => resolve(new WebAssembly.Module(bytes)));
 }
@@ -259,7 +259,7 @@ function takeProcess(allowed: string[]): () => void {
     runningOrNone()?.events?.emit("rejectionHandled", promise),
   );
   process.cwd = () => (runningOrNone() ? "/" : own.cwd.value!.call(process));
-  // A throw out of a tick would corrupt Node's stack of async ids. Streams and EventTarget call this property too.
+  // Guard callbacks, including those from streams and EventTarget: a throw would corrupt Node's async id stack.
   process.nextTick = (callback: Callback, ...values: unknown[]) => {
     checkFunction(callback);
     if (runningOrNone() === undefined) nextTick(callback, ...values);

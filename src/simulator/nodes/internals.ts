@@ -1,6 +1,6 @@
 /**
- * All private members of Node that nodes depend on. `checkInternals` tries them once in a thread, so that a Node
- * in which one has changed is refused, and does not reach a real clock or thread unnoticed.
+ * Contains every use of private Node.js APIs in the simulation. `checkInternals` tests them once per thread, so that an
+ * incompatible Node.js version is rejected instead of silently using a real clock or thread.
  */
 import type { EventEmitter } from "node:events";
 import type * as Http from "node:http";
@@ -38,7 +38,7 @@ interface ZlibHandle {
 }
 
 const own = process as { _tickCallback?: () => void; binding?: (name: string) => object };
-/** An import would load it for every command, and with it Node's own copy of undici. */
+/** Loads node:http lazily. A static import would load it, and Node's bundled undici, for every command. */
 const http = () =>
   process.getBuiltinModule("node:http") as typeof Http & { _connectionListener: Method<object> };
 
@@ -51,9 +51,9 @@ export function undestroy(stream: Readable): void {
 }
 
 /**
- * The text of Node's fetch and WebSocket, a CommonJS module. Only the deprecated `process.binding` gives it (DEP0111),
- * so it is read at the first use, and a Node without it still runs all other nodes.
- * @returns undefined when this Node does not provide it
+ * The CommonJS source of Node's fetch and WebSocket. It is only available through the deprecated `process.binding`
+ * (DEP0111), so it is read lazily and nodes that use neither API do not depend on it.
+ * @returns undefined if this Node version does not provide it
  */
 export function undiciSource(): string | undefined {
   try {
@@ -75,7 +75,7 @@ export interface Progress {
 const progressOf = new WeakMap<object, Progress>();
 let parsers: Parser | undefined;
 
-/** Parsers are used again, so this function stays on them. */
+/** Looks up the socket on each call, because Node reuses parsers and this hook stays attached. */
 function onMessageBegin(this: Parser): void {
   if (this.socket) progressOf.get(this.socket)?.begin();
 }
@@ -90,14 +90,14 @@ export function serveHttp(server: EventEmitter, socket: Served, progress: Progre
   parser.onIncoming = (request, ...values) => onIncoming((progress.request = request), ...values);
 }
 
-/** false after an upgrade, which takes the socket from its server. */
+/** Whether the HTTP server still owns the socket, which is no longer the case after an upgrade. */
 export const isServed = (socket: Served): boolean => Boolean(socket.parser);
 export const isAnswering = (socket: Served): boolean =>
   socket._httpMessage?.writableEnded === false;
 
 /**
- * What a real http.Server has beyond a net.Server.
- * @throws as Node does for wrong options
+ * The fields that a real http.Server adds to net.Server.
+ * @throws the same errors as Node for invalid options
  */
 export function serverFields(options: Http.ServerOptions): object {
   const model = new (http().Server)(options);
@@ -172,7 +172,7 @@ export function replaceZlibWork(patches: PatchSet, later: (answer: () => void) =
   }
 }
 
-/** Serves one request from a stream in memory. */
+/** Tests the HTTP internals by serving one request from an in-memory stream. */
 function servesHttp(): boolean {
   const seen: string[] = [];
   const write = (bytes: Buffer, _: unknown, done: () => void) => (seen.push(String(bytes)), done());
@@ -201,7 +201,7 @@ function servesHttp(): boolean {
   );
 }
 
-/** Each kind of stream answers a write without the thread pool. */
+/** Tests that patched zlib streams complete a write without the thread pool. */
 function compressesAtOnce(patches: PatchSet): boolean {
   const zlib = process.getBuiltinModule("node:zlib");
   const answers: (() => void)[] = [];

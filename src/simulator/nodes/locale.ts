@@ -1,6 +1,6 @@
 /**
- * The time zone and the locale of a node: UTC and en-US, on every machine. A thread cannot have its own in Node, so the
- * functions that read them are replaced during a trial.
+ * Fixes every node's time zone to UTC and its locale to en-US. Node.js cannot set these per thread, so the functions
+ * that depend on them are replaced during a trial.
  */
 import type { PatchSet } from "./patch-set.js";
 
@@ -10,7 +10,7 @@ const LOCALE = "en-US";
 const FIELDS = "FullYear Month Date Hours Minutes Seconds Milliseconds".split(" ");
 const FORMATTERS =
   "Collator DateTimeFormat DisplayNames DurationFormat ListFormat NumberFormat PluralRules RelativeTimeFormat Segmenter";
-/** Texts that name their zone, and ISO dates without a time, which are UTC. */
+/** Matches date strings with an explicit zone, and date-only ISO strings, which are always UTC. */
 const HAS_ZONE =
   /(?<![a-z])(Z|UTC?|GMT|[ECMP][SD]T)\b|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d|^([+-]\d\d)?\d{4}(-\d\d){0,2}$/i;
 const INVALID = "Invalid Date";
@@ -31,7 +31,7 @@ function textsOf(date: Date): string[] {
   return [`${weekday} ${month} ${day} ${year}`, `${time} GMT+0000 (Coordinated Universal Time)`];
 }
 
-/** The arguments `locales` and `options`, with the defaults of a node. */
+/** Fills in en-US and UTC as the defaults for the `locales` and `options` arguments. */
 function withDefaults([locales, options]: unknown[], hasZone: boolean): unknown[] {
   const isOpen = locales === undefined || (Array.isArray(locales) && locales.length === 0);
   const { timeZone = "UTC" } = (options ?? {}) as Intl.DateTimeFormatOptions;
@@ -39,7 +39,7 @@ function withDefaults([locales, options]: unknown[], hasZone: boolean): unknown[
 }
 
 export function replaceLocale(patches: PatchSet): void {
-  /** @param at the place of `locales` among the arguments */
+  /** @param at the index of the `locales` argument */
   const wrap = (prototype: object, names: string, at = 0): void => {
     for (const name of names.split(" ")) {
       const real = Reflect.get(prototype, name) as Method;

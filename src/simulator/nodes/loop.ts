@@ -8,7 +8,7 @@ import { drain } from "./queues.js";
 import { Schedule } from "./schedule.js";
 import type { Packet, World } from "./world.js";
 
-/** After this many rounds of immediates in one turn, the next round waits, so that a node that polls lets time pass. */
+/** After this many rounds of immediates in one turn, the loop waits `WAIT_MS`, so that polling code lets time advance. */
 const ROUNDS_MAX = 100;
 const WAIT_MS = 1;
 
@@ -28,12 +28,12 @@ export function running(): Loop {
   return runningLoop;
 }
 
-/** Code can catch the error of `process.exit` and run on. This throws it again, before that code changes a disk. */
+/** Rethrows the error that simulates `process.exit`, so that code which caught it cannot go on to modify the disk. */
 export function checkNotExited(): void {
   if (runningLoop?.failure !== undefined) throw runningLoop.failure.error;
 }
 
-/** Calls a callback of the running node. What it throws is an uncaught exception of that node. */
+/** Calls one of the running node's callbacks, and treats any error as an uncaught exception in that node. */
 export function guarded(callback: Callback, values?: readonly unknown[], self?: unknown): void {
   const loop = running();
   if (loop.failure !== undefined) return;
@@ -120,7 +120,7 @@ export class Loop {
     return this.world !== this.#ownWorld;
   }
 
-  /** Runs `event` as this node. Afterwards `failure` shows whether the node lives. */
+  /** Runs `event` as this node. If the node dies, `failure` is set. */
   turn(event: Callback): void {
     enter(this);
     try {
@@ -151,7 +151,7 @@ export class Loop {
     }
   }
 
-  /** Calls a function that only reads the node's state. What it starts waits for the next turn. */
+  /** Calls a function that only reads the node's state. Any work that it schedules waits for the next turn. */
   observe<T>(world: World, read: () => T): T {
     const own = this.world;
     this.world = world;
@@ -178,7 +178,7 @@ export class Loop {
     this.#closing.push(inContext(callback));
   }
 
-  /** Runs when the turn has nothing else to do, also after a failure. It must not call the node's code. */
+  /** Queues a callback for the end of the turn, even after a failure. The callback must not run the node's code. */
   atLast(callback: () => void): void {
     this.#last.push(callback);
   }
@@ -188,7 +188,7 @@ export class Loop {
     if (this.failure === undefined) this.world.send(packet);
   }
 
-  /** Ends the node, unless it listens for such errors, as a process may. */
+  /** Handles an uncaught error, which ends the node unless its `process` has a listener for it. */
   uncaught(error: unknown, promise?: Promise<unknown>): void {
     if (this.failure !== undefined) return;
     const origin = promise === undefined ? "uncaughtException" : "unhandledRejection";

@@ -1,6 +1,6 @@
 /**
- * What `require` gives a node for the modules that are not in its bundle. A module of Node is simulated, or pure, or
- * refused. Libraries import more than they call, so a refused module loads, and only its functions throw.
+ * Implements `require` for built-in modules. Each is either simulated, passed through unchanged, or unsupported
+ * ("refused"). Libraries import more than they use, so a refused module still loads, but its functions throw.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { builtinModules, isBuiltin } from "node:module";
@@ -143,10 +143,10 @@ function ownChannels(): Members {
   };
 }
 
-/** The members of each refused module. They have no state. */
+/** A cache of stubs for unsupported modules. They are stateless, so nodes can share them. */
 const refusedModules = new Map<string, Members>();
 
-/** The module with its constants, and a refusal for each function. */
+/** Builds a stub that keeps the module's constants, and whose functions throw a "not simulated" error. */
 function refusedModule(name: string): Members {
   const instead = ADVICE.find(([test]) => test.test(name))?.[1] ?? INSTEAD.none;
   const refuse = (key: string): unknown => refused(`${key} of node:${name}`, instead);
@@ -173,7 +173,7 @@ function withWebClasses(module: object): object {
   return module;
 }
 
-/** readline measures in real time whether a line feed belongs to the carriage return before it. Here it always does. */
+/** A patch that makes readline always treat CR LF as one line break, because `crlfDelay` is measured in real time. */
 function timelessLines(): readonly [object, object] {
   const { prototype } = process.getBuiltinModule("node:readline").Interface;
   const members = {
@@ -222,7 +222,7 @@ export function requireModule(asked: string): unknown {
   return modules.get(name);
 }
 
-/** For the stand-ins of native add-ons, which the bundler writes. */
+/** Called by the stubs that the bundler generates for native add-ons. */
 requireModule.noteRefusal = (message: string): void => running().world.noteRefusal(message);
 requireModule.resolve = refused("require.resolve", "import the file");
 

@@ -32,12 +32,12 @@ const COMPILED_MAX = 8;
 type Evaluate = (...values: unknown[]) => Promise<void>;
 const compiled = new Map<string, Evaluate>();
 
-/** The bundle as a function. Each call makes new modules, and all share the optimised code. */
+/** Compiles the bundle to a function. Each call of it creates fresh modules, which share V8's optimised code. */
 function compile({ key, code }: NodeBundle): Evaluate {
   if (!compiled.has(key)) {
     if (compiled.size === COMPILED_MAX) compiled.clear();
-    // The inner function lets the bundle declare one of these names itself.
-    // The code keeps its lines, because debuggers disagree on what an offset means for a source map.
+    // The inner function lets the bundle redeclare the parameter names. The wrapper adds no leading lines, because
+    // debuggers disagree on how a line offset applies to a source map.
     const source = `((${PARAMETERS}) => (async function () {${code}\n})())`;
     const script = new Script(source, { filename: BUNDLE_URL });
     compiled.set(key, script.runInThisContext() as Evaluate);
@@ -99,7 +99,7 @@ export class NodeProcess {
     for (const listener of this.#rumorListeners) this.loop.turn(listener);
   }
 
-  /** Takes a packet, and runs a turn for it. */
+  /** Delivers a packet and runs an event loop turn for it. */
   receive(packet: Packet): void {
     const take = packet.kind === PACKET.datagram ? receiveDatagram : receiveSegment;
     this.loop.turn(() => take(packet));
@@ -110,7 +110,7 @@ export class NodeProcess {
     return this.#inKernel(() => test(packet));
   }
 
-  /** Takes a packet that the node reads in its next turn. */
+  /** Queues a packet for the node's next turn. */
   buffer(packet: Packet): void {
     if (packet.kind === PACKET.datagram) this.loop.onInput(() => receiveDatagram(packet));
     else this.#inKernel(() => receiveSegment(packet));
@@ -142,8 +142,8 @@ export class NodeProcess {
   }
 
   /**
-   * The supervisor's restart delay, if any. There is none after an unsupported API or an invalid definition, which it
-   * would hide.
+   * The restart delay, if any. A node is not restarted after an unsupported API call or an invalid definition, because
+   * that would hide the error.
    */
   restartMs(): number | undefined {
     const delay = this.definition?.restartAfter;
@@ -157,7 +157,7 @@ export class NodeProcess {
     return this.loop.observe(this.loop.world, work);
   }
 
-  /** A node that cannot start has failed, even when it listens for errors. */
+  /** Runs the first turn. A start-up error is fatal even if the node has an error listener. */
   #begin(run: () => Promise<void>): void {
     this.loop.turn(() => run().catch((error: unknown) => this.loop.exit(error, 1)));
   }

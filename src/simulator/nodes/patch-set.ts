@@ -1,11 +1,11 @@
 /**
- * Undoes what a trial changes in objects that outlive it. The host replaces clocks and timers there, and libraries add
- * polyfills. The next trial of the thread must find none of this.
+ * Snapshots and restores objects that outlive a trial, such as built-ins. The simulator patches their clocks and
+ * timers, and libraries add polyfills; none of that may leak into the thread's next trial.
  */
 
 type Descriptors = Map<PropertyKey, PropertyDescriptor>;
 
-/** Node adds these to the global object when a part of it loads, and needs them from then on. */
+/** Global symbols that Node's lazily loaded internals add, and that must not be removed. */
 const NODES_OWN = /^Symbol\((undici|nodejs)\./;
 
 const isObject = (value: unknown): value is object =>
@@ -95,7 +95,7 @@ function propertyName(object: object, key: PropertyKey): string {
   return `the property ${String(key)} of ${owner}`;
 }
 
-/** Writing a property of a built-in object slows down optimised code, even when the value is the same. */
+/** Used to skip unchanged properties: writing to a built-in object deoptimises code even if the value is the same. */
 function isSame(one: PropertyDescriptor, other: PropertyDescriptor | undefined): boolean {
   if (other === undefined || !Object.is(one.value, other.value)) return false;
   return one.get === other.get && one.set === other.set;

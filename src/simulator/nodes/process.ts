@@ -1,4 +1,4 @@
-/** The `process`, `console` and node:os of a node. They show nothing of the real machine, so each machine gives the same trial. */
+/** A node's simulated `process`, `console` and node:os. They hide the real machine, so trials are the same everywhere. */
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import type * as Fs from "node:fs";
@@ -17,7 +17,9 @@ const MEMORY_BYTES = 2 ** 32;
 /** The uid and gid of every node. */
 export const USER = 1000;
 
-/** Warnings that Node gives once in a thread are left out: the log of a trial must not depend on earlier trials. */
+/**
+ * Logs a warning. Kinds that Node emits only once per thread are dropped, so that logs do not depend on earlier trials.
+ */
 export function emitWarning(warning: string | Error, kind?: string | { type?: string }): void {
   const given = typeof kind === "object" ? kind.type : kind;
   const name = typeof warning === "string" ? (given ?? "Warning") : warning.name;
@@ -74,7 +76,7 @@ const SHARED = {
   getgroups: () => [USER],
   argv0: "node",
   exitCode: undefined,
-  // Packages with add-ons look here for the C library.
+  // Packages with native add-ons use this to detect the C library.
   report: { getReport: () => ({ header: {}, sharedObjects: [] }) },
   ...Object.fromEntries(
     "resourceUsage getActiveResourcesInfo setuid setgid setUncaughtExceptionCaptureCallback"
@@ -99,13 +101,13 @@ const onDemand = (name: string, get: () => unknown): [string, PropertyDescriptor
   return [name, { get, set, enumerable: true, configurable: true }];
 };
 
-/** These are made when they are first used. The getters are own properties, so that `import { stdout }` finds them. */
+/** Lazily created members of `process`. The getters are own properties, so that `import { stdout }` finds them. */
 const ON_DEMAND = Object.fromEntries([
   ...(["stdin", "stdout", "stderr"] as const).map((name) => onDemand(name, () => ownStdio()[name])),
   ...Object.entries(OBJECTS).map(([name, value]) => onDemand(name, () => ownCopy(name, value))),
 ]);
 
-/** The variables that the node's modules asked for, and that were not set. */
+/** The environment variables that the node read while they were unset. */
 export const unsetVariables = perNode(() => new Set<PropertyKey>());
 
 /** As in Node, each value becomes a string. */
@@ -147,8 +149,8 @@ const PRINTING =
 const LINES = { log: 1, info: 1, warn: 2, error: 2, debug: 1 } as const;
 
 /**
- * Skips the real Console until the node has an output stream. Before that it cannot have patched `write` or begun a
- * group.
+ * Prints a line, bypassing the slow Console until the node has an output stream. Until then, the node cannot have
+ * patched `write` or started a console group.
  */
 function printLine(name: keyof typeof LINES, values: unknown[]): void {
   const stdio = ownStdio();
@@ -174,7 +176,7 @@ const CONSOLE = {
   Console,
 };
 
-/** Each node has a copy of these, but all share their functions. */
+/** Objects that are shallow-copied for each node, so their functions are shared. */
 export const SHARED_BY_NODES = [SHARED, CONSOLE];
 
 /** The `console` of the running node. */

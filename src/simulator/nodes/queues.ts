@@ -26,8 +26,8 @@ export function outsideMicrotask<T>(run: () => T): Promise<T> {
 const ORDER = "tick, promise, second promise, late tick, rejection";
 
 /**
- * Nothing else may listen for unhandled rejections during this call.
- * @throws InputError when this Node does not run its queues on demand, or in another order
+ * Checks that draining works. There must be no other "unhandledRejection" listener during this call.
+ * @throws InputError if this Node version cannot drain its queues on demand and in the expected order
  */
 export function checkQueues(drainAll = drain): void {
   const seen: string[] = [];
@@ -40,7 +40,7 @@ export function checkQueues(drainAll = drain): void {
     .then(() => seen.push("second promise"));
   process.nextTick(() => seen.push("tick"));
   drainAll();
-  // A rejection that is not reported now would end the process later.
+  // Test rejections only if draining works, or the rejection would crash the process later.
   if (seen.length > 0) {
     process.on("unhandledRejection", onRejection);
     void Promise.reject(new Error("a test of the queues"));

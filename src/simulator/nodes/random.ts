@@ -1,7 +1,7 @@
-/** The random numbers of a node. All come from its own stream of the trial's seed. */
+/** Random numbers for the running node. Each node has its own stream, derived from the trial's seed. */
 import { running } from "./loop.js";
 
-/** Math.random: 53 bits. */
+/** Replaces Math.random, with 53 random bits. */
 export function randomUnit(): number {
   const { world } = running();
   return ((world.random() >>> 5) * 2 ** 26 + (world.random() >>> 6)) / 2 ** 53;

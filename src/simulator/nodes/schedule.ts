@@ -1,9 +1,9 @@
-/** The timers of one node, in a binary heap: the earliest first, and equal times in the order of their start. */
+/** A binary heap of one node's timers, ordered by due time. Ties go to the timer that was scheduled first. */
 
 export interface Scheduled {
   dueMs: number;
   order: number;
-  /** The place in the heap, or -1. */
+  /** The index in the heap, or -1 if not scheduled. */
   index: number;
   run(): void;
 }
@@ -19,7 +19,7 @@ export class Schedule {
     return this.#heap[0];
   }
 
-  /** Adds the entry, or moves it. */
+  /** Schedules the entry, or reschedules it if it is already in the heap. */
   add(entry: Scheduled, dueMs: number): void {
     entry.dueMs = dueMs;
     entry.order = this.#count++;
@@ -33,7 +33,7 @@ export class Schedule {
     entry.index = -1;
   }
 
-  /** Moves an entry up or down from a free place. */
+  /** Sifts an entry up or down, starting from the vacant index `from`. */
   #settle(entry: Scheduled, from: number): void {
     const heap = this.#heap;
     let at = from;
@@ -47,7 +47,7 @@ export class Schedule {
     entry.index = at;
   }
 
-  /** @returns the place that is free now */
+  /** @returns the vacated index */
   #move(from: number, to: number): number {
     const entry = this.#heap[from]!;
     this.#heap[to] = entry;

@@ -3,7 +3,7 @@ import { SourceMap, type SourceMapPayload } from "node:module";
 import { inspect, types } from "node:util";
 import type { NodeBundle } from "../../protocols/program.js";
 
-/** The name of every bundle in stacks, profiles and counts of blocks. */
+/** The file name under which every bundle appears in stack traces, profiles and coverage data. */
 export const BUNDLE_URL = "hearsay-node.js";
 const PLACE = /hearsay-node\.js:(\d+):(\d+)/g;
 const LACKED = "if it is a project file, add it to `files` in the node's definition";
@@ -17,7 +17,7 @@ const CALLER_FRAMES_MAX = 40;
 const maps = new Map<string, SourceMap>();
 const MAPS_MAX = 4;
 
-/** "src/swim.node.ts:12:5". Lines and columns count from 1. */
+/** Maps a one-based bundle position to a source location such as "src/swim.node.ts:12:5". */
 export function placeIn(
   { key, map }: NodeBundle,
   line: number,
@@ -73,7 +73,7 @@ export function withCaller(message: string, bundle: NodeBundle, stack: string): 
 }
 
 export interface Thrown {
-  /** "TypeError: x is not a function at swim.node.ts:12:5": the innermost place outside packages, if there is one. */
+  /** The error and its location, preferably outside node_modules: "TypeError: … at swim.node.ts:12:5". */
   readonly cause: string;
   /** "onMessage (swim.node.ts:12:5)", the innermost first. */
   readonly stack: readonly string[];

@@ -53,7 +53,7 @@ function copyOfFunction(original: Callback): object {
 
 const copies = perNode(() => new Map<unknown, unknown>());
 
-/** The running node's copy of a stand-in. Node's own classes and constants, whose names are capitalised, stay as they are. */
+/** The running node's copy of a simulated function or object. Node's own classes and constants are not copied. */
 export function ownCopy(name: string, value: unknown): unknown {
   if (!(value instanceof Object)) return value;
   const known = copies().get(value);
@@ -69,8 +69,8 @@ export function ownCopy(name: string, value: unknown): unknown {
 }
 
 /**
- * An object of the running node, with the members of both arguments. Nodes use few members of a module, so each is copied
- * when it is first read.
+ * Merges `others` and `shared` into an object for the running node. Nodes use few members of a module, so each member
+ * of `shared` is copied on first access.
  */
 export function withOwnCopies(shared: object, others: object = {}): object {
   const members = Object.create(Object.getPrototypeOf(others) as object) as Members;

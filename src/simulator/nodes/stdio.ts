@@ -1,4 +1,4 @@
-/** The standard streams of a node. Output goes to the log, unless a wrapper takes the lines of stdout. */
+/** A node's stdin, stdout and stderr. Output goes to the trial's log, unless a listener captures stdout. */
 import { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { guarded, perNode, running, type Callback } from "./loop.js";
@@ -31,21 +31,21 @@ class Stdio {
     return this.#output(2);
   }
 
-  /** Also true after a write of raw bytes, which may have ended in the middle of a character. */
+  /** Whether an output stream exists or raw bytes were written, which may have ended in the middle of a character. */
   get hasOutputStream(): boolean {
     return this.#outputs.length + this.#decoders.length > 0;
   }
 
   /**
-   * The bytes arrive as input, later in this turn.
-   * @param data null ends the input
+   * Queues data for stdin, to be delivered later in this turn.
+   * @param data null closes stdin
    */
   feed(data: string | Uint8Array | null): void {
     const bytes = data === null ? null : Buffer.from(data);
     running().onInput(() => this.stdin.push(bytes));
   }
 
-  /** The listener is called during the write, so it also gets the last lines of a node that then exits. */
+  /** Captures stdout line by line. The listener runs synchronously, so no lines are lost if the node then exits. */
   takeLines(listener: (line: string) => unknown): void {
     this.#onLine = listener as Callback;
   }

@@ -1,6 +1,6 @@
 /**
- * What the kernel does for node:dgram: it finds the sockets that get a datagram. All nodes are on one network segment. A
- * broadcast or multicast enters the engine as one copy for each other node, so each copy meets the faults of its own link.
+ * Simulates the kernel's routing of UDP datagrams to sockets. All nodes are on one network segment. A broadcast or
+ * multicast is sent as one copy per receiving node, so each copy is subject to the faults on its own link.
  */
 import { addressOf, addressWord, ANY, isLocal, isReachable, LOOPBACK } from "./addresses.js";
 import { perNode, running } from "./loop.js";
@@ -14,7 +14,7 @@ export const isBroadcast = (address: string): boolean => BROADCASTS.includes(add
 export const isMulticast = (address: string): boolean => /^(22[4-9]|23\d)(\.\d+){3}$/.test(address);
 export const isGroup = (address: string): boolean => isMulticast(address) || isBroadcast(address);
 
-/** A socket that has a port. */
+/** A bound socket. */
 export interface Binding {
   readonly address: string;
   readonly port: number;
@@ -41,7 +41,7 @@ export function removeBinding(binding: Binding): void {
 
 export const isLoopback = (address: string): boolean => address !== ANY && isLocal(address);
 
-/** Names a multicast group on one of the two interfaces. */
+/** The key for a multicast group on the loopback or Ethernet interface. */
 export const membership = (group: number, onLoopback: boolean): string =>
   `${group} ${onLoopback ? "lo" : "eth0"}`;
 
@@ -52,7 +52,7 @@ function hasJoined(group: number, onLoopback: boolean): boolean {
   return [...bindings().values()].flat().some(({ memberships }) => memberships.has(key));
 }
 
-/** A unicast goes to one socket: the newest of those that are bound to its address, or else to any address. */
+/** Picks the newest socket that is bound to the destination address, or else the newest wildcard socket. */
 function unicastReceiver({ toPort, peer, end }: Packet): Binding | undefined {
   const destination = end === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(running().id);
   let found: Binding | undefined;

@@ -12,21 +12,21 @@ export const PACKET = {
   reset: 5,
   probe: 6,
   alive: 7,
-  /** Data, after which the sender expects `window` as soon as the receiver has read it. */
+  /** Data that the receiver must answer with a `window` update once it has been read. */
   push: 8,
   window: 9,
 } as const;
 
-/** Values of `end` in a datagram: it used the loopback interface, or it is a further copy of a broadcast or multicast. */
+/** Datagrams reuse `Packet.end` to mark loopback traffic, and the extra copies of a broadcast or multicast. */
 export const DATAGRAM_FLAG = { loopback: 1, copy: 2 } as const;
 
 export interface Packet {
   readonly kind: number;
-  /** The other node: the receiver of a packet that leaves, the sender of one that arrives. */
+  /** The receiver of an outgoing packet, or the sender of an incoming one. */
   readonly peer: number;
   readonly fromPort: number;
   readonly toPort: number;
-  /** Names the sender's end of a connection. `end ^ 1` names the other end. */
+  /** The id of the sender's connection endpoint. The other endpoint is `end ^ 1`. */
   readonly end: number;
   /**
    * The sequence number of a data or `end` packet. In `open`: the number of earlier attempts. In a datagram: its
@@ -38,16 +38,16 @@ export interface Packet {
 
 /** The limits and counters that the engine provides for a node's TCP connections. */
 export interface StreamRules {
-  /** The most bytes that may be under way to a peer, or unread there. */
+  /** The maximum number of bytes that may be in flight to a peer or waiting to be read there. */
   windowBytes(peer: number): number;
   /** How many of the waiting bytes the next read takes; at least one. */
   readBytes(waiting: number): number;
   /**
-   * A system call has written bytes.
-   * @param addsSegment true: they share no segment with the write before them
+   * Records a write system call.
+   * @param addsSegment whether the write starts a new TCP segment instead of sharing the previous write's
    */
   noteWrite(peer: number, addsSegment: boolean): void;
-  /** The send buffer of a connection has bytes that wait for its window. */
+  /** Records how many bytes are waiting in a connection's send buffer because its window is full. */
   noteBuffered(end: number, bytes: number): void;
   /** An open connection has ended with an error. */
   noteBreak(end: number): void;
@@ -63,7 +63,7 @@ export interface World {
   skewMs(node: number): number;
   /** 32 random bits. */
   random(): number;
-  /** Copies the packet. */
+  /** Sends a copy of the packet. */
   send(packet: Packet): void;
   /** Asks for a call of `fireTimers(id)`, not before this time. */
   setAlarm(id: number, atMs: number): void;
@@ -71,12 +71,12 @@ export interface World {
   newConnection(): number;
   readonly streams: StreamRules;
   diskOf(node: number): Disk;
-  /** What a slow disk adds to each asynchronous system call on files. */
+  /** The delay that a slow disk adds to each asynchronous file operation. */
   diskDelayMs(node: number): number;
   setting(name: string, otherwise: number): number;
   reportInformed(): void;
   reportMember(node: number, isUp: boolean): void;
-  /** The node takes the requests of a workload, if the trial has one. */
+  /** Registers the node to serve the trial's workload, if there is one. */
   serve?(server: unknown): void;
   /** Adds text to the log. It may contain several lines, or a part of one. */
   print(text: string): void;

@@ -1,4 +1,4 @@
-/** Runs one node without a trial. Its messages are dropped. */
+/** Instantiates a single WebAssembly node outside a trial. Its messages are dropped. */
 import { instantiate } from "./instantiate.js";
 import { HOST_MODULE, type NodeExports } from "./interface.js";
 

@@ -1,16 +1,17 @@
 /**
- * Records which tracked nodes each node reports as down, and passes this to the engine's counts.
+ * Records which peers each node reports as down, and updates the engine's failure detector counts. Only reports about a
+ * sample of nodes, the tracked nodes, are kept.
  */
 import type { EngineState } from "./engine-state.js";
 
 const WORD_BITS = 32;
-/** Words of a node in the field `downs`: a bit for each tracked node. */
+/** Words per node in the `downs` bitset, which has one bit per tracked node. */
 export const WORDS = 2;
 
 export class Beliefs {
   readonly #engine: EngineState;
   readonly #trackedCount: number;
-  /** The field `downs`. */
+  /** A view of the `downs` bitset. */
   readonly #verdicts: Uint32Array;
 
   constructor(engine: EngineState, trackedCount: number) {
@@ -20,7 +21,7 @@ export class Beliefs {
     this.#verdicts = engine.words.subarray(at, at + WORDS * engine.plan.nodes);
   }
 
-  /** The running node reports that another one is down, or up. */
+  /** Records that the running node considers `peer` down or up. */
   note(peer: number, isDown: boolean): void {
     const { kernels, context, self } = this.#engine;
     const s = kernels.trackedIndex(context, this.#trackedCount, peer);

@@ -1,4 +1,4 @@
-/** Copies parts of the memory of programs. Most copies are small, so aligned ones use a loop over words. */
+/** Copies bytes to and from the memory of WebAssembly programs, with a fast path for small, aligned copies. */
 
 /** One range of memory, as bytes and as words. */
 export interface Bytes {
@@ -10,12 +10,12 @@ export const WORD_BYTES = 4;
 /** Up to this many bytes, a loop is faster than `TypedArray.set` (measured). */
 const COPIED_SINGLY = 128;
 
-/** @param buffer of whole words */
+/** @param buffer its length must be a multiple of 4 */
 export function bytesOf(buffer: ArrayBufferLike): Bytes {
   return { bytes: new Uint8Array(buffer), words: new Uint32Array(buffer) };
 }
 
-/** Copies `length` bytes from `start` of a memory to `at` of another one. */
+/** Copies `length` bytes from offset `start` in `from` to offset `at` in `to`. */
 export function copy(to: Bytes, at: number, from: Bytes, start: number, length: number): void {
   if (length > COPIED_SINGLY) {
     to.bytes.set(from.bytes.subarray(start, start + length), at);

@@ -31,7 +31,7 @@ export interface Parts {
   readonly payloads: Payloads;
   /** undefined if the trial spreads a rumor. */
   readonly beliefs: Beliefs | undefined;
-  /** Counts the starts and stops of each node. Timers and stream data of an earlier life are dropped. */
+  /** A generation counter per node, incremented on each start and stop, used to drop stale timers and stream data. */
   readonly lives: Uint32Array;
 }
 
@@ -39,7 +39,7 @@ export class Calls {
   /** The settings that the program asked for, with their defaults. */
   readonly settings: Record<string, number> = {};
   readonly log: string[] = [];
-  /** Gets every line, also those that `log` has no room for. */
+  /** Receives every log line, whereas `log` keeps only the most recent ones. */
   onLog: ((atMs: number, node: number, text: string) => void) | undefined;
   /** Called just before the engine gets a packet. */
   onPost: ((place: number, length: number) => void) | undefined;
@@ -155,7 +155,7 @@ export class Calls {
     }
     payloads.mark(place, length, this.#parts.lives[to]!);
     const after = Math.max(0, (this.#streams.get(stream) ?? 0) - tick);
-    // The low bits of a handle are free.
+    // Payload offsets are aligned, so the low bit can carry the STREAM flag.
     const ticks = kernels.sendOnStream(context, self, to, place + STREAM, length, after);
     this.#streams.set(stream, tick + ticks);
     this.held.noteSent(to, place, length, stream, tick + ticks);
@@ -164,7 +164,7 @@ export class Calls {
   setTimer(id: number, ticks: number): void {
     const { kernels, context, self } = this.#engine;
     if (Number.isNaN(ticks)) throw new NodeFault("set_timer() delay is not a number");
-    // Later than any trial ends.
+    // No trial runs long enough for this timer to fire.
     if (ticks > TIMER_TICKS_MAX) return;
     kernels.setAlarm(context, self, ALARM, id, ticks, this.#parts.lives[self]!);
   }
@@ -176,7 +176,7 @@ export class Calls {
 
   setting(name: string, otherwise: number): number {
     const { declared, settings } = this.#engine.program;
-    // The defaults of a TypeScript node are read once, in a small trial.
+    // A TypeScript node's defaults are discovered once, in a small trial, so they must not vary.
     const first = Object.hasOwn(settings, name) ? settings[name] : this.settings[name];
     if (declared !== undefined && first !== undefined && first !== otherwise) {
       throw new NodeFault(

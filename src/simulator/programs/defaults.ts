@@ -21,8 +21,9 @@ export function defaultsAt(program: Program, nodes: number): Readonly<Record<str
 }
 
 /**
- * @param trials that are run at the same time, and share the machine's memory
- * @throws InputError with the number of nodes that fits
+ * Checks that this many nodes fit on the machine.
+ * @param trials the number of concurrent trials, which share its memory
+ * @throws InputError that states how many nodes would fit
  */
 export function checkNodes(program: Program, nodes: number, trials: number): void {
   const { file, state, module } = program;

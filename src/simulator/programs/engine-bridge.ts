@@ -106,7 +106,7 @@ export class EngineBridge {
     if (this.#deferred !== undefined) return;
     this.#host.streams.notePacket(packet);
     const place = storePacket(payloads, packet);
-    // A new socket does not wait for the resends of an old one.
+    // A new socket must not inherit the retransmission backoff of an old one.
     if ((kind === PACKET.open && number === 0) || kind === PACKET.accept)
       engine.kernels.reconnect(engine.context, engine.self, peer);
     try {

@@ -13,7 +13,7 @@ export class EngineState {
   readonly kernels: Kernels;
   /** The trial's memory. */
   readonly words: Uint32Array;
-  /** Address of the context, which names the tick and the shard that runs. */
+  /** The address of the engine's context block, which holds the current tick and shard. */
   context = 0;
   /**
    * The node whose program runs, and the sender of its message. Without a message, `from` is the
@@ -21,7 +21,7 @@ export class EngineState {
    */
   self = 0;
   from = 0;
-  /** Index of the field `calls`, which another thread watches: see deadline.ts. */
+  /** The word index of the `calls` field, which the watchdog in deadline.ts reads. */
   readonly #callAt: number;
 
   constructor(
@@ -40,7 +40,7 @@ export class EngineState {
   }
 
   /**
-   * Notes that the code of a node runs.
+   * Records the start of a call into a node, for the watchdog.
    * @param kind one of CALL
    */
   openCall(node: number, kind: number): void {

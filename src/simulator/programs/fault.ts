@@ -1,6 +1,4 @@
-/**
- * Errors of a program that end one node like a crash. Their messages name the place in the code.
- */
+/** Recognises and describes the errors that crash a single WebAssembly node: traps and invalid host calls. */
 
 /** An invalid call from a node to its host. */
 export class NodeFault extends Error {

@@ -1,11 +1,11 @@
-/** The faults that act within TypeScript nodes, on their sockets and files. The engine only plans them. */
+/** Applies the faults that affect the sockets and files of TypeScript nodes. The engine only schedules them. */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { nextBeginning, ticksLeft } from "../engine/environment/environment.js";
 import type { PlannedOutage } from "../engine/environment/planned-faults.js";
 import type { ScriptHost } from "./scripts.js";
 import type { EngineState } from "./engine-state.js";
 
-/** Each is set if it happened. */
+/** Which effects the faults actually had during the trial. */
 export interface FaultsOutput {
   readonly resetConnection?: true;
   readonly waitedForDisk?: true;
@@ -32,7 +32,7 @@ export class NodeFaults {
     scripts.diskDelayMs = (node) => this.#diskDelayMs(node);
   }
 
-  /** True while only the process of a node is down, and its machine lives. */
+  /** Whether the node's process is down while its machine is still up. */
   isKilled(node: number): boolean {
     const crashes = this.#lasting("crash", node);
     return crashes.length > 0 && crashes.every(({ isKill }) => isKill);
@@ -46,7 +46,7 @@ export class NodeFaults {
       .some((each) => each.diskLost && (now & each.bit) !== 0 && this.#hits(each, node));
   }
 
-  /** Breaks the connections that a reset hits in this tick, at the nodes of the shard that runs. */
+  /** Applies the `reset` faults that start in this tick to the current shard's connections. */
   reset(): void {
     const engine = this.#engine;
     for (const outage of this.#outages.get("reset") ?? []) {
@@ -61,7 +61,7 @@ export class NodeFaults {
     }
   }
 
-  /** Slow disks that overlap add up. */
+  /** The total delay of all `slowdisk` faults that are active on a node. */
   #diskDelayMs(node: number): number {
     const ms = this.#lasting("slowdisk", node).reduce((sum, { amount }) => sum + amount!, 0);
     if (ms > 0) this.output.waitedForDisk = true;

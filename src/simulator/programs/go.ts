@@ -14,10 +14,10 @@ const ARGUMENTS_AT = 4096;
 const US_PER_S = 1e6;
 const NS_PER_US = 1000;
 const US_PER_MS = 1000;
-/** Go's clocks may not begin at 0. */
+/** Clock offsets, because Go's clocks must not start at 0. */
 const UPTIME_US = US_PER_S;
 const EPOCH_S = 1_700_000_000;
-/** High word of a NaN: the low word then identifies the value, and these bits give its type. */
+/** Go NaN-boxes JavaScript values: the high word is this pattern plus a type tag, and the low word is the value's id. */
 const NAN_HEAD = 0x7ff80000;
 const TYPES: Readonly<Record<string, number>> = { object: 1, string: 2, symbol: 3, function: 4 };
 const WORD = 2 ** 32;
@@ -42,7 +42,7 @@ class Maker {
   }
 }
 
-/** What Go reads as "not implemented". */
+/** An error that Go interprets as "not implemented". */
 const absent = (name: string): object => ({ code: "ENOSYS", message: `a node has no ${name}` });
 
 /** What a node written in Go needs of its host. */
@@ -117,7 +117,7 @@ class GoRuntime {
   #printed = "";
   /** The first line of a panic, and the function in it. */
   #panic = "";
-  /** Timeouts that Go waits for: when each is due. */
+  /** The due time of each pending Go timeout, by id. */
   readonly #timeouts = new Map<number, number>();
   #timeout = 0;
   /** Time of the next alarm of the host. */
@@ -169,7 +169,7 @@ class GoRuntime {
     return {
       memory: go.mem,
       _initialize: () => {
-        // The texts of the arguments and the environment, then the addresses of both. Each text and list ends with a zero.
+        // Write the NUL-terminated argv and env strings, followed by a null-terminated pointer array for each.
         let at = ARGUMENTS_AT;
         const { args = [], env = [] } = this.#system ?? {};
         const put = (text: string): number => {
@@ -200,7 +200,7 @@ class GoRuntime {
       const code = this.#view.getInt32(sp + 8, true);
       const cause = this.#panic || `main() exited with code ${code}`;
       const fault = this.#system?.exit(cause, this.#panic !== "") ?? new NodeFault(cause);
-      // The place is that of the panic, not that of the exit.
+      // Drop the stack, which would point at the exit rather than the panic.
       fault.stack = "";
       throw fault;
     },
@@ -218,7 +218,7 @@ class GoRuntime {
     "runtime.walltime": (sp) => {
       const now = this.#host["now"]!() as number;
       this.#setInt(sp + 8, EPOCH_S + Math.floor(now / US_PER_S));
-      // Clocks never agree to the nanosecond, and programs seed random numbers with them.
+      // Offset each node by a few nanoseconds, because programs seed random generators from the clock.
       this.#view.setInt32(sp + 16, (now % US_PER_S) * NS_PER_US + (this.#node % NS_PER_US), true);
     },
     "runtime.scheduleTimeoutEvent": (sp) => {
@@ -344,7 +344,7 @@ class GoRuntime {
     const count = this.#int(at.args + 8);
     const args = Array.from({ length: count }, (_, i) => this.#load(from + 8 * i));
     const value = isThere ? (call as Call)(...args) : absent(name);
-    // The call may have called Go, whose stack has then moved.
+    // Reload the stack pointer: the call may have re-entered Go and moved its stack.
     const result = (this.#exports.getsp() >>> 0) + at.result;
     this.#store(result, value);
     this.#view.setUint8(result + 8, Number(isThere));

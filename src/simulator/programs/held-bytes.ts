@@ -49,7 +49,7 @@ export class HeldBytes {
     return this.#until;
   }
 
-  /** The window of a stream is full, and its send buffer has this many further bytes. */
+  /** Records how many bytes are waiting in a stream's send buffer because its window is full. */
   noteBuffered(stream: number, bytes: number): void {
     if (this.#engine.tick < this.#calmFrom) this.#buffered.set(stream, bytes);
   }

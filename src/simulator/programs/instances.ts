@@ -1,7 +1,7 @@
 /**
- * The instances of a program. Usually each running node has a separate instance. A module can export the range of its
- * state (__global_base and __data_end, which a linker exports on demand). Then one instance serves all nodes: the state
- * of a node is copied in before a call, and copied out before a call to another node.
+ * Manages a program's WebAssembly instances. Normally each running node has its own. If the module exports the address
+ * range of its state (the linker symbols __global_base and __data_end), all nodes share one instance, and their state
+ * is swapped in and out between calls.
  */
 import { InputError } from "../../shared/errors.js";
 import { formatBytes } from "../../shared/units.js";
@@ -11,7 +11,7 @@ import type { NodeExports } from "./interface.js";
 
 /** Each memory reserves address space, and a process can hold 16,000 of them (measured with Node 26 on x86-64). */
 export const INSTANCES_MAX = 15_000;
-/** Bytes that an instance needs beside its memory (measured). */
+/** The measured overhead per instance, excluding its linear memory. */
 const INSTANCE_BYTES = 8192;
 const PAGE_BYTES = 4096;
 
@@ -34,7 +34,7 @@ export function memoryOfNodes(program: Program | undefined, nodes: number): numb
 }
 
 export interface Instances {
-  /** The range in which the module declares that all its state lies, once there is an instance. */
+  /** The address range that the module declares for its state. Undefined until an instance exists. */
   readonly state: readonly [number, number] | undefined;
   /** Makes the instance in which a node starts. */
   create(node: number): NodeExports;
@@ -48,9 +48,9 @@ export interface Instances {
 }
 
 /**
- * @param trials number of trials that are run at the same time
- * @param instances the most instances of a process, and its free bytes
- * @throws InputError when the nodes do not fit
+ * @param trials the number of concurrent trials
+ * @param instances the maximum number of instances per process
+ * @throws InputError if the nodes do not fit
  */
 export function checkMemory(
   { nodes, file, trials }: Record<"nodes" | "trials", number> & { readonly file: string },
@@ -93,7 +93,7 @@ export class SeparateInstances implements Instances {
     const instance = this.#make(node);
     const exports = instance.exports as NodeExports;
     this.state ??= stateRange(instance);
-    // A program may call the host as it is initialized.
+    // Register the instance first, because it may call the host during initialisation.
     this.#nodes[node] = exports;
     this.#memories[node] = bytesOf(exports.memory.buffer);
     return exportsOf(instance);
@@ -153,7 +153,7 @@ export class SharedInstance implements Instances {
     return this.#exports;
   }
 
-  /** A node that dies during a call leaves the stack pointer where it was, so the instance is replaced. */
+  /** Replaces the shared instance, because a node that dies during a call does not unwind the stack pointer. */
   end(node: number): void {
     if (node !== this.#current) return;
     this.#exports = exportsOf(this.#make(0));

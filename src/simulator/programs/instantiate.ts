@@ -1,4 +1,4 @@
-/** Makes the instance of a node, with the runtime that its language needs. */
+/** Instantiates a WebAssembly node, adding the Go or WASI runtime if it needs one. */
 import { goNode } from "./go.js";
 import { HOST_MODULE, isGo, type NodeExports } from "./interface.js";
 import { WASI_MODULE, wasiCalls } from "./wasi.js";
@@ -10,7 +10,7 @@ export interface NodeHost {
   readonly note: (line: string) => void;
   /** Adds text to the log; it may contain several lines, or a part of one. */
   readonly print: (text: string) => void;
-  /** The monotonic clock in microseconds, where `now` may be skewed. */
+  /** The monotonic clock in microseconds. Unlike the `now` import, it is never skewed. */
   readonly steadyNow?: () => number;
 }
 

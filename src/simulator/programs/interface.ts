@@ -1,6 +1,6 @@
 /**
- * What a module must have to be a node, and what it may ask of its host. docs/c-rust-go.md describes the calls; the headers
- * in assembly/programs declare them.
+ * Defines and validates the exports and imports of a WebAssembly node. docs/c-rust-go.md describes the functions, and
+ * the headers in assembly/programs declare them.
  */
 import type { NodeBundle, Program } from "../../protocols/program.js";
 import { InputError } from "../../shared/errors.js";
@@ -37,7 +37,7 @@ const GO_EXPORTS = ["mem", "run", "resume", "getsp"];
 /** The exports of an instance that is a node. */
 export interface NodeExports {
   readonly memory: WebAssembly.Memory;
-  /** Returns the address for a message of `length` bytes; 0 when the node accepts no message of this length. */
+  /** Returns the address at which to write an incoming message, or 0 if the node has no room for `length` bytes. */
   buffer(length: number): number;
   start(self: number, nodes: number): void;
   message(from: number, at: number, length: number, how: number): void;
@@ -46,7 +46,7 @@ export interface NodeExports {
   inform?(): void;
   /** Some compilers export this function. The host calls it first. */
   _initialize?(): void;
-  /** True when the node spreads a rumor. For programs whose exports do not show this. */
+  /** Whether the node spreads a rumor. Needed for Go programs, whose exports do not reveal this. */
   spreads?(): boolean;
 }
 

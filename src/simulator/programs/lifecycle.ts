@@ -1,4 +1,4 @@
-/** Starts, calls and ends the processes of a trial's nodes, as faults, upgrades, supervisors and their own errors require. */
+/** Manages the lifecycle of node processes: starts, calls, crashes, pauses, supervisor restarts and rolling upgrades. */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
   ALARM,
@@ -20,7 +20,7 @@ import type { EngineState } from "./engine-state.js";
 const US_PER_MS = 1000;
 const TICKS_MAX = 2 ** 30;
 
-/** Stored instead of a life number to mark the timer of a rolling upgrade. */
+/** Marks a rolling upgrade timer. Other timers store the node's generation (`lives`) in this slot. */
 const UPGRADE = 0xffffffff;
 
 const STATE = {
@@ -31,7 +31,7 @@ const STATE = {
   restarting: 2,
   /** An outage or churn has taken it down. */
   down: 3,
-  /** The process has ended by itself, for good. */
+  /** The process has exited or crashed, and will not be restarted. */
   dead: 4,
 } as const;
 
@@ -47,7 +47,7 @@ export class NodeLifecycle {
   readonly #faults: NodeFaults | undefined;
   readonly #beliefs: Beliefs | undefined;
   readonly #states: Uint8Array;
-  /** The outages and pauses that each shard has seen. */
+  /** For each shard, bitmasks of the outages and pauses that were active at the last check. */
   readonly #outages: Uint32Array;
   readonly #pauses: Uint32Array;
 
@@ -119,8 +119,8 @@ export class NodeLifecycle {
   }
 
   /**
-   * A node that was paused at the time of its start starts when the pause ends, before it gets the messages that waited.
-   * One that was running continues with all of them at once.
+   * Resumes the nodes whose pause has ended. A node that missed its start is started before it receives its queued
+   * messages. A node that was already running receives its whole backlog in one turn.
    */
   endPauses(): void {
     const engine = this.#engine;
@@ -218,7 +218,7 @@ export class NodeLifecycle {
     }
   }
 
-  /** A node that is down will run the other program when it comes back. */
+  /** Restarts a running node with the new version. A node that is down picks it up when it returns. */
   #upgrade(node: number): void {
     if (!this.isRunning(node)) return;
     this.#end(node, STATE.down, "process");
@@ -263,7 +263,7 @@ export class NodeLifecycle {
     this.#beliefs?.forget(node);
   }
 
-  /** @throws the error, unless it is an error of the program */
+  /** Records a node's crash, or schedules its restart. Rethrows errors that did not come from the program. */
   #handleDeath(node: number, kind: number, error: unknown): void {
     const engine = this.#engine;
     const death = this.#runner.deathOf(error, CALL_NAMES[kind]!);

@@ -2,7 +2,7 @@
 import { threefry } from "../../shared/kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/program.js";
 
-/** The random stream of the mix. Programs use the id before it. */
+/** The id of the random stream that assigns versions. The previous id is `OWN_STREAM` in calls.ts. */
 const VERSION_STREAM = 0x80000001;
 const WORDS = 2 ** 32;
 

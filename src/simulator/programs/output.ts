@@ -1,4 +1,4 @@
-/** What the host of programs reports about a trial. */
+/** The results that `ProgramHost` reports after a trial. */
 import type { ClientsOutput } from "./clients/clients.js";
 import type { WatchedWork } from "./declared/work.js";
 import type { FaultsOutput } from "./faults.js";
@@ -20,7 +20,7 @@ export interface ProgramOutput extends RunnerOutput, ScriptOutput, WatchedWork, 
   readonly usesStreams: boolean;
   /** When TCP delivers the bytes that it held at the end of the last fault, if any. May be after the trial's end. */
   readonly heldUntilMs?: number;
-  /** Each is set if it happened: a node sent a datagram; read a skewed clock; lost data with its disk. */
+  /** These three flags record whether any node sent a datagram, read a skewed clock, or lost data in a disk wipe. */
   readonly usesDatagrams?: boolean;
   readonly sawSkew?: boolean;
   readonly lostDisk?: boolean;

@@ -6,7 +6,7 @@ import type { Payloads } from "./payloads.js";
 const HEADER = { kind: 0, ports: 1, end: 2, number: 3, to: 4 } as const;
 export const HEADER_BYTES = 4 * Object.keys(HEADER).length;
 
-/** @returns the place of the copy */
+/** Copies a packet into `payloads`, and returns its offset. */
 export function storePacket(payloads: Payloads, packet: Packet): number {
   const place = payloads.reserve(packet.body.length);
   const { words, bytes } = payloads.kept;
@@ -22,7 +22,7 @@ export function storePacket(payloads: Payloads, packet: Packet): number {
 
 /**
  * @param length the number of payload bytes to copy
- * @param sender gives the packet as its receiver sees it. Without it, `peer` is the receiver
+ * @param sender becomes `peer`, for an incoming packet. If omitted, `peer` is the receiver
  */
 export function loadPacket(
   payloads: Payloads,

@@ -6,7 +6,7 @@ const START_BYTES = 2 ** 14;
 const GOLDEN = 0x9e3779b1;
 
 export class Payloads {
-  /** All blocks. It is replaced when it grows. */
+  /** The buffer that holds all blocks. It is reallocated to grow. */
   kept = bytesOf(new ArrayBuffer(START_BYTES));
   readonly #headBytes: number;
   #end = 0;
@@ -24,10 +24,10 @@ export class Payloads {
     return place;
   }
 
-  /** A block that the caller fills. */
+  /** Allocates a block for the caller to fill. */
   reserve(length: number): number {
     const place = this.#take(this.#headBytes + length);
-    // Hashes read whole words.
+    // Zero the last word, because `hash` reads the padding too.
     this.kept.words[(place + this.#headBytes + length) >>> 2] = 0;
     return place;
   }

@@ -19,7 +19,7 @@ const US_PER_MS = 1000;
 export interface Death {
   /** "unreachable in handle_ack" */
   readonly cause: string;
-  /** Of a TypeScript node: the places in the user's files, the innermost first. */
+  /** For a TypeScript node, the stack frames in the user's files, innermost first. */
   readonly stack?: readonly string[];
   /** Set if a supervisor restarts the node after this delay. */
   readonly restartMs?: number;
@@ -28,7 +28,7 @@ export interface Death {
 /** What stops. After "process" the kernel closes the sockets and keeps the page cache. "machine" is a power failure. */
 export type Ending = "process" | "machine";
 
-/** A packet that leaves a node. Only those of TypeScript nodes have a port. */
+/** An outgoing packet. Only packets from TypeScript nodes have a port. */
 export interface SentPacket {
   readonly body: Uint8Array;
   readonly port?: number;
@@ -62,8 +62,8 @@ export interface Runner {
   start(node: number): void;
   message(node: number, from: number, ...packet: Packet): void;
   /**
-   * A packet of a stream came back to its sender.
-   * @param isEarly true: its connection has not timed out
+   * Handles a stream packet that bounced back to its sender.
+   * @param isEarly whether it bounced before the connection timed out
    */
   returned?(node: number, place: number, length: number, isEarly: boolean): void;
   /** A packet of a stream reached a node that is up, but has not started yet. */
@@ -72,7 +72,7 @@ export interface Runner {
   refuse?(node: number, from: number, place: number): void;
   timer(node: number, id: number): void;
   inform(node: number): void;
-  /** Is called again if the faults of a node change while it is down. */
+  /** Stops a node. May be called again if the node's faults change while it is down. */
   end(node: number, ending: Ending): void;
   /** Empties the node's disk, and returns true if it held any data. */
   wipe?(node: number): boolean;
@@ -85,10 +85,10 @@ export interface Runner {
   /** false when a running node has no socket for this packet. */
   hasSocket?(node: number, from: number, place: number): boolean;
   sentPacket(place: number, length: number): SentPacket;
-  /** True when a running node gets this packet. */
+  /** Whether this packet should be delivered, provided that the node is running. */
   hears(node: number, ...packet: Packet): boolean;
   /**
-   * undefined for an error that is not the node's.
+   * Describes a node's crash, or returns undefined if the error did not come from the node.
    * @param call the name of the call that threw
    */
   deathOf(error: unknown, call: string): Death | undefined;

@@ -1,4 +1,4 @@
-/** Reads the views of TypeScript nodes and evaluates their properties, without affecting the trial. */
+/** Reads the state that TypeScript nodes expose (their views) and evaluates properties, without affecting the trial. */
 import type { NodeBundle } from "../../protocols/program.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { idleWorld, loadAlone } from "../nodes/alone.js";

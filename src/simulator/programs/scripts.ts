@@ -25,7 +25,7 @@ const US_PER_MS = 1000;
 const CHECK_MS = 10;
 /** Estimates a node's memory from its code size, to decide how many trials can run at once (see bench/nodes). */
 const NODE_BYTES = { least: 16_384, perChar: 2 } as const;
-/** The id of a timer that only gives a node a turn. The alarms of a loop count from 1. */
+/** A reserved timer id that only wakes the node's event loop. Regular alarm ids start at 1. */
 const WAKE = 0;
 
 /** The real cost of a trial's nodes. It is measured, so it is not reproducible. */
@@ -36,7 +36,7 @@ export interface ScriptWork {
 
 export interface ScriptOutput extends StreamOutput, NodeNotes {
   readonly work?: ScriptWork;
-  /** The files whose content nodes changed, and their writes to `disk`. Each is absent if it is 0. */
+  /** The numbers of modified files and of writes to `disk`. Zero counts are omitted. */
   readonly filesWritten?: number;
   readonly diskWrites?: number;
 }
@@ -60,7 +60,7 @@ export class ScriptHost implements Runner {
    * delivered.
    */
   readonly held = new Map<number, number[]>();
-  /** What a slow disk adds to an operation of a node now. */
+  /** The delay that a slow disk currently adds to a node's file operations. */
   diskDelayMs: (node: number) => number = () => 0;
   /** Gets what a node passes to `context.serve`. */
   onServe: ((server: unknown) => void) | undefined;
@@ -107,7 +107,7 @@ export class ScriptHost implements Runner {
     });
   }
 
-  /** From now on, `listener` gets the time in ms and the node of each turn. Only a turn can change the state of a node. */
+  /** Calls `listener` after each event loop turn, which is the only time a node's state can change. */
   watchStates(listener: StateListener): void {
     this.#listener = listener;
   }
@@ -119,7 +119,7 @@ export class ScriptHost implements Runner {
     return { body, port, signal, end };
   }
 
-  /** A node that is held may still bind a socket before it reads a datagram. */
+  /** Datagrams for a node in `held` count as received, because it may still bind a socket before reading them. */
   hasSocket(node: number, from: number, place: number): boolean {
     const packet = loadPacket(this.#parts.payloads, place, 0, from);
     if (packet.kind === PACKET.datagram && this.held.has(node)) return true;
@@ -181,7 +181,7 @@ export class ScriptHost implements Runner {
     const { calls } = this.#parts;
     calls.open(node, node);
     const count = this.#processes[node]?.sever(isPeer) ?? 0;
-    // The timer waits for a node that is paused.
+    // Wake the node with a timer, which is deferred if the node is paused.
     if (count > 0) calls.setTimer(WAKE, 1);
     return count;
   }
@@ -205,7 +205,7 @@ export class ScriptHost implements Runner {
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(payloads, place, 0);
     const { peer } = packet;
-    // A peer that is back starts later in this tick.
+    // A peer that has just come back up has no process until later in this tick.
     const isNew =
       this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
     const isBack = isNew && engine.kernels.isUp(engine.context, peer) === 1;
@@ -261,7 +261,7 @@ export class ScriptHost implements Runner {
     return hadData;
   }
 
-  /** A node also gets the packets for its earlier lives, and resets their connections. */
+  /** Always true: a restarted node receives packets for its old connections too, and answers them with resets. */
   hears(): boolean {
     return true;
   }
@@ -319,7 +319,7 @@ export class ScriptHost implements Runner {
 // oxlint-disable-next-line no-restricted-properties -- It spaces the checks of memory, and has no effect on the trial.
 const realMs = (): number => performance.now();
 
-/** Before Node 22.19 only the time of the whole process is known. */
+/** This thread's CPU time. Before Node 22.19, only the time of the whole process is available. */
 function threadMs(): number {
   const { user, system } =
     "threadCpuUsage" in process ? process.threadCpuUsage() : (process as NodeJS.Process).cpuUsage();

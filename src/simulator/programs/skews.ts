@@ -1,4 +1,4 @@
-/** How far the wall clock of each node is off. Timers and monotonic clocks keep the true time. */
+/** Applies clock skew faults to each node's wall clock. Timers and monotonic clocks are unaffected. */
 import { ticksLeft } from "../engine/environment/environment.js";
 import type { EngineState } from "./engine-state.js";
 
@@ -8,7 +8,7 @@ export class Skews {
   /** True once a node has read a clock that was off. */
   isSeen = false;
   readonly #engine: EngineState;
-  /** Indexes among all outages. */
+  /** The indexes of the skew faults in the plan's list of outages. */
   readonly #indexes: readonly number[];
   /** The last result of `nowOf` for each node. */
   readonly #shownUs = new Map<number, number>();
@@ -19,7 +19,7 @@ export class Skews {
     this.#indexes = [...outages.keys()].filter((index) => outages[index]!.effect === "skew");
   }
 
-  /** Negative for a clock that is behind. Skews that overlap add up. */
+  /** The sum of a node's active skews. Negative if its clock is behind. */
   aheadMs(node: number): number {
     const engine = this.#engine;
     let ms = 0;
@@ -32,7 +32,7 @@ export class Skews {
     return ms;
   }
 
-  /** The `now` of a program, in microseconds. It is the only clock of many programs, so it waits instead of going back. */
+  /** A program's `now`, in microseconds. Many programs have no other clock, so it stalls instead of going backwards. */
   nowOf(node: number): number {
     const { now } = this.#engine;
     if (this.#indexes.length === 0) return now;

@@ -22,14 +22,14 @@ const US_PER_MS = 1000;
 export interface StreamOutput {
   /** Totals for all nodes, excluding loopback traffic: payload bytes, and write system calls. */
   readonly sent?: { readonly payloadBytes: number; readonly writes: number };
-  /** Open connections that ended with an error at a living node. Absent when no node opened a connection. */
+  /** The number of open connections that failed on a live node. Absent if no connection was opened. */
   readonly brokenConnections?: number;
-  /** Reads that the fault `split` cut short. Absent in the same case. */
+  /** The number of reads that the `split` fault shortened. Absent if no connection was opened. */
   readonly splitReads?: number;
 }
 
 export class Streams implements StreamRules {
-  /** True while the reads of a node may end at any byte. */
+  /** Whether a `split` fault is active on this node. */
   splitsReads: (node: number) => boolean = () => false;
   readonly #engine: EngineState;
   readonly #held: HeldBytes;
@@ -52,7 +52,7 @@ export class Streams implements StreamRules {
     return Math.min(WINDOW_BYTES.max, Math.max(WINDOW_BYTES.min, bytes));
   }
 
-  /** Half of the reads stay whole, so a message has few pieces. The others end near an edge, or anywhere. */
+  /** The size of the next read. Under a `split` fault, half of the reads are cut, near an edge or at a random byte. */
   readBytes(waiting: number): number {
     const { seed, self } = this.#engine;
     if (waiting < 2 || !this.splitsReads(self)) return waiting;
@@ -78,7 +78,7 @@ export class Streams implements StreamRules {
     this.#broken.add(end >>> 1);
   }
 
-  /** Counts a packet that the running node sends to another. Segments that TCP sends again are left out. */
+  /** Counts an outgoing packet and its TCP overhead, excluding retransmissions. */
   notePacket({ kind, peer, end, body }: Packet): void {
     // A broadcast is one write, however many nodes get it.
     if (kind === PACKET.datagram && end === DATAGRAM_FLAG.copy) return;
@@ -101,7 +101,7 @@ export class Streams implements StreamRules {
     return { sent: this.#sent, ...(this.#hasConnections && counts) };
   }
 
-  /** Like the other measures of traffic, these leave out the time before a rumor begins. */
+  /** Whether traffic counts yet. As with the other traffic measures, the time before a rumor starts is excluded. */
   get #isCounting(): boolean {
     const { program, now } = this.#engine;
     return !program.spreads || now >= US_PER_MS * (program.rumorAtMs ?? 0);

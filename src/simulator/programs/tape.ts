@@ -12,7 +12,7 @@ import { HOST_MODULE, type NodeExports } from "./interface.js";
 /** Makes an instance with these imports. */
 type Open = (imports: WebAssembly.Imports) => { readonly exports: object };
 
-/** A call as the node got it. */
+/** One recorded call into the node. */
 interface TapedCall {
   readonly kind: number;
   /** Simulated time in microseconds. */
@@ -40,7 +40,7 @@ export class Tape {
     return this.calls.filter(({ kind }) => kind === CALL.message).length;
   }
 
-  /** Creates an instance, and records its calls when it is the node of the tape. */
+  /** Creates a node's instance, and records its calls if it is the node being taped. */
   make(node: number, imports: WebAssembly.Imports, open: Open): { readonly exports: object } {
     if (node !== this.node) return open(imports);
     const host = imports[HOST_MODULE] as Record<"now" | "send", (...args: unknown[]) => unknown>;
@@ -89,7 +89,7 @@ export class Tape {
 
 export interface ReplayOptions {
   readonly seed: number;
-  /** By the names that the program asks for. */
+  /** The program's settings, by name. */
   readonly settings: Readonly<Record<string, number>>;
   /** Milliseconds of real time. */
   readonly clock: () => number;
@@ -97,7 +97,7 @@ export interface ReplayOptions {
 
 /** Replays a tape on a standalone node. */
 export class Replay {
-  /** Milliseconds spent in starts so far. They do not count as time of messages. */
+  /** Milliseconds spent starting the node so far, which are excluded from the time per message. */
   startMs = 0;
   sent = 0;
   readonly #tape: Tape;
@@ -123,7 +123,7 @@ export class Replay {
       });
   }
 
-  /** All calls of the tape. */
+  /** Replays every call on the tape. */
   runTrial(): void {
     this.#randomCount = 0;
     this.sent = 0;

@@ -7,7 +7,7 @@ import { NodeFault } from "./fault.js";
 
 export const WASI_MODULE = "wasi_snapshot_preview1";
 
-/** What the calls need of the node that makes them. */
+/** The node services on which the WASI calls are built. */
 export interface WasiHost {
   readonly memory: () => WebAssembly.Memory;
   /** Receives text in pieces of any length. */
@@ -23,7 +23,7 @@ const BAD_DESCRIPTOR = 8;
 const CANNOT_SEEK = 70;
 const REALTIME = 0;
 const STDERR = 2;
-/** With this type and no right to seek, the C library takes stdout for a terminal, and writes it line by line. */
+/** A non-seekable character device looks like a terminal, so the C library line-buffers stdout. */
 const CHARACTER_DEVICE = 2;
 const FDSTAT_BYTES = 24;
 const IOVEC_BYTES = 8;

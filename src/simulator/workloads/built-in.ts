@@ -5,6 +5,6 @@ import type { Workload } from "./workload.js";
 export interface BuiltInWorkload extends Workload {
   /** Must receive every operation of the trial, because the checkers read it instead of the history. */
   readonly setLog?: SetLog;
-  /** true: Maelstrom calls a run invalid if any request does not succeed. */
+  /** Set if Maelstrom treats any unsuccessful request as a failure of the whole run. */
   readonly mustSucceed?: true;
 }

@@ -32,7 +32,7 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
     );
   const certain = deltas("ok");
   const unknown = deltas("unknown");
-  // Bit k is set if some of the unknown additions raise the lowest possible sum by k.
+  // Subset sum: bit k of `sums` is set if the additions with unknown outcomes can produce `lowest + k`.
   const lowest = sum(certain) + sum(unknown, (delta) => Math.min(0, delta));
   const sums = unknown.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);
   const isPossible = (value: number): boolean =>

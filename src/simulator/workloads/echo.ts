@@ -8,7 +8,7 @@ export const echo: BuiltInWorkload = {
   generator:
     ({ random }) =>
     () => ({ type: "echo", echo: `Please echo ${random(128)}` }),
-  // Without it, a program that stops after its first reply would pass.
+  // Without a final request, a program that stops after its first reply would pass.
   final: { type: "echo", echo: "Please echo once more" },
   always: {
     "the reply is the request": (history) => {

@@ -4,7 +4,7 @@ import { isMapping } from "../../shared/json.js";
 const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => object };
 const LONG_INTEGER = /\d{16}/;
 
-/** Integers beyond 2^53, such as Snowflake ids, become raw JSON. As doubles, different ones would be equal. */
+/** Parses JSON, keeping integers beyond 2^53 (such as Snowflake ids) as raw JSON, because doubles would round them. */
 export function parseExact(text: string): unknown {
   if (!LONG_INTEGER.test(text)) return JSON.parse(text);
   return JSON.parse(text, (_, value: unknown, { source = "" }: { source?: string } = {}) =>
@@ -12,7 +12,7 @@ export function parseExact(text: string): unknown {
   );
 }
 
-/** A text that is the same for equal values, and only for those. A missing value is null. */
+/** Serialises a value with sorted keys, so that values can be compared as strings. Undefined becomes null. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value ?? null, (_, part: unknown) =>
     isMapping(part) && Object.keys(part).length > 1

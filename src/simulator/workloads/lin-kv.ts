@@ -4,9 +4,9 @@ import { ABSENT, checkRegister, type Access } from "./linearizable.js";
 import { ERROR } from "./replies.js";
 import type { Operation, Violation, Workload } from "./workload.js";
 
-/** Few values make a compare-and-set succeed often (Jepsen's linearizable-register has the same). */
+/** A small value range lets compare-and-set succeed often. Jepsen's linearizable-register uses the same range. */
 const VALUES = 5;
-/** The search is exponential in the operations of a key whose outcome is unknown, so clients move on to a new key. */
+/** Clients switch keys regularly, because checking a key is exponential in its operations with unknown outcomes. */
 const OPERATIONS_PER_KEY = 100;
 /** The search budget for all keys together: about 3 s. */
 const STEPS_MAX = 2e6;
@@ -38,7 +38,7 @@ export function checkKeys(
   const budget = { steps };
   let undecided: Violation | undefined;
   for (const [key, operations] of Map.groupBy(history, ({ request }) => request["key"])) {
-    // One hard key must leave steps for the others.
+    // Give each key half of the remaining budget, so that a hard key cannot starve the others.
     const share = { steps: Math.ceil(budget.steps / 2) };
     budget.steps -= share.steps;
     const found = checkRegister(operations.flatMap(accessOf), share);
@@ -62,7 +62,7 @@ function accessOf(operation: Operation): (Access & { operation: Operation })[] {
   const { request, reply, outcome, start } = operation;
   const span = { operation, start, end: outcome === "unknown" ? Infinity : operation.end };
   if (outcome === "failed") {
-    // These two errors say something about the value. Maelstrom leaves them out, and so misses a refusal from a stale copy.
+    // These two errors reveal something about the value. Maelstrom ignores them, and so misses stale rejections.
     const code = reply?.["code"];
     if (code === ERROR.keyDoesNotExist && request.type !== "write")
       return [{ ...span, needs: ABSENT }];

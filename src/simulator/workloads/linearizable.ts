@@ -3,7 +3,9 @@
  * Concurrent Objects, 1993), with Lowe's cache of visited states (Testing for Linearizability, 2017).
  */
 
-/** A read `needs` a value, a write `sets` one, and a compare-and-set does both. One that is refused `excludes` a value. */
+/**
+ * A read `needs` a value, a write `sets` one, and a compare-and-set does both. A failed compare-and-set `excludes` one.
+ */
 export interface Access {
   readonly start: number;
   /** Infinity when the outcome is unknown: it may take effect at any later time, or never. */
@@ -40,7 +42,11 @@ export function checkRegister<T extends Access>(
   return { verdict: "violated", proof: proofOf(history, result.stuck, budget) };
 }
 
-/** Searches depth-first for a valid order. For a violation, `stuck` is the latest access that no order gets past. */
+/**
+ * Searches depth-first for a valid order. Every access with a known outcome must be placed: `open` lists the remaining
+ * ones, and `done` is a bitset of the placed ones. Accesses with an unknown outcome are optional, and `used` is a
+ * bitset of those applied so far. For a violation, `stuck` is the latest access that no order gets past.
+ */
 function search<T extends Access>(
   history: readonly T[],
   initial: string,
@@ -58,7 +64,7 @@ function search<T extends Access>(
     const key = `${done.toString(32)} ${value}`;
     const earlier = seen.get(key) ?? [];
     budget.steps -= 1 + (earlier.length >> 4);
-    // An earlier visit that had used only a subset of these unknown accesses has tried every order left here.
+    // Prune if this state was already reached using a subset of these unknown accesses.
     if (budget.steps < 0 || earlier.some((other) => (other & used) === other)) return false;
     earlier.push(used);
     seen.set(key, earlier);

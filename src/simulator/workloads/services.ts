@@ -65,7 +65,7 @@ function sequential(states: number, random: Random): Service {
   };
 }
 
-/** Two replicas with Lamport clocks. Each request goes to either, and sometimes one first takes over the other's newer values. */
+/** Two replicas with Lamport clocks. Each request goes to a random one, sometimes after merging one into the other. */
 function lastWriteWins(random: Random): Service {
   const replicas = [0, 1].map(() => ({ clock: 0, keys: new Map<string, Version>() }));
   return (_, request) => {

@@ -1,13 +1,13 @@
 /**
- * What the clients of a set have seen of each value. Reads are folded in as they end, so memory grows with the
- * operations and not with the replies. Lost values and stable latency are defined as in Jepsen's checker `set-full`.
+ * Tracks which reads saw or missed each value in a set workload. Reads are summarised as they complete, so memory does
+ * not grow with the size of the replies. Lost values and stable latency are defined as in Jepsen's `set-full` checker.
  */
 import { canonical } from "./json.js";
 import type { Body } from "./replies.js";
 import type { Operation, Violation } from "./workload.js";
 
 export interface SetNames {
-  /** The type of the request that adds, its field with the value, and the field of a read's reply. */
+  /** `add` is the request type that adds a value, `element` its value field, and `elements` the read reply's field. */
   readonly add: string;
   readonly element: string;
   readonly elements: string;
@@ -20,7 +20,7 @@ interface ValueLog {
   known: Operation | undefined;
   /** The most recently started read that missed the value. */
   lastMiss: Operation | undefined;
-  /** A final read that missed it although it was already known. */
+  /** A final read that missed the value after it was known to be added. */
   finalMiss: Operation | undefined;
 }
 
@@ -110,7 +110,7 @@ export class SetLog {
     };
   }
 
-  /** From the acknowledgement, or an earlier read, to the last read that missed the value. */
+  /** For each value, the time from its acknowledgement (or first read, if earlier) to the last read that missed it. */
   stableLatencies() {
     return this.#known().flatMap(({ known, lastMiss }) => {
       const at = known!.end;
@@ -118,7 +118,7 @@ export class SetLog {
     });
   }
 
-  /** From the request until all nodes have the value. Without probes, each is only a lower bound. */
+  /** For each value, the time from its request until all nodes have it. Without probes, this is a lower bound. */
   spreadTimes() {
     return this.#known().map(({ value, add: { start }, lastMiss }) => {
       const endMs = Math.max(start, lastMiss?.start ?? 0, this.everywhereMs[value] ?? 0);

@@ -1,4 +1,4 @@
-/** What a workload is: a generator of client operations, and checkers of their history. docs/workloads.md describes it. */
+/** The types of a workload: a generator of client operations, and checkers for their history. See docs/workloads.md. */
 
 /** The body of a request, as in Maelstrom's protocol, without its `msg_id`. */
 export interface WorkloadRequest {
@@ -14,9 +14,9 @@ export interface Operation {
   readonly start: number;
   /** When the reply came, or the client gave up. An operation precedes another only if it ends before that one starts. */
   readonly end: number;
-  /** failed: it has certainly had no effect. unknown: it may have had its effect, or may have it at any later time. */
+  /** "failed" means that it definitely had no effect. "unknown" means that it may have taken effect, or still may. */
   readonly outcome: "ok" | "failed" | "unknown";
-  /** The body of the reply, also of an error. Absent when none came. */
+  /** The reply's body, which may be an error. Absent if no reply arrived. */
   readonly reply?: Readonly<Record<string, unknown>>;
   /** True for the requests that follow the load, when the cluster has had time to recover. */
   readonly isFinal?: true;
@@ -25,9 +25,9 @@ export interface Operation {
 /** Why a history does not pass. */
 export interface Violation {
   readonly message: string;
-  /** The few operations that show it. */
+  /** A few operations that demonstrate the violation. */
   readonly proof: readonly Operation[];
-  /** true: the checker cannot tell whether the history is right. */
+  /** Set if the checker cannot tell whether the history is valid. */
   readonly isUndecided?: true;
 }
 
@@ -39,9 +39,9 @@ export const FIELD_TYPES = ["any", "integer", "array"] as const;
 
 /** A duration that is measured many times in a trial. */
 export interface WorkloadTime {
-  /** The words after "time": "until a value is everywhere". */
+  /** Completes a label that starts with "time", such as "until a value is everywhere". */
   readonly meaning: string;
-  /** Each sample has the time to which it belongs, and its duration. */
+  /** Returns the measured durations (`ms`), each with its position on the trial's timeline (`at`). */
   samples(history: readonly Operation[]): { readonly at: number; readonly ms: number }[];
 }
 
@@ -60,15 +60,15 @@ export interface Workload {
   }): (client: number) => WorkloadRequest;
   /** The request that each node gets at the end, from `clientsPerNode` clients at once. It is repeated if it fails. */
   readonly final?: WorkloadRequest;
-  /** true: the final requests only add to the history. They are not repeated, and need not succeed. */
+  /** If true, the final requests are only recorded in the history. They are not retried and need not succeed. */
   readonly finalMayFail?: boolean;
   /** Invariants, which must hold under any faults. */
   readonly always?: Checkers;
   /** Liveness properties, which must hold once all faults have ended. */
   readonly eventually?: Checkers;
-  /** `stable` gives the measures stableMsP50, stableMsP95, stableMsP99 and stableMsMax. */
+  /** Durations to measure. A key such as `stable` yields stableMsP50, stableMsP95, stableMsP99 and stableMsMax. */
   readonly times?: Readonly<Record<string, WorkloadTime>>;
-  /** true: each node gets a `topology` request before the load. */
+  /** Whether each node receives a `topology` request before the load starts. */
   readonly hasTopology?: boolean;
   /** Default: 1. */
   readonly clientsPerNode?: number;

@@ -1,4 +1,4 @@
-/** Corrects memfs where it allows what Linux refuses, or does something else. files.test.ts compares each with real files. */
+/** Patches memfs where its behaviour differs from Linux. files.test.ts checks each patch against a real file system. */
 import { constants } from "node:os";
 import { posix } from "node:path";
 import { getSystemErrorMap } from "node:util";
@@ -23,7 +23,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   const write = core.write.bind(core);
   const createNode = core.createNode.bind(core);
   const accessOf = (fd: number): number => core.getFileByFdOrThrow(fd, "fcntl").flags & ACCESS.mask;
-  /** memfs would act on the target of a symbolic link. */
+  /** Runs `work` without following symbolic links, which memfs would otherwise do. */
   const onLinkItself = (work: () => void): void => {
     core.getResolvedLinkOrThrow = (path, call) => core.getLinkOrThrow(path, call);
     try {
@@ -34,7 +34,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   };
   core.createNode = (mode) => {
     const inode = createNode(mode & ~UMASK);
-    // A new mode or owner is not a change of the content.
+    // Changing the mode or owner must not update mtime.
     for (const name of ["chmod", "chown"] as const) {
       const change = inode[name].bind(inode);
       inode[name] = (first: number, second: number = 0) => {
@@ -45,7 +45,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
     }
     return inode;
   };
-  // It returns the first folder that it has made.
+  // A recursive mkdir must return the first folder that it created.
   core.mkdirp = (path, mode) => {
     if (core.getResolvedLink(stepsOf(path))?.node.isDirectory() === false)
       fail("EEXIST", "mkdir", path);

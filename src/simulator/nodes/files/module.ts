@@ -1,7 +1,7 @@
 /**
- * node:fs on the node's volume. Only the synchronous functions of memfs do the work. An asynchronous call waits for a
- * seeded time first, so messages, timers and crashes can come in between. The promises of memfs and the streams of Node
- * are built on these calls.
+ * Simulates node:fs on the node's in-memory volume, using only the synchronous functions of memfs. An asynchronous call
+ * first waits for a seeded random delay, so it can interleave with messages, timers and crashes. The promise and stream
+ * APIs are built on top of these calls.
  */
 import real from "node:fs";
 import { posix } from "node:path";
@@ -37,7 +37,7 @@ const NAMES =
   `access appendFile chmod chown close copyFile cp exists fchmod fchown fdatasync fstat fsync ftruncate futimes glob lchown
   link lstat lutimes mkdir mkdtemp open opendir read readdir readFile readlink readv realpath rename rm rmdir stat statfs
   symlink truncate unlink utimes write writeFile writev`.split(/\s+/);
-/** Their callbacks also get the buffer. With `promisify` they give an object that has this field. */
+/** Functions that call back with a byte count and a buffer, mapped to the count's field name under `promisify`. */
 const COUNTED: Readonly<Record<string, string>> = {
   read: "bytesRead",
   readv: "bytesRead",
@@ -49,7 +49,7 @@ const DEVICES: Readonly<Record<string, number>> = {
   "/dev/stdout": 1,
   "/dev/stderr": 2,
 };
-/** Unlike `cpSync`, it awaits its filter. */
+/** The key for the asynchronous `cp` of memfs, which unlike `cpSync` awaits its filter. */
 const CP_ASYNC = "cpAsync";
 const NO_WATCH = "a node is the only writer of its files";
 
@@ -65,13 +65,13 @@ const optionsOf = (given: unknown): Options =>
   typeof given === "string" ? { encoding: given } : { ...(given as Options | undefined) };
 const fileOf = (file: unknown): unknown =>
   typeof file === "string" && Object.hasOwn(DEVICES, file) ? DEVICES[file] : file;
-/** memfs would write any view but a Uint8Array as text. */
+/** Converts data to a Buffer, because memfs would stringify any view other than a Uint8Array. */
 const bytesOf = (data: string | ArrayBufferView, encoding?: string): Buffer =>
   typeof data === "string"
     ? Buffer.from(data, encoding as BufferEncoding)
     : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 
-/** memfs of the running node. Its functions with callbacks are replaced, because its promises call them. */
+/** The running node's memfs. Its promise API calls its callback API, so the latter is replaced with our delayed one. */
 const own = perNode(() => {
   const { disk, bundle } = mounted();
   const volume = (disk!.volume ??= new Volume(disk!.created)) as Volume;
@@ -102,7 +102,7 @@ function call(name: string, ...values: unknown[]): unknown {
   try {
     const result = own().plain[name]!(...values);
     if (name === "exists" && result === false) noteMissing(file);
-    // A small buffer shares its memory with others.
+    // Copy the result of `readFile`, because small buffers share pooled memory.
     if (name !== "readFile" || !Buffer.isBuffer(result)) return result;
     return Buffer.from(new Uint8Array(result).buffer);
   } catch (error) {
@@ -121,7 +121,7 @@ function noteMissing(file: unknown): void {
     disk!.missing.set(absolute, { bundle: bundle!, stack: currentStack() });
 }
 
-/** As in Node, these are several system calls. A reader or a crash between them finds the file empty. */
+/** Writes a file as Node does, with separate open, write and close calls. A read or crash in between may find it empty. */
 const writer = (usualFlag: string): Steps =>
   function* (target, data, given) {
     const { flag = usualFlag, mode, encoding, flush, signal } = optionsOf(given);
@@ -204,7 +204,7 @@ function withCallback(name: string): Callback {
   };
 }
 
-/** `read` has forms without a buffer, and with options. */
+/** Normalises the overloads of `read` to (fd, buffer, offset, length, position). */
 function readArguments([fd, ...rest]: unknown[]): unknown[] {
   if (!ArrayBuffer.isView(rest[0])) {
     const { buffer = Buffer.alloc(2 ** 14) } = (rest[0] ?? {}) as { buffer?: unknown };
@@ -259,7 +259,7 @@ Object.assign(WITH_CALLBACKS["exists"]!, {
     new Promise((done) => WITH_CALLBACKS["exists"]!(path, done)),
 });
 
-/** Node's stream, with the node's functions. It is not a class, because graceful-fs calls it on an object of its own. */
+/** Node's file stream on top of the simulated fs. It is not a class, because graceful-fs calls it with its own `this`. */
 function streamOf(name: "ReadStream" | "WriteStream") {
   function Stream(this: unknown, path?: unknown, given?: unknown): unknown {
     const self: unknown = this instanceof Stream ? this : Object.create(Stream.prototype as object);
@@ -301,7 +301,7 @@ const withParts =
 const HANDLE_CALLS =
   "appendFile chmod chown datasync read readFile readv stat sync truncate utimes write writeFile writev";
 
-/** As in Node, `close` waits for the calls of the handle that are under way. */
+/** Opens a FileHandle. As in Node, its `close` waits for pending operations. */
 async function openHandle(...values: unknown[]): Promise<object> {
   const handle = (await promised("open")(...values)) as real.promises.FileHandle;
   const pending = new Set<Promise<unknown>>();

@@ -1,7 +1,7 @@
 /**
- * The files of one node, through all its lives. memfs has the paths, flags and errors. This file adds a page cache and a
- * journal like those of ext4: it records how to undo each change that is not durable yet, and undoes some after a loss
- * of power. It uses the inodes and links of memfs, whose version is pinned.
+ * A node's file system, which survives restarts. memfs provides paths, flags and errors. This module adds an ext4-like
+ * page cache and journal: it keeps an undo log of changes that are not yet durable, and rolls some back after a power
+ * failure. It relies on memfs internals (inodes and links), so the memfs version is pinned.
  */
 import { posix } from "node:path";
 import type * as Memfs from "memfs";
@@ -20,11 +20,11 @@ type Inode = Link["node"];
 const WRITE_BACK_MS = 30_000;
 /** ext4 commits its journal this often, and with each fsync. */
 const COMMIT_MS = 5000;
-/** A disk overwrites a sector whole or not at all. */
+/** Sector writes are atomic. */
 const SECTOR_BYTES = 512;
 /** Node itself uses the lower descriptors. */
 const FIRST_FD = 17;
-/** The flags of Linux, which memfs has on every machine. O_SYNC includes O_DSYNC. */
+/** Linux's flag values, which memfs uses on every platform. O_SYNC includes O_DSYNC. */
 const O_CREAT = 0o100;
 const O_DSYNC = 0o10000;
 
@@ -33,7 +33,7 @@ interface DataChange {
   readonly atMs: number;
   readonly inode: Inode;
   readonly at: number;
-  /** Of a write; 0 for a truncation. */
+  /** The number of bytes written; 0 for a truncation. */
   readonly length: number;
   readonly oldSize: number;
   readonly oldBytes: Buffer;
@@ -70,7 +70,7 @@ export class Volume implements Files {
   filesWritten = 0;
   readonly #core: Core;
   readonly #created: Set<string>;
-  /** Both are in the order of time. */
+  /** The undo logs for file content and directory entries, oldest first. */
   #data: DataChange[] = [];
   #names: NameChange[] = [];
   readonly #unsynced = new WeakMap<Inode, DataChange[]>();
@@ -79,7 +79,7 @@ export class Volume implements Files {
   #powerLostMs: number | undefined;
   #installed: NodeBundle | undefined;
 
-  /** @param created gets the path of each file and folder that the node creates */
+  /** @param created collects the path of each file and folder that the node creates */
   constructor(created: Set<string>) {
     this.#created = created;
     const core = (this.#core = new memfs!.Volume()._core);
@@ -89,7 +89,7 @@ export class Volume implements Files {
     const createNode = core.createNode.bind(core);
     const write = core.write.bind(core);
     core.createNode = (mode) => this.#watchInode(createNode(mode));
-    // A removed file may come back, so its number is not used again.
+    // Never reuse inode numbers, because a rollback may restore a deleted file.
     core.deleteNode = () => undefined;
     // memfs counts descriptors in a static field, which would outlive the trial.
     core["newFdNumber"] = () => {
@@ -124,7 +124,7 @@ export class Volume implements Files {
     this.#powerLostMs ??= atMs;
   }
 
-  /** Call it in the first turn of each life. */
+  /** Closes all descriptors and applies any pending power failure. Call this whenever the node starts. */
   restart(): void {
     Object.assign(this.#core, { fds: {}, openFiles: 0 });
     const lostMs = this.#powerLostMs;
@@ -179,7 +179,7 @@ export class Volume implements Files {
   #watchInode(inode: Inode): Inode {
     const write = inode.write.bind(inode);
     const truncate = inode.truncate.bind(inode);
-    // Nothing reads this table, and it would hold each replaced file.
+    // Nothing reads memfs's inode table, and it would keep replaced files in memory.
     delete this.#core.inodes[inode.ino];
     inode.write = (bytes, offset = 0, length = bytes.length, at = 0) => {
       if (length > 0) this.#noteData(inode, at, length);
@@ -189,7 +189,7 @@ export class Volume implements Files {
       if (size !== inode.getSize()) this.#noteData(inode, size, 0);
       truncate(size);
     };
-    // memfs would ask for the user of the real process.
+    // Check only the owner bits, because memfs would use the real process's uid.
     inode.canRead = () => (inode.perm & 0o400) !== 0;
     inode.canWrite = () => (inode.perm & 0o200) !== 0;
     inode.canExecute = () => (inode.perm & 0o100) !== 0;
@@ -230,7 +230,7 @@ export class Volume implements Files {
       const replaced = folder.children.get(name);
       if (replaced !== undefined) remove(replaced);
       if (link.node.isDirectory() && !Object.hasOwn(link, "setChild")) this.#watchFolder(link);
-      // A rename removes and adds in one change.
+      // Merge the two halves of a rename into one atomic change.
       const moved = this.#names.at(-1)?.removed === link ? this.#names.pop() : undefined;
       const undo = (): void => {
         remove(link);
@@ -250,7 +250,7 @@ export class Volume implements Files {
 
 const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
 
-/** Adds a change. Those that have become durable by their age are dropped in batches. */
+/** Appends a change, and occasionally drops the changes that are old enough to be durable. */
 function withRecent<T extends { atMs: number }>(changes: T[], change: T, ageMs: number): T[] {
   changes.push(change);
   if (changes[0]!.atMs + 2 * ageMs > change.atMs) return changes;

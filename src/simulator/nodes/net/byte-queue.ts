@@ -11,10 +11,7 @@ export class ByteQueue {
     this.length += bytes.length;
   }
 
-  /**
-   * Removes and returns up to `most` bytes.
-   * @param most fewer come when the queue has fewer
-   */
+  /** Removes and returns up to `most` bytes. */
   take(most: number): Buffer {
     const parts = this.#parts;
     const length = Math.min(most, this.length);

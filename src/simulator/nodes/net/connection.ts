@@ -1,9 +1,8 @@
 /**
- * What the kernel does for node:net: ports, opening, buffers, flow control, closing and resets. Order, loss and resending
- * are those of the engine's connections. A packet that the engine gives up breaks its connection.
- *
- * A packet only changes the state of its connection. The socket learns of that when the node next polls for input, so
- * it reads at once all bytes that have arrived until then.
+ * Simulates the kernel side of TCP for node:net: ports, handshakes, buffers, flow control, closing and resets. The
+ * engine handles ordering, loss and retransmission; if it gives up on a packet, the connection breaks. An arriving
+ * packet only updates the connection's state. The socket sees the change when the node next polls for input, and then
+ * reads everything that has accumulated.
  */
 import { freePort, isReachable } from "../addresses.js";
 import { guarded, perNode, running } from "../loop.js";
@@ -18,11 +17,11 @@ const READ_BYTES_MAX = 2 ** 16;
 const READS_MAX = 32;
 /** What the kernel buffers beyond a full window. With the minimum window, the total is about Linux's initial 87 kB. */
 const SPARE_BYTES = 2 ** 16;
-/** The sender asks for this many updates in each window, so the rest of the window keeps the link busy meanwhile. */
+/** Window updates that the sender requests per window. Using several keeps the link busy while one is pending. */
 const UPDATES_PER_WINDOW = 4;
-/** Linux repeats its opening packet six times (net.ipv4.tcp_syn_retries), and doubles the wait each time: 127 s in all. */
+/** Linux retransmits a SYN six times (net.ipv4.tcp_syn_retries), doubling the wait each time: 127 s in total. */
 const OPEN = { firstMs: 1000, repeats: 6, ms: 127_000 } as const;
-/** Node asks for ten probes, one each second. */
+/** Node configures ten keep-alive probes, one per second. */
 const PROBING_MS = 10_000;
 const NOTHING = Buffer.alloc(0);
 
@@ -34,7 +33,7 @@ export type PeerFate = "silent" | "down" | "restarted" | "killed";
 /** The socket of a connection. */
 export interface Owner {
   opened(): void;
-  /** @param bytes null: the peer sends no more */
+  /** @param bytes null at the end of the stream */
   read(bytes: Buffer | null): void;
   /** Part of the blocked write has been sent. Must not call the node's code. */
   progressed(): void;
@@ -75,13 +74,13 @@ export class Connection {
   readonly remotePort: number;
   /** undefined before the server has accepted, and after the socket was closed. */
   owner: Owner | undefined;
-  /** TCP_NODELAY. It changes only the estimate of the headers: no write waits for an earlier one. */
+  /** TCP_NODELAY. It only affects the estimated header overhead; writes are never delayed. */
   hasNoDelay = false;
   /** What broke the connection. */
   error: Break | undefined;
   readonly #end: number;
   #state: "opening" | "accepting" | "open" | "gone";
-  /** true: the connection has opened, and the node does not know it yet. */
+  /** Whether the connection has opened but the node has not been notified yet. */
   #isNew = false;
   #isClosed = false;
   #isPolling = false;
@@ -90,7 +89,7 @@ export class Connection {
   #keepAlive: Timeout | undefined;
 
   readonly #unsent = new ByteQueue();
-  /** The bytes that each awaited update of the window will free, their sum, and the bytes sent after them. */
+  /** The bytes that each pending window update will free, their total, and the bytes sent since the last request. */
   readonly #awaited: number[] = [];
   #awaitedBytes = 0;
   #laterBytes = 0;
@@ -138,13 +137,13 @@ export class Connection {
   }
 
   /**
-   * One system call. The writes of a turn leave together.
-   * @returns false when the send buffer is full: the owner must not write again before `written`
+   * Simulates one write system call. All writes in a turn are flushed together.
+   * @returns false if the send buffer is full, in which case the owner must wait for `written`
    */
   write(bytes: Buffer): boolean {
-    // Code that has caught the error of `process.exit` runs on, but must have no effect.
+    // Code that catches the `process.exit` error keeps running, but must have no effect.
     if (bytes.length === 0 || running().failure !== undefined) return true;
-    // With Nagle's rule the first write leaves alone, and all that follow it share their segments.
+    // With Nagle's algorithm, the first write is sent on its own and later ones are coalesced.
     const addsSegment = this.hasNoDelay ? this.#writesInTurn > 0 : this.#writesInTurn === 1;
     running().world.streams.noteWrite(this.peer, addsSegment);
     this.#writesInTurn++;
@@ -183,8 +182,8 @@ export class Connection {
   }
 
   /**
-   * The process has ended. Linux resets a connection that was not accepted yet, and closes the others as usual. Nobody
-   * is left to take window updates, so the rest of the send buffer leaves at once.
+   * Closes the connection on process exit. As on Linux, it is reset if it was never accepted. No process remains to
+   * handle window updates, so the whole send buffer is flushed immediately.
    */
   closeAtExit(): void {
     if (this.#isNew && !this.#isDialled) return this.reset();
@@ -199,7 +198,7 @@ export class Connection {
     this.#forget();
   }
 
-  /** @param idleMs the silence after which the peer is probed; undefined: never */
+  /** @param idleMs the idle time before the peer is probed; undefined disables keep-alive */
   keepAlive(idleMs: number | undefined): void {
     this.#keepAlive?.close();
     this.#keepAlive = undefined;
@@ -231,11 +230,11 @@ export class Connection {
   /** Handles a packet that the engine could not deliver. */
   takeBack({ kind }: Packet, fate: PeerFate): void {
     if (fate === "silent") this.#break("ETIMEDOUT");
-    // The peer has lost this connection, so an empty packet does what the resent one would do.
+    // The peer has lost this connection, so an empty probe has the same effect as a retransmission.
     else if (fate === "down") this.#send(kind === PACKET.open ? kind : PACKET.probe);
-    // TCP repeats its opening packet, so a peer that is back answers it.
+    // TCP retransmits its SYN, so a restarted peer can still answer.
     else if (kind === PACKET.open && fate === "restarted") this.#send(kind);
-    // The send buffer of an ended process is still arriving, and its kernel takes the window updates.
+    // Ignore bounced window updates: the peer's kernel is still flushing its exited process's data.
     else if (kind !== PACKET.window) this.#takeReset();
   }
 
@@ -254,7 +253,7 @@ export class Connection {
     return (this.#end & 1) === 0;
   }
 
-  /** The engine resends a lost packet itself. But the answer of a peer is lost for good when that peer crashes. */
+  /** Sends a SYN, with retries. The engine retransmits lost packets, but not the reply of a peer that crashes. */
   #dial(attempt: number): void {
     const ms = OPEN.firstMs * 2 ** attempt;
     this.#send(PACKET.open, attempt);
@@ -265,7 +264,7 @@ export class Connection {
   #open(): void {
     this.#state = "open";
     this.#isNew = true;
-    // The server learns of the connection from the next packet, so one leaves also without data.
+    // Complete the handshake: the server needs one more packet, even if there is no data.
     if (this.#isDialled) this.#flushLater();
   }
 
@@ -330,7 +329,7 @@ export class Connection {
     else listener.accept(this);
   }
 
-  /** Node runs its queues after each callback. */
+  /** Delivers pending reads and write completions, draining ticks and microtasks between callbacks as Node does. */
   #poll(): void {
     for (let reads = 0; reads < READS_MAX && this.#isReadable(); reads++) {
       if (this.#read() < READ_BYTES_MAX) break;
@@ -344,8 +343,8 @@ export class Connection {
   }
 
   /**
-   * Bytes that arrived before an end or a reset come first.
-   * @returns how many it has read
+   * Performs one read. Buffered data is delivered before an end of stream or a reset.
+   * @returns the number of bytes read
    */
   #read(): number {
     const owner = this.owner!;
@@ -368,7 +367,7 @@ export class Connection {
     return 0;
   }
 
-  /** By how much the bytes that the peer has not read exceed the send buffer. */
+  /** The number of outstanding bytes that do not fit in the send buffer; negative if there is room. */
   #excessBytes(): number {
     const windowBytes = running().world.streams.windowBytes(this.peer);
     return this.#awaitedBytes + this.#unsent.length - windowBytes - SPARE_BYTES;
@@ -384,7 +383,7 @@ export class Connection {
     });
   }
 
-  /** Sends what the window allows. Only bytes with an awaited update count, so a full window always opens again. */
+  /** Sends as much as the window allows. Only bytes with a pending update count against it, so it always reopens. */
   #flush(limitBytes?: number): void {
     this.#writesInTurn = 0;
     if (this.#state !== "open") return;
@@ -432,7 +431,7 @@ export class Connection {
   }
 }
 
-/** A packet of a connection, for the running node. */
+/** Delivers a TCP packet to the running node. */
 export function receiveSegment(packet: Packet): void {
   const { kind, peer, fromPort, toPort } = packet;
   const end = (packet.end ^ 1) >>> 0;

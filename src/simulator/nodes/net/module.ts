@@ -1,4 +1,4 @@
-/** node:net */
+/** The exports of the simulated node:net module. */
 import { BlockList, isIP, isIPv4, isIPv6, SocketAddress } from "node:net";
 import { Server } from "./server.js";
 import { optionsOf, Socket } from "./socket.js";

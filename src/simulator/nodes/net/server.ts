@@ -1,4 +1,4 @@
-/** net.Server, on a machine that has only IPv4. */
+/** A simulated net.Server. Only IPv4 is supported. */
 import { EventEmitter } from "node:events";
 import process from "node:process";
 import {
@@ -26,7 +26,7 @@ export class Server extends inheritable(EventEmitter) {
   readonly #options: SocketOptions & { readonly pauseOnConnect?: boolean };
   #local: { readonly address: string; readonly port: number } | undefined;
   #connections = 0;
-  /** Counts the calls of `listen` and `close`. A later one cancels a `listen` that still looks up its host. */
+  /** Counts `listen` and `close` calls, so that a later call cancels a `listen` that is still resolving its host. */
   #calls = 0;
 
   constructor(...values: unknown[]) {
@@ -110,7 +110,7 @@ export class Server extends inheritable(EventEmitter) {
     this.emit("connection", Object.assign(socket, { server: this }));
   }
 
-  /** The event "close" waits for the open connections. */
+  /** Stops listening. The "close" event is emitted once all connections have ended. */
   close(listener?: Callback): this {
     this.#calls++;
     const values = this.listening

@@ -1,4 +1,4 @@
-/** net.Socket. Its events have the order of Node's, which sockets.test.ts compares on real loopback sockets. */
+/** A simulated net.Socket. sockets.test.ts checks that it emits events in the same order as a real loopback socket. */
 import { isIP, type BlockList } from "node:net";
 import process from "node:process";
 import { Duplex } from "node:stream";
@@ -21,7 +21,7 @@ import { inheritable } from "../stand-ins.js";
 import { Timeout } from "../timers.js";
 import { Connection, freeStreamPort, type Break } from "./connection.js";
 
-/** Linux's default, net.ipv4.tcp_keepalive_time. It holds when a socket asks for less than a second. */
+/** Linux's default, net.ipv4.tcp_keepalive_time. It applies if a socket requests less than a second. */
 const KEEP_ALIVE_MS = 7_200_000;
 const MS_PER_S = 1000;
 
@@ -65,7 +65,7 @@ export function optionsOf([first, second]: readonly unknown[]): ConnectOptions {
   return options;
 }
 
-/** A write to a connection that broke. After the peer's end, Linux reports the reset as a broken pipe. */
+/** The error for writing to a broken connection. After the peer's FIN, Linux reports a reset as EPIPE. */
 function writeError({ error, hasPeerEnded }: Connection): Error {
   return systemError("write", error === undefined || hasPeerEnded ? "EPIPE" : error);
 }
@@ -82,7 +82,7 @@ export class Socket extends inheritable(Duplex) {
   timeout: number | undefined;
   #connection: Connection | undefined;
   #remote: { readonly address: string; readonly port: number } | undefined;
-  /** Node asks the kernel for the peer only on demand, and then remembers it. */
+  /** Whether the peer's address is cached. Node fetches it from the kernel on first access. */
   #knowsRemote = false;
   #closed: (() => void) | undefined;
   #sentBytes = 0;
@@ -127,7 +127,7 @@ export class Socket extends inheritable(Duplex) {
       );
     const port = checkPort(options.port, 0);
     const { host = "" } = options;
-    // The caller is known only now, before the lookup.
+    // Record the note before the asynchronous lookup, while the caller is still on the stack.
     if (isIP(host) !== 0 && nodeOf(host) === undefined) noteUnreachable(host);
     if (this.destroyed) this.#reuse();
     if (listener !== undefined) this.once("connect", listener);
@@ -227,7 +227,7 @@ export class Socket extends inheritable(Duplex) {
     this.#write([chunk], done);
   }
 
-  /** Writes that were corked, or waited for another, reach the kernel as one. */
+  /** Corked or queued writes are combined into one system call. */
   override _writev(writes: readonly { readonly chunk: Buffer }[], done: Done): void {
     const chunks = writes.map(({ chunk }) => chunk);
     this.#write(chunks, done);
@@ -275,7 +275,7 @@ export class Socket extends inheritable(Duplex) {
     done(error);
     if (hadHandle) running().onClosing(() => this.emit("close", error !== null));
     else process.nextTick(() => this.emit("close"));
-    // The loop runs this before the event "close".
+    // Close callbacks run in reverse order, so this runs before the "close" event.
     if (this.#blocked) running().onClosing(() => this.#unblock(systemError("write", "ECANCELED")));
     this.#closed?.();
     this.#closed = undefined;

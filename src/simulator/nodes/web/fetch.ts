@@ -1,6 +1,7 @@
 /**
- * fetch, WebSocket and their classes. Node's copy of undici is plain JavaScript over node:net, so a node that uses one of
- * them evaluates that text with its own `require`. Pools, timers and the masks of frames are then the node's own.
+ * Provides fetch, WebSocket and related classes. Node's bundled undici is plain JavaScript on top of node:net, so each
+ * node evaluates its source on first use, with the simulated `require`. Connection pools, timers and WebSocket masking
+ * keys are then per node and deterministic.
  */
 import { Script } from "node:vm";
 import { withFewerRenames } from "../../../shared/function-names.js";
@@ -14,7 +15,7 @@ export const WEB_NAMES =
   );
 
 let evaluate: Callback | undefined;
-/** The parser of responses. Each node has an instance, and all share its code. */
+/** undici's HTTP parser, compiled once and instantiated per node. */
 let llhttp: WebAssembly.Module | undefined;
 
 function compileOnce(bytes: BufferSource): WebAssembly.Module {

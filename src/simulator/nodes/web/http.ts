@@ -22,7 +22,7 @@ import type { Socket } from "../net/socket.js";
 import { Timeout } from "../timers.js";
 import { tls } from "./tls.js";
 
-/** Node's default. It closes further parsers from the real event loop. */
+/** Node's default parser pool size. Trials lift the limit, because excess parsers are closed on the real event loop. */
 const IDLE_PARSERS = 1000;
 const SHARED =
   "Agent IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue maxHeaderSize";
@@ -126,7 +126,7 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
   }
   const { connect } = net;
   patches.replace(process.getBuiltinModule("node:net"), { connect, createConnection: connect });
-  // Early versions of Node 22 have the real function here.
+  // Early Node 22 releases keep a direct reference to the real `net.connect` here.
   if (Reflect.get(real.Agent.prototype, "createConnection").name === "connect")
     patches.replace(real.Agent.prototype, { createConnection: connect });
   replaceHttpInternals(patches, () => new Date(wallMs()).toUTCString());
@@ -135,8 +135,8 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
 }
 
 /**
- * The members for one node.
- * @param own its finished module, whose `globalAgent` it may replace
+ * Builds one node's http or https exports.
+ * @param own returns the finished module, whose `globalAgent` the node may have replaced
  */
 export function httpModule(name: Name, own: () => unknown): object {
   const real = realOf(name);

@@ -1,6 +1,6 @@
 /**
- * node:tls without TLS. Both ends exchange a greeting, which takes the round trip of a TLS 1.3 handshake, and then send
- * plain bytes. Nothing is encrypted or verified, so keys and certificates are not read.
+ * A simulated node:tls with no encryption. Both ends exchange a greeting, which takes one round trip like a TLS 1.3
+ * handshake, and then send plaintext. Keys and certificates are ignored.
  */
 import { takeCallback } from "../dgram.js";
 import { coded, refusal, refused } from "../errors.js";
@@ -42,7 +42,7 @@ class TLSSocket extends Socket {
   #greeting = "";
 
   static {
-    // What is written during the handshake waits for its end.
+    // Defer writes until the handshake completes.
     for (const name of ["_write", "_writev", "_final"] as const) {
       const plain = Reflect.get(Socket.prototype, name) as Callback | null;
       if (plain === null) continue;
@@ -144,7 +144,7 @@ class Server extends NetServer {
   addContext(): void {}
 }
 
-/** It takes (options), or (port, host, options), each with a listener. */
+/** Accepts (options) or (port, host, options), followed by an optional listener. */
 function connect(...values: unknown[]): Socket {
   const listener = takeCallback(values);
   const more = values.slice(1).find((value) => typeof value === "object");

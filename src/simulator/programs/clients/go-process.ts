@@ -1,4 +1,4 @@
-/** Runs a Maelstrom program in Go within a node. It is built with GOOS=js, and its system calls reach the node's stdio and files. */
+/** Runs a Go Maelstrom program (built with GOOS=js) inside a node, connected to the node's simulated stdio and files. */
 import { posix } from "node:path";
 import type { NodeBundle } from "../../../protocols/program.js";
 import { readTime } from "../../nodes/clock.js";
@@ -10,11 +10,11 @@ import { shortened } from "../../workloads/replies.js";
 import { goNode } from "../go.js";
 import { HOST_MODULE } from "../interface.js";
 
-/** Takes one line for a program, with its line break. */
+/** Writes one line, including its line break, to a program's stdin. */
 export type Stdin = (line: Buffer) => void;
 
 const US_PER_MS = 1000;
-/** What Go's syscall/fs_js.go calls, beside `read` and `write`. */
+/** The fs functions that Go's syscall/fs_js.go calls, besides `read` and `write`. */
 const FILE_CALLS =
   "open close fstat stat lstat mkdir readdir unlink rmdir rename truncate ftruncate fsync chmod fchmod";
 
@@ -31,8 +31,8 @@ function compiled({ key, files }: NodeBundle, path: string): WebAssembly.Module 
 }
 
 /**
- * Call it within a turn of the node.
- * @param path of the module among the files of the bundle
+ * Starts the program. Must be called within one of the node's turns.
+ * @param path the path of the WebAssembly module in the bundle's files
  */
 export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Stdin {
   const loop = running();
@@ -54,7 +54,7 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
   };
   const memory = (at: number, length: number) =>
     Buffer.from(exports.memory.buffer, at >>> 0, length);
-  // The calls of a module that hearsay has built; see compile/go-build.ts.
+  // Direct I/O imports, used by modules that hearsay builds itself; see compile/go-build.ts.
   let isWoken = false;
   const wake = (): void => {
     isWoken = true;
@@ -82,13 +82,13 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
       note: (line) => loop.world.print(`${line}\n`),
       system: {
         args: argv.slice(2),
-        // As os.homedir() of a node in JavaScript. Without it, os.UserHomeDir fails.
+        // Matches os.homedir() in JavaScript nodes. Go's os.UserHomeDir fails without it.
         env: ["HOME=/"],
         fs: files.calls(),
         process: { pid, ppid: 0, cwd: () => "/", getuid: () => 1000, getgid: () => 1000 },
         path: { resolve: (name: string) => posix.resolve("/", name) },
         exit: (cause, isPanic) => {
-          // log.Fatal writes its reason just before.
+          // log.Fatal prints its reason just before exiting.
           const reason = isPanic ? "" : shortened(files.lastLogged.trim());
           const message = reason === "" ? cause : `${cause} after: ${reason}`;
           return Object.assign(new Error(message), { name: "Go" });
@@ -111,7 +111,7 @@ type Transfer = [
   done: Callback,
 ];
 
-/** The descriptors of one process. Files answer at once. */
+/** The file descriptors of one Go process. Operations on regular files complete synchronously. */
 class Files {
   lastLogged = "";
   readonly #isQuiet: boolean;
@@ -128,8 +128,8 @@ class Files {
   }
 
   /**
-   * Reads are always asynchronous and return one line, so its handler starts before the next is read, as is usual in a
-   * process.
+   * Calls `reader` asynchronously once a line is available. Each read returns one line, so that its handler starts
+   * before the next line is read, as it usually would in a real process.
    */
   whenReadable(reader: () => void): void {
     this.#reader = this.#lines.length === 0 ? reader : undefined;
@@ -190,7 +190,7 @@ function attempt(name: string, values: unknown[]): [error: object | null, result
       isDirectory ? { ...Object(result), isDirectory: isDirectory.bind(result) } : result,
     ];
   } catch (error) {
-    // Go panics at a code that is not an errno.
+    // Go panics if the code is not an errno name.
     const { code = "" } = error as { code?: string };
     return [{ code: /^E[A-Z]+$/.test(code) ? code : "ENOSYS" }];
   }

@@ -1,4 +1,7 @@
-/** The client that sends probe reads. A TrialFailure from here ends only the probed copy of a trial. */
+/**
+ * The client that sends probe reads: extra reads that measure when a value has reached every node (see probes.ts). They
+ * run in a second copy of the trial, so a TrialFailure thrown here ends only that copy.
+ */
 import { TrialFailure } from "../../../shared/errors.js";
 import type { Body } from "../../workloads/replies.js";
 import type { SetLog } from "../../workloads/set-log.js";
@@ -6,7 +9,7 @@ import { Probes, TOO_COSTLY } from "./probes.js";
 import type { ClientHost, Message } from "./server.js";
 import type { Servers } from "./servers.js";
 
-/** Above the number of any client of the load. */
+/** A name that cannot collide with the workload's clients. */
 const NAME = "c9999999";
 export const NOT_LOCAL = "a node did not answer a probe read immediately";
 

@@ -1,13 +1,13 @@
 /**
- * Probe reads find the moment at which every node returns a value. One node that lacks the value proves that it is not
- * everywhere, so only that node is read again until it has it. Probes are not operations, and only the last result of
- * each node is kept. run/probed-trial.ts makes sure that they do not change what they measure.
+ * Schedules probe reads, which measure when a value has reached every node. To save reads, only the first node that
+ * lacks the value is polled; once it has the value, polling moves on to the next node. Probes are not part of the
+ * history. run/probed-trial.ts checks that they do not affect what they measure.
  */
 import type { SetLog } from "../../workloads/set-log.js";
 
 /**
- * A node is read again after this share of the value's age, which bounds the error. A node that has not run since its
- * last probe can only answer differently if its reads depend on the clock, so it is read less often.
+ * The polling interval as a fraction of the value's age, which bounds the relative error. A node that has not run since
+ * its last probe can only answer differently if its reads depend on the clock, so it is polled less often.
  */
 const STEP = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
 /** Cost is counted in values returned, so that it does not depend on the machine. */
@@ -26,7 +26,7 @@ type ReadNode = (node: number) => readonly unknown[] | undefined;
 
 interface ProbedNode {
   readonly id: number;
-  /** 1 for each value that its last reply had. */
+  /** Indexed by value: 1 if the node's last reply contained that value. */
   has: Uint8Array;
   probedMs: number;
   hasRun: boolean;
@@ -71,8 +71,8 @@ export class Probes {
   }
 
   /**
-   * Call it at the end of each tick. It fills `everywhereMs` of the log.
-   * @param isLast true: no read is put off
+   * Runs the probes that are due, and updates the log's `everywhereMs`. Call this at the end of each tick.
+   * @param isLast whether to probe now even if no probe is due
    */
   step(nowMs: number, isLast = false): void {
     const { values, everywhereMs } = this.#log;

@@ -1,4 +1,4 @@
-/** What a workload adds to the protocol of TypeScript nodes: its parameters, its measures, and the length of a trial. */
+/** Defines the parameters, measures and trial length that a workload adds to a run of TypeScript nodes. */
 import type { MeasureText } from "../../../protocols/measure-text.js";
 import type { DeclaredWorkload, Program } from "../../../protocols/program.js";
 import type { Measures, Parameters, ParameterSpec, Protocol } from "../../../protocols/protocol.js";
@@ -6,15 +6,15 @@ import { measure, sums } from "../../../protocols/shared/measure.js";
 import { choice, onOff, real, whole } from "../../../protocols/shared/parameters.js";
 import { TOPOLOGIES } from "../../workloads/topologies.js";
 
-/** The history of a trial stays in memory. */
+/** Operations are limited because a trial's whole history is kept in memory. */
 const OPERATIONS_MAX = 1e6;
 /** Each read of a set returns all values, so the work of the nodes is quadratic: about 1e9 values at this limit. */
 const SET_OPERATIONS_MAX = 100_000;
 /** Maelstrom waits this long for the reply to `init`. */
 export const SETUP_MS = 10_000;
-/** A final request can fail by chance, because random loss never ends. */
+/** Final requests are retried, because random packet loss continues after the faults end. */
 export const FINAL_TRIES = 10;
-/** Linux's longest wait before it resends (TCP_RTO_MAX), and as much again for the resend of an acknowledgement. */
+/** Twice Linux's maximum retransmission timeout (TCP_RTO_MAX): once for the data and once for its acknowledgement. */
 const BACKOFF_SECONDS = 240;
 
 const LOAD = {
@@ -40,14 +40,14 @@ export function loadParameters({
   return { ...LOAD, ...(hasTopology && { topology }), ...(isSet && { probeReads }) };
 }
 
-/** Nodes written for 1.2.0 may have settings of these names. Such a setting hides the parameter. */
+/** Parameters that a node's own setting may shadow, because nodes written for 1.2.0 may already use these names. */
 export const HIDEABLE = {
   firstNodeName: LOAD.firstNodeName,
   strictReplies: LOAD.strictReplies,
   probeReads,
 };
 
-/** The parameters as the workload sees them: a hidden one has its default. */
+/** The parameters for the workload, with shadowed ones reset to their defaults. */
 export function loadOf({ settings }: Program, parameters: Parameters): Parameters {
   const hidden = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
   return {
@@ -126,13 +126,13 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   };
 }
 
-/** The main measures: the traffic, and the workload's first time. */
+/** The headline measures: traffic, the first entry of the workload's `times`, and availability. */
 export function workloadAnswer({ times }: DeclaredWorkload): string[] {
   const [first] = Object.keys(times);
   return ["messagesPerOperation", `${first}MsP50`, `${first}MsMax`, "availability"];
 }
 
-/** A trial ends with its verdict, so this is only a bound. */
+/** An upper bound on the trial's length. The trial ends as soon as its history has been checked. */
 export function workloadSeconds(load: Parameters): number {
   const { warmup, timeLimit, clientTimeout, recovery } = load as Load;
   const waits = (1 + FINAL_TRIES) * clientTimeout;

@@ -65,7 +65,7 @@ export class Router {
     }
     if (!isMapping(message) || !isMapping(message["body"]))
       return 'printed a line that is not an object with "src", "dest" and a "body" object';
-    // A node may pass on the request of a client as it is, so any known name can be the source.
+    // A node may forward a client's request unchanged, so any known name is a valid source.
     for (const field of ["src", "dest"]) {
       const name = message[field];
       if (typeof name !== "string") return `printed a message whose "${field}" is not a string`;

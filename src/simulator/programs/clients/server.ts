@@ -16,9 +16,9 @@ export interface ClientHost {
   readonly crashes: readonly (Death & { readonly node: number; readonly ms: number })[];
   /** The tick by which TCP has delivered everything that the faults held up. */
   heldUntil(): number;
-  /** true: nobody reads the stderr of programs. */
+  /** Whether the programs' stderr can be discarded. */
   isQuiet(): boolean;
-  /** Runs `event` of the clients as a turn of a node of the running shard. */
+  /** Runs `Clients.event` on the event loop of a node in the current shard. */
   turn(node: number): void;
 }
 
@@ -29,7 +29,7 @@ export interface Message {
   readonly body: Body;
 }
 
-/** Call it within a turn of its node. */
+/** Hands a request to a node. Must be called within one of that node's turns. */
 export type Deliver = (request: Message) => void;
 
 /** Receives the replies and protocol errors of servers. */
@@ -39,7 +39,7 @@ export interface ReplySink {
    * @param line what the node printed, if it is a program
    */
   reply(node: number, message: Message, line?: string): void;
-  /** Checks the fields of a reply to a request of this type. false: it is malformed, and the trial will end. */
+  /** Validates a reply to a request of this type. If it is malformed, fails the trial and returns false. */
   accepts(node: number, reply: Body, type: string, line?: string): boolean;
   /**
    * Fails the trial with a protocol error.

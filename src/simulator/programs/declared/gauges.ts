@@ -4,7 +4,7 @@ import type { DeclaredNode } from "../../../protocols/program.js";
 import type { Measures } from "../../../protocols/protocol.js";
 import { sums } from "../../../protocols/shared/measure.js";
 
-/** Each gauge has a cell and a curve. As a measure it is its value at the end of the trial. */
+/** Adds a counter cell and a curve for each gauge. The gauge's summary value is its last sample. */
 export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Measures {
   if (gauges.length === 0) return base;
   const own = base.cells.length;
@@ -32,7 +32,7 @@ export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Meas
   };
 }
 
-/** A model's condition holds for a share of the nodes. That of TypeScript nodes is true or false, so drop the share. */
+/** Removes `share` from each condition: in a model it holds for a fraction of the nodes, but here it is true or false. */
 export function ofWholeCluster(measures: Measures): Measures {
   const texts = Object.entries(measures.named ?? {}).map(([name, text]): [string, MeasureText] => {
     if (text.condition === undefined) return [name, text];

@@ -1,4 +1,4 @@
-/** The measures, answers and length of a run of TypeScript nodes. They follow from what the node's file declares. */
+/** Derives the measures, headline results and trial length from a TypeScript node's definition. */
 import type { Measures, Protocol } from "../../../protocols/protocol.js";
 import type { Answers } from "../../../protocols/measure-text.js";
 import type { DeclaredNode, Program } from "../../../protocols/program.js";
@@ -16,7 +16,7 @@ import {
   workloadSeconds,
 } from "../clients/protocol.js";
 
-/** The cell that counts the nodes that are up and lack the rumor. */
+/** The counter for live nodes that have not received the rumor. */
 export const UNINFORMED = "uninformed";
 
 /** Linux gives a connection up after 15 retransmissions (tcp_retries2 in ip-sysctl.rst). */

@@ -1,4 +1,4 @@
-/** Measures the code of TypeScript nodes during a trial, with V8's inspector: a profile, or a count of its blocks. */
+/** Uses V8's inspector to profile TypeScript nodes during a trial, or to count the code blocks that they execute. */
 import type { Profiler, Session } from "node:inspector";
 import { setFlagsFromString } from "node:v8";
 import type { NodeBundle, Program } from "../../../protocols/program.js";
@@ -6,7 +6,7 @@ import { sum } from "../../../shared/statistics/sum.js";
 import { BUNDLE_URL, placeIn } from "../../nodes/stack.js";
 import { isBundle } from "../interface.js";
 
-/** A function of the nodes, with the built-in functions that it calls. */
+/** A function in the nodes' code. Its time includes the built-ins that it calls. */
 interface HotFunction {
   readonly name: string;
   /** "node_modules/swim/lib/net.js:12"; "" for time outside the code of the nodes. */
@@ -21,17 +21,17 @@ export interface WatchedWork {
   readonly blocks?: number;
 }
 
-/** Enough that the first rows of a report are exact over all trials. */
+/** Functions kept per trial: enough for a report's top rows to be exact after merging all trials. */
 const FUNCTIONS_MAX = 40;
 const SAMPLE_US = 500;
-/** Optimised code does not count the calls of its functions. */
+/** Disable optimisation, because optimised code does not update call counts. */
 const COUNT_FLAGS = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
 
 /** One session for the thread's lifetime, because code compiled without counters never gets them. */
 let session: Session | undefined;
 let isCounting = false;
 
-/** Runs a trial, and watches it as `program.watch` asks. */
+/** Runs a trial, with profiling or block counting if `program.watch` requests it. */
 export async function withWatch<Result>(
   { watch, module }: Program,
   trial: () => Promise<Result>,
@@ -72,14 +72,14 @@ function startCounting(): void {
     post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
     isCounting = true;
   }
-  // A trial that failed may have left counts.
+  // Discard any counts left over from a failed trial.
   takeBlocks();
 }
 
 function takeBlocks(): number {
   const { result } = post<Profiler.TakePreciseCoverageReturnType>("Profiler.takePreciseCoverage");
   const functions = result.flatMap((script) => (script.url === BUNDLE_URL ? script.functions : []));
-  // The outermost function of the script runs once in a thread, not once in a trial.
+  // Skip the script's top-level function, which runs once per thread rather than once per trial.
   const inner = functions.filter(({ ranges }) => ranges[0]!.startOffset > 0);
   return sum(inner, ({ ranges }) => sum(ranges, ({ count }) => count));
 }
