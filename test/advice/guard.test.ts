@@ -418,7 +418,7 @@ describe("a refusal", () => {
     ],
     [
       "containers:\n- image: consul\n  volumeMounts:\n  - mountPath: /consul/config",
-      "f:4:16: what is mounted here was not found",
+      "f:4:16: the source of this mount was not found",
       ignore("f:4:16"),
       1000,
     ],
@@ -461,7 +461,7 @@ describe("a refusal", () => {
     ],
     [
       compose("image: etcd:v3.4.1") + service("b", "image: etcd:v3.5.1"),
-      "f:3:12: pre-vote is off by default in this release, but on in the one at",
+      "f:3:12: pre-vote is off by default in this release, but enabled in the release at",
       { set: ["pre-vote=true"] },
       1000,
     ],

@@ -229,7 +229,7 @@ function releaseNotes(
   if (newest.minor < PRE_VOTE_MINOR)
     return [{ text: "pre-vote is off by default in this release.", at: oldest.at }];
   throw oldest.at.failure(
-    `pre-vote is off by default in this release, but on in the one at ${newest.at.place}; specify it with ${setText("pre-vote")}`,
+    `pre-vote is off by default in this release, but enabled in the release at ${newest.at.place}; specify it with ${setText("pre-vote")}`,
   );
 }
 

@@ -21,13 +21,13 @@ const LINES_MAX = 12;
 const REPLACED =
   "This file was not found. hearsay assumes that it contains the keys found elsewhere in the input.";
 const EMPTY_DIR = "This is an emptyDir. hearsay assumes that no program writes keys into it.";
-const NO_VARIABLES = "This was not found, so its variables are not read.";
+const NO_VARIABLES = "This reference was not found, so its variables are ignored.";
 const MISSING =
   "was not found, and may set keys; pass it as another argument or put it next to this file";
 const PROBLEMS: Readonly<Partial<Record<Gap["kind"], string>>> = {
   include: "the included file was not found; put it next to this one",
   config: `this file or folder ${MISSING}`,
-  mounted: `what is mounted here ${MISSING}`,
+  mounted: `the source of this mount ${MISSING}`,
   variables: `this file ${MISSING}`,
   script: `this script ${MISSING}`,
   object:

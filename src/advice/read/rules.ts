@@ -200,7 +200,7 @@ function seeds({ entries, variables, ledger }: ClusterContext): Fact[] {
   if (lists.length === 0) return [];
   const { at, rank, size } = lists.at(-1)!;
   if (size === undefined) {
-    ledger.note("seeds has a placeholder, so the model keeps its own number of seeds.", at);
+    ledger.note("seeds has a placeholder, so the model uses its default seed count.", at);
     return [];
   }
   if (size === 0)

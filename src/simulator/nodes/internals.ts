@@ -237,7 +237,9 @@ export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHEC
     }
     const problem = `Node ${process.versions.node} cannot run TypeScript nodes`;
     const advice = "use Node 22, 24 or 26";
-    throw Object.assign(new InputError(`${problem}: it has changed ${part}; ${advice}`), { cause });
+    throw Object.assign(new InputError(`${problem}: ${part} changed in this version; ${advice}`), {
+      cause,
+    });
   }
   isChecked ||= checks === CHECKS;
 }

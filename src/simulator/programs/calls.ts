@@ -213,7 +213,7 @@ export class Calls {
         { law: lawName(about), node: self, at: this.#engine.now / US_PER_MS },
       );
     } else if (!this.laws.take(self, event, about))
-      throw new NodeFault(`report() of unknown event ${event}`);
+      throw new NodeFault(`report() received unknown event ${event}`);
   }
 
   /** Adds a line to the log. */

@@ -248,7 +248,7 @@ describe("a node dies", () => {
     ["report", [1, 0], "report(INFORMED) requires an inform() export"],
     ["report", [2, 3], "report() about node 3, but there are only 3 nodes"],
     ["report", [3, -1], "report() about node 4294967295, but there are only 3 nodes"],
-    ["report", [9, 0], "report() of unknown event 9"],
+    ["report", [9, 0], "report() received unknown event 9"],
     ["abort", [0, 0, 12, 7], "abort at line 12, column 7"],
   ])("by %s of %j", (name, args, cause) => {
     const { crashes } = scripted(

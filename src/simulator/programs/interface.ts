@@ -86,7 +86,7 @@ function checkSystemCalls(file: string, module: WebAssembly.Module): void {
   if (missing.length === 0) return;
   throw new InputError(
     `${file} imports ${missing.join(", ")} of ${WASI_MODULE}, but a node has no files or sockets and cannot wait; ` +
-      `remove the call, or in C define a function for each, such as __imported_${WASI_MODULE}_${missing.at(-1)!}`,
+      `remove the call, or define a C stub for each import, such as __imported_${WASI_MODULE}_${missing.at(-1)!}`,
   );
 }
 

@@ -25,7 +25,7 @@ export class ReportedLaws {
       this.#reached.set(law, event === REPORT.reached || this.#reached.get(law) === true);
     } else return false;
     if (this.#pending.size + this.#reached.size > LAWS_MAX)
-      throw new NodeFault(`report() of more than ${LAWS_MAX} different properties`);
+      throw new NodeFault(`report() supports at most ${LAWS_MAX} different properties`);
     return true;
   }
 

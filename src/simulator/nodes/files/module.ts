@@ -90,7 +90,7 @@ function call(name: string, ...values: unknown[]): unknown {
   checkNotExited();
   const file = (values[0] = fileOf(values[0]));
   if (file === 0 && name.startsWith("read"))
-    throw refusal(`${name} of the standard input`, "listen to process.stdin");
+    throw refusal(`${name} on stdin`, "listen to process.stdin");
   if (name === "open" && typeof file === "number") return file;
   if (name === "open") values[1] ??= "r";
   if (name === "open" && /^(as|sa)\+?$/.test(String(values[1]))) {

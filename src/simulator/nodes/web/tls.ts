@@ -119,7 +119,7 @@ for (const name of "getPeerCertificate getPeerX509Certificate getCertificate get
   " ",
 ))
   Object.assign(TLSSocket.prototype, {
-    [name]: refused(`${name} of a TLS socket`, NO_CERTIFICATE),
+    [name]: refused(`TLSSocket.${name}`, NO_CERTIFICATE),
   });
 
 class Server extends NetServer {

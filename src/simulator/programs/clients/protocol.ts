@@ -146,6 +146,6 @@ export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["
     if (servers > nodes)
       return `servers must not exceed the number of nodes (${nodes}), got ${servers}`;
     if (rate * timeLimit <= most) return undefined;
-    return `rate times timeLimit must be at most ${most} operations, got ${rate * timeLimit}`;
+    return `rate * timeLimit must be at most ${most} operations, got ${rate * timeLimit}`;
   };
 }
