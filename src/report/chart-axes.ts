@@ -1,11 +1,11 @@
-/** The axes of charts: when they need a log scale, and their ends. */
+/** Builds chart axes: chooses a linear or log scale, and rounds the bounds. */
 import type { Axis } from "./chart.js";
 import type { Format } from "./format.js";
 
 /** Values further apart than this factor need a log scale. */
 export const LINEAR_FACTOR_MAX = 20;
 
-/** true for three or more values of which each is about twice the one before, or more. They are evenly spaced on a log scale. */
+/** Whether there are at least three values, each about double the previous one or more. These suit a log scale. */
 export function isDoubling(values: readonly number[]): boolean {
   const [first = 0, ...others] = [...new Set(values)].sort((a, b) => a - b);
   const doubles = (value: number, at: number): boolean => value >= 1.8 * (others[at - 1] ?? first);
@@ -29,7 +29,7 @@ export function roundLog(value: number, direction: "down" | "up"): number {
   return Number((step * power).toPrecision(3));
 }
 
-/** Ends of a linear axis: whole steps of 1, 2 or 5 times a power of ten, about twelve of them, with margins. */
+/** Bounds for a linear axis of about twelve ticks, with margins. The tick size is 1, 2 or 5 times a power of ten. */
 export function roundEnds(low: number, high: number): [number, number] {
   const range = high > low ? high - low : Math.max(Math.abs(low), 1e-9);
   const raw = range / 10;
@@ -46,7 +46,7 @@ export function logAxis(label: string, format: Format, values: readonly number[]
 
 /**
  * A log axis from the smallest to the largest value.
- * @param margin a factor beyond both
+ * @param margin the factor by which to extend both ends
  */
 export function spanAxis(label: string, format: Format, values: readonly number[], margin = 1) {
   const min = Math.min(...values) / margin;
@@ -72,7 +72,7 @@ export function fittingAxis(label: string, format: Format, values: readonly numb
     : { ...zeroAxis(label, format), max: Math.max(1e-9, most) * 1.08 };
 }
 
-/** The title of an axis names a log scale. */
+/** The axis label, with "log scale" appended where that applies. */
 export function axisTitleOf({ label, scale }: Axis): string {
   return scale === "log" ? `${label}, log scale` : label;
 }

@@ -1,8 +1,8 @@
-/** Heights of charts with rows. The policy of a page allows no style attribute, so each height is a class in its style sheet. */
+/** Heights of row-based charts. The page's Content Security Policy forbids style attributes, so each height is a CSS class. */
 
 /**
- * Heights in rem, each up to a number of rows. The names are above the rows; on a wide page they
- * are beside them.
+ * Heights in rem for up to `rows` rows. `height` leaves room for a label above each row. `wide` (wide pages) and
+ * `thin` (forest plots) apply when the labels are beside the rows.
  */
 const HEIGHTS = [
   { rows: 2, height: 12.75, wide: 8, thin: 12.5 },

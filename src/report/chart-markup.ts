@@ -19,7 +19,7 @@ import { asSentence } from "./format.js";
 import { raceMarkup } from "./race.js";
 import { htmlTable } from "./table.js";
 
-/** A key of more names than this scrolls where the page is narrow, and the keyboard must reach it. */
+/** A longer legend scrolls on narrow pages, so it must be keyboard-focusable. */
 const KEY_ITEMS_MAX = 12;
 const REFERENCE_SWATCH =
   '<svg class="swatch-line" viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><path d="M0 6H30" stroke="currentColor" stroke-width="1" stroke-dasharray="3 3"/></svg>';
@@ -70,7 +70,7 @@ function isLongKey(model: ChartModel): boolean {
   return keySeries(model).length > KEY_ITEMS_MAX;
 }
 
-/** Every line, part or marker with its name; the client hides it where names are on the lines. */
+/** The legend entries. The page's script hides the legend when it can label the lines directly. */
 function keyItems(model: ChartModel): string {
   if (model.kind === "bars") {
     if (model.parts.length === 1) return "";

@@ -1,4 +1,4 @@
-/** The table under a chart. It is made from the chart, so the two cannot differ. */
+/** Builds the data table shown under a chart. It is derived from the chart's model, so the two always agree. */
 import { capitalised } from "../shared/capital.js";
 import { sum } from "../shared/statistics/sum.js";
 import {
@@ -11,15 +11,15 @@ import {
 import { formatValue } from "./format.js";
 import { figureColumns, type Table } from "./table.js";
 
-/** A long curve is read at this many evenly spaced points. */
+/** A long curve is sampled at this many evenly spaced points. */
 const TABLE_ROWS = 24;
 const WHOLE_ROWS_MAX = 60;
 
 type Tabled = LinesModel | BarsModel | DotsModel;
 
 /**
- * A chart with the table of its figures. Rows that do not fit into the chart are only in the table.
- * @param first the title of the names of rows. Lines have that of their axis.
+ * Pairs a chart with its data table. Rows that do not fit in the chart appear only in the table.
+ * @param first the title of the first column; line charts use their x-axis label instead
  */
 export function withTable<T extends Tabled>(model: T, first = "Run") {
   const { label } = model.kind === "lines" ? model.y : model.x;
@@ -72,7 +72,7 @@ function lineCells({ x, y, series }: LinesModel): Omit<Table, "caption"> {
   const grid = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
   grid.sort((a, b) => a - b);
   const isWhole = grid.length <= WHOLE_ROWS_MAX;
-  // Trials of an event clock have their points at different times.
+  // With an event clock, each series is sampled at different times, so values must be interpolated.
   const isExact = isWhole && x.format !== "duration";
   const evenly = (_: unknown, row: number): number =>
     grid[Math.round((row * (grid.length - 1)) / (TABLE_ROWS - 1))]!;
@@ -85,7 +85,7 @@ function lineCells({ x, y, series }: LinesModel): Omit<Table, "caption"> {
   };
 }
 
-/** @param isExact true: only measured points count, and nothing between them */
+/** @param isExact return only measured values, without interpolating */
 function readAt(points: LineSeries["points"], x: number, isExact: boolean): number | undefined {
   const after = points.findIndex(([at]) => at >= x);
   const [x0, y0] = points[after - 1] ?? [];

@@ -7,7 +7,7 @@ export function isWorthDrawing(chart: ChartWithTable | undefined): chart is Char
   return marks.length > 1 && marks.some((values) => values.some((value) => value !== 0));
 }
 
-/** The values of each mark. A bar is one mark, also where it has parts. */
+/** The values of each mark (a point, dot or bar). A stacked bar counts as one mark. */
 function marksOf(model: ChartModel): (readonly number[])[] {
   switch (model.kind) {
     case "lines":

@@ -24,7 +24,7 @@ export interface GoalLine {
 
 interface ChartMarks {
   readonly goals?: readonly GoalLine[];
-  /** Points that the answer names. Each gets a circle. */
+  /** The points that the report's headline refers to. They are circled. */
   readonly answers?: readonly (readonly [x: number, y: number])[];
 }
 
@@ -52,15 +52,15 @@ export interface LineSeries {
   readonly style: number;
   readonly points: readonly (readonly [x: number, y: number])[];
   readonly band?: readonly (readonly [x: number, low: number, high: number])[];
-  /** Thin, grey and without a name: one of many that are there for comparison. */
+  /** Draws the line thin, grey and unlabelled, as background for the highlighted lines. */
   readonly isFaint?: boolean;
-  /** For lines that have an order: the place on the ordered scale of colours, below LEVELS. It replaces colour and dash. */
+  /** For ordered series: an index into the sequential colour scale (below LEVELS). Overrides colour and dash. */
   readonly level?: number;
-  /** The title of its panel. Panels stand side by side, and share axes and key. */
+  /** The title of the panel that shows this line. Panels are side by side, and share axes and legend. */
   readonly panel?: string;
 }
 
-/** One horizontal bar per row, from zero, cut into parts; the total is at its end. */
+/** A horizontal stacked bar per row, labelled with its total. */
 export interface BarsModel extends ChartText {
   readonly kind: "bars";
   readonly x: Axis;
@@ -84,7 +84,7 @@ export interface DotsModel extends ChartText {
   readonly reference?: { readonly at: number; readonly label: string };
 }
 
-/** Points in the plane, with whiskers or names, and lines through or beside them. */
+/** A scatter plot, with optional error bars, point labels and lines. */
 export interface ScatterModel extends ChartText {
   readonly kind: "scatter";
   readonly x: Axis;
@@ -93,7 +93,7 @@ export interface ScatterModel extends ChartText {
     readonly label: string;
     readonly style: number;
     readonly points: readonly ScatterPoint[];
-    /** In a fine chart: use full-size marks, for a series that summarises the others. */
+    /** Keeps full-size marks despite `isFine`, for a series that summarises the others. */
     readonly isLarge?: boolean;
   }[];
   readonly lines: readonly ScatterLine[];
@@ -105,7 +105,7 @@ export interface ScatterModel extends ChartText {
 
 export interface Shade {
   readonly from: number;
-  /** null: to the end of the axis. */
+  /** Null extends the range to the end of the axis. */
   readonly to: number | null;
   readonly name?: string;
 }
@@ -120,7 +120,7 @@ export interface ScatterPoint {
   readonly name?: string;
   /** From 0 to 1: draws a ring instead of a filled mark. A larger value gives a wider ring. */
   readonly ring?: number;
-  /** The description of the point: its title, then one line each. */
+  /** The point's description: a title, followed by detail lines. */
   readonly words: readonly string[];
 }
 
@@ -133,10 +133,10 @@ export interface ScatterLine {
   readonly isReference?: boolean;
 }
 
-/** One thin row per bench: its change with its interval, in front of the floor's band. */
+/** A forest plot: each benchmark's change and confidence interval, over a band of changes too small to count. */
 export interface ForestModel extends ChartText {
   readonly kind: "forest";
-  /** It includes zero; marks beyond it are at its edge. */
+  /** Always includes zero. Marks that are out of range are clamped to the edge. */
   readonly x: Axis & { readonly min: number; readonly max: number };
   readonly rows: readonly ForestRow[];
 }
@@ -149,11 +149,11 @@ export interface ForestRow {
   readonly low: number;
   readonly high: number;
   readonly band: readonly [low: number, high: number];
-  /** The description of the row: its title, then one line each. */
+  /** The row's description: a title, followed by detail lines. */
   readonly words: readonly string[];
 }
 
-/** Looks of states: a colour by its name in the style sheet, a marker, full or hollow. */
+/** The colour and marker for each verdict, and whether the marker is filled. */
 export const FOREST_LOOKS: Readonly<
   Record<string, { readonly style: number; readonly marker: string; readonly isFull: boolean }>
 > = {
@@ -199,7 +199,7 @@ export function panelsOf(model: ChartModel): string[] {
   return [...new Set(model.series.flatMap(({ panel }) => panel ?? []))];
 }
 
-/** The series that a key names. A line that is in several panels counts once. */
+/** The series to list in the legend. A line that appears in several panels is listed once. */
 export function keySeries(
   model: LinesModel | DotsModel | ScatterModel,
 ): Pick<LineSeries, "label" | "style" | "level">[] {

@@ -1,14 +1,11 @@
-/**
- * Command lines that repeat a run: the one that its record stores, and those that a page proposes.
- */
+/** Builds and parses the command lines that records and reports show for reproducing a run. */
 
 import { mayHavePassword } from "../shared/postgres/address.js";
 import { shellWord, shellWords } from "../shared/shell.js";
 
 /**
- * Joins arguments, quoted for this system's shell where needed. A queue is left out: one machine
- * gives the same results. So is the text of any value that may contain a password, such as a line
- * for --build.
+ * Joins arguments, quoting them for this system's shell. Drops --queue, because a single machine gives the same
+ * results. Redacts any value that may contain a password, such as a --build command.
  */
 export function commandText(args: readonly string[]): string {
   const quoted = args
@@ -18,7 +15,7 @@ export function commandText(args: readonly string[]): string {
   return ["hearsay", ...quoted].join(" ");
 }
 
-/** @returns the arguments that made a line of `commandText` */
+/** Parses the output of `commandText` back into arguments. */
 export function argumentsOf(text: string): string[] {
   return shellWords(text).slice(1);
 }

@@ -1,6 +1,6 @@
 /**
- * A report as data: what was asked, the answer, and sections of text, tables and charts. Each kind of record makes
- * one (run/, sweep/), each format of output renders it.
+ * A report as data: the question, the answer, and sections of text, tables and charts. The modules in documents/
+ * build it from records, and those in formats/ render it.
  */
 import type { ChartWithTable } from "./chart.js";
 import { isWorthDrawing } from "./chart-worth.js";
@@ -28,8 +28,8 @@ export interface PageContent {
   readonly aside?: readonly string[];
   readonly goals: readonly Goal[];
   /**
-   * The state apart from goals. wrong: a result that must not be used; missed: slower than allowed;
-   * partial: trials are missing.
+   * The overall state, ignoring goals. "wrong": the result must not be used. "missed": slower than allowed.
+   * "partial": trials are missing.
    */
   readonly state: Exclude<PageAbout["state"], "met">;
   /** How complete the run is, and how it was measured. A list is shown one entry per line. */
@@ -39,17 +39,14 @@ export interface PageContent {
   readonly opening?: string | undefined;
   /** The chart that supports the answer. */
   readonly chart?: ChartWithTable | undefined;
-  /** Markup of a moving picture, which shares the first screen with the chart. */
+  /** Markup for an animation, shown next to the chart at the top of the page. */
   readonly picture?: string | undefined;
   readonly sections: readonly Section[];
-  /**
-   * What the terminal shows above the answer: tables of the page, or some of their rows, and text. Without it the
-   * terminal shows the tables that have short columns.
-   */
+  /** The tables and text that the terminal prints above the answer. Default: the tables that declare short columns. */
   readonly terminal?: () => readonly Block[];
   /** Data that the page's scripts read, by the id of their element. */
   readonly data: Readonly<Record<string, unknown>>;
-  /** The script of the page: one that draws, one that runs trials too, or one that unpacks measured rows. */
+  /** The script to embed: "client" draws charts, "panel" also runs trials, "measure" unpacks raw timings. */
   readonly client: "client" | "panel" | "measure";
 }
 
@@ -118,8 +115,8 @@ export function charts(layout: string, given: readonly (ChartWithTable | undefin
 }
 
 /**
- * No section if there is nothing to show.
- * @param names its name in the menu, and its title if that differs
+ * Builds a section, unless it would contain only text.
+ * @param names the name in the menu, and the title if that differs
  */
 export function section(
   id: string,

@@ -1,7 +1,7 @@
-/** A unified diff as markup. The signs at the start of its lines stay, so colour is not the only mark. */
+/** Renders a unified diff as HTML. The leading + and - signs are kept, so that it is readable without colour. */
 import { escape } from "./escape.js";
 
-/** A line of a diff, whole: with its sign, without its line break. */
+/** One line of a diff, including its sign but not its line break. */
 export interface DiffLine {
   readonly kind: "file" | "place" | "same" | "removed" | "added";
   readonly text: string;

@@ -1,6 +1,6 @@
 /**
- * The shell of a page: one file that needs no network. Its security policy allows only this script
- * and this style, by their hashes.
+ * The HTML skeleton of a self-contained, offline page. Its Content Security Policy allows only the inlined script
+ * and styles, by hash.
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -16,7 +16,7 @@ export interface PageParts {
   readonly script?: string;
   /** An extra style sheet, after the common one. */
   readonly look?: "microscope" | "playground" | undefined;
-  /** true: the script may compile WebAssembly that is in the page, and start workers. */
+  /** Allows the script to compile embedded WebAssembly and start workers. */
   readonly runsWasm?: boolean;
   /** What an index shows for the page. */
   readonly about?: PageAbout;
@@ -27,14 +27,17 @@ export interface PageAbout {
   readonly kind: string;
   readonly question: string;
   readonly answer: string;
-  /** The values of the facts. They tell two pages with one headline apart. */
+  /** The values of the page's key figures, which distinguish pages with the same headline. */
   readonly values?: readonly (number | string | null)[] | undefined;
   /** ISO 8601. */
   readonly createdAt: string;
   readonly state: "wrong" | "partial" | "fine" | "met" | "missed" | "undecided";
 }
 
-/** A bundled client: `client` draws, `panel` runs trials as well, `playground` only runs them, `measure` unpacks measured rows, `microscope` steps, `index` finds reports. */
+/**
+ * Reads a bundled browser script. `client` draws charts, `panel` also runs trials, `playground` only runs trials,
+ * `measure` unpacks raw timings, `microscope` steps through a recording, and `index` searches reports.
+ */
 export function clientScript(
   name: "client" | "panel" | "playground" | "measure" | "microscope" | "index" = "client",
 ): string {
@@ -76,9 +79,7 @@ ${script === undefined ? "" : `<script>${script}</script>\n`}</body>
 `;
 }
 
-/**
- * A parser turns CR into LF, and ends a block at its end tag: the hash must match the parsed text.
- */
+/** The policy's hash must match the text as parsed, and HTML parsers turn CR into LF and stop at a closing tag. */
 function inlinable(text: string): string {
   const normal = text.replaceAll("\r\n", "\n");
   invariant(!/<\/(?:script|style)|<!--|\r|\0/i.test(normal), "a built file cannot be inlined");

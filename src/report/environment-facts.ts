@@ -1,4 +1,4 @@
-/** The facts about a record's machine, by name. Tables and comparisons use them. */
+/** Lists a record's machine details as name-value pairs, for tables and comparisons. */
 import type { Environment } from "../records/head.js";
 import { formatValue } from "./format.js";
 
@@ -7,7 +7,7 @@ export type Facts = ReadonlyMap<string, string | number | boolean>;
 export function environmentFacts(environment: Environment): Facts {
   const { memoryBytes, commit, dirty, flags, wasmHash, machine, ...named } = environment;
   const { class: kind, ...rest } = named;
-  // Load and steal belong to the moment, not to the machine.
+  // Load and CPU steal are transient, so they do not describe the machine.
   const { load: _load, steal: _steal, ...lasting } = machine ?? {};
   const changes = dirty === null ? "unknown" : dirty ? "uncommitted changes" : "none";
   return new Map<string, string | number | boolean>([

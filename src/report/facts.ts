@@ -8,23 +8,23 @@ import { meanWords } from "./measure-words.js";
 /** ratio: 2.9 is "2.9×". change: 0.03 is "+3 %". count: a whole number. */
 export type FactUnit = Measure["unit"] | "ratio" | "change" | "count";
 
-/** One value, and what limits its meaning. */
+/** A value with its interval and caveats. */
 export interface Reading {
-  /** A text is shown as it is: a setting, a commit. null: there is no value. */
+  /** Strings, such as a setting or a commit, are shown verbatim. Null means that there is no value. */
   readonly value: number | string | null;
   /** The 95 % interval, in the unit of the value. */
   readonly ci95?: readonly [low: number | null, high: number | null] | undefined;
-  /** What stands in the place of null. Default: "not reached". */
+  /** The text to show for a null value. Default: "not reached". */
   readonly missing?: string | undefined;
   /** Set if a limit cut the value short, or kept it from being reached: "1 min", "20 rounds". */
   readonly cutShortAt?: string | undefined;
-  /** true: the limit has cut off a part, so the true value is higher. It has no interval. */
+  /** The value is only a lower bound, and has no interval. */
   readonly isLeast?: true | undefined;
   /** Set if only some trials have a value. */
   readonly trials?: readonly [having: number, all: number] | undefined;
   /** The significant digits of a ratio. Default: 3. */
   readonly digits?: number | undefined;
-  /** Whose value it is: "fanout 3", a commit. */
+  /** The run or commit that the value belongs to, such as "fanout 3". */
   readonly of?: string | undefined;
 }
 
@@ -43,7 +43,7 @@ export interface Fact extends Reading {
   readonly goal?: string | undefined;
   /** value / before, if the measurement has a better estimate than the quotient. */
   readonly ratio?: number | undefined;
-  /** For a count: of how many. */
+  /** For a count, the total: the 5 in "3 of 5". */
   readonly total?: number | undefined;
   /** A few words below the value. */
   readonly note?: string | undefined;
@@ -64,7 +64,7 @@ export function readingText(unit: FactUnit, reading: Reading): string {
   return meanWords({ unit }, { mean: value, ci95: [ci95?.[0] ?? null, ci95?.[1] ?? null] })[0];
 }
 
-/** A rate of 0 in a short time is no proof of 0. */
+/** Whether no events were observed, although the true rate may be above 0. */
 function isUnseen(unit: FactUnit, { value, ci95 }: Reading): boolean {
   return unit === "per hour" && value === 0 && (ci95?.[1] ?? 0) > 0;
 }
@@ -92,7 +92,7 @@ function intervalText({
     end === 0 && unit === "rounds" ? "0" : readingText(unit, { value: end, digits }),
   );
   if (from === to) return "";
-  // A mean has fewer digits than the ends, so an end close to it is rounded alike: not "0.67 (0.556 to 0.667)".
+  // The mean is rounded more coarsely than the bounds. Widen them to include it, avoiding "0.67 (0.556 to 0.667)".
   const mean = readingText(unit, { value, digits, ci95: [low, high] });
   const isInside = isOfMeasure(unit) && low <= value && value <= high;
   return `(${isInside && isAbove(from, mean) ? mean : from} to ${isInside && isAbove(mean, to) ? mean : to})`;
@@ -127,7 +127,7 @@ function verdictText({ verdict, value, before, unit, ratio, goal, isLeast }: Fac
     typeof value === "number" && typeof before?.value === "number" && value > 0 && before.value > 0
       ? value / before.value
       : undefined;
-  // A percent change of a share would be misread, and that of a bound is not known.
+  // Omit the relative change for shares, where it is ambiguous, and for lower bounds, where it is unknown.
   const isOpen = unit === "share" || unit === "change" || isLeast || before?.isLeast;
   const factor = ratio ?? (isOpen ? undefined : quotient);
   const isChange = verdict === "better" || verdict === "worse" || verdict === "changed";
@@ -152,7 +152,7 @@ function limitText({ value, trials, cutShortAt, isLeast }: Reading): string {
   return joined([trials && `in ${trials[0]} of ${trials[1]} trials`, cut], ", ");
 }
 
-/** The value before, and the limit of the value after. What both have in common is written once. */
+/** Formats the earlier value and the caveat on the current one. A caveat that applies to both is written once. */
 function sidesOf(fact: Fact): { readonly was: string; readonly limit: string } {
   const { unit, before } = fact;
   const limit = limitText(fact);
@@ -176,7 +176,7 @@ export function factParts(fact: Fact): string[] {
 
 export const factText = (fact: Fact): string => factParts(fact).join("  ");
 
-/** Facts that give one measure for several runs are told apart by their runs, so these become their names. */
+/** If all facts show the same measure for different runs, titles each one with its run instead. */
 export function withOwnNames(facts: readonly Fact[]): readonly Fact[] {
   const isOne = facts.every(({ name, of }) => name === facts[0]!.name && of !== undefined);
   return isOne && facts.length > 1
@@ -184,12 +184,12 @@ export function withOwnNames(facts: readonly Fact[]): readonly Fact[] {
     : facts;
 }
 
-/** Whose values a fact has: "fanout 1 → fanout 3". */
+/** The runs that a fact's values belong to: "fanout 1 → fanout 3". */
 export function ownersText({ before, of }: Fact): string {
   return joined([before?.of, of], " → ");
 }
 
-/** The owners of all facts, which are then named once; "" if they differ. */
+/** The run labels that all facts share, so that they can be printed once. Empty if they differ. */
 export function sharedOwners(facts: readonly Fact[]): string {
   const [first = "", ...others] = new Set(facts.map(ownersText));
   return others.length === 0 ? first : "";

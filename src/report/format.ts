@@ -1,4 +1,4 @@
-/** Formats a value by the name of its format. Tables and the page's charts share it. */
+/** Number and text formatting shared by tables and charts. */
 import {
   formatBytes,
   formatCount,
@@ -9,8 +9,8 @@ import {
 } from "../shared/units.js";
 
 /**
- * percent: a share 0..1. change: a share with its sign: 0.03 is +3 %. nodes: 1e6. milliseconds: axis of
- * times, the unit is in the axis label.
+ * "percent" takes a fraction from 0 to 1, and "change" a signed fraction (0.03 is +3 %). "nodes" abbreviates, as
+ * in 1e6. "milliseconds" prints no unit, for axes whose label gives it.
  */
 export type Format =
   | "count"
@@ -84,13 +84,13 @@ export function halfText(mean: number, half: number, format: Format): string {
 
 /** A half-interval below this share of its mean is not printed, because three digits are enough. */
 const SPREAD_SHOWN_MIN = 1e-4;
-/** Factors from a value to the number that formatValue writes. */
+/** The unit conversion factors that formatValue may apply. */
 const FACTORS = [1, 100, 1000, 1e-3, 1e-6, ...[1, 2, 3, 4, 5].map((power) => 1024 ** -power)];
 
 /**
- * A mean as exact as its interval allows, and half of the interval in the same unit: 7.93 s and 0.82 s become
- * "7.9 s" and "0.8". The interval has one digit, two after a 1; without one the value has three digits at most.
- * @param half null where no interval is known
+ * Rounds a mean to the precision of its interval: 7.93 s and 0.82 s become "7.9 s" and "0.8". The half-width keeps
+ * one significant digit, or two if the first is 1. Without an interval, the mean keeps up to three.
+ * @param half the interval's half-width, or null if unknown
  */
 export function formatRounded(
   mean: number,

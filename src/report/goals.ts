@@ -1,4 +1,4 @@
-/** Goals and their results in the trials: signs, words and values, the same wherever they are shown. */
+/** Formats goals and their outcomes, consistently for the terminal and the page. */
 import type { Measure } from "../simulator/metrics/common.js";
 import type { GoalResult } from "../simulator/metrics/goals.js";
 import { escape } from "./escape.js";
@@ -33,7 +33,7 @@ export function factOfGoal({ text, state, value }: Goal, facts: readonly Fact[])
 
 /**
  * "✓ allKnow <= 20 s: met, 17.5 s".
- * @param fact has the interval and the limits of the value
+ * @param fact the goal's tile, whose formatted value is used if given
  */
 export function goalText(goal: Goal, fact?: Fact): string {
   const { state, text, trials, trialsMissed, at = "" } = goal;

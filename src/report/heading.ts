@@ -36,7 +36,7 @@ export function quickNotes(records: readonly Origin[]): string[] {
   return isQuick ? ["This was measured with --quick, which is too short for a verdict."] : [];
 }
 
-/** Each machine once. */
+/** One line per distinct machine. */
 export function machineLines(records: readonly Origin[]): string[] {
   return [...new Set(records.map(({ environment }) => machineLine(environment)))];
 }

@@ -41,7 +41,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "May differ by": "the tolerance",
 };
 
-/** What a cell contains, its sign, and what that means. */
+/** Cell notations: a pattern that detects each one, its legend entry, and its meaning. */
 const SIGNS: readonly (readonly [RegExp, sign: string, meaning: string])[] = [
   [/ ± /, "±", "half-width of the 95 % confidence interval"],
   [/^\d.* \(\d[^()]* to \d[^()]*\)/, "(… to …)", "the 95 % confidence interval"],

@@ -6,11 +6,11 @@ import { capitalised } from "../shared/capital.js";
 import type { Axis } from "./chart.js";
 import { formatRounded, formatValue, type Format } from "./format.js";
 
-/** The format of a number, what follows it in a text, and what follows the label of an axis. */
+/** For each unit: the number format, the suffix for values, and the suffix for axis labels. */
 const UNIT_TEXTS: Readonly<
   Record<Measure["unit"], readonly [Format, suffix: string, axis: string]>
 > = {
-  // A measure of a run has "ms" or "rounds" in place of "time".
+  // Runs resolve "time" to "ms" or "rounds", depending on their clock.
   time: ["number", "", ""],
   ms: ["duration", "", ""],
   ns: ["nanoseconds", "", ""],
@@ -58,7 +58,7 @@ export function meanWords(
   }
   const [rough, reach] = formatRounded(mean ?? 0, half, format);
   const digitsOf = (text: string): number => text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
-  // 9.66 would become 10, whose second digit is no gain.
+  // Rounding 9.66 to 10 gives two digits, but only one is significant.
   const isCarried = parseFloat(plain) < 10 && parseFloat(rough) === 10;
   // However wide the interval is, one digit is too coarse to compare two means.
   const exact =
@@ -83,12 +83,12 @@ export function labelOf(measure: Measure): string {
   return measure.label ?? (measurePhrase(measure).trim() || measure.name);
 }
 
-/** The head of a column. */
+/** The measure's label as a column header. */
 export function headOf(measure: Measure): string {
   return capitalised(labelOf(measure));
 }
 
-/** Label and format of an axis. The label has the part of the unit that the ticks lack. */
+/** An axis label and format. The label includes any part of the unit that the ticks do not show. */
 export function axisOf(measure: Measure): Pick<Axis, "label" | "format"> {
   const unit =
     measure.label === undefined && measure.unit !== "rounds" ? "" : UNIT_TEXTS[measure.unit][2];

@@ -1,15 +1,15 @@
 /**
- * Ratios as large bars with their intervals, each above the bar of what it is compared with. The policy of a page allows
- * no style attribute, so each bar is an SVG element with a width.
+ * The "race" chart: each ratio is a large bar with its confidence interval, above a bar for the baseline. Bars are
+ * SVG elements, because the page's Content Security Policy forbids style attributes.
  */
 import type { DotsModel } from "./chart.js";
 import { escape } from "./escape.js";
 import { isSure } from "./ratio-words.js";
 import { intervalText, speedupText } from "./speedups.js";
 
-/** An interval may reach this many times as far as the longest bar. A longer one is cut, so that the bars stay large. */
+/** Intervals are clipped at this multiple of the longest bar, so that the bars stay large. */
 const REACH_MAX = 1.35;
-/** The share of the axis that a letter of a name needs, on a narrow screen. */
+/** The width of one label character as a share of the axis, on a narrow screen. */
 const LETTER_SHARE = 0.042;
 
 export function raceMarkup({ rows, series, reference }: DotsModel): string {
@@ -19,10 +19,10 @@ export function raceMarkup({ rows, series, reference }: DotsModel): string {
   const longest = Math.max(at, ...known.map(([ratio]) => ratio));
   const end = Math.min(REACH_MAX * longest, Math.max(longest, ...known.map(([, , high]) => high)));
   const place = (value: number): string => `${Math.min(100, (100 * value) / end).toFixed(1)}%`;
-  /** @param free the value up to which nothing lies on the bar */
+  /** @param free the value at which the error bar starts, which limits the room for the label */
   const bar = (look: string, name: string, value: number, free = value): string => {
     const isInside = free / end >= name.length * LETTER_SHARE;
-    // The name of a short bar stands behind it, unless an interval is there.
+    // A label that does not fit goes after the bar, unless it would collide with the error bar.
     const text = `<text ${isInside ? 'x="8"' : 'x="100%" dx="6"'} y="50%">${escape(name)}</text>`;
     return `<svg class="${look}" width="${place(value)}">${isInside || look === "race-other" ? text : ""}</svg>`;
   };

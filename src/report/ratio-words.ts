@@ -21,7 +21,7 @@ export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean
 
 export type Ratio = Omit<NamedRatio, "name">;
 
-/** It has the digits of `factorText`, so that headline and tile agree. */
+/** A tile for a ratio, rounded like `factorText` so that it matches the headline. */
 export function ratioFact(name: string, found: Ratio, note?: string): Fact {
   const { ratio: value, ci95 } = found;
   const digits = value >= 1 && value < 2 ? 3 : 2;
@@ -57,7 +57,7 @@ export function dotOf(found: Ratio | null | undefined): readonly [number, number
   return [found.ratio, found.ci95[0] ?? found.ratio, found.ci95[1] ?? found.ratio];
 }
 
-/** An interval whose ends lie further apart shows only that there were too few rounds. */
+/** An interval whose bounds differ by more than this factor is too wide to be informative. */
 export const INTERVAL_SPAN_MAX = 100;
 
 /** A chart of ratios around 1. A very wide interval would squeeze the others, so it extends beyond the plot. */

@@ -1,4 +1,4 @@
-/** How much faster WASM is in each kernel and in a whole round: the chart that opens a page. */
+/** The chart at the top of a speed report: WASM's speed-up for each kernel and for a whole round. */
 import { capitalised } from "../shared/capital.js";
 import { withTable } from "./chart-table.js";
 import type { DotsModel } from "./chart.js";

@@ -34,8 +34,8 @@ export class SvgContext {
   #path = "";
 
   /**
-   * @param hatching colour of the lines that stand for a pattern
-   * @param prefix of the ids of clipping paths, for several drawings in one file
+   * @param hatching the colour of the hatch lines that replace pattern fills
+   * @param prefix keeps clip path IDs unique when a file contains several drawings
    */
   constructor(canvas: object, measure: CanvasRenderingContext2D, hatching: string, prefix = "") {
     this.#prefix = prefix;
@@ -44,7 +44,7 @@ export class SvgContext {
     this.#hatching = hatching;
   }
 
-  /** All that was rendered, without its svg element. */
+  /** The rendered markup, without an enclosing svg element. */
   markup(): string {
     const definitions = this.#definitions.join("");
     return `${definitions === "" ? "" : `<defs>${definitions}</defs>`}${this.#parts.join("\n")}`;

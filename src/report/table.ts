@@ -6,7 +6,7 @@ import { legendOf } from "./legend.js";
 export interface Column {
   readonly title: string;
   readonly align: "left" | "right";
-  /** true: the column helps to name its row, so each part of a folded table has it. */
+  /** The column identifies its row, so it is repeated when the terminal splits a wide table. */
   readonly isKey?: true;
   /** The terminal shows only the columns that have this field, or all if none has it. */
   readonly short?: ShortColumn;
@@ -15,7 +15,7 @@ export interface Column {
 /** How a column appears in the terminal. */
 export interface ShortColumn {
   readonly title: string;
-  /** The cell is a line above its rows, for long names that several rows share. */
+  /** Prints the cell as a heading above its rows. Suits long names that several rows share. */
   readonly isHeading?: true;
 }
 
@@ -55,8 +55,8 @@ export function figureColumns(first: string, ...others: readonly string[]): Colu
 }
 
 /**
- * A column with the text that it has for a row. Figures are aligned right, the first column and texts left. With
- * `short`, the terminal shows it.
+ * A column definition: its title and a function that formats each row's cell. Figures are right-aligned; text and
+ * the first column are left-aligned. `short` includes the column in terminal output.
  */
 export type Cell<Row> = readonly [
   title: string,
@@ -86,8 +86,8 @@ export function tableOf<Row>(
 }
 
 /**
- * Marks the short columns.
- * @param short by the title on the page: the title in the terminal, or a ShortColumn
+ * Selects the columns that the terminal shows.
+ * @param short maps each column's page title to its terminal title or ShortColumn
  */
 export function withShort(
   table: Table,
@@ -125,7 +125,7 @@ function withoutShared(table: Table): readonly [table: Table, shared: readonly s
   const { caption, columns, rows } = table;
   if (columns.length <= COLUMNS_MAX || rows.length < 2) return [table, []];
   const first = rows[0]!.map(wholeText);
-  // A short column has a main result, also where it is the same in all rows.
+  // Columns shown in the terminal hold the main results, so keep them even if they are constant.
   const isShared = (index: number): boolean =>
     index > 0 &&
     columns[index]!.short === undefined &&

@@ -1,4 +1,4 @@
-/** Unpacks the bytes of a record's field. An error names the field. */
+/** Decodes a record field that is deflate-compressed and base64-encoded. */
 import { inflateRawSync } from "node:zlib";
 import { InputError } from "../shared/errors.js";
 

@@ -1,4 +1,4 @@
-/** Reports of different kinds as one: a section for each, with its answer, its first chart and its first table. */
+/** Combines reports of different kinds into one page, with each report's answer, first chart and first table. */
 import {
   charts,
   table,
@@ -39,7 +39,7 @@ export function overviewContent(
     tables: parts.flatMap(({ question, tables }) =>
       tables.slice(0, 1).map(([, first]) => [question, first] as const),
     ),
-    // The script of every page reads the records of runs.
+    // The page's script expects this element, even if it is empty.
     data: { records: [] },
     client: "client",
   };

@@ -1,7 +1,4 @@
-/**
- * Results with their settings: runs, and the combinations of a sweep. Pages, answers and figures group them, name them
- * and plot them along a setting with these functions.
- */
+/** Groups, labels and orders results by their settings. A result is a run, or one combination of a sweep. */
 import type { SweptSetting } from "../../records/sweep/record.js";
 import { formatCount, formatDuration } from "../../shared/units.js";
 import { formatValue } from "../format.js";
@@ -17,7 +14,7 @@ export interface Result extends Measured {
   readonly settings: ReadonlyMap<string, Value>;
 }
 
-/** The results that agree in these settings, in the order in which they first occur. */
+/** Groups results that share the values of these settings, in order of first occurrence. */
 export function groupedBy<R extends Result>(by: readonly Field[], all: readonly R[]): R[][] {
   const keyOf = ({ settings }: R): string =>
     JSON.stringify(by.map(({ field }) => settings.get(field)));
@@ -28,12 +25,12 @@ export function groupedBy<R extends Result>(by: readonly Field[], all: readonly 
 export const numberAt = ({ field }: Field, { settings }: Result): number =>
   Number(settings.get(field));
 
-/** The points of a line, in the order of its setting. */
+/** Sorts results by a numeric setting. */
 export function inOrder<R extends Result>(along: Field, line: readonly R[]): R[] {
   return line.toSorted((a, b) => numberAt(along, a) - numberAt(along, b));
 }
 
-/** The curve of a value along a setting. A result without the value has no point. */
+/** The points for plotting a value against a setting. Results without a value are skipped. */
 export function pointsAlong<R extends Result>(
   along: Field,
   line: readonly R[],
@@ -52,7 +49,7 @@ export function bareValue({ field, unit }: Named, value: Value): string {
   if (field === "nodes") return formatCount(value);
   if (unit === "bytes") return `${value} B`;
   if (unit !== "ms") return String(value);
-  // Three digits must not make two values read the same.
+  // Use a larger unit only if no rounding is needed, so that distinct values stay distinct.
   return value >= 1000 && value % (value < 60_000 ? 100 : value < 7_200_000 ? 1000 : 60_000) === 0
     ? formatDuration(value)
     : `${value} ms`;

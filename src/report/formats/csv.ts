@@ -1,6 +1,4 @@
-/**
- * Cells of CSV (RFC 4180). A text that a spreadsheet would read as a formula gets an apostrophe in front.
- */
+/** Writes CSV (RFC 4180). Text that a spreadsheet would treat as a formula is prefixed with an apostrophe. */
 import { printable } from "../escape.js";
 
 export interface Csv {

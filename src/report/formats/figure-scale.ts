@@ -3,7 +3,7 @@ import { isDoubling, LINEAR_FACTOR_MAX, roundLog } from "../chart-axes.js";
 
 export interface Scale {
   readonly isLog: boolean;
-  /** From 0 at the start of the axis to 1 at its end. */
+  /** Maps a value to its position along the axis, from 0 to 1. */
   readonly share: (value: number) => number;
   readonly ticks: readonly number[];
   /** Ticks without a label. */
@@ -11,15 +11,14 @@ export interface Scale {
 }
 
 const TICKS_MAX = 6;
-/** Labels of four digits touch each other from here on. */
+/** With more ticks than this, four-digit labels would overlap. */
 const OWN_TICKS_MAX = 10;
 
 /**
- * @param values the values, which decide between a linear and a log scale
- * @param ends the ends of intervals, which the axis shows too; a log scale ignores those that are
- * not positive
- * @param hasZero true for the axis of the values; false for that of a setting
- * @param scale replaces the choice by the values
+ * @param values the data, which decides between a linear and a log scale
+ * @param ends interval bounds to include; a log scale ignores those that are not positive
+ * @param hasZero whether a linear axis must include 0, as for a measure but not for a setting
+ * @param scale overrides the automatic choice
  */
 export function scaleOf(
   values: readonly number[],

@@ -1,6 +1,6 @@
 /**
- * A figure as SVG for a paper: as wide as a column, on white. Lines differ in marker and dash too, so a reader can separate
- * them in grey. Units are points. The file has only plain shapes and text, which every converter reads.
+ * Renders a column-width SVG figure for a paper. Lines differ in marker and dash as well as colour, so they work
+ * in greyscale. Dimensions are in points. Only basic shapes and text are used, for compatibility with converters.
  */
 import { DASHES, MARKERS, MARKER_PATHS } from "../chart.js";
 import { escape } from "../escape.js";
@@ -12,9 +12,9 @@ export interface Figure {
   readonly along: FigureAxis | { readonly rows: readonly string[] };
   readonly value: FigureAxis;
   readonly series: readonly FigureSeries[];
-  /** true: a single line has a legend too. */
+  /** Shows a legend even for a single line. */
   readonly hasLegend?: boolean;
-  /** Places of vertical lines. */
+  /** The x values at which to draw vertical lines. */
   readonly marks?: readonly number[];
   /** Sentences below the plot. */
   readonly notes?: readonly string[];
@@ -31,9 +31,9 @@ export interface FigureAxis {
 export interface FigureSeries {
   readonly label: string;
   readonly points: readonly FigurePoint[];
-  /** true: no line joins the points. */
+  /** Draws the points without a connecting line. */
   readonly isLoose?: boolean;
-  /** Makes the series a curve: it has this band, which may be empty, and only a few markers. */
+  /** A shaded band. If set, even to an empty list, the series is drawn as a curve with only a few markers. */
   readonly band?: readonly Omit<FigurePoint, "value">[];
 }
 
@@ -163,7 +163,7 @@ function legend(series: readonly FigureSeries[], top: number, hasRows: boolean):
   return [entries.join("\n"), bottom + 2];
 }
 
-/** Powers of ten with a raised exponent, where the digits would be too many. */
+/** Formats a tick label, using scientific notation if the axis has very large or small values. */
 function tickText(axis: FigureAxis, { isLog, ticks }: Scale, tick: number): string {
   if (axis.text !== undefined) return escape(axis.text(tick));
   const isLong = ticks.some(

@@ -1,4 +1,4 @@
-/** Records as JUnit XML: wrong results and failed validations are failures; nothing is judged by time. */
+/** Renders test cases as JUnit XML. */
 import { escape } from "../escape.js";
 import { sum } from "../../shared/statistics/sum.js";
 

@@ -1,8 +1,8 @@
-/** A table as LaTeX, with the rules of the package booktabs. It needs no other package. */
+/** Renders a table as LaTeX. The output requires only the booktabs package. */
 import { printable } from "../escape.js";
 import { wholeText, type Table } from "../table.js";
 
-/** A head above the columns from `first` on. */
+/** A header that spans the columns from `first` onwards. */
 interface Group {
   readonly title: string;
   readonly first: number;
@@ -49,7 +49,7 @@ function escapeLatex(text: string): string {
   );
 }
 
-/** A head of more characters is broken into lines, so that the table fits the page. */
+/** Longer headers are wrapped, so that the table fits the page. */
 const HEAD_MAX = 16;
 
 /** Without a title the result is a `tabular`, for the user's own `table` environment. */

@@ -1,7 +1,4 @@
-/**
- * Records as OpenMetrics text (version 1.0): gauges with units in their names, one family after another,
- * labels escaped, `# EOF` at the end. What was never reached is left out: a gauge has no null.
- */
+/** Renders gauges in the OpenMetrics 1.0 text format. Missing values are omitted, because the format has no null. */
 
 export interface Family {
   /** It ends with its unit, if it has one: "seconds", "bytes" or "ratio". */

@@ -55,7 +55,7 @@ function stateOf({ state, goals }: PageContent): PageAbout["state"] {
   return worst ?? "met";
 }
 
-/** Large bars show the facts themselves, so they get no tiles. */
+/** Whether the chart uses large ratio bars. These already show the key figures, so the tiles are omitted. */
 function isRace(chart: PageContent["chart"]): boolean {
   return isWorthDrawing(chart) && chart.model.kind === "dots" && chart.model.look === "race";
 }

@@ -45,7 +45,7 @@ export function renderTerminal(content: TerminalContent, screen: Screen): string
     .join("\n\n");
 }
 
-/** A longer name has its value on the next line, unless the values are short. */
+/** Longer names push their value to the next line, unless all values are short. */
 const FACT_NAME_MAX = 38;
 
 /** One line for each fact, with the values in a column. A line above them names the runs that they belong to. */
@@ -88,7 +88,7 @@ function indented(text: string): string {
   return wrapLines(printable(text), TERMINAL_COLUMNS, INDENT).join("\n").replaceAll("\u00a0", " ");
 }
 
-/** Tables and text. A note is indented. An empty line comes before each table, and before a lead, which belongs to the table after it. */
+/** Renders tables and text. A blank line precedes each table, or the lead text that introduces it. */
 export function renderBlocks(blocks: readonly Block[], screen: Screen): string {
   const lines: string[] = [];
   let isAfterLead = false;
@@ -112,7 +112,7 @@ function diffLine({ kind, text }: DiffLine, stream: Screen): string {
 
 /** A command stays on one line, so that it can be copied. */
 function lineOf(text: string, look: string | undefined): string {
-  // A line of a diff must equal that of the file, with its tabs, byte-order mark and line end.
+  // Patch lines must match the file exactly, including tabs, byte-order mark and line ending.
   if (look === "patch") return text.replace(/[^\t\ufeff\r]+|\r(?!$)/g, printable);
   if (look === "command") return INDENT + printable(text);
   return look === "note" ? indented(text) : wrapped(text);
@@ -162,8 +162,8 @@ function inColour(line: string, cell: MarkedText | undefined, stream: Screen): s
 }
 
 /**
- * Fits 80 columns, or a wider terminal. Columns that do not fit continue in another table below. A terminal shortens
- * long names. A pipe keeps them whole and on their row, so that a search finds them: only such rows are wider.
+ * Fits a table into 80 columns or the terminal's width, moving excess columns to a second table. Long names are
+ * truncated on a terminal but kept whole in a pipe, so that grep finds them.
  */
 function terminalTable(table: Table, screen: Screen): string {
   const { columns, rows, coloured, headings } = shortTable(table);
@@ -204,7 +204,7 @@ function terminalTable(table: Table, screen: Screen): string {
   return parts.join("\n\n");
 }
 
-/** A title of figures is wrapped to the width of its figures, but not to less than this. */
+/** Column titles wrap to the width of their values, but no narrower than this. */
 const TITLE_MIN = 13;
 
 /** The titles as one line where the table fits, or else wrapped into several. */
@@ -226,7 +226,7 @@ function foldedHeads(columns: readonly Column[], rows: Rows, width: number): str
   );
 }
 
-/** The columns of each table. Each begins with the first column and the keys and text columns right after it, which name a row. */
+/** Splits columns across tables that fit the width. Each table repeats the leading columns that identify a row. */
 function splitColumns(columns: readonly Column[], rows: Rows, width: number): number[][] {
   const needs = columns.map(({ align }, index) => {
     const full = widest(rows.map((row) => row[index]!));

@@ -1,6 +1,6 @@
 /**
- * The address of a run in the playground: `consul-lan&nodes=500&crash=17@10s`. It holds the arguments of `hearsay run`
- * as text. Their values are checked by the command's own parsers, not here.
+ * Parses and builds playground addresses: URL fragments such as `consul-lan&nodes=500&crash=17@10s` that encode
+ * the arguments of `hearsay run`. Values are validated by the command's own parsers, not here.
  */
 import { shellWord } from "../../shared/shell.js";
 import { formatCount } from "../../shared/units.js";
@@ -41,7 +41,7 @@ const OF_TERMINAL: Readonly<Record<string, boolean>> = {
   "no-observe": false,
 };
 
-/** The time to read an address grows with the square of its parts. This length holds about 400 crashes. */
+/** Parsing is quadratic in the number of parts, so the length is capped. This allows about 400 crashes. */
 const ADDRESS_MAX = 8000;
 
 /** The message for an address that is too long to be read; undefined for any other. */
@@ -107,7 +107,7 @@ export function valuesOf({ flags }: Command, key: string): string[] {
     .map(([name, value]) => (name === "set" ? split(value)[1] : value));
 }
 
-/** The same command with other values of one key; without values the key has its default. */
+/** A copy of the command with one key's values replaced. An empty list restores the default. */
 export function withValues(command: Command, key: string, values: readonly string[]): Command {
   const place = command.flags.findIndex((flag) => keyOf(flag) === key);
   const others = command.flags.filter((flag) => keyOf(flag) !== key);

@@ -1,4 +1,4 @@
-/** The playground as one page that needs no network. src/browser/playground fills it. */
+/** Renders the playground as a self-contained, offline page. src/browser/playground builds its interface. */
 import { packageVersion } from "../../shared/artifacts.js";
 import { clientScript, renderDocument } from "../document.js";
 import { escape } from "../escape.js";

@@ -1,4 +1,4 @@
-/** What a page needs to run trials, packed: the scripts of its workers and the WASM modules. */
+/** Compresses and embeds the worker scripts and WASM modules that a page needs to run trials. */
 import { readFileSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
 import { artifact } from "../../shared/artifacts.js";
@@ -22,10 +22,10 @@ function packedScript(name: string): string {
   return packed("data-worker", readFileSync(artifact("report", `${name}.js`)));
 }
 
-/** Packed only once, because that takes longer than the rest of a page. */
+/** Cached, because compressing the engine takes longer than rendering the rest of a page. */
 let engine: string | undefined;
 
-/** The simulator with all built-in models on WASM, and these protocols of users. */
+/** The simulator with all built-in WASM models, plus the given user-defined protocols. */
 export function packedEngine(own: readonly OwnModule[] = []): string {
   engine ??= [
     packedScript("worker"),
@@ -38,7 +38,7 @@ export function packedEngine(own: readonly OwnModule[] = []): string {
   return [...added, engine].join("\n");
 }
 
-/** The TypeScript backend, to be timed, and its build that reports every message. They go before the engine. */
+/** Two builds of the TypeScript backend: one for timing, one that records every message. They must precede the engine. */
 export function packedBackends(): string {
   return ["worker-ts", "worker-watched"].map(packedScript).join("\n");
 }

@@ -5,18 +5,18 @@ import { text, type Block } from "../../content.js";
 
 type NameOf = (file: number) => string | undefined;
 
-/** Where the user's files are. Both programs refuse a path that leaves their folder. */
+/** The location of the user's files. `patch` and `git apply` both reject paths outside their working directory. */
 export interface PatchPaths {
   /** The folder in which the diff applies; undefined for the current one. */
   readonly folder: string | undefined;
-  /** The paths from that folder, by the numbers of the files. */
+  /** Paths relative to that folder, keyed by file number. */
   readonly paths: ReadonlyMap<number, string>;
 }
 
 const NO_NEWLINE = "\\ No newline at end of file";
 const REMARKS = { value: "keep the rest of the line", variable: "change this where it is defined" };
 
-/** Hunks of whole lines come first. The others have no header of a file, so both programs skip them. */
+/** Whole-line hunks come first. Manual edits follow without a file header, so `patch` and `git apply` skip them. */
 export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
   const nameAt = (file: number): string => nameOf(file) ?? `file ${file}`;
   const whole = joined(hunks.filter(({ kind }) => kind === "lines"));
@@ -46,7 +46,7 @@ export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
 const signed = (sign: string, lines: readonly string[]): string[] =>
   lines.map((line) => sign + line);
 
-/** Hunks must not overlap, and the context of one may be the first line of the next. */
+/** Merges adjacent hunks, which would otherwise overlap in their context line. */
 function joined(hunks: readonly Hunk[]): Hunk[] {
   const all: Hunk[] = [];
   for (const hunk of hunks) {
@@ -79,9 +79,9 @@ function hunkLines({ line, removed, added, context, ends }: Hunk, shift: number)
   ];
 }
 
-/** The diff for the terminal, and how to apply it. The whole output can be piped into both programs. */
+/** The diff for the terminal, with instructions. The whole output can be piped into `patch` or `git apply`. */
 export function diffBlocks(hunks: readonly Hunk[], nameOf: NameOf, patch?: PatchPaths): Block[] {
-  // "./" makes the path right for -p0 and for -p1. A tab ends a name that has blanks.
+  // With "./" the path works for both -p0 and -p1. A name that contains spaces must end with a tab.
   const pathOf = (file: number): string | undefined => {
     const path = patch?.paths.get(file);
     return path === undefined ? nameOf(file) : `./${printable(path)}${/\s/.test(path) ? "\t" : ""}`;

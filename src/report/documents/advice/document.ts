@@ -34,7 +34,7 @@ import {
 
 interface Options {
   readonly title?: string;
-  /** Names of the files that were read. Only the terminal has them. */
+  /** The names of the input files. They are shown only in the terminal. */
   readonly files?: readonly string[];
   readonly patch?: PatchPaths;
   readonly addresses?: readonly Address[];
@@ -54,7 +54,7 @@ export function adviceContent(
   );
   const names = { nameOf, addresses };
   const risks = hostRiskTexts(record, names);
-  // The model's shards are all like the weakest one, so the real hosts give the better reason.
+  // The model treats every shard like the weakest one, so prefer the explanation based on the real hosts.
   const outcomes = outcomeTexts(record).filter(
     (each) => risks.length === 0 || each !== noFailoverText(answers),
   );
@@ -99,7 +99,10 @@ function chartsOf(record: AdviceRecord): ChartWithTable[] {
   );
 }
 
-/** The causes of the settings that the answer is about. That of a crash without any failover is in the answer. */
+/**
+ * Explains late or missing failovers, with the advised change applied. If no trial fails over, the answer already
+ * says why.
+ */
 function causeNotes({ answers, change, hosts }: AdviceRecord): string[] {
   const side = change?.answers ?? answers;
   const { causes = [], losses = [], trials } = side;
@@ -107,7 +110,7 @@ function causeNotes({ answers, change, hosts }: AdviceRecord): string[] {
   return [
     ...causes.map((cause) => causeText(cause, trials)),
     ...losses.flatMap((loss) =>
-      // The sentence on the host has this cause.
+      // The warning about the host already states this cause.
       (loss.isRead && hosts?.risks.length ? [] : loss.causes).map(
         (cause) =>
           `Loss of a ${loss.unit} with ${plural(loss.nodes, "node")}. ${causeText(cause, loss.trials)}`,
@@ -144,7 +147,7 @@ function repeatBlocks(record: AdviceRecord): Block[] {
   ];
 }
 
-/** The kind of a line of a unified diff is its first characters. A command has none of them. */
+/** Classifies a diff line by its prefix. Commands have no prefix, and are shown as context. */
 function colouredLine(line: string): DiffLine {
   const kinds = [
     ["--- ", "file"],
@@ -201,7 +204,7 @@ function sectionsOf(
   ];
 }
 
-/** What the headline and the facts leave out, and an operator must know. The page has the rest. */
+/** The essential details that the terminal prints in addition to the headline and key figures. */
 function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths): Block[] {
   const { change } = record;
   const { nameOf } = names;
@@ -226,7 +229,7 @@ function hostCases(record: AdviceRecord) {
   return [{ suite, name, seconds: 0, outcome: message ? "failure" : "passed", message } as const];
 }
 
-/** The figures for machines. Goals are those of the user's own settings. */
+/** The machine-readable exports. Goals are evaluated for the user's current settings. */
 function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | "families"> {
   const { id, read } = record;
   const figures = sidesOf(record).flatMap(([settings, answers]) => [

@@ -84,7 +84,7 @@ function firstLoss({ losses }: Answers): Reading {
   };
 }
 
-/** Makes a fact from a reading of each side; none where the settings have no such reading. */
+/** Returns a function that builds a tile from the values before and after the change. A missing value yields no tile. */
 function factMaker({ answers, change }: AdviceRecord) {
   const last = change?.answers ?? answers;
   return (
@@ -119,8 +119,8 @@ function verdictOf(
 }
 
 /**
- * The goal on a pause shows its risk, and not a length.
- * @param side "with the change"
+ * Prepares goals for display. A pause goal shows the risk of an alarm rather than a duration.
+ * @param side names the settings, such as "with the change"
  */
 export function goalsOf({ goals, pause }: Answers, side?: string): Goal[] {
   return goals.map((goal) => {

@@ -1,4 +1,7 @@
-/** The hosts of a Redis Cluster that must not fail, and the failovers that help. Only the terminal has their addresses. */
+/**
+ * Reports the hosts that are single points of failure in a Redis Cluster, and the failovers that would fix that.
+ * Host addresses are shown only in the terminal.
+ */
 import type { AdviceRecord, HostRisk, Hosts } from "../../../records/advice/record.js";
 import { listInWords } from "../../../shared/words.js";
 import { text, type Block } from "../../content.js";
@@ -21,7 +24,7 @@ export interface Names {
 
 const RISKS_MAX = 3;
 
-/** In a string of JSON, several nodes share a line. */
+/** The address of the node on a source line. Undefined if several nodes share the line, as in a JSON string. */
 function addressAt({ file, line }: SourceLine, { addresses = [] }: Names): Address | undefined {
   const found = addresses.filter(({ at }) => at.file === file && at.line === line);
   return found.length === 1 ? found[0] : undefined;

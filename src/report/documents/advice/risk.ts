@@ -1,4 +1,4 @@
-/** The risk of a pause, and the needless failovers of measured stalls: their words, tables and charts. */
+/** Text, tables and charts for two risks: that a pause raises an alarm, and that measured stalls cause needless failovers. */
 import type {
   AdviceRecord,
   Answers,
@@ -39,7 +39,7 @@ export function needlessText({ perWeek, low, high }: Omit<Needless, "harmlessMs"
   return `${weekText(perWeek)} (${weekText(low)} to ${weekText(high)})`;
 }
 
-/** The point of the longest pause without an alarm, unless that is the safe length. */
+/** The trial results for the longest alarm-free pause. Undefined if that length was proved safe rather than simulated. */
 export function clearPoint({ pause, longestPauseMs }: Answers): PausePoint | undefined {
   return pause?.points.find(({ ms }) => ms === longestPauseMs);
 }
@@ -71,7 +71,7 @@ function pauseTable(record: AdviceRecord): Table {
 export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
   const series = sidesOf(record).flatMap(([label, { pause }], style) => {
     if (pause === undefined || pause.points.length === 0) return [];
-    // The curve begins where the proof ends, if that is near.
+    // Start the curve at the longest provably safe pause, if that is close to the first measured point.
     const isNear = pause.safeMs > pause.points[0]!.ms / 2;
     const start = isNear ? [{ ms: pause.safeMs, alarms: 0, trials: 1, low: 0, high: 0 }] : [];
     const all = [...start, ...pause.points];
@@ -172,7 +172,7 @@ export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined 
   return { model: withGoals(model, goals), table: tradeOffTable(record)! };
 }
 
-/** What was read of the stalls, and what they cannot show. */
+/** Notes that summarise the stall data and its limitations. */
 export function stallNotes({ stalls, answers, change, words }: AdviceRecord): string[] {
   if (stalls === undefined) return [];
   const { count, overMs, nodes, exposed, longestMs, unbounded, weekly, form } = stalls;

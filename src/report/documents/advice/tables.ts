@@ -19,7 +19,7 @@ import {
   type FileName,
 } from "./words.js";
 
-/** A cross. */
+/** The series style whose marker is a cross. */
 const GOAL_STYLE = 4;
 /** A shorter time without an alarm shows nothing about a rare event. */
 const CALM_HOURS_MIN = 1;
@@ -65,7 +65,7 @@ export function answersTable(record: AdviceRecord): Table {
   return sidesTable(`Times are means from the crash of one ${words.victim}`, rows, record);
 }
 
-/** The losses that have no fact, and the false alarms that occurred. */
+/** The zone or host losses that are not shown in a tile, and any false alarms. */
 export function furtherRisksTable(record: AdviceRecord): Table | undefined {
   const { words, answers } = record;
   const alarms = answers.alarms.flatMap(({ loss }, index): Row[] => {
@@ -84,7 +84,7 @@ function sidesTable(title: string, rows: readonly Row[], record: AdviceRecord): 
   ]);
 }
 
-/** An event that did not come before the end of a trial may still come. Only a known cause makes it "never". */
+/** An event that a trial did not see might have happened later, so the cell says "never" only if the cause is known. */
 function crashCell(side: Answers, index: number, of: "mean" | "max"): string {
   const { ms } = side.times[index]!;
   return eventText(ms, of, side.trials, noFailoverText(side) === undefined ? UNSEEN : "never");
@@ -153,7 +153,7 @@ export function growthTable({ growth, answers }: AdviceRecord): Table {
   ]);
 }
 
-/** A goal has a mark in the row of its measure. */
+/** Charts the times after a crash. Each goal is marked in its measure's row. */
 export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
   const { answers, words } = record;
   if (answers.times.every((time) => meanOf(answers, time) === null)) return undefined;

@@ -65,9 +65,9 @@ export function benchContent(
     ...changeBlocks(records.at(-1)?.previous, shown),
   ];
   const isShort = kernels.length <= DETAILED_ROWS_MAX;
-  // The overview's kernels need no further tables.
+  // Omit the detailed tables if only the overview's kernels were run.
   const others = rounds.length > 0 && kernels.length === mainRows(kernels).length ? [] : kernels;
-  // One of the main benches would hide the others that were asked for.
+  // With only one main kernel, a headline about it would hide the other requested benchmarks.
   const hasMain = main.length > 1;
   const times = throughput([...ordered, ...rounds.toReversed()]);
   const sections = [
@@ -141,7 +141,7 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
   return [...latest.values()];
 }
 
-/** The median of the benches, and the two at the ends. */
+/** The headline gives the median speed-up, and the tiles give the highest and the lowest. */
 function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "facts"> {
   const all = tsRatios(rows).sort((a, b) => a.ratio - b.ratio);
   if (all.length === 0) {
@@ -151,7 +151,7 @@ function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "fa
   }
   if (all.length === 1) return kernelsAnswer(all, "");
   const sure = all.filter(isSure).length;
-  // Without the undecided ones, which are near 1, the median would be too large.
+  // Include undecided ratios: they are close to 1, so dropping them would inflate the median.
   const ratio = Math.exp(median(all.map((each) => Math.log(each.ratio))));
   return {
     answer:
@@ -174,7 +174,7 @@ function comparedWords(rows: readonly BenchRow[]): string {
   return `Results were compared in ${compared.length} of them before timing.`;
 }
 
-/** @param byFamily true: each family has its own chart of ratios, since the first chart shows only the main benches */
+/** @param byFamily adds a ratio chart per kernel family, for reports whose top chart shows only the main kernels */
 function kernelSections(
   records: readonly BenchRecord[],
   rows: readonly BenchRow[],

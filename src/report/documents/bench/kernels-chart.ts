@@ -8,20 +8,20 @@ import { formatValue } from "../../format.js";
 import { DECIDED_BY, dotOf, isSure, ratioDots, type NamedRatio } from "../../ratio-words.js";
 import { BACKEND_LOOKS, KERNEL_NAMES } from "../../speedups.js";
 
-/** The benches that come closest to what a round of replica-sync does. */
+/** The benchmarks that best represent the work in a replica-sync round. */
 export const ROUND_KERNELS: ReadonlyMap<string, string> = new Map([
   ["peers/uniform", KERNEL_NAMES.sampling],
   ["bloom/population", KERNEL_NAMES.dedup],
   ["merkle/population-diff/fanout-16", KERNEL_NAMES.merkleDiff],
 ]);
 
-/** The rows of these kernels that were measured, in the order above. */
+/** The measured results for ROUND_KERNELS, in that order. */
 export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
   const judged = headlineRows(rows);
   return [...ROUND_KERNELS.keys()].flatMap((id) => judged.filter((row) => row.id === id));
 }
 
-/** Their speed-ups, and that of the whole round. */
+/** The speed-ups of ROUND_KERNELS and of the whole round. */
 export function mainRatios(
   rows: readonly BenchRow[],
   round = headlineRows(rows).find(({ id }) => id === "rounds/replica-sync"),
@@ -37,7 +37,7 @@ function styleOf(name: string, place: number): number {
   return name === "wasm" || name === "ts" ? BACKEND_LOOKS[name].style : Math.max(2, place);
 }
 
-/** Forest plot: TypeScript and C over WASM, one row per bench at its headline size. */
+/** A forest plot of TypeScript and C times relative to WASM, with each benchmark at its headline size. */
 export function kernelRatioChart(
   rows: readonly BenchRow[],
   id = "kernel-ratios",
@@ -99,7 +99,7 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
   });
 }
 
-/** Each bench at its headline size; where that was not measured (--quick), at the largest there is. */
+/** Each benchmark's result at its headline (representative) size, or at the largest size if --quick skipped that one. */
 function headlineRows(rows: readonly BenchRow[]): readonly BenchRow[] {
   const best = new Map<string, BenchRow>();
   for (const row of rows) {

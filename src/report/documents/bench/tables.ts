@@ -48,7 +48,7 @@ export function isChance({ status, overWasm }: BenchVariant): boolean {
   return !isSure(overWasm) || overWasm.ci95[1]! > REACH_MAX * overWasm.ratio;
 }
 
-/** A row for each bench and size: the time of WASM, and how many times as long the others take. */
+/** One row per benchmark and size: the WASM time, and the other variants' times relative to it. */
 export function overviewTable(rows: readonly BenchRow[]): Table {
   const caption = `Time per operation in WASM, and the other variants' times relative to it. ${CHANCE} means ${CHANCE_MEANING}`;
   return tableOf(caption, rows, [

@@ -1,4 +1,4 @@
-/** The whole round by nodes and by workers: its table and charts. */
+/** The table and charts for the whole-round benchmark, by node count and worker count. */
 import type { BenchRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { fittingAxis, spanAxis } from "../../chart-axes.js";

@@ -1,4 +1,4 @@
-/** The report of another tool's results: the tool's figures, and their limits. */
+/** The report for results imported from another benchmarking tool. */
 import type { ForeignRun } from "../../../records/foreign/record.js";
 import { logAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";

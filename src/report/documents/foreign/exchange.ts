@@ -12,7 +12,7 @@ import { bcaInterval } from "../../../shared/statistics/bootstrap.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import { isPartOfFile } from "../timing/listings.js";
 
-/** Bencher's longest name of a benchmark and of a measure. */
+/** Bencher's length limits for benchmark and measure names. */
 const NAME_MAX = 1024;
 const MEASURE_MAX = 64;
 const RESAMPLES = 10_000;
@@ -21,7 +21,7 @@ export interface Exported {
   readonly text: string;
   /** The number of rows that are left out: canaries, and rows that were not measured. */
   readonly omitted: number;
-  /** The number of rows that were not timed, because they do the same work. */
+  /** The number of benchmarks that were not timed because base and head do the same work. */
   readonly untimed: number;
 }
 
@@ -65,14 +65,14 @@ export function renderGithubAction(record: TimingRecord): Exported {
 function figuresOf({ rows }: TimingRecord): Omit<Exported, "text"> & { figures: Figure[] } {
   const listed = rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row));
   const timed = listed.flatMap((row) => figureOf(row) ?? []);
-  // A commit that changes no work has no time, and the services refuse an empty list.
+  // If no work changed, nothing was timed. The services reject an empty list, so export step counts instead.
   const figures = timed.length > 0 ? timed : listed.flatMap((row) => countOf(row) ?? []);
   if (figures.length === 0) throw new InputError("the record has no timings for the head");
   const untimed = listed.filter((row) => figureOf(row) === null && countOf(row) !== null).length;
   return { figures, omitted: listed.length - figures.length, untimed };
 }
 
-/** The steps of a row that was not timed, because it does the same work, as `--count` would export them. */
+/** The step count of a benchmark that was not timed because its work is unchanged, as `--count` would export it. */
 function countOf(row: TimingRow): Figure | null {
   if (row.work === undefined || row.verdict.reason !== "same-work") return null;
   const counted = { ...row, kind: "count", metric: WORK_METRIC, unit: WORK_UNIT } as const;

@@ -1,6 +1,6 @@
 /**
- * The chart of one row's trend: points with whiskers in commit order, the level of each segment,
- * and the breaks.
+ * Charts one benchmark's trend: a point with error bars per commit, and a horizontal line (a level) for each
+ * stretch between step changes (breaks).
  */
 import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
 import { median } from "../../../shared/statistics/quantile.js";
@@ -10,7 +10,7 @@ import { tableOf, wholeText, type CellText, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import type { TrendPoint, TrendSeries } from "./trend.js";
 
-/** Whiskers of more points than this hide the points. */
+/** With more points than this, error bars would obscure them. */
 const WHISKERS_MAX = 60;
 
 /** @param id unique within the page */
@@ -53,9 +53,9 @@ export function commitAxis(points: readonly { readonly commit: string }[]): Axis
   return { label: "measured commits, oldest first", format: "count", scale: "linear", names };
 }
 
-/** Levels between breaks, each named by its change from the level before. */
+/** One horizontal line per level, labelled with its change from the previous level. */
 function levels({ points, breaks }: TrendSeries): ScatterLine[] {
-  // Points before the fitted ones get no level, because they may contain breaks.
+  // Only the latest points are searched for breaks, so draw no level through older ones.
   const first = Math.max(0, points.length - SERIES_POINTS_MAX);
   const starts = [first, ...breaks.map(({ index }) => index)];
   return starts.map((start, at) => {
@@ -72,7 +72,7 @@ function levels({ points, breaks }: TrendSeries): ScatterLine[] {
   });
 }
 
-/** A row's current level: since its last break, within the points that are searched for breaks. */
+/** A benchmark's current level: the median since its last break, over at most SERIES_POINTS_MAX points. */
 export function presentLevel({ points, breaks }: Pick<TrendSeries, "points" | "breaks">): number {
   const first = Math.max(breaks.at(-1)?.index ?? 0, points.length - SERIES_POINTS_MAX);
   return levelOf(points.slice(first));

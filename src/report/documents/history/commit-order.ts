@@ -1,8 +1,6 @@
-/** Points of a trend in the order of their commits. */
+/** Sorts the points of a trend into commit order. */
 
-/**
- * The position of a commit in its repository's history; undefined: unknown, so the time decides.
- */
+/** A commit's position in the repository's history, or undefined if the commit is unknown. */
 export type OrderOf = (commit: string) => number | undefined;
 
 /**

@@ -1,4 +1,4 @@
-/** The report of a history: which rows changed, after which commit, and the trend of each row. */
+/** The history report: which benchmarks changed, at which commit, and the trend of each. */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
 import { commandText } from "../../command-text.js";
@@ -28,12 +28,9 @@ import { sum } from "../../../shared/statistics/sum.js";
 
 export interface TrendOptions {
   readonly title?: string;
-  /**
-   * true: the user selected rows by name, so the terminal also shows exact figures that never
-   * changed.
-   */
+  /** Whether the user selected benchmarks by name. If so, the terminal also lists exact figures that never changed. */
   readonly isChosen?: boolean;
-  /** The flags for users' suites that a bisection needs to find the rows of a record. */
+  /** The flags that `hearsay bisect` needs to load the user's suites for a record. */
   readonly suiteFlags?: (key: string) => readonly string[];
   readonly timingOf?: TimingOf;
 }
@@ -45,7 +42,7 @@ export function trendContent(
   options: TrendOptions = {},
 ): PageContent {
   const named = namedSeries(trend.series);
-  // Rows that changed first.
+  // Sort the largest changes first.
   const plotted = named
     .filter(({ series }) => series.points.length > 1)
     .toSorted((a, b) => largestChange(b) - largestChange(a));
@@ -139,7 +136,7 @@ function timeText(size: number): string {
   return `${formatValue(Math.abs(Math.expm1(size)), "percent")} ${size > 0 ? "more" : "less"} time`;
 }
 
-/** One sentence per benchmark whose latest point has left its level, largest slowdown first. */
+/** One sentence per benchmark whose latest point deviates from the earlier ones, largest slowdown first. */
 function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
   return named
     .map(({ name, series }) => ({ name, size: unconfirmedChange(series) }))

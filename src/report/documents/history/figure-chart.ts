@@ -1,14 +1,11 @@
-/**
- * The chart of one exact figure over commits. It is a plain line, because the figure has no
- * uncertainty.
- */
+/** Charts an exact figure, such as a file size, by commit. It needs no error bars. */
 import type { ChartWithTable } from "../../chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
 import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
 import { tableOf } from "../../table.js";
 import { commitAxis, rangeText } from "./chart.js";
 
-/** First bits of a trial's digest: a change matters, but its size does not. */
+/** Whether the series holds the leading bits of a trial's digest, for which the size of a change is meaningless. */
 export function isDigest({ row }: FigureSeries): boolean {
   return row.endsWith(" digest");
 }

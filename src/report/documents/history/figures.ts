@@ -31,13 +31,13 @@ interface SeriesDraft {
   readonly points: Map<string, FigurePoint>;
 }
 
-/** @param entries oldest first; both of their sides are commits */
+/** @param entries oldest first; each must have both a base and a head commit */
 export function figureTrends(
   entries: readonly HistoryEntry[],
   figures: readonly HistoryFigure[],
   orderOf: OrderOf,
 ): readonly FigureSeries[] {
-  // A record has a module's sections and functions only if they changed, so they form no series.
+  // Section and function sizes are recorded only when they change, so they cannot form a series.
   const whole = figures.filter((figure) => !isPartOfFile(figure));
   const byKey = Map.groupBy(whole, ({ key }) => key);
   const found = new Map<string, SeriesDraft>();
@@ -49,7 +49,7 @@ export function figureTrends(
       const series = JSON.stringify([row, unit]);
       const growing: SeriesDraft = found.get(series) ?? { row, unit, points: new Map() };
       found.set(series, growing);
-      // The count of the reference changes only with the bench or with Node. Then later counts keep the first scale.
+      // A new Node version or an edited benchmark changes the reference's count. Rescale to keep the series comparable.
       const first = unit === WORK_UNIT ? growing.points.get(entry.base!)?.value : undefined;
       const scale = first === undefined || figure.base === 0 ? 1 : first / figure.base;
       keep(growing.points, entry.base!, entry.createdAt, first ?? figure.base);
@@ -62,9 +62,7 @@ export function figureTrends(
     .sort((a, b) => a.row.localeCompare(b.row));
 }
 
-/**
- * Two values of one commit differ only if its packages or its Node changed. The last value counts.
- */
+/** Stores a commit's value. A later measurement, which differs only after a package or Node update, wins. */
 function keep(
   points: Map<string, FigurePoint>,
   commit: string,

@@ -48,10 +48,10 @@ export interface TrendSeries {
   readonly row: string;
   /** The class of the environment. */
   readonly class: string;
-  /** The reference at which this series restarts, because the step to it could not be measured. */
+  /** The reference at which this series restarts because it could not be linked to the previous reference. */
   readonly restartsAt?: string;
   readonly points: readonly TrendPoint[];
-  /** Smallest break that counts, as ln: the rows' own floor, or more where the series is noisier. */
+  /** The smallest step change to report, as a log ratio: the benchmark's threshold, raised for a noisy series. */
   readonly floor: number;
   readonly breaks: readonly TrendBreak[];
 }
@@ -75,7 +75,7 @@ export interface Trend {
 }
 
 export interface NamedSeries {
-  /** The row, with the class of machine where the row has several. */
+  /** The benchmark's name, plus the machine class if it ran on several. */
   readonly name: string;
   readonly series: TrendSeries;
 }
@@ -139,7 +139,7 @@ interface SeriesDraft {
   readonly class: string;
   readonly restartsAt?: string;
   readonly points: TrendPoint[];
-  /** ln(reference / first reference), as far as this class of machine has measured the step between them. */
+  /** ln(reference time / first reference time), for each reference that has been linked on this machine class. */
   readonly offsets: Map<string, number>;
   floor: number;
 }
@@ -157,7 +157,7 @@ function addPoint(
   const earlier = found.get(name) ?? [];
   let growing = earlier.findLast(({ offsets }) => offsets.has(base));
   if (growing === undefined) {
-    // The step to this reference was not measured for this row and machine. A newer one becomes the zero of a new series.
+    // This reference is not linked to an existing series. Start a new series if it is newer; otherwise drop the point.
     const newer = pinned.slice(pinned.lastIndexOf(base));
     if (earlier.some(({ offsets }) => newer.some((commit) => offsets.has(commit)))) return;
     growing = {
@@ -201,10 +201,7 @@ function finished(
   return { ...identity, points: ordered, floor: least, breaks };
 }
 
-/**
- * Standard deviation of a point, from the median step between neighbours: a change of level affects
- * only one step.
- */
+/** Estimates the noise's standard deviation from the median difference between neighbours, which is robust to step changes. */
 function noiseOf(values: readonly number[]): number {
   if (values.length < 3) return 0;
   const steps = values

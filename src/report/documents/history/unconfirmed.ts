@@ -1,12 +1,12 @@
 /**
- * A step needs three points on its new level. Until then a regression in the latest commits would go unreported, so
- * the report names a latest point that is far from the level before it.
+ * Confirming a step change takes three points at the new level. So that a recent regression is not missed
+ * meanwhile, the report flags the latest point if it is far from the previous level.
  */
 import { POINTS_MIN, SIDE_POINTS_MIN } from "../../../shared/statistics/change-points.js";
 import { median } from "../../../shared/statistics/quantile.js";
 import type { TrendSeries } from "./trend.js";
 
-/** One point is weaker evidence than a step, so its whole interval must be this many floors from the level. */
+/** A single point is weak evidence, so its whole interval must be this many thresholds (floors) away from the level. */
 const DISTANCE_IN_FLOORS = 2;
 
 /** @returns ln(latest point / current level), or 0 if the point agrees with the level or there is no level yet */

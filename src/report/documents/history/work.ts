@@ -1,4 +1,4 @@
-/** Counted work over commits: the steps of each row, and the commits that changed them. */
+/** The history of counted work: each benchmark's step count, and the commits that changed it. */
 import { WORK_METRIC, WORK_UNIT } from "../../../records/timing/work.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import type { PageContent } from "../../content.js";
@@ -16,19 +16,19 @@ interface WorkChange {
   readonly index: number;
   /** ln(steps after the change / steps before it). */
   readonly size: number;
-  /** The same for the time, from the short timings of both commits; null: one of them has none. */
+  /** The log ratio of the two commits' short timings, or null if either is missing. */
   readonly time: number | null;
 }
 
-/** The short timing of a counted row at a commit, against the reference. */
+/** A brief timing against the reference build, taken to cross-check a benchmark's step count. */
 export interface ShortTiming {
   /** ln(time of the commit / time of the reference). */
   readonly change: number;
-  /** true: it does not support the counts. */
+  /** Whether the timing disagrees with the step counts. */
   readonly disagrees: boolean;
 }
 
-/** @param row its name with the metric */
+/** @param row the benchmark's name, including the metric */
 export type TimingOf = (row: string, commit: string) => ShortTiming | undefined;
 
 /** Two short timings of equal code seldom differ by this much. */
@@ -38,7 +38,7 @@ export function isWork({ unit }: FigureSeries): boolean {
   return unit === WORK_UNIT;
 }
 
-/** Commits that change the steps, or only the time. The largest growth comes first. */
+/** The commits that changed the step count or just the time, largest increase first. */
 function stepsOf(all: readonly FigureSeries[], timingOf: TimingOf = () => undefined): WorkChange[] {
   const steps = all.flatMap((series) =>
     series.points.flatMap((after, index): WorkChange[] => {
@@ -55,7 +55,7 @@ function stepsOf(all: readonly FigureSeries[], timingOf: TimingOf = () => undefi
   return steps.sort((a, b) => growthOf(b) - growthOf(a));
 }
 
-/** true when the time clearly moved, but not as the steps did; or the steps moved much, and the time did not follow. */
+/** Whether time and step count disagree: one changed substantially and the other did not follow. */
 function isUnexplained({ size, time }: WorkChange): boolean {
   if (time === null) return false;
   if (Math.abs(time) > TIME_STEP) return Math.sign(time) * size < Math.abs(time) / 4;

@@ -1,4 +1,4 @@
-/** The page of a hunt. It opens with its first failure, or else with its verdict. What was tried comes last. */
+/** The report page of a hunt (a fault-injection search): the first failure or the verdict, then what was tested. */
 import type { Failure, HuntResult } from "../../../records/hunt/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import type { FaultKind } from "../../../shared/fault-kinds.js";

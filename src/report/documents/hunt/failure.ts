@@ -1,4 +1,4 @@
-/** One failure on the page of a hunt: what was done, the last moments as a diagram, the log, the views, and its command. */
+/** Renders one hunt failure: its faults, a diagram of the last events, the log, the node states and the repeat command. */
 import type { Failure } from "../../../records/hunt/record.js";
 import type { Recording } from "../../../records/microscope/record.js";
 import { commandText } from "../../command-text.js";
@@ -10,7 +10,7 @@ import { logLine } from "../microscope/words.js";
 import { faultMarks } from "./fault-marks.js";
 import { brokeLines, doneLines, foundLines, timeText, stateTexts } from "./words.js";
 
-/** The microscope of a failure, or why it has none. */
+/** A failure's microscope page (the interactive message viewer), or the reason why there is none. */
 export type Closeup =
   | {
       /** The name of its page, in the same folder. */
@@ -19,7 +19,7 @@ export type Closeup =
     }
   | { readonly missing: string };
 
-/** The microscope has all lines. */
+/** Only the end of the log is shown here. The microscope page has the full log. */
 const LOG_LINES = 40;
 
 export function failureMarkup(failure: Failure, closeup: Closeup): string {

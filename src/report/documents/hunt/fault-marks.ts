@@ -1,4 +1,4 @@
-/** The faults of a case as rows of its sequence diagram. */
+/** Converts a hunt case's faults into labelled rows for the sequence diagram. */
 import type { Case, Fault } from "../../../records/hunt/record.js";
 import { faultName, FAULTS, whoText } from "../../../shared/fault-kinds.js";
 import type { FaultMark } from "../microscope/sequence.js";

@@ -41,7 +41,7 @@ export function huntText(result: HuntResult): string {
   return parts.map((lines) => lines.join("\n")).join("\n\n");
 }
 
-/** A replay has no file of kept failures, unless it adds to one. */
+/** Suggests the next debugging step after a failed hunt, but not after a replay. */
 function nextLines({ failures, keptIn }: HuntResult): string[] {
   const isHunt = keptIn !== undefined && keptIn.isReplay !== true;
   return isHunt && failures.length > 0

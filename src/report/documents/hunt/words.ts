@@ -56,7 +56,7 @@ export function failureTitle({ kind, law }: Finding): string {
   return kind === "throws" ? `a node dies: ${law}` : law;
 }
 
-/** What was done: the size, and one line for each fault. */
+/** Describes the case: the cluster size, then one line per fault. */
 export function doneLines({ case: { nodes, faults, unit } }: Pick<Failure, "case">): string[] {
   return [
     `${plural(nodes, "node")} start${faults.length === 0 ? ", and no fault is needed" : ""}.`,
@@ -102,7 +102,7 @@ export function faultText(
   return texts[kind];
 }
 
-/** What broke and when, in a sentence. The lines of its assertion or its stack follow. */
+/** A sentence on what failed and when, followed by the assertion message or stack trace. */
 export function brokeLines(failure: Failure): string[] {
   const assertion = (failure.assertion ?? []).map(
     (line) => `  ${withNodeNames(line, failure.case.nodes)}`,
@@ -141,13 +141,13 @@ function breachLines(failure: Failure): string[] {
   return kind === "hangs" ? [`${when} or soon after: ${message}.`] : [];
 }
 
-/** The view of each node when the failure showed; none if no node has one. */
+/** Each node's view (its reported state) at the time of the failure. Empty if no node reports one. */
 export function stateTexts({ views = [] }: Failure): string[] {
   if (views.every((view) => view === null || view === "")) return [];
   return views.map((view) => withNodeNames(view ?? "down", views.length));
 }
 
-/** How it was found, and what to doubt. */
+/** How the failure was found, with any caveats. */
 export function foundLines({
   found,
   count,
@@ -176,7 +176,7 @@ export function foundLines({
   ];
 }
 
-/** What was tried. */
+/** Summarises the cluster sizes, faults and properties that were tested. */
 export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResult): string[] {
   const { nodes, simulated, unit, refused } = tried;
   const sizes = nodes.min === nodes.max ? `${nodes.min}` : `${nodes.min} to ${nodes.max}`;
@@ -205,16 +205,16 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
   ];
 }
 
-/** Refusals and restarts. A pass may depend on them, and so may a failure. */
+/** Notes on refused operations and restarts, which may have influenced the verdict. */
 export const caveatLines = ({ tried }: HuntResult): string[] =>
   nodeNoteLines(tried).map((line) => `Note: ${line}.`);
 
-/** What a pass has not tested. One cause may leave several kinds of faults without effect. */
+/** Notes on what a passing hunt did not test. A reason shared by several fault kinds is listed once. */
 function noteLines({ idle, untested = [] }: HuntResult["tried"]): string[] {
   return [...new Set([...idle, ...untested].map(({ reason }) => `Note: ${reason}.`))];
 }
 
-/** What became of the kept cases, and of the new failures. */
+/** Reports the outcome of cases saved with --keep, and whether new failures were saved. */
 export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
   if (keptIn === undefined) return [];
   const { file, olderFile, added, isReplay, error } = keptIn;

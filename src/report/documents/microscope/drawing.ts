@@ -54,7 +54,7 @@ export interface Shown {
   readonly node?: number;
   /** The index of the current step. */
   readonly step?: number;
-  /** Numbers of the messages that led to it. */
+  /** The IDs of the messages that caused the current step. */
   readonly causes?: ReadonlySet<number>;
 }
 
@@ -63,7 +63,7 @@ export const START = { wide: 40, tall: 32 } as const;
 export const END = 16;
 /** With this many visible messages or more, arrowheads and crosses would cover the lines. */
 const DETAILED = 600;
-/** With more visible messages, the few labels that fit would seem to be chosen. */
+/** With more visible messages than this, labels are omitted: the few that fit would look like a deliberate selection. */
 const LABELLED = 150;
 /** The size of a label in pixels: its height, and the width of a letter. */
 const LABEL = { height: 12, letter: 7 } as const;
@@ -175,7 +175,7 @@ export class Drawing {
     }
   }
 
-  /** While the network is cut, the nodes of one side have another background. */
+  /** Shades the nodes on one side of each partition. */
   #cuts(): void {
     const { marks, heading } = this.#trace;
     const cuts = marks.filter((mark) => "apart" in mark);
@@ -190,7 +190,7 @@ export class Drawing {
     }
   }
 
-  /** A node's line has the colour of what it knows; it has a gap while the node is down. */
+  /** Draws each node's line, coloured by its state and interrupted while the node is down. */
   #nodes(): void {
     for (const { node, from, until, tone, fate } of this.#trace.spans) {
       if (fate === "down" || until < this.#from || from > this.#until) continue;
@@ -259,7 +259,7 @@ export class Drawing {
     this.#line([x + size, y - size], [x - size, y + size]);
   }
 
-  /** A dot has the number of the node that the news is about, where it is about one. */
+  /** Draws a dot per state change. If the change concerns a particular node, the dot shows that node's ID. */
   #changes(): void {
     const { changes } = this.#trace;
     const pen = this.#pen;
@@ -291,7 +291,7 @@ export class Drawing {
     pen.fillText(text, x, y);
   }
 
-  /** Writes its name on the arrow of each packet, where no other name stands. The latest come first. */
+  /** Labels each packet's arrow where there is room. Later packets take priority. */
   #labels(lines: readonly Line[]): void {
     if (lines.length > LABELLED) return;
     const taken: (readonly [x: number, y: number, width: number])[] = [];
@@ -300,7 +300,7 @@ export class Drawing {
       const text = seen.kind === "message" ? `${seen.bytes} B` : seen.kind;
       const width = LABEL.letter * text.length;
       const lanes = Math.max(1, Math.ceil(Math.abs(target - seen.from)));
-      // Between the lines of two nodes, nearest to the receiver first.
+      // Candidate positions are midway between node lines, starting at the receiver.
       const places = Array.from({ length: lanes }, (_, lane) => 1 - (lane + 0.5) / lanes).map(
         (share) =>
           this.#at(seen.at + share * (end - seen.at), seen.from + share * (target - seen.from)),
@@ -378,8 +378,8 @@ export class Drawing {
 }
 
 /**
- * The index of the first item that is not before a time.
- * @param isAfter true: the first item after it
+ * The index of the first item at or after `time`.
+ * @param isAfter skip items exactly at `time`
  */
 export function firstFrom<T>(
   list: readonly T[],

@@ -103,7 +103,7 @@ function keyOf({ lines, changes, marks, spans }: Trace): string {
   return `<p class="key-line">${keys.join("")}</p>`;
 }
 
-/** The beginning as a picture that needs no script; its colours are those of the page. */
+/** A static SVG of the start of the trace, for readers without JavaScript. */
 function stillOf(trace: Trace): string {
   const { lines, heading } = trace;
   const last = lines[STILL_MESSAGES]?.seen.at ?? heading.until;

@@ -1,6 +1,6 @@
 /**
- * The last moments of a trace as a sequence diagram in SVG. Time runs down, and each event has a row whatever the time
- * between them, so the order of messages that nearly meet can be read. It needs no script, and fits any width.
+ * Renders the end of a trace as an SVG sequence diagram. Time runs down, with one row per event rather than to
+ * scale, so that the order of near-simultaneous messages is clear. It needs no script, and fits any width.
  */
 import type { SeenEvent, SeenMessage } from "../../../records/microscope/record.js";
 import { withNodeNames } from "../../../shared/node-names.js";
@@ -8,11 +8,11 @@ import { escape } from "../../escape.js";
 import type { Trace } from "./trace.js";
 import { briefContent, knownText, stepText, timeText } from "./words.js";
 
-/** Pixels of a row with words, and of one in which a message only arrives. */
+/** Row heights in pixels: with a label, and for an unlabelled message arrival. */
 const ROW = { labelled: 19, bare: 7 } as const;
-/** The microscope has the earlier events. */
+/** In pixels. Earlier events are cut off, and can be seen on the microscope page. */
 const HEIGHT_MAX = 1500;
-/** The first and the last line of a node, in per cent of the width. The times stand before them. */
+/** The x positions of the first and last node, in per cent of the width. Timestamps go to their left. */
 const LINES = { first: 21, last: 96 } as const;
 const LABEL_CHARS_MAX = 44;
 
@@ -30,13 +30,13 @@ type Step = SeenEvent | FaultMark;
 interface Placed {
   readonly step: Step;
   readonly y: number;
-  /** false for the further messages of a broadcast. */
+  /** Only the first message of a broadcast is labelled. */
   readonly isLabelled: boolean;
 }
 
 interface Layout {
   readonly placed: readonly Placed[];
-  /** Where each message arrives, by its number. */
+  /** The y position of each arrival, by message ID. */
   readonly arrivals: ReadonlyMap<number, number>;
   readonly end: number;
 }
@@ -105,7 +105,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
 </div></div>`;
 }
 
-/** The ends of the arrows, once for all diagrams of a page. */
+/** Arrowhead definitions, shared by all diagrams on a page. */
 export const SEQUENCE_MARKERS = `<svg class="markers" width="0" height="0" aria-hidden="true"><defs>
 <marker id="arrives" markerWidth="8" markerHeight="8" refX="8" refY="4" orient="auto" markerUnits="userSpaceOnUse"><path d="M0 1L8 4L0 7z"/></marker>
 <marker id="is-lost" markerWidth="10" markerHeight="10" refX="5" refY="5" markerUnits="userSpaceOnUse"><path d="M1.5 1.5l7 7m0-7l-7 7"/></marker>
@@ -133,7 +133,7 @@ function layoutOf(steps: readonly Step[]): Layout {
   let y = 0;
   for (const step of steps) {
     const cause = "after" in step ? step.after : undefined;
-    // Of the messages of this very time, only the cause of the step is known to have arrived before it.
+    // Among messages that arrive at the same instant as the step, only its cause is known to precede it.
     const isThere = ({ arrives, message }: SeenMessage): boolean =>
       arrives! < step.at || (arrives === step.at && (cause ?? message) === message);
     const arrived = underWay.filter(isThere).sort((a, b) => a.arrives! - b.arrives!);
@@ -156,7 +156,7 @@ function isSameSend(last: Step | undefined, step: Step): boolean {
   return says(last) === says(step);
 }
 
-/** @returns the class of an event, its name, and further words */
+/** @returns the event's CSS class, label and optional detail */
 function wordsOf(step: Step): [look: string, name: string, rest?: string] {
   if ("label" in step) return ["bad", step.label];
   if ("message" in step) return ["sent", step.kind, briefContent(step)];

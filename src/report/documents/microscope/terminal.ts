@@ -4,7 +4,7 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import type { Trace } from "./trace.js";
 import { contentText, knownText, stepText, timeText } from "./words.js";
 
-/** @param faults a sentence for each, because a recording does not show all kinds */
+/** @param faults descriptions of the injected faults, some of which leave no event in a recording */
 export function traceLines(
   trace: Trace,
   faults: readonly { at: number; text: string }[],
@@ -22,7 +22,7 @@ export function traceLines(
   const arrivals = trace.lines.flatMap(({ seen }) => {
     const { at, arrives = Infinity, lost, from, to, twice } = seen;
     if (lost !== undefined || arrives > until) return [];
-    // An arrival comes before all that happens at its time, except its own sending.
+    // An arrival sorts before simultaneous events, unless the message was also sent at that instant.
     return (twice ? ["", " (duplicate)"] : [""]).map((copy) => ({
       at: arrives,
       order: arrives > at ? 0 : 2,

@@ -26,7 +26,7 @@ const WORDS: Readonly<Record<string, Tone>> = {
 };
 /** The values before anything happens. They get a colour only when they arrive as news. */
 const USUAL = new Set(["alive", "up"]);
-/** The most important is the last. */
+/** In ascending order of importance. */
 export const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 export function toneOf(value: Known[string] | undefined): Tone {
@@ -52,16 +52,13 @@ export interface Line {
   readonly seen: SeenMessage;
   readonly kind: number;
   readonly end: number;
-  /**
-   * The position of the line's end, in nodes. A message that is lost on its way ends just before its
-   * receiver, and so on the line of no node.
-   */
+  /** Where the line ends, as a node index. A message lost in transit stops half a node short of its receiver. */
   readonly target: number;
   /** The tone of the news that the message brought; undefined if it brought nothing new. */
   readonly news?: Tone;
 }
 
-/** A time in which a node's state has one colour. */
+/** A period during which a node's line keeps the same colour. */
 interface Span {
   readonly node: number;
   readonly from: number;
@@ -88,7 +85,7 @@ export interface Trace {
   readonly spans: readonly Span[];
   /** What the nodes printed, each line with the index of its step. */
   readonly log: readonly { readonly index: number; readonly line: SeenLog }[];
-  /** The names of the values that nodes know. Names of nodes come last, in order. */
+  /** The keys of the nodes' state. Keys that are node IDs come last, in numeric order. */
   readonly names: readonly string[];
 }
 
@@ -129,7 +126,7 @@ export function traceOf({ heading, events }: Recording): Trace {
   };
 }
 
-/** true for a name that stands for a node. */
+/** Whether a state key is a node ID. */
 export function isNode(name: string): boolean {
   return /^\d+$/.test(name);
 }
@@ -181,7 +178,7 @@ function spansOf(first: readonly Known[], steps: readonly SeenEvent[], end: numb
   return [...spans, ...open];
 }
 
-/** Steps that led to a step, the latest first: the message that brought it, what its sender had learned before, and so on. */
+/** The IDs of the messages that led to a step, latest first: its trigger, the message that informed that sender, and so on. */
 export function causesOf({ steps, lines }: Trace, index: number): ReadonlySet<number> {
   const causes = new Set<number>();
   let step = steps[index];
@@ -197,7 +194,7 @@ export function causesOf({ steps, lines }: Trace, index: number): ReadonlySet<nu
   return causes;
 }
 
-/** A node that sends on its own turn passes on what it last learned. */
+/** Attributes an unprompted send to the message behind the sender's latest state change. */
 function learnedFrom(
   steps: readonly SeenEvent[],
   before: number,

@@ -1,4 +1,4 @@
-/** What happened, in sentences: a step, and the whole recording. */
+/** Describes individual steps, and a whole recording, in sentences. */
 import type { Known, SeenEvent, SeenLog, SeenMessage } from "../../../records/microscope/record.js";
 import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
@@ -76,12 +76,12 @@ export function contentText({ hex = "", json, text, bytes = 0 }: SeenMessage): s
   return [binary, line].filter(Boolean).join(" ") + (json === undefined && kept < bytes ? "…" : "");
 }
 
-/** What a message says beside its name: "term 4" for {"type":"vote","term":4}. */
+/** A message's content without its type: "term 4" for {"type":"vote","term":4}. */
 export function briefContent(message: SeenMessage): string {
   const { json, kind } = message;
   if (typeof json !== "object" || json === null || Array.isArray(json)) {
     const text = contentText(message);
-    // The name has the first line of HTTP, and its headers would leave no room for the body.
+    // For HTTP, show only the body: the label already covers the start line, and the headers are too long.
     if (/^([A-Z]+ \S+ )?HTTP\/1\.[01]\b/.test(text))
       return /(?:\\r\\n){2}(.*)/.exec(text)?.[1] ?? "";
     return text.startsWith(kind) ? text.slice(kind.length).trim() : text;
@@ -181,7 +181,7 @@ function brokenText({ steps, heading }: Trace): string | undefined {
   return `${breakerText(last.node)} after ${shortTime(last.at, heading.unit)}: ${last.broken}.`;
 }
 
-/** The first node that died by a fault of its program. */
+/** Describes the first node that died from an error in its own program. */
 function deathText({ steps, heading: { unit } }: Trace): string | undefined {
   const [first, ...others] = steps
     .filter((step) => "is" in step)

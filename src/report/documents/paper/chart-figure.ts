@@ -1,4 +1,4 @@
-/** The first chart of a page as a figure, for records that are not runs. */
+/** Converts a report's main chart into a figure for publication. Used for records other than runs. */
 import type { Axis, ChartModel } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import type { Figure, FigureAxis, FigurePoint, FigureSeries } from "../../formats/figure.js";

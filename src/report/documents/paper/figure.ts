@@ -1,4 +1,7 @@
-/** A figure of one measure: along one setting, with a line for each combination of the others. */
+/**
+ * Builds a figure for publication: one measure plotted against one setting, with a line per combination of the
+ * other settings.
+ */
 import { InputError } from "../../../shared/errors.js";
 import { listInWords } from "../../../shared/words.js";
 import { possibleInterval } from "../../../simulator/metrics/summary.js";
@@ -18,13 +21,13 @@ import {
 import type { Look } from "./look.js";
 import { measureShown, settingShown } from "./units.js";
 
-/** What the flags of `report` choose. */
+/** The figure options given to `hearsay report`. */
 export interface Choice extends Look {
   readonly measure?: readonly string[] | undefined;
   readonly x?: string | undefined;
   readonly by?: readonly string[] | undefined;
   readonly title?: string | undefined;
-  /** true: a curve over time is the mean of the trials, not their median. */
+  /** Plots the mean of the trials over time instead of the median. */
   readonly mean?: boolean | undefined;
 }
 
@@ -33,7 +36,7 @@ export const LINES_MAX = 12;
 const ROWS_MAX = 40;
 
 /**
- * @returns the figure, and a line for each thing that it cannot show
+ * @returns the figure, and notes on missing or incomplete points
  * @throws InputError when the values have different units, or there are too many lines
  */
 export function figureOf(results: Results, choice: Choice): { figure: Figure; notes: string[] } {
@@ -75,7 +78,7 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   return { figure, notes: notesOf(all, name, chosen) };
 }
 
-/** By default the first measure of the answers that all results have. */
+/** The measure to plot. Default: the first headline measure common to all results. */
 function measureOf(results: Results, asked: readonly string[] = []): string {
   if (asked.length > 1)
     throw new InputError(`a figure takes only one --measure, got ${asked.join(", ")}`);
@@ -88,7 +91,7 @@ function measureOf(results: Results, asked: readonly string[] = []): string {
   return name;
 }
 
-/** The numeric setting with the most values that all results have; without one, the first that differs. */
+/** The default x axis: the shared numeric setting with the most distinct values, or else the first setting that varies. */
 function mainSetting(results: Results, by: readonly Setting[]): Setting {
   const valuesOf = ({ field }: Setting) => results.all.map(({ settings }) => settings.get(field));
   const count = (setting: Setting): number => new Set(valuesOf(setting)).size;

@@ -1,4 +1,4 @@
-/** What the flags of `report` change in a finished figure: titles of axes, names of lines, and scales. */
+/** Applies the styling flags of `hearsay report` to a figure: axis titles, legend labels and scales. */
 import { meantName, shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { plural } from "../../format.js";
@@ -42,12 +42,12 @@ function axisLook(
   return { ...(label !== undefined && { label }), ...(scale && { scale }) };
 }
 
-/** OLD is the name of a line or a row, or one of its parts between commas. */
+/** Applies --legend OLD=NEW. OLD matches a whole line or row label, or one of its comma-separated parts. */
 function renamed(figure: Figure, legend: readonly string[]): Figure {
   if (legend.length === 0) return figure;
   const { along, series } = figure;
   const labels = [...series.map(({ label }) => label), ...("rows" in along ? along.rows : [])];
-  // Users type a plain space where a name has one that does not break.
+  // Labels may contain non-breaking spaces, which users type as plain spaces.
   const plain = (text: string): string => text.replace(/\s+/g, " ").trim();
   const whole = [...new Set(labels.map(plain))].filter((label) => label !== "");
   const known = [...new Set([...whole, ...whole.flatMap((label) => label.split(", "))])];

@@ -24,10 +24,10 @@ import { checkCount, LINES_MAX, type Choice } from "./figure.js";
 import { findSetting, labelOf, separating, type Result, type Results } from "./results.js";
 import { measureShown, settingShown } from "./units.js";
 
-/** A column of a paper is 238 points wide. */
+/** Enough resolution for a journal column, which is 238 pt wide. */
 const POINTS_MAX = 500;
 
-/** "round" names the axis too, unless a setting has that name. */
+/** Whether --x selects the time axis. "round" is an alias, unless a setting has that name. */
 export function isOverTime({ settings }: Results, { x = "" }: Choice): boolean {
   return x === "time" || (/^rounds?$/.test(x) && settings.every(({ name }) => name !== x));
 }
@@ -36,7 +36,7 @@ function trialsOf({ record }: Result) {
   return record.arms.find(({ trials }) => trials.length > 0)?.trials ?? [];
 }
 
-/** The names that have a curve, the described ones first. */
+/** The measures that can be plotted over time. */
 function seriesNames({ all }: Results): string[] {
   const stored = all.flatMap((each) =>
     Object.keys(each.curves ?? trialsOf(each)[0]?.series.measures ?? {}).filter((name) =>
@@ -48,7 +48,7 @@ function seriesNames({ all }: Results): string[] {
   );
 }
 
-/** @throws InputError that lists the names with a curve */
+/** @throws InputError if the measure has no time series; the message lists those that do */
 function chosenCourses(results: Results, name: string, pointsMax: number): Course<Result>[] {
   const courses = coursesOf(results.all, name, pointsMax);
   if (courses.length > 0) return courses;
@@ -90,7 +90,7 @@ function missingNotes(results: Results, choice: Choice, courses: readonly Course
     .map((each) => `${labelOf(settings, each)}: no curve for ${courses[0]!.measure.name}`);
 }
 
-/** @returns the figure, and a line for each thing that it cannot show */
+/** @returns the figure, and notes on how to read it and what it omits */
 export function timeFigure(results: Results, choice: Choice): { figure: Figure; notes: string[] } {
   const [name = defaultName(results), ...more] = choice.measure ?? [];
   if (more.length > 0)
@@ -147,7 +147,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
 
 const MEANS = "Lines are means over the trials; bands span the 10th to the 90th percentile.";
 
-/** The line of the means. It stops where that of the medians does. */
+/** Replaces a curve's medians with means, keeping its gaps. */
 function withMeans(course: Course<Result>): Course<Result> {
   const { median, mean } = course.curve;
   const line = median.map((value, at) => (value === null ? null : mean[at]!));
@@ -170,8 +170,8 @@ function checkAlike(courses: readonly Course<Result>[], name: string, { yTitle }
 }
 
 /**
- * A row for each run, measure and time.
- * @param isTidy true: a row for each trial too, with its own value
+ * One row per run, measure and time.
+ * @param isTidy export each trial's values instead of summary statistics
  */
 export function timeCsv(
   results: Results,

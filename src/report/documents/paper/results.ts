@@ -1,4 +1,4 @@
-/** Runs and the combinations of sweeps as one list: each result with its settings, its measures and its trials. */
+/** Flattens runs and sweep combinations into one list of results, each with its settings, measures and trials. */
 import type { RunRecord, ScenarioRecord } from "../../../records/run/record.js";
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { checkChoice } from "../../../shared/check.js";
@@ -30,8 +30,8 @@ export interface Results {
 }
 
 /**
- * @param titleOf name and unit of a setting; a record of a run does not have them
- * @throws InputError when no record has a trial, or one has results that must not be used
+ * @param titleOf looks up a setting's name and unit, which run records do not store
+ * @throws InputError if no trial finished, or a record's backends disagree
  */
 export function resultsOf(
   runs: readonly RunRecord[],
@@ -46,7 +46,7 @@ export function resultsOf(
   const swept = sweeps.flatMap(({ settings }) => settings);
   const byField = new Map<string, Setting>();
   const add = ({ field, name, unit }: Setting): void => {
-    // `--latency` sets a kind of latency and its size. The number gets the name.
+    // `--latency` sets two fields, a distribution and a number. Reserve the short name for the number.
     const isTaken =
       field === "network.latency" || [...byField.values()].some((other) => other.name === name);
     byField.set(field, { field, name: isTaken ? field : name, unit });
@@ -89,7 +89,7 @@ function scenarioSettings(scenario: ScenarioRecord, id: string): (readonly [stri
   return [...settingsOf(scenario), ["scenario", scenario.name], ["record", id]];
 }
 
-/** @throws InputError that lists the names */
+/** @throws InputError for an unknown setting, listing the valid names */
 export function findSetting({ settings }: Results, flag: string, name: string): Setting {
   const found =
     settings.find((each) => each.name === name || each.field === name) ??
@@ -101,7 +101,7 @@ export function findSetting({ settings }: Results, flag: string, name: string): 
 /** The given settings, and as few others as are needed to distinguish all results. So no two results are ever merged. */
 export function separating({ settings, all }: Results, given: readonly Setting[]): Setting[] {
   const groups = (chosen: readonly Setting[]): number => groupedBy(chosen, all).length;
-  // A name is a better label than the settings behind it. But a line along a number needs a label that results share.
+  // Prefer scenario names as labels, unless all are unique and the axis is numeric: a line's points must share a label.
   const names = new Set(all.map(({ record }) => record.scenario.name)).size;
   const isAlong = given.some(({ field }) => typeof all[0]!.settings.get(field) === "number");
   const isFirst = ({ field }: Setting): number =>
@@ -124,14 +124,14 @@ export function settingText(setting: Setting, result: Result): string {
 export const labelOf = (settings: readonly Setting[], result: Result): string =>
   wordsOf(settings, result).join(", ");
 
-/** Every measure that means something for a result, those of the answers first. */
+/** Every measure that applies to at least one result, headline measures first. */
 export function measureNames({ all }: Results): string[] {
   return [...new Set([...all.flatMap(answerNames), ...all.flatMap(shownNames)])];
 }
 
 /**
- * The measures that the user names, or else those that answer the runs.
- * @throws InputError for a name that no result has
+ * The requested measures, or by default the runs' headline measures.
+ * @throws InputError for an unknown measure
  */
 export function chosenMeasures(results: Results, asked: readonly string[] = []): string[] {
   const { all } = results;

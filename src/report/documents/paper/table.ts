@@ -1,4 +1,4 @@
-/** A table of results for a paper: the settings that differ, then measures. Each column has one unit, in its head. */
+/** A results table for publication: the settings that vary, then the measures. Units appear in the column headers. */
 import { InputError } from "../../../shared/errors.js";
 import { isCentred, possibleInterval } from "../../../simulator/metrics/summary.js";
 import type { GroupedTable } from "../../formats/latex.js";
@@ -78,7 +78,7 @@ function rowsOf(all: readonly Result[], settings: readonly Setting[]): Result[][
     .flatMap((group) => rowsOf(group, others));
 }
 
-/** A column for each unit that the measure has, and for each wording. */
+/** A measure's columns. There are several if runs define it with different units or descriptions. */
 function columnsOf(all: readonly Result[], name: string): MeasureColumn[] {
   const having = all.filter((each) => valueOf(each, name) !== undefined);
   return [...Map.groupBy(having, (each) => measureKey(each, name)).values()].map((own) => {
@@ -99,7 +99,7 @@ function decimalsFor(value: number, digits: number): number {
   return Math.min(20, Math.max(0, digits - 1 - Math.floor(Math.log10(Math.abs(value)))));
 }
 
-/** "10.8 ± 1.0". A cell has the decimals of its column, and more where it would have fewer than two digits. */
+/** Formats a cell as "10.8 ± 1.0", using the column's decimals, or more if needed for two significant digits. */
 function cellOf(result: Result, name: string, size: number, ofColumn: number): string {
   const summary = valueOf(result, name)!;
   if (summary.mean === null) return missingText(result, name);

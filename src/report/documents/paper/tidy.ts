@@ -13,8 +13,8 @@ interface MeasureColumn {
 }
 
 /**
- * A measure that has two units, as a time on two clocks, has two columns.
- * @throws InputError for a sweep that has only summaries
+ * A measure reported in two units, such as rounds and milliseconds, is split into two columns.
+ * @throws InputError for a sweep that stores only summaries
  */
 export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
   const { all } = results;

@@ -1,4 +1,4 @@
-/** One unit for all values of an axis or a column, so that it is written once. */
+/** Picks a common display unit for an axis or column, so that the unit appears only in the title. */
 import type { Measure } from "../../../simulator/metrics/common.js";
 import { headOf } from "../../measure-words.js";
 import type { Setting } from "../results.js";
@@ -6,7 +6,7 @@ import type { Setting } from "../results.js";
 export interface Shown {
   /** The title, with the unit in brackets. */
   readonly title: string;
-  /** A stored value is divided by it. */
+  /** The divisor that converts stored values to the display unit. */
   readonly size: number;
 }
 
@@ -33,7 +33,7 @@ const STEPS: Readonly<Record<string, readonly UnitScale[]>> = {
   "bytes/s": BYTES.map(([name, size]) => [`${name}/s`, size]),
   joules: [["J", 1]],
   "per second": [["1/s", 1]],
-  // Their labels name the hour.
+  // The labels of these measures already say "per hour".
   "per hour": [["", 1]],
   number: [["", 1]],
 };

@@ -1,7 +1,4 @@
-/**
- * The time by kernel, for a run whose trials record it: WASM against TypeScript, and the speed-up
- * from threads.
- */
+/** Breaks a run's time down by kernel, comparing WASM with TypeScript and several threads with one. */
 import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
@@ -30,7 +27,7 @@ const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => [
   name,
   ({ kernelMs }) => kernelMs![key as keyof typeof KERNEL_NAMES],
 ]);
-/** All that lies outside of the kernels. Most of it is the lists and versions of the model itself. */
+/** The label for time spent outside the kernels, mostly on the model's own lists and version tracking. */
 const REST = "model and messages";
 const PARTS: readonly Part[] = [
   ...KERNELS,
@@ -39,7 +36,7 @@ const PARTS: readonly Part[] = [
 ];
 const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
 
-/** The geometric mean. With it, the quotient of two times in a table is the ratio beside them. */
+/** The geometric mean, so that dividing two times in a table gives the speed-up shown next to them. */
 function typical(times: readonly number[]): number {
   return Math.exp(mean(times.map(Math.log)));
 }
@@ -48,10 +45,7 @@ export function timesKernels({ trials }: Run): boolean {
   return trials.length > 0 && trials.every(({ kernelMs }) => kernelMs !== undefined);
 }
 
-/**
- * The run that makes kernel speed the page's question: its first measure is its time, and both
- * backends gave equal digests.
- */
+/** Finds the run that makes this a kernel speed report: its main measure is wall time, and both backends agree. */
 export function kernelRun(runs: readonly Run[]): Run | undefined {
   return runs.find(
     (run) =>
@@ -115,7 +109,7 @@ export function roundNote(run: Run): string {
   return `With ${size}, a round takes ${wasm} and ${formatDuration(roundMs("ts"))} on TypeScript. ${memoryNote([run])}`;
 }
 
-/** The TypeScript backend has the engine and the generator of WASM. A reader would rather compare with a loop of their own. */
+/** Compares WASM with a plain JavaScript loop, which is closer to what readers would write than the TypeScript backend. */
 export function plainNote(): string {
   const { processor, sampling, whole } = PLAIN_GAIN;
   return (
@@ -147,7 +141,7 @@ export function kernelTable(run: Run): Table {
   };
 }
 
-/** Another run of the same trials on one worker. Equal digests show that the work is the same. */
+/** Finds a single-worker run of the same trials, identified by its digest. */
 export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
   if ((run.variant?.workers ?? 1) === 1) return undefined;
   const digest = trialsOf(run, "wasm")[0]?.digest;

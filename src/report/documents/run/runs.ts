@@ -1,4 +1,4 @@
-/** Records as a report uses them: each with a label that no other has, and its trials. */
+/** Prepares run records for a report, giving each a unique label and selecting its trials. */
 import type {
   RunVariant,
   RunRecord,
@@ -19,10 +19,7 @@ export interface Run extends Result {
   readonly index: number;
   /** Unique within the report, printable, at most LABEL_MAX characters. */
   readonly label: string;
-  /**
-   * The backend whose trials supply the measures. Both give the same bytes, so it is the first that
-   * has trials.
-   */
+  /** The backend that supplies the measures: the first with any trials, since both give identical results. */
   readonly variant: RunVariant | undefined;
   readonly trials: readonly TrialRecord[];
 }
@@ -52,7 +49,7 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
   });
 }
 
-/** What happened to the nodes that a detector tracks. One trial in which some went down is enough. */
+/** Whether the nodes tracked by a failure detector stayed down, returned or never failed, taking the worst trial. */
 function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
   const down = trials.map(({ series }) => series.measures?.["subjectsDown"]);
   if (down.some((counts) => counts === undefined)) return undefined;
@@ -88,8 +85,8 @@ export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
 const WHOLE_COVERAGE = 0.99;
 
 /**
- * The runs whose costs may be ranked, and their description. They are those that informed 99 % of
- * the nodes, or all if none did.
+ * Selects the runs whose costs can be ranked: those that informed 99 % of the nodes, or all if none did. `lead`
+ * introduces the selection in a sentence.
  */
 export function comparableCosts<T extends { readonly run: Run }>(
   rows: readonly T[],
@@ -107,12 +104,12 @@ export function detects(run: Run): boolean {
   return valueOf(run, "falseAlarms") !== undefined;
 }
 
-/** true when the nodes are a user's program. Its packets are messages: nobody knows which of them carry news. */
+/** Whether the nodes run a user's program, in which case rumor messages cannot be told from other packets. */
 export function isProgram(run: Run): boolean {
   return valueOf(run, "diedNodes") !== undefined;
 }
 
-/** true for TypeScript nodes. They run the same code on either backend, so their reports name none. */
+/** Whether the run uses TypeScript nodes. These run the same code on both backends, so reports omit the backend. */
 export function isOfNodes({ record: { measures = {} } }: Run): boolean {
   return ["cpuMsPerNode", "workPerNode"].some((name) => name in measures);
 }
@@ -123,8 +120,7 @@ export function isOfNodes({ record: { measures = {} } }: Run): boolean {
  */
 export function spreadsNothing({ trials, record }: Run): boolean {
   if (record.scenario.omitted?.includes("timeTo50") === true) return true;
-  // A rumor starts with one informed node. Such a model has all, or none until its first step is
-  // counted.
+  // A rumor starts at one node, whereas these models report full coverage from the start or from the first step.
   return (
     trials.length > 0 &&
     trials.every(({ series: { coverage } }) =>
@@ -182,7 +178,7 @@ export function networkSettings({
   return Object.entries(network).filter(([name]) => !OUTCOMES.includes(name));
 }
 
-/** All that decides the outcome of a trial, by the fields of a scenario file. Reports compare runs by these. */
+/** The settings that determine a trial's outcome, keyed by scenario file field. */
 export function settingsOf(scenario: ScenarioRecord): Map<string, Value> {
   const { protocol, nodes, parameters, clock, seed } = scenario;
   return new Map<string, Value>([

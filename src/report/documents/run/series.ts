@@ -1,7 +1,4 @@
-/**
- * Leaves the series of trials out of a page's embedded records when they are too large for a
- * browser.
- */
+/** Strips per-trial time series from a page's embedded records when they are too large for a browser. */
 import type { RunRecord } from "../../../records/run/record.js";
 import { numbersIn } from "../../../records/record-text.js";
 import { sum } from "../../../shared/statistics/sum.js";

@@ -26,7 +26,7 @@ ${packedEngine(own)}`;
   return section("try", "Try it here", [{ kind: "html", html }]);
 }
 
-/** In place of the playground, for a page whose protocols are all `gone`. */
+/** Replaces the playground with a note when the compiled protocols are missing. */
 export function goneSection(gone: readonly string[]): Section[] {
   if (gone.length === 0) return [];
   return section("try-missing", "Try it here", [{ kind: "html", html: goneNote(gone) }]);
@@ -37,7 +37,7 @@ function goneNote(gone: readonly string[]): string {
   return `<p class="note">Not included: ${gone.map(escape).join(", ")}. A page needs the steps as WebAssembly, from the machine that ran them. Run the protocol again with --backend both.</p>\n`;
 }
 
-/** The run of a record, with its digest. Undefined where a page cannot repeat it. */
+/** The playground address that reproduces a record's run, or undefined if a browser cannot reproduce it. */
 function addressOf(record: RunRecord): Address | undefined {
   const { scenario, arms: variants, digestKind } = record;
   const { protocol, steps, nodes, seed, network, clock, parameters } = scenario;
@@ -46,8 +46,7 @@ function addressOf(record: RunRecord): Address | undefined {
   const digest = digestKind === "course" ? first?.digest : undefined;
   const [verb, ...args] = argumentsOf(record.command);
   const typed = commandOf(args);
-  // A name without a folder, an extension or a list is built in. The sizes of demo depend on the
-  // machine.
+  // A bare name refers to a built-in scenario. Exclude demo, whose sizes depend on the machine.
   const isShipped = /^[\w-]+(\.\d+)?$/.test(typed.name) && typed.name !== "demo";
   const isTyped = steps === undefined ? isShipped : basename(typed.name) === protocol;
   const hasFile = network["topology"] === "file" || typed.flags.some(([flag]) => flag === "mix");
@@ -57,8 +56,7 @@ function addressOf(record: RunRecord): Address | undefined {
     const part: Flag[] = typed.name === scenario.name ? [] : [[PART, scenario.name]];
     return { name: typed.name, flags: [...flags, ...part], digest };
   }
-  // Only the simplest runs of a scenario file can be written as flags. The file may end its trials
-  // in another way.
+  // Only simple scenario files can be expressed as flags. Omit the digest, since the file's stop rule may differ.
   const { topology, latency, lossRatio, ...rest } = network;
   const isPlain = topology === "complete" && latency === "round" && Object.keys(rest).length === 0;
   if (!isPlain || clock.kind !== "round") return undefined;

@@ -27,9 +27,9 @@ export interface Measured {
   readonly variant: Pick<RunVariant, "summary"> | undefined;
   readonly trials: { readonly length: number };
   readonly goals: readonly GoalRecord[];
-  /** Only a combination of a sweep has them. A run has the series of its trials. */
+  /** Set only for sweep combinations. Runs store a time series per trial instead. */
   readonly curves?: SweptRun["curves"];
-  /** true: the trials end before one of the faults. */
+  /** Whether the trials end before a scheduled fault begins. */
   readonly isLate?: boolean;
   /** Set if the round limit stopped a trial. */
   readonly limit?: Limit | undefined;
@@ -42,7 +42,7 @@ export interface Limit {
   readonly at: number;
   /** The end of the trial as text: "260 s", "20 rounds". */
   readonly end: string;
-  /** A limit that is long enough; undefined where the trial had that length already. */
+  /** The --max-rounds value to suggest. Undefined if the limit was already high enough. */
   readonly tryMaxRounds: number | undefined;
 }
 
@@ -54,7 +54,7 @@ export function timeText({ clock }: ScenarioRecord, time: number): string {
 /** The default limit of a trial that ends by itself. A lower limit may have cut it short. */
 const USUAL_ROUNDS_MAX = 1000;
 
-/** @param end of a trial that the round limit stopped, in the unit of its series */
+/** @param end the time at which the round limit stopped a trial, in ms or rounds */
 export function limitOf(scenario: ScenarioRecord, end: number): Limit {
   const { stop, endless } = scenario;
   if (stop === undefined) return { at: end, end: timeText(scenario, end), tryMaxRounds: undefined };
@@ -68,7 +68,7 @@ export function limitOf(scenario: ScenarioRecord, end: number): Limit {
 export function answerNames(run: Measured): string[] {
   const { answer = oldAnswer(run), omitted = [] } = run.record.scenario;
   return answer.filter((name, at) => {
-    // After the first position, these only request the table of the simulator's speed.
+    // Unless it is listed first, a wall-time measure only enables the speed table.
     if (at > 0 && MACHINE_TIMES.includes(name)) return false;
     const value = valueOf(run, name);
     return value !== undefined && (value.mean !== null || !omitted.includes(name));
@@ -135,10 +135,7 @@ export function meanOf(run: Measured, name: string): number | null {
   return valueOf(run, name)?.mean ?? null;
 }
 
-/**
- * Whether trials without a value are normal: Raft needs no new leader, as long as the old one has a
- * majority.
- */
+/** Whether a missing value is expected. For example, Raft elects no new leader while the old one has a majority. */
 function mayBeMissing(run: Measured, name: string): boolean {
   const { otherwise, unless = "residue" } = textOf(run.record, name);
   return otherwise !== undefined && (valueOf(run, unless)?.max ?? 0) < 1;
@@ -156,7 +153,7 @@ const ABSENCES = {
   limit: "not within",
 } as const;
 
-/** Why the trials of a run give a measure no value. */
+/** Why a measure has no value in this run. */
 export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
   const { needs, unit, never } = textOf(run.record, name);
   if (run.record.status === "partial") return "interrupted";
@@ -203,7 +200,7 @@ export function isUnprobed(run: Measured, name: string): boolean {
   return name.startsWith("spreadMs") && (meanOf(run, "withoutProbes") ?? 0) > 0;
 }
 
-/** Whether a mean is too low, because the round limit ended the slowest trials, or ended trials whose total still grew. */
+/** Whether a mean is only a lower bound, typically because the round limit stopped trials early. */
 export function isLeast(run: Measured, name: string): boolean {
   if (isUnprobed(run, name)) return meanOf(run, name) !== null;
   if (run.limit === undefined || meanOf(run, name) === null) return false;
@@ -265,12 +262,12 @@ export function phraseOf(run: Measured, name: string, isFirst = false): string {
     return `“${condition.meaning}” holds ${atOnceText(run, name)}${after}`;
   }
   const [words, text] = templateOf(run, measure, isFirst);
-  // The words of a condition are a user's, and may contain a # before the one for the value.
+  // A condition's description is user text and may itself contain #, so the placeholder is the last one.
   const at = condition === undefined ? words.indexOf("#") : words.lastIndexOf("#");
   return at < 0 ? words : words.slice(0, at) + text + words.slice(at + 1);
 }
 
-/** The words for a value, and the text for their #. The values 0 and 1 need other words than the rest. */
+/** A phrase template and the text for its # placeholder. The values 0 and 1 have special phrasings. */
 function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly [string, string] {
   const { name, unit, one, condition } = measure;
   const mean = meanOf(run, name);
@@ -300,7 +297,7 @@ export function missingPhrase(run: Measured, measure: Measure): string {
   return `${never ?? `there is no ${labelOf(measure)}`}${why === "limit" ? ` within ${run.limit!.end}` : ""}`;
 }
 
-/** The work that the value of a time leaves out: "25 % of the writes fail". Undefined if there is next to none. */
+/** Describes unfinished work that a time excludes: "25 % of the writes fail". Undefined if that is negligible. */
 export function unfinishedText(run: Measured, name: string): string | undefined {
   if (meanOf(run, name) === null) return undefined;
   const cause = textOf(run.record, name).unfinished?.find(

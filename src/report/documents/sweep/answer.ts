@@ -1,4 +1,8 @@
-/** The answer of a sweep: the cheapest setting that meets the goals, or else the effect of its main setting. Only settings without an order are ranked. */
+/**
+ * Builds a sweep's headline: the cheapest setting that meets the goals or, without goals, the effect of the main
+ * numeric setting. Non-numeric choices are ranked instead. A "line" is a series of combinations that differ in
+ * only one setting.
+ */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { listInWords } from "../../../shared/words.js";
 import { groupedBy, inOrder, numberAt, valueWords, wordsOf } from "../results.js";
@@ -74,7 +78,7 @@ export function answerOf(
 const ownNames = (each: Combination, names: readonly string[]): string[] =>
   names.filter((name) => valueOf(each, name) !== undefined);
 
-/** The first answer is the headline. Those of the last condition and of the other settings are notes. */
+/** The headline describes the main effect. Notes cover the last condition and the other settings. */
 function effectAnswer(
   ranged: readonly Ranged[],
   all: readonly Combination[],
@@ -96,7 +100,7 @@ function effectAnswer(
         ...(hasChoices ? rankings.slice(0, 1) : []),
         ...across.flatMap((each) => each.slice(0, 1)),
       ];
-  // What is true of all combinations needs no names.
+  // If every combination was too short, there is no need to name them.
   if (all.every((each) => meanOf(each, names[0]!) === null && isTooShort(each, names[0]!))) {
     return { sentence: lackText(all[0]!, names[0]!), facts: first.facts, notes: [] };
   }
@@ -108,7 +112,7 @@ function effectAnswer(
     .slice(0, NOTES_MAX)
     .map(({ sentence }) => sentence);
   const total = isRanked ? [] : totalNote(all, names);
-  // Conditions such as the size are never compared, which needs no note.
+  // Differing conditions, such as cluster size, are never ranked against each other, so they need no note.
   const given = ranged.filter(({ isChoice }) => !isChoice);
   const [alike = []] = groupedBy(given, all);
   const notes = [...first.notes, ...more, ...total, ...apartNote(alike, "Combinations")];
@@ -123,7 +127,7 @@ function rankingOf({ condition, group }: Contest, names: readonly string[]): Swe
   return { ...found, sentence: `${condition && `with ${condition}, `}${found.sentence}` };
 }
 
-/** The effect of a setting: for all values of the others, or else at their first and last. */
+/** The effect of one setting: a single answer if all lines agree, or else one each for the first and last line. */
 function lineAnswers(
   along: Ranged,
   ranged: readonly Ranged[],
@@ -163,8 +167,8 @@ function lineAnswers(
 }
 
 /**
- * An effect that all lines prove needs no conditions in its headline.
- * @param condition that of the first line, whose facts the tiles show
+ * Merges the lines' answers into one headline if they all show a significant effect in the same direction.
+ * @param condition describes the first line, which supplies the tiles
  */
 function sharedAnswer(answers: readonly SweepAnswer[], condition: string): SweepAnswer | undefined {
   const effects = answers.flatMap(({ effect }) => effect ?? []);
@@ -176,7 +180,7 @@ function sharedAnswer(answers: readonly SweepAnswer[], condition: string): Sweep
   return { sentence: effectText(effects), facts, notes: [] };
 }
 
-/** A setting that sends more in each round can send less in all, because its trial is shorter. */
+/** Explains a falling total cost: a setting that sends more per round can send less overall by finishing sooner. */
 function totalNote(all: readonly Combination[], names: readonly string[]): string[] {
   const first = all[0]!;
   const last = all.at(-1)!;

@@ -29,10 +29,7 @@ export interface Combination extends Result {
 
 /** A setting with more than one value. */
 export interface Ranged extends SweptSetting {
-  /**
-   * true: a design choice of the protocol's user. false: a condition, such as the number of nodes,
-   * the loss or the workload.
-   */
+  /** Whether this is a design choice, rather than a condition such as cluster size, loss or workload. */
   readonly isChoice: boolean;
   readonly isNumeric: boolean;
 }
@@ -92,7 +89,7 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
   });
 }
 
-/** Old records have only the scenario of their first run. The names of a run's times show its clock. */
+/** Reconstructs a run's scenario for old records, which store only the first. The clock is inferred from measure names. */
 function oldScenario(
   { settings, scenario }: SweepRecord,
   { values, summary, nodes }: SweptRun,
@@ -147,7 +144,7 @@ export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[
     });
 }
 
-/** "fanout 1 to 3", "fanout 7": some points of a line, with neighbours joined. */
+/** Names the selected values of a setting, merging consecutive ones into ranges: "fanout 1 to 3", "fanout 7". */
 export function spansOf(
   setting: Ranged,
   some: readonly Combination[],
@@ -164,7 +161,7 @@ export function spansOf(
   return spans.map((span) => valueWords(setting, ...new Set([span[0]!, span.at(-1)!])));
 }
 
-/** "fanout 6 to 10", "fanout 2 (5 % loss)": some of the combinations, with neighbours joined. */
+/** Names a subset of the combinations, using ranges where possible: "fanout 6 to 10", "fanout 2 (5 % loss)". */
 export function nameOfSome(
   ranged: readonly Ranged[],
   some: readonly Combination[],
@@ -194,10 +191,7 @@ export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
     )[0];
 }
 
-/**
- * The main measures: the model's answer, or with goals their measures and the faults. A cost comes
- * last.
- */
+/** The measures to show: the model's headline measures or, with goals, the goal and fault measures. A cost is appended. */
 export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): string[] {
   const first = all[0];
   if (first === undefined) return [];

@@ -37,7 +37,7 @@ import { parameterCharts } from "./parameter-chart.js";
 import { speedCharts, speedTable, timedCombinations } from "./speed.js";
 import { resultsTable, sweepCsv } from "./tables.js";
 
-/** More rows push each other off a terminal. A search shows its choice and the next best. */
+/** Row limits for the terminal. `hearsay tune` shows only its choice and the runners-up. */
 const ROWS_MAX = 40;
 const TUNED_ROWS_MAX = 8;
 
@@ -57,7 +57,7 @@ export function sweepContent(
     return own.map((goal) => ({ ...goal, at }));
   });
   const left = record.status === "partial";
-  // The page shows the goals of the choice, but a miss in any combination makes the exit code 1.
+  // The page shows only the chosen combination's goals, but a missed goal in any combination causes exit code 1.
   const missed =
     record.tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
   const timed = timedCombinations(all);
@@ -118,7 +118,7 @@ function repeatBlocks({ tune }: SweepRecord): Block[] {
   return [text("To run the chosen setting:", "lead"), text(repeat, "command")];
 }
 
-/** Only comparable combinations share a front. */
+/** Charts the Pareto front of one group of comparable combinations. */
 function frontChart(
   contest: Contest | undefined,
   names: readonly string[],
@@ -129,7 +129,7 @@ function frontChart(
   return costChart(contest.group, { id: "front-of-sweep", names, chosen, condition });
 }
 
-/** They come before the long table. */
+/** The chart sections, which precede the results table. */
 function chartSections(
   more: readonly ChartWithTable[],
   front: ChartWithTable | undefined,

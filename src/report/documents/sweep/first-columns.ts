@@ -1,6 +1,6 @@
 /**
- * The columns of measures that the CSV of a sweep had in version 0.1.0. Scripts read them by their titles, so they stay.
- * first-titles.json has the words of that version, by "measure" or "protocol measure". It never changes.
+ * Keeps the measure columns that a sweep's CSV had in version 0.1.0, because scripts look them up by title.
+ * first-titles.json holds that version's wording, keyed by "measure" or "protocol measure", and must never change.
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { capitalised } from "../../../shared/capital.js";
@@ -11,7 +11,7 @@ import titles from "./first-titles.json" with { type: "json" };
 
 const PHRASES = new Map(Object.entries(titles));
 
-/** @param shown today's measures, because a scenario may have had them in its answer */
+/** @param shown the measures currently reported, which an old scenario's `answer` may also have listed */
 export function firstColumns(
   { scenario, runs, tune }: SweepRecord,
   all: readonly Combination[],

@@ -1,4 +1,4 @@
-/** The first chart of a sweep: its first measure along the main parameter. */
+/** Charts a sweep's measures against its main parameter. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import {
   LEVELS,
@@ -22,7 +22,10 @@ const LINES_MAX = 7;
 /** The most panels that a reader can compare. The table has the other combinations. */
 const PANELS_MAX = 12;
 
-/** A measure over the main setting. A second setting is the colour, and the others are panels. Each unit has its own chart. */
+/**
+ * Plots a measure against the main setting, with a second setting as colour and any others as panels. Different
+ * units get separate charts.
+ */
 export function parameterCharts(
   record: SweepRecord,
   all: readonly Combination[],
@@ -53,7 +56,7 @@ export function parameterCharts(
   });
 }
 
-/** Near 100 % coverage, only the share of missed nodes is visible. */
+/** Plots coverage as the share of missed nodes, because differences near 100 % would be invisible. */
 const shownFor = (name: string): string => (name === "coverage" ? "residue" : name);
 
 function parameterChart(
@@ -119,7 +122,7 @@ function parameterChart(
   };
 }
 
-/** The setting that is the colour: the one with the most values, but not the size while there is another. */
+/** Picks the setting to show as colour: preferably not cluster size, then a numeric one, then the one with most values. */
 function colourSetting(others: readonly Ranged[]): Ranged | undefined {
   const isSize = ({ field }: Ranged): number => Number(field === "nodes");
   return others.toSorted(
@@ -130,7 +133,7 @@ function colourSetting(others: readonly Ranged[]): Ranged | undefined {
   )[0];
 }
 
-/** A value has the same look in every panel. Numbers get their place on the ordered scale. */
+/** Styles a value consistently across panels. Numeric values use the sequential colour scale. */
 function lookOf(
   colour: Ranged | undefined,
   { settings }: Combination,

@@ -88,7 +88,7 @@ function timeDots(timed: readonly Timed[]): DotsModel {
   };
 }
 
-/** The range of the speed-ups whose intervals decide; nothing if only one backend ran. */
+/** A note on the range of significant speed-ups. Omitted if only one backend ran. */
 export function speedupNotes(timed: readonly Timed[]): string[] {
   const compared = timed.flatMap(({ speedup }) => speedup ?? []);
   if (compared.length === 0) return [];
@@ -101,9 +101,9 @@ export function speedupNotes(timed: readonly Timed[]): string[] {
 }
 
 /**
- * The answer of a sweep over workers, which change no result of the model. It compares the fewest and the most workers
- * at the last values of the other settings.
- * @returns undefined without two numbers of workers to compare
+ * The headline for a sweep over worker counts, which affect only speed. Compares the lowest and highest count,
+ * with the other settings at their last values.
+ * @returns undefined if there are fewer than two worker counts
  */
 export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | undefined {
   const othersOf = ({ settings }: Timed): string =>
@@ -122,7 +122,7 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
   const before = readingOf(line[0]!);
   const after = readingOf(line.at(-1)!);
   const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
-  // The times are unpaired, and other load slows more workers down more.
+  // These times are unpaired, and background load hurts high worker counts most, so a verdict needs idle cores.
   const hadFreeCores = [line[0]!, line.at(-1)!].every((each) => each.waitedShare === undefined);
   const isBelow = (low: typeof before, high: typeof before): boolean =>
     hadFreeCores && (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);

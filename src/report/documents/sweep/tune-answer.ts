@@ -1,4 +1,4 @@
-/** The answer of a search: the setting that it chose, and how certain that is. */
+/** The headline of `hearsay tune`: the chosen setting, and how certain the choice is. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
@@ -53,7 +53,7 @@ export function tuneAnswer(
   };
 }
 
-/** A search follows its goals alone. It may choose a setting with faults that no goal limits. */
+/** Warns if the chosen setting has avoidable faults, which the search ignores unless a goal covers them. */
 function faultNote(
   best: Combination,
   all: readonly Combination[],

@@ -12,7 +12,7 @@ export interface Comparison {
   readonly fact: Fact;
 }
 
-/** The fastest of each group against the others. Tasks without work are left out, and so are those of other sizes. */
+/** Compares each group's fastest task with the others of the same size. Tasks with implausible times are excluded. */
 export function comparisonsOf(
   tasks: readonly TimedTask[],
   sized: readonly SizedTask[],

@@ -1,6 +1,6 @@
 /** Describes the conditions that affect a user's task, one sentence each: NODE_ENV and CPU pinning. */
 
-/** A value is undefined where the record does not have it. */
+/** An undefined value means that it was not recorded. */
 export function conditionTexts(
   nodeEnvs: readonly (string | null | undefined)[],
   isPinned: boolean | undefined,

@@ -1,7 +1,4 @@
-/**
- * A record of `hearsay bench FILE` as a document: the time of each task, which is the fastest, and
- * warnings.
- */
+/** The report for `hearsay bench FILE`: each task's time, the fastest task, and warnings. */
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import { FIRST_TASK } from "../../../records/timing/estimate.js";
 import { causeOfFlaw } from "../../../records/timing/flaws.js";
@@ -78,7 +75,7 @@ export function tasksContent(
     answer: answerOf(tasks, comparisons),
     facts: factsOf(timed, comparisons),
     notes: [...problems, ...warnings.map((line) => `Warning: ${line}`)],
-    // The status warns of the intervals of one round.
+    // After a single round, show the status prominently: it warns that the intervals are too narrow.
     aside: rows.some(({ rounds }) => rounds.length > 1) ? [] : statusOf(records[0]!),
     goals: [],
     state: problems.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
@@ -94,10 +91,10 @@ export function tasksContent(
         [text(METHOD, "lead"), folded("Settings and machine", table(factsTable(records)))],
       ),
     ],
-    // The answer has the comparison of two tasks.
+    // With only two tasks, the headline already gives the comparison.
     terminal: () => table(terminalTable(tasks, tasks.length === 2 ? [] : comparisons)),
     tables: [["All tasks", timesTable(tasks)]],
-    // The script of the page reads this list. It has nothing to add from the rounds.
+    // The page's script expects this element, even if it is empty.
     data: { records: [] },
     client: "client",
     records,
@@ -135,7 +132,7 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
   return `${timed.length} tasks take ${least} to ${most} per call.`;
 }
 
-/** The fastest and the slowest task, and the comparison if there is only one. A single task has its rate. */
+/** Tiles for the fastest and slowest task, plus their ratio if there are only two. A single task shows calls per second. */
 function factsOf(timed: readonly TimedTask[], comparisons: readonly Comparison[]): Fact[] {
   const sorted = timed.filter(isCredible).sort((a, b) => a.time.ns - b.time.ns);
   if (sorted.length === 0) return [];
@@ -196,7 +193,7 @@ function timesTable(tasks: readonly Task[]): Table {
       ["Task", ({ name }) => name, "text", "task"],
       ["Time", of(({ ns }) => timeText(ns)), "figure", "time"],
       ["Interval", of(({ reach }) => reachText(reach)), "figure", "95 %"],
-      // 80 columns have no room for both.
+      // Calls per second and throughput do not both fit in 80 columns.
       ["Calls per second", calls, "figure", rates.length === 0 ? "calls/s" : undefined],
       ...rates,
       ["Allocated", bytes, "figure", "allocated"],
@@ -204,14 +201,14 @@ function timesTable(tasks: readonly Task[]): Table {
   );
 }
 
-/** A wide interval is not symmetric, so it is a factor in both directions. */
+/** Formats an interval as ±percent or, if it is too wide to be symmetric, as a ×÷ factor. */
 function reachText(reach: number): string {
   if (reach > Math.log(1.5))
     return `×÷${formatValue(Number(Math.exp(reach).toPrecision(2)), "number")}`;
   return `±${(100 * Math.expm1(reach)).toFixed(1)} %`;
 }
 
-/** Beside the widest figures, a name of this length fits into 80 columns. */
+/** The longest name that still fits in 80 columns next to the widest figures. */
 const NAME_MAX = 32;
 
 /** The comparisons of a group follow its tasks, as rows without figures. A long name has a line of its own. */

@@ -17,15 +17,15 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
 };
 
 /**
- * @param hasSides false: both sides run the same code
- * @returns each warning with the name of its task or row
+ * @param hasSides whether base and head are different builds
+ * @returns each warning with the name of its task or benchmark
  */
 export function flawWarnings(
   row: TimingRow,
   hasSides: boolean,
 ): (readonly [name: string, line: string])[] {
   const { id, tasks, flaws = [] } = row;
-  // A row of `hearsay bench` may have two tasks. Other rows have one task on two sides.
+  // A `hearsay bench` row may compare two different tasks. Other rows compare one task across two builds.
   const isTwo = tasks !== undefined && tasks.base.name !== tasks.head.name;
   return flaws.flatMap(({ side, kind, detail }) => {
     const isBoth = !isTwo && flaws.some((other) => other.kind === kind && other.side !== side);

@@ -14,9 +14,9 @@ function itemsText(count: number): string {
 const TEXTS = { items: itemsText, bytes: (bytes: number) => formatBytes(Math.round(bytes)) };
 
 /**
- * @param nsOf the time of a row's call
- * @param side its name on a page and in the terminal, if a table has several sides
- * @returns a column for each amount that a row declares
+ * @param nsOf returns a row's time per call
+ * @param side column prefixes for the page and the terminal, if the table compares implementations
+ * @returns a column for items and one for bytes, where declared
  */
 export function rateCells<Row extends Amounts>(
   rows: readonly Row[],

@@ -1,4 +1,4 @@
-/** Finds tasks over a range of sizes by their names, such as "sort 100" and "sort 1e3", or "4 KiB > wasm", and charts them. */
+/** Detects input sizes in task names, such as "sort 100", "sort 1e3" or "4 KiB > wasm", and charts time by size. */
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import type { ChartWithTable } from "../../chart.js";
@@ -13,7 +13,7 @@ export interface SizedTask {
   readonly name: string;
 }
 
-/** A number that is not part of a word like "sha256", with its multiple: 1e3, 1,000, 10k, 4 KiB. */
+/** A number with an optional magnitude suffix (1e3, 1,000, 10k, 4 KiB) that is not part of a word like "sha256". */
 const NUMBER = /(?<![a-z\d.])(\d+(?:[,_]\d{3})*(?:\.\d+)?(?:e\d+)?)(?: ?([kmg])(i?b)?\b| ?b\b)?/gi;
 const SIZES_MIN = 3;
 
@@ -22,7 +22,7 @@ function valueOf([, digits, multiple, bytes]: RegExpMatchArray | readonly string
   return Number(digits!.replace(/[,_]/g, "")) * (bytes === undefined ? 1000 : 1024) ** power;
 }
 
-/** Tasks whose names differ only in numbers are a family. Its size is the number with the most values. */
+/** Groups tasks whose names differ only in numbers, and treats the number that varies most as the size. */
 export function sizedTasks(tasks: readonly TimedTask[]): SizedTask[] {
   const labelOf = ({ title, name }: TimedTask): string => `${title}\n${name}`;
   const families = Map.groupBy(tasks, (task) => labelOf(task).replace(NUMBER, "\0"));

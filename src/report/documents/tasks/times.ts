@@ -8,7 +8,7 @@ import { formatValue } from "../../format.js";
 export interface Task extends TaskFacts {
   /** The task's group, as a heading. */
   readonly title: string;
-  /** null: it was not timed. */
+  /** Null if the task was not timed. */
   readonly time: TaskTime | null;
   /** Why the task was not timed, unless another task is the cause. */
   readonly problem: string | null;
@@ -46,7 +46,7 @@ export function isTooFast({ counted }: TaskFacts, ns: number): boolean {
   return ns < counted.steps * LEAST_NS.step + counted.builtIns * LEAST_NS.builtIn;
 }
 
-/** false: the task's time must not be compared, because its work was not done. */
+/** Whether the task appears to have done its work, so that its time can be compared. */
 export function isCredible(task: TimedTask): boolean {
   return task.flaw === undefined && !task.isEmpty && !isTooFast(task, task.time.ns);
 }
@@ -56,8 +56,8 @@ export function isTimed(task: Task): task is TimedTask {
 }
 
 /**
- * @param rows all with `tasks`
- * @returns in the order of their file
+ * @param rows must all have `tasks` set
+ * @returns the tasks in source order
  */
 export function tasksOf(rows: readonly TimingRow[]): Task[] {
   const files = new Set(rows.map(({ tasks }) => tasks!.head.file));

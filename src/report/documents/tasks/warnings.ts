@@ -15,7 +15,7 @@ const MEAN_OVER_MEDIAN = 1.3;
 
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
 
-/** @param hasSides false: the rows are of one folder */
+/** @param hasSides whether base and head are different builds */
 export function taskWarnings(rows: readonly TimingRow[], hasSides = true): string[] {
   const sides = rows.flatMap((row) =>
     row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
@@ -83,7 +83,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
   ];
 }
 
-/** A task without a result is suspect even if it takes this many times the least possible time of its steps. */
+/** A task that returns nothing is suspect up to this multiple of the minimum plausible time for its steps. */
 const VOID_TASK_MARGIN = 2;
 
 function mayHaveLostWork(
@@ -114,11 +114,11 @@ function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): stri
   return `${found} (${times}). The reported time ${effect}.`;
 }
 
-/** Long calls that are too rare for the search before the first round may still fall into a timed block. */
+/** Warns about occasional slow calls that calibration missed but that show up in the timed blocks. */
 function unevenText(rounds: readonly (readonly number[])[]): string | null {
   const shares = rounds.flatMap((blocks) => blocks.map((ns) => ns / median(blocks)));
   const uneven = rounds.filter((blocks) => mean(blocks) >= MEAN_OVER_MEDIAN * median(blocks));
-  // Other programs disturb single rounds.
+  // Require several uneven rounds, since background load can disturb any one of them.
   if (uneven.length < Math.max(2, rounds.length / 2)) return null;
   const usual = median(rounds.flat());
   const times = `mean ${timeText(usual * mean(shares))}, median ${timeText(usual)}`;

@@ -37,7 +37,7 @@ export function wordsOf(
   const judged = judgedRows(all);
   const isTimed = ({ row }: Measured): boolean => row.rounds.length > 0;
   const canaries = headers.flatMap((header) => header.canaries);
-  // After a count, canaries run only if a verdict depends on them.
+  // When steps are counted, noise checks (canaries) run only if a verdict depends on them.
   const needsNone = ({ row }: Measured): boolean => row.kind === "count" || row.work !== undefined;
   const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
   const needsCanaries =
@@ -86,7 +86,7 @@ function questionOf(headers: readonly TimingHeader[]): string {
   return `${asSentence(first.purpose)}: ${head} against ${base}`;
 }
 
-/** Git's convention for the length of a title. */
+/** Git's conventional limit for a commit subject. */
 const TITLE_CHARS_MAX = 72;
 
 function shortTitle(title: string): string {
@@ -190,8 +190,8 @@ function behaviourWords(rows: readonly TimingRow[]): string[] {
 const VERDICTS = ["regressed", "improved", "equivalent", "inconclusive", "advisory"] as const;
 
 /**
- * "1 regressed", "2 improved" ..., and how many rows were not timed, by the reason.
- * @param least verdicts with fewer rows are left out
+ * Counts benchmarks by verdict ("1 regressed", "2 improved"), and unmeasured ones by status.
+ * @param least omit verdicts with a lower count
  */
 export function countsOf(rows: readonly Measured[], least = 1): readonly string[] {
   const byStatus = Map.groupBy(rows, ({ row }) => row.status);
@@ -221,7 +221,7 @@ export function statusOf(all: readonly Measured[], isPartial: boolean): string[]
   ];
 }
 
-/** States whether the machine was steady, from the canaries. */
+/** Reports whether the machine was steady, based on the canaries (benchmarks that compare identical code). */
 export function canaryWords(canaries: TimingHeader["canaries"]): string {
   if (canaries.length === 0)
     return "Noise check: too few rounds to show whether the machine was steady.";

@@ -1,7 +1,7 @@
 /**
- * Measured rows as JUnit test cases. A confirmed slowdown that is not accepted is a failure.
- * Different results and crashes are errors. An undecided row is skipped, with its reason. A case
- * fails exactly when the exit code is not 0.
+ * Exports timing results as JUnit test cases. A confirmed, unaccepted slowdown is a failure; differing results and
+ * crashes are errors; an undecided benchmark is skipped. At least one case fails if and only if the exit code is
+ * non-zero.
  */
 import type { JunitCase } from "../../formats/junit.js";
 import { formatValue } from "../../format.js";
@@ -35,7 +35,7 @@ function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   return {
     suite: slash > 0 ? row.id.slice(0, slash) : "rows",
     name: `${row.id.slice(slash + 1)} (${row.metric})`,
-    // The time that measuring took. No other time of a row can be added up.
+    // Report the time spent measuring, because JUnit sums these values.
     seconds: sum(row.rounds, ({ costMs }) => costMs) / 1000,
     outcome,
     message,
@@ -84,7 +84,7 @@ function judged(
   }
 }
 
-/** Outcomes that no case of a row shows. */
+/** Outcomes of the run as a whole. */
 const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
   interrupted: ["error", "interrupted: benchmarks or rounds are missing"],
   wrong: ["error", "benchmarks are missing, or nothing could be timed"],
@@ -92,7 +92,7 @@ const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], str
   missing: ["failure", "the head lacks a benchmark (--require-all)"],
 };
 
-/** A failed case for a run that fails although no row does. */
+/** A case for the whole run. It fails if the run failed but no individual benchmark did. */
 function wholeCase(
   record: TimingRecord,
   cases: readonly JunitCase[],

@@ -13,7 +13,7 @@ import {
 } from "./rows.js";
 
 const NAME = "Clusters";
-/** The worst first, each with its words in a summary. */
+/** The summary wording for each state, worst first. */
 const STATES: Readonly<Partial<Record<RowState, string>>> = {
   wrong: "failed",
   regressed: "rose",
@@ -51,7 +51,7 @@ export function failedClusters(all: readonly TimingRow[]): TimingRow[] {
   return worstFirst(all).filter((row) => ["wrong", "regressed"].includes(stateOf(row)));
 }
 
-/** A clause about all clusters; undefined without any. */
+/** Summarises all cluster results in a clause. Undefined if there are none. */
 export function clusterWords(all: readonly TimingRow[]): string | undefined {
   const rows = worstFirst(all);
   if (rows.length === 0) return undefined;

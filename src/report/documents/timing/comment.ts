@@ -18,10 +18,7 @@ import { suspectsOf } from "./suspects.js";
 import { cellsOf, countTable, isCounted } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 
-/**
- * The first line of a comment, by which a bot finds its own. No text of a record can contain it,
- * because `<` is escaped.
- */
+/** The marker by which a bot finds its earlier comment. Record text cannot forge it, because `<` is escaped. */
 export const COMMENT_MARKER = "<!-- hearsay: paired measuring -->";
 
 /** Below GitHub's 65 536, so that a bot may add a line. */
@@ -182,7 +179,7 @@ function commandBlocks(all: readonly string[]): string[] {
   return ["To reproduce:", ...blocks, ...(others === 0 ? [] : [`and ${others} more commands`])];
 }
 
-/** The first texts, and the number of the others. */
+/** Truncates a list, ending it with "and N more". */
 function limited(texts: readonly string[], nouns = "", max = ENTRIES_MAX): readonly string[] {
   const others = texts.length - max;
   return others <= 0 ? texts : [...texts.slice(0, max), `and ${others} more ${nouns}`.trimEnd()];

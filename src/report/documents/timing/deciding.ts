@@ -1,4 +1,4 @@
-/** Advice for undecided rows: a larger budget, more rounds, or a quieter machine. */
+/** Suggests how to decide inconclusive benchmarks: a larger budget, more rounds, or a quieter machine. */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import { isDeferring } from "../../../records/timing/work.js";
@@ -10,11 +10,11 @@ import type { Measured } from "./rows.js";
 
 /** A change needs this many rounds, and a slowdown as many again for its confirmation. */
 const ROUNDS_MIN = 8;
-/** Most unedited rows pass within this many. */
+/** Most benchmarks whose code was not edited pass within this many rounds. */
 const SHORT_ROUNDS = 2;
 /** Beyond this many rounds, a quieter machine is the better advice. */
 const ROUNDS_WORTH = 60;
-/** Four rounds of each of the four canaries. */
+/** Four rounds for each of the four canaries (noise checks). */
 const CANARY_ROUNDS = 16;
 /** A margin for the session's reserve, and for a machine that is busier next time. */
 const MARGIN = 1.3;
@@ -23,12 +23,12 @@ const USUAL_ROUND_MS = 1500;
 export function decidingWords(rows: readonly Measured[]): string[] {
   const open = rows.filter(({ row }) => isOpen(row));
   if (open.length === 0) return [];
-  // With too few rounds the budget is the cause, also in an unstable run.
+  // If there were too few rounds for a first verdict, blame the budget, even on a noisy machine.
   const isHopeless = ({ row, record }: Measured): boolean =>
     (isUnstable(row, record) && row.verdict.look > 0) || roundsFor(row) > ROUNDS_WORTH;
   const noisy = open.filter(isHopeless);
   const near = open.filter((one) => !isHopeless(one));
-  // Counts help only where they differ.
+  // Suggest --count only if the step counts differ.
   const counts = noisy.some(({ row: { work } }) => work?.isRepeatable === true && !work.isEqual)
     ? ", --count"
     : "";
@@ -45,7 +45,7 @@ export function decidingWords(rows: readonly Measured[]): string[] {
   ];
 }
 
-/** Older records name no obstacle, but they have their canaries. */
+/** Older records lack `obstacle`, so the canaries are checked too. */
 function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
   return verdict.obstacle === "unstable" || header.canaries.some(({ stable }) => !stable);
 }
@@ -82,7 +82,7 @@ function roundsFor(row: TimingRow): number {
   return obstacle === "unconfirmed" ? rounds : Math.max(rounds + 2, 2 * Math.ceil(needed / 2));
 }
 
-/** The flags of a new run. It starts from nothing, so it also pays for the builds and the other rows again. */
+/** Estimates --rounds and --budget for a rerun, including the time to rebuild and to repeat the other benchmarks. */
 function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): string {
   const most = Math.max(ROUNDS_MIN, ...open.map(roundsFor));
   const hadBudget = flagsOf(argumentsOf(header.command), ["--budget"]).length > 0;

@@ -1,4 +1,4 @@
-/** The report of timing records: the rows that changed, and how certain that is. */
+/** The report for paired base/head timings: which benchmarks changed, and with what certainty. */
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import {
@@ -56,7 +56,7 @@ export function pairedContent(
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
   const isPartial = headers.some(({ status }) => status === "partial");
   const [first, ...others] = forestCharts(timed.length > 0 ? timed : counted);
-  // Only a page has the raw quads, and packing them takes a while.
+  // Pack the raw timings lazily: this is slow, and only the HTML page needs them.
   let packed: PackedRaw | undefined;
   const raw = (): PackedRaw => (packed ??= packRaw(records));
   return {
@@ -129,7 +129,7 @@ function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent
 /** This many rows get a table of their rounds, which works without scripts. */
 const ROUND_TABLES = 8;
 
-/** The client fills the charts of the chosen row. */
+/** The detail section. The page's script draws the charts for the selected benchmark. */
 function rowSection(
   records: readonly TimingRecord[],
   rows: readonly Measured[],
@@ -179,7 +179,7 @@ function exactSections(all: readonly Measured[]): readonly Section[] {
   });
 }
 
-/** @param isCount true: the verdicts come from counts */
+/** @param isCount whether the verdicts are based on step counts */
 function dataBlocks(
   { packed, quads, warmUps }: PackedRaw,
   records: readonly TimingRecord[],

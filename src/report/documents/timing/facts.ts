@@ -1,4 +1,4 @@
-/** The facts of a timing report: the rows that decide its outcome, with the colour of their verdict. */
+/** The key figures (tiles) of a timing report: the benchmarks that determine its outcome. */
 import { resultFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, VerdictState } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
@@ -25,8 +25,8 @@ const VERDICTS: Readonly<Partial<Record<VerdictState, Verdict>>> = {
 };
 
 /**
- * Slower rows, rows that may be slower, the largest rise of memory or loading, then faster rows. The last fact counts the
- * rows that are not slower.
+ * In order: regressions, suspected regressions, the largest rise in memory or load time, improvements, and a count
+ * of the benchmarks that are not slower.
  */
 export function factsOf(all: readonly Measured[]): readonly Fact[] {
   const rows = judgedRows(all).filter(({ row }) => row.status === "measured");
@@ -84,12 +84,12 @@ function usageFact({ row, isAccepted }: Measured): Fact {
   };
 }
 
-/** The name of a row with another metric already has the metric. */
+/** Other metrics are simply called "Change", because the benchmark's name already includes the metric. */
 function figureName(row: TimingRow): string {
   return row.kind === "count" || formatOf(row) === "nanoseconds" ? "Time" : "Change";
 }
 
-/** An interval beyond tenfold in both directions is useless. */
+/** Omits the interval if it spans more than tenfold in each direction. */
 function changeReading(
   delta: number,
   ci95: readonly [number, number] | null,

@@ -14,7 +14,7 @@ import { changeOf, sideTime } from "./rows.js";
 type Value = string | number | null;
 type Side = "base" | "head";
 
-/** Ratios of a row: their column, the name of their gauge, and what they are. Changes are shares: 0.02 is 2 % slower. */
+/** The ratios exported per benchmark. Changes are fractions: 0.02 means 2 % slower. */
 const RATIOS: readonly (readonly [
   column: string,
   gauge: string,
@@ -111,7 +111,7 @@ export function familiesOf(records: readonly TimingRecord[]): readonly Family[] 
   const labelled = records.map(({ header, rows }) => ({
     header,
     labels: records.length === 1 ? {} : { record: header.id },
-    // Parts of a module appear and disappear, so they cannot form a series.
+    // A WASM module's sections and functions come and go, so they cannot form a series.
     rows: rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row)),
   }));
   return [...runFamilies(labelled), ...rowFamilies(labelled)];

@@ -18,10 +18,7 @@ import {
 } from "./rows.js";
 import { cellsOf } from "./tables.js";
 
-/**
- * The rows of the first chart, which fits the first screen, and of each later one, which fits a
- * sheet of paper.
- */
+/** Rows per chart: the first chart fits on the screen, and later ones on a printed page. */
 const FIRST_ROWS = 16;
 const NEXT_ROWS = 40;
 /**
@@ -117,7 +114,7 @@ function forestRow(measured: Measured): ForestRow {
   };
 }
 
-/** The axis limit, the same on both sides. It covers most interval ends and every usual floor. */
+/** The symmetric axis limit. It covers most interval bounds and every benchmark's threshold (floor). */
 function axisReach(rows: readonly Measured[]): number {
   const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] =>
     verdict.ci95 ?? (kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : []);

@@ -1,6 +1,4 @@
-/**
- * Describes the exact rows of a record: the behaviour of protocols and the sizes of built files.
- */
+/** Summarises a timing record's deterministic results: protocol behaviour and built file sizes. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { formatValue, plural } from "../../format.js";
@@ -90,7 +88,7 @@ function wholeFiles(rows: readonly TimingRow[]): readonly TimingRow[] {
   return rows.filter(({ kind, metric }) => kind === "size" && metric === "raw");
 }
 
-/** "size/dist/x.wasm" is a row, "dist/x.wasm" a file. */
+/** Strips the prefix from a row ID: "size/dist/x.wasm" becomes "dist/x.wasm". */
 export function fileName({ id }: TimingRow): string {
   return id.slice(id.indexOf("/") + 1);
 }
@@ -99,7 +97,7 @@ function noteText({ verdict: { note } }: TimingRow): string {
   return note === null ? "" : `, ${note}`;
 }
 
-/** The built files that grew in this state, the largest growth first: "dist/hearsay.wasm grew by 20 %". */
+/** Describes the file that grew most among those with this verdict: "the file dist/hearsay.wasm grew by 20 %". */
 export function growthWords(rows: readonly TimingRow[], state: "regressed" | "advisory"): string[] {
   const [first, ...others] = wholeFiles(rows)
     .filter(({ verdict }) => verdict.state === state)

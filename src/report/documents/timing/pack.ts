@@ -1,6 +1,6 @@
 /**
- * Packs raw quads into a page: exactly if they fit, else rounded to the nanosecond, else only the
- * first rows.
+ * Compresses raw timings (warm-ups and quads, which are groups of four timed blocks) for embedding in a page. If
+ * they exceed the size limit they are rounded to nanoseconds, and then the least important benchmarks are dropped.
  */
 import { deflateRawSync } from "node:zlib";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -13,7 +13,7 @@ import {
   type WarmUpTimes,
 } from "./raw.js";
 
-/** Characters of base64: leaves a page of 200 rows under 2 MB. */
+/** In base64 characters. Keeps a page with 200 benchmarks under 2 MB. */
 const RAW_MAX = 1_200_000;
 const WHOLE_ROWS = 12;
 
@@ -26,7 +26,7 @@ interface LocatedRow {
 
 export interface PackedRaw {
   readonly packed: PackedRecords;
-  /** The numbers of rows, including canaries, whose quads and whose warm-ups are in the page. */
+  /** How many benchmarks, including noise checks, had their quads and their warm-ups embedded. */
   readonly quads: number;
   readonly warmUps: number;
 }

@@ -1,4 +1,4 @@
-/** Profiles in a report: where the time of a call goes, function by function, for several sides in one chart. */
+/** Renders CPU profiles: self time per function, with base and head in the same chart. */
 import type { FunctionWork } from "../../../records/timing/work.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import {
@@ -23,18 +23,18 @@ export interface ShownProfile {
   readonly name: string;
   /** "Base" and "Head", or one name. */
   readonly sides: readonly string[];
-  /** The longest first, with the nanoseconds of a call on each side. */
+  /** Slowest first. `ns` is the self time per benchmark call on each side. */
   readonly functions: readonly (FunctionLocation & { readonly ns: readonly number[] })[];
   /** Paths of the .cpuprofile files. */
   readonly files: readonly string[];
 }
 
-/** Functions in a chart, and in the terminal. */
+/** How many functions and profiles are shown. */
 const CHART_FUNCTIONS = 8;
 const TERMINAL_FUNCTIONS = 4;
 const TERMINAL_PROFILES = 8;
 
-/** Profiles are taken one after the other. So their shares are scaled to the paired times, where the row has these. */
+/** Base and head are profiled separately, so their profiles are rescaled to the paired timings where available. */
 export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
   return all.flatMap(({ row, name }): ShownProfile[] => {
     if (row.profile === undefined) return [];

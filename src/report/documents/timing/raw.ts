@@ -1,22 +1,19 @@
 /**
- * The format of raw quads and warm-ups in a page. Each row is JSON with its times packed
- * separately, so the page can unpack one row at a time. The renderer and the client both use this
- * file.
+ * The format of the raw timings embedded in a page, shared by the renderer and the browser script. A block is a
+ * timed batch of calls, and a quad is four blocks in ABBA or BAAB order. Each benchmark (row) is packed
+ * separately, so that the page can unpack it on demand.
  */
 import type { TimingHeader, TimingRow } from "../../../records/timing/record.js";
 
-/** What a page holds of one row; both texts are base64 of raw deflate of JSON. */
+/** One embedded benchmark. `quads` and `warmUps` are JSON, compressed with raw deflate and base64-encoded. */
 export interface PackedRow {
   /** The index into `headers`, and the position among the record's rows. */
   readonly record: number;
   readonly place: number;
   readonly name: string;
-  /**
-   * A TimingRow whose warm-ups are empty and whose quads are times in the format of `encodeTimes`;
-   * null: left out.
-   */
+  /** A SlimRow, or null if it did not fit in the page. */
   readonly quads: string | null;
-  /** WarmUpTimes, round by round; null: left out. */
+  /** WarmUpTimes, or null if they did not fit in the page. */
   readonly warmUps: string | null;
 }
 
@@ -24,11 +21,11 @@ export interface PackedRecords {
   readonly headers: readonly TimingHeader[];
   /** The most important first. */
   readonly rows: readonly PackedRow[];
-  /** true: every number as in the record; false: times of blocks to the nanosecond. */
+  /** False if block times were rounded to whole nanoseconds. */
   readonly isExact: boolean;
 }
 
-/** Times of one list: unchanged, or as whole nanoseconds of a block minus the smallest one. */
+/** A list of times, either unchanged or as whole nanoseconds per block, offset from the minimum (`least`). */
 export interface EncodedTimes {
   readonly least: number;
   readonly times: readonly number[];
@@ -36,11 +33,11 @@ export interface EncodedTimes {
 
 export type WarmUpTimes = readonly { readonly base: EncodedTimes; readonly head: EncodedTimes }[];
 
-/** A row without times, and its times: all quads of all rounds in one list. */
+/** A row with its quad times moved into one flat list and its warm-up times removed. */
 export interface SlimRow {
   readonly row: TimingRow;
   readonly times: EncodedTimes;
-  /** Quads of each round; their orders are in `row`. */
+  /** One string per round, with a letter per quad: "A" for ABBA, "B" for BAAB. */
   readonly orders: readonly string[];
 }
 

@@ -1,4 +1,4 @@
-/** Lines below the table of verdicts: on the page, and with the reasons and exact changes in the terminal. */
+/** The terminal output of a timing report, and the remarks shown below the verdict table. */
 import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
 import { growthLines } from "../../../records/timing/figure-values.js";
 import { resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
@@ -13,7 +13,7 @@ import { suspectWords } from "./suspects.js";
 import { countTable, verdictTable } from "./tables.js";
 import { workFindings, workRemarks } from "./work.js";
 
-/** Changed protocols and files that the terminal names; the page has the others. */
+/** The terminal lists at most this many changed protocols or files. The page lists them all. */
 const CHANGES_MAX = 10;
 
 /** A line for each row, those that changed most first. */
@@ -69,11 +69,11 @@ export function remarkBlocks(judged: readonly Measured[], accepted: readonly Acc
   ].map((line) => text(line));
 }
 
-/** Lists each reason once, with its row, or with the number of its rows. */
+/** Lists each reason once, with the benchmark's name or the number of benchmarks affected. */
 function reasonLines(rows: readonly Measured[]): string[] {
   // What is wrong with the row matters more than that it has too few rounds.
   const reasonOf = ({ row }: Measured): string | null =>
-    // The remarks on counts and the warnings are more useful than the note of such a verdict.
+    // Skip verdict notes that the step-count remarks or warnings explain better.
     row.note ?? (isByCounts(row) || voidingFlaw(row) !== undefined ? null : row.verdict.note);
   const byReason = Map.groupBy(rows, reasonOf);
   return [...byReason].flatMap(([reason, { length, 0: first }]) =>
@@ -85,7 +85,7 @@ function isByCounts({ verdict }: TimingRow): boolean {
   return verdict.reason === "counts" && verdict.state !== "inconclusive";
 }
 
-/** A change of growth means little without the exponents. */
+/** Lists the fitted exponents for a growth metric, whose change is hard to interpret without them. */
 function growthOf({ row, name }: Measured): string[] {
   if (row.metric !== "growth" || row.rounds.length < 2) return [];
   return growthLines(row).map((line) => `${name}: ${line}`);

@@ -1,4 +1,7 @@
-/** Charts of one measured row from its raw quads: how they are distributed, round by round, block by block. */
+/**
+ * Detail charts for one benchmark. A quad is four timed blocks that give one estimate of the change, and the floor
+ * is the smallest change that counts.
+ */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import { quadLogRatio, roundLogRatio } from "../../../shared/statistics/quads.js";
@@ -12,7 +15,7 @@ import { roundEnds, shareAxis } from "../../chart-axes.js";
 const SPREAD = 0.6;
 const SHOWN_QUANTILES = [0.05, 0.25, 0.5, 0.75, 0.95] as const;
 
-/** Cumulative distribution of the quads' changes, and of the rounds'. */
+/** The cumulative distributions of the per-quad changes and the per-round medians. */
 export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWithTable {
   const quads = ascending(rounds.flatMap(({ quads: all }) => all.map(quadLogRatio)));
   const medians = ascending(rounds.map(roundLogRatio));
@@ -146,14 +149,14 @@ function ascending(values: number[]): number[] {
   return values.sort((a, b) => a - b);
 }
 
-/** The middle 96 % with a margin: the shape of the distribution, wherever it lies. */
+/** Axis bounds that cover the middle 96 % of the values, with a margin. */
 function middleOf(logs: readonly number[]): [number, number] {
   const ends = [quantile(logs, 0.02), quantile(logs, 0.98)].map(changeOf) as [number, number];
   const air = (ends[1] - ends[0]) / 2;
   return roundEnds(ends[0] - air, ends[1] + air);
 }
 
-/** The middle 96 % and the floor, with a margin; a single outlier is at the edge. */
+/** Axis bounds that cover the middle 96 % of the values and the floor. Outliers are clamped to the edge. */
 function centre(logs: readonly number[], floor: number): [number, number] {
   const low = Math.min(changeOf(quantile(logs, 0.02)), -floor);
   const high = Math.max(changeOf(quantile(logs, 0.98)), floor);

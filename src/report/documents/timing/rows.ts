@@ -19,7 +19,7 @@ export interface Measured {
   readonly record: TimingRecord;
   /** Unique in the page: its id, with metric and record where these are needed. */
   readonly name: string;
-  /** Slower, and the accept file allows it. */
+  /** Whether the accept file permits this benchmark's slowdown. */
   readonly isAccepted: boolean;
 }
 
@@ -42,7 +42,7 @@ export function stateOf({ status, verdict }: TimingRow): RowState {
   return status === "incorrect" || status === "failed" ? "wrong" : verdict.state;
 }
 
-/** Rows that are judged: canaries are shown apart. Worst first: slowest in units of its floor. */
+/** All benchmarks except canaries (noise checks), worst first: by slowdown relative to the floor (threshold). */
 export function measuredRows(
   records: readonly TimingRecord[],
   accepted: readonly Accepted[] = [],
@@ -53,7 +53,7 @@ export function measuredRows(
   const all = records.flatMap((record) =>
     record.rows.filter(({ scope }) => scope !== "canary").map((row) => ({ row, record })),
   );
-  // Rows of usage come and go, and must not rename the row of their task.
+  // Group usage rows separately: they are not always present, and must not affect the name of their task's row.
   const byId = Map.groupBy(all, ({ row }) => `${row.kind === "usage"} ${row.id}`);
   const named = all.map(({ row, record }): Measured => {
     const sameId = byId.get(`${row.kind === "usage"} ${row.id}`)!;
@@ -89,7 +89,7 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall" || row.kind === "count");
 }
 
-/** false for a row in which counting found nothing, and whose time adds nothing. Short tables leave it out. */
+/** Whether short tables list this benchmark. They omit it if its counts are equal and there is nothing else to report. */
 export function isNotable({ row }: Measured): boolean {
   const { kind, rounds, verdict, work, bench, flaws } = row;
   const isTimed =
@@ -99,12 +99,12 @@ export function isNotable({ row }: Measured): boolean {
   return work?.isEqual !== true || isTimed || bench !== undefined || flaws !== undefined;
 }
 
-/** true when the change in a row's verdict is one of steps, and not of time. */
+/** Whether the verdict's change refers to step counts rather than time. */
 export function isOfSteps({ kind, verdict }: TimingRow): boolean {
   return kind === "count" && verdict.reason !== "clock";
 }
 
-/** The change of time in the short timing of a counted row, as a logarithm; null: it was not timed. */
+/** The log time ratio from a counted benchmark's short cross-check, or null if it was not timed. */
 export function clockChange(row: TimingRow): number | null {
   if (voidingFlaw(row) !== undefined) return null;
   if (row.verdict.reason === "clock") return row.verdict.delta;
@@ -164,7 +164,7 @@ export function sidesText(row: TimingRow): string | null {
     isOfSteps(row) ? null : pairedTime(row, side),
   );
   if (base === null || head === null) return null;
-  // The unit of a counted row is that of its steps.
+  // A counted benchmark's `unit` describes its steps, not its times.
   const format = row.kind === "count" ? "nanoseconds" : formatOf(row);
   return `${formatValue(base, format)} → ${formatValue(head, format)}`;
 }
@@ -175,7 +175,7 @@ export function formatOf({ unit }: TimingRow): Format {
   return unit.startsWith("ns") ? "nanoseconds" : "number";
 }
 
-/** ln of a ratio as a change: 0.03 for 3 % slower. */
+/** Converts a log ratio to a relative change: 0.03 means 3 % slower. */
 export function changeOf(logRatio: number): number {
   return Math.expm1(logRatio);
 }
@@ -185,7 +185,7 @@ export function changeText(logRatio: number | null): string {
   return formatValue(logRatio === null ? null : changeOf(logRatio), "change");
 }
 
-/** Two rounds of a busy machine may span twenty powers of ten, and such ends are useless. */
+/** Omits extreme bounds: two rounds on a busy machine can give an interval spanning twenty orders of magnitude. */
 export function intervalText(ci95: readonly [number, number] | null): string {
   if (ci95 === null) return "–";
   if (Math.max(-ci95[0], ci95[1]) > Math.log(10) && ci95[1] - ci95[0] > Math.log(10))
@@ -196,15 +196,12 @@ export function intervalText(ci95: readonly [number, number] | null): string {
 /** On a machine that is quiet enough for a verdict, equal builds differ by less than this. */
 const CANARY_DELTA_MAX = 0.05;
 
-/**
- * Whether the canaries show a steady machine. Widely scattered rounds prove neither a move nor
- * steadiness.
- */
+/** Whether every canary's change is small. A non-significant change is not enough, since it may just be very noisy. */
 export function isSteady(canaries: readonly { readonly delta: number }[]): boolean {
   return canaries.every(({ delta }) => Math.abs(delta) <= CANARY_DELTA_MAX);
 }
 
-/** The rows of one kind that are not times, in a few lines. */
+/** A short summary of one kind of result other than speed. */
 export interface Listing {
   readonly name: "Memory and loading" | "Behaviour" | "Sizes" | "Clusters";
   /** "12 protocol metrics unchanged, 1 changed". */

@@ -1,4 +1,4 @@
-/** Undecided rows that look slower. A run passes with them, so every format names them first. */
+/** Finds undecided benchmarks that look slower. They do not fail the run, so every output format highlights them. */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, Verdict } from "../../../records/timing/record.js";
 import { CLOCK_TOLERANCE, workDelta } from "../../../records/timing/work.js";
@@ -21,7 +21,7 @@ export interface Suspect extends Measured {
   readonly isTime: boolean;
 }
 
-/** Rows without a verdict whose estimate is above their floor, with evidence for it; the slowest first. */
+/** Undecided benchmarks whose estimated slowdown exceeds their threshold (floor) and has supporting evidence, worst first. */
 export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
   return judgedRows(all)
     .flatMap((measured): Suspect[] => {
@@ -43,10 +43,10 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
     .sort((a, b) => b.change - a.change);
 }
 
-/** Factors that noise rarely reaches: in a single round, and in each of several. */
+/** Slowdown factors that noise rarely produces: `once` for a single round, `always` for all of several rounds. */
 const LARGE = { once: 2, always: 1.3 };
 
-/** More steps, a large change, or an interval above zero. Noise alone often puts an estimate above the floor. */
+/** Noise often puts an estimate above the floor, so require more steps, a large change, or an interval above zero. */
 function hasEvidence({ work, rounds, verdict }: TimingRow): boolean {
   const steps = work?.isRepeatable === true ? (workDelta(work) ?? 0) : 0;
   if (steps > Math.log1p(verdict.floor)) return true;

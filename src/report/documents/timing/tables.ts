@@ -83,7 +83,7 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
   };
 }
 
-/** Of a terminal's 80 columns, the name of a row keeps 16. */
+/** Leaves 16 of the terminal's 80 columns for the benchmark name. */
 const FIGURES_WIDTH_MAX = 64;
 
 export function verdictTable(rows: readonly Measured[]): Table {
@@ -101,7 +101,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
         title.length,
       ) + 2,
   );
-  // A second table would part the verdicts from the times. The facts below it have the intervals of changed rows.
+  // Drop the interval column rather than split the table. The key figures below give the intervals of the changes.
   const short = titles.filter((title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval");
   return withShort(
     table,

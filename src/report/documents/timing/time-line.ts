@@ -1,7 +1,4 @@
-/**
- * Blocks of one measured row in time order, round after round, with each round's warm-up shaded,
- * and V8's events marked.
- */
+/** Charts one benchmark's blocks (timed batches of calls) in order, with warm-ups shaded and V8 events marked. */
 import type { MeasuredRound, TimingRow, WarmUp } from "../../../records/timing/record.js";
 import { quantile } from "../../../shared/statistics/quantile.js";
 import type { ChartWithTable, ScatterPoint, Shade } from "../../chart.js";
@@ -137,7 +134,7 @@ function thinned({ ns }: WarmUp): { readonly ns: number; readonly block: number 
   });
 }
 
-/** The middle 96 % of the timed blocks, with a margin: a few that are far off are at the edge. */
+/** Axis bounds that cover the middle 96 % of the timed blocks, with a margin. Outliers are clamped to the edge. */
 function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
   const times = rounds.flatMap(({ quads }) => quads.flatMap(({ ns }) => ns)).sort((a, b) => a - b);
   const low = quantile(times, 0.02);

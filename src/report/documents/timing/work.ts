@@ -1,7 +1,4 @@
-/**
- * Describes the results of counting: the functions that do more work, what counts cannot see, and
- * changed benches.
- */
+/** Explains step-count results: which functions do more work, what counts can miss, and which benchmarks were edited. */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import {
   isSameWork,
@@ -14,7 +11,7 @@ import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText, isOfSteps, type Measured } from "./rows.js";
 
-/** A line, and lines below it. */
+/** A heading with detail lines. */
 export interface Finding {
   readonly heading: string;
   readonly lines: readonly string[];
@@ -30,9 +27,7 @@ export const CLOCK_CHECK =
 
 const UNSTEADY = "not repeatable, because two counts of the same commit differ";
 
-/**
- * The limits on rows, and on functions per row, in the terminal and in a comment. The page has all.
- */
+/** Limits for the terminal and pull request comments. The page shows everything. */
 const ROWS_MAX = 5;
 const FUNCTIONS_MAX = 3;
 const NAMES_MAX = 3;
@@ -83,7 +78,7 @@ function causeOf(measured: OfRow): FunctionWork | undefined {
   const [first] = causesOf(measured, direction);
   const isShown = direction * changeOfWork(measured) > Math.log1p(measured.row.verdict.floor) / 2;
   if (first === undefined || !isShown) return undefined;
-  // Work of the first calls does not explain the time of a warm call.
+  // Work done only during the first calls cannot explain the time of a warm call.
   const isEarly = measured.row.work!.outside?.some(
     (one) => one.when === "first" && placeText(one) === placeText(first),
   );
@@ -96,7 +91,7 @@ export function causeWords(measured: OfRow): string | undefined {
   return cause && `${directionOf(measured) > 0 ? "more" : "less"} work in ${placeText(cause)}`;
 }
 
-/** Leaves out the rows of other figures, because they repeat the counts of their time row. */
+/** One row per benchmark. Rows for additional metrics would repeat the same counts. */
 function ownRows(all: readonly Measured[]): readonly Measured[] {
   return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
 }

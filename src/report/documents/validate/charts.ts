@@ -1,4 +1,4 @@
-/** Charts of a validation: our points beside the published ones, and how far each figure is off. */
+/** Validation charts: measured values compared with published ones, and the size of each deviation. */
 import type { ValidatedCase } from "../../../records/validate/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { LINEAR_FACTOR_MAX, logAxis, spanAxis, zeroAxis } from "../../chart-axes.js";
@@ -18,8 +18,8 @@ const POINTS_MIN = 3;
 const CHARTS_MAX = 4;
 
 /**
- * Per measure: published and measured against the number that varies most among the cases, one pair of
- * lines per setting of the other parameters.
+ * One chart per measure, plotting published and measured values against the parameter with the most values. Each
+ * combination of the other parameters gets its own pair of lines.
  */
 export function publishedCharts(id: string, cases: readonly ValidatedCase[]): ChartWithTable[] {
   const judged = cases.filter(({ measures }) => measures.length > 0);
@@ -90,7 +90,7 @@ function publishedChart(
   });
 }
 
-/** Where ours and the published figures are furthest apart. */
+/** Describes where the measured and published values differ most. */
 function missSummary(name: string, axis: string, points: readonly Point[]): string {
   const furthest = points.reduce((most, point) => (miss(point) > miss(most) ? point : most));
   const { at, measured, published } = furthest;

@@ -1,4 +1,4 @@
-/** The report of validations: verdicts, how far each figure is off, and the curves. */
+/** The validation report, which compares models with published figures or real systems. */
 import {
   charts,
   ofRecords,
@@ -101,7 +101,7 @@ function isMissed({ verdict }: ValidatedCase): boolean {
   return verdict === "fail" || verdict === "off";
 }
 
-/** The citation of a source, and what the two sides of its cases are called. */
+/** A source's citation, and the labels for its expected and measured values. */
 function sourceOf(
   records: readonly ValidateRecord[],
   id: string,
@@ -115,7 +115,7 @@ function sourceOf(
   };
 }
 
-/** Where measured cases differ from their parameters, and their remarks. Each is named once. */
+/** Deduplicated remarks, and notes on cases that were not run with exactly their stated parameters. */
 function differences(cases: readonly ValidatedCase[]): Block[] {
   const notes = cases.flatMap(({ note, measures }) => (measures.length === 0 ? [] : (note ?? [])));
   const parts = [...new Set(notes.flatMap((note) => note.split("; ")))];
@@ -125,9 +125,7 @@ function differences(cases: readonly ValidatedCase[]): Block[] {
   return [...unmeasured, ...remarks].map((sentence) => text(sentence, "note"));
 }
 
-/**
- * With few sources it shows every case. With many it shows the counts, and the cases that missed.
- */
+/** Lists every case if there are few sources. Otherwise prints counts, and only the cases outside their tolerance. */
 function terminalBlocks(
   records: readonly ValidateRecord[],
   cases: readonly ValidatedCase[],

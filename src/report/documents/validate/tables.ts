@@ -25,7 +25,7 @@ export function sourceTable(ids: readonly string[], cases: readonly ValidatedCas
   return tableOf("Number of cases by source and verdict", ids, [name, ...CASE_VERDICTS.map(count)]);
 }
 
-/** One row per measure; a case that was not measured has one with its reason. */
+/** One row per measure. An unmeasured case gets a single row that gives the reason. */
 export function caseTable(id: string, cases: readonly ValidatedCase[], words: Words): Table {
   const expected = words.expected.toLowerCase();
   const measured = words.measured.toLowerCase();

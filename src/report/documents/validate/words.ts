@@ -1,7 +1,4 @@
-/**
- * The terms for the two kinds of validation: against figures from papers, or against systems that
- * ran here.
- */
+/** Wording for the two kinds of validation: against published figures, and against real systems run locally. */
 import type { ValidatedCase, ValidateRecord } from "../../../records/validate/record.js";
 
 /** The kinds of cases in records, and their names for readers. */
@@ -52,7 +49,7 @@ export function sourceTitle(id: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1).replaceAll("-", " ");
 }
 
-/** The case with its names in words: "mean_rounds" is a key of the published file. */
+/** Makes a case's keys readable: "mean_rounds" becomes "mean rounds". */
 export function inWords(given: ValidatedCase): ValidatedCase {
   const words = (text: string): string =>
     text

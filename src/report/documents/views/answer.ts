@@ -1,4 +1,7 @@
-/** The answer for overlays: which one forgets crashed nodes first. Without a crash, whose in-degrees are the most even. */
+/**
+ * The headline of a peer sampling report: the overlay that drops links to crashed nodes fastest or, if there was
+ * no crash, the one with the most even in-degrees.
+ */
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import type { PageContent } from "../../content.js";
 import { FACTS_MAX, readingText, type Fact } from "../../facts.js";
@@ -11,7 +14,7 @@ function readingOf(values: readonly number[]): Pick<Fact, "value" | "ci95"> {
   return { value: mean, ci95 };
 }
 
-/** It has no value if one trial keeps a dead link. */
+/** The time to remove all dead links. The value is null if any trial ends with one left. */
 function healingFact({ label, overlay: { trials } }: LabelledOverlay): Fact {
   const rounds = trials.flatMap((trial) => healedRound(trial) ?? []);
   const end = Math.max(...trials.map(({ healing }) => healing.at(-1)?.round ?? 0));

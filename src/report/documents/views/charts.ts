@@ -1,4 +1,4 @@
-/** Overlays as curves: the in-degree's distribution, clustering and paths by round, healing. */
+/** Charts for peer sampling overlays: in-degree, clustering, path length, and recovery after a crash. */
 import type { Overlay, ViewTrial } from "../../../records/views/record.js";
 import type { Axis, ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue, type Format } from "../../format.js";
@@ -88,7 +88,7 @@ const CURVES: readonly Curve[] = [
   },
 ];
 
-/** Every curve that any overlay has points for. The answer is about the last one if there was a crash, so that comes first. */
+/** One chart per curve that has data. Crash recovery comes first, because it supports the headline. */
 export function viewCharts(overlays: readonly LabelledOverlay[]): ChartWithTable[] {
   return [CURVES.at(-1)!, ...CURVES.slice(0, -1)].flatMap((curve) => {
     const series = overlays.flatMap((each) => lineOf(curve, each) ?? []);
@@ -104,7 +104,7 @@ function chartOf(curve: Curve, series: readonly LineSeries[]): ChartWithTable {
   return withTable({ id, title, kind: "lines", summary: summaryOf(curve, series), x, y, series });
 }
 
-/** Means over trials, with a band from the least to the most where there are several. */
+/** The mean over trials, with a min-to-max band if there is more than one trial. */
 function lineOf(
   { points, scale }: Curve,
   { label, style, overlay }: LabelledOverlay,

@@ -174,7 +174,7 @@ function csvOf(records: readonly ViewsRecord[]): Csv {
   return { columns: COLUMNS, rows };
 }
 
-/** The overlays as one section of the page of runs; none without records. */
+/** The overlay results as a section of a run report. */
 export function viewsSection(records: readonly ViewsRecord[]): Section[] {
   if (records.length === 0) return [];
   const { answer, facts = [], status, state, chart, sections } = viewsContent(records);

@@ -19,7 +19,7 @@ import { logAxis, spanAxis, zeroAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 import { SPEEDUP_AXIS } from "../../speedups.js";
 
-/** Three parts: as many as a reader can distinguish at a glance. The table of phases has each alone. */
+/** Start-up phases, merged into three groups for readability. The table lists each phase separately. */
 const START_PARTS: readonly { label: string; phases: readonly WasmPhase[] }[] = [
   { label: "read bytes", phases: ["read"] },
   { label: "compile and instantiate", phases: ["compile", "instantiate"] },
@@ -35,7 +35,7 @@ function firstResultMs(start: WasmStart): number {
   return sum(START_PARTS, ({ phases }) => medianMs(start, phases));
 }
 
-/** @param starts those of one kernel */
+/** @param starts the start-up measurements of one kernel */
 export function firstResultText(starts: readonly WasmStart[]): string {
   const [wasm, ts] = (["wasm", "ts"] as const).map((backend) => {
     const found = starts.find(({ arm, variant }) => arm === backend && variant === "default");
@@ -82,7 +82,7 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
   return withTable(ratioDots({ ...texts, rows: kernels, series }, SPEEDUP_AXIS), "Kernel");
 }
 
-/** The ratio of each kernel by size. The row that does no work is left out. */
+/** Each kernel's speed-up by size, excluding the no-op that measures call overhead. */
 export function kernelsChart(boundary: readonly Boundary[]): ChartWithTable | undefined {
   const kernels = boundary.filter(({ kernel }) => kernel !== NO_WORK);
   const lines = kernels.map(({ kernel, points }) => ({ label: kernelName(kernel), points }));
@@ -238,7 +238,7 @@ export function boundaryFinding(each: Boundary): string {
     above: `WASM is faster ${breakEvenText(each)}`,
     below: `WASM is faster only ${breakEvenText(each)}`,
   }[breakEven.wasmFaster];
-  // Lines may cross where no measured size separates the variants.
+  // The fitted lines may suggest a winner although no measured size shows a significant difference.
   const isOpen =
     breakEven.wasmFaster === "never"
       ? !points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1)

@@ -1,4 +1,4 @@
-/** The report of WASM against TypeScript: scopes, phases, tiers, boundary, memory, size. */
+/** The `hearsay wasm` report: speed-ups, start-up phases, V8 tiers, call overhead, memory and module size. */
 import {
   charts,
   ofRecords,
@@ -103,7 +103,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
   };
 }
 
-/** Rows of the module's size (whole, gzip, brotli), and functions, that the terminal shows. */
+/** How many size rows (raw, gzip, brotli) and functions the terminal shows. */
 const TERMINAL_SIZES = 3;
 const TERMINAL_FUNCTIONS = 8;
 

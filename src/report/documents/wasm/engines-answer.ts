@@ -43,7 +43,7 @@ function isSplit(verdicts: readonly Verdict[]): boolean {
   return new Set(verdicts.flatMap(({ side }) => side ?? [])).size > 1;
 }
 
-/** Engines agree or disagree only by intervals that exclude 1. */
+/** Only significant ratios, whose interval excludes 1, count towards agreement or disagreement. */
 export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
   const rows = functions.flatMap((each) => each.rows);
   const differing = rows.filter(({ status }) => status === "differs");
@@ -61,7 +61,7 @@ export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
   return answerWithoutSplit(functions, timed, timed.length === rows.length);
 }
 
-/** The functions of one record have the same sizes. The largest gives the answer. */
+/** The headline when no engines disagree. It uses the largest size, which all functions in a record share. */
 function answerWithoutSplit(
   functions: readonly FunctionInEngines[],
   timed: readonly EngineRow[],

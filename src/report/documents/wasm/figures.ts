@@ -8,7 +8,7 @@ interface Value {
   readonly part: string;
   readonly kernel: string;
   readonly arm: string;
-  /** Variant, scope, or what the size is of. */
+  /** The V8 flag variant, the timing scope, or the part of the module whose size is given. */
   readonly of: string;
   readonly measure: string;
   readonly bytes: number | null;
@@ -16,7 +16,7 @@ interface Value {
   readonly samples: readonly number[];
 }
 
-/** Each backend of each timed batch: those of the scopes, the boundary and the engines. */
+/** Flattens the scope, boundary and engine timings into one entry per batch and backend. */
 function batchesOf({ scopes, boundary, engines = [] }: WasmRecord) {
   const points = boundary.flatMap(({ kernel, points: all }) =>
     all.map((point) => ({ part: "boundary", kernel, scope: "", ...point })),

@@ -1,4 +1,7 @@
-/** The headline and the facts of a user's function: which side is faster, by how much, and from which size on. */
+/**
+ * The headline and key figures for a user's function: whether WASM or TypeScript is faster, by how much, and at
+ * which sizes.
+ */
 import type { Boundary, Ratio, WasmFunction } from "../../../records/wasm/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { listInWords } from "../../../shared/words.js";
@@ -8,7 +11,7 @@ import { isSure } from "../../ratio-words.js";
 
 type Point = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
 
-/** null: the interval includes 1. */
+/** Returns null if the difference is not significant. */
 export function fasterSide({
   tsOverWasm,
 }: Pick<Point, "tsOverWasm">): "WASM" | "TypeScript" | null {
@@ -40,7 +43,7 @@ export function breakEvenOf(points: readonly Point[]): number | null {
   return breakEven(points[before]!, points[before + 1]!);
 }
 
-/** The sizes at which the winner of the largest size wins. */
+/** A tile that gives the size from which the eventual winner is faster. */
 export function rangeFacts(points: readonly Point[], unit: string): Fact[] {
   const side = points.length < 2 ? null : fasterSide(points.at(-1)!);
   if (side === null) return [];
@@ -53,7 +56,7 @@ export function rangeFacts(points: readonly Point[], unit: string): Fact[] {
   return [{ name: `${side} is faster`, unit: "count", value, note }];
 }
 
-/** The ratio if the module took no time at all; null: unknown. */
+/** The best possible speed-up, assuming that the WASM computation itself takes no time. Null if unknown. */
 export function boundOf(ratio: number | null | undefined, { shares }: Sized): number | null {
   const crossing = shares === null ? 0 : shares.copying + shares.calling;
   return crossing > 0 && typeof ratio === "number" ? ratio / crossing : null;
@@ -61,7 +64,7 @@ export function boundOf(ratio: number | null | undefined, { shares }: Sized): nu
 
 type Sized = WasmFunction["sizes"][number];
 
-/** Shares are estimates, so the upper end of the bound must lie this far below 1. */
+/** Time shares are estimates, so "WASM cannot win" requires the best possible speed-up to be below this. */
 const BOUND_MAX = 0.85;
 
 /** The sizes at which crossing the boundary alone takes longer than the whole call of TypeScript. */
@@ -69,7 +72,7 @@ export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmF
   const best = why?.steps.findLast((step) => step.tsOverWasm !== null && !step.isResident);
   const hopeless = points.flatMap(({ bytes, tsOverWasm: { ratio, ci95 } }, at) => {
     const [bound, upper] = [ratio, ci95[1]].map((each) => boundOf(each, sizes[at]!) ?? Infinity);
-    // Another runtime makes the crossing cheaper too.
+    // The bound does not hold if --why beat it: a different runtime can make the crossing cheaper too.
     const isBeaten = bytes === why?.size && (best?.tsOverWasm?.ratio ?? 0) > bound!;
     return upper! < BOUND_MAX && !isBeaten ? [{ bytes, bound: bound! }] : [];
   });

@@ -1,4 +1,4 @@
-/** The record of a user's function as a document: the answer, then times by size, shares, start, memory and size. */
+/** The WASM report for a user's function: headline, time by size, time breakdown, start-up, memory and module size. */
 import type { Boundary, Ratio, WasmFunction, WasmRecord } from "../../../records/wasm/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { logAxis, shareAxis, spanAxis } from "../../chart-axes.js";
@@ -39,7 +39,7 @@ type FunctionContent = Pick<
   "question" | "answer" | "facts" | "status" | "chart" | "sections" | "terminal" | "notes"
 >;
 
-/** @param records all with a function. The last one gives the answer; each has its sections. */
+/** @param records must all have `function`. Each gets its own sections, and the last supplies the headline. */
 export function functionsContent(
   records: readonly WasmRecord[],
   title: string | undefined,
@@ -107,7 +107,7 @@ function whyHint({ path, folder }: WasmFunction): string {
   return `To find the cause: ${command.replaceAll(" ", "\u00a0")}`;
 }
 
-/** When the facts have no room for it, the status has this ratio. */
+/** If there is no room for this tile, the ratio moves to the status lines. */
 const PLAIN_FACT = "Speed-up of line-by-line port";
 
 function factsOf(own: WasmFunction, points: Boundary["points"]): Fact[] {

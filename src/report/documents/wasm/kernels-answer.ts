@@ -1,4 +1,4 @@
-/** The headline and the facts for several kernels, each with its ratio of TypeScript to WASM. */
+/** The headline and key figures that summarise WASM's speed-up across several kernels. */
 import { FACTS_MAX, type Fact } from "../../facts.js";
 import { factorText, plural } from "../../format.js";
 import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";

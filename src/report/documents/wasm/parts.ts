@@ -1,7 +1,4 @@
-/**
- * Selects what the page of WASM against TypeScript shows: the latest version of each part, and what
- * changed in size.
- */
+/** Merges `hearsay wasm` records for a report, taking the latest results for each part (start-up, memory, size ...). */
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 import { KERNEL_NAMES } from "../../speedups.js";
 
@@ -30,7 +27,7 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
     variants: records.findLast(({ starts }) => starts.length > 0)?.variants ?? [],
     starts: last("starts"),
     scopes: last("scopes"),
-    // The row that does no work comes last.
+    // Sort the no-op, which measures only call overhead, last.
     boundary: last("boundary").toSorted(
       (a, b) => Number(a.kernel === NO_WORK) - Number(b.kernel === NO_WORK),
     ),
@@ -43,7 +40,7 @@ export function partsOf(records: readonly WasmRecord[]): WasmParts {
   };
 }
 
-/** The rows for the headline: the scope that a user calls. */
+/** The headline uses end-to-end timings, because they are what callers experience. */
 export function headlineScopes(scopes: readonly ScopeRow[]): ScopeRow[] {
   return scopes.filter(({ scope }) => scope === "end-to-end");
 }

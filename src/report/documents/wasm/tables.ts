@@ -121,7 +121,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
     (["wasm", "ts"] as const).map((side) => ({ ...each, side, line: each[side] })),
   );
   type Row = (typeof rows)[number];
-  // A fitted line may begin below zero. A call cannot.
+  // A fitted intercept can be negative, so clamp the cost at zero.
   const cost = (ns: number | null): number | null => ns && Math.max(0, ns);
   const exponent = ({ exponents, side }: Row): string => {
     const found = exponents?.[side];

@@ -28,7 +28,7 @@ const ratioText = (value: number | null | undefined): string => formatValue(valu
 
 const titlesOf = ({ tried }: Advised): string => listInWords(tried.map(({ title }) => title));
 
-/** At most two: the best build that is called as before, then the best without copying. */
+/** At most two recommendations: the best build with unchanged calling code, and the best that avoids copying. */
 export function advisedSteps({ why }: WasmFunction): Advised[] {
   return (why?.steps ?? []).flatMap(({ tsOverWasm, ...step }) => {
     if (tsOverWasm === null) return [];
@@ -39,8 +39,8 @@ export function advisedSteps({ why }: WasmFunction): Advised[] {
 }
 
 /**
- * It prefers the step that needs less work, if WASM wins with it.
- * @returns null: no change was confirmed
+ * The headline. Prefers the less invasive recommendation if that is enough for WASM to win.
+ * @returns null if no change was confirmed
  */
 export function whyAnswer(own: WasmFunction): string | null {
   const steps = advisedSteps(own);
@@ -82,7 +82,7 @@ export function adviceBlocks(own: WasmFunction): Block[] {
   const steps = advisedSteps(own);
   const failures = why.tried.flatMap((one) => {
     const failure = one.failure ?? stepOf(why, one)?.failure;
-    // The price of a variant is the usual cause of its failure.
+    // A variant's trade-off often explains why it failed.
     const price = one.price === null ? "" : `. Trade-off: ${one.price}`;
     return failure ? [text(`${one.title}: ${failure}${price}`, "note")] : [];
   });
@@ -103,7 +103,7 @@ export function adviceBlocks(own: WasmFunction): Block[] {
 const METHOD =
   "A gain of 2× halves the time. Screening times each change on its own, so its result may be noise. New rounds then test the changes one by one, on top of those already kept.";
 
-/** @param before the step that was advised before it: its prices are not repeated */
+/** @param before the previous recommendation, whose trade-offs are not repeated */
 function stepBlocks(step: Advised, before: Advised | undefined): Block[] {
   const { tsOverWasm, edits, tried } = step;
   const interval = formatRange(tsOverWasm.ci95, "ratio");
@@ -162,13 +162,13 @@ const SIDES = [
   ["ts", "TypeScript"],
   ["wasm", "WASM"],
 ] as const;
-/** Smaller shares are a few samples. */
+/** Smaller shares rest on too few samples to show. */
 const SHARE_MIN = 0.005;
 const TERMINAL_FUNCTIONS = 3;
 
 const TERMINAL_NAME_CHARS = 44;
 
-/** The end of a name is its most exact part. */
+/** Truncates from the start, because the end of a name is its most specific part. */
 const shortened = (name: string): string =>
   name.length > TERMINAL_NAME_CHARS ? `…${name.slice(1 - TERMINAL_NAME_CHARS)}` : name;
 export const percent = (share: number | undefined): string =>

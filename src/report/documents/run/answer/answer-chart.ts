@@ -1,4 +1,4 @@
-/** The chart that supports the answer. There is one for each way in which runs can be compared. */
+/** Chooses the chart shown below a run report's headline, depending on how the runs can be compared. */
 import { CHART_ROWS_MAX, type ChartWithTable, type DotsModel } from "../../../chart.js";
 import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { fittingAxis, shareAxis } from "../../../chart-axes.js";

@@ -1,4 +1,4 @@
-/** The type of an answer, and tests of whether two means differ. */
+/** The `Answer` type (a report's headline, key figures and notes), and significance tests for two means. */
 import type { Summary } from "../../../../records/run/record.js";
 import { studentTQuantile } from "../../../../shared/statistics/distributions.js";
 import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
@@ -17,11 +17,11 @@ export interface Answer<T = Measured> {
   readonly notes: readonly string[];
   /** The runs that the answer chooses: one for each condition. */
   readonly chosen?: readonly T[];
-  /** The runs of which the headline says that they lack their first measure. */
+  /** The runs whose missing main measure is already reported in the headline. */
   readonly lacking?: readonly T[];
   /** Set if the headline states nothing but a proven ratio. */
   readonly effect?: Effect | undefined;
-  /** With several runs: those whose goals the answer is about. */
+  /** With several runs, the ones whose goals are shown. */
   readonly judged?: readonly T[];
 }
 
@@ -47,15 +47,15 @@ export function areApart(a: Measured, b: Measured, name: string): boolean {
     : isApart(...both);
 }
 
-/** Whether all trials have the same whole number. Their interval has no width, but a further trial may have the next number. */
+/** Whether every trial gave the same integer. The interval then has zero width, although another trial might differ by 1. */
 function isConstantInteger({ mean, stddev }: Known): boolean {
   return stddev === 0 && Number.isInteger(mean);
 }
 
-/** The largest standard deviation of trials that have one of two consecutive whole numbers. */
+/** The maximum standard deviation of a variable that takes two consecutive integer values. */
 const WHOLE_STDDEV = 0.5;
 
-/** The difference that chance can give between two such runs. A difference of 1 needs four trials of each. */
+/** The largest chance difference between two constant-integer runs. A difference of 1 is significant from four trials each. */
 function wholeReach(trials: number, others: number): number {
   const t = studentTQuantile(0.975, trials + others - 2);
   return t * WHOLE_STDDEV * Math.sqrt(1 / trials + 1 / others);
@@ -77,10 +77,10 @@ export function firstInWords(names: readonly string[], most = NAMES_MAX): string
   return listInWords(shown);
 }
 
-/** A longer list of names is not read. */
+/** A longer list of names is too hard to read. */
 const LIST_CHARS_MAX = 70;
 
-/** Some runs by their names, or else by their number: "12 of 18 settings". */
+/** Lists the names, or falls back to a count such as "12 of 18 settings" if the list is too long. */
 export function someOf(names: readonly string[], count: string): string {
   const list = firstInWords(names);
   return list.length <= LIST_CHARS_MAX || names.length === 1 ? list : count;

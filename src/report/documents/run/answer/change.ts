@@ -13,11 +13,11 @@ export interface Change<T extends Measured> {
   readonly runs: readonly T[];
   /** What the headline names as the cause, in the singular: "going from fanout 1 to 8". */
   readonly cause: string;
-  /** What differs, without its values, if it has a short name: "fanout". The tiles have the values. */
+  /** The short name of the setting that varies, if it has one: "fanout". */
   readonly setting?: string | undefined;
   /** Names some of the runs: "fanout 1 to 3". "" if they are all runs of the report. */
   readonly nameOf: (some: readonly T[]) => string;
-  /** What all the runs have in common, if others do not: "5 % loss". */
+  /** Conditions that distinguish these runs from the rest of the report: "5 % loss". */
   readonly conditions?: readonly string[];
 }
 
@@ -38,10 +38,10 @@ export function changeAnswer<T extends Measured>(
   const proven = tileNames([last, first], names).filter((name) => isProven(first, last, name));
   const without = runs.filter((run) => meanOf(run, main) === null);
   const ended = without.filter((run) => lacks(run, main) && !isTooShort(run, main));
-  // If no run has a time, the shares of nodes that they miss still differ.
+  // If no run reached the target, compare the shares of unreached nodes (the residue) instead.
   const isByResidue = ended.length === runs.length && proven.includes("residue");
   if (!isByResidue && runs.some((run) => without.includes(run) || lacks(run, main))) {
-    // One text must be true of all the runs that the headline names: that of the shortest limit.
+    // Describe the run with the shortest round limit, so that the headline holds for every run it names.
     const lacking = runs.filter((run) => lacks(run, main));
     const alike = [ended, lacking.filter((run) => without.includes(run)), lacking.slice(0, 1)];
     const some =
@@ -92,8 +92,8 @@ function turningPoint<T extends Measured>(runs: readonly T[], name: string): T |
 const CLOSE = 0.15;
 
 /**
- * The headline on one measure, then its notes.
- * @param exception follows each claim
+ * The headline for one measure, followed by its notes.
+ * @param exception a caveat appended to the claim
  */
 function effectOf<T extends Measured>(
   change: Change<T>,
@@ -119,7 +119,7 @@ function effectOf<T extends Measured>(
   if (a.mean !== b.mean && (isOnce || isProven(first, last, name))) {
     const effect = ratioOf(change, name);
     if (effect !== undefined) return [lead + effectText([effect]) + exception];
-    // A rate that was not seen is not known to be 0.
+    // Observing no events does not prove that the rate is 0.
     const isUnseen = unseenRate(last, name) !== undefined;
     return [
       claim(b.mean > a.mean ? "raises" : "lowers", isUnseen ? "" : ` to ${valueText(last, name)}`),
@@ -135,7 +135,7 @@ function effectOf<T extends Measured>(
   return [claim("changes", ` by at most ${Math.max(1, Math.ceil(100 * most))} %`)];
 }
 
-/** The larger end of the interval of their ratio, as a share; Infinity where it is open. */
+/** The largest relative change within the ratio's confidence interval, or Infinity if that is unbounded. */
 function largestPlausibleChange(base: Measured, run: Measured, name: string): number {
   const a = known(base, name);
   const b = known(run, name);
@@ -144,7 +144,7 @@ function largestPlausibleChange(base: Measured, run: Measured, name: string): nu
   return low === null || high === null || low <= 0 ? Infinity : Math.max(high, 1 / low) - 1;
 }
 
-/** Undefined for a share, whose change in percent would be misread. */
+/** The ratio of the last run to the first. Undefined for shares, where a percentage change would be ambiguous. */
 function ratioOf<T extends Measured>({ runs, cause }: Change<T>, name: string): Effect | undefined {
   const measure = textOf(runs.at(-1)!.record, name);
   const a = meanOf(runs[0]!, name)!;
@@ -153,9 +153,8 @@ function ratioOf<T extends Measured>({ runs, cause }: Change<T>, name: string): 
 }
 
 /**
- * "going from fanout 1 to 4 saves 56 to 63 % of the time until 99 % know". The amount comes before the long name of the
- * measure. A factor stands where a percentage is hard to read.
- * @param effects on one measure, in one direction
+ * "going from fanout 1 to 4 saves 56 to 63 % of the time until 99 % know". Large changes are given as factors.
+ * @param effects must share a measure and a direction
  */
 export function effectText(effects: readonly Effect[]): string {
   const { cause, measure } = effects[0]!;

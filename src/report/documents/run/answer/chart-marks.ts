@@ -10,7 +10,7 @@ import { axisOf, unitText } from "../../../measure-words.js";
 import type { Run } from "../runs.js";
 import { textOf } from "../values.js";
 
-/** The curve of a rumor is marked where 99 % know. */
+/** A coverage curve is circled where it reaches this share of the nodes. */
 const NEARLY_ALL = 0.99;
 
 export function marked(

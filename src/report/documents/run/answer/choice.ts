@@ -1,6 +1,6 @@
 /**
- * Chooses the best of comparable runs, for suites and sweeps. A run that is worse in a measure of
- * faults is never the best.
+ * Chooses the best of several comparable runs, for suites and sweeps. Fault measures, such as false alarms or
+ * unreached nodes, come first: a run that is worse on any of them cannot win.
  */
 import { plural } from "../../../format.js";
 import { labelOf } from "../../../measure-words.js";
@@ -56,11 +56,11 @@ function loses(run: Measured, other: Measured, fault: string): boolean {
 }
 
 interface Pool<T> {
-  /** The runs that lose on no measure of faults. Empty where each loses on one. */
+  /** The runs that are not beaten on any fault measure. May be empty. */
   readonly pool: readonly T[];
-  /** " without a false alarm", " with the fewest faults", or "" where faults decide nothing. */
+  /** A qualifier for the headline: " without a false alarm", " with the fewest faults", or "" if no run was excluded. */
   readonly words: string;
-  /** true: the pool has none of the deciding faults. */
+  /** Whether the pool is entirely free of the deciding fault. */
   readonly isClean?: boolean;
   /** The measures that are left to compare the pool by. */
   readonly rest: readonly string[];
@@ -132,7 +132,7 @@ export function bestOf<T extends Measured>(
   };
 }
 
-/** The title of a run may have commas and verbs of its own. The name of a setting has none. */
+/** Quotes run titles, which may contain commas and verbs. Setting labels need no quotes. */
 export function labelIn({ label }: Measured, noun: string): string {
   return noun === "run" ? quoted(label) : label;
 }

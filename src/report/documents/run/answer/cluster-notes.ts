@@ -1,9 +1,9 @@
-/** Notes for operators: why no failover came, or a late one, and what the model leaves out. */
+/** Notes for operators: why a failover was late or missing, and the model's limitations. */
 import { storedCauses } from "../../../../simulator/metrics/old-records.js";
 import { causeText } from "../../../causes.js";
 import type { Run } from "../runs.js";
 
-/** More causes than this belong to a suite whose table shows the failures. */
+/** Only suites produce more causes than this, and their table already shows the failures. */
 const CAUSES_MAX = 3;
 
 export function clusterNotes(runs: readonly Run[]): string[] {

@@ -30,12 +30,12 @@ export function apartNote(runs: readonly Measured[], nouns: string): string[] {
   return why.length === 0 ? [] : [`${nouns} that differ in ${listInWords(why)} are not compared`];
 }
 
-/** Whether a name has the same unit and the same words in both runs. */
+/** Whether both runs define a measure with the same unit and description. */
 export function isSameMeasure(a: Measured, b: Measured, name: string): boolean {
   return measureKey(a, name) === measureKey(b, name);
 }
 
-/** Models describe their work by different values. Those that both have must be equal. */
+/** Whether two runs have the same workload. Only fields that both models declare are compared. */
 export function isSameWork({ record: a }: Measured, { record: b }: Measured): boolean {
   const other = b.scenario.workload ?? {};
   return Object.entries(a.scenario.workload ?? {}).every(
@@ -43,11 +43,11 @@ export function isSameWork({ record: a }: Measured, { record: b }: Measured): bo
   );
 }
 
-/** Groups in which every two items belong together, in the order of their first items. */
+/** Groups similar items, in order of first occurrence. */
 function groupsOf<T>(items: readonly T[], isAlike: (a: T, b: T) => boolean): T[][] {
   const groups: T[][] = [];
   for (const item of items) {
-    // The last member stands for the others, so that large sweeps stay cheap.
+    // Compare with only the first and last member, to keep large sweeps fast.
     const group = groups.find((each) => isAlike(each[0]!, item) && isAlike(each.at(-1)!, item));
     if (group === undefined) groups.push([item]);
     else group.push(item);
@@ -72,7 +72,7 @@ export function isOtherCondition([base, run]: readonly [Measured, Measured]): bo
   return chosen(base) === chosen(run) && obstacleOf(base, run) !== undefined;
 }
 
-/** Whether the runs last a set time, and not all the same time. A total then shows only which trial was longer. */
+/** Whether these are fixed-duration runs of different lengths, in which case totals are not comparable. */
 function differInLength(runs: readonly Measured[]): boolean {
   if (!runs.some(({ record }) => record.scenario.endless === true)) return false;
   const lengths = runs.map((run) => {

@@ -1,4 +1,4 @@
-/** Notes on what the trials of one run may have missed: a rumor that dies out, and a rare other value. */
+/** Warns about rare outcomes that a few trials can miss: a rumor dying out, or variation in a seemingly constant value. */
 import { UNANIMOUS_TRIALS_MIN } from "../../../../simulator/metrics/goal-statistics.js";
 import { unseenChance } from "../../../../simulator/metrics/intervals.js";
 import { formatValue } from "../../../format.js";
@@ -21,12 +21,12 @@ function deathNote(run: Measured, trials: number): string {
   return `the rumor died out in none of ${trials} trials, but may in up to ${percent(ci95![1]!)}; only more --trials can rule that out`;
 }
 
-/** An interval without width looks certain. The measures of the headline and of goals get this note. */
+/** Warns if a headline or goal measure is identical in all trials, since a zero-width interval suggests certainty. */
 function equalNote(run: Measured, trials: number): string {
   const asked = [...run.goals.map(({ measure }) => measure), ...answerNames(run).slice(0, 1)];
   const name = asked.find((each) => {
     const { count = 0, ci95: [low, high] = [] } = valueOf(run, each) ?? {};
-    // A rate that was not seen has a limit of its own.
+    // Hourly rates of zero are already reported with an upper bound.
     return count === trials && low === high && textOf(run.record, each).unit !== "per hour";
   });
   if (name === undefined || trials >= UNANIMOUS_TRIALS_MIN) return "";

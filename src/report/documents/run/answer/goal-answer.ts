@@ -33,12 +33,12 @@ export function goalWord(runs: readonly Measured[]): string {
   return runs.some(({ goals }) => goals.length > 1) ? "the goals" : "the goal";
 }
 
-/** The measures that no goal of a run limits. */
+/** The measures that are not constrained by any of the run's goals. */
 export function freeNames({ goals }: Measured, names: readonly string[]): string[] {
   return names.filter((name) => goals.every(({ measure }) => measure !== name));
 }
 
-/** Faults that no goal limits still count: a run that has more of them is skipped. */
+/** Picks the cheapest run that meets the goals, skipping runs that are worse on a fault measure without a goal. */
 function cheapestOf<T extends Measured>(
   { condition, group }: Contest<T>,
   { names, cost, noun }: Judging<T>,
@@ -74,7 +74,7 @@ function trialsToDecide(runs: readonly Measured[]): string {
   return Number.isFinite(most) ? `About ${plural(most, "trial")}` : "More trials";
 }
 
-/** @param contests none, if the runs are only counted */
+/** @param contests the groups to pick a winner from; if empty, the answer just counts the runs that meet the goals */
 export function goalAnswer<T extends Measured>(
   contests: readonly Contest<T>[],
   judging: Judging<T>,
@@ -110,7 +110,7 @@ export function goalAnswer<T extends Measured>(
     const sentence = `${who} ${met.length === 1 ? "meets" : "meet"} ${goalWord(all)}${exception}`;
     return { sentence, facts, notes, judged };
   }
-  // A condition without a choice matters most, and then the last one, which is usually the hardest.
+  // Lead with a condition under which no run meets the goals, or else with the last, which is usually the hardest.
   const featured = found.find(({ best }) => best === undefined) ?? found.at(-1)!;
   const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
   const rest = {
@@ -144,13 +144,13 @@ export function noneAnswer<T extends Measured>(
 ): Answer<T> {
   const closest = closestOf(all, names);
   const claim = `no ${noun} ${isSure ? "meets" : "is known to meet"} ${goalWord(all)}`;
-  // A wide interval leaves a run undecided, however far its mean is from the goal.
+  // Do not call an undecided run the closest: with a wide interval, its mean may be far from the goal.
   const facts = factsOf(
     closest,
     names,
     `${closest.label}${stateOf(closest) === "undecided" ? "" : " (closest)"}`,
   );
-  // Nodes that were not reached only explain a miss, so they are no exception.
+  // Listing "residue" first suppresses the caveat about unreached nodes, which would only explain the miss.
   return {
     sentence: claim + exceptionOf([closest], ["residue", ...names]),
     facts,

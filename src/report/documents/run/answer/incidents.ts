@@ -8,10 +8,10 @@ import { lateEvents } from "../../../../records/run/trial-end.js";
 import type { Run } from "../runs.js";
 import { timeText } from "../values.js";
 
-/** Further runs are only counted. */
+/** If more runs than this are affected, one note summarises them. */
 const NOTES_MAX = 3;
 
-/** For a headline: the one fault, or "3 faults"; "" without one. */
+/** Names a single fault, or counts several ("3 faults"). Empty if there are none. */
 export function faultsText(run: Run): string {
   const [first = "", ...more] = faultNames(run);
   return more.length === 0 ? first : `${more.length + 1} faults`;

@@ -5,7 +5,7 @@ import { formatDuration } from "../../../../shared/units.js";
 import type { Measured } from "../values.js";
 import type { Answer } from "./certainty.js";
 
-/** @param incidentsOf gives those of a run's trials, or the merged ones of a sweep's combination */
+/** @param incidentsOf returns a run's incidents per trial, or a sweep combination's merged incidents */
 export function withNodeIncidents<T extends Measured>(
   answer: Answer<T>,
   all: readonly T[],

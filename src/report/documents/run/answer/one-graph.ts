@@ -1,4 +1,4 @@
-/** The note on runs whose trials share one random graph. Their intervals leave out how graphs differ. */
+/** Warns when all trials of a run share one random graph, since the intervals then exclude variation between graphs. */
 import { isOneRandomGraph, OWN_GRAPH_NODES_MAX } from "../../../../shared/random-graphs.js";
 import { formatCount } from "../../../../shared/units.js";
 import type { Measured } from "../values.js";

@@ -37,12 +37,12 @@ function namesOf(pair: Pair): string[] {
     pair.some((run) => meanOf(run, name) !== null || lacks(run, name));
   const [asked = ""] = answerNames(pair[0]);
   const names = answerNames(pair[1]);
-  // Where only the baseline's question has an answer in both runs, it is the question of the pair.
+  // If the second run's main measure is not shared, fall back to the baseline's.
   const first = isShared(names[0] ?? "") || names.includes(asked) ? [] : [asked];
   return comparedNames(pair, [...first, ...names]).filter(isShared);
 }
 
-/** The factor by which a pair is proven to differ in its first measure; 0 without a proof. */
+/** The factor by which a pair differs in its main measure, or 0 if the difference is not significant. */
 function sizeOf(pair: Pair): number {
   const name = namesOf(pair)[0]!;
   if (!["better", "worse", "changed"].includes(verdictOf(...pair, name) ?? "")) return 0;
@@ -50,9 +50,9 @@ function sizeOf(pair: Pair): number {
   return Math.max(a / b, b / a);
 }
 
-/** Of several changes to one run, the headline has the largest gain, or else the largest effect. */
+/** Among pairs with the same baseline, picks the largest improvement, or else the largest effect. */
 function headlinePair(pairs: readonly Pair[]): Pair {
-  // Users can choose a setting, but not a failure.
+  // Prefer changes that users control (settings) over changed conditions such as faults.
   const chosen = pairs.filter((pair) => !isOtherCondition(pair));
   const gain = (pair: Pair): number => Number(verdictOf(...pair, namesOf(pair)[0]!) === "better");
   return (chosen.length > 0 ? chosen : pairs).reduce((best, pair) =>
@@ -72,7 +72,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
   return first && { ...first, notes: [...first.notes, ...notes] };
 }
 
-/** @param isAlone true: the report has no other runs */
+/** @param isAlone whether these are the only two runs in the report */
 function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
   const sides = sidesOf(pair);
   const runs = pair.map((run, at) => ({ ...run, label: sides?.[at] ?? run.label }));
@@ -109,7 +109,7 @@ function unnamedConditions(pair: Pair): string[] {
   return CONDITIONS.filter((name) => sideText(pair[0], name) !== sideText(pair[1], name));
 }
 
-/** The one setting in which two runs differ, as each has it: "0 % loss" and "20 % loss". Else undefined. */
+/** If two runs differ in just one setting, labels each by its value: "0 % loss" and "20 % loss". */
 function sidesOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
   const changed = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);

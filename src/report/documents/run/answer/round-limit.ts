@@ -1,4 +1,4 @@
-/** Notes on the end of the trials: trials that the round limit stopped, and events that came after it. */
+/** Notes on trials that ended early: stopped by the round limit, or before a scheduled event. */
 import { lateEvents } from "../../../../records/run/trial-end.js";
 import { headOf } from "../../../measure-words.js";
 import type { Run } from "../runs.js";
@@ -19,8 +19,8 @@ export function lateText({ record, trials }: Run): string {
 }
 
 /**
- * Notes on the runs that the round limit cut short, and on the others that lack their first measure.
- * @param told the runs whose lack the headline states
+ * Notes on runs that were cut short by the round limit, or have no value for their main measure.
+ * @param told the runs that the headline already covers
  */
 export function limitNotes<T extends Measured>(
   runs: readonly T[],

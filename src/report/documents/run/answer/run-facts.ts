@@ -39,7 +39,7 @@ export function unseenRate(run: Measured, name: string): number | undefined {
   return isUnseen && hoursOf(run) > 0 ? 3 / hoursOf(run) : undefined;
 }
 
-/** Whether the round limit kept a measure from its true value. */
+/** Whether the round limit may have distorted a measure. */
 export function isCutShort(run: Measured, name: string): boolean {
   if (run.limit === undefined) return false;
   if (lacks(run, name)) return true;
@@ -108,9 +108,9 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   const baseBound = unseenRate(base, name);
   const runBound = unseenRate(run, name);
   if (baseBound !== undefined && runBound !== undefined) return undefined;
-  // The mean of the trials that have a value looks too good.
+  // Averaging only the trials that produced a value would be too optimistic.
   if (lacks(base, name) || lacks(run, name)) return "undecided";
-  // A lower bound can only prove that its time is the longer one.
+  // A lower bound can prove that a run is slower, but not that it is faster.
   if ((was <= is && isUnprobed(base, name)) || (is <= was && isUnprobed(run, name)))
     return "undecided";
   // The cost of an unfinished trial does not tell which run is cheaper.
@@ -213,7 +213,7 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
       textOf(run.record, name).better === "lower" &&
       meanOf(least, name)! > (meanOf(other, name) ?? Infinity) &&
       areApart(least, other, name);
-    // A time that is at least this long can still be proven to be the longer one.
+    // Even a lower bound can prove that a run is slower.
     const bound = isProvenLonger(base, run)
       ? "better"
       : isProvenLonger(run, base)

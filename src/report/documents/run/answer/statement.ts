@@ -20,7 +20,7 @@ const CUT_SHORT = ", but the round limit cut the trials short";
 
 export const LATE = "the trials end before a fault begins";
 
-/** Whether a longer trial may give a measure the value that it lacks. */
+/** Whether a missing value might appear with a higher round limit. */
 export function isTooShort(run: Measured, name: string): boolean {
   return lacks(run, name) && run.limit?.tryMaxRounds !== undefined;
 }
@@ -59,7 +59,7 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   const [main] = names;
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
-  // A user's own question stays the headline.
+  // A condition that the user asked about always stays in the headline.
   const isAnswered = textOf(run.record, main).condition !== undefined && !lacks(run, main);
   if (isAnswered && lossText(run, main) === "" && meanOf(run, main) !== null)
     return phraseOf(run, main, true) + exceptionOf([run], names);
@@ -77,7 +77,7 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   return name === "residue" ? `${phrase} after ${run.limit!.end}` : phrase + CUT_SHORT;
 }
 
-/** A value as the start of a sentence. A rate that was not seen is not known to be 0. */
+/** Phrases a value for the headline. If no events occurred, gives the time observed rather than claiming a rate of 0. */
 export function valuePhrase(run: Measured, name: string): string {
   const { none } = textOf(run.record, name);
   return none !== undefined && unseenRate(run, name) !== undefined
@@ -93,9 +93,9 @@ export function isCut(run: Measured, names: readonly string[]): boolean {
 }
 
 /**
- * The one exception that follows a claim about runs: ", but 5 % of the nodes are not reached". Else "".
- * @param runs the run that the claim is about, then those that it is compared with
- * @param names the measure of the claim first
+ * The most important caveat to a claim, such as ", but 5 % of the nodes are not reached", or "".
+ * @param runs the run that the claim is about, followed by the runs it is compared with
+ * @param names the measures, starting with the one in the claim
  */
 export function exceptionOf(runs: readonly Measured[], names: readonly string[]): string {
   if (runs.some((run) => isCut(run, names))) return CUT_SHORT;

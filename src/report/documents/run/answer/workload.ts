@@ -1,4 +1,4 @@
-/** What a page of runs under a workload leads with: the checkers' verdict, and a chart of times. */
+/** The top of the report for runs with a client workload: the checkers' verdict and a latency chart. */
 import { listInWords } from "../../../../shared/words.js";
 import { isWorthDrawing } from "../../../chart-worth.js";
 import type { ChartWithTable } from "../../../chart.js";
@@ -7,7 +7,7 @@ import { withNotes, type CourseChart } from "../questions/over-time.js";
 import { quoted, type Run } from "../runs.js";
 import { answerNames } from "../values.js";
 
-/** A subject that violated a property. It has no record. */
+/** An implementation that violated a property, and therefore produced no record. */
 export interface Invalid {
   readonly name: string;
   readonly message: string;
@@ -43,7 +43,7 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   return { sentence: some(total, "valid"), notes, state: undefined };
 }
 
-/** Several subjects: traffic against time. One: its longest times over the trial, with the faults. */
+/** For several runs, plots traffic against latency. For one run, plots maximum latency over time, with faults marked. */
 export function workloadChart(
   runs: readonly Run[],
   curves: ReadonlyMap<string, readonly CourseChart[]>,

@@ -43,6 +43,6 @@ export function timeOf(
 ): readonly [mean: number, low: number, high: number] | null {
   const { mean, min, ci95: [low, high] = [] } = variant?.summary[metric] ?? {};
   if (!mean || mean < 0) return null;
-  // An interval may reach below zero, where a log axis ends: it is then cut at the smallest value.
+  // A log axis cannot show a lower bound of zero or less, so use the fastest trial instead.
   return [mean, (low ?? mean) > 0 ? (low ?? mean) : min || mean, high ?? mean];
 }

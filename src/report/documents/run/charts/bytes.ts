@@ -1,4 +1,4 @@
-/** Bytes a node sends, rumor copies and requests together. */
+/** A bar chart of the bytes sent per node, including both rumor messages and requests. */
 import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable } from "../../../chart.js";

@@ -1,4 +1,4 @@
-/** Where the rumor messages went: the one that informed a node, the redundant ones, the lost ones. */
+/** A stacked bar chart of rumor messages per node: useful, redundant and lost. */
 import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable } from "../../../chart.js";
@@ -11,13 +11,12 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
     const total = meanOf(run, "messagesPerNode");
     const redundant = meanOf(run, "redundancy");
     const lost = meanOf(run, "lost");
-    // A model with its own measure of this name counts one broadcast of many.
+    // Skip models that define their own redundancy measure, which covers just one of many broadcasts.
     const isOwn = Object.hasOwn(run.record.measures ?? {}, "redundancy");
     if (total === null || redundant === null || isOwn || isProgram(run)) return [];
     const lostPerNode = (lost ?? 0) / run.record.scenario.nodes;
     const rest = Math.max(0, total - redundant - lostPerNode);
-    // One message informs a node. The rest were in flight at the end of the trial, or informed a
-    // node that had forgotten.
+    // At most one message per node is useful. The rest were still in flight, or informed a node that had forgotten.
     const useful = Math.min(rest, meanOf(run, "coverage") ?? 1);
     return [
       { run, label: run.label, useful, redundant, lost: lostPerNode, open: rest - useful, total },

@@ -1,4 +1,4 @@
-/** Time to inform all against the number of nodes: points with whiskers, fitted lines, known formulas. */
+/** Charts dissemination time by cluster size, with error bars, fitted lines and published formulas. */
 import { formatCount } from "../../../../shared/units.js";
 import { spanAxis, zeroAxis } from "../../../chart-axes.js";
 import type { ChartWithTable, ScatterLine } from "../../../chart.js";

@@ -1,4 +1,4 @@
-/** Distributions of a count: the hops of a rumor and of lookups, and the neighbours of a node. */
+/** Histograms of rumor hops, lookup hops and node degrees. */
 import { sum } from "../../../../shared/statistics/sum.js";
 import { trimmed } from "../../../../shared/units.js";
 import { zeroAxis } from "../../../chart-axes.js";
@@ -41,7 +41,7 @@ const DISTRIBUTIONS: readonly Distribution[] = [
   },
 ];
 
-/** The measures of a model with lookups include the share of each number of hops. */
+/** Builds a histogram from the `hops<N>Share` measures that lookup models report. */
 function lookupHops({ trials }: Run): number[] {
   const histogram: number[] = [];
   for (const [name, values] of Object.entries(trials[0]?.series.measures ?? {})) {

@@ -1,4 +1,4 @@
-/** How evenly the load is spread: messages sent and received per node, as share of nodes at or above. */
+/** Charts how evenly the load (messages sent and received) is spread over the nodes. */
 import type { ChartWithTable, LineSeries, LinesModel } from "../../../chart.js";
 import { focused } from "../lines/focus.js";
 import { formatValue } from "../../../format.js";
@@ -10,8 +10,8 @@ import { sum } from "../../../../shared/statistics/sum.js";
 const SKEW = 50;
 
 /**
- * Share of nodes whose load is at least x: falls from 1, reaches far into the tail on a log axis, and
- * does not depend on how wide the record's bins are.
+ * Plots the share of nodes with a load of at least x (the complementary CDF). Unlike a histogram, this does not
+ * depend on the bin width, and its log axis shows the tail.
  */
 export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
   const own = runs.flatMap((run) => {
@@ -19,7 +19,7 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
     return load === undefined || load.bins.length === 0 ? [] : [{ run, load }];
   });
   if (own.length === 0) return undefined;
-  // A few hubs with most of the work: only a log axis shows them beside the rest.
+  // If a few hubs do most of the work, only a log axis can show both them and the other nodes.
   const isSkewed = own.some(({ load }) => load.max > SKEW * Math.max(1, load.p50));
   const series: LineSeries[] = own.map(({ run, load: { edges, bins } }) => ({
     label: run.label,

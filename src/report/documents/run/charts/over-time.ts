@@ -40,10 +40,10 @@ export function timeChart(
   );
 }
 
-/** After the last change, an axis continues to this multiple of its time. */
+/** The time axis extends to this multiple of the time of the last change. */
 const SETTLED = 1.3;
 
-/** Leaves out a long end in which no line changes and no fault begins, so that the change fills the chart. */
+/** Trims the flat tail after the last change or fault, so that the interesting part fills the chart. */
 export function untilSettled(series: readonly LineSeries[], runs: readonly Run[]): LineSeries[] {
   const lastChange = (rows: readonly (readonly number[])[] = []): number =>
     rows.findLast(

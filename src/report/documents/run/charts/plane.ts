@@ -18,17 +18,20 @@ import {
   type Measured,
 } from "../values.js";
 
-/** Fewer runs are compared better in rows. */
+/** With fewer runs, a chart with one row per run is clearer. */
 export const POINTS_MIN = 4;
 /** More points get small marks without names. */
 const NAMED_MAX = 24;
-/** The room on each side of the runs without a value, as a share of the axis. It is about the width of their label. */
+/** Padding around the "no value" position, as a share of the axis. Roughly the width of that label. */
 const GUTTER = 0.08;
-/** On a log axis, runs without a fault stand at a third of the least rate, and the axis begins at a fifth of it. */
+/**
+ * A log axis has no zero, so zeros are drawn at the axis minimum divided by `at`, and the axis is extended by the
+ * factor `min`.
+ */
 const BELOW_SCALE = { at: 3, min: 5 };
 /** The smallest ring that can be told from a dot, as a share of the largest. */
 const RING_MIN = 0.2;
-/** It differs in colour from the points, which have style 0, and has no dashes either. */
+/** A solid line in a different colour from the points (style 0). */
 const FRONT_STYLE = 4;
 
 export interface Plane {
@@ -116,7 +119,7 @@ function alongAxis(runs: readonly Measured[], measure: Measure): Axis {
   return { ...axis, max: at * step, gutter: { at, label: "no value" } };
 }
 
-/** Rates of faults differ by powers of ten, so runs without one stand below the scale. */
+/** The y axis. Fault rates span orders of magnitude, so they use a log scale with zeros drawn below it. */
 function upAxis(runs: readonly Measured[], measure: Measure): Axis {
   const values = meansOf(runs, measure);
   const { label, format } = axisOf(measure);
@@ -128,7 +131,7 @@ function upAxis(runs: readonly Measured[], measure: Measure): Axis {
   return { ...axis, min: axis.min / BELOW_SCALE.min, gutter };
 }
 
-/** For each run: 0 without this fault, and up to 1 for the run that has the most. */
+/** Each run's ring size, from 0 (free of this fault) to 1 (the worst run). */
 function ringsOf(runs: readonly Measured[], fault: string | undefined): number[] {
   const amounts = runs.map((run) => {
     if (fault === undefined || isFlawless(run, fault)) return 0;
@@ -139,7 +142,7 @@ function ringsOf(runs: readonly Measured[], fault: string | undefined): number[]
   return amounts.map((amount) => amount && RING_MIN + (1 - RING_MIN) * (amount / most));
 }
 
-/** The Pareto front, the best in the first measure first. A run of which a trial lacks that measure is not on it. */
+/** The Pareto front, ordered from the best value of `along`. Excludes runs in which any trial lacks that measure. */
 function frontOf(runs: readonly Measured[], along: string, up: string): Measured[] {
   const by = (name: string) => (a: Measured, b: Measured) =>
     placeOf(a, name) - placeOf(b, name) || 0;

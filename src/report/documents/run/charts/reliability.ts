@@ -1,6 +1,6 @@
 /**
- * The cost of each 9 of reliability: the share of missed nodes against the messages sent, along a
- * parameter.
+ * Charts the cost of each additional 9 of reliability (99 %, 99.9 % ...): missed nodes against messages sent, as a
+ * parameter varies.
  */
 import { leastSquares, type Line } from "../../../../shared/statistics/regression.js";
 import { formatCount, trimmed } from "../../../../shared/units.js";
@@ -13,7 +13,7 @@ import type { Sweep } from "../lines/sweeps.js";
 import { tableOf, type Table } from "../../../table.js";
 import { meanOf } from "../values.js";
 
-/** The fewest runs with missed nodes for a line. */
+/** Fitting a line requires this many runs that missed some nodes. */
 const POINTS_MIN = 3;
 
 interface Reliability {

@@ -1,4 +1,4 @@
-/** Share of nodes not informed yet on a log axis: the last phase, which the S-curve hides in its top line. */
+/** Charts the share of uninformed nodes on a log axis. This shows the final phase, where the coverage curve looks flat. */
 import { logAxis } from "../../../chart-axes.js";
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { unitText } from "../../../measure-words.js";
@@ -32,7 +32,7 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
   });
 }
 
-/** Which run takes longest from 99 % to all, and which the shortest. */
+/** Names the fastest and the slowest run from 99 % to full coverage. */
 function remainingSummary(runs: readonly Run[], clock: Clock): string {
   if (runs.some(hasStream)) {
     return "Items are created one after the other, so nodes lack some until the last one has spread.";

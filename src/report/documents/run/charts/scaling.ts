@@ -24,7 +24,7 @@ interface Point {
   readonly low: number;
   readonly high: number;
   readonly memoryBytes: number;
-  /** false: one trial, so that low and high are its time. */
+  /** False for a single trial, in which case low and high equal the mean. */
   readonly isRepeated: boolean;
 }
 
@@ -89,7 +89,7 @@ function lineOf({ label, points }: Curve, style: number): LineSeries {
   };
 }
 
-/** The steepest step between two sizes that the trials can distinguish: there the state has outgrown a cache. */
+/** Describes the steepest significant rise between consecutive sizes, which suggests that the state outgrew a cache. */
 function summaryOf(curves: readonly Curve[]): string {
   const steps = curves.flatMap(({ label, points }) =>
     points.slice(1).map((point, index) => {

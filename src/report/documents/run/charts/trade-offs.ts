@@ -7,7 +7,7 @@ import { detects, type Run } from "../runs.js";
 import { answerNames } from "../values.js";
 import { costChart, planeChart, POINTS_MIN } from "./plane.js";
 
-/** More groups than this differ in size, and belong in the chart of growth. */
+/** Additional groups usually differ only in cluster size, which the growth chart covers. */
 const GROUPS_MAX = 2;
 
 /** Speed against cost, for the largest groups of comparable runs. */

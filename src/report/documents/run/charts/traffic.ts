@@ -1,4 +1,4 @@
-/** Copies sent per node in each round, or per second of simulated time. */
+/** Charts the rumor messages sent per node, per round or per simulated second. */
 import { zeroAxis } from "../../../chart-axes.js";
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
 import { formatValue } from "../../../format.js";

@@ -1,4 +1,4 @@
-/** One measure of one run, with a mark for each trial. The mean alone would be a chart of one mark. */
+/** Plots one measure trial by trial. Used for a single run, whose mean alone would be just one point. */
 import { measureIn } from "../../../../simulator/metrics/stored.js";
 import { measureValues } from "../../../../simulator/metrics/measures.js";
 import type { ChartWithTable } from "../../../chart.js";

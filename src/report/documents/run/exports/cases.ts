@@ -3,7 +3,7 @@ import type { JunitCase } from "../../../formats/junit.js";
 import type { Run } from "../runs.js";
 import { sum } from "../../../../shared/statistics/sum.js";
 
-/** A case for each run: wrong where the backends disagree or a goal is missed. */
+/** One test case per run. It fails if the backends disagree or a goal is missed. */
 export function runCases(runs: readonly Run[]): JunitCase[] {
   return runs.map(({ label, record, goals }) => {
     const { scenario, arms: variants, agreement, status } = record;

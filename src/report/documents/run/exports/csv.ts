@@ -43,7 +43,7 @@ export function runCsv(records: readonly RunRecord[]): Csv {
   return { columns: COLUMNS, rows };
 }
 
-/** The values that are not metrics come first. */
+/** A trial's length and timings, followed by its metrics. */
 function measures({
   rounds,
   elapsedMs,

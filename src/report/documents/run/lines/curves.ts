@@ -1,4 +1,4 @@
-/** The curves of records/curves.ts as lines of a chart: the median, with a band from the 10th to the 90th percentile. */
+/** Converts time series (records/curves.ts) into chart lines: the median, with a 10th to 90th percentile band. */
 import { COVERAGE, timeCurve } from "../../../../records/curves.js";
 import type { TrialRecord } from "../../../../records/run/record.js";
 import type { TimeCurve } from "../../../../records/sweep/record.js";
@@ -22,7 +22,7 @@ export function curveLine(curve: TimeCurve, line: TimeCurve["median"], hasBand: 
   return { points, band: time.map((x, at) => [x, short(low[at]!), short(high[at]!)]) };
 }
 
-/** A series of the trials over time, by default the share of informed nodes. It is empty if they do not have it. */
+/** The curve of a named series, by default the share of informed nodes. Empty if the trials did not record it. */
 export function seriesCurve(trials: Parameters<typeof timeCurve>[0], name = COVERAGE): Curve {
   const curve = timeCurve(trials, name, POINTS_MAX);
   return curve === undefined ? { points: [] } : curveLine(curve, curve.median, trials.length > 1);
@@ -37,7 +37,7 @@ export function remainingCurve(trials: readonly TrialRecord[]): Curve {
   );
 }
 
-/** Copies sent per node per round, or per second where `perSecond`. */
+/** Rumor messages sent per node, per round or per second. */
 export function trafficCurve(
   trials: readonly TrialRecord[],
   { nodes, perSecond }: { nodes: number; perSecond: boolean },

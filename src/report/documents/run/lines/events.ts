@@ -1,10 +1,10 @@
-/** Faults as marks on an axis of time, and as text for screen readers. */
+/** Marks faults on a chart's time axis, and describes them for screen readers. */
 import type { ScenarioRecord } from "../../../../records/run/record.js";
 import type { Shade } from "../../../chart.js";
 import { quoted } from "../runs.js";
 import type { Measured } from "../values.js";
 
-/** More names cover the lines of a chart. Further faults get a mark without a name. */
+/** Only this many faults are labelled, so that labels do not obscure the lines. */
 const NAMES_MAX = 5;
 
 export interface Events {
@@ -17,7 +17,7 @@ export function faultsOf({ events = [] }: ScenarioRecord): Shade[] {
   return events.map(({ name, from, until }) => ({ from, to: until, name }));
 }
 
-/** The faults of all runs, each once. A fault that only one run has is named with that run. */
+/** The distinct faults across all runs. If a fault affects only some runs, its label says so. */
 export function eventsIn(runs: readonly Measured[]): Events {
   const all = runs.flatMap((run) => faultsOf(run.record.scenario).map((fault) => ({ fault, run })));
   const alike = [...Map.groupBy(all, ({ fault }) => JSON.stringify(fault)).values()];

@@ -1,4 +1,4 @@
-/** Chooses the lines of a crowded chart that get a colour. They are few enough to have labels. */
+/** Highlights a few lines in a crowded chart and greys out the rest. */
 import type { LinesModel } from "../../../chart.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { meanOf, type Measured } from "../values.js";
@@ -9,9 +9,8 @@ const CROWD = 8;
 const FOCUS = 6;
 
 /**
- * Puts the highlighted lines first, each with its own style. The others are faint, and a note about them follows the
- * summary.
- * @param runs those that the lines belong to
+ * Puts the highlighted lines first, greys out the others, and notes this in the summary.
+ * @param runs the runs that the lines represent
  */
 export function focused(model: LinesModel, runs: readonly Measured[]): LinesModel {
   if (runs.length <= CROWD) return model;

@@ -1,4 +1,4 @@
-/** How the time to inform all grows with the number of nodes: a line over log2 n for each protocol. */
+/** Fits dissemination time against log2 of the cluster size, for each protocol. */
 import { studentTQuantile } from "../../../../shared/statistics/distributions.js";
 import { leastSquares, type Line } from "../../../../shared/statistics/regression.js";
 import { knownRounds, type KnownRounds } from "./known-rounds.js";
@@ -32,10 +32,10 @@ export interface Growth {
   readonly known?: KnownRounds & { readonly line: Line };
 }
 
-/** The shares to try, in this order. All protocols of a chart use the same one. */
+/** Coverage levels to try, in order of preference. All lines in a chart use the same level. */
 const PERCENTS = [100, 99.9, 99] as const;
 
-/** Sweeps over nodes, all compared by the largest share that each reached in every trial of enough sizes. */
+/** Fits a line per cluster-size sweep. Uses the coverage level that yields the most lines, preferring higher levels. */
 export function growthOf(sweeps: readonly Sweep[], clock: "round" | "event"): Growth[] {
   const own = sweeps.filter(
     ({ field, runs }) => field === "nodes" && runs[0]!.record.scenario.clock.kind === clock,
@@ -59,7 +59,7 @@ function growth(
     const { nodes } = run.record.scenario;
     const mean = meanOf(run, name);
     const values = run.trials.flatMap(({ metrics }) => metrics[name] ?? []);
-    // Skip a share that some trials never reached: the mean would lack the slow trials.
+    // Skip sizes at which some trials never reached this level, since their mean would exclude the slowest trials.
     if (mean === null || values.length < run.trials.length) continue;
     means.push({ nodes, mean, trials: values.length });
     xs.push(...values.map(() => Math.log2(nodes)));
@@ -69,7 +69,7 @@ function growth(
   if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
   const rule = printed.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
   const published = rule && xs.map((x) => rule.rounds(2 ** x));
-  // The sizes differ, so a line fits these values too.
+  // This fit cannot fail, because the same x values were just fitted above.
   const known = published && { known: { ...rule, line: leastSquares(xs, published)! } };
   const points = means.map((each) => ({ ...each, ...intervalOf(each, line) }));
   return { label: sweep.label, ...printed, points, line, ...known };

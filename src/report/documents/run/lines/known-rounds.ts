@@ -1,7 +1,6 @@
 /**
- * Published formulas for the rounds to inform all nodes (one call per round, complete graph, no
- * loss). Measured lines are compared with them. They have the leading terms, with the constants
- * found in test/published.
+ * Published formulas for the rounds needed to inform all nodes (one call per round, complete graph, no loss), for
+ * comparison with measurements. Each consists of the leading terms, with constants from test/published.
  */
 import type { ScenarioRecord } from "../../../../records/run/record.js";
 

@@ -1,16 +1,13 @@
-/**
- * Groups runs whose curves fit on one time axis. A transaction's curve would be squeezed beside
- * blocks that take an hour.
- */
+/** Groups runs of similar duration, so that a run of seconds does not share a time axis with one that takes an hour. */
 import type { ChartWithTable } from "../../../chart.js";
 import { formatValue } from "../../../format.js";
 import { finishedRuns, type Clock } from "../charts/over-time.js";
 import type { Run } from "../runs.js";
 
-/** Longest duration of a chart, as a multiple of its shortest. */
+/** The maximum ratio between the longest and the shortest run in a chart. */
 const LONGEST = 10;
 
-/** Runs of one clock in groups, short ones first; in a group they keep their order. */
+/** Groups the runs that use this clock, shortest group first. Runs keep their order within a group. */
 export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[] {
   const own = finishedRuns(runs, clock);
   const ends = new Map(own.map((run) => [run, endOf(run)]));
@@ -31,7 +28,7 @@ function endOf({ trials }: Run): number {
   return Math.max(...trials.map(({ series }) => series.time.at(-1) ?? 0));
 }
 
-/** A chart of one of several groups, with the longest duration in its title. */
+/** Gives a group's chart a unique ID, and adds the group's longest duration to its title. */
 export function ofGroup(
   chart: ChartWithTable | undefined,
   runs: readonly Run[],

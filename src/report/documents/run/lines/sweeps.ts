@@ -1,13 +1,10 @@
-/**
- * Finds runs that differ in only one number: size, loss rate, or a parameter. Charts plot lines
- * along it.
- */
+/** Detects sweeps: groups of runs that differ in a single numeric setting, such as size or loss rate. */
 import type { ScenarioRecord } from "../../../../records/run/record.js";
 import { printable } from "../../../escape.js";
 import { groupedBy, inOrder } from "../../results.js";
 import type { Run } from "../runs.js";
 
-/** Fewer values than this make no curve. */
+/** The minimum number of values for a curve. */
 export const SWEEP_VALUES_MIN = 4;
 
 export interface Sweep {
@@ -15,7 +12,7 @@ export interface Sweep {
   readonly field: string;
   /** What its runs have in common, in words; unique among the sweeps of one setting. */
   readonly label: string;
-  /** In rising order of the value. */
+  /** In ascending order of that setting. */
   readonly runs: readonly Run[];
 }
 
@@ -53,7 +50,7 @@ function labelled(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
   });
 }
 
-/** Words that lead up to the number in a title: "Push to", "Rumor mongering by push until". */
+/** Words to trim from the end of a common title prefix, as in "Push to". */
 const CONNECTIVES = ["at", "for", "in", "of", "to", "until", "with", ","];
 
 /** The common start of the titles ("Rumor mongering by push"), or else of the names ("rm-push" for rm-push-k1, …). */

@@ -1,7 +1,7 @@
 /**
- * A Hilbert curve for any rectangle: every cell once, each step to a neighbouring cell (a diagonal
- * one at most once, and only where both sides are odd in the wrong way). After the idea of
- * J. Červený's generalised Hilbert curve: halve the long side, or cut into three parts like Hilbert.
+ * A Hilbert curve for any rectangle. It visits every cell once and always moves to an adjacent cell, although odd
+ * side lengths may force one diagonal step. Based on J. Červený's generalised Hilbert curve: recursively halve an
+ * elongated block, or split a squarish one into three.
  */
 
 /**
@@ -14,7 +14,7 @@ export function gilbertCells(width: number, height: number): Uint32Array {
   const cells = new Uint32Array(width * height);
   let place = 0;
 
-  /** Fills the block at (x, y) spanned by `along` (direction of travel) and `across`. */
+  /** Fills the block at (x, y), spanned by the direction of travel (ax, ay) and its perpendicular (bx, by). */
   const fill = (x: number, y: number, ax: number, ay: number, bx: number, by: number): void => {
     const length = Math.abs(ax + ay);
     const breadth = Math.abs(bx + by);
@@ -33,7 +33,7 @@ export function gilbertCells(width: number, height: number): Uint32Array {
     let halfBx = Math.trunc(bx / 2);
     let halfBy = Math.trunc(by / 2);
     if (2 * length > 3 * breadth) {
-      // Long block: two in a row, the first of even length, so that the curve leaves at its end.
+      // Halve an elongated block. The first half needs an even length, so that the curve exits next to the second.
       if (Math.abs(halfAx + halfAy) % 2 === 1 && length > 2) {
         halfAx += alongX;
         halfAy += alongY;

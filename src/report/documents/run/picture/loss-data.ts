@@ -1,6 +1,6 @@
 /**
- * The loss figures that a page shows: nodes that are down or cut off at each step, and lost
- * messages.
+ * Decodes a record's loss data into counts of down nodes, partitioned nodes and lost messages. `changes` holds a
+ * zero-terminated list of bytes per node: the steps at which it alternately goes down and comes back.
  */
 import { InputError } from "../../../../shared/errors.js";
 import type { Losses, Picture } from "../../../../records/run/record.js";
@@ -16,7 +16,7 @@ export interface LossCounts {
   readonly cut: readonly number[];
   /** Nodes that were down at any time. */
   readonly everDown: number;
-  /** Nodes whose later changes were not kept. */
+  /** The number of nodes whose list of changes was truncated. */
   readonly cutNodes: number;
   /** The number of nodes at which a message was lost, and the maximum at one node. */
   readonly losing: number;

@@ -1,4 +1,4 @@
-/** A network of few nodes as a drawing: nodes on a circle in the order of their numbers, a line for each link. */
+/** Draws a small network as SVG: nodes on a circle in ID order, with a line per link. */
 import { section, type Section } from "../../../content.js";
 import { escape } from "../../../escape.js";
 import type { Run } from "../runs.js";

@@ -1,4 +1,7 @@
-/** The picture of a record as the page uses it: checked, counted, and within the page's budget. */
+/**
+ * Validates and summarises each record's picture (the step at which every node was informed), and omits pictures
+ * that exceed the page's size budget.
+ */
 import { InputError } from "../../../../shared/errors.js";
 import type { Picture, RunRecord } from "../../../../records/run/record.js";
 import { countLosses, type LossCounts } from "./loss-data.js";
@@ -9,7 +12,7 @@ import { sum } from "../../../../shared/statistics/sum.js";
 /** The bytes of one place: its node count, latitude and longitude. */
 const PLACE_BYTES = 8;
 
-/** All pictures of a page together, in base64 characters: a page stays under 4 MB. */
+/** The budget for all pictures on a page, in base64 characters. It keeps the page under 4 MB. */
 const PICTURES_CHARACTERS_MAX = 3_400_000;
 /** A larger raster is too big for a page, and would take too long to paint. */
 const PIXELS_MAX = 16_777_216;
@@ -51,7 +54,7 @@ export function readPictures(runs: readonly Run[]): Pictures {
   return { shown, leftOut };
 }
 
-/** The records without the pictures that were left out: what the page embeds. */
+/** The records to embed in the page, stripped of pictures that exceeded the budget. */
 export function recordsWithin(
   runs: readonly Run[],
   { leftOut }: Pictures,

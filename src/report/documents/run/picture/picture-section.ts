@@ -17,12 +17,12 @@ export function pictureSection(pictures: Pictures): Section[] {
 }
 
 /**
- * The stage with the picture and its controls, for src/browser/picture.ts, and the folds under it.
- * @param isFirst true on the first screen: there it has a heading, and plays once by itself
+ * The markup for the picture, its controls and its collapsed details. src/browser/picture.ts animates it.
+ * @param isFirst whether the picture is at the top of the page, where it has a heading and autoplays once
  */
 export function pictureMarkup({ shown, leftOut }: Pictures, isFirst = false): string | undefined {
   if (shown.length === 0) return undefined;
-  // A run whose nodes have places, or else one with losses, shows more than a random pattern.
+  // Prefer a run with geographic positions, then one with losses. Other runs show only a random pattern.
   const first =
     shown.find(({ picture }) => picture.order === "hilbert") ??
     shown.find(({ lossCounts }) => lossCounts !== undefined) ??
@@ -64,11 +64,11 @@ ${omitted}
 const PLACES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel. It shows the median node, and in the second picture the worst one.</p>
 <p class="note plain-note">The nodes follow a Hilbert curve: neighbours on the map are neighbours here. In each city the first informed nodes come first.</p>`;
 
-/** The second picture. It has the slider of the first one. */
+/** The picture of outages and losses. It shares the main picture's slider. */
 const SECOND = `<div class="picture-second"><canvas id="losses-canvas" width="1000" height="1000" role="img" aria-label="Nodes that were down, cut off or never informed, at the time shown"></canvas>
 <ul class="picture-legend" id="losses-legend"></ul></div>`;
 
-/** The button, and the slider of time that lies on the bars of the steps. */
+/** The play button, and a time slider overlaid on the histogram of steps. */
 const CONTROLS = `<div class="picture-time">
 <button type="button" class="play" id="picture-play">Play</button>
 <p class="picture-now" id="picture-now"></p>

@@ -7,7 +7,7 @@ import { wordingNotes } from "./wording.js";
 
 type Condition = NonNullable<Measure["condition"]>;
 
-/** The trials in which a condition held, those of them in which it does not hold at the end, and whether any lost it. */
+/** `gone` counts trials in which a condition held but is false at the end. `isLost`: it stopped holding in some trial. */
 function courseOf(run: Measured, { name }: Condition) {
   const { lasting, lost } = conditionNames(name);
   const reached = valueOf(run, name)?.count ?? 0;
@@ -15,7 +15,7 @@ function courseOf(run: Measured, { name }: Condition) {
   return { gone, isLost: (valueOf(run, lost)?.max ?? 0) > 0, lasting };
 }
 
-/** Follows a claim about the first time at which a condition holds: ", but it does not last". Else "". */
+/** A caveat to the time at which a condition first holds, such as ", but this does not last", or "". */
 export function lossText(run: Measured, name: string, isNamed = true): string {
   const { condition } = textOf(run.record, name);
   if (condition?.part !== "first") return "";
@@ -25,19 +25,19 @@ export function lossText(run: Measured, name: string, isNamed = true): string {
   return `, but ${named} does not ${gone < run.trials.length ? "always " : ""}last`;
 }
 
-/** The measures of a condition that add nothing: a condition that was never lost lasts from its first time on. */
+/** Whether a condition's measure is redundant. For example, if it never stopped holding, the first time says it all. */
 export function isRepetition(run: Measured, name: string): boolean {
   const { condition } = textOf(run.record, name);
   if (condition === undefined || condition.part === "afterFault") return false;
   if (condition.part !== "first") return !courseOf(run, condition).isLost;
-  // With `sameAs` two names have the first time.
+  // With `sameAs`, the time at which it first holds is reported under two names.
   return (run.record.scenario.answer ?? []).some((other) => {
     const own = textOf(run.record, other).condition;
     return other !== name && own?.part === "first" && own.name === condition.name;
   });
 }
 
-/** @param isAlone true: the headline and the tiles are those of this run */
+/** @param isAlone whether this is the report's only run */
 function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[] {
   const words = `“${condition.meaning}”`;
   const { gone, isLost, lasting } = courseOf(run, condition);
@@ -59,7 +59,7 @@ function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[
 /** A page has notes on at most this many runs; its tables have the others. */
 const RUNS_MAX = 3;
 
-/** The notes on users' own questions. */
+/** Notes on user-defined conditions and measures. */
 export function questionNotes(runs: readonly Measured[]): string[] {
   return [...conditionNotes(runs), ...wordingNotes(runs, answerNames(runs[0]!)[0] ?? "")];
 }

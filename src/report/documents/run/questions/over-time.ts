@@ -18,9 +18,9 @@ const EXPONENTIAL = 1000;
 export interface Course<T extends Measured> {
   readonly run: T;
   readonly curve: TimeCurve;
-  /** Describes the values of the curve. For a condition that is a share, not its time. */
+  /** Describes the y values. For a condition these are shares, rather than the time at which it holds. */
   readonly measure: Measure;
-  /** true: the curve is the share of the trials in which a condition holds, so the mean is its line. */
+  /** Whether the curve is the share of trials in which a condition holds. If so, the mean is plotted. */
   readonly isOfTrials: boolean;
 }
 
@@ -62,7 +62,7 @@ function standsIn(run: Measured, name: string, runs: readonly Measured[]): boole
   );
 }
 
-/** The curves of the runs that have this series. The runs that declare it come with their own words. */
+/** The time series (course) of a measure in each run that records it or an equivalent. */
 export function coursesOf<T extends Measured>(
   runs: readonly T[],
   name: string,
@@ -93,7 +93,7 @@ export function alikeCourses<T extends Measured>(
   const declaring = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
   const keyOf = ({ run, measure }: Course<T>): string => {
     const described = measure === declaring!.measure ? declaring!.run : run;
-    // The unit of a condition's time is that of its clock, which the key has anyway.
+    // Drop the time unit, which the clock kind in the key already implies.
     return `${run.record.scenario.clock.kind} ${measureKey(described, name).replace(/^(ms|rounds) /, "")}`;
   };
   return [...Map.groupBy(courses, keyOf).values()];
@@ -108,7 +108,7 @@ export function isExponential(courses: readonly Course<Measured>[]): boolean {
   const { unit, total } = courses[0]!.measure;
   const values = courses.flatMap((course) => lineOf(course).points.map(([, y]) => y));
   const positive = values.filter((value) => value > 0);
-  // A share that starts small and grows is read on a linear axis. An error that falls is not.
+  // A share uses a log axis only if it decays, as an error does.
   const falls = courses.every(({ curve: { mean } }) => mean.at(-1)! < mean[0]!);
   if (total === true || (unit === "share" && !falls) || values.some((y) => y < 0)) return false;
   const most = positive.reduce((a, b) => Math.max(a, b), 0);
@@ -121,7 +121,7 @@ export const ENDS = "Trials end at different times. A trial that has ended keeps
 const STOPS = "A line stops when more than half of its trials have ended.";
 export const GAPS = "A curve has a gap wherever a trial has no finite value.";
 
-/** What lines and bands are, and what follows the end of a trial. */
+/** Notes that explain the lines and bands, and how finished trials are treated. */
 export function courseNotes(courses: readonly Course<Measured>[]): string[] {
   const medians = courses.filter(({ isOfTrials }) => !isOfTrials);
   return [
@@ -133,7 +133,7 @@ export function courseNotes(courses: readonly Course<Measured>[]): string[] {
 }
 
 export interface CourseChart extends ChartWithTable {
-  /** Sentences that a section has once for all its charts. */
+  /** Explanatory notes, which a section prints once for all its charts. */
   readonly notes: readonly string[];
 }
 
@@ -145,7 +145,7 @@ export function courseSection(all: readonly CourseChart[]): Section[] {
   return section("over-time", "Over time", [...lead, ...charts("narrow", all)]);
 }
 
-/** A chart that stands outside its section. */
+/** Appends the notes to the summary, for a chart shown outside the "Over time" section. */
 export function withNotes({ model, table, notes }: CourseChart): ChartWithTable {
   return { model: { ...model, summary: [model.summary, ...notes].join(" ").trim() }, table };
 }
@@ -193,7 +193,7 @@ function chartOf(
   return { ...chart, notes: courseNotes(courses) };
 }
 
-/** A chart for each measure that has a curve, by name. Runs on another clock, or with other words, get another chart. */
+/** Time-series charts by measure name. Runs with a different clock or measure description are charted separately. */
 export function courseCharts(runs: readonly Measured[]): Map<string, CourseChart[]> {
   const styleOf = (run: Measured): number => runs.indexOf(run);
   const entries = curveNames(runs).map((name) => {
@@ -206,7 +206,7 @@ export function courseCharts(runs: readonly Measured[]): Map<string, CourseChart
   return new Map(entries);
 }
 
-/** The measure whose curve shows how the first measure of the answer came about. A condition on gauges has none of its own. */
+/** The time series that best illustrates the headline measure. A condition on gauges is shown by the first gauge. */
 export function leadingCurve(run: Measured, first: string): string | undefined {
   const { condition, hasCurve } = textOf(run.record, first);
   if (condition === undefined) return hasCurve === true ? first : undefined;

@@ -32,7 +32,7 @@ const OF_RUMOR: ReachWords = {
   between: "99 % know",
 };
 
-/** Runs whose coverage counts different things get words that are true of all. */
+/** Falls back to neutral wording if the runs define coverage differently. */
 export function reachWords(runs: readonly Measured[]): ReachWords {
   const isOwn = ({ record }: Measured): boolean => Object.hasOwn(record.measures ?? {}, "coverage");
   if (!runs.some(isOwn)) return OF_RUMOR;

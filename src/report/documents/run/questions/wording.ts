@@ -2,12 +2,12 @@
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { meanOf, textOf, valueOf, type Measured } from "../values.js";
 
-/** true for the name of a built-in measure that a condition has taken with `sameAs`. */
+/** Whether a condition has adopted the name of a built-in measure through `sameAs`. */
 export function isBorrowed({ name, condition }: Measure): boolean {
   return condition?.part === "first" && condition.name !== name;
 }
 
-/** "" for a measure that hearsay defines. */
+/** The normalised description of a user-defined measure, or "" for a built-in one. */
 function wordingOf({ record }: Measured, name: string): string {
   const measure = textOf(record, name);
   const { meaning, condition, isDeclared } = measure;
@@ -20,7 +20,7 @@ export function measureKey(run: Measured, name: string): string {
   return `${textOf(run.record, name).unit} ${wordingOf(run, name)}`;
 }
 
-/** true for a value that a record has and that means nothing for its run, such as the rumor messages of an election. */
+/** Whether a recorded value does not apply to its run, such as rumor messages in a leader election. */
 export function isMeaningless(run: Measured, name: string): boolean {
   return run.record.scenario.omitted?.includes(name) === true && meanOf(run, name) !== null;
 }
@@ -28,11 +28,11 @@ export function isMeaningless(run: Measured, name: string): boolean {
 export interface MeasureColumn<T> {
   readonly name: string;
   readonly measure: Measure;
-  /** false for a run that means something else by the name, or nothing. */
+  /** False if the measure does not apply to the run, or has a different meaning there. */
   readonly has: (run: T) => boolean;
 }
 
-/** A column for each name, and one more for each other wording. Cells have their units, so these may differ. */
+/** One column per distinct name and description. Units may differ within a column, because each cell shows its own. */
 export function measureColumns<T extends Measured>(
   runs: readonly T[],
   names: readonly string[],
@@ -49,7 +49,7 @@ export function measureColumns<T extends Measured>(
   });
 }
 
-/** Notes on first measures that have one name and different words. */
+/** A note if runs use the same measure name with different meanings. */
 export function wordingNotes(runs: readonly Measured[], name: string): string[] {
   const [one, other] = measureColumns(runs, [name]).map(({ measure }) => measure);
   if (one === undefined || other === undefined) return [];

@@ -1,9 +1,9 @@
-/** Columns for runs in which a committee decides: its size, and the network between its members. */
+/** Extra table columns for consensus runs: committee size, loss rate and latency. */
 import type { Run } from "../runs.js";
 import { formatShare, trimmed } from "../../../../shared/units.js";
 import type { Cell } from "../../../table.js";
 
-/** Parameters that name such a committee. It has no more members than there are nodes. */
+/** The parameters that can set the committee size. */
 const SIZES = ["voters", "validators", "acceptors", "producers"] as const;
 
 function sizeOf({ record: { scenario } }: Run): number | undefined {

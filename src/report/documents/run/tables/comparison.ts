@@ -23,7 +23,7 @@ export interface Change {
   readonly ratio?: { readonly ratio: number; readonly ci95: Interval };
   /** Which direction is better, if any. */
   readonly better?: "lower" | "higher";
-  /** "not compared": wall times of two kinds of machine. */
+  /** "not compared" applies to wall times from different machine classes. */
   readonly verdict: "higher" | "lower" | "same" | "open" | "not compared";
 }
 

@@ -1,4 +1,4 @@
-/** The settings and the machine of a run, by name. Tables and comparisons use them. */
+/** Lists a run's settings and machine details as name-value pairs, for tables and comparisons. */
 import { environmentFacts, type Facts } from "../../../environment-facts.js";
 import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";

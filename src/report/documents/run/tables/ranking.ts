@@ -1,4 +1,4 @@
-/** The first table: the question's measures in the first columns, and the best run first. */
+/** The main results table of a run report, with the headline measures first and the best run on top. */
 import { formatCount } from "../../../../shared/units.js";
 import { stateOf } from "../answer/goal-answer.js";
 import type { Run } from "../runs.js";
@@ -63,8 +63,8 @@ export function rankingTable(
 }
 
 /**
- * A row for each of these measures of one run.
- * @param first the title of their names
+ * A table of one run's means, one row per measure.
+ * @param first the title of the first column
  */
 export function meansTable(caption: string, first: string, run: Run, names: string[]): Table {
   const rows = names.map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]);
@@ -82,7 +82,7 @@ function goalsText({ goals }: Run): string {
     : missed.map(({ text, state }) => `${text}: ${state}`).join("; ");
 }
 
-/** Whether the table begins with the best run: only runs under the same conditions have one. */
+/** Whether the table is a ranking, which requires all runs to share the same conditions. */
 export function isOrdered(runs: readonly Run[]): boolean {
   return runs.length > 1 && pairsOf(runs).length === 0 && alternativesOf(runs).length === 1;
 }

@@ -19,8 +19,8 @@ import { firstNames, meansTable } from "./ranking.js";
 import { hasBothBackends } from "../answer/status.js";
 
 /**
- * Rounds or times to shares of the nodes, for the runs of one kind of clock.
- * @param shown measures that another table of the page has
+ * The rounds or time to reach each coverage level, for the runs that use this clock.
+ * @param shown measures to omit because another table shows them
  */
 export function spreadTable(
   runs: readonly Run[],
@@ -48,7 +48,7 @@ export function spreadTable(
   ]);
 }
 
-/** A longer trial might have reached a share that a short trial did not. */
+/** Formats the time to a coverage level, as a lower bound if the round limit stopped some trials first. */
 function spreadText(run: Run, summary: Summary | undefined, format: Format): string {
   const text = meanText(summary, format, run.trials.length);
   if (text === "never") return missingText(run, "timeTo100");
@@ -83,7 +83,7 @@ const COPY_COSTS: readonly Cost[] = [
   metricCost("Lost", "lost", "count"),
 ];
 
-/** Where a run has no rumor, or is a program, messages with and without a rumor count together. */
+/** Cost columns for user programs and models without a rumor, which count all messages together. */
 const MESSAGE_COSTS: readonly Cost[] = [
   [
     "Messages per node",
@@ -104,7 +104,7 @@ function allMessages(run: Run, per: number): number | null {
   return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / per;
 }
 
-/** @param shown measures that another table of the page has */
+/** @param shown measures to omit because another table shows them */
 export function costTable(runs: readonly Run[], shown: readonly string[] = []): Table {
   const all = runs.some(
     (run) => isProgram(run) || run.record.scenario.omitted?.includes("messages"),
@@ -176,7 +176,7 @@ function agreementText(digestsEqual: boolean | null): string {
   return digestsEqual ? "yes" : "NO, digests differ";
 }
 
-/** Common measures that are worth a row beside those of a model. */
+/** The standard measures that are listed alongside a model's own. */
 const OF_ALL = [
   "timeTo99",
   "timeTo100",
@@ -206,7 +206,7 @@ export function detailNames(run: Run): string[] {
   return own.filter(isShown);
 }
 
-/** A user who declares a measure wants to see it, also when it is 0. */
+/** Whether the user declared this measure. Such measures are shown even when they are 0. */
 function isUsers({ record }: Run, name: string): boolean {
   const { isDeclared, condition } = textOf(record, name);
   return isDeclared === true || condition !== undefined;
@@ -219,9 +219,8 @@ export function detailTable(run: Run): Table {
 }
 
 /**
- * Every measure that applies to a run. Values that both backends share appear once, and times once
- * per backend.
- * @param hasTimes false: without the simulator's own times
+ * Every measure that applies to a run. Simulated values appear once, and wall times once per backend.
+ * @param hasTimes whether to include wall times
  */
 export function metricsTable(run: Run, hasTimes = true): Table {
   const rowOf = (of: Run, name: string, suffix = ""): string[] => {
