@@ -72,7 +72,7 @@ function comparisonBlocks(
           ),
         ]),
     text(
-      `Advisory only: ${base.tool} measured one side after the other, so changes include any drift in machine speed. These results cannot fail a gate.`,
+      `Advisory only: base and head were measured at different times, so changes include any drift in machine speed. These results cannot fail a gate.`,
     ),
   ];
 }

@@ -193,7 +193,7 @@ export function stallNotes({ stalls, answers, change, words }: AdviceRecord): st
       : // When three events are expected, the chance to see none is 5 %.
         `The file may have missed rare, longer stalls. It shows only that the cluster has fewer than ${weekText(3 * weekly)} of them per week.`,
     form === "histogram" &&
-      "The estimate spreads the stalls of a bucket evenly. The bounds put them at its ends.",
+      "The estimate assumes that stalls are spread evenly within each bucket. The bounds use the bucket's edges.",
     isAssumed &&
       `Stalls up to ${timeText(needless.harmlessMs)} count as harmless, which the timers do not prove. That is 3/4 of the longest pause without an alarm.`,
   ].filter((note) => note !== false);

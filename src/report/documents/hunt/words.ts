@@ -50,7 +50,7 @@ export function headline(result: HuntResult): string {
 export function failureTitle({ kind, law }: Finding): string {
   const name = JSON.stringify(law);
   if (kind === "always") return `invariant ${name} was violated`;
-  if (kind === "slow") return `slow: ${name} bebecomes true too late`;
+  if (kind === "slow") return `slow: ${name} becomes true too late`;
   if (kind === "stuck") return `stuck: ${name} does not become true`;
   if (kind === "unstable") return `unstable: ${name} does not stay true`;
   return kind === "throws" ? `a node dies: ${law}` : law;

@@ -34,7 +34,7 @@ export function goneSection(gone: readonly string[]): Section[] {
 
 function goneNote(gone: readonly string[]): string {
   if (gone.length === 0) return "";
-  return `<p class="note">Not included: ${gone.map(escape).join(", ")}. A page needs the steps as WebAssembly, from the machine that ran them. Run the protocol again with --backend both.</p>\n`;
+  return `<p class="note">Not included: ${gone.map(escape).join(", ")}. The page needs the protocol's WebAssembly build, which was not found on this machine. Run the protocol again with --backend both.</p>\n`;
 }
 
 /** The playground address that reproduces a record's run, or undefined if a browser cannot reproduce it. */

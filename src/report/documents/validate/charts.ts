@@ -97,7 +97,7 @@ function missSummary(name: string, axis: string, points: readonly Point[]): stri
   const [place, ours, theirs] = [at, measured, published].map((value) =>
     formatValue(value, "number"),
   );
-  return `The measured and published ${name} differ most at ${axis} ${place}: ${ours} and ${theirs}.`;
+  return `The largest difference in ${name} is at ${axis} ${place}: ${ours} measured, ${theirs} published.`;
 }
 
 function miss({ published, measured }: Point): number {

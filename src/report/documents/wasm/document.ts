@@ -233,14 +233,14 @@ function methodOf({ samples, rounds }: WasmParts): Block[] {
       ? []
       : [
           text(
-            `Each start is a new process; in each of ${plural(samples, "round")} all starts of a kernel ran once, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
+            `Start-up was timed in ${plural(samples, "round")}. Every round started each configuration once in a fresh process, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
           ),
         ]),
     ...(rounds === 0
       ? []
       : [
           text(
-            `Scopes and sizes: in each of ${plural(rounds, "round")} each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with a Student's t confidence interval. Lines are least squares with weights 1 / variance; their intervals widen where points do not lie on a line.`,
+            `Scopes and sizes were timed in ${plural(rounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
           ),
         ]),
   ];

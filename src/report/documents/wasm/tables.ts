@@ -55,7 +55,7 @@ export function startLabel({ arm: backend, variant }: Pick<WasmStart, "arm" | "v
 
 export function phasesTable(starts: readonly WasmStart[]): Table {
   const caption =
-    "Start-up phases: median over processes, 95 % interval (BCa). First call and Steady time the same 16 KiB batch, cold and warm";
+    "Start-up phases: median over processes, 95 % interval (BCa). The same 16 KiB batch is timed cold (First call) and warm (Steady)";
   const cell = (name: WasmPhase): Cell<WasmStart> => {
     const text = ({ phases }: WasmStart): MarkedText => {
       const { median, ci95 } = phases.find(({ phase }) => phase === name)!;
@@ -93,7 +93,7 @@ export function tiersTable(starts: readonly WasmStart[], variants: readonly Wasm
 
 export function scopesTable(scopes: readonly ScopeRow[]): Table {
   const caption =
-    "Median time per batch in three scopes. Speed-ups are paired block by block, and the headline uses end to end";
+    "Median time per batch in three scopes. Speed-ups are paired block by block, and the headline uses the end-to-end scope";
   return tableOf(caption, scopes, [
     KERNEL,
     ["Scope", ({ scope }) => SCOPE_LABELS[scope], "text", "scope"],

@@ -18,7 +18,7 @@ function deathNote(run: Measured, trials: number): string {
   if (mean > 0)
     return `the rumor dies out in ${Math.round(mean * trials)} of ${trials} trials: ${cellText(run, "diedOut")}`;
   if (run.record.scenario.omitted?.includes("diedOut") === true) return "";
-  return `the rumor died out in none of ${trials} trials, but may in up to ${percent(ci95![1]!)}; only more --trials can rule that out`;
+  return `the rumor died out in none of ${trials} trials, but the risk may be up to ${percent(ci95![1]!)}; only more --trials can rule that out`;
 }
 
 /** Warns if a headline or goal measure is identical in all trials, since a zero-width interval suggests certainty. */

@@ -19,7 +19,7 @@ export function statusText(runs: readonly Run[]): string {
       ? runs.length === 1
         ? "complete"
         : "all complete"
-      : `${partial.length} interrupted (${names(partial)}): the results are valid, but trials are missing`,
+      : `${partial.length} interrupted (${names(partial)}) with valid but incomplete results`,
   );
   const missed = runs.filter((run) => stateOf(run) === "missed");
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);

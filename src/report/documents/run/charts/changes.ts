@@ -31,7 +31,7 @@ export function changesChart(
     String(changes.filter((change) => change.verdict === verdict).length || "none");
   const all = plural(changes.length, "measure");
   const summary = isMeasured
-    ? `Of ${all}, in ${labels[1]}: higher ${count("higher")}, lower ${count("lower")}, the same ${count("same")}, undecided ${count("open")}. ${DECIDED_BY}`
+    ? `Of ${all} for ${labels[1]}: ${count("higher")} higher, ${count("lower")} lower, ${count("same")} unchanged, ${count("open")} undecided. ${DECIDED_BY}`
     : `Too few trials for intervals: any of these ${all} may differ by chance.`;
   const texts = { id: "change-ratios", title: `${labels[1]} relative to ${labels[0]}`, summary };
   const series = [

@@ -44,7 +44,7 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
   const last = reached.at(-1)!;
   if (runs.some(hasStream)) {
     const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${timeText(last.at)}`;
-    return `Each node is weighted by the share of items it has. In ${quoted(first.label)} 99 % of the deliveries arrive within ${timeText(first.at)} after their item was created${slowest}.${band}`;
+    return `Each node is weighted by the share of items it has. In ${quoted(first.label)}, 99 % of the deliveries arrive within ${timeText(first.at)} of the item's creation${slowest}.${band}`;
   }
   if (reached.length === 1)
     return `${quoted(first.label)} reaches 99 % at ${timeText(first.at)}.${band}`;

@@ -31,7 +31,7 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
   const model: LinesModel = {
     id: "load",
     title: "Load per node",
-    summary: `The busiest node is in ${heaviest.run.label}: it sends and receives ${count(heaviest.load.max)} messages, compared with a median of ${count(heaviest.load.p50)} in that run.`,
+    summary: `The busiest node (${heaviest.run.label}) sends and receives ${count(heaviest.load.max)} messages, compared with a median of ${count(heaviest.load.p50)} in that run.`,
     kind: "lines",
     x: {
       label: "messages sent and received by a node",

@@ -61,7 +61,7 @@ ${omitted}
 }
 
 /** Notes for runs whose nodes have places, one for each layout. */
-const PLACES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel. It shows the median node, and in the second picture the worst one.</p>
+const PLACES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel, which shows their median (the second picture shows the worst).</p>
 <p class="note plain-note">The nodes follow a Hilbert curve: neighbours on the map are neighbours here. In each city the first informed nodes come first.</p>`;
 
 /** The picture of outages and losses. It shares the main picture's slider. */
