@@ -176,7 +176,7 @@ describe("suites", () => {
       project({ "x.bench.js": `${suite}\n${first}` }),
     ) as [string, string];
     await expect(declaredSuites(base, head, ["x.bench.js"], () => undefined)).rejects.toThrow(
-      new TrialFailure('"x.bench.js" was not read: its process ended (SIGKILL)'),
+      new TrialFailure('"x.bench.js" could not be loaded: its process ended (SIGKILL)'),
     );
   });
 

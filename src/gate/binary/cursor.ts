@@ -15,7 +15,7 @@ export class MalformedModule extends Error {
 const NUMBER_BYTES_MAX = 10;
 const TEXT = new TextDecoder();
 
-/** A position in a part of some bytes. Every method throws MalformedModule at the end of the part. */
+/** A read position within a byte range. Reading past the end of the range throws MalformedModule. */
 export class Cursor {
   readonly #bytes: Uint8Array;
   at: number;

@@ -80,7 +80,7 @@ export class WasmModule {
     return found && new Cursor(this.bytes, found.at, found.end);
   }
 
-  /** The content of a section. One that is missing is an empty vector. */
+  /** The content of a section. A missing section reads as an empty vector. */
   vector(kind: SectionKind): Cursor {
     const found = this.sections.find((section) => section.kind === kind);
     return found ? new Cursor(this.bytes, found.at, found.end) : new Cursor(Uint8Array.of(0));

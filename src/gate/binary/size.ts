@@ -33,7 +33,7 @@ export function moduleSize(file: string, bytes: Uint8Array, named?: Uint8Array):
   };
 }
 
-/** By the hash of a module. Brotli takes seconds for a megabyte, and one module may be on both sides. */
+/** Cached by module hash. Brotli takes seconds per megabyte, and base and head often have the same module. */
 const brotliSizes = new Map<string, number>();
 
 function brotliBytes(bytes: Uint8Array): number {

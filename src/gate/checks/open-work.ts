@@ -22,8 +22,8 @@ const STEPS_SHARE_MIN = 0.2;
 const WAIT_MS = { idle: 250, busy: 5000, step: 10 };
 
 /**
- * @param takeSteps returns the steps since its last call
- * @returns what stays open; null: nothing does
+ * @param takeSteps returns the step count since it was last called
+ * @returns the kind of unfinished work, or null if there is none
  */
 export async function openWork(
   call: (count: number) => unknown,

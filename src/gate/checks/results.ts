@@ -1,6 +1,6 @@
 /**
- * The results of a task that has no digest. They may be anything, such as a huge graph or an endless iterator. So only
- * their first parts are read, and nothing is called or consumed.
+ * Compares the results of a task that has no `digest` option. A result may be anything, such as a huge graph or an
+ * endless iterator, so only a limited part is read, and nothing is called or consumed.
  */
 import { randomInt } from "node:crypto";
 import { types } from "node:util";
@@ -16,7 +16,7 @@ export type Leaves = readonly (readonly [path: string, text: string])[];
 const LEAVES_MAX = 200;
 const TEXT_CHARS_MAX = 30;
 
-/** @param neutral removes from a text what depends on the side's folder */
+/** @param neutral removes the checkout's path from a string, since it differs between base and head */
 function leavesOf(result: unknown, neutral: (text: string) => string): Leaves {
   const waiting: (readonly [string, unknown])[] = [["result", result]];
   const leaves: [string, string][] = [];
@@ -32,7 +32,7 @@ function leavesOf(result: unknown, neutral: (text: string) => string): Leaves {
 }
 
 function describe(value: unknown): [text: string, parts?: Iterable<readonly [string, unknown]>] {
-  // Another order of additions changes the last digits.
+  // Round, because the order of floating-point additions changes the last digits.
   if (typeof value === "number")
     return [String(Number.isInteger(value) ? value : Number(value.toPrecision(9)))];
   if (typeof value === "string") return [shortText(JSON.stringify(value))];
@@ -62,8 +62,9 @@ function shortText(text: string): string {
 }
 
 /**
- * The child's side. Random inputs are the same in each process, but a result that is itself random must not repeat.
- * @returns the result of each call; null: the side does not have the task
+ * Runs in the child process. Math.random is seeded during setup, so that inputs match between processes, and unseeded
+ * during the calls, so that a random result is recognised as unrepeatable.
+ * @returns the result of each call, or null if this side lacks the task
  */
 export async function resultsOfCalls(
   root: string,
@@ -91,7 +92,7 @@ export async function resultsOfCalls(
   return results;
 }
 
-/** @returns the first difference in words; null: the parts that both have are equal */
+/** @returns a description of the first difference, or null if all common parts are equal */
 export function changedResult(base: readonly Leaves[], head: readonly Leaves[]): string | null {
   for (const [call, leaves] of base.entries()) {
     const newer = new Map(head[call]);

@@ -8,7 +8,10 @@ import { median } from "../../shared/statistics/quantile.js";
  * Machine load seldom rises that steadily.
  */
 const PARTS = 4;
-/** A busy neighbour on the same core can almost double a time. One process alone must show more than that. */
+/**
+ * Minimum slowdown from part to part, and overall if only one process shows it: a busy core alone can almost double a
+ * time.
+ */
 const RISE_MIN = { part: 1.1, alone: 2.2 };
 
 /** A side has the flaw when at least half of its processes show it. */
@@ -26,7 +29,7 @@ export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
   });
 }
 
-/** @returns the last part of the blocks divided by the first; null: they do not rise steadily */
+/** @returns the best time of the last part divided by that of the first, or null if the times do not rise steadily */
 function steadyRise(ns: readonly number[]): number | null {
   if (ns.length < 4 * PARTS) return null;
   const edge = (part: number): number => Math.round((part * ns.length) / PARTS);

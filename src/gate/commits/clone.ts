@@ -1,6 +1,7 @@
 /**
- * Checks out a commit into a repository of its own, which reads the objects and settings of the user's. A worktree
- * would let a build write the user's settings, hooks and refs. `git clone` would lack commits of a shallow or partial clone.
+ * Checks out a commit into a separate repository that borrows the user's git objects and configuration. A worktree would
+ * let a build modify the user's configuration, hooks and refs, and `git clone` would miss commits of a shallow or partial
+ * clone.
  */
 import { existsSync } from "node:fs";
 import { cp, mkdir, writeFile } from "node:fs/promises";
@@ -9,10 +10,10 @@ import { git, gitList } from "./git.js";
 
 const PARTS = ["objects", "config", "info", "shallow"];
 
-/** @param target an empty folder, or none */
+/** @param target a folder that is empty or does not exist yet */
 export async function checkOut(repository: string, target: string, commit: string): Promise<void> {
   const hash = await borrowRepository(repository, target, commit);
-  // The user's repository writes the files, because it has the content of Git LFS, and can fetch what it lacks.
+  // Check out through the user's repository, which has the Git LFS content and can fetch missing objects.
   const readTree = ["read-tree", "-u", "--reset", "--no-recurse-submodules", hash];
   const places = { GIT_WORK_TREE: target, GIT_INDEX_FILE: join(target, ".git", "index") };
   await git(repository, ["-c", "core.splitIndex=false", ...readTree], places);

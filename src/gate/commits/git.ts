@@ -24,22 +24,22 @@ export async function git(
   return (await run("git", [...NO_HOOKS, ...args], options)).stdout;
 }
 
-/** The entries of a command with `-z`, or the lines of another one. */
+/** Runs git and splits its output: at NUL characters with `-z`, otherwise into lines. */
 export async function gitList(folder: string, args: readonly string[]): Promise<string[]> {
   const separator = args.includes("-z") ? "\0" : "\n";
   return (await git(folder, args)).split(separator).filter((entry) => entry !== "");
 }
 
 /**
- * The files below a folder that git tracks, or would track.
- * @param paths git's patterns; none: all files
+ * The files below a folder that git tracks or would track.
+ * @param paths git pathspecs; all files by default
  */
 export function sourceFiles(folder: string, ...paths: readonly string[]): Promise<string[]> {
   const listing = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
   return gitList(folder, [...listing, "--", ...paths]);
 }
 
-/** Each folder that hearsay makes has a `.git`. A user's folder without one needs the variables that name its repository. */
+/** GIT_DIR and GIT_WORK_TREE are passed on only for a folder without a `.git`. Folders created by hearsay always have one. */
 function envIn(folder: string): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = {
     ...isolatedEnv(),

@@ -1,7 +1,7 @@
 /**
- * Decides which packages a commit must install itself. A copy of the user's packages serves only while nothing that
- * decides their content differs: lockfile, patches, install scripts, and settings of the package manager. pnpm and
- * Yarn 2+ record where they have installed, so they install each commit themselves.
+ * Decides whether a commit needs its own package install. The user's node_modules can be copied only if the lockfile,
+ * patches, install scripts and package manager settings are unchanged. pnpm and Yarn 2+ record their install location, so
+ * they always install afresh.
  */
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -30,8 +30,8 @@ export interface InstallPlan {
   /** The folder of the commit. */
   readonly root: string;
   /**
-   * The commit, and those that it is compared with. If one needs its own packages, all install theirs. Otherwise
-   * one side alone would have built add-ons, or packages that the user has not yet updated.
+   * All commits of the comparison. If any needs its own install, each gets one. Otherwise only one side would have built
+   * add-ons, or the user's outdated packages.
    */
   readonly commits: readonly string[];
   /** The working directory and the benchmark files, below the top folder. */
@@ -41,14 +41,14 @@ export interface InstallPlan {
 }
 
 export interface Install {
-  /** Below the top folder. */
+  /** Relative to the repository root. */
   readonly folder: string;
   readonly line: string;
   /** The project's own install scripts. They run afterwards, because they may patch packages. */
   readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
   /** The file that makes the install necessary; null: the packages are the user's, so a copy can replace the install. */
   readonly cause: string | null;
-  /** false: no benchmark lies in this project, so the benchmarks may run without it. */
+  /** Whether the project contains a benchmark or the working directory. If not, a failed install is tolerated. */
   readonly isUsed: boolean;
 }
 
@@ -118,7 +118,7 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
 interface Project {
   readonly repository: string;
   readonly folder: string;
-  /** The folders that it installs, with its own. */
+  /** The package folders that the project's install covers, including its own. */
   readonly members: readonly string[];
   readonly locks: typeof LOCKFILES;
 }
@@ -168,7 +168,10 @@ async function changedInput(
   return undefined;
 }
 
-/** Each word of the text as a path, and each word of the scripts that it names, as in `node tools/fix.js`. */
+/**
+ * Lists the paths that a command may refer to: each of its words, and each word in the scripts it names (`node
+ * tools/fix.js`).
+ */
 async function pathsNamedIn(
   text: string,
   repository: string,
@@ -184,7 +187,7 @@ async function pathsNamedIn(
       for (const path of pathsIn(source, folder)) paths.add(path);
     }
   }
-  // Scripts read the version there, and the parts that matter are compared by themselves.
+  // Scripts often read the version from package.json. Its relevant fields are compared separately.
   paths.delete(posix.join(member, "package.json"));
   return paths;
 }

@@ -60,7 +60,7 @@ export async function packageFolders(top: string): Promise<string[]> {
   return [...new Set([".", ...folders.sort()])];
 }
 
-/** The folder whose install provides the packages of `folder`: that of its workspace, or itself. */
+/** The folder whose install provides the packages of `folder`: its workspace root, or the folder itself. */
 export function projectOf(top: string, folder: string): string {
   if (LOCKFILES.some(([file]) => existsSync(join(top, folder, file)))) return folder;
   for (let above = folder; above !== ".";) {
@@ -81,7 +81,7 @@ export function isFound(top: string, folder: string, name: string): boolean {
   return folder !== "." && isFound(top, posix.dirname(folder), name);
 }
 
-/** @returns the advice for a project whose packages are in no node_modules; null: it is not such a project */
+/** @returns an error message if the project uses Yarn Plug'n'Play, otherwise null */
 export function plugAndPlayAdvice(folder: string): string | null {
   return [".pnp.cjs", ".pnp.js"].some((file) => existsSync(join(folder, file)))
     ? "hearsay cannot build commits with Plug'n'Play: set \"nodeLinker: node-modules\" in .yarnrc.yml, and commit it"

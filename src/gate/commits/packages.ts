@@ -16,7 +16,7 @@ import {
   projectOf,
 } from "./manifests.js";
 
-/** An old commit runs today's benchmarks, and may not have their tool. */
+/** An old commit may run the head's benchmarks without having their benchmarking tool installed. */
 const BENCH_TOOLS = ["tinybench", "vitest", "mitata", "benchmark", "hearsay"];
 /** Dot folders that are part of an install. Others are caches, which might let a build skip its work. */
 const INSTALLED = [".bin", ".bun", ".pnpm", ".prisma", ".store"];
@@ -31,7 +31,7 @@ export interface Folders {
 export interface CopyPlan {
   /** The projects that have installed their own packages into the commit's folder. */
   readonly installed: readonly string[];
-  /** false: no build follows that could change a file. So hard links serve as copies, and are much faster. */
+  /** Whether a build follows. Without one nothing modifies the files, so much faster hard links replace copies. */
   readonly isBuilt: boolean;
   readonly signal: AbortSignal | undefined;
 }
@@ -43,7 +43,7 @@ interface Installation {
   readonly path: string;
 }
 
-/** A project gets the user's packages. If it has installed its own, it gets only the benchmark tools that it lacks. */
+/** Copies the user's packages into each project. A project with its own install receives only missing benchmarking tools. */
 export async function copyPackages(folders: Folders, plan: CopyPlan): Promise<void> {
   const { repository, root } = folders;
   const commitPackages = await packageFolders(root);
@@ -136,7 +136,7 @@ export function redirectLinks({ repository, root }: Folders, folder = root): voi
 
 type Mapping = readonly [from: string, to: string];
 
-/** The first mapping that contains the path decides. A path outside all of them stays. */
+/** Applies the first mapping that contains the path. Other paths are returned unchanged. */
 function mapped(path: string, mappings: readonly Mapping[]): string {
   const [from, to] = mappings.find(([folder]) => below(folder, path) !== null) ?? [path, path];
   return join(to, below(from, path)!);
@@ -147,7 +147,7 @@ export function linkedPath(link: string): string {
 }
 
 interface CopyOptions extends Omit<CopyPlan, "installed"> {
-  /** Where the copy of a link to this path leads. */
+  /** Maps a symbolic link's target to the target of its copy. */
   readonly targetOf: (path: string) => string;
 }
 

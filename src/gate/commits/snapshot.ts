@@ -36,7 +36,7 @@ export async function snapshotOf(top: string): Promise<Snapshot> {
   return kept.get(top) ?? takeSnapshot(top);
 }
 
-/** Packages are left out, because lockfiles and patches stand for them. So are the caches that a build leaves. */
+/** Skips build caches, and also node_modules, which lockfiles and patches already describe. */
 async function takeSnapshot(top: string): Promise<Snapshot> {
   const side = new SideFolder(top);
   const listing = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
@@ -73,7 +73,7 @@ async function entryOf(file: string, side: SideFolder): Promise<Entry> {
     else for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer);
     return { kind: (stats.mode & 0o100) === 0 ? "file" : "executable", digest: hash.digest("hex") };
   } catch {
-    // A file that cannot be read differs from every other, because its path does.
+    // Use the absolute path as the digest, so that an unreadable file always counts as changed.
     return { kind: "other", digest: file };
   }
 }

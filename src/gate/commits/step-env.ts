@@ -8,7 +8,7 @@ import type { Folders } from "./packages.js";
 
 export interface StepEnv {
   readonly env: NodeJS.ProcessEnv;
-  /** The variables that named a folder of the checkout which the commit lacks. They now name an empty one. */
+  /** Variables that pointed to a folder found only in the user's checkout. They now point to an empty folder. */
   readonly emptied: readonly string[];
 }
 
@@ -31,7 +31,7 @@ export function stepEnv(folders: Folders, given = process.env): StepEnv {
       : value.split(delimiter).map((part) => moved(part).replace(inText, moved));
     env[name] = paths.join(delimiter);
   }
-  // A hard link to the manager's store is also a file of the user's node_modules. pnpm 11 ignores "clone-or-copy" here.
+  // Copy, because hard links would share files with the user's node_modules. pnpm 11 ignores "clone-or-copy" here.
   const pnpm = {
     package_import_method: "copy",
     enable_global_virtual_store: "false",
@@ -59,7 +59,10 @@ function withoutLinks(path: string): string {
   return dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path));
 }
 
-/** Provides what the commit lacks: a copy of a file, such as a certificate, or an empty folder. Programs stay where they are. */
+/**
+ * Redirects a path into the commit's folder. A missing file, such as a certificate, is copied there, and a missing folder
+ * is created empty. Missing executables keep their original path.
+ */
 function standIn(text: string, folders: Folders, onEmptied: () => void): string {
   const path = inCommit(text, folders);
   if (path === text || !existsSync(text) || existsSync(path)) return path;
@@ -74,7 +77,10 @@ function standIn(text: string, folders: Folders, onEmptied: () => void): string 
   return path;
 }
 
-/** pnpm has a store for each file system. In the folder for temporary files it might start with an empty one. */
+/**
+ * Reuses the user's pnpm store. pnpm has one store per file system, so the temporary folder might otherwise get an empty
+ * one.
+ */
 function pnpmStore(repository: string): { store_dir?: string } {
   const file = join(repository, PACKAGES, ".modules.yaml");
   const text = existsSync(file) ? fs.readFileSync(file, "utf8") : "";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 export interface StepOptions {
   readonly cwd: string;
   readonly env: NodeJS.ProcessEnv;
-  /** undefined: `program` is a line for the shell. */
+  /** If undefined, `program` is a shell command. */
   readonly args: readonly string[] | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -25,7 +25,7 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
   });
   const end = (): void => {
     try {
-      // Without a process there was nothing to end.
+      // The process never started.
       if (child.pid === undefined) return;
       // Windows has no process groups. Ending the shell alone would leave npm and its compilers running.
       if (process.platform !== "win32") process.kill(-child.pid, "SIGKILL");
@@ -58,8 +58,8 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
 const OUTPUT_CHARS = 10_000;
 
 /**
- * The first line with an error. Names of files such as errors.js do not count. The last lines do not help: Node ends
- * with its version, and compilers end with a number of errors.
+ * The first output line that mentions an error, ignoring file names such as errors.js. The last line is only a fallback,
+ * because Node ends with its version and compilers with an error count.
  */
 export function errorLineOf(text: string): string {
   const lines = text.trim().split("\n");

@@ -1,4 +1,4 @@
-/** Relates the temporary folder in which a side runs to the user's folders that it was made from. */
+/** Maps the temporary folder in which base or head runs back to the user's original folders. */
 import { pathToFileURL } from "node:url";
 import { topOf } from "../count/folder.js";
 

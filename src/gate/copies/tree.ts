@@ -9,7 +9,7 @@ import { manifestIn, PACKAGES } from "../commits/manifests.js";
 import { linkedPath } from "../commits/packages.js";
 import { topOf } from "../count/folder.js";
 
-/** Two larger copies could fill the disk. Windows has no limit, because symbolic links to files require a privilege. */
+/** Size limit per copy, so as not to fill the disk. Excess files are symlinked, which requires a privilege on Windows. */
 const COPIED_BYTES_MAX = process.platform === "win32" ? Infinity : 4 * 2 ** 30;
 /** Tools write to these folders of node_modules, so each copy starts without them. */
 const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;

@@ -1,6 +1,7 @@
 /**
- * Gives each side a temporary copy of the user's project, because a benchmark file may write fixtures or save results.
- * The folders above a copy link to the project's surroundings, so relative paths and package lookups can still leave it.
+ * Gives each side of a comparison a temporary copy of the user's project, because a benchmark may write fixtures or
+ * results. The copy's parent folders mirror the original's with symbolic links, so paths and package lookups outside the
+ * project still work.
  */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

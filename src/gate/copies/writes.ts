@@ -12,7 +12,7 @@ import { below } from "../count/folder.js";
 import { inspection } from "../processes/inspection.js";
 import type { CopiedTree } from "./origins.js";
 
-/** The functions of node:fs that change files, with the positions of those arguments. Streams call `open`. */
+/** The node:fs functions that modify files, with the positions of their target path arguments. Streams call `open`. */
 const WRITERS = {
   open: [0],
   writeFile: [0],
@@ -64,7 +64,7 @@ export function enterSide(root: string, trees: readonly CopiedTree[] = []): void
   syncBuiltinESMExports();
 }
 
-/** Variables such as INIT_CWD and GITHUB_WORKSPACE lead to the copy, unless it lacks what they name. */
+/** Points variables such as INIT_CWD and GITHUB_WORKSPACE at the copy, unless their target exists only in the original. */
 function redirectVariables(trees: readonly CopiedTree[]): void {
   for (const [name, value = ""] of Object.entries(process.env)) {
     if (!isAbsolute(value) || SYSTEM_VARIABLE.test(name)) continue;

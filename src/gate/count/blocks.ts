@@ -1,6 +1,6 @@
 /**
- * Turns V8's counts of blocks into steps. A block weighs as many steps as it has tokens, without the blocks and
- * functions inside it. So comments, layout and names do not change a weight.
+ * Converts V8's block coverage into steps, a machine-independent measure of work. Each execution of a block costs one
+ * step per token, excluding nested blocks and functions, so comments, layout and names do not affect the count.
  */
 import { countBefore } from "../../shared/bisect.js";
 import { tokenizer } from "acorn";
@@ -42,7 +42,7 @@ export class FunctionText {
     const fill = (count: number, { startOffset, endOffset }: Span): unknown =>
       counts.fill(count, this.#indexAt(startOffset), this.#indexAt(endOffset));
     for (const range of ranges) fill(range.count, range);
-    // V8 gives the condition of a loop the count of the code around the loop.
+    // V8 counts a loop's condition with the enclosing code, so give it the count of the loop body.
     for (const [from, body] of this.#heads) counts.fill(counts[body] ?? 0, from, body);
     for (const span of inner) fill(-1, span);
     let steps = 0;

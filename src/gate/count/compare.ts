@@ -1,4 +1,4 @@
-/** Compares the counts of one row on two sides, function by function. */
+/** Compares a benchmark's step counts between base and head, function by function. */
 import type { FunctionWork, RowWork } from "../../records/timing/work.js";
 import type { Sides } from "../processes/messages.js";
 import {
@@ -10,13 +10,13 @@ import {
 } from "./messages.js";
 import { changedOutside } from "./outside.js";
 
-/** A record names this many functions of each kind: with more work, with less, and other edited ones. */
+/** The most functions stored per category: more work, less work, and edited. */
 const FUNCTIONS_MAX = 5;
 const FILES_MAX = 10;
 
 type Match = Sides<FunctionCount | undefined>;
 
-/** Lines move between commits. So functions are matched by these keys in turn, and in their order within a key. */
+/** Line numbers shift between commits, so functions are matched by each of these keys in turn, and ties by source order. */
 const KEYS: readonly ((one: FunctionCount) => string)[] = [
   ({ file, name, code }) => `${file} ${name} ${code}`,
   ({ file, name }) => `${file} ${name}`,

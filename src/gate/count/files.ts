@@ -27,9 +27,9 @@ const NATIVE_READERS = ["node:sqlite", "node:wasi", "node:ffi"];
 
 /** A file that runs as a script when it is imported. */
 export const MODULE = /\.[cm]?[jt]sx?$/;
-/** Begins the digest of a script that ran as it stands in its file. Its tokens are compared only if the bytes differ. */
+/** Digest prefix for a script that ran untransformed. Its tokens are compared only if the bytes differ. */
 export const AS_ON_DISK = "script ";
-/** Begins the digest of a file that was only looked for. */
+/** Digest prefix for a file whose existence or size was checked, but whose content was not read. */
 export const PRESENT = "present";
 const VARIABLES = "(environment variables)";
 
@@ -151,7 +151,7 @@ export class FileLog {
   take(): Omit<Counts, "functions"> {
     const uncounted = this.#uncounted;
     this.#uncounted = null;
-    // Settings and .env files act through variables.
+    // Settings and .env files take effect through environment variables.
     this.add(
       VARIABLES,
       shortDigest(this.#folder.neutral(Object.entries(process.env).sort().join("\0"))),

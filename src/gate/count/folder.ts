@@ -15,7 +15,7 @@ export class SideFolder {
     this.#tops = [realpathSync(this.top), this.top];
   }
 
-  /** @returns null: the file belongs neither to the repository nor to a package, so both sides share it */
+  /** @returns the relative name, or null for a file outside the repository and node_modules, which both sides share */
   nameOf(file: string): string | null {
     for (const top of this.#tops) {
       const place = below(top, file);

@@ -41,7 +41,7 @@ export interface Counts {
 export interface CountRequest {
   readonly ask: "count";
   readonly source: VariantSource;
-  /** A number of calls, or the steps that the calls should take together. `ms` limits their CPU time. */
+  /** A number of calls, or a total step count to aim for. `ms` limits the CPU time. */
   readonly extent: ({ readonly calls: number } | { readonly steps: number }) & {
     readonly ms?: number;
   };
@@ -70,11 +70,11 @@ export interface VariantReply {
   readonly value?: unknown;
 }
 
-/** Functions that a warm call does not contain. */
+/** Functions that run outside the steady-state calls. */
 export interface Outside {
-  /** They ran only while the benchmark was loaded, or in the first half of the calls. */
+  /** Functions that ran only during loading or in the first half of the calls. */
   readonly first: readonly FunctionCount[];
-  /** They did most of their work after the calls had returned. */
+  /** Functions that did most of their work after the calls had returned. */
   readonly after: readonly FunctionCount[];
 }
 

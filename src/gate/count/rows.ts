@@ -1,4 +1,4 @@
-/** Verdicts from counts: rows that do the same work, and the rows of `--count`. */
+/** Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
@@ -22,9 +22,14 @@ export function countVerdict(
   const open = (note: string) => ({ state: "inconclusive", note, delta }) as const;
   if (!work.isRepeatable) return open("its counts are not repeatable");
   if (work.uncounted !== null) return open(`it ${work.uncounted}`);
-  if (delta === null) return open("a side runs only built-in functions");
+  if (delta === null) return open("one side runs only built-in functions");
   const margin = Math.log1p(verdict.floor);
   const state = delta > margin ? "regressed" : delta < -margin ? "improved" : "equivalent";
   const isBlind = state === "equivalent" && work.isEqual && work.changedFileCount > 0;
-  return { state, reason: "counts", note: isBlind ? "equal counts, other files" : null, delta };
+  return {
+    state,
+    reason: "counts",
+    note: isBlind ? "equal counts, but files changed" : null,
+    delta,
+  };
 }

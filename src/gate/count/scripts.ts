@@ -60,7 +60,7 @@ export class Script {
       : this.#folder.neutral(this.url);
   }
 
-  /** The text without what depends on the folder of the side. */
+  /** The source without its source map URL and checkout path, which differ between base and head. */
   get neutralSource(): string {
     return this.#folder.neutral(this.source.replace(this.#mapUrl, ""));
   }
@@ -127,7 +127,7 @@ export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): S
   }
 }
 
-/** Turns the debugger on, which must stay on: turning it off would remove the counters of blocks. */
+/** Tracks compiled scripts through the debugger, which must stay enabled: disabling it would discard the block counters. */
 export class Scripts {
   readonly #session: Session;
   readonly #folder: SideFolder;

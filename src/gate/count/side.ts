@@ -32,17 +32,14 @@ export interface ReadyVariant {
   dispose(): unknown;
 }
 
-/**
- * Benchmarks often cycle through 64 inputs. They get this many calls, if these take at most STRETCH
- * times the steps.
- */
+/** Benchmarks often cycle through 64 inputs, so aim for this many calls, within STRETCH times the step budget. */
 const CALLS_WANTED = 64;
 const STRETCH = 4;
 /** A call counts as at least this many steps, because it may spend its time in built-in functions. */
 const CALL_STEPS_MIN = 1000;
-/** For calls that wait: the clock may run this many times as long as the limit of CPU time. */
+/** Limits calls that mostly wait: wall time may be this many times the CPU time limit. */
 const WAITING_FACTOR = 10;
-/** The longest wait for timers that the calls have set, and its steps. */
+/** The longest wait for timers set by the calls, and the polling interval. */
 const TIMERS_MS = { most: 250, step: 2 };
 
 let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts } | undefined;
@@ -92,7 +89,7 @@ async function take(wanted?: "own"): Promise<Counts> {
 
 interface Observed {
   readonly all: Counts;
-  /** The part until the calls returned, and the promises that they left behind. */
+  /** `late` is the work done until the calls returned, and `after` the work of promises that they left pending. */
   readonly late: Counts;
   readonly after: readonly Counts[];
 }
@@ -150,8 +147,8 @@ function callsFor(steps: number, stepsOfCall: number): number {
 }
 
 /**
- * Starts after one call and keeps doubling. The last half of the calls is counted separately.
- * @returns the number of all calls, and the counts of the further ones
+ * Keeps doubling the number of calls after the first. The last half is counted separately.
+ * @returns the total number of calls, and the step counts of all but the first
  */
 async function furtherCalls(
   call: (count: number) => unknown,
@@ -174,7 +171,10 @@ async function furtherCalls(
   return { calls: 2 * calls, middle, last: await countCalls(() => call(calls)) };
 }
 
-/** @returns null: the hooks fail without the call between them, so their work stays in the counts */
+/**
+ * Counts the hooks around an empty function.
+ * @returns null if they fail without the real call, in which case their work is not subtracted
+ */
 async function hooksAlone(run: () => unknown): Promise<Counts | null> {
   counters!.thread.reseed();
   try {

@@ -1,4 +1,4 @@
-/** The counter of one thread: blocks of JavaScript, instructions of WebAssembly, and files. */
+/** Counts one thread's executed JavaScript blocks and WebAssembly instructions, and records the files that it reads. */
 import { Session, type Profiler } from "node:inspector";
 import { uniform } from "../timing/random.js";
 import { FunctionText, type Span } from "./blocks.js";
@@ -51,7 +51,7 @@ export class ThreadCounter {
 
   /**
    * The counts since the last call.
-   * @param wanted own: only the named functions of JavaScript outside packages, which is faster after loading
+   * @param wanted "own" selects only named JavaScript functions outside node_modules, which is faster after loading
    */
   take(wanted: Wanted = "all"): Counts {
     const { result } = post<Profiler.TakePreciseCoverageReturnType>(

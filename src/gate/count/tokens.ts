@@ -6,9 +6,9 @@ import { shortDigest } from "./blocks.js";
 const FOR_THE_ENGINE = /^[#@] (?!source(Mapping)?URL=)/;
 
 /**
- * The text is parsed, because a line break can end a statement, and only a parser knows where a regular expression
- * begins. Comments for compilers, such as `@__PURE__`, show in the code that these write, which is compared too.
- * @returns the digest of the whole text if it is not JavaScript
+ * Hashes the tokens of a script, or the whole text if it is not JavaScript. A full parse is required, because a line
+ * break can end a statement and only a parser recognises regular expressions. Annotations such as `@__PURE__` can be
+ * ignored, since the compiler's output is compared too.
  */
 export function tokenDigest(text: string): string {
   const tokens = tokensOf(text, "module") ?? tokensOf(text, "script");

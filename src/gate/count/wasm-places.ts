@@ -13,9 +13,8 @@ interface Source {
 }
 
 /**
- * A function without a name in the module gets the name of the same code in NAME.named.wasm, where
- * this file exists.
- * @param path the module's file; undefined: its bytes came from elsewhere
+ * Names missing from the module are taken from NAME.named.wasm, if that file exists.
+ * @param path the module's file, or undefined if it was not loaded from a file
  */
 export function wasmPlaces(
   folder: SideFolder,
@@ -48,7 +47,7 @@ export function wasmPlaces(
     const name = names[place]!;
     const declared = declaration(name.replace(/^export:/, ""), find);
     if (declared !== null) return declared;
-    // The column of a map is the offset in the module. The end of a body belongs to the function itself.
+    // In a WASM source map the column is a byte offset. Use the body's last byte, which is never inlined code.
     const found = mapped?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
     return found === null ? { name, file, line: null } : { ...found, name };
   });

@@ -1,6 +1,6 @@
 /**
- * Counts in worker threads. Each worker loads a counter before its own code, and sends its counts to the main thread
- * when it ends or is asked. The question goes through the inspector, which also reaches a worker in Atomics.wait.
+ * Counts steps in worker threads. Each worker loads a counter before its own code, and reports to the main thread when it
+ * exits or is polled. Polling uses the inspector, which can reach a worker even in Atomics.wait.
  */
 import { syncBuiltinESMExports } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,7 +12,7 @@ import { ThreadCounter } from "./thread.js";
 
 const NAME = "hearsay.count";
 const QUESTION = `globalThis[Symbol.for("${NAME}")]?.()\n//# sourceURL=hearsay:question`;
-/** A worker may still be in its last statements when its answer has arrived. So it is asked until it is idle. */
+/** A worker may still be running after it has replied, so it is polled until it is idle, at most this many times. */
 const QUESTIONS_MAX = 20;
 const ANSWER_MS_MAX = 20_000;
 

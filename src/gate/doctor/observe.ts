@@ -1,4 +1,4 @@
-/** Collects data of the machine for the doctor: system files, half a second of idling, the clock. */
+/** Collects machine data for `hearsay doctor`: system files, CPU usage over half a second, and clock resolution. */
 import { join } from "node:path";
 import { jiffiesOf, readMachine, type Read } from "../../records/machine.js";
 import { median } from "../../shared/statistics/quantile.js";

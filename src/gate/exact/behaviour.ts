@@ -26,9 +26,8 @@ const ROUNDS_MAX = 200;
 const SEED = 1;
 const OUTPUT_BYTES_MAX = 2 ** 28;
 /**
- * The trial has losses and failures, because some changes show only there. A tenth of the nodes is down for a short
- * time at the beginning, since rumors are fast. A partition separates the nodes for a while. Afterwards nearly all
- * messages arrive.
+ * The trial includes packet loss and faults, because some changes show only then. A tenth of the nodes goes down briefly,
+ * and early because rumors spread fast. A temporary partition overlaps that outage.
  */
 const WORLD = {
   network: { lossRatio: 0.05 },
@@ -40,8 +39,8 @@ const WORLD = {
 /** The same for programs, with a later crash that a failure detector has to notice. */
 const PROGRAM_WORLD = { ...WORLD, crash: ["17@30s"], stop: { maxRounds: 90 } } as const;
 /**
- * One seed shows whether a protocol changed. The mean change needs more seeds, which take about two seconds of a core
- * for each protocol and side. So only changed protocols get more seeds, and at most this number of them.
+ * One seed shows whether a protocol changed. Estimating the mean change takes SEEDS seeds and about two CPU seconds per
+ * protocol and side, so it is done for at most AVERAGED_MAX changed protocols.
  */
 const SEEDS = 30;
 const AVERAGED_MAX = 8;
@@ -218,7 +217,7 @@ function scenarioOf(name: string, protocol: string, trials: number): object {
     nodes: NODES,
     seed: SEED,
     trials,
-    // Both sides run at the same time, because this is the fastest with one thread each.
+    // One thread per side, with both sides running in parallel, is fastest.
     backend: "wasm",
     workers: 1,
     observe: false,
@@ -304,7 +303,7 @@ function rowsOf(
   });
 }
 
-/** @param failure why protocols of the head are missing; null: it has none */
+/** @param failure why the head's protocols could not be run, or null if they could */
 function statusOf(
   base: Behaviour | undefined,
   head: Behaviour | undefined,
@@ -328,7 +327,7 @@ function digestUnit(behaviour: Behaviour | undefined): string {
   return kind === undefined ? UNITS.digest : `${UNITS.digest} of ${kind}`;
 }
 
-/** One round for each seed. There is none where a side has no such trials, or where a value has no logarithm. */
+/** One round per seed. Empty if either side lacks a trial or has a value that is not positive. */
 function pairsOf(
   old: readonly Behaviour[],
   newer: readonly Behaviour[],

@@ -9,7 +9,7 @@ import { mean, sum } from "../../shared/statistics/sum.js";
 /** The values of one seed; null: the event that the measure times did not happen. */
 export type Pair = readonly [base: number | null, head: number | null];
 
-/** One-sided level of each test. It is low because a cluster has about six measures, and each has two looks. */
+/** The one-sided significance level. It is low because a cluster has about six measures, each tested up to twice. */
 const LEVEL = 0.005;
 
 export interface Compared {
@@ -47,7 +47,7 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
   const [delta = null, low = null, high = null] = [change, ...within(0.025)].map((each) =>
     base > 0 && each > -base ? Math.log1p(each / base) : null,
   );
-  // The means leave out the seeds that never reach the event, so they cannot clear a head that has more of them.
+  // The means exclude seeds that never reach the event, so a head with more such seeds cannot pass.
   const isOpen = ofHead > ofBase && state !== "regressed";
   const ci95: [number, number] | null = low === null || high === null ? null : [low, high];
   return { exact, verdict: { ...bare, delta, ci95, state: isOpen ? "inconclusive" : state } };

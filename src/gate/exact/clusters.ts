@@ -19,7 +19,7 @@ import { compareSeeds, type Pair } from "./cluster-verdict.js";
 
 export const CLUSTER_PREFIX = "cluster/";
 
-/** Seeds of the first look, and of the second, which is taken only while a measure is undecided and none regressed. */
+/** Total seeds at each interim analysis ("look"). The second runs only if a measure is undecided and none has regressed. */
 const LOOKS = [8, 24] as const;
 /** A smaller change of a cluster's cost is seldom intended, or worth a failed job. */
 const FLOOR_MIN = 0.05;
@@ -51,7 +51,7 @@ const UNITS: Readonly<Record<string, string>> = {
 
 type Roots = Readonly<Record<"base" | "head", string>>;
 
-/** true for a file that has the ending of a node and a default export. A file of benchmarks may have the ending too. */
+/** Whether a file defines a cluster node. Benchmark files may have the same suffix, so a default export is required too. */
 export function holdsNode(path: string): boolean {
   if (!isNodeFile(path) || !existsSync(path)) return false;
   return /\bexport\s+default\b|\bas\s+default\b|\bexport\s*\{\s*default\b|\bmodule\.exports\s*=/.test(
@@ -118,7 +118,7 @@ async function compareSides(
 ): Promise<TimingRow[]> {
   const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
   const crash = "falseAlarmsPerNodeHour" in measures ? CRASH.ofMembers : CRASH.ofOthers;
-  // Few programs under a workload survive a crash, and many survive no loss. Faults are for the hunt.
+  // Few workload programs survive a crash, and many cannot handle packet loss. Faults are left to `hearsay hunt`.
   const world = OF_WORKLOAD[0]! in measures ? NETWORK.slice(0, 2) : [...NETWORK, "--crash", crash];
   const runs: Record<keyof Roots, RunRecord[]> = { base: [], head: [] };
   let rows: TimingRow[] = [];

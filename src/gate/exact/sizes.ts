@@ -134,7 +134,7 @@ function moduleOf(pattern: string, file: string): ModuleSize | null {
   }
 }
 
-/** Bundlers name shared chunks by their content. So a chunk counts with the module that needs it. */
+/** Adds the files' relative imports. Bundlers name chunks by content hash, so a chunk is counted with its importer. */
 function withImports(files: readonly string[]): ReadonlySet<string> {
   const all = new Set(files);
   // A loop over a set also visits elements that are added during the loop.

@@ -1,4 +1,4 @@
-/** Requests to a variant for figures other than time. One request is one turn of one side. */
+/** Messages that ask a child process for CPU and heap usage, tail latency or scaling. Base and head are asked alternately. */
 import type { Stream } from "./open-loop.js";
 
 export type FigureRequest =

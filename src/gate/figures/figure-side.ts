@@ -88,9 +88,8 @@ export class FigureSide {
 }
 
 /**
- * Five sizes. Each is the previous one, multiplied by the same power of two. They go from the
- * smallest size to the headline size, or to the next larger size when the factor is below 16. There
- * are none when no size is large enough.
+ * Five sizes in geometric progression, with a power of two as the ratio. They range from the smallest size up to the
+ * headline size, or to a larger one if needed to span a factor of 16. Empty if no size is large enough.
  */
 export function growthSizes({
   sizes,

@@ -107,7 +107,7 @@ export function streamOf(callNs: number): Stream {
   return { messages, gapNs };
 }
 
-/** b of ln t = a + b ln n. */
+/** The exponent b in the least-squares fit ln t = a + b ln n. */
 export function exponentOf(times: readonly Pick<SizedTime, "size" | "ns">[]): number {
   const line = leastSquares(
     times.map(({ size }) => Math.log(size)),
@@ -174,8 +174,8 @@ export function figureCount(names: readonly FigureName[]): number {
 }
 
 /**
- * For a row such as "random/raw-words/ts cpu": the row of times of the same variant, and the figures to measure; null for a
- * row of times.
+ * Splits a name such as "random/raw-words/ts cpu" into the benchmark id and the figure to measure. Null for a plain
+ * timing.
  */
 export function figureOfRow(
   name: string,

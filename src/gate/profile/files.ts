@@ -19,7 +19,7 @@ export interface ProfilePlan {
   readonly onVariant: (name: string, done: number) => void;
 }
 
-/** A record names this many functions of a row. One more entry has the time of all others. */
+/** The most functions stored per benchmark. One extra entry sums up the rest. */
 const FUNCTIONS_MAX = 12;
 const NAME_CHARS_MAX = 120;
 /** The loop itself takes about a nanosecond per call, so a larger share usually hides inlined functions. */
@@ -27,8 +27,8 @@ const HARNESS_SHARE_MAX = 0.15;
 const NO_INLINING = ["--no-turbo-inlining", "--no-maglev-inlining"];
 
 /**
- * One after another, so that they do not disturb each other.
- * @returns for each variant its profile, or why it has none
+ * Profiles the variants one at a time, so that they do not disturb each other.
+ * @returns each variant's profile, or the reason why it has none
  */
 export async function profileVariants(
   variants: readonly { readonly name: string; readonly source: VariantSource }[],

@@ -33,7 +33,7 @@ export const HARNESS: SourceLocation = { name: "(harness)", file: "", line: null
 
 export interface ProfileSide {
   readonly root: string;
-  /** Files in the profile get their paths in this folder, because the folder of a side is removed. */
+  /** Paths in the profile are rewritten to this folder, because the temporary checkout will be removed. */
   readonly repository: string;
   /** true for the kernels of hearsay, which share their built files with the harness. */
   readonly isOwn: boolean;
@@ -155,11 +155,11 @@ function inSource(
     url,
     lineNumber: place.line - 1,
   };
-  // Its samples by line are those of the built file.
+  // Per-line samples refer to the built file, so drop them if the line has moved.
   return isMoved ? { ...node, callFrame, positionTicks: [] } : { ...node, callFrame };
 }
 
-/** Counts samples and not their times: a thread that waits for a processor gives no samples. */
+/** Computes self times from sample counts, not intervals, so that time spent waiting for a CPU is excluded. */
 function ownTimes(
   { nodes }: Profiler.Profile,
   places: readonly SourceLocation[],

@@ -23,7 +23,10 @@ function isQuick(name: string, [first, second]: readonly unknown[]): boolean {
   return name.startsWith("parse") && typeof first !== "string";
 }
 
-/** @returns the number in one call; false: the task has hooks or times itself, so its time is not that of all its work */
+/**
+ * @returns the built-in calls per task call, or false if the task has hooks or times itself, so that only part of its
+ * work is timed
+ */
 export async function countBuiltIns(variant: ReadyVariant, calls: number): Promise<number | false> {
   if (variant.empty !== null) return false;
   const loop = variant.newLoop();

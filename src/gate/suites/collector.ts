@@ -4,7 +4,7 @@
  */
 import type { SuiteTask } from "./task.js";
 
-/** Tasks that the file would time now: all that they need is prepared, and nothing is cleaned up yet. */
+/** The tasks that the file is about to time. Their setup has run, and their cleanup has not. */
 export interface Batch {
   /** The names of the enclosing groups, outermost first. Empty for a group without a name. */
   readonly path: readonly string[];
@@ -12,7 +12,7 @@ export interface Batch {
 }
 
 export interface Collector {
-  /** @returns a promise when these tasks are timed; the file must wait for it */
+  /** @returns a promise that the file must await if these tasks are being timed, otherwise undefined */
   visit(batch: Batch): Promise<void> | undefined;
   /** Whether a task of this group is to be timed. While the file is only listed, none is. */
   wants(path: readonly string[]): boolean;

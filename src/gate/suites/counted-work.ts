@@ -10,7 +10,7 @@ import { inOneProcess } from "../count/process.js";
 import type { ListedBench } from "./list.js";
 import type { BenchesPlan } from "./run.js";
 
-/** Counted calls can take a hundred times as long. So they are at most this much timed work, or one call. */
+/** Counting can be 100 times slower than timing, so it covers at most `ns` of timed work, but at least one call. */
 const COUNTED = { ns: 2e5, callsMax: 64, callNsMax: 1e7 };
 
 const keyOf = (file: string, group: readonly string[], name: string): string =>
@@ -29,7 +29,7 @@ export async function withCountedWork(
     times.set(keyOfTask(row.tasks!.base), median(blocksOfSide(row, "A").flat()));
     times.set(keyOfTask(row.tasks!.head), median(blocksOfSide(row, "B").flat()));
   }
-  // In the order of the file, one process reaches all tasks.
+  // Keep the file's order, so that a single process can reach every task.
   const tasks = benches.flatMap(({ suite, id, path, batches }) =>
     batches.flat().flatMap((variant) => {
       const key = keyOf(suite, path, variant);

@@ -105,7 +105,7 @@ export async function findDifference(
 
 /**
  * Calls often cycle through their inputs.
- * @returns the length after which the texts repeat, or the length of all
+ * @returns the period of the sequence, or its length if it does not repeat
  */
 function periodOf(texts: readonly string[]): number {
   for (let period = 1; period <= texts.length / 2; period++) {

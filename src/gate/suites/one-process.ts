@@ -1,9 +1,8 @@
 /**
- * Times tasks together in one process, as a test runner requires. It is quick. Blocks of all tasks
- * run in random order and then in the reverse order, so linear drift cancels for every pair. Tasks
- * with a preparation run one after another instead: all blocks of one, then of the next, and then
- * in reverse. One process is a single sample of V8's decisions and of the position of code, so it
- * counts as one round, and gives no verdict.
+ * Times several tasks in one process, as a test runner requires. Each pass times one block (a batch of calls) per task,
+ * in random order and then in reverse, so linear drift cancels for every pair. Tasks with setup hooks instead run all
+ * their blocks in one turn, and the turns are mirrored. One process is only a single sample of V8's JIT decisions and
+ * code placement, so it counts as one round and gives no verdict.
  */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
@@ -147,10 +146,7 @@ function ownLogs({ blocks }: Pick<TimedTask, "blocks">): number[] {
   return blocks.map(([there, back]) => Math.log(there.ns * back.ns) / 2);
 }
 
-/**
- * Makes quads from the blocks of these two tasks in each pass. The first task of a pass is the last
- * in the reverse pass. Turns may differ in length.
- */
+/** Combines the two tasks' blocks from each pass into an ABBA or BAAB quad. Blocks without a partner are dropped. */
 export function quadsOf(
   base: Pick<TimedTask, "blocks">,
   head: Pick<TimedTask, "blocks">,

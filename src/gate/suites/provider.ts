@@ -1,7 +1,7 @@
 /**
- * Runs vitest's benchmarks with this sampler; `benchmark.provider` names it. Compared tasks run in rounds of new
- * processes when Node itself can run the file. Otherwise, and for single tasks, vitest's own process is used, and a
- * note reports this.
+ * A `benchmark.provider` that runs Vitest's benchmarks with hearsay's sampler. Compared tasks run in fresh processes if
+ * the file can be loaded outside Vitest, and otherwise in Vitest's process, with a warning. Single tasks always run in
+ * Vitest's process.
  */
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";
@@ -218,8 +218,8 @@ async function inThisOne(
 }
 
 /**
- * The time of the first task is the median of its blocks. The times of the others follow from the ratio of their blocks
- * to those of the first.
+ * The first task's time is the median of its blocks. Each other task's time is that median multiplied by its paired
+ * ratio.
  */
 function resultsOf(names: readonly string[], rows: readonly TimingRow[]): PairedResult[] {
   const [first, ...others] = names;

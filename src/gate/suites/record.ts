@@ -1,4 +1,4 @@
-/** Writes rows that were not measured by a session of the sampler as a record that report and explain can read. */
+/** Wraps rows measured outside a timing session in a record that `report` and `explain` can read. */
 import { randomUUID } from "node:crypto";
 import { readEnvironment } from "../../records/environment.js";
 import { TIMING_SCHEMA, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
@@ -19,7 +19,7 @@ export interface RecordOptions {
   readonly look: number;
 }
 
-/** There are no canaries, so changes of the machine during the measurement are unknown. */
+/** The record has no canaries (control benchmarks), so it cannot show machine drift during the measurement. */
 export function recordOfRows(rows: readonly TimingRow[], options: RecordOptions): TimingRecord {
   const { id = randomUUID().slice(0, 8), status = "complete" } = options;
   const { command, name, seed, quads, look } = options;

@@ -1,4 +1,7 @@
-/** Times in the format of tinybench, which vitest prints, stores and compares: milliseconds, and calls in a second. */
+/**
+ * Converts timings to tinybench's result format (milliseconds and calls per second), which Vitest prints, stores and
+ * compares.
+ */
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { quantile } from "../../shared/statistics/quantile.js";
 import { mean as average } from "../../shared/statistics/sum.js";
@@ -39,8 +42,8 @@ export interface BenchResult {
 }
 
 /**
- * @param ms milliseconds of one call, at least one sample
- * @param centre value to use as the mean, by which vitest ranks and its matchers compare; left out: the mean
+ * @param ms at least one sample, in milliseconds per call
+ * @param centre overrides the mean, which Vitest uses for ranking and in its matchers
  */
 export function resultOf(name: string, ms: readonly number[], centre?: number): BenchResult {
   const statistics = statisticsOf(ms);

@@ -29,7 +29,7 @@ export class Script {
       else failure.reject(error);
     };
     process.on("uncaughtException", caught).on("unhandledRejection", caught);
-    // `main().catch((error) => { console.error(error); process.exit(1); })` is usual.
+    // Capture the error from the common pattern `console.error(error); process.exit(1)`.
     let printed = "";
     console.error = (...parts: unknown[]): void => {
       hasEnded ||= parts.some((part) => part instanceof Stop);

@@ -8,7 +8,7 @@ import { Worker } from "node:worker_threads";
 import { sum } from "../../shared/statistics/sum.js";
 import { inspection } from "../processes/inspection.js";
 
-/** Filters leave the compilers' own switches alone, whose defaults differ between versions of Node. */
+/** Uses filters instead of the optimisers' on/off flags, whose defaults differ between Node versions. */
 const COMPILERS = {
   off: "--no-sparkplug --maglev-filter=~ --turbo-filter=~",
   on: "--sparkplug --maglev-filter=* --turbo-filter=*",
@@ -38,7 +38,7 @@ export function beforeUntimedCalls(): void {
   setFlagsFromString(COMPILERS.off);
 }
 
-/** Earlier tasks are named when their calls take this long together. A round itself takes about as long. */
+/** Slow earlier tasks are reported once they take `ms` in total, which is about the duration of a round. */
 const COSTLY = { ms: 1000, namesMax: 3, shareMin: 0.1 };
 const untimed: { readonly name: string; readonly ms: number }[] = [];
 
@@ -46,7 +46,7 @@ export function afterUntimedCall(name: string, ms: number): void {
   untimed.push({ name, ms });
 }
 
-/** Notes on the tasks so far that delay each process of a later task. */
+/** Warnings about slow tasks seen so far, which delay the start of every later task's process. */
 export function costlyTaskNotes(): string[] {
   const total = sum(untimed, ({ ms }) => ms);
   return (total < COSTLY.ms ? [] : untimed)

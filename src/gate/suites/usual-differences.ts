@@ -40,7 +40,7 @@ const SIGN_ADVICE: Readonly<Record<number, string>> = {
 const BYTE_ORDER =
   "The byte order differs: WebAssembly is little-endian, and a DataView is big-endian by default";
 
-/** The first that fits counts. */
+/** The first matching diagnosis is reported. */
 const KINDS: readonly Kind[] = [
   ...[32, 64, 8, 16].map((bits) =>
     ofIntegers(
@@ -60,7 +60,7 @@ const KINDS: readonly Kind[] = [
     ),
   ),
   ofFloats(
-    "One side computes with f32, and the other with f64: use the same type (in JavaScript, Math.fround), or round in digest",
+    "One side computes with f32, and the other with f64: use the same type (in JavaScript, Math.fround), or round the result in digest()",
     // Small integers are exact in f32 too, so closeness proves nothing for them.
     (a, b) =>
       Math.fround(a) === b ||
@@ -68,7 +68,7 @@ const KINDS: readonly Kind[] = [
       ([a, b].some((value) => isF32(value) && !Number.isInteger(value)) && isNear(a, b, 1e-4)),
   ),
   ofFloats(
-    "Only the last digits differ, as with a different operation order or Math.sin implementation: round in digest",
+    "Only the last digits differ, as with a different operation order or Math.sin implementation: round the result in digest()",
     (a, b) => !(Number.isSafeInteger(a) && Number.isSafeInteger(b)) && isNear(a, b, 1e-11),
   ),
   ofFloats(

@@ -1,6 +1,6 @@
 /**
- * Finds the number of calls of a block. It is found once for each row. Both sides have the same number unless their
- * times differ widely.
+ * Calibrates the number of calls per block (a timed batch of calls), once per benchmark. Base and head use the same
+ * number unless their speeds differ widely.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 
@@ -15,15 +15,15 @@ const UNLIKE = 4;
 const UNLIKE_CONFIRMED = 2;
 
 /**
- * @param found number of calls that each side needs
- * @param usual the numbers that show how much the sides differ
+ * @param found the calibrated calls per block of each side
+ * @param usual the calls per block at typical speed, used to judge how much the sides differ
  */
 export function callsOfSides(found: SideCalls, { base, head } = found): SideCalls {
   const most = Math.max(found.base, found.head);
   return Math.max(base, head) >= UNLIKE * Math.min(base, head) ? found : { base: most, head: most };
 }
 
-/** The calls of a usual block, when one takes these nanoseconds. */
+/** The calls in a block of default length, given the nanoseconds per call. */
 export function callsOfTime(ns: number): number {
   return 2 ** Math.max(0, Math.ceil(Math.log2(BLOCK_NS_MIN / ns)));
 }
@@ -60,10 +60,7 @@ const CALLS_MAX = 2 ** 24;
  * take up to a hundred times as long, and blocks of this size would later last only microseconds.
  */
 const SETTLED_NS = 5e7;
-/**
- * Hooks around each call may take much longer than the call itself. Then two blocks of this length, including the
- * hooks, are enough.
- */
+/** Per-call hooks may take far longer than the call, so calibration also stops once two blocks take this long with hooks. */
 const HOOKED_MS_MAX = 40;
 
 /** Minimum times in nanoseconds: of a block, and of all calls before the block's size is final. */
@@ -75,8 +72,8 @@ export interface BlockLength {
 export const USUAL_LENGTH: BlockLength = { blockNs: BLOCK_NS_MIN, settledNs: SETTLED_NS };
 
 /**
- * The smallest power of two of calls whose block is long enough and stays long enough.
- * @param block runs this number of calls and returns the nanoseconds of one call
+ * Doubles the calls per block until a block is long enough, even after V8 has optimised the code.
+ * @param block makes the given number of calls and returns the nanoseconds per call
  */
 export async function callsOfBlock(
   block: (calls: number) => Promise<number>,

@@ -1,6 +1,6 @@
 /**
- * Four fixed kernels that are compared with an identical copy. Any difference comes from the machine. They are declared
- * like benchmarks with one variant.
+ * Canaries are four fixed kernels, each timed against an identical copy, so any difference is machine noise. They are
+ * declared like benchmarks with one variant.
  */
 
 /** (n: i32) -> i32: n steps of a linear congruential generator. */

@@ -1,7 +1,6 @@
 /**
- * V8's log of the functions that it compiles for the top tier or deoptimises. V8's native functions
- * need the function itself, but the log also covers the kernels that a timed function calls. Only
- * the size of the log is read, not its content.
+ * V8's optimisation and deoptimisation log, used to detect when compilation has settled. Unlike V8's intrinsics, which
+ * inspect a single function, it also covers that function's callees. Only the log's size is read.
  */
 import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,10 +20,7 @@ export const compileLogFlags = isKnown
     ]
   : [];
 
-/**
- * Calls `fork` with the additional entries of a child's stdio. The log has no name, so it disappears with its last
- * reader.
- */
+/** Calls `fork` with the log's descriptor for the child's stdio. The file is unlinked, so it disappears once closed. */
 export function withCompileLog<T>(fork: (stdio: readonly number[]) => T): T {
   if (!isKnown) return fork([]);
   const folder = mkdtempSync(join(tmpdir(), "hearsay-log-"));

@@ -1,4 +1,4 @@
-/** Chooses the core for both sides of a round, and reads what the machine did during the round. */
+/** Pins the base and head processes to one core, and reads CPU steal time and throttling during a round. */
 import { execFile, spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { jiffiesOf, readText, type Read } from "../../records/machine.js";
@@ -22,21 +22,18 @@ export const CORES: Cores = {
     }),
 };
 
-/**
- * false: the two sides may run on different cores, which other virtual machines slow down
- * unequally.
- */
+/** Whether pinning is possible. Without it, the two sides may run on cores with unequal load from other virtual machines. */
 export function canShareCore({ count, canPin }: Cores = CORES): boolean {
   return count() > 1 && canPin();
 }
 
 /**
- * Moves the main threads of running processes to one core. Other programs slow the cores of a machine unequally and for
- * seconds: on two cores, equal builds differ by up to 40 % in such a round. Existing threads, such as V8's compilers
- * and collectors, may still use all cores. Later threads inherit the core, so the processes must have answered once
- * before. Without taskset nothing changes.
- * @param choice 0 to below 1: which of the cores that the processes may use
- * @returns true when they were moved
+ * Pins the main threads of running processes to one core. Background load slows cores unequally for seconds at a time, so
+ * identical builds on two cores can differ by up to 40 %. Existing threads, such as V8's compilers and collectors, may
+ * still use all cores. New threads inherit the pinning, so call this only after each process has replied once. Requires
+ * taskset.
+ * @param choice a number in [0, 1) that selects one of the allowed cores
+ * @returns whether the processes were pinned
  */
 export async function shareCore(
   pids: readonly number[],
@@ -96,7 +93,7 @@ function throttledMs(read: Read): number | null {
   return nsec === undefined ? null : Number(nsec) / 1e6;
 }
 
-/** Values as shares of a span of `ms` milliseconds. */
+/** The shares of an interval of `ms` milliseconds that were lost to CPU steal and to throttling. */
 export function disturbedShares(
   before: Disturbance,
   after: Disturbance,

@@ -5,9 +5,9 @@ import { onBoth, type Children } from "../processes/pair.js";
 import type { Inspected } from "../suites/timed.js";
 import type { SideCalls } from "./block-size.js";
 
-/** Half a block should take 0.5 of the time of a block. For code that does nothing the value is about 1. */
+/** Halving the calls should halve the time. If the work was optimised away, the ratio stays near 1. */
 const HALVING_MAX = 0.8;
-/** An empty call must take a smaller share of a call than this. Otherwise only the loop was measured. */
+/** If an empty call costs more than this share of a real call, mostly loop overhead was measured. */
 const OVERHEAD_MAX = 0.5;
 const ATTEMPTS = 3;
 
@@ -40,10 +40,7 @@ export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection 
   };
 }
 
-/**
- * Repeats a suspicious inspection: a busy machine can slow half a block once, but code that does
- * nothing is found every time.
- */
+/** Repeats a suspicious inspection, because machine load can distort one attempt, while dead code shows in all of them. */
 export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<Inspected> {
   let found = { halving: Infinity, overhead: Infinity, allocated: 0 };
   for (let attempt = 0; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {

@@ -1,4 +1,4 @@
-/** Decides whether the work that blocks leave to the event loop belongs to their time. */
+/** Decides whether work that a timed block defers to the event loop is added to the block's time. */
 
 /** Less deferred time than this may be only the overhead of the event loop. */
 const LEFT_MS_MIN = 0.5;

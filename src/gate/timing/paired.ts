@@ -27,7 +27,7 @@ export interface PairedPlan {
   readonly now: () => number;
   /** CPU time of all threads, where it is known. It shows whether the compiler is still at work. */
   readonly processCpuMs?: () => number;
-  /** The indexes of sides that run JavaScript for the first time. Their speed must hold for longer. */
+  /** The indexes of sides whose JavaScript has not run yet. Their warm-up must stay steady for longer. */
   readonly coldSides?: readonly number[];
   /** Called after each warm-up and round, for example to let the event loop run. */
   readonly pause?: (after: "warm-up" | "round") => unknown;
@@ -101,9 +101,9 @@ function isSpeedingUp(ns: readonly number[]): boolean {
 }
 
 /**
- * Once the speed has held, repeats the warm-up until the compiler is idle: large code gets faster in steps that are too
- * small to see.
- * @returns the calls per block at the speed that the side has reached
+ * Warms up until the speed is steady and the compiler is idle, since large code speeds up in increments too small to
+ * detect.
+ * @returns the calls per block at the final speed
  */
 async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Promise<number> {
   const { blockMs, now, processCpuMs = now } = plan;

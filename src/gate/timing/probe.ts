@@ -1,6 +1,6 @@
 /**
- * Runs both variants of a row in extra processes with V8's natives. They report which tiers the variants reach, and after how
- * many blocks.
+ * Runs both variants of a benchmark in extra "probe" processes with V8's intrinsics enabled, to learn which compilation
+ * tier each variant reaches and after how many blocks of calls.
  */
 import type { VariantTiers, RowEvidence } from "../../records/timing/round-evidence.js";
 import type { SideCalls } from "./block-size.js";

@@ -1,4 +1,4 @@
-/** Times quads (four blocks, in the order ABBA or BAAB) until their median ratio is precise enough. */
+/** Times quads until their median ratio is precise enough. A quad is four batches of calls, in ABBA or BAAB order. */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";
@@ -17,8 +17,8 @@ export const QUADS_MIN = 8;
 /** For long calls, this many quads are enough if each shows a large change. */
 const LARGE_QUADS_MIN = 3;
 /**
- * For long calls, additional quads take at most this time, or as long as the round took before them. On a busy machine
- * processes start slowly. There more quads are cheaper than more rounds.
+ * For slow calls, optional quads are limited to this time, or to the round's setup time if that is longer. When processes
+ * start slowly, as on a busy machine, extra quads are cheaper than extra rounds.
  */
 export const QUADS_MS_MAX = 1000;
 

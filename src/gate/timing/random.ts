@@ -1,4 +1,7 @@
-/** Random numbers for random orders. They must vary and be repeatable from a recorded seed. Quality is not important. */
+/**
+ * A seeded random generator for shuffling the measurement order. It must be reproducible, but need not be of high
+ * quality.
+ */
 import { mixed } from "../../shared/seeded.js";
 
 /** Uniform in [0, 1) from a 32-bit counter mixed by the finaliser of MurmurHash3 (Appleby 2011). */

@@ -61,7 +61,7 @@ export async function withRareCalls(
   }
   const everyCalls = evenGap(gaps, step) ?? mean(gaps);
   const least = evenGap(gaps, step) === null ? UNEVEN_EVENTS : 1;
-  // Each block has many of them already.
+  // Each block already contains many long calls.
   if (everyCalls * UNEVEN_EVENTS <= calls) return { calls };
   // A task's own hooks and clocks make a call last longer than its measured time.
   const callNs = Math.max(meanNs, ((now() - start) * 1e6) / (ns.length * step));
@@ -89,7 +89,7 @@ function summarize(ns: readonly number[]) {
     events.at(-1)!.excess += value - medianNs;
   }
   const excess = sum(events, (event) => event.excess);
-  // Half of the excess is in events of at least this size. Much smaller ones are noise.
+  // The typical event is the median weighted by excess time. Much smaller events are noise.
   let rest = excess / 2;
   const typical = events
     .toSorted((a, b) => b.excess - a.excess)

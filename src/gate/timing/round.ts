@@ -173,8 +173,8 @@ async function runRound(
   // From here on times are compared, so only one side runs at a time.
   const isPinned = await machine.shareCore([a.pid, b.pid], random());
   const log: Block[] = [];
-  // A forced collection discards optimised code that uses short-lived objects. That slows only the JavaScript of a
-  // user's task, and a program would keep the code. hearsay's own kernels have no such objects.
+  // A forced collection deoptimises code that refers to short-lived objects. That would unfairly slow the JavaScript of a
+  // user's task. hearsay's own kernels have no such objects.
   const collects = tasks === undefined;
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
   const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, log);

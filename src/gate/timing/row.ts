@@ -70,8 +70,8 @@ export function emptyRow({
 }
 
 /**
- * Measures one more round. The first round finds the sizes of the blocks, and later rounds keep them.
- * @returns the longer row, and all that the round found. Rejects when `measure` does.
+ * Measures one more round. The first round calibrates the block sizes, and later rounds reuse them.
+ * @returns the updated row and the round's full result. Rejects when `measure` does.
  */
 export async function addRound(
   row: TimingRow,
@@ -88,7 +88,7 @@ export async function addRound(
   return { row: withSlowing(withRound(row, found)), found };
 }
 
-/** Each round may confirm this flaw of a user's task, or refute it. */
+/** Re-evaluates after each round whether the calls of a user's task keep getting slower. */
 function withSlowing({ flaws: earlier = [], ...row }: TimingRow): TimingRow {
   const others = earlier.filter(({ kind }) => kind !== "slowing");
   const flaws = [...others, ...(row.tasks === undefined ? [] : slowingFlaws(row.rounds))];
@@ -99,7 +99,7 @@ function tiersOf({ evidence }: TimingRow): readonly VariantTiers[] {
   return Object.values(evidence?.tiers ?? {}).filter((side) => side !== null);
 }
 
-/** Keeps the figures of the first round, but also an error of any round. */
+/** Appends a round. Calibration and inspection results come from the first round, but any round can set an error. */
 export function withRound(
   row: TimingRow,
   { round, allocated, figures: _, ...found }: RoundResult,

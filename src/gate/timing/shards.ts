@@ -1,6 +1,6 @@
 /**
- * Chooses the benchmarks of a shard. The longest go first, each to the shard with the least work. Without past times
- * all count equally. Every shard computes the same result from names and past records.
+ * Assigns benchmarks to CI shards: longest first, each to the least loaded shard. Without past timings all benchmarks
+ * weigh the same. The assignment is deterministic, so each shard computes it independently.
  */
 import { InputError } from "../../shared/errors.js";
 import type { TimingRecord } from "../../records/timing/record.js";

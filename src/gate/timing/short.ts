@@ -1,4 +1,7 @@
-/** The short timing of `--count`: each row that changed gets rounds until the clock agrees or disagrees with its counts. */
+/**
+ * The timing cross-check of `--count`: each changed benchmark is timed until the result supports or contradicts its step
+ * counts.
+ */
 import type { TimingRow } from "../../records/timing/record.js";
 import { needsClock } from "../verdicts/clock.js";
 import { checkedCount } from "../verdicts/verdicts.js";
@@ -43,7 +46,7 @@ export async function timeCounted(
   return plan.rows.map((row) => timed.get(row) ?? row);
 }
 
-/** A short budget goes to more work first, then to other changed counts, then to edited functions. */
+/** Priority under a tight budget: regressed step counts first, then other changed counts, then edited functions. */
 function urgency({ verdict, work }: TimingRow): number {
   if (verdict.state === "regressed") return 3 + verdict.delta!;
   return !work!.isEqual ? 2 : Number(work!.functions.length > 0);

@@ -1,6 +1,6 @@
 /**
- * Finds the tier of V8 on which a variant runs, block by block, in an extra process (--allow-natives-syntax). The bits of
- * a status differ between versions of V8, so their meaning is learnt from a small function first.
+ * Tracks which V8 compilation tier a variant runs on, in a separate probe process (--allow-natives-syntax). The
+ * optimisation status bits differ between V8 versions, so their meaning is first derived from a small test function.
  */
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { compileLogBytes } from "./compile-log.js";
@@ -50,7 +50,7 @@ function exportedFunctions(): unknown[] {
     .filter((value) => typeof value === "function");
 }
 
-/** Source text with natives parses only in a probe. */
+/** Wraps a V8 intrinsic such as %GetOptimizationStatus. Null outside a probe, where that syntax does not parse. */
 function native<T>(name: string): T | null {
   try {
     // oxlint-disable-next-line typescript/no-implied-eval -- natives have no other spelling
@@ -67,7 +67,7 @@ interface TopBits {
   readonly frame: number;
 }
 
-/** Bits that a function has at the top tier, but not below it and not unoptimised. */
+/** Finds the status bits that are set only at the top tier. */
 function learnBits(status: Status): TopBits {
   try {
     const run = native<(of: unknown) => void>;
@@ -152,7 +152,7 @@ export async function probeTiers(
   let frame = 0;
   const asking = (): unknown => {
     const result = variant.run();
-    // The loop may run newer code than the code that belongs to its function. Its stack frame shows this.
+    // After on-stack replacement, only the loop's active frame shows which tier is running.
     if (++call === calls) frame = status(loop);
     return result;
   };

@@ -11,8 +11,8 @@ export interface Moment {
 }
 
 /**
- * Reads both clocks at the same moment, and again if the thread had to wait in between. Threads often lose the
- * processor just after a system call. Then the block would be reduced by waiting time that it did not contain.
+ * Reads the clock and the CPU wait time consistently, retrying if the thread was preempted in between, as often happens
+ * after a system call. Otherwise a wait outside a block could be subtracted from its time.
  */
 export function moment(readWaitedNs = waitedNs): Moment {
   for (let before = readWaitedNs(); ;) {

@@ -6,8 +6,8 @@ const PAGE_BYTES = 2 ** 16;
 const PROBE_PAGES = 16;
 
 /**
- * Notes each memory that JavaScript makes, or gets as an export, from now on.
- * @returns a function that gives the bytes of those that are still reachable; 0 if V8 counts them itself
+ * Tracks every memory that JavaScript creates or receives as an export from now on.
+ * @returns a function that returns the total bytes of the reachable memories, or 0 if V8 already counts them
  */
 export function watchMemories(): () => number {
   const { Memory, Instance } = WebAssembly;

@@ -1,10 +1,10 @@
-/** The request for the usage of one task, and its reply. */
+/** The messages for measuring one task's memory use and load time. */
 import type { UsageName } from "../../records/timing/usage.js";
 import type { VariantSource } from "../processes/messages.js";
 
 /**
- * V8 then optimises a function after the same calls in every process, at any load, and a collection frees buffers at
- * once. Inputs from Math.random are equal on both sides.
+ * Makes memory use repeatable: V8 optimises after the same number of calls at any machine load, garbage collection frees
+ * buffers immediately, and Math.random is seeded.
  */
 export const USAGE_FLAGS: readonly string[] = [
   "--no-concurrent-recompilation",

@@ -10,11 +10,11 @@ import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { median, medianError } from "../../shared/statistics/quantile.js";
 import { CLEAR_ROUNDS_MAX, clearChange } from "./clear.js";
 
-/** Twice the time, less a tenth for the error of a few rounds. */
+/** The threshold for a doubled time, lowered by 10 % to allow for the noise of a few rounds. */
 const DOUBLING = Math.log(1.8);
 /** Rows that seem this much slower get more rounds, because they may be a doubling. */
 const NEAR_DOUBLING = Math.log(1.6);
-/** Steps differ in their cost. So the time has to show only half of a counted change, and at most this much. */
+/** Steps vary in cost, so the timing only has to show half of the counted change, capped at this value. */
 const SHOWN_MAX = Math.log(1.2);
 /** Before its last round, the clock contradicts a count only at this one-sided level. */
 const EARLY_LEVEL = 0.99;
@@ -44,7 +44,7 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
   if (rounds.length === 0) return { verdict: untimed(row.note ?? "not timed"), isOpen: true };
   const isLast = rounds.length >= CLEAR_ROUNDS_MAX;
   const middle = median(rounds);
-  // The counts fail such a row anyway, with about the right size.
+  // The counts already report a regression of roughly this size.
   const isExplained = counted.state === "regressed" && counted.delta! >= middle / 2;
   const clear = clearChange(rounds, { floor: counted.floor, level });
   if (!isExplained && clear?.state === "regressed" && clear.estimate.mean >= DOUBLING) {
@@ -74,7 +74,7 @@ export function passesShortTiming(row: TimingRow): boolean {
   return agreement(row, agreeingTimes(equal)!, equal, Infinity) === "agrees";
 }
 
-/** The changes of time that agree with a verdict, as logarithms; null: the counts give none. */
+/** The range of log time ratios consistent with a count verdict, or null if the counts were inconclusive. */
 function agreeingTimes({ state, delta, floor }: Verdict): Range | null {
   const least = Math.min(Math.abs(delta ?? 0) / 2, SHOWN_MAX) - CLOCK_TOLERANCE;
   if (state === "regressed") return [least, Infinity];
@@ -94,7 +94,7 @@ function agreement(
   const isInside = (value: number, reach = 0): boolean =>
     low <= value - reach && value + reach <= high;
   if (rounds.length === 1) {
-    // One steady round is enough to leave a row as it is. A change needs a second pair of processes.
+    // One steady round can confirm equivalence. A change requires a second pair of processes.
     const reach = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));
     return state === "equivalent" && isInside(rounds[0]!, reach) ? "agrees" : "open";
   }

@@ -1,6 +1,6 @@
 /**
- * Compares two results of other tools. Each was measured alone, so the difference includes changes of the machine in
- * between. So every row is advisory.
+ * Compares two result files from other benchmarking tools. They were measured separately, so any difference may be
+ * machine drift, and every verdict is only advisory.
  */
 import type { ForeignBench, ForeignRun } from "../../records/foreign/record.js";
 import { ratioOfMeans } from "../../shared/statistics/interval.js";
@@ -13,7 +13,7 @@ export interface ForeignRow {
   readonly delta: number | null;
   readonly ci95: readonly [number, number] | null;
   readonly state: "advisory";
-  /** Position of the interval relative to the floor; "within": surely not beyond it. */
+  /** Where the confidence interval lies relative to the floor, the smallest change that matters. */
   readonly reading: "slower" | "faster" | "within" | "undecided" | "only base" | "only head";
   readonly note: "low quality: order lost";
 }

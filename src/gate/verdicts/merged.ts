@@ -1,4 +1,7 @@
-/** Judges a merged record as a whole. All rows are one family, but canaries count only for their own shard. */
+/**
+ * Judges a record merged from shards. The multiple-testing correction spans all benchmarks, but each canary (a control
+ * benchmark that detects machine noise) applies only to its own shard.
+ */
 import type { TimingRecord, TimingRow } from "../../records/timing/record.js";
 import { canariesOf, withVerdicts } from "./verdicts.js";
 

@@ -1,6 +1,6 @@
 /**
- * Applies the rule to simulated rounds: how often it calls one of 50 unchanged rows regressed, and how often it finds a
- * slowdown in one of them. For comparison, a naive gate applies a t test to the first ten rounds of each row.
+ * Estimates the gate's false alarm and detection rates from simulated rounds. For comparison, a naive gate applies a
+ * t-test to the first ten rounds of each benchmark.
  */
 import type { MeasuredRound } from "../../records/timing/record.js";
 import { normalQuantile } from "../../shared/statistics/distributions.js";
@@ -36,7 +36,7 @@ export interface SimulationCell {
   readonly found: number;
 }
 
-/** Shares of `runs` runs with `rows` rows; `change` slows the first row (0.05 is 5 %). */
+/** Simulates `runs` runs of `rows` benchmarks each. `change` slows the first benchmark (0.05 is 5 %). */
 export function simulate(
   noise: Noise,
   { runs, rows, change, seed }: Record<"runs" | "rows" | "change" | "seed", number>,
@@ -90,8 +90,8 @@ export interface RecordedRounds {
 }
 
 /**
- * Measures the rounds of one run like a gate.
- * @param suites of the base and the head, below `root`, each with a Bench "work"
+ * Measures rounds as the gate does.
+ * @param suites the base and head files, relative to `root`, each with a Bench named "work"
  */
 export async function recordRounds(
   root: string,
@@ -129,8 +129,8 @@ export interface SimulatedShares {
 }
 
 /**
- * Judges runs whose rounds are resampled from recorded rounds. The first row has more work, the others have equal code. The
- * roles of two equal sides are also random. Otherwise the error of a few recorded rounds would be in every run.
+ * Judges runs resampled from recorded rounds. The first benchmark does more work, and the rest compare identical code.
+ * Their base and head are swapped at random, or the recording's sampling error would bias every run.
  */
 export function simulateRuns(
   recorded: readonly RecordedRounds[],

@@ -1,4 +1,7 @@
-/** Finds the sources of a row's noise, the times of its variants, and the best number of quads in a round. */
+/**
+ * Splits a benchmark's noise into within-round and between-round variance, and derives the best number of quads (ABBA
+ * groups of timed blocks) per round. Also estimates each variant's time.
+ */
 import type { TimingRow, MeasuredRound, Quad } from "../../records/timing/record.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { bcaInterval } from "../../shared/statistics/bootstrap.js";
@@ -8,7 +11,7 @@ import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 
 export interface VarianceSplit {
-  /** Part of the variance of a round's median that its quads cause: mean over rounds of 1.57 var / N. */
+  /** The variance of a round's median that is due to its N quads: 1.57 var / N, averaged over rounds. */
   readonly within: number;
   /** Additional variance between rounds; 0 when quads explain all of it. */
   readonly between: number;
@@ -45,8 +48,8 @@ export interface VariantTime {
 }
 
 /**
- * An interval for display, never for a verdict. Rounds are resampled, and the quads inside each: the median of a round
- * is replaced by one of its own resamples. So the interval covers both layers.
+ * A side's time with a two-level bootstrap interval, which resamples rounds and then the quads within each round. It is
+ * for display only, never for a verdict.
  */
 export function variantTime(row: TimingRow, side: "A" | "B", seed: number): VariantTime {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);

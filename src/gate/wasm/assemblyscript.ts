@@ -35,7 +35,7 @@ export function installAssemblyScript(): string {
   return `npm install --save-dev assemblyscript@${testedVersion("assemblyscript")}`;
 }
 
-/** @returns the folder of the user's compiler, or else of the one beside hearsay; null: there is none */
+/** @returns the folder of the user's compiler, falling back to hearsay's, or null if neither is installed */
 export function findCompiler(file: string): string | null {
   return (
     folderOf("assemblyscript", file) ??
@@ -88,7 +88,7 @@ interface Job {
   failure?: string;
 }
 
-/** The file and all that it imports. A package counts by its package.json, which has its version. */
+/** The file and its transitive imports. A package is represented by its package.json, which contains its version. */
 function sourcesOf(file: string, found: Set<string>): Set<string> {
   if (found.has(file)) return found;
   found.add(file);
@@ -106,7 +106,7 @@ function sourcesOf(file: string, found: Set<string>): Set<string> {
   return found;
 }
 
-/** Runs the compiler for each list of arguments. A file in the work folder tells how it ended. */
+/** Runs the compiler once per argument list. Each run writes its errors to a log file, which is empty on success. */
 const COMPILER_SCRIPT = `
 import { readFileSync, writeFileSync } from "node:fs";
 const { compiler, runs } = JSON.parse(readFileSync(0, "utf8"));
@@ -132,7 +132,9 @@ function compile(compiler: string, file: string, jobs: readonly Job[]): void {
     });
     for (const [at, job] of jobs.entries()) {
       const { log } = runs[at]!;
-      const errors = existsSync(log) ? readFileSync(log, "utf8") : stderr || "the compiler ended";
+      const errors = existsSync(log)
+        ? readFileSync(log, "utf8")
+        : stderr || "the compiler exited early";
       if (errors === "") keep(works[at]!, job.folder);
       else job.failure = firstError(file, errors);
     }

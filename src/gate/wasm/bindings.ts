@@ -72,7 +72,7 @@ export function withBindings(work: Work, hook: Hook): Glue {
       hook.instead = null;
     }
   };
-  // The copy in the module is compared with itself, because copying in may already round a number.
+  // Compare the module's copy before and after the call, because copying in may already round a number.
   const checking =
     (args: readonly unknown[]): Work =>
     (...passed) => {
@@ -109,8 +109,8 @@ export function withBindings(work: Work, hook: Hook): Glue {
         };
         let placed: unknown[] = [];
         each("__unpin", old);
-        // The bindings pin all arguments but the last during the call, and nothing may be pinned twice.
-        // false converts to a number, to a bigint and to null, so it fits every type of result.
+        // Pin after the call, since the bindings pin arguments during it and pinning twice is an error. The dummy result
+        // `false` converts to a number, a bigint or null, so it suits any return type.
         through((...passed) => ((placed = passed), false), args);
         each("__pin", placed);
         return placed;

@@ -9,10 +9,7 @@ import { leastSquares, weightedLeastSquares } from "../../shared/statistics/regr
 type Fit = Pick<Boundary, "wasm" | "ts" | "breakEven" | "surelyFasterFrom" | "exponents">;
 type Point = Boundary["points"][number];
 
-/**
- * Smallest relative error of a median. A smaller variance of a few rounds would be chance, and would give one point all
- * the weight.
- */
+/** A lower bound on a median's relative error. Otherwise a point with a tiny variance by chance would get all the weight. */
 const ERROR_SHARE_MIN = 0.005;
 /** The exponent is fitted from this size on, over at least GROWTH_SIZES_MIN sizes. */
 const GROWTH_BYTES_MIN = 1024;

@@ -1,4 +1,4 @@
-/** Calls one side of a user's function with its inputs, in any engine: to compare results, and to time it. */
+/** Calls the WASM or TypeScript version of a user's function with generated inputs, to compare results and to time it. */
 import { isDeepStrictEqual, types } from "node:util";
 import { inspection } from "../processes/inspection.js";
 import { previewOf } from "../suites/difference.js";
@@ -17,7 +17,7 @@ import type { Loaded } from "./open-side.js";
 const INPUTS = 64;
 /** Slow functions are compared for fewer inputs. */
 const COMPARED = { least: 4, msMax: 10_000 };
-/** Large inputs are timed in a shorter cycle, so that the time is not that of the main memory alone. */
+/** Large inputs use a shorter cycle, so that main memory access does not dominate the time. */
 const CYCLE = { least: 2, bytesMax: 2 ** 22 };
 
 /**
@@ -144,7 +144,7 @@ function bytesOf(value: unknown): number {
 
 let runs = 0;
 
-/** Each call takes the next input. The call is written out, as in a plain loop. */
+/** Generates a function that passes the next input on each call, with explicit arguments as in hand-written code. */
 export function inTurn(
   subject: Subject,
   { work, calls, restore, changes }: PreparedCalls,
@@ -172,7 +172,7 @@ interface Calls {
   readonly work: Work;
   /** The arguments of `work` for each input. */
   readonly calls: readonly (readonly unknown[])[];
-  /** Takes one of `calls`, and returns a list with its original content: always the same list. */
+  /** Restores the original content of an entry in `calls`. Each entry reuses one result array. */
   readonly restore: (args: readonly unknown[]) => readonly unknown[];
 }
 

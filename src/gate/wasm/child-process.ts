@@ -1,4 +1,4 @@
-/** A child of `hearsay wasm`: bench/wasm/child.ts. */
+/** Starts and queries the child processes of `hearsay wasm`. Their entry point is bench/wasm/child.ts. */
 import { TrialFailure } from "../../shared/errors.js";
 import { AskedProcess, forkChild } from "../processes/asked-process.js";
 import type { Reply, Request } from "./messages.js";
@@ -26,7 +26,7 @@ export class WasmChild extends AskedProcess<Request, Reply> {
   }
 }
 
-/** Asks a new child once. */
+/** Sends one request to a new child process, then stops it. */
 export async function askOnce(
   name: string,
   flags: readonly string[],

@@ -1,10 +1,10 @@
 /**
- * Watches calls from JavaScript into WebAssembly, whatever glue makes them. Every instance that is made from now on gets
- * exports that count their calls and read the clock. So the times of such a process are not those of a program.
+ * Instruments calls from JavaScript into WebAssembly, independently of the glue code. The exports of every new instance
+ * are wrapped to count and time their calls, so this process's absolute timings include that overhead.
  */
 
 export interface Watched {
-  /** null: the module was compiled before. */
+  /** Null if the module was compiled before instrumentation began. */
   readonly bytes: Uint8Array | null;
   readonly memory: WebAssembly.Memory | undefined;
   readonly startBytes: number;

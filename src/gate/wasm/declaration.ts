@@ -1,4 +1,4 @@
-/** What a file wasm-inputs.ts declares. */
+/** Types for a user's wasm-inputs.ts, and for the glue code that calls its function. */
 
 export type TimedBackend = "wasm" | "ts";
 
@@ -29,7 +29,7 @@ export function nameOf({ name }: WasmInputs, variant: TimedBackend): string {
   return typeof name === "string" ? name : name[variant];
 }
 
-/** An export of the WASM side with the function's name and this ending is its line-by-line port. */
+/** The name suffix of an optional WASM export that is a line-by-line port of the TypeScript function. */
 export const PLAIN_ENDING = "Plain";
 
 /** The code between a caller in JavaScript and a function. */
@@ -41,7 +41,7 @@ export interface Glue {
    * @param sample the arguments of one call
    */
   timed(sample: readonly unknown[]): Work;
-  /** Absent: the glue is not hearsay's, so it cannot leave data in the module. */
+  /** Absent for third-party glue, which cannot keep arguments in the module's memory between calls. */
   resident?(sample: readonly unknown[]): Resident;
   /** true: hearsay has copied an argument back that the compiler's own bindings would not. */
   addsCopyBack?(): boolean;
@@ -53,7 +53,7 @@ interface Resident {
   readonly call: Work;
   /**
    * Copies arguments into the module's memory.
-   * @param old what it returned for the same arguments before; it is freed or used again
+   * @param old the previous result for the same arguments, whose memory is freed or reused
    */
   place(args: readonly unknown[], old?: readonly unknown[]): unknown[];
 }
@@ -69,7 +69,7 @@ export function withoutGlue(work: Work): Glue {
   return { checked: work, timed: () => work };
 }
 
-/** false for a value that WebAssembly takes as it is. */
+/** Whether an argument must be copied into linear memory instead of being passed directly. */
 export function needsCopy(arg: unknown): boolean {
   return !/number|bigint|boolean/.test(typeof arg);
 }

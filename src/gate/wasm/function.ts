@@ -1,6 +1,6 @@
 /**
- * Measures the function in a wasm-inputs.ts: first it compares results, then times by size, shares,
- * start and memory.
+ * Measures the function declared in a wasm-inputs.ts. It checks that WASM and TypeScript agree, then measures the time at
+ * each size, its breakdown into computing, copying and calling, the start-up time and memory use.
  */
 import { basename, dirname, join } from "node:path";
 import type { TimingRow } from "../../records/timing/record.js";
@@ -104,13 +104,13 @@ export async function measureFunction(
   };
 }
 
-/** The parts that the process with watched exports measures. */
+/** The parts that are measured in a process with instrumented exports (crossings.ts). */
 const SURVEYED: readonly WasmPart[] = ["scopes", "memory", "size"];
 
 const NO_CALL =
-  "no call into WebAssembly was seen on the wasm side, so shares, memory and size are unknown. It may be plain JavaScript, or use another thread.";
+  "no call into WebAssembly was seen on the wasm side, so its time breakdown, memory and size are unknown. It may be plain JavaScript, or use another thread.";
 const COPIED_BACK =
-  "the function changes an argument, and AssemblyScript's bindings do not copy it back. hearsay does, and times that too. Your program needs such a copy.";
+  "the function changes an argument, and AssemblyScript's bindings do not copy it back. hearsay copies it back and includes that in the time, because your program must do the same.";
 
 function growthText(crossed: SurveyReply["crossed"]): string | null {
   const bytes = crossed?.memory?.growthBytes;

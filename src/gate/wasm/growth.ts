@@ -9,9 +9,9 @@ const EXTENT = { callsMin: 64, msMin: 200, msMax: 3000, bytesMax: 2 ** 27 };
 const SIGN = { doublings: 3, growing: 2, share: 0.5 };
 
 /**
- * @param call makes this number of calls
- * @returns the bytes that a call adds, or up to twice as many; 0: the memory stops growing; null: too few calls
- *   to tell
+ * @param call makes the given number of calls
+ * @returns the bytes leaked per call (overestimated by up to 2x), 0 if growth stops, or null if there were too few calls
+ * to tell
  */
 export async function growthOf(
   call: (calls: number) => unknown,

@@ -5,12 +5,15 @@
 import { heapType, NUMBERS, sizeOf, type HeapType } from "./heap-types.js";
 
 /**
- * @param into a value of the same type, which gets the content where its form allows
+ * @param into an existing value to overwrite in place, if its type and length allow
  * @returns the value at the address
  */
 export type Reader = (address: unknown, into?: unknown) => unknown;
 
-/** Words of the object at `at`, by AssemblyScript's book, "Runtime: memory layout". A static array has only its size. */
+/**
+ * Expressions for the fields of the object at `at` (AssemblyScript book, "Runtime: memory layout"). A static array has
+ * only a size.
+ */
 const OBJECT_BYTES = "word(at - 4)";
 const DATA_AT = "word(at + 4)";
 const DATA_BYTES = "word(at + 8)";
@@ -53,7 +56,7 @@ export function readersOf(
   return (new Function("memory", text) as (memory: WebAssembly.Memory) => Reader[])(memory);
 }
 
-/** Makes the expression that reads a value of this type. All three are source texts. */
+/** Generates the expression that reads a value of this type. `address` and `into` are source code too. */
 type ValueAt = (type: string, address: string, into: string) => string;
 
 /** The statements of a Reader, whose parameters are `at` and `into`. */

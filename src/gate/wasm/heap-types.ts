@@ -1,6 +1,6 @@
 /**
- * The types of an AssemblyScript module's parameters. The compiler states them only in the comments of the declarations
- * that it writes with its bindings, and this is the one file that reads those.
+ * Parses the parameter types of an AssemblyScript module. The compiler records them only in comments in its generated
+ * .d.ts file, and only this module depends on that format.
  */
 
 /** For each type of number: the getter of a DataView, and the size in bytes. */
@@ -25,7 +25,7 @@ const REFERENCE_BYTES = 4;
 
 export const sizeOf = (type: string): number => NUMBERS[type]?.[1] ?? REFERENCE_BYTES;
 
-/** true for an object in the module's memory. The name of its type begins with its file. */
+/** Whether the type is a heap object. Such type names begin with a file path. */
 export function isReference(type: string): boolean {
   return type.includes("/");
 }

@@ -42,7 +42,7 @@ export async function readInputs(
     `sizes: 1 to ${SIZES_MAX} whole numbers`,
   );
   const optional = (key: keyof WasmInputs, type: string, what: string): void =>
-    demand([type, "undefined"].includes(typeof given[key]), `${key} as ${what}, or not at all`);
+    demand([type, "undefined"].includes(typeof given[key]), `${key} as ${what}, or omit it`);
   optional("afterCall", "string", "the name of a function");
   optional("resident", "boolean", "true or false");
   optional("items", "function", "a function of the size");
@@ -50,14 +50,14 @@ export async function readInputs(
   const { ascFlags = [] } = given;
   demand(
     Array.isArray(ascFlags) && ascFlags.every((flag) => typeof flag === "string"),
-    "ascFlags as a list of strings, or not at all",
+    "ascFlags as a list of strings, or omit it",
   );
   checkSettings(given);
   const sorted = [...new Set(sizes)].sort((a, b) => a - b);
   return { unit: "items", ...(given as Omit<WasmInputs, "unit">), file, importFile, sizes: sorted };
 }
 
-/** @param wanted the name of a task. A variant of the WASM side is declared only when it is wanted. */
+/** @param wanted the requested task's name. A variant of the WASM side is declared only on request. */
 export function batchesOf(inputs: WasmInputs, wanted = ""): Batch[] {
   const variant = inputsOfVariant(inputs, wanted);
   return inputs.sizes.map((size) => ({

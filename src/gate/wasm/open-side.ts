@@ -162,10 +162,10 @@ async function withFileFetch(start: Work, files: SideFiles): Promise<unknown> {
   }
 }
 
-/** Pages of a memory that a module imports and that the user does not give. */
+/** The default size, in pages, of an imported memory that the user does not provide. */
 const PAGES = { initial: 256, maximum: 32_768 };
 
-/** An import that the user does not give fails when it is called. Many modules never call theirs. */
+/** Missing imports become stubs that throw when called, since many modules never call them. */
 async function instantiate(
   bytes: Uint8Array<ArrayBuffer>,
   label: string,
@@ -214,7 +214,7 @@ function linearMemoryOf(exports: Exports): LinearMemory {
     allocate(bytes) {
       if (malloc !== undefined) return call(malloc, bytes);
       if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, 8);
-      // An ArrayBuffer of AssemblyScript, which its collector must keep.
+      // Allocate an AssemblyScript ArrayBuffer, pinned so that it is not garbage collected.
       if ("__pin" in exports) return call("__pin", call("__new", bytes, 1));
       try {
         return memory!.grow(Math.ceil(bytes / 2 ** 16)) * 2 ** 16;

@@ -40,7 +40,7 @@ export function withPointers(work: Work, name: string, memoryOf: () => LinearMem
   };
 }
 
-/** Wrappers of Emscripten may have no parameters of their own. */
+/** Whether lengths are passed too. This is also assumed for Emscripten wrappers, which may declare no parameters. */
 function hasLengths(work: Work, args: readonly unknown[]): boolean {
   return work.length !== args.length;
 }

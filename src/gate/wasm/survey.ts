@@ -63,7 +63,7 @@ async function startOf(
 ): Promise<NonNullable<SurveyReply["start"]>> {
   const side = findSide(inputs, variant);
   const args = argumentsOf(inputs, inputs.sizes.at(-1)!, 1);
-  // Glue for browsers uses this class. Node takes long to load it, and a browser has it.
+  // Preload Response, which browser glue uses. Node loads it lazily and slowly, unlike a browser.
   void new Response();
   const start = runningMs();
   const glue = await side.load();
@@ -145,10 +145,10 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
 const RealInstance = WebAssembly.Instance;
 
 /**
- * Watching has a cost, which an empty function shows and which is subtracted.
- * @param bare a call of an empty export
- * @param watched the same call, watched
- * @returns null when the function called no export
+ * Splits a call's time into computing, copying and calling, after subtracting the instrumentation overhead.
+ * @param bare a call to an empty export
+ * @param watched the same call with instrumentation
+ * @returns null if the function called no export
  */
 export function sharesOf(own: Sample, bare: Pick<Sample, "ns">, watched: Sample): Shares | null {
   if (own.calls === 0) return null;

@@ -1,4 +1,4 @@
-/** Flags of V8 for the matrix of tiers, and a check which of them this V8 supports. */
+/** The V8 flags for each WASM compilation tier setting, and a check of which ones this V8 supports. */
 import { spawnSync } from "node:child_process";
 import type { WasmVariant } from "../../records/wasm/record.js";
 

@@ -98,7 +98,7 @@ class Runs {
     return { path: suite?.name ? [String(suite.name)] : [], tasks };
   }
 
-  /** Afterwards each task is called once, and the events are sent, because a listener may start the next suite. */
+  /** Reports the batch, then calls each task once and emits the usual events, because a listener may start the next suite. */
   #run(suite: Suite | null, benchmarks: readonly Benchmark[], options: RunOptions = {}): void {
     if (suite !== null) this.#waiting.delete(suite);
     const batch = this.#batchOf(suite, benchmarks);
@@ -183,8 +183,9 @@ function runOf(benchmark: Benchmark, work: Exclude<Code, string>): () => unknown
 }
 
 /**
- * Runs `setup`. benchmark.js joins the texts of the three functions, so the others may use the variables of `setup`. If
- * the joined text misses a variable of the file, it calls the functions themselves. So does this function.
+ * Runs `setup` as benchmark.js does: the sources of `setup`, `fn` and `teardown` are concatenated, so that they share
+ * local variables. If the combined code fails because it needs a closure variable, the original functions are called
+ * instead.
  */
 function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
   const { fn, setup, teardown } = benchmark;
@@ -202,14 +203,14 @@ function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
       inner.call(benchmark, { benchmark, resolve: () => undefined });
       return bound(inner, after);
     } catch {
-      // The functions need the variables around them. Another error comes again when they are called.
+      // The functions need their closures. Any other error will recur when they are called directly.
     }
   }
   functionOf(setup).call(benchmark);
   return bound(fn, teardown);
 }
 
-/** Gives the benchmark the figures of one call, so that the listeners of the file can print and sort them. */
+/** Fills in the benchmark's statistics from a single call, so that the file's listeners can print and sort them. */
 function callOnce(benchmark: Benchmark, hasSetup: boolean): unknown {
   beforeUntimedCalls();
   const start = performance.now();

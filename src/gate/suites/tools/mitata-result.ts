@@ -5,7 +5,7 @@ const PLACEHOLDER_NS = 1;
 const TIMES = ["min", "max", "avg", "p25", "p50", "p75", "p99", "p995", "p999"];
 /** The bits of mitata's export `flags`. */
 const FLAGS = { compact: 1, baseline: 2 };
-/** By the number of a trial's arguments. */
+/** mitata's `kind`, indexed by the number of arguments. */
 const KINDS = ["static", "args"];
 
 export interface ReportedTrial {

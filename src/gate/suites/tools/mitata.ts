@@ -163,7 +163,7 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
   };
 }
 
-/** `(state) => { for (const _ of state) work(); }`: only the loop counts. */
+/** Adapts mitata's form `(state) => { for (const _ of state) work(); }`. Only the loop is timed. */
 function iterated(work: Work, get: (key: string) => unknown): NonNullable<SuiteTask["ownLoop"]> {
   const going = { done: false, value: undefined };
   return async (calls) => {

@@ -31,7 +31,7 @@ interface BenchOptions extends SetupOptions {
 }
 export type BenchClass = new (options?: object) => AnyBench;
 
-/** Where the file runs a Bench itself, each task is called once, so that the lines after it have results. */
+/** When the file runs a Bench, each task is called just once, so that the code that follows has results to read. */
 const ONCE = { time: 0, iterations: 1, warmup: false, warmupTime: 0, warmupIterations: 0 };
 
 /** @returns a function that returns the tasks that the file has added and not run */
@@ -44,7 +44,7 @@ export function collectTinybench(collector: Collector): () => Batch[] {
   return () => takers.map((take) => take());
 }
 
-/** @param takers gets a function for each Bench, which returns the tasks that were not reported yet */
+/** @param takers receives one function per Bench, which returns that Bench's unreported tasks */
 export function reportingBench(
   real: BenchClass,
   collector: Collector,

@@ -36,7 +36,7 @@ export function taskOfVitest([name, ...rest]: BenchArguments, collector: Collect
   return withSetup({ name: title, run, options }, options);
 }
 
-/** Replaces `expect`, because results of one call would fail comparisons of times. Everything returns the same object. */
+/** A chainable no-op that replaces `expect`, because timing assertions would fail on the results of a single call. */
 export const holds: unknown = new Proxy(() => undefined, {
   get: (_, key) => (key === "then" ? undefined : holds),
   apply: () => holds,

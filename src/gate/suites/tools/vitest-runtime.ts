@@ -15,7 +15,7 @@ interface Environment {
 const importFrom = async <T>(folder: string, file: string): Promise<T> =>
   (await import(pathToFileURL(join(folder, "dist", file)).href)) as T;
 
-/** @param config the configuration in the form that a runner has */
+/** @param config the resolved configuration, as a Vitest runner expects it */
 export async function loadVitest(file: string, config: object): Promise<VitestRuntime> {
   const folder = folderOf("vitest", file);
   if (folder === null) return withoutVitest();

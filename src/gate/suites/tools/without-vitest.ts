@@ -1,4 +1,4 @@
-/** Runs a plain file for vitest in a project that has not installed vitest: groups, tests and their hooks. */
+/** A minimal Vitest substitute for projects that have not installed it. It supports only groups, tests and hooks. */
 import type { VitestRuntime, VitestTask } from "./vitest-types.js";
 
 type Body = (context?: object) => unknown;
@@ -57,7 +57,7 @@ export function withoutVitest(): VitestRuntime {
     };
     return Object.assign(run, modes, Object.fromEntries(missing));
   };
-  /** @returns true: the task or one in it has `only` */
+  /** @returns whether the task or a descendant is marked `only` */
   const collect = async (task: Task): Promise<boolean> => {
     const chosen: Task[] = [];
     group = task;

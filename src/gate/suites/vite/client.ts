@@ -1,6 +1,6 @@
 /**
- * Lets Node load a suite as real ES modules, while vite resolves and transforms them in another process. vite's own
- * module runner is ignored: it turns each use of an import into a call of a getter, which slows JavaScript only.
+ * Lets Node load a suite as native ES modules, while Vite resolves and transforms them in another process. Vite's module
+ * runner is avoided because it turns every use of an import into a getter call, which would slow JavaScript but not WASM.
  */
 import { createRequire, isBuiltin, registerHooks } from "node:module";
 import { connect } from "node:net";
@@ -81,7 +81,7 @@ function commonNames(url: string): string {
   );
 }
 
-/** Node finds only the exports that it sees in the text of a package. It misses those of lodash, for example. */
+/** Wraps a CommonJS package as an ES module. Node detects exports statically, and misses lodash's, for example. */
 function interop(url: string): string {
   const file = fileURLToPath(url.slice(INTEROP.length));
   const names = Object.keys(Object(createRequire(file)(file)) as object)
@@ -116,8 +116,8 @@ port.on("message", async (line) => {
 });`;
 
 /**
- * Module hooks cannot wait for a socket, so a thread waits for them. Only the first process of a
- * suite needs it.
+ * Module hooks are synchronous, so they block while a worker thread uses the socket. Only a suite's first process needs
+ * this.
  */
 function blockingAsk(socket: string): (request: ViteRequest) => unknown {
   const { port1, port2: port } = new MessageChannel();

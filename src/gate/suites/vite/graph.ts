@@ -68,7 +68,7 @@ export async function searchBenches({ project, scripts }: BenchSearch): Promise<
 
 export class ModuleGraph {
   readonly settings: TestSettings;
-  /** The graphs of `test.projects`, by their place. */
+  /** The graphs of `test.projects`, by index. */
   readonly #projects = new Map<number, Promise<ModuleGraph>>();
   readonly #vite: Vite;
   readonly #server: Server;
@@ -121,8 +121,8 @@ export class ModuleGraph {
   }
 
   /**
-   * The graph of the first of `test.projects` that runs the file. Without such a project, it is this graph.
-   * @returns it with its settings. Other projects may load other code, so they count as ignored.
+   * The graph and settings of the first `test.projects` entry that runs the file, or this graph if none does. Further
+   * matching projects may load different code, so they are reported as ignored.
    */
   async forFile(
     file: string,
@@ -183,9 +183,9 @@ export class ModuleGraph {
     return { id, format: "module", source: linked + common + mapComment(map) };
   }
 
-  /** @returns null where Node loads the module, or one from which it exports everything */
+  /** @returns the export names, or null if unknown because Node loads the module or one of its `export *` sources */
   async #namesOf(link: Link, seen: Set<string>): Promise<ReadonlySet<string> | null> {
-    // It need not be installed.
+    // Vitest may not be installed.
     if (link[0] === "vitest") return null;
     const found = await this.#fetch(link);
     if ("externalize" in found || isCommonJs(found.code, this.#bodyOf(found))) return null;

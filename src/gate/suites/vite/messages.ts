@@ -14,7 +14,7 @@ export interface FoundBenches {
 }
 
 export interface ViteRequest {
-  /** Path below the common folder. It decides which configuration applies. */
+  /** The suite's path relative to the server's folder. It determines which configuration applies. */
   readonly suite: string;
   /** An import to resolve; left out: asks for the settings. */
   readonly link?: Link;
@@ -51,10 +51,7 @@ export interface TestSettings {
 }
 
 export interface LoadedSettings extends TestSettings {
-  /**
-   * The imports that earlier processes of the suite resolved, so that a later one needs one
-   * request. A link is JSON text.
-   */
+  /** Imports resolved by the suite's earlier processes, so that later ones need a single request. Links are JSON-encoded. */
   readonly links: readonly (readonly [link: string, linked: Omit<Linked, "module">])[];
   readonly modules: readonly (readonly [url: string, module: ViteModule])[];
 }

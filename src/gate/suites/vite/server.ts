@@ -1,6 +1,6 @@
 /**
- * Entry of a process that runs vite for the suites of one folder, so that timed processes contain nothing of vite. They
- * request modules through a local socket.
+ * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. These
+ * request their modules through a local socket.
  */
 import { createServer } from "node:net";
 import { resolve } from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Makes a module that vitest runs acceptable to Node, without moving any of its code. vitest is more tolerant in two
- * ways: an import that does not exist is undefined, as when a type is exported again without `type`; and ES modules have
+ * Patches a module written for Vitest so that Node accepts it, without shifting source positions. Vitest is more lenient
+ * in two ways: a missing import is undefined (as when a type is re-exported without `type`), and ES modules can use
  * `require`, `__filename` and `__dirname`.
  */
 import { COMMON_NAMES } from "./messages.js";
@@ -89,7 +89,7 @@ export async function withoutMissingImports(
   return text;
 }
 
-/** A line to append. An import is in effect from the first line on. */
+/** An import of the CommonJS globals that the module uses. It can be appended, because imports are hoisted. */
 export function commonNamesImport(
   source: string,
   body: readonly SyntaxNode[],

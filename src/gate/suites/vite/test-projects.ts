@@ -30,7 +30,7 @@ type Load = (configFile: string) => Promise<Options | undefined>;
 
 /**
  * @param entries the value of `test.projects`
- * @returns those that run the file in Node, with their place among all
+ * @returns the projects that run the file in Node, with their indexes
  */
 export async function projectsOf(
   file: string,
@@ -132,7 +132,7 @@ async function inlineProject(
   const options = (await (typeof entry === "function"
     ? (entry as (env: object) => unknown)({ command: "serve", mode })
     : entry)) as Options;
-  // Since vitest 5, which has the mode "test", a project extends its configuration by default.
+  // Since Vitest 5 (recognised by the mode "test"), a project extends the root configuration by default.
   const { extends: parent = mode === "test" } = options;
   const configFile =
     typeof parent === "string" ? resolve(root, parent) : parent && (config ?? false);

@@ -52,7 +52,7 @@ export async function bundleFunction(sources: FunctionSources, kind: EngineKind)
   return withConstants(textOf(".js"), textOf(".js.map"), Object.keys(metafile.inputs));
 }
 
-/** @returns the module or global of Node whose absence caused this failure in a browser */
+/** @returns the Node module or global whose absence caused this failure in a browser */
 export function neededOfNode(failure: string): string | undefined {
   const global = /\b(Buffer|process|require|__dirname|__filename) is not defined/.exec(failure);
   return (
@@ -91,7 +91,7 @@ function loaderOf(path: string): Esbuild.Loader {
   return extname(path).replace(/^\.[cm]?/, "") as Esbuild.Loader;
 }
 
-/** Node and Bun import JavaScript from where it is, so glue code finds the files beside it. */
+/** Bundles only TypeScript. Node and Bun import JavaScript in place, so that glue code finds its neighbouring files. */
 const onlyTypeScript: Esbuild.Plugin = {
   name: "only-typescript",
   setup(bundler) {
@@ -115,7 +115,10 @@ const onlyTypeScript: Esbuild.Plugin = {
   },
 };
 
-/** A module of Node throws when it is loaded. Glue code often imports one only on a path that browsers do not take. */
+/**
+ * Replaces Node built-ins with stubs that throw on load. Glue code often imports them only in branches that browsers
+ * skip.
+ */
 const withoutNode: Esbuild.Plugin = {
   name: "without-node",
   setup(bundler) {

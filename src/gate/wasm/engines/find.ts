@@ -15,7 +15,7 @@ interface Kind {
   readonly title: string;
   /** Matches the output of --version. */
   readonly banner: RegExp;
-  /** Programs below a folder of the PATH or a usual place, the preferred first. */
+  /** Executable paths relative to a PATH entry or a standard install folder, in order of preference. */
   readonly programs: readonly string[];
 }
 

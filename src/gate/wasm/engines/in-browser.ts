@@ -1,4 +1,7 @@
-/** The entry of the script in a browser's worker, whose name is its job. Built into dist/measure/engine-browser.js. */
+/**
+ * Entry point in a browser's web worker, which receives its job as JSON in its name. Built into
+ * dist/measure/engine-browser.js.
+ */
 import type { Job } from "./messages.js";
 import { runJob, type Bundled } from "./script.js";
 

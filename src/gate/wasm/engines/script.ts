@@ -38,7 +38,7 @@ export interface EngineHost {
 type Pair = Readonly<Record<TimedBackend, Subject>>;
 
 const ROUNDS = { rounds: 5, passes: 2 };
-/** A block lasts as long as in the gate, and so many ticks of the clock that one tick is 1 % of it. */
+/** A timed block lasts at least 2 ms, as in the gate, and at least 100 clock ticks, so that rounding stays within 1 %. */
 const BLOCK = { msMin: 2, ticksMin: 100 };
 const HEARTBEAT_MS = 2000;
 
@@ -69,7 +69,7 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
   const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve));
   const plan = { ...ROUNDS, seed: job.seed, blockMs, now, pause };
   const times: SizeTimes[] = [];
-  // Code is optimised for the sizes that came before. A random order puts that effect into the interval.
+  // Earlier sizes affect how code is optimised. A random order makes the confidence interval cover that.
   for (const pair of shuffled(pairs, uniform(job.seed))) {
     const timers = [await timerOf(pair.wasm, now, beat), await timerOf(pair.ts, now, beat)];
     const coldSides = times.length === 0 ? [1] : [];
@@ -101,7 +101,7 @@ async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
 /** @returns null when both sides give the same result for this input */
 async function differenceAt({ ts, wasm }: Pair, count: number): Promise<string | null> {
   const shapes: Partial<Record<TimedBackend, Shape>> = {};
-  // In a shared output buffer, the first side fills in what the second fails to write. So they take turns going first.
+  // Alternate the order: with a shared output buffer, the first side would mask missing writes by the second.
   for (const subject of count % 2 === 1 ? [ts, wasm] : [wasm, ts]) {
     const result = await resultOf(subject, count);
     if (result === undefined && subject === ts)
@@ -114,7 +114,7 @@ async function differenceAt({ ts, wasm }: Pair, count: number): Promise<string |
   return `results differ in ${callText(ts, count)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
 }
 
-/** A browser's clock is too coarse for one call. So modified arguments are restored together, after each has been used. */
+/** A browser's clock is too coarse to time single calls, so modified arguments are restored in bulk after each cycle. */
 async function timerOf(
   subject: Subject,
   now: () => number,
@@ -164,7 +164,7 @@ function tickMs(now: () => number): number {
   return Math.min(...steps);
 }
 
-/** @returns a function that tells hearsay, now and then, that the work goes on */
+/** @returns a function that periodically tells hearsay that the script is still running */
 function heartbeat({ send }: EngineHost): () => Promise<void> {
   let last = plainClock();
   return async () => {

@@ -22,7 +22,7 @@ const HEADERS = {
   "Content-Security-Policy": "default-src 'self' 'unsafe-inline' 'unsafe-eval' data: blob:",
 };
 
-/** A browser outlives a crashed tab. So the page holds a request open, which ends with it. */
+/** A browser outlives a crashed tab, so the page holds a request open. If it closes, the tab has crashed. */
 function pageOf(job: Job): string {
   return `<!doctype html><link rel="icon" href="data:,"><script>
 const lifeline = fetch("lifeline").then((response) => response.text());

@@ -1,4 +1,4 @@
-/** In browsers, replaces what hearsay's own script imports from Node. The user's code never gets these. */
+/** Browser substitutes for the Node APIs that hearsay's measuring script imports. User code never sees them. */
 import { toHex } from "../../../shared/bytes.js";
 import { sha256Bytes } from "../../../shared/sha256-bytes.js";
 
@@ -19,8 +19,8 @@ export const types = {
 };
 
 /**
- * Unlike Node's, it also compares the order of entries. It only compares values that were made in the same way.
- * @param seen the pairs that have been entered, so that cycles end
+ * Unlike Node's version, this is sensitive to entry order, which is safe because both values are built the same way.
+ * @param seen the pairs already visited, to stop at cycles
  */
 export function isDeepStrictEqual(
   a: unknown,

@@ -1,4 +1,7 @@
-/** The child's side of `--why`: builds each change that applies, and finds those that leave the module as it is. */
+/**
+ * Runs in the child process of `--why`: compiles each applicable change, and detects changes that produce an identical
+ * module.
+ */
 import { readFileSync } from "node:fs";
 import { compileAssemblyScript, compileBuilds } from "../assemblyscript.js";
 import { needsCopy, type WasmInputs } from "../declaration.js";

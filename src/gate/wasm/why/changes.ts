@@ -70,7 +70,7 @@ function runtimeChange(id: keyof typeof AFTER_CALL, price: string | null): Chang
     const { afterCall, resident } = settings;
     const isSame =
       (valueOf(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
-    // A function of the user that runs after each call must stay.
+    // Never replace a user-defined `afterCall` function.
     const isFree = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
     return isSame || !isFree || (id === "stub" && resident) ? null : withRuntime(settings, id);
   };

@@ -25,7 +25,7 @@ import {
 } from "./changes.js";
 import { timeParts } from "./time-parts.js";
 
-/** A smaller gain is not worth a change, and the position of code alone can cause it. */
+/** The minimum speed-up worth recommending. Code placement alone can cause smaller ones. */
 const GAIN_MIN = 1.05;
 /** A reset of the heap also frees global objects. So it must look this much faster than a safer change. */
 const RESET_LEAD = 1.15;
@@ -63,8 +63,8 @@ interface Subject {
 }
 
 /**
- * When the signal aborts, the result has what was measured until then.
- * @param calling the share of entering the module at the last size, by the clock
+ * Returns partial results if the signal aborts.
+ * @param calling the measured share of time spent entering the module, at the largest size
  */
 export async function findWhy(
   file: SuiteFile,
@@ -117,7 +117,7 @@ function timed(
   return measureRatio(`${base}, ${name}`, pair, { ...plan, rounds, cold });
 }
 
-/** A variant that fails is a result of the experiment. */
+/** Returns a variant's failure as a result of the experiment instead of throwing it. */
 export async function attempt(
   work: () => Promise<Ratio | null>,
 ): Promise<{ readonly ratio: Ratio | null; readonly failure: string | null }> {
@@ -142,7 +142,7 @@ async function firstLook(
   };
 }
 
-/** Adds the promising changes one by one, the best first. Leaving the data in the module costs most, so it comes last. */
+/** Adds the promising changes one by one, best first. Keeping data in the module is the most invasive, so it comes last. */
 async function combine(subject: Subject, tried: readonly TriedChange[]): Promise<WhyStep[]> {
   const working = tried.filter(({ firstGain }) => firstGain !== null);
   const rankOf = ({ id, firstGain }: TriedChange): number =>
@@ -204,7 +204,7 @@ async function confirm(
   };
 }
 
-/** A first round compares the results at the size that is timed. */
+/** Compares results at the smaller sizes. The first timing round covers the largest. */
 async function compareSmaller({ file, sizes, plan }: Subject, task: string): Promise<void> {
   if (sizes.length === 1 || plan.signal.aborted) return;
   await withProcesses(plan, async (both) => {

@@ -6,24 +6,24 @@ import { isAllocator } from "../crossings.js";
 import type { TimedBackend } from "../declaration.js";
 
 const FUNCTIONS_MAX = 5;
-/** The allocators and collectors of AssemblyScript, Rust and C, beside their exports. */
+/** Internal allocator and garbage collector functions of AssemblyScript, Rust and C. `isAllocator` covers exported ones. */
 const MEMORY =
   /^~lib\/rt\/|^__(retain|release)$|^(dl|em)(malloc|free)|^(dlmalloc|wee_alloc|talc)::|^__r(ust|dl)_\w*alloc/;
 /** The glue for strings of AssemblyScript, wasm-bindgen, Emscripten and hearsay. */
 const STRINGS =
   /^__l(ower|ift)String$|^(passStringToWasm|getStringFromWasm)\d*$|UTF8|^(encodeInto|encode|decode)$/;
-/** The names in the loop of ../inputs.ts: a timed call, and the copy before it, which is not timed. */
+/** Function names generated in ../calls.ts: the timed call, and the untimed copy before it. */
 const TIMED = /^run\d+$/;
 const UNTIMED = "beforeEach";
 
-/** The clock measures the call of an empty function. One with arguments may cost this many times as much. */
+/** Call overhead is measured with an empty function. A real call with arguments may cost this many times as much. */
 const CALLING_MARGIN = 3;
 const UNNAMED = "(unnamed WASM code)";
 
 type Sample = Omit<SideProfile["functions"][number], "share"> & { readonly hits: number };
 
 interface Frame {
-  /** V8's name. That of the place may be "(harness)". */
+  /** V8's name for the function. The source location's name may be just "(harness)". */
   readonly name: string;
   readonly isWasm: boolean;
 }
@@ -66,8 +66,8 @@ function withCallingLimited(samples: readonly Sample[], calling: number): Sample
 }
 
 /**
- * @param calling the share of entering the module, by the clock
- * @returns null for a profile without a sample of the function
+ * @param calling the measured share of time spent entering the module
+ * @returns null if the profile has no samples of the function
  */
 export function timeParts(
   { profile: { nodes }, frames }: Pick<VariantProfile, "profile" | "frames">,
