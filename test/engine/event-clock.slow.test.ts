@@ -97,7 +97,7 @@ describe("a message that the wheel cannot take ends the trial", () => {
   it("when it is faster than the shortest latency", () => {
     expect(() => runTrial(events, {})).not.toThrow();
     expect(() => runTrial(events, { delayTicks: 4 })).toThrow(
-      "pull sent a message that takes fewer ticks than the network's shortest latency (worker 0, seed 3)",
+      "pull sent a message with a delay below the network's shortest latency (worker 0, seed 3)",
     );
   });
 

@@ -1,7 +1,10 @@
-/** Loads Binaryen, the optimiser of AssemblyScript, for a short job. Call it before any import of "assemblyscript". */
+/**
+ * Loads Binaryen, AssemblyScript's optimiser, with V8 tuned for a short compilation. Call `loadBinaryen` before
+ * importing "assemblyscript".
+ */
 import { setFlagsFromString } from "node:v8";
 
-/** The types of the package would redeclare Array for every file that imports them. */
+/** Typed as a plain string, so that tsc does not load the package's types, which redeclare Array. */
 const BINARYEN: string = "assemblyscript/binaryen";
 
 /**
@@ -9,11 +12,11 @@ const BINARYEN: string = "assemblyscript/binaryen";
  * keeps the budget that it was compiled with.
  */
 const FLAG = "--wasm-tiering-budget";
-/** In Node 22 to 26. */
+/** V8's default in Node 22 to 26. */
 const BUDGET_DEFAULT = 13_000_000;
 /**
  * Binaryen is 10 MB of WebAssembly. With the default, V8 spends more time on optimising it than Binaryen spends on a
- * protocol. Measured: the first run of a new protocol took 9.7 s of processor time, and takes 4.9 s.
+ * protocol. This budget cut the CPU time of a new protocol's first run from 9.7 s to 4.9 s.
  */
 const BUDGET = 200_000_000;
 

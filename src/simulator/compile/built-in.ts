@@ -1,4 +1,7 @@
-/** Lowers the steps of the package's own protocols. The build, and tools that change a rule, call it. */
+/**
+ * Lowers the steps of the built-in protocols to the portable subset. Used by the build, and by tools that mutate a
+ * rule.
+ */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Protocol } from "../../protocols/protocol.js";
@@ -18,7 +21,7 @@ export interface BuiltIn {
   readonly families: readonly Declaration[];
 }
 
-/** The files of types that the build writes, by their absolute paths. */
+/** The vocabulary of each generated type declaration file, by absolute path. */
 export function modelFiles({ root, protocols, families }: BuiltIn): Map<string, Vocabulary> {
   const own = protocols.map(
     (each) => [`${each.id}/model.ts`, `${each.id}/protocol.ts`, each] as const,
@@ -38,7 +41,7 @@ export function modelFiles({ root, protocols, families }: BuiltIn): Map<string, 
 }
 
 /**
- * Files of steps and their names, below src/protocols.
+ * Lists the step files and names.ts files, relative to src/protocols.
  * @public tools/build/lower.ts calls it from a bundle, where knip does not see it.
  */
 export function stepFiles(root: string): string[] {
@@ -49,8 +52,8 @@ export function stepFiles(root: string): string[] {
 }
 
 /**
- * @param change gives the text of a file below src/protocols from the one that it has
- * @returns gives the portable text of a file below src/protocols
+ * @param change may edit the source of a file before it is lowered
+ * @returns a function that lowers a file, given its path relative to src/protocols
  */
 export function builtInLowering(
   root: string,

@@ -1,4 +1,4 @@
-/** The last step of a bundle of the TypeScript backend, in the package's build and for a user's protocol. */
+/** Post-processes the bundles of the TypeScript backend, both built-in and custom, so that V8 runs them faster. */
 import { readFileSync, writeFileSync } from "node:fs";
 
 const EXPORTS = /^export \{([^}]*)\};$/m;

@@ -1,4 +1,4 @@
-/** Builds a Maelstrom program in Go for WebAssembly, with the user's own `go`. Go caches the builds. */
+/** Compiles a Maelstrom program written in Go to WebAssembly, using the installed `go`, which caches its builds. */
 import { execFile } from "node:child_process";
 import { readdirSync, statSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
@@ -10,7 +10,7 @@ import { inLines, InputError } from "../../shared/errors.js";
 export const GO_BUILD_LINE = "GOOS=js GOARCH=wasm go build -o program.wasm .";
 const ERROR_LINES_MAX = 10;
 
-/** true for a file of Go, and for a folder that has one. */
+/** Whether the path is a Go file, or a folder that contains one. */
 export function isGoPackage(path: string): boolean {
   if (statSync(path).isDirectory()) return readdirSync(path).some((name) => name.endsWith(".go"));
   return path.endsWith(".go");
@@ -26,7 +26,7 @@ export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
     : [dirname(path), basename(path)];
   const folder = await mkdtemp(join(tmpdir(), "hearsay-go-"));
   const out = join(folder, "program.wasm");
-  // Without paths and the state of git, the module is the same in each copy of a project.
+  // Omit paths and git metadata, so that every checkout builds an identical module.
   const args = ["-trimpath", "-buildvcs=false", "-o", out, target];
   const env = { ...process.env, GOOS: "js", GOARCH: "wasm", CGO_ENABLED: "0" };
   const go = async (...words: string[]): Promise<string> =>
@@ -56,9 +56,9 @@ const EVENT = "func handleEvent() bool {";
 const READ = "func Read(fd int, b []byte) (int, error) {";
 
 /**
- * Changes to Go's library, by file. They halve the time of a Maelstrom program. With GOOS=js each read and write makes a
- * JavaScript function and an array, and each line of input an event object; now they call clients/go-process.ts directly.
- * And the goroutine of each message would copy its stack several times as it decodes JSON.
+ * Patches to Go's standard library, by file, which halve the run time of a Maelstrom program. Reads and writes call
+ * clients/go-process.ts directly, where GOOS=js would allocate JavaScript objects for each. Goroutines start with a
+ * larger stack, which would otherwise grow several times while each message's JSON is decoded.
  */
 const PATCHES: Readonly<Record<string, readonly (readonly [old: string, changed: string])[]>> = {
   "runtime/stack.go": [["stackMin = 2048", "stackMin = 8192"]],

@@ -1,6 +1,7 @@
 /**
- * Functions that steps may export, in the order in which the engine calls them: once for each shard and tick, or for each
- * batch. Each belongs to one of the engine's two loops, so steps that replace this loop cannot have it.
+ * Hooks are optional functions that steps may export. They are listed in the order in which the engine calls them: once
+ * for each shard and tick, or for each batch. Each belongs to one of the engine's two loops, and is unavailable to
+ * steps that replace that loop.
  */
 export const HOOKS = {
   beforeMessages: { loop: "receive", result: "void", takes: [] },
@@ -13,10 +14,10 @@ export const HOOKS = {
   afterTurns: { loop: "act", result: "void", takes: [] },
 } as const;
 
-/** The lowering exports this function for the batches of a model whose nodes must start before their first step. */
+/** The generated function that starts each node of a batch, in models whose nodes need initialising. */
 export const START_NODE = "startNode$";
 
-/** Whether the text of steps exports a function, its own or one of another file. */
+/** Whether the source exports or re-exports a function of this name. */
 export function hasExport(text: string, name: string): boolean {
   return new RegExp(`(^|[;}] )export (function ${name}\\s*\\(|{[^}]*\\b${name}\\s*[,}])`, "m").test(
     text,

@@ -18,7 +18,7 @@ interface Part {
   readonly value: unknown;
 }
 
-/** Entries of a model whose own entries have members. */
+/** Model sections whose entries can be split further, into individual members. */
 const WITH_MEMBERS = ["types", "node", "messages", "timers"];
 
 /** @param first the error of the whole declaration */
@@ -48,7 +48,7 @@ function errorOf(check: Check, declared: Mapping): string | undefined {
   }
 }
 
-/** A declaration of the same kind with only the entries that it must have. The user's own replace them. */
+/** A minimal declaration of the same kind, whose placeholders are then replaced by the user's entries. */
 function smallest({ model }: Mapping): Mapping {
   if (!isMapping(model)) return { summary: "none" };
   const { measuredAs, messages } = model;
@@ -94,7 +94,7 @@ function partsOf({ path, value }: Part): Part[] {
   }));
 }
 
-/** As the value of a part: a mapping with the entries that are there already. */
+/** A part with this value creates an empty mapping, or keeps the mapping that is already at its path. */
 const EMPTY = Symbol("empty");
 
 function withPart(to: Mapping, { path: [name = "", ...path], value }: Part): Mapping {
@@ -103,10 +103,7 @@ function withPart(to: Mapping, { path: [name = "", ...path], value }: Part): Map
   return { ...to, [name]: value === EMPTY ? old : value };
 }
 
-/**
- * Whether the text uses a name that one of these parts declares, so that its error may only be a
- * consequence.
- */
+/** Whether the text uses a name declared by one of the rejected parts, which suggests a follow-on error. */
 function mentions(text: string, parts: readonly Part[]): boolean {
   const words = new Set(text.toLowerCase().match(/\w+/g));
   return parts

@@ -1,6 +1,6 @@
 /**
- * The names that steps use for the parameters, fields and measures of their protocol. Enumerations number them in the
- * order of the declaration. Accessors read and write the values.
+ * Generates the names that steps use for the parameters, fields and measures of their protocol. Enumerations number
+ * them in the order of the declaration. Accessors read and write the values.
  */
 import type { ElementType } from "../../shared/memory/layout.js";
 import type { Protocol, ProtocolSettings } from "../../protocols/protocol.js";
@@ -9,7 +9,7 @@ import type { Protocol, ProtocolSettings } from "../../protocols/protocol.js";
 export type Declared = Readonly<Record<string, readonly string[]>>;
 
 const COLUMNS = 100;
-/** Names must not depend on settings. These two differ in every value that fields may use. */
+/** Two very different settings, used to verify that a protocol's field names do not depend on the settings. */
 const SETTINGS: readonly Omit<ProtocolSettings, "parameters">[] = [
   {
     nodes: 100,
@@ -41,7 +41,7 @@ export function enumerations(declared: Declared, source: string): string {
   return [`/** Written by the build from ${source}; do not edit. */\n`, ...texts].join("");
 }
 
-/** Names with a comma each, as many to a line as fit. */
+/** Formats names as a comma-separated list, wrapped at COLUMNS. */
 function lines(names: readonly string[]): string {
   let text = " ";
   let column = 1;
@@ -61,7 +61,7 @@ type Declaration = Pick<Protocol, "id" | "parameters" | "fields" | "measures" | 
 /** Parameters, fields, measures and messages of a protocol, by enumeration. */
 export function declaredNames(declaration: Declaration): Declared {
   const { id, parameters, fields, measures, kinds = {}, timers = [] } = declaration;
-  // 0 is the timer of the clock; kinds of messages end at 15.
+  // Kind 0 is a node's turn, 1 to 15 are messages, and timers start at 16.
   const messages = [...Object.keys(kinds), ...timers.map((name, i) => `${name} = ${16 + i}`)];
   return {
     Parameter: Object.keys(parameters),
@@ -71,7 +71,7 @@ export function declaredNames(declaration: Declaration): Declared {
   };
 }
 
-/** Fields with the defaults of the parameters. */
+/** A protocol's fields under its default parameters. */
 export function fieldsOf(
   id: string,
   fields: Protocol["fields"],

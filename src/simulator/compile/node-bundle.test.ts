@@ -90,7 +90,7 @@ it("uses the replacement that a package names for an add-on, or names it", async
     "node_modules/native/binding.gyp": "",
     "node_modules/native/index.js": 'module.exports = require("./native.node");',
   };
-  expect(await exportOf(files)).toThrow("install plain, which then replaces it");
+  expect(await exportOf(files)).toThrow("install plain to use in its place");
   const plain = { "node_modules/plain/index.js": "exports.hash = 7;" };
   expect(await exportOf({ ...files, ...plain })).toBe(7);
 });

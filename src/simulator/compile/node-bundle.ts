@@ -1,7 +1,7 @@
 /**
- * Bundles a TypeScript node with its packages into the body of one async function; see NodeBundle. Packages are resolved
- * as Node resolves them. What cannot be bundled is asked of the host when it is loaded: the modules of Node, native
- * add-ons, and packages that are not installed.
+ * Bundles a TypeScript node with its packages into the body of one async function; see NodeBundle. Packages are
+ * resolved as Node resolves them. Modules that cannot be bundled are requested from the host at load time: Node's
+ * built-in modules, native add-ons, and packages that are not installed.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -18,12 +18,12 @@ import { esbuild } from "./compile.js";
 import { nearestFile, projectFiles } from "./node-files.js";
 import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sources.js";
 
-/** Namespaces of esbuild, for modules whose code is written here. */
+/** esbuild namespaces for the virtual modules that this file generates. */
 const SPACE = { host: "host", native: "native", own: "hearsay" } as const;
 /** Marks a call of `resolve` by the plugin itself. */
 const INNER = { isInner: true };
 const KEY_LENGTH = 32;
-/** JavaScript or TypeScript in either case, or a file without an extension. */
+/** Matches a JavaScript or TypeScript extension, case-insensitively, or no extension. */
 const SCRIPT = /(\.[cmCM]?[jtJT][sS]|[/\\][^./\\]+)$/;
 const NO_METADATA =
   "emitDecoratorMetadata is not supported, so decorators get no types; compile with tsc, and import its output";
@@ -80,7 +80,7 @@ export async function bundleNode(
     outputFiles.find((each) => each.path.endsWith(ending))!.text;
   const code = withFewerRenames(textOf(".js").replace(/^#!.*/, ""));
   const found = new Map([...layout.files, ...(project?.contents ?? [])]);
-  // Modules load in any order.
+  // Modules load in no fixed order, so sort the files to keep the key stable.
   const files = Object.fromEntries([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
   const key = sha256(code + JSON.stringify(files), KEY_LENGTH);
   return {
@@ -115,7 +115,7 @@ function setup(
   layout: Layout,
   refusals: Set<string>,
 ): void {
-  // A file of the user that the node's file loads with import() is an application's entry.
+  // Local files that the node's file loads with import() are treated as application entry points.
   const entries = new Set<string>();
   bundler.onResolve(
     { filter: /^(\.|\/|\w:)/ },
@@ -149,7 +149,7 @@ function setup(
   }));
 }
 
-/** esbuild knows no types, so it ignores this option. */
+/** Whether the file relies on emitDecoratorMetadata, which esbuild ignores because it has no type information. */
 function needsDecoratorMetadata(path: string, source: string): boolean {
   const config = /^\s*@\w/m.test(source) ? nearestFile(dirname(path), "tsconfig.json") : undefined;
   return (
@@ -162,7 +162,7 @@ interface NativePackage {
   readonly name: string;
   /** The folder from which it was imported. */
   readonly folder: string;
-  /** The package that its importer uses in a browser, if that is not installed. */
+  /** The importer's browser replacement for this package, if it declares one that is not installed. */
   readonly missing: string | undefined;
 }
 
@@ -179,7 +179,7 @@ async function resolveImport(
   if (!isBare && kind === "import-statement" && !path.endsWith(".node")) return undefined;
   const found = await bundler.resolve(path, { kind, importer, resolveDir, pluginData: INNER });
   if (found.errors.length > 0) {
-    // Code may catch the failure of a call. An import statement in the user's own files is an error now.
+    // Code may catch a failed require() or import(), so only the user's own static imports fail the build.
     const isNeeded = kind === "import-statement" && packageFolder(importer) === undefined;
     return isNeeded ? undefined : { path, namespace: SPACE.host };
   }
@@ -248,7 +248,7 @@ function nativeText(path: string, { name, missing }: NativePackage): string {
   const instead =
     missing === undefined
       ? "choose an option or a package in plain JavaScript"
-      : `install ${missing}, which then replaces it`;
+      : `install ${missing} to use in its place`;
   const refusal = `${name} is a native add-on, which a node cannot call: ${instead}`;
   return `try {
   module.exports = require(${JSON.stringify(path)});
@@ -278,7 +278,7 @@ function bundleFailure(error: unknown, file: string, folder: string): unknown {
   return new InputError(`${place}: ${text}${installHint(text, folder) ?? noteOf(notes)}${more}`);
 }
 
-/** esbuild has no field for the kind of an error, or for the import that it is about. */
+/** Suggests installing a missing package. Parses the message, because esbuild's errors do not name the import. */
 function installHint(text: string, folder: string): string | undefined {
   const name = /^Could not resolve "((?:@[\w.-]+\/)?\w[\w.-]*)[/"]/.exec(text)?.[1];
   if (name === undefined) return undefined;
@@ -288,7 +288,7 @@ function installHint(text: string, folder: string): string | undefined {
   return undefined;
 }
 
-/** The first note of esbuild, unless it advises an option that users do not have here. */
+/** esbuild's first note, unless it suggests marking the import as external, which users cannot do here. */
 function noteOf([note]: readonly Esbuild.Note[]): string {
   if (note === undefined || note.text.includes("as external")) return "";
   return `. ${note.text.replace(/:$/, "")}`;

@@ -14,7 +14,7 @@ import type { EsNode } from "./lower/syntax.js";
 
 type ObjectExpression = Extract<EsNode, { type: "ObjectExpression" }>;
 
-/** Each thread holds a copy of the bundle, and each node's volume an entry for each file. */
+/** Limited because every thread copies the bundle, and every node's virtual disk has an entry per file. */
 const LIMITS = { bytes: 64 * 2 ** 20, files: 10_000 } as const;
 const SKIPPED_FOLDERS = new Set(["node_modules", ".git"]);
 
@@ -28,7 +28,7 @@ export interface ProjectFiles {
 
 /**
  * @param path the real path of a node's file
- * @returns undefined if it has no list
+ * @returns undefined if the node lists no files
  * @throws InputError for a path that is missing or outside the project, and for too much data
  */
 export async function projectFiles(path: string): Promise<ProjectFiles | undefined> {

@@ -17,18 +17,18 @@ export const PLACE_NAMES = {
 };
 
 const MAY_CHANGE = /\b(?:__dirname|__filename|import\.meta|require\(String\.raw)\b/;
-/** The end of a string that names a data file, with the strings before it in a call such as join(here, "..", "a.json"). */
+/** Matches a data file name in a string, and any preceding path segments, as in join(here, "..", "a.json"). */
 const DATA_FILE =
   /((?:["'][\w@./-]+["']\s*,\s*){0,6})["'`}]([\w@./-]+\.(?:wasm|json|proto|types|txt|ya?ml|toml|html|sql|graphql))["'`]/g;
 /** The bundler follows a `require` only if the module has not declared that name. */
 const OWN_REQUIRE =
   /\b(?:const|let|var)\s+require\s*=\s*(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=[ \t]*[;\r\n])/g;
 const REQUIRE_AT_ONCE = /\b(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=\()/g;
-/** wasm-bindgen writes this for a plain name. */
+/** wasm-bindgen wraps plain module names in String.raw, which the bundler cannot follow. */
 const RAW_REQUIRE = /(?<=\brequire\()String\.raw(?=`[^`\\$]*`\))/g;
 /** How a CommonJS file tests whether it is the main module. */
 const IS_MAIN = /\brequire\.main *[!=]==? *module\b|\bmodule *[!=]==? *require\.main\b/g;
-/** What must stay at the start of a module. */
+/** The BOM, shebang and "use strict", which must stay at the start of a module. */
 const PROLOGUE =
   /^\uFEFF?(?:#!.*\s)?(?:(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)*["']use strict["'];?)?/;
 
@@ -44,14 +44,14 @@ export function placeText(filename: string, isMain = false): string {
 export interface Layout {
   /** The root of the project if the node lists its files, or else the folder of the node's file. */
   readonly folder: string;
-  /** true: the folder is "/", and each module that asks finds its true place, so that relative paths lead to the listed files. */
+  /** Whether `folder` is mounted at "/" with its structure intact, so that relative paths reach the listed files. */
   readonly isProject: boolean;
-  /** Gets the data files of the modules; see NodeBundle. */
+  /** Collects the data files of the modules; see NodeBundle. */
   readonly files: Map<string, string>;
 }
 
 /**
- * @param isMain the module is to find that it is the program, as with `node FILE`
+ * @param isMain whether the module should see itself as the main module, as with `node FILE`
  * @returns the new text of the module, with the same lines; undefined if it needs no change
  */
 export function preparedSource(
@@ -66,7 +66,7 @@ export function preparedSource(
     .replace(OWN_REQUIRE, padded("{}"))
     .replace(REQUIRE_AT_ONCE, padded("require"))
     .replace(RAW_REQUIRE, padded(""));
-  // The place is the same in each copy of a project.
+  // The virtual path does not depend on where the project is checked out.
   const steps = relative(folder, file).split(/[/\\]/);
   const place = posix.join(
     isProject ? "/" : "/project",
@@ -77,7 +77,7 @@ export function preparedSource(
     const bytes = readFileSync(join(dirname(file), name), "base64");
     files.set(posix.join(posix.dirname(place), name), bytes);
   }
-  // Its folder must exist, and so must the file for `realpath`.
+  // Create an empty file, so that the module's folder exists and `realpath` succeeds.
   if (isMain || isProject) files.set(place, "");
   else if (names.length === 0) return text === source ? undefined : text;
   return text.replace(PROLOGUE, (start) => start + placeText(place, isMain));

@@ -10,11 +10,15 @@ const SIMPLIFY =
   "coalesce-locals vacuum";
 const INLINE = `inlining precompute-propagate optimize-added-constants-propagate ${SIMPLIFY} remove-unused-module-elements`;
 /**
- * Each stage inlines the functions of up to `size` expressions, and those with one caller up to `ofOneCaller` (-1: all).
- * The first only simplifies larger ones: after 200 functions are inlined as asc wrote them, SIMPLIFY takes minutes.
- * The second merges the equal loops of models that share their steps, so that the handlers have one caller. It also
- * gives rare paths their full size, so that the third does not copy them into hot loops. With 120 in the third,
- * `pickSlots` stays a call, and some models take up to 18 % longer.
+ * Each stage inlines functions of up to `size` expressions, and single-caller functions of up to `ofOneCaller` (-1
+ * means no limit).
+ *
+ * Stage 1 mostly simplifies, because SIMPLIFY takes minutes once 200 unsimplified functions have been inlined.
+ *
+ * Stage 2 merges the identical loops of models that share steps, leaving each handler with one caller. It also expands
+ * cold paths, so that they are too large for stage 3 to inline into hot loops.
+ *
+ * Stage 3 must inline `pickSlots`. A size of 120 does not, and makes some models up to 18 % slower.
  */
 const STAGES = [
   {
@@ -35,8 +39,9 @@ export function withInlineDecorators(source: string): string {
 }
 
 /**
- * @param bytes a module that asc has not optimised. The names of its functions stay, if it has any
- * @returns the module after the last two stages: `small` is for pages, and `fast` runs up to a fifth faster
+ * @param bytes a module that asc has not optimised. Function names are preserved
+ * @returns the module after stage 2 (`small`, for web pages) and after stage 3 (`fast`), which runs up to a fifth
+ * faster
  */
 export function optimise(
   binaryen: typeof Binaryen,
@@ -44,7 +49,7 @@ export function optimise(
 ): { small: Uint8Array; fast: Uint8Array } {
   const module = binaryen.readBinary(bytes);
   module.setFeatures(featuresOf(binaryen));
-  // Settings are global, and asc has left its own.
+  // Binaryen's settings are global, so override those that asc left behind.
   binaryen.setFastMath(false);
   binaryen.setZeroFilledMemory(false);
   binaryen.setFlexibleInlineMaxSize(20);

@@ -49,7 +49,7 @@ export function outsideSubset(
   return undefined;
 }
 
-/** Blanks with the line breaks of `text`, so that lines keep their numbers. */
+/** Replaces everything but line breaks with spaces, which preserves line numbers. */
 function blank(text: string): string {
   return text.replace(/[^\n]/g, " ");
 }

@@ -3,14 +3,14 @@ import type { Pacing } from "../../shared/lockstep.js";
 
 /** Words of the control block, an Int32Array over the start of the layout. See team.ts. */
 export const CONTROL_WORDS = {
-  /** Helpers that have started. */
+  /** The number of helper threads that have started. */
   arrived: 0,
-  /** Not 0 when the trial is over, and when the host aborts it. */
+  /** Flags: the trial is over, and the host has aborted it. */
   ended: 1,
   abort: 2,
-  /** Trials that this memory was prepared for. */
+  /** The number of trials that have used this memory. */
   trials: 3,
-  /** Counts the offers of work. Helpers wait for this word. */
+  /** Incremented whenever thread 0 offers a job to the helpers, which wait on this word. */
   offers: 48,
   /** Workers whose part of the offered job is not done. Thread 0 waits for this word. */
   pending: 49,
@@ -20,25 +20,25 @@ export const CONTROL_WORDS = {
   jobs: 51,
   /** Number of the offered job, and its three arguments. */
   job: 52,
-  /** A bit for each worker whose part no thread has taken; 2 words. */
+  /** A 64-bit mask of the workers whose part of the job is still unclaimed. */
   open: 56,
   /** Count the pauses that thread 0 has begun, and those that the host has ended. All threads sleep while they differ. */
   pauses: 58,
   resumes: 59,
   /** 1 if the work after the current pause is timed. */
   nextIsTimed: 60,
-  /** For each part of a job that workers share: the count of jobs when a worker last took it. */
+  /** For each part of a shared job, the value of `jobs` when that part was last claimed. */
   taken: 64,
 } as const;
 export const PARTS_MAX = 256;
-/** Progress for a person to watch: f64 indices into the control block. */
+/** Progress for display, as f64 indices into the control block. */
 export const PROGRESS_ROUND = 2;
 export const PROGRESS_INFORMED = 3;
 export const CONTROL_BYTES = 4 * (CONTROL_WORDS.taken + PARTS_MAX);
-/** u32[4] each: the digest that is made now, and that of the counts of all steps so far. */
+/** Two u32[4] hash states: the digest being computed, and the running digest of every step's counts. */
 export const DIGEST_STATE_OFFSET = 32;
 export const COURSE_STATE_OFFSET = 48;
-/** f64[16]: counts on their way into the digest. */
+/** f64[16]: a buffer for the counts to be hashed. */
 export const COUNTS_OFFSET = 64;
 export const COUNTS_LENGTH = 16;
 
@@ -53,7 +53,7 @@ export function abortTrial(buffer: ArrayBufferLike, controlAt: number): void {
   Atomics.store(control, CONTROL_WORDS.abort, 1);
   const { offers, pending, arrived, resumes } = CONTROL_WORDS;
   for (const word of [offers, pending, arrived, resumes]) {
-    // Adds more than all workers together can subtract.
+    // Add more than the workers can subtract, so that every waiter sees a changed value.
     Atomics.add(control, word, PARTS_MAX);
     Atomics.notify(control, word);
   }

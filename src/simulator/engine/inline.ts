@@ -12,7 +12,7 @@ export interface InlineSetup extends Prepared {
   readonly backend: Backend;
 }
 
-/** @param other settings that differ from those of a worker in a pool: the origin, the clock, the digests */
+/** @param other overrides for the task, such as its origin, clock or per-round digests */
 export function runInline(
   { settings, plan, backend, memory }: InlineSetup,
   seed: number,

@@ -1,6 +1,6 @@
 /**
- * One trial, as each of its threads runs it. A trial is a pure function of (plan, network, seed). The clock that is
- * passed in times it, and decides which thread runs a part of it.
+ * The entry points for the threads of a trial. A trial is a pure function of plan, network and seed. The clock that is
+ * passed in affects only its timing and the scheduling of threads.
  */
 import type { Backend, Steps } from "../../shared/kernels/backend.js";
 import { symbolOf, type Protocol } from "../../protocols/protocol.js";
@@ -28,14 +28,14 @@ export function executeTrial(...trial: Trial): TrialResult {
   return withSeries(runPacked(...trial));
 }
 
-/** The same, for a result that goes to another thread. */
+/** Like `executeTrial`, but leaves the series packed, for sending to another thread. */
 export function runPacked(...[task, protocol, backend, memory]: Trial): PackedResult {
   const run = new TrialRun(task, backend, memory);
   const result = run.team.lead(loopOf(run, protocol));
   return backend.takeWarnings ? { ...result, warnings: backend.takeWarnings() } : result;
 }
 
-/** What each other thread of a trial does. */
+/** Runs a helper thread, which takes work from thread 0 until the trial ends. */
 export function helpTrial(...[task, protocol, backend, memory]: Trial): void {
   const run = new TrialRun(task, backend, memory);
   loopOf(run, protocol);

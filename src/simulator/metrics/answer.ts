@@ -11,7 +11,7 @@ import { EFFECTS } from "../settings/faults.js";
 import { spreadMeasures, type Measure, type MeasuredRun } from "./common.js";
 import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
 
-/** What happens to the nodes of a run. A run may have several of these, or none. */
+/** The kinds of fault in a run, which may have several or none. */
 interface Faults {
   readonly crash: boolean;
   readonly restart: boolean;
@@ -59,13 +59,13 @@ function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean 
   return needs === "crash" ? faults.crash : faults.restart;
 }
 
-/** A sentence contains at most this many of a protocol's own measures. */
+/** The headline shows at most this many of a protocol's own measures. */
 const OWN_MAX = 2;
 
 /**
- * Answers of a protocol that declares none, and of old records of such protocols. A protocol without its own measures
- * counts as a rumor protocol, and one with a detector's measures as a detector. Otherwise the answer is its first
- * measures, then its traffic.
+ * Default headline measures for a protocol that declares none, and for old records of such protocols. A protocol
+ * without its own measures counts as a rumor protocol, and one with a detector's measures as a detector. Otherwise the
+ * answer is its first measures, then its traffic.
  */
 export function undeclaredAnswers(own: readonly Measure[], isEndless: boolean): Answers {
   const names = own.map(({ name }) => name);
@@ -119,7 +119,7 @@ export function answerOfRun(run: AnsweredRun): string[] {
 const OF_RUMORS = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
 
 /**
- * Measures that a record of the run contains, and that its tables and pages leave out. A measure that the user asks for
+ * The measures that are stored in a run's record but hidden in its tables and pages. A measure that the user asks for
  * is always shown.
  */
 export function omittedOf(run: AnsweredRun): string[] {
@@ -141,7 +141,10 @@ export function omittedOf(run: AnsweredRun): string[] {
   return [...unrelated.filter((name) => !asked.includes(name)), ...impossible];
 }
 
-/** Values of the parameters that describe the work. `bytes` is the size of the spread item, under one name for all models. */
+/**
+ * Values of the parameters that describe the workload. `bytes` is the size of the spread item, under one name for all
+ * models.
+ */
 export function workloadOf({
   protocol,
   parameters,

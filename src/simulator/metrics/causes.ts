@@ -8,7 +8,7 @@ export interface CountedCause {
   /** A clause without a full stop. */
   readonly text: string;
   readonly trials: number;
-  /** The mean time of the late failover in these trials; null where none came. */
+  /** The mean failover time in these trials, or null if no failover happened. */
   readonly lateMs: number | null;
 }
 
@@ -22,7 +22,7 @@ interface Trial {
   readonly metrics: Readonly<Record<string, number | null>>;
 }
 
-/** The most frequent cause is the first. */
+/** Groups the trials by cause, most frequent first. */
 export function causesOf(run: Run, trials: readonly Trial[]): CountedCause[] {
   const found = trials.flatMap(({ metrics }) => {
     const cause = run.protocol?.measures?.cause?.(metrics, run);

@@ -77,7 +77,7 @@ const ofSpreadWithEnd: Absence = (run) =>
     ? `does not apply: ${run.protocol.id} runs continuously`
     : undefined);
 
-/** "timeTo99_9". */
+/** The name of a time-to-coverage measure, such as "timeTo99_9". */
 function timeToMeasure(percent: number): string {
   return `timeTo${String(percent).replace(".", "_")}`;
 }

@@ -22,7 +22,10 @@ interface Span {
  */
 const NUMBERED_MAX = 8;
 
-/** The faults that a condition can recover from, the earliest first. A rolling restart is one fault. One that lasts for the whole trial is a setting, not an event. */
+/**
+ * The faults that a condition can recover from, the earliest first. A rolling restart is one fault. A fault that lasts
+ * for the whole trial is a setting, not an event.
+ */
 function spansOf({ network, clock }: MeasuredRun): Span[] {
   const { outages = [], partitions = [] } = network.environment ?? {};
   const faults = new Set([...partitions, ...outages].map((fault) => fault.partOf ?? fault));
@@ -107,7 +110,8 @@ function longest(times: readonly (number | null)[]): number | null {
 
 /**
  * For each fault, the time from its end (or from its start, if it has no end) until the condition holds. A fault may
- * break a condition late. So the time counts until the condition holds up to the next fault, or to the trial's end.
+ * break a condition late. So recovery counts only once the condition holds continuously up to the next fault or the end
+ * of the trial.
  */
 function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly number[]) {
   const { kind } = run.clock;
@@ -133,7 +137,7 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
       const next = starts[countBefore(starts, (start) => start <= moment)] ?? Infinity;
       const last = Math.max(first, firstSeeing(next) - 1);
       const held = holds.indexOf(1, last);
-      // The end of the trial may come just after a repetition.
+      // Ignore a final repetition if the trial ends before it can recover.
       if (held < 0) return turn > 0 && next > end ? [] : null;
       return Number(Math.max(0, time[since[held]!]! - moment).toPrecision(12));
     });

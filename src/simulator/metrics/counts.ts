@@ -22,7 +22,7 @@ export interface TrialCounts {
   readonly lost: readonly number[];
   /** Bytes that step i sent in addition to the fixed sizes of its messages. */
   readonly bytes?: readonly number[];
-  /** Second copies that the network made of rumor copies. */
+  /** The number of rumor copies that the network duplicated. */
   readonly duplicates?: number | undefined;
   /** How often a node was informed. Default: once for each informed node but the origin. */
   readonly informings?: number;

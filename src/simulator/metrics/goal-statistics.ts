@@ -33,9 +33,9 @@ interface Observations {
   readonly fates?: readonly Fate[] | undefined;
 }
 
-/** An outcome that none of this many trials had has a probability below 10 %, with 95 % confidence. */
+/** An outcome never seen in this many trials has a probability below 10 %, with 95 % confidence. */
 export const UNANIMOUS_TRIALS_MIN = 30;
-/** A larger estimate only means that the value is at the limit. */
+/** A larger estimate only means that the value is indistinguishable from the goal's limit. */
 const TRIALS_NEEDED_MAX = 1_000_000;
 
 export const PROBABILITIES = { min: 0, p50: 0.5, p90: 0.9, p99: 0.99, max: 1 } as const;
@@ -124,7 +124,7 @@ function decideMean(goal: Goal, observed: Observations, level: number): Decision
   if (isPerfect && goal.limit === best && !holds(goal, mean)) return { state: "missed" };
 
   const reach = goal.limit > mean ? high - mean : mean - low;
-  // The bound on an outcome that was never seen shrinks with the trials; a standard error only with their root.
+  // The bound on an unseen outcome shrinks as 1/n, but a standard error only as 1/sqrt(n).
   const isConstant = values.every((value) => value === mean);
   const width = (count: number): number =>
     isConstant ? 1 / count : studentTQuantile((1 + level) / 2, count - 1) / Math.sqrt(count);
@@ -143,8 +143,9 @@ function holdsDespiteOutliers(goal: Goal, usual: number, share: number): boolean
 }
 
 /**
- * The interval of the mean. When no event was seen, its rate may still be up to 3 in the simulated hours. These hours
- * are not multiplied by the number of nodes, because one wrong verdict can reach every node.
+ * The interval of the mean. When no event was seen, the true rate may still be up to 3 events in the total simulated
+ * time (the rule of three). These hours are not multiplied by the number of nodes, because one wrong verdict can reach
+ * every node.
  */
 export function intervalOfMean(
   { measure, unit }: Goal,

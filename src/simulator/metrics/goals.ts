@@ -25,24 +25,24 @@ import { measuresOf, whyAbsent } from "./measures.js";
 import { summarize } from "./summary.js";
 
 export interface GoalResult extends Goal, Decision {
-  /** null if it depends on a trial without a value: when not all nodes noticed a crash, there is no time. */
+  /** null if it depends on a trial without a value, such as a detection time for a crash that went unnoticed. */
   readonly value: number | null;
-  /** Interval of the mean. An end is null when the trials do not limit it. */
+  /** The confidence interval of the mean. An end is null if it is unbounded. */
   readonly ci95: readonly [number | null, number | null];
   readonly trials: number;
   /** The number of single trials that miss the goal. */
   readonly trialsMissed: number;
-  /** true: missed, because a node died. The value describes only the survivors. */
+  /** Set if the goal is missed because a node died. The value describes only the survivors. */
   readonly nodeDied?: true | undefined;
-  /** true: undecided, because the goal holds only for trials that the round limit ended too early. */
+  /** Set if the goal is undecided because the round limit ended trials too early. */
   readonly cutShort?: true | undefined;
-  /** true: undecided, because the model cannot predict the measure with these settings. */
+  /** Set if the goal is undecided because the model cannot predict the measure with these settings. */
   readonly unsure?: true | undefined;
-  /** true: undecided, because the value is only a lower bound. */
+  /** Set if the goal is undecided because the value is only a lower bound. */
   readonly lowerBound?: true | undefined;
 }
 
-/** A value without a unit could be misread: 10 is not a time. */
+/** Limits on these measures require a unit, because a bare "10" is ambiguous. */
 const UNIT_NEEDED = ["ms", "ns"];
 
 const FORM =
@@ -128,7 +128,7 @@ export interface GoalSample {
 export interface TrialEvidence {
   readonly values: readonly (number | null)[];
   readonly hours: number;
-  /** true: a node died although no fault ordered it. */
+  /** Whether a node died on its own, rather than from an injected fault. */
   readonly hasDeath?: boolean;
   readonly fate?: Fate | undefined;
   readonly unfinished?: readonly boolean[];

@@ -1,6 +1,6 @@
 /**
- * The confidence interval of a measure's mean over trials. It is Student's t, except where a few trials are known to
- * mislead: for equal numbers of rounds, and for a rumor that can die out.
+ * The confidence interval of a measure's mean over trials. It is Student's t, except where small samples are known to
+ * mislead: when every trial took the same number of rounds, and when the rumor can die out.
  */
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { binomialInterval, meanInterval, type Interval } from "../../shared/statistics/interval.js";
@@ -10,7 +10,7 @@ import type { Metrics } from "./counts.js";
 /** How the rumor of one trial ended. */
 export interface Fate {
   readonly hasDiedOut: boolean;
-  /** The share of the nodes that it can no longer reach. */
+  /** The share of the nodes that the rumor can no longer reach. */
   readonly missed: number;
 }
 
@@ -27,7 +27,7 @@ const DIED_OUT_BELOW = 0.5;
  */
 const MISSED_MIN = 0.01;
 
-/** The measures of a trial whose rumor never leaves its origin, as far as they have a value then. */
+/** The values of the measures if the rumor never leaves its origin. */
 const IF_DEAD: Readonly<Record<string, number>> = {
   coverage: 0,
   residue: 1,
@@ -75,7 +75,7 @@ export function trialInterval(
   if (known.length < 2) return [null, null];
   if (name === "diedOut") return binomialInterval(sum(known), known.length, level);
   const { mean, reach } = meanAndMargin(known, level);
-  // A further trial may take a round more or less. The length of a trial is often fixed, and so is a time of 0.
+  // Another trial might differ by a round. Trial lengths and times of 0 are exempt, as they are often fixed.
   if (reach === 0 && unit === "rounds" && name !== "rounds" && Number.isInteger(mean) && mean > 0) {
     const chance = unseenChance(known.length, level);
     return [mean - chance, mean + chance];

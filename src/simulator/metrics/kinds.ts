@@ -5,7 +5,7 @@ import type { Metrics } from "./counts.js";
 
 type Kinds = Readonly<Record<string, string>>;
 
-/** Every rumor has the measures "rumor messages per node" and "redundant messages per node" already. */
+/** Kinds with these names need a different label, to avoid a clash with the common rumor measures. */
 const COMMON = ["rumor", "redundant"];
 
 const named = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);

@@ -10,9 +10,9 @@ export interface LoadDistribution {
   readonly p50: number;
   readonly p99: number;
   readonly max: number;
-  /** Share of all counts that the busiest 1 % of nodes have, at least one node; 0 when all are 0. */
+  /** The share of the total load on the busiest 1 % of nodes (at least one node); 0 if there is no load. */
   readonly topShare: number;
-  /** Whole numbers from 0, ascending, one more than bins; four for each doubling where possible. */
+  /** Ascending integer bin edges from 0, with up to four bins per doubling. */
   readonly edges: number[];
   /** bins[i] nodes have a count in [edges[i], edges[i + 1]). */
   readonly bins: number[];
@@ -99,7 +99,7 @@ function countByBin(counts: Uint32Array, edges: readonly number[]): number[] {
 
 /**
  * The count at zero-based `rank` of the ascending order.
- * @param high u32[65536], how many counts share each upper half
+ * @param high u32[65536], a histogram of the counts' upper 16 bits
  */
 function countAtRank(counts: Uint32Array, high: Uint32Array, rank: number): number {
   const upper = cellOfRank(high, rank);

@@ -126,12 +126,12 @@ const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: st
   number: ["", "number"],
 };
 
-/** "time from a crash until all nodes know of it". */
+/** Describes a measure, as in "time from a crash until all nodes know of it". */
 export function measurePhrase({ unit, meaning }: Pick<Measure, "unit" | "meaning">): string {
   return `${UNIT_WORDS[unit][0]}${meaning}`;
 }
 
-/** "time from a crash until all nodes know of it (ms or rounds, lower is better)". */
+/** Like `measurePhrase`, followed by the unit and direction: "… (ms or rounds, lower is better)". */
 export function measureLine(measure: Measure): string {
   const direction = measure.better === undefined ? "" : `, ${measure.better} is better`;
   return `${measurePhrase(measure)} (${UNIT_WORDS[measure.unit][1]}${direction})`;
@@ -152,14 +152,14 @@ export function recordedMeasures(run: MeasuredRun): Measure[] {
 
 /** A measure with the unit that it has on a clock: a time is in ms or in rounds. */
 export function onClock(measure: Measure, clock: "round" | "event"): Measure {
-  // A round clock has no milliseconds for its ticks and steps.
+  // On a round clock, ticks and steps cannot be converted to milliseconds.
   const isCounted = measure.unit === "ms" && countedIn(measure.from ?? "") !== undefined;
   return measure.unit === "time" || isCounted
     ? { ...measure, unit: clock === "event" ? "ms" : "rounds" }
     : measure;
 }
 
-/** The measures of such a run, those of its model first, each in the unit of the run's clock. */
+/** A run's measures, with the model's own first, each in the unit of the run's clock. */
 export function measuresOf(run: MeasuredRun): Measure[] {
   const own = recordedMeasures(run);
   const isCommon = ({ name }: Measure): boolean => COMMON.some((measure) => measure.name === name);
@@ -268,10 +268,7 @@ function stepMs([from = 0, to = from]: readonly number[]): number {
   return to - from;
 }
 
-/**
- * Sum of the hours for which tracked nodes were up. They represent all nodes: the number of false beliefs about them,
- * divided by these hours, is the number of false beliefs about all nodes in an hour.
- */
+/** The total uptime of the tracked nodes, in hours. It is the denominator of hourly rates such as false alarms. */
 function watchedHours(
   { series: { time, measures }, isWeighted }: MeasuredTrial,
   subjects: number,
@@ -280,7 +277,7 @@ function watchedHours(
   const live = isWeighted === true ? measures?.["live"] : undefined;
   let ms = 0;
   for (let step = 1; step < time.length; step++) {
-    // By their weights, tracked nodes are up as often as all nodes.
+    // Weighted tracked nodes have the same share of uptime as the whole cluster.
     const up =
       live === undefined ? subjects - (down[step] ?? 0) : (subjects * live[step]!) / live[0]!;
     ms += (time[step]! - time[step - 1]!) * up;

@@ -1,6 +1,6 @@
 /**
- * A measure without a value is null. A model's formulas need no special case for a trial in which no node is up or
- * nothing has arrived. Their result is then negative or not finite, and becomes null here.
+ * Replaces negative and non-finite measures with null. This spares a model's formulas from special-casing trials in
+ * which no node is up or nothing has arrived.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Metrics } from "./counts.js";

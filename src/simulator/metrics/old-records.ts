@@ -10,7 +10,7 @@ import { recordedMeasures } from "./measures.js";
 
 type Declared = Pick<RunRecord, "scenario" | "measures">;
 
-/** The record with what its model declares today. New records, and those of users' protocols, stay as they are. */
+/** Fills in an old record from the model's current declaration. New records and custom protocols are unchanged. */
 export function withDeclarations<T extends Declared>(record: T): T {
   const { scenario } = record;
   const protocol = scenario.steps === undefined ? findProtocol(scenario.protocol) : undefined;
@@ -51,7 +51,7 @@ function networkOf({ scenario: { network } }: Declared): AnsweredRun["network"] 
   }));
   return {
     zones: network["dcs"],
-    // A measure that the run does not have has no value, and is not shown.
+    // Assuming views and energy is harmless: measures without a value are not shown.
     topology: { views: true },
     environment: {
       outages,
@@ -62,7 +62,10 @@ function networkOf({ scenario: { network } }: Declared): AnsweredRun["network"] 
   };
 }
 
-/** The causes of missing or late failovers in a stored run. A record has the names of choices, and the causes read only numbers. */
+/**
+ * The causes of missing or late failovers in a stored run. Choice parameters, which are stored by name, become NaN;
+ * causes read only numeric ones.
+ */
 export function storedCauses(
   { protocol, nodes, parameters, steps }: RunRecord["scenario"],
   trials: Parameters<typeof causesOf>[1],

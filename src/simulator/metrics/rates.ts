@@ -5,7 +5,7 @@
 import type { MeasuredRun, Measure } from "./common.js";
 import { measurePhrase, SHARED_MEASURES, type MeasuredTrial } from "./measures.js";
 
-/** The measure by which such runs are ranked: the given one, or its rate if it adds up over a fixed time. */
+/** The measure to rank runs by: its rate if it is a total over a fixed-length trial, otherwise the measure itself. */
 export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): Measure {
   if (measure.total !== true || protocol.endless !== true) return measure;
   const isTimed = clock.kind === "event";

@@ -21,7 +21,7 @@ export function measureIn(
   return found && onClock(found, scenario.clock.kind);
 }
 
-/** Unit of any figure of a trial, for files that programs read; "" where the record has none. */
+/** The unit of any stored trial value, for machine-readable output; "" if it is unknown. */
 export function unitIn(record: Described, name: string): string {
   const measure = measureIn(record, name) ?? STORED_TIMES.find((each) => each.name === name);
   if (measure !== undefined) return measure.unit;

@@ -15,7 +15,7 @@ export interface SampleSummary {
   p90: number | null;
   p99: number | null;
   max: number | null;
-  /** Interval of the mean: by Student's t, or for a measure of a run by intervals.ts. */
+  /** The confidence interval of the mean, from Student's t or, for a run's measures, from intervals.ts. */
   ci95: Interval;
 }
 
@@ -49,7 +49,7 @@ export function isCentred(mean: number, [low, high]: Readonly<Interval>): boolea
   return low === null || high === null || Math.abs(low + high - 2 * mean) <= 0.01 * (high - low);
 }
 
-/** Limits of possible values: a share is at most 1, and a count or a time is at least 0. */
+/** Clamps an interval to the possible values: a share is at most 1, and a count or a time is at least 0. */
 export function possibleInterval(
   { ci95: [low, high], min, max }: Pick<SampleSummary, "ci95" | "min" | "max">,
   isShare: boolean,

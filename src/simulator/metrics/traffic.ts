@@ -34,8 +34,8 @@ export function trafficMetrics(counts: TrialCounts, size: WireBytes, startSteps 
 }
 
 /**
- * bytesPerNodeSecond: what a node sent in a second of simulated time.
- * @param ms the time in which it sent them
+ * bytesPerNodeSecond: the bytes sent per node per simulated second.
+ * @param ms the simulated time over which they were sent
  */
 export function byteRate({ bytesPerNode }: Metrics, ms: number): Metrics {
   return { bytesPerNodeSecond: ms > 0 ? (Number(bytesPerNode) * MS_PER_SECOND) / ms : null };

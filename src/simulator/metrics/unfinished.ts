@@ -9,7 +9,7 @@ import type { Metrics } from "./counts.js";
 
 /** A little work is still in flight when any trial ends. */
 export const TOLERATED_SHARE = 0.01;
-/** 1 - 0.99 is not exactly 0.01. */
+/** Tolerance for floating-point error: 1 - 0.99 is not exactly 0.01. */
 const ROUNDING = 1e-9;
 
 /** The share that is unfinished, from a measure of failures or of successes. */
@@ -22,8 +22,8 @@ export function unfinishedShare(
 }
 
 /**
- * A percentile of the nodes loses its value when too few nodes were reached. Any other time with unfinished work keeps
- * its value, as a lower bound.
+ * A percentile of the nodes becomes null when too few nodes were reached. Any other time with unfinished work keeps its
+ * value, as a lower bound.
  */
 export function withUnfinished(
   measured: Metrics,

@@ -12,14 +12,14 @@ export type Content = Pick<
   "kind" | "port" | "connection" | "bytes" | "json" | "text" | "hex"
 >;
 
-/** The name of a packet whose bytes give no better one. */
+/** The label for a packet whose content suggests no name. */
 export const UNNAMED = "message";
 const NAME_CHARS_MAX = 32;
 /** The name is looked for in this many bytes. */
 const SEARCHED_BYTES = 2 ** 16;
-/** Text may follow a binary head of this size, such as the length of a frame, if it is at least as long. */
+/** The longest binary header, such as a length prefix, that may precede text. The text must be at least this long. */
 const HEAD_BYTES_MAX = 8;
-/** Fields of JSON that name a message, the most usual first. */
+/** JSON fields that commonly name a message, in order of preference. */
 const NAME_FIELDS = ["type", "kind", "method", "op", "cmd", "command", "action", "event", "t"];
 const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]+)"`);
 
@@ -44,7 +44,7 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
   const kind = nameOf(decoded(rest, SEARCHED_BYTES, false)!);
   const text = decoded(rest, CONTENT_BYTES_MAX.text, false)!;
   const json = rest.length <= CONTENT_BYTES_MAX.text ? parsed(text) : undefined;
-  // Parsing would round a large number, and hide a key that is there twice.
+  // Show JSON only if it round-trips, because parsing rounds large numbers and drops duplicate keys.
   const isJson = json !== undefined && JSON.stringify(json) === text.trim();
   return {
     kind: kind.length > NAME_CHARS_MAX ? `${kind.slice(0, NAME_CHARS_MAX - 1)}…` : kind,
@@ -67,13 +67,13 @@ function textStart(body: Uint8Array): number | undefined {
   const starts = Array.from({ length: last + 1 }, (_, start) => start);
   const first = starts.find((start) => textFrom(start) !== undefined);
   if (first === undefined || first === 0) return first;
-  // The last byte of a length may look like a letter.
+  // The last byte of a length prefix may happen to be printable.
   const isJson = (start: number): boolean => parsed(textFrom(start) ?? "") !== undefined;
   return [first, first + 1].find(isJson) ?? first;
 }
 
 /**
- * A character that the limit cuts is left out.
+ * Decodes up to `most` bytes, dropping an incomplete final character.
  * @returns undefined for bytes that are not UTF-8, if `fatal`
  */
 function decoded(bytes: Uint8Array, most: number, fatal: boolean): string | undefined {
@@ -85,7 +85,7 @@ function decoded(bytes: Uint8Array, most: number, fatal: boolean): string | unde
   }
 }
 
-/** @returns undefined for all but an object or a list */
+/** @returns undefined unless the text is a JSON object or array */
 function parsed(text: string): Content["json"] {
   return /^\s*[[{]/.test(text) ? (jsonIn(text) as Content["json"]) : undefined;
 }

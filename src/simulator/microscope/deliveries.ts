@@ -22,10 +22,10 @@ import type { Scenario } from "../scenario/scenario.js";
 const DELIVERIES_MAX = 2000;
 
 export interface Deliveries {
-  /** Messages that the steps received, and the second copies that they received too. */
+  /** The numbers of messages and of duplicates that the protocol received. */
   count: number;
   duplicates: number;
-  /** Datagrams that left their senders, and those that were lost as they left. Only right for a trial with cuts or rates. */
+  /** The numbers of datagrams sent and lost. Accurate only in a trial with partitions or bandwidth limits. */
   datagrams: number;
   lost: number;
   early?: EarlyMessage;
@@ -33,7 +33,7 @@ export interface Deliveries {
 
 interface EarlyMessage {
   readonly bytes: number;
-  /** The time that it took, and the least time that it needs. */
+  /** The actual and the minimum possible delivery time. */
   readonly ms: number;
   readonly neededMs: number;
 }
@@ -89,7 +89,7 @@ class DeliveryWatch implements Witness {
     const word = this.#words[(m >>> 2) + MESSAGE_INFO]!;
     if ((word & COUNTING_FLAGS) === 0) return;
     if ((context[CONTEXT.LEAVING_SIZE]! & CONNECTED) === 0) this.deliveries.datagrams++;
-    // A message that has passed no link has no size there, but still the fixed size of its kind.
+    // LEAVING_SIZE is not set for a message that bypassed the link model, so fall back to its fixed size.
     const fixed =
       (word & COPY ? context[CONTEXT.COPY_BYTES]! : 0) +
       (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);
@@ -100,7 +100,7 @@ class DeliveryWatch implements Witness {
     else others.push(sent);
   }
 
-  /** Of several messages that look alike, the one that may arrive first is taken. */
+  /** Matches a delivery to a send. Among indistinguishable sends, picks the one that could arrive first. */
   taken(c: number, m: number): void {
     if (m === 0) return;
     const { deliveries } = this;

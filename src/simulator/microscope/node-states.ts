@@ -11,7 +11,7 @@ import { stateText } from "../programs/state-text.js";
 
 /** More columns do not fit on a page. */
 const FIELDS_MAX = 10;
-/** A field can be a column if its name is a word. A whole number would stand for a node. */
+/** Field names that can be column titles. Integers are excluded, because they would be read as node ids. */
 const WORD = /^[a-z$][\w$-]{0,39}$/i;
 /** The name of a state that is not split. */
 const WHOLE = "view";
@@ -31,7 +31,7 @@ export class NodeStates implements News {
   readonly #last = new Map<number, ReadonlyMap<string, Known[string]>>();
   readonly #fields = new Set<string>();
 
-  /** @param others what the engine knows of the nodes, such as their reports of members */
+  /** @param others the engine's own view of the nodes, such as their membership reports */
   constructor(scripts: ScriptHost, others: News, nodes: number) {
     this.#nodes = nodes;
     this.#scripts = scripts;
@@ -39,7 +39,7 @@ export class NodeStates implements News {
     scripts.watchStates((_, node) => this.#changed.add(node));
   }
 
-  /** A state that reads the clock changes without a turn of its node. */
+  /** Marks all states as changed, because a state that reads the clock can change while its node is idle. */
   readAllAgain(): void {
     for (const node of this.#last.keys()) this.#changed.add(node);
   }
@@ -80,7 +80,7 @@ export class NodeStates implements News {
   }
 }
 
-/** A long text ends with a hash, so that texts that differ in the part left out still differ. */
+/** Formats a value. Truncated text ends with a hash, so that changes in the hidden part are still visible. */
 function valueOf(value: unknown, nodes: number): Known[string] {
   if (typeof value === "boolean" || Number.isSafeInteger(value)) return value as boolean | number;
   const whole = typeof value === "string" && value !== "" ? value : stateText(value);

@@ -45,14 +45,14 @@ type Settings = Omit<TrialSettings, "workers" | "observe">;
 
 interface Focus {
   readonly onlyMessages?: boolean;
-  /** Set: the recording ends at this time at the latest. If it is full, it drops its beginning. */
+  /** If set, recording stops at this time at the latest, and drops its oldest events when full. */
   readonly endAt?: number;
 }
 
 /** The recording has reached its `endAt`. */
 class RecordingOver extends Error {}
 
-/** @param onlyMessages true: what nodes know and whether they are up is left out, so ticks without work are skipped */
+/** @param onlyMessages omits node state and liveness, so that idle ticks can be skipped */
 export function recordTrial(
   settings: Settings,
   seed: number,
@@ -173,7 +173,7 @@ export async function recordOn<T>(
   return { recording, ending, host: backend.host };
 }
 
-/** Adds the nodes that died by a fault of their program. Such a node stays down, whatever was planned for it. */
+/** Adds events for nodes whose program crashed. Such a node stays down, even if a restart was planned. */
 function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): readonly SeenEvent[] {
   if (crashes.length === 0) return events;
   const deaths = crashes.map(({ node, ms, cause }): SeenEvent => ({
@@ -234,7 +234,7 @@ function withInspection(
   };
 }
 
-/** Times and names of the recording. */
+/** Converts ticks to times, and message kinds to names, for the recording. */
 function clockOf({ kinds, messages }: Protocol, { clock, roundTicks }: TrialPlan): Clock {
   const names = kinds === undefined ? messages : { ...["", ...Object.keys(kinds)] };
   return {

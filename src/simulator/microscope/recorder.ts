@@ -38,15 +38,15 @@ interface InFlightMessage {
 /** The trial stops at this number of messages, because a page with more is slow to open. */
 export class RecordingFull extends Error {}
 
-/** Nodes may print or change without any message. */
+/** Events need their own limit, because nodes may log or change state without sending messages. */
 const EVENTS_MAX = 4 * RECORDED_MESSAGES_MAX;
-/** A recording that keeps its end has up to twice as many events. */
+/** With `keepsEnd`, the recording is trimmed to this many events whenever it reaches twice as many. */
 const LAST_EVENTS = 20_000;
 
 /** Each kind has a button on the page. Names that contain an id would give thousands. */
 const NAMES_MAX = 40;
 
-/** A message whose kind is not known yet: only its sender knows it. */
+/** The placeholder kind of a lost push, which `finish` fills in. */
 const UNKNOWN_KIND = "";
 
 export interface Clock {
@@ -88,7 +88,7 @@ export class Recorder implements Witness {
   /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
   readonly #pushed = new Set<string>();
 
-  /** @param keepsEnd true: a full recording drops its beginning, and goes on */
+  /** @param keepsEnd whether a full recording drops its oldest events and continues, instead of stopping */
   constructor(
     memory: WebAssembly.Memory,
     bundle: WatchedBundle,
@@ -169,7 +169,7 @@ export class Recorder implements Witness {
     for (let node = 0; node < nodes; node++) this.#ask(this.lastTick, node, this.#unread.get(node));
   }
 
-  /** @param isStream true: the node reads it only after all packets of its tick have arrived */
+  /** @param isStream whether this is stream data, which is read only after all of the tick's packets arrive */
   posted(content: Content, isStream: boolean): void {
     if (isStream) this.#ofStreams.add(this.#count + 1);
     if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);
@@ -200,7 +200,7 @@ export class Recorder implements Witness {
     return this.from === undefined ? this.events : renumbered(this.events);
   }
 
-  /** Records the messages that the node sent for the message that it handled, and the knowledge that it gained. */
+  /** Records the sends and state changes caused by the message that was just handled. */
   #settle(c: number, tick: number): void {
     this.#bundle.sendPosted(c);
     if (this.#taken !== undefined) this.#ask(tick, this.#taken.node, this.#taken.message);

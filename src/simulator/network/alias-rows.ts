@@ -1,7 +1,7 @@
 /**
  * Alias tables (Walker 1977) for the rows of a graph, built on the host in the format of the kernels: u32 threshold and
- * u32 alias of each column. A sample gives the item of the column when its second word is below the threshold, and the
- * alias otherwise.
+ * u32 alias of each column. To sample, pick a column, and take its own item if a second random word is below the
+ * threshold, or else its alias.
  */
 import { invariant } from "../../shared/errors.js";
 
@@ -15,8 +15,8 @@ export class AliasRows {
   readonly #rests: Float64Array;
 
   /**
-   * @param items the items of all rows;
-   * @param longest the items of the longest row
+   * @param items the total length of all rows
+   * @param longest the length of the longest row
    */
   constructor(items: number, longest: number) {
     this.table = new Uint32Array(2 * items);
@@ -27,7 +27,7 @@ export class AliasRows {
   /**
    * Writes the table of one row.
    * @param first where the row starts, in items
-   * @param weightOf above 0 and finite, by place in the row
+   * @param weightOf returns the positive, finite weight at an index in the row
    */
   build(first: number, count: number, weightOf: (place: number) => number): void {
     if (count === 0) return;
@@ -37,7 +37,7 @@ export class AliasRows {
     }
     invariant(total > 0 && Number.isFinite(total), "weights of a row do not add up");
     const perWeight = count / total;
-    // Light columns from the front of the list, heavy ones from its back.
+    // One worklist holds underfull (light) columns at its front, and overfull (heavy) ones at its back.
     let lights = 0;
     let heavies = count;
     for (let place = 0; place < count; place++) {

@@ -12,8 +12,9 @@ export const OUTAGES_MAX = 31;
 const ROLLING_BITS = 3;
 
 /**
- * All outages of a trial. Each batch of a rolling restart is an outage of its own while there are bits for all of them.
- * Otherwise, and with a role, the engine reuses a few bits; see src/simulator/engine/environment/changing-hits.ts.
+ * All outages of a trial. Each batch of a rolling restart is an outage of its own if the total stays within
+ * OUTAGES_MAX. Otherwise, or for a restart by role, the engine reuses a few bits; see
+ * src/simulator/engine/environment/changing-hits.ts.
  */
 export function withBatches(
   described: readonly Outage[],

@@ -75,7 +75,10 @@ export async function buildNetwork(
   return (await buildFirst(spec, nodes, seed, onRound)).network;
 }
 
-/** The same for a run: each trial gets its own random graph, unless the spec names one or the network is large. */
+/**
+ * Like `buildNetwork`, but each trial gets its own random graph, unless the spec sets `graphSeed` or the network is
+ * large.
+ */
 export async function buildRunNetwork(
   spec: NetworkSpec,
   nodes: number,
@@ -174,10 +177,10 @@ export function isOverlay(name: TopologyName): name is OverlayTopology {
   return (OVERLAY_TOPOLOGIES as readonly string[]).includes(name);
 }
 
-/** The most connections of HyParView; see src/library/views/options.ts. */
+/** The maximum size of HyParView's active view; see src/library/views/options.ts. */
 const ACTIVE_MAX = 32;
 
-/** Overlays whose views change during a trial, or stay as they are at one moment. */
+/** Builds a peer-sampling overlay, whose views either keep changing during a trial or are frozen. */
 async function overlayBuilder(
   spec: NetworkSpec,
   name: OverlayTopology,
@@ -229,7 +232,7 @@ async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Descri
   return { ...graphOf(list.csr, { ...file, ...read }, list), given: { names: list.ids, notes } };
 }
 
-/** A graph with notes for the reader: the number of neighbours, and whether all nodes can be reached. */
+/** Wraps a graph as a topology, and adds its mean degree and connectivity to the description. */
 function graphOf(
   csr: Csr,
   description: Network["description"],
@@ -244,7 +247,7 @@ function graphOf(
   };
 }
 
-/** A topology that is built by a rule. Its memory is checked before it is allocated. */
+/** Generates a synthetic graph, after checking that it fits in memory. */
 function builtGraph(
   topology: Exclude<TopologyName, "complete" | "file" | OverlayTopology>,
   spec: NetworkSpec,
@@ -399,7 +402,7 @@ function logNormalOf(reader: Reader, latencyMs: number): Described<Unbounded> {
   return { part, description: { latencyMs, latencySigma: sigma } };
 }
 
-/** Zones, when a setting asks for them. A rack has at least one node. Hosts replace the racks, also those of a preset. */
+/** Zones, when a setting asks for them. A rack has at least one node. `hosts` overrides `racks`, even from a preset. */
 function zonesOf(reader: Reader, nodes: number): Zones | undefined {
   const dcs = reader.number("dcs", { max: nodes });
   const racks = reader.number("racks", { max: Math.floor(nodes / dcs) });

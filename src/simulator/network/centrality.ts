@@ -6,7 +6,7 @@ import { invariant } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
 import { seededStream } from "../../shared/seeded.js";
 
-/** Random stream of sources. topology.ts uses 1 .. 3. */
+/** The random stream that samples source nodes. topology.ts uses 1 .. 3. */
 const SOURCES_PURPOSE = 4;
 /** Damping of Brin and Page 1998. */
 const DAMPING = 0.85;
@@ -22,15 +22,15 @@ export function degrees({ offsets }: Csr): Float64Array {
 }
 
 /**
- * Coreness: the largest k such that the node belongs to a subgraph in which all have k neighbours;
- * at least 1. O(edges) by bins: Batagelj, Zaversnik 2003, An O(m) Algorithm for Cores Decomposition.
+ * Coreness: the largest k such that the node belongs to a subgraph in which every node has at least k neighbours; at
+ * least 1. O(edges) by bins: Batagelj, Zaversnik 2003, An O(m) Algorithm for Cores Decomposition.
  * @param csr with every edge in both directions
  */
 export function coreness({ offsets, targets }: Csr): Float64Array {
   const nodes = offsets.length - 1;
   const left = Uint32Array.from({ length: nodes }, (_, v) => offsets[v + 1]! - offsets[v]!);
   const most = left.reduce((max, degree) => Math.max(max, degree), 0);
-  // order lists nodes by remaining neighbours; starts[d] is where those with d begin, places inverts order.
+  // `order` sorts nodes by remaining degree, starts[d] is where degree d begins, and `places` inverts `order`.
   const starts = new Uint32Array(most + 2);
   for (const degree of left) starts[degree + 1]!++;
   for (let d = 0; d <= most; d++) starts[d + 1]! += starts[d]!;
@@ -124,7 +124,7 @@ class ShortestPaths {
   addFrom(source: number, scores: Float64Array): void {
     const reached = this.#search(source);
     const { offsets, targets } = this.#csr;
-    // Backwards: each node passes the number of its paths to its neighbours that are one step nearer to the source.
+    // Accumulate dependencies from the farthest nodes back towards the source.
     for (let index = reached - 1; index >= 0; index--) {
       const node = this.#order[index]!;
       let through = 0;

@@ -1,6 +1,6 @@
 /**
- * Recorded sessions of real hosts, from a table with the columns node, up_s and down_s: the times at which a host came
- * up and went down. docs/faults-and-links.md has the other names and units.
+ * Reads a churn trace: recorded sessions of real hosts, from a table with the columns node, up_s and down_s: the times
+ * at which a host came up and went down. docs/faults-and-links.md has the other names and units.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -28,7 +28,7 @@ const LINE_BYTES_MAX = 2 ** 16;
 /** If the first session begins later than this (31 years), the times are Unix timestamps. */
 const UNIX_SECONDS_MIN = 1e9;
 
-/** Words in the names of the columns, the clearest first. */
+/** Accepted names for each column, in order of preference. */
 const WORDS = {
   node: ["node", "nodeid", "host", "hostname", "peer", "machine", "address", "ip", "name", "id"],
   up: ["up", "start", "begin", "join", "joined", "online"],
@@ -110,7 +110,7 @@ function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layo
   );
 }
 
-/** The column whose name is the word, with a unit or with "time", "at" or "id". */
+/** Finds the column named by one of the words, ignoring a unit or a suffix such as "time", "at" or "id". */
 function columnOf(
   names: readonly string[],
   words: readonly string[],
@@ -194,7 +194,7 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
   return ms >= 1000 ? number * (ms / 1000) : number / (1000 / ms);
 }
 
-/** The rank of each host: numbers in ascending order, names in the order of their characters. */
+/** Numbers the hosts: in numeric order if all names are integers, and lexicographically otherwise. */
 function hostRanks(sessions: readonly Session[]): Map<string, number> {
   const hosts = [...new Set(sessions.map(({ host }) => host))];
   const areNumbers = hosts.every((host) => /^[-+]?\d+$/.test(host));

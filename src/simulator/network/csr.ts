@@ -1,6 +1,6 @@
 /**
- * Turns edge lists in typed arrays into compressed sparse rows, and describes a finished graph. Each row is in ascending
- * order. There is no object for an edge.
+ * Builds graphs in compressed sparse row (CSR) form from edge arrays, without allocating an object per edge. A node's
+ * row lists its neighbours in ascending order.
  */
 import { componentsOf } from "../../library/views/components.js";
 import type { Csr } from "./network.js";
@@ -15,23 +15,24 @@ export interface Edges {
   readonly latencyMs?: Float32Array | undefined;
 }
 
-/** Rows while they are built. Each has its listed edges, and from its middle on the mirrored ones. */
+/** Rows under construction. Each holds the node's listed edges, then the reversed edges from `middles[node]` on. */
 interface Rows extends Required<Omit<Csr, "latencyMs">> {
   readonly middles: Uint32Array;
 }
 
 /** Larger than all ids of a graph that fits into memory. */
 const NO_NODE = 0x7fff_ffff;
-/** Longer rows are left to the built-in sort. */
+/** The longest row to sort by insertion. Longer rows use the built-in sort. */
 const INSERTED_MAX = 48;
 /** Rows that keep at least this share of their entries are not copied. */
 const FITTED_SHARE = 15 / 16;
 
 /**
- * Rows of `edges`, without self-loops and repeats. With `symmetric`, every edge also goes back. A listed direction
- * keeps its own latency, and an added one takes that of its mirror. Of repeated edges the first counts. The source of
- * an edge dialled its target. If both directions are listed, the lower id dialled in half of the pairs.
- * @param edges read only; ends below `nodes`
+ * Builds the graph, dropping self-loops and keeping the first of any duplicate edges. With `symmetric`, missing reverse
+ * edges are added with the same latency.
+ *
+ * An edge's source counts as having dialled its target. If both directions are listed, `dialsFirst` decides.
+ * @param edges not modified; all node ids must be below `nodes`
  */
 export function buildCsr(edges: Edges, options: { readonly symmetric: boolean }): Csr {
   const { nodes, sources, targets } = edges;
@@ -124,7 +125,7 @@ function dialsFirst(node: number, peer: number): boolean {
   return (((node + peer) & 1) === 0) === node < peer;
 }
 
-/** Gives the entry of each edge its latency. The first of repeated edges is written last. */
+/** Copies each edge's latency to its CSR entry. Iterates backwards, so that the first of any duplicates wins. */
 function writeLatencies(
   byEntry: Float32Array,
   csr: Csr,

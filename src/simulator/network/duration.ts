@@ -50,12 +50,12 @@ export function amount(duration: Duration): number {
   return "ms" in duration ? duration.ms : duration.rounds;
 }
 
-/** A duration with the unit of another. */
+/** A duration of `value`, in the same unit as `other`. */
 export function inUnitOf(other: Duration, value: number): Duration {
   return "ms" in other ? { ms: value } : { rounds: value };
 }
 
-/** Whether one span is later. Spans of different units have no order. */
+/** Whether `a` is later than `b`. Always false if their units differ. */
 export function isLater(a: Duration, b: Duration): boolean {
   if ("rounds" in a && "rounds" in b) return a.rounds > b.rounds;
   return "ms" in a && "ms" in b && a.ms > b.ms;
@@ -70,12 +70,12 @@ export interface Ticks {
 /** The clock of a scenario or of a record. The record of a round clock has no ticks. */
 type AxisClock = Partial<Ticks> & { readonly kind: "round" | "event" };
 
-/** Length of a round on the axis of time: milliseconds on an event clock, and 1 on a round clock. */
+/** The length of a round: in milliseconds on an event clock, and 1 on a round clock. */
 export function roundLength({ kind, tickMs = 1, periodTicks = 1 }: AxisClock): number {
   return kind === "event" ? tickMs * periodTicks : 1;
 }
 
-/** A duration on the axis of time. */
+/** Converts a duration to the clock's unit: milliseconds or rounds. */
 export function onAxis(duration: Duration, clock: AxisClock): number {
   return "ms" in duration ? duration.ms : duration.rounds * roundLength(clock);
 }

@@ -1,6 +1,7 @@
 /**
- * Nodes that sleep most of the time and wake in turns. Ten groups of neighbouring ids have outages one after another.
- * Messages to a sleeping node wait, as if a parent stored them (IEEE 802.15.4, indirect transmission).
+ * Models duty-cycled nodes, which sleep most of the time. They form ten groups of consecutive ids, with staggered,
+ * repeating pauses. Messages to a sleeping node wait, as if a parent stored them (IEEE 802.15.4, indirect
+ * transmission).
  */
 import { batchOf } from "./batches.js";
 import { amount, inUnitOf } from "./duration.js";
@@ -22,7 +23,7 @@ export function dutyCycle(nodes: number, awakeShare: number, every: Duration): O
     const from = (group / GROUPS + awakeShare) % 1;
     const until = from + 1 - awakeShare;
     const regular = { ...sleep, nodes: ids, from: at(from), until: at(until), every };
-    // The group that woke last before the start is awake. The others still sleep.
+    // If the sleep wraps around the end of the period, the group also starts the trial asleep.
     const early = { ...sleep, nodes: ids, from: at(0), until: at(until - 1), every: null };
     return until > 1 + 1e-9 ? [early, regular] : [regular];
   })

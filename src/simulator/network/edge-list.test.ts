@@ -89,14 +89,16 @@ describe("readEdgeList", () => {
     const list = await read("from,to\n1.0,2\n1e+05,1\n2.0,100000\n");
     expect([...list.ids]).toEqual([1, 2, 100_000]);
     const odd = await read("1 2\n2 3\n3 1O\n");
-    expect(odd.notes).toEqual(['graph.txt: node "1O" (line 3) is a name, while most are numbers']);
+    expect(odd.notes).toEqual([
+      'graph.txt: node "1O" (line 3) is not a number, unlike most other nodes',
+    ]);
   });
 
   it("leaves out lines that lack a node, and reports them", async () => {
     const list = await read("from,to\n1,2\n2,NaN\n3,\n3,1\n");
     expect(list).toMatchObject({ nodes: 3, edges: 2 });
     expect(list.notes).toEqual([
-      "graph.txt: lines without two nodes are left out: 2, the first is line 3",
+      "graph.txt: lines skipped for a missing endpoint: 2, the first is line 3",
     ]);
     expect((await read("NA ZA\nZA BW\nBW NA\n")).nodes).toBe(3);
   });

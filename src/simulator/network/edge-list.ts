@@ -26,7 +26,7 @@ export interface EdgeList extends Components {
   readonly edges: number;
   /** Edges in the file, with self-loops and repeats. */
   readonly lines: number;
-  /** The name of each node in the file: ids in ascending order, or names in the order of their characters. */
+  /** Each node's name in the file: numeric ids in ascending order, or names in lexicographic order. */
   readonly ids: Uint32Array | readonly string[];
   /** Assumptions that were made and data that was ignored, one sentence each. */
   readonly notes: readonly string[];
@@ -35,7 +35,7 @@ export interface EdgeList extends Components {
 export interface EdgeListOptions {
   /** true: edges have one direction, and every node must have a neighbour to send to. */
   readonly directed?: boolean;
-  /** true: csr.latencyMs is wanted; a file without latencies is refused. */
+  /** Whether to read csr.latencyMs. If so, a file without latencies is rejected. */
   readonly latency?: boolean;
 }
 
@@ -126,10 +126,7 @@ interface Compacted {
   readonly ranks: (end: number) => number;
 }
 
-/**
- * Ids are looked up in a table when the largest is at most this many times the number of ends. Otherwise they are
- * searched.
- */
+/** Use a lookup table if the largest id is below this multiple of the endpoint count, and binary search otherwise. */
 const LOOK_UP_RATIO = 4;
 
 /** Sorts the distinct ids or names, and maps each to its index. */

@@ -122,7 +122,7 @@ function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surro
   return { from, until };
 }
 
-/** The ids that a share or a data centre means. */
+/** The id range selected by `share` or `dc`. */
 function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: Surroundings): Ids {
   if (share !== undefined) {
     const end = Math.round(checkNumber(field("share"), share, PARTITION.share.range) * nodes);
@@ -363,7 +363,7 @@ function firstId(
   return checkNumber(field(name), first, { min: 0, max: nodes - 1, integer: true });
 }
 
-/** @param names the fields that messages name */
+/** @param names the field names to show in error messages */
 function consecutiveIds(
   spec: Pick<OutageSpec, "first" | "count">,
   field: Field,

@@ -1,7 +1,8 @@
 /**
- * Delay from distance. Places are unit vectors of 16-bit integers. The dot product of two places is the index of their
- * delay in a table. RTT = intercept + k * 2 d / (speed of light in fibre), and one way takes half of it. Each pair of
- * nodes has its own factor of route inflation. No delay is shorter than that of light in a straight fibre.
+ * Derives latency from geographic distance. Locations are unit vectors of 16-bit integers. The dot product of two
+ * locations is the index of their delay in a table. RTT = intercept + k * 2 d / (speed of light in fibre), and one way
+ * takes half of it. Each pair of nodes has its own factor of route inflation. No delay is shorter than that of light in
+ * a straight fibre.
  */
 import type { Latency } from "./network.js";
 import { normalQuantile } from "./latency.js";

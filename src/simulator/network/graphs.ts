@@ -4,7 +4,7 @@
  */
 import type { Network } from "./network.js";
 
-/** Whether the network is that of the trial with this seed. */
+/** Whether the network already has the graph for this seed. */
 export function isOfTrial({ graphs }: Network, seed: number): boolean {
   return graphs === undefined || graphs.seed === seed;
 }

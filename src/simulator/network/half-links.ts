@@ -1,7 +1,7 @@
 /**
- * Rows of links with two ends, for protocols that keep state on links. Each row begins with the peers that the node
- * dialled, followed by the peers that dialled the node. Each end has the index of its mirror, the same link in the row
- * of the peer.
+ * Splits each link into two half-links, one per endpoint, for protocols that keep state on links. A node's row begins
+ * with the peers that the node dialled, followed by the peers that dialled the node. Each half-link stores the index of
+ * its mirror, the same link in the row of the peer.
  */
 import { InputError } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
@@ -19,7 +19,7 @@ export interface HalfLinks {
 export function halfLinks({ offsets, targets, callers }: Csr): HalfLinks {
   const nodes = offsets.length - 1;
   const mirrors = new Uint32Array(targets.length);
-  // Rows are in ascending order, so requests for the entries of a node arrive in the order of its row.
+  // Rows are sorted, so visiting nodes in ascending order reaches each peer's entries in row order.
   const next = offsets.slice(0, nodes);
   for (let node = 0; node < nodes; node++) {
     for (let entry = offsets[node]!; entry < offsets[node + 1]!; entry++) {

@@ -1,7 +1,8 @@
 /** The Hilbert curve, which orders the cells of a square so that consecutive cells are adjacent. */
 
 /**
- * Position along the curve of cell (x, y): Hilbert 1891; quadrant by quadrant, turning the frame.
+ * The position of cell (x, y) along the curve (Hilbert 1891). Descends one quadrant at a time, rotating the
+ * coordinates.
  * @param order the square has 2^order cells a side, 1 .. 26 (the position stays exact in a double)
  * @param x whole, 0 .. 2^order - 1
  * @param y whole, 0 .. 2^order - 1
@@ -18,7 +19,7 @@ export function hilbertIndex(order: number, x: number, y: number): number {
     column &= side - 1;
     row &= side - 1;
     if (upper === 1) continue;
-    // The lower quadrants are entered sideways: swap the axes, on the right side mirrored.
+    // Rotate for the lower quadrants: swap the axes, and also mirror them in the right-hand one.
     const across = right === 1 ? side - 1 - row : row;
     row = right === 1 ? side - 1 - column : column;
     column = across;

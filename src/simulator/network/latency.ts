@@ -7,11 +7,11 @@ import type { Latency } from "./network.js";
 type Quantiles = Extract<Latency, { kind: "quantiles" }>;
 export type Unbounded = Required<Quantiles>;
 
-/** Steps of a quantile table: the p99.9 still has its own entry. */
+/** The entries in a quantile table, enough to resolve the 99.9th percentile. */
 export const QUANTILES_LENGTH = 1024;
-/** Finer tables of a tail. With them a table takes 30 bits of a random word, and reaches 6.1 sigma. */
+/** Each tail table subdivides the last entry of the table before it. Two levels use 30 random bits and reach 6.1 sigma. */
 export const TAIL_LEVELS = 2;
-/** A delay in a trial has 16 bits. */
+/** Delays are stored as 16-bit tick counts. */
 export const DELAY_TICKS_MAX = 65_535;
 
 /** Every message takes `ms`. */
@@ -52,13 +52,13 @@ export function paretoLatency(meanMs: number): Unbounded {
   return { kind: "quantiles", quantilesMs, tailMs };
 }
 
-/** The probability of a delay above `ms`, as far as it lies in the tail. */
+/** The probability of a delay above `ms`, counting only the tail tables. */
 export function shareAbove(tailMs: Float64Array, ms: number): number {
   const index = tailMs.findIndex((delayMs) => delayMs > ms);
   return index < 0 ? 0 : tailShares(index)[0];
 }
 
-/** The probability of a longer delay at the start of an entry of a tail, and at its end. */
+/** The survival probabilities at the start and end of a tail entry. */
 function tailShares(index: number): [from: number, to: number] {
   const width = QUANTILES_LENGTH ** -(2 + Math.floor(index / QUANTILES_LENGTH));
   const left = QUANTILES_LENGTH - (index % QUANTILES_LENGTH);

@@ -89,9 +89,9 @@ export interface Partition {
   readonly holders?: Outage["nodes"] & { readonly kind: "role" };
   /** A partial partition: only the links to these ids are cut. */
   readonly others?: Ids;
-  /** Cuts only the messages that leave these ids, or only those that go to them. Default: both. */
+  /** Blocks only the messages from these nodes ("out") or to them ("in"). By default both are blocked. */
   readonly direction?: "out" | "in";
-  /** true: messages over connections pass. */
+  /** If set, only datagrams are blocked, and connections keep working. */
   readonly isOfDatagrams?: true;
 }
 
@@ -118,15 +118,15 @@ export interface Outage {
   readonly diskLost?: true;
   /** A rolling restart: this many groups of the ids fail in turn. `from` and `until` are those of the first group. */
   readonly batches?: number;
-  /** With a role: the nodes of a group. The last groups are empty when few nodes have the role. */
+  /** The nodes per batch, for a restart by role. The last batches are empty if few nodes have the role. */
   readonly batchSize?: number;
   /** The rolling restart of which this outage is one batch. */
   readonly partOf?: Outage;
   /** How long before the outage the nodes know that they will leave. */
   readonly notice: Duration | null;
   /**
-   * The nodes that fail. This is a random share of the nodes, of whole racks or of whole data centres. Or it is a range
-   * of ids. Or it is the nodes that have a role when the outage begins: all, a random share or a random number.
+   * The affected nodes: a random share of the nodes, racks or data centres; a range of ids; or the nodes that have a
+   * role when the outage begins, optionally limited to a random subset.
    */
   readonly nodes:
     | { readonly kind: "share"; readonly share: number; readonly of: "nodes" | "racks" | "dcs" }
@@ -191,7 +191,7 @@ export interface Connections {
 export interface Bandwidth extends Rates {
   /** Replaces the two rates: node i has entry i mod length. */
   readonly nodeRates?: readonly Rates[];
-  /** Both rates of the nodes that others dial. */
+  /** The uplink and downlink rate of nodes that accept incoming connections. */
   readonly reachableKbps?: number;
   /** Default: large messages over connections share a link in equal parts. */
   readonly sharing?: "queue";
@@ -203,7 +203,7 @@ export interface Bandwidth extends Rates {
 export interface Environment {
   /** Probability that a datagram arrives twice. */
   readonly duplicateRatio: number;
-  /** It applies to messages over connections too. */
+  /** If set, messages over connections are duplicated too. */
   readonly duplicatesAll?: true;
   readonly partitions: readonly Partition[];
   readonly outages: readonly Outage[];
@@ -211,12 +211,12 @@ export interface Environment {
   readonly bandwidth?: Bandwidth;
   /** Default: connections are already open and have no limit. */
   readonly connections?: Connections;
-  /** A connection breaks after this time without an acknowledgement. Default: the time of the model. */
+  /** A connection breaks after this time without an acknowledgement. Default: the model's own timeout. */
   readonly breakAfter?: Duration;
   readonly energy?: Energy;
 }
 
-/** Energy that a battery supplies: for the time that its node is awake, and for each byte that it sends. */
+/** A node's energy use: a constant power while awake, plus a cost per byte sent. */
 export interface Energy {
   /** Share of its time for which a node is awake. */
   readonly awakeShare: number;

@@ -13,7 +13,7 @@ interface ClusterSizes {
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
 }
 
-/** @returns nothing when all nodes of the outage fail together */
+/** @returns an empty object if all nodes of the outage fail together */
 export function batchesOf(
   given: RollingSpec,
   outage: Pick<Outage, "until" | "every" | "nodes">,

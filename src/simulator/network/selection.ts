@@ -32,7 +32,7 @@ export interface Described<T> {
   readonly given?: Pick<Network, "names" | "notes">;
 }
 
-/** When a torus has no given width, it has at most this many times as many rows as nodes in a row. */
+/** The maximum aspect ratio of a torus whose width is chosen automatically. */
 const ASPECT_MAX = 16;
 
 /** The parts of a network that a selection needs. */

@@ -1,19 +1,19 @@
 /**
- * Distributions of how long a node stays up or down, as tables that the portable code inverts. Heavy tails matter
- * in churn (Stutzbach, Rejaie 2006), so a table grows finer towards the tail: entry 32 z + s is the length
- * that a share 2^-z (1 - s / 64) of all sessions exceeds.
+ * Distributions of how long a node stays up or down, as tables that the portable code inverts. Heavy tails matter in
+ * churn (Stutzbach, Rejaie 2006), so a table grows finer towards the tail: the survival probability halves every 32
+ * entries, and is 2^-z (1 - s / 64) at entry 32 z + s.
  */
 
 export const SESSION_ENTRIES = 1025;
-/** Points of the finer grid over which means and remaining times are integrated, a multiple of the table's. */
+/** The integration grid for means and remaining times has this many points per table entry. */
 const GRID_PER_ENTRY = 64;
 
 export interface SessionTables {
   /** Lengths as multiples of their mean. */
   readonly whole: Float64Array;
   /**
-   * Remaining time of the session that is found at a random moment, in the same unit. Its density is the share of
-   * longer sessions divided by the mean (renewal theorem), because long sessions are found more often.
+   * The residual length of the session in progress at a random moment, in the same unit. By the renewal theorem, its
+   * density is the survival function divided by the mean.
    */
   readonly rest: Float64Array;
 }
@@ -26,7 +26,7 @@ const tablesByShape = new Map<number, SessionTables>();
 const CACHED_SHAPES_MAX = 16;
 
 /**
- * Weibull distribution of mean 1. Callers share the tables: read them, and change none.
+ * Weibull distribution of mean 1. The tables are shared, and must not be modified.
  * @param shape 1 = exponential, below 1 = heavier tail; 0.1 .. 10
  */
 export function weibullTables(shape: number): SessionTables {
@@ -37,7 +37,7 @@ export function weibullTables(shape: number): SessionTables {
   return tables;
 }
 
-/** The shares at the points of the finer grid, which are the same for all distributions. */
+/** The survival probabilities at the grid points, which are the same for all distributions. */
 let grid: Float64Array | undefined;
 
 /**
@@ -70,7 +70,7 @@ function sessionTables(length: (survival: number) => number): SessionTables {
   return { whole, rest };
 }
 
-/** Share of sessions longer than entry `entry`, which may lie between two. */
+/** The survival probability at a table index, which may be fractional. */
 function survivalAt(entry: number): number {
   const octave = Math.min(31, Math.floor(entry / 32));
   return 2 ** -octave * (1 - (entry - 32 * octave) / 64);

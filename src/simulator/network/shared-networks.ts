@@ -1,15 +1,15 @@
-/** Builds each network once for all scenarios that differ in other settings. */
+/** Caches networks, so that scenarios with the same network settings share one. */
 import { buildRunNetwork } from "./build.js";
 import type { Graph, Network } from "./network.js";
 
 export type BuildNetwork = typeof buildRunNetwork;
 
 /**
- * The graphs of trials are kept up to this size. Scenarios ask for the same seeds in the same order, so the first graphs
- * stay, and later ones are built each time.
+ * The size limit of the per-trial graph cache. Every scenario requests the same seeds in the same order, so nothing is
+ * evicted: once the cache is full, later graphs are rebuilt each time.
  */
 const KEPT_BYTES_MAX = 2 ** 27;
-/** The objects of a graph, without its arrays. */
+/** The estimated overhead of a graph, excluding its arrays. */
 const GRAPH_BYTES = 1024;
 
 /** Returns the same network for the same settings. Loss is only a number, so it is set for each scenario. */

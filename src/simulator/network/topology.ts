@@ -1,6 +1,6 @@
 /**
- * Builds graphs by rules. All are undirected: each builder lists an edge once in typed arrays, and buildCsr adds the
- * other direction. Callers have checked the arguments (build.ts). The same seed gives the same bytes.
+ * Generates synthetic graphs. All are undirected: each builder lists an edge once in typed arrays, and buildCsr adds
+ * the other direction. Callers have checked the arguments (build.ts). The same seed gives the same bytes.
  */
 import { buildCsr, type Edges } from "./csr.js";
 import type { Csr } from "./network.js";
@@ -11,10 +11,7 @@ const K_OUT_PURPOSE = 1;
 const SMALL_WORLD_PURPOSE = 2;
 const SCALE_FREE_PURPOSE = 3;
 const REACHABLE_PURPOSE = 4;
-/**
- * Number of attempts for each node that can be reached. After this many attempts, the chance that a free node was missed
- * is e^-20.
- */
+/** Sampling attempts per reachable node before giving up. The chance of missing an available peer is then e^-20. */
 const ATTEMPTS_MAX = 20;
 
 /**
@@ -41,7 +38,7 @@ export function kOut(nodes: number, degree: number, seed: number): Csr {
 }
 
 /**
- * Node v and the `degree` nodes on either side of it; 2 * degree neighbours, or all others.
+ * A ring in which each node links to the `degree` nearest nodes on either side.
  * @param degree 1 .. nodes / 2
  */
 export function ring(nodes: number, degree: number): Csr {
@@ -111,7 +108,7 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
         const end = stream.below(2 * first);
         picked[k] = end + ((count - first) & ((first - 1 - end) >> 31));
       }
-      // These loads wait for main memory. In a loop of their own they overlap.
+      // These loads miss the cache. A separate loop lets the CPU overlap them.
       for (let k = 0; k < missing; k++) picked[k] = ends[picked[k]!]!;
       for (let k = 0; k < missing; k++) {
         if (holds(targets, first, edge, picked[k]!)) continue;
@@ -124,9 +121,9 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
 }
 
 /**
- * Each node dials `degree` distinct nodes of those that can be reached, and none that dialled it: the overlays of Bitcoin
- * and others, where most nodes sit behind a router. Reachable ones are spread over the ids. Where so few can be reached that
- * a node finds no other, it dials one that dialled it: that is the same link.
+ * Models overlays such as Bitcoin's, where most nodes are behind NAT. Each node dials `degree` distinct reachable
+ * nodes, which are evenly spaced by id. It avoids peers that have already dialled it, unless no others are left; the
+ * two then share one link.
  * @param reachable how many can be dialled, 2 * degree + 1 .. nodes
  */
 export function reachableOverlay(

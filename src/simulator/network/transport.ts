@@ -17,7 +17,7 @@ type Transport = Pick<Environment, "bandwidth" | "connections" | "breakAfter"> &
   readonly description: Readonly<Record<string, string | number>>;
 };
 
-/** The class of a node is a byte, and one class is for the nodes that others dial. */
+/** A node's rate class is one byte, and one class is reserved for reachable nodes. */
 const NODE_RATES_MAX = 255;
 const OF_RATES = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
 const OF_QUEUES = ["queueMs", "sharing"] as const;
@@ -82,7 +82,7 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   };
 }
 
-/** @param usual rates where the settings have none */
+/** @param usual the defaults for rates that `spec` omits */
 function ratesOf(spec: RatesSpec, field: Field, usual: Rates): Rates {
   const reader = new SettingsReader(NODE_RATES, spec, field);
   const rate = (name: keyof Rates): number =>

@@ -2,7 +2,7 @@
 import type { Zones } from "./network.js";
 
 export interface ZoneSizes {
-  /** The nodes of a data centre, and of a rack. Both are 0 without zones. */
+  /** The number of nodes per data centre and per rack. Both are 0 without zones. */
   readonly dc: number;
   readonly rack: number;
 }
@@ -20,7 +20,7 @@ export function dcRange(nodes: number, zones: Zones, dc: number): [number, numbe
   return [Math.min(nodes, dc * size), Math.min(nodes, (dc + 1) * size)];
 }
 
-/** The same for a host, which is a rack. Hosts are numbered through all data centres. */
+/** Like `dcRange`, for a host, which is modelled as a rack. Hosts are numbered across all data centres. */
 export function hostRange(nodes: number, zones: Zones, host: number): [number, number] {
   const [first, end] = dcRange(nodes, zones, Math.floor(host / zones.racks));
   const { rack } = zoneSizes(nodes, zones);

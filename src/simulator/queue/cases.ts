@@ -1,4 +1,4 @@
-/** Runs the cases of a hunt on the runners of a queue. */
+/** Distributes the cases of a hunt (a randomised search for bugs) to remote runners through the queue. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Examination, Outcome } from "../hunt/examine.js";
@@ -22,10 +22,10 @@ export class QueuedCases implements Examiner {
   readonly width = WIDTH;
   readonly #sender: Sender;
   readonly #title: string;
-  /** By the number of nodes. The other settings are the same in all random cases of a hunt. */
+  /** The queue and files to use, cached by node count. No other relevant setting varies within a hunt. */
   readonly #places = new Map<number, Promise<ReturnType<typeof placeOf>>>();
   readonly #pending = new Map<string, Pending>();
-  /** Results that were read. No later hunt asks for them. */
+  /** Jobs whose results have been read. They are deleted, because no later hunt can reuse them. */
   readonly #done: Queued[] = [];
   readonly #fresh: Queued[] = [];
   #polling: Promise<void> | undefined;

@@ -8,7 +8,7 @@ import { queueName, SIZES_MIB, TRIAL_QUEUE, type TrialJob, type TrialOutcome } f
 
 export type Claim = Job<TrialJob>;
 
-/** A claim expires after heartbeatSeconds without a report. */
+/** A claim expires after `heartbeatSeconds` without a heartbeat. */
 const BEAT_MS = (TRIAL_QUEUE.heartbeatSeconds * 1000) / 6;
 
 export class Claims {
@@ -17,7 +17,7 @@ export class Claims {
   readonly #held = new Set<Claim>();
   readonly #timer: NodeJS.Timeout;
   #freeMib: number;
-  /** Queue of the last trial. The next trial of the same settings is in it, too. */
+  /** The queue of the previous trial. It is tried first, as it probably holds more trials with the same settings. */
   #queue = "";
   #taking: Promise<unknown> = Promise.resolve();
 
@@ -51,7 +51,7 @@ export class Claims {
     return undefined;
   }
 
-  /** The same trial always gives the same result, so the first runner that completes it decides. */
+  /** Completes a trial. Results are deterministic, so it does not matter which runner completes it first. */
   async end(claim: Claim, outcome: TrialOutcome): Promise<void> {
     await this.#database.use((boss) =>
       boss.complete(claim.name, claim.id, outcome, { includeQueued: true }),
@@ -78,7 +78,7 @@ export class Claims {
 
   async #beat(): Promise<void> {
     for (const [name, claims] of Map.groupBy(this.#held, (claim) => claim.name)) {
-      // While the database is unreachable, other runners cannot take them either.
+      // Failures are harmless: while the database is down, no other runner can claim these trials.
       await this.#database.use((boss) => boss.touch(name, claims)).catch(() => undefined);
     }
   }

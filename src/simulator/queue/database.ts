@@ -14,11 +14,11 @@ import { hasQueue, SCHEMA } from "./schema.js";
 /** Time between two searches for lost runners. */
 const WATCH_S = 5;
 const RETRY_MS = 1000;
-/** Connections of one program: one for statements, and one for pg-boss. */
+/** The size of this process's connection pool, shared by our statements and pg-boss's own. */
 const CONNECTIONS = 3;
 
 export interface QueueUser {
-  /** Name of this program for others; see `connectedRunners`. */
+  /** The name under which other processes see this one; see `connectedRunners`. */
   readonly name: string;
   /** The version of this program; see engineName. */
   readonly engine: string;
@@ -34,7 +34,7 @@ export interface QueueAccess {
 }
 
 /**
- * Reads a queue without writing to the database, so a user who may only read can call it.
+ * Reads a queue without writing to the database, so it works with read-only access.
  * @returns undefined when the database has no queue
  */
 export async function readQueue<T>(
@@ -58,7 +58,7 @@ export class QueueDatabase implements QueueAccess {
   readonly #config: ClientConfig;
   readonly #user: QueueUser;
   #boss: PgBoss;
-  /** true while the queue is missing: the database has answered without it, and it has not been created again. */
+  /** Set from when the database reports that the queue is missing until it has been recreated. */
   #isMissing = false;
   /** The creation of the queue, while it is in progress. Several slots may notice at once that it is missing. */
   #installing: Promise<boolean> | undefined;
@@ -118,7 +118,7 @@ export class QueueDatabase implements QueueAccess {
     await this.#boss.stop({ graceful: false }).catch(() => undefined);
   }
 
-  /** @returns false when the database does not allow it yet */
+  /** @returns false if the database is not ready yet */
   async #installAgain(): Promise<boolean> {
     await this.close();
     try {
@@ -160,7 +160,7 @@ async function started(config: ClientConfig, { name, engine }: QueueUser): Promi
     instanceName: name,
     instanceHeartbeatSeconds: WATCH_S,
   });
-  // pg-boss has its own connection, which also continues when the database is back.
+  // Ignore background errors, because pg-boss recovers by itself when the database is back.
   boss.on("error", () => undefined);
   try {
     await boss.start();
@@ -168,7 +168,7 @@ async function started(config: ClientConfig, { name, engine }: QueueUser): Promi
     for (const size of SIZES_MIB) await boss.createQueue(queueName(engine, size), TRIAL_QUEUE);
     return boss;
   } catch (error) {
-    // Its timers and connections would keep the process alive.
+    // Stop pg-boss, or its timers and connections would keep the process alive.
     await boss.stop({ graceful: false }).catch(() => undefined);
     throw error;
   }

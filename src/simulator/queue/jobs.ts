@@ -8,15 +8,15 @@ import { sha256 } from "../../shared/sha256.js";
 import type { Examination } from "../hunt/examine.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
-/** Files of a run by their purpose. Each file is stored once in the queue, under a hash of its content. */
+/** The ids of a run's input files ("parcels"). Each is stored once in the queue, under a hash of its content. */
 export interface Parcels {
-  /** A list of links. */
+  /** The network file. */
   readonly network?: string;
   /** A trace of which nodes are up. */
   readonly churn?: string;
   /** The compiled folder of a user's protocol. */
   readonly protocol?: string;
-  /** The module whose instances are nodes. */
+  /** The program that each node runs. */
   readonly program?: string;
   /** Modules that some of the nodes run, each with the text that selects the nodes and the time; see --mix. */
   readonly mixed?: readonly { readonly id: string; readonly when: string }[];
@@ -48,7 +48,7 @@ export const FILES_MISSING = "the queue no longer has the files of this run: rer
 
 /** Memory in MiB that a runner must have. Each size has its own queue. */
 export const SIZES_MIB = [256, 1024, 4096] as const;
-/** Trials of a lost runner return to the queue. A trial that has lost this many runners is not given to another one. */
+/** The retry limit. A trial is requeued when its runner is lost, and fails after this many retries. */
 export const RUNNERS_LOST_MAX = 20;
 
 const DAY_S = 86_400;
@@ -62,10 +62,10 @@ export const TRIAL_QUEUE = {
 export const PARCEL_QUEUE = "parcels";
 export const PARCEL_QUEUE_OPTIONS = { retentionSeconds: 60 * DAY_S } as const;
 
-/** Data of a runner for other programs that are connected to the queue. */
+/** What a runner advertises to other processes connected to the queue. */
 export interface RunnerName {
   readonly engine: string;
-  /** The memory of the largest trials that it takes. */
+  /** The memory limit for the trials that it accepts. */
   readonly memoryMib: number;
 }
 
@@ -79,7 +79,7 @@ export function runnerOf(name: string): RunnerName | undefined {
   return kind === "runner" ? { engine, memoryMib: Number(memory) } : undefined;
 }
 
-/** Only equal versions and equal steps of the protocols give equal results. */
+/** Identifies this build. Results are comparable only with the same package version and WebAssembly module. */
 export function engineName(wasmHash: string): string {
   return `${packageVersion()}-${wasmHash.slice(0, 8)}`;
 }

@@ -1,4 +1,4 @@
-/** Files that a trial needs on another machine: packs them here, and unpacks them there. */
+/** Packs the files that a trial needs into a "parcel" for the queue, and unpacks them on the runner. */
 import {
   existsSync,
   mkdirSync,
@@ -19,11 +19,11 @@ import { sum } from "../../shared/statistics/sum.js";
 export interface Parcel {
   /** The hash of the content, 64 hex digits. */
   readonly id: string;
-  /** By name: gzip in Base64. */
+  /** The gzipped, Base64-encoded contents, by file name. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** PostgreSQL stores no larger value. */
+/** Stays within PostgreSQL's size limit for a single value. */
 const PARCEL_BYTES_MAX = 200 * 2 ** 20;
 
 /** @throws InputError when the packed files are too large for the queue */

@@ -79,7 +79,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
 class JobExecutor {
   readonly #database: QueueDatabase;
   #pool = new WorkerPool(1);
-  /** Names of protocols, by the parcels of their modules. */
+  /** The protocol ids of loaded programs, keyed by their parcel ids. */
   readonly #programs = new Map<string, string>();
   #lanes: Lanes | undefined;
   #key = "";
@@ -97,7 +97,7 @@ class JobExecutor {
       return { trial: withoutSeries(await this.#runTrial(data, signal)) };
     } catch (error) {
       if (signal.aborted) return undefined;
-      // After a thread has died, others of its trial may still run.
+      // Replace the pool, because a thread of the failed trial may still be running.
       await this.#pool.close();
       this.#pool = new WorkerPool(1);
       this.#key = "";
@@ -137,7 +137,7 @@ class JobExecutor {
     return runOneTrial(this.#executor!, this.#scenario!, job.trial, signal);
   }
 
-  /** The settings of a job, with its files and its protocol on this machine. */
+  /** Downloads a job's files and protocol, and returns its settings with local paths. */
   async #placed({ settings, parcels }: TrialJob): Promise<PlainSettings> {
     const { network, churn, protocol } = parcels;
     const placed: PlainSettings = {
@@ -157,7 +157,7 @@ class JobExecutor {
     };
     const own =
       protocol === undefined ? undefined : await readBuilt(await this.#folderOf(protocol));
-    // Two sweeps may have protocols with the same name, so the one of this trial is loaded again.
+    // Register the protocol again, because another sweep may use the same name for a different one.
     if (own !== undefined) addProtocol(own);
     return placed;
   }

@@ -33,7 +33,7 @@ export class Sender {
   readonly engine: string;
   readonly #database: QueueDatabase;
   readonly #note: (line: string) => void;
-  /** By path. They are kept, because the database may lose them and the files may change. */
+  /** The packed files, by path. They are cached because the database may lose them, and the originals may change. */
   readonly #parcels = new Map<string, Parcel>();
 
   constructor(database: QueueDatabase, engine: string, note: (line: string) => void) {
@@ -53,7 +53,7 @@ export class Sender {
     return { [kind]: this.#pack(path, pack) };
   }
 
-  /** The same for a program, and those that it is mixed with. A TypeScript node travels as its bundle. */
+  /** Like `parcel`, for a program and any programs mixed with it. A TypeScript node is sent as its bundle. */
   program(program: Program | undefined): Parcels {
     if (program === undefined) return {};
     const idOf = ({ file, module }: Program | MixedProgram): string =>
@@ -82,7 +82,7 @@ export class Sender {
     }
   }
 
-  /** Trials with a result keep it. Cancelled and failed trials are run again. */
+  /** Enqueues trials. Completed trials keep their results; cancelled and failed ones are rerun. */
   async put(jobs: readonly Queued[]): Promise<void> {
     for (const [queue, part] of byQueue(jobs)) {
       for (let from = 0; from < part.length; from += INSERT_MAX) {

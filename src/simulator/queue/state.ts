@@ -6,7 +6,7 @@ import { SCHEMA } from "./schema.js";
 export const STATES = ["waiting", "running", "done", "failed", "cancelled"] as const;
 type QueueState = (typeof STATES)[number];
 
-/** Trials of one version of the program by state. */
+/** The number of trials in each state, for one version of hearsay. */
 export interface VersionState {
   readonly version: string;
   readonly counts: Readonly<Record<QueueState, number>>;
@@ -41,7 +41,7 @@ export async function versionStates(database: QueueAccess): Promise<readonly Ver
   });
 }
 
-/** The reasons of the latest trials that failed. */
+/** The titles and failure reasons of up to REASONS_MAX failed trials. */
 export async function failedTrials(database: QueueAccess): Promise<readonly FailedTrial[]> {
   return read<FailedTrial>(
     database,
@@ -62,8 +62,8 @@ export async function connectedRunners(
 }
 
 /**
- * Cancels all trials that wait or run.
- * @returns number of these trials
+ * Cancels all waiting and running trials.
+ * @returns the number of trials cancelled
  */
 export async function cancelAll(database: QueueAccess): Promise<number> {
   return forEachQueue(database, ["waiting", "running"], async (name, jobs) => {
@@ -73,8 +73,8 @@ export async function cancelAll(database: QueueAccess): Promise<number> {
 }
 
 /**
- * Adds all failed and cancelled trials to the queue again.
- * @returns number of these trials
+ * Requeues all failed and cancelled trials.
+ * @returns the number of trials requeued
  */
 export async function retryAll(database: QueueAccess): Promise<number> {
   return forEachQueue(database, ["failed", "cancelled"], async (name, jobs) => {

@@ -28,7 +28,7 @@ export const SILENT_POLLS = 25;
 export interface Submission {
   readonly tasks: readonly SweepTask[];
   readonly wasmHash: string;
-  /** Names a combination for people. */
+  /** Returns a human-readable title for a combination. */
   readonly titleOf: (task: SweepTask) => string;
   readonly note: (line: string) => void;
 }
@@ -76,7 +76,7 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
         } else await delay(POLL_MS);
       }
     } finally {
-      // The results of these trials are no longer needed. Results that exist are kept.
+      // Withdraw the trials that are still pending. Collected results stay in the queue.
       await sender.withdraw([...pending.values()].map(({ job }) => job));
     }
   };

@@ -10,10 +10,10 @@ import { whyAbsent } from "../metrics/measures.js";
 import { DELAY_TICKS_MAX, shareAbove } from "../network/latency.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/** A smaller share of the latencies may be cut off without a note. Few trials have that many messages. */
+/** Truncating a smaller share of latencies needs no note, because few trials send enough messages to notice. */
 const CUT_SHARE_MAX = 1e-7;
 
-/** One sentence each. The answer of a run has them, and a sweep prints them before it starts. */
+/** Returns one sentence per caveat. A run shows them with its headline, and a sweep prints them before it starts. */
 export function caveatsOf(scenario: Scenario): string[] {
   return [...cutTail(scenario), ...changingCoverage(scenario)];
 }
@@ -44,7 +44,7 @@ function cutTail(scenario: Scenario): string[] {
 
 const msText = (ms: number): string => `${trimmed(Number(ms.toPrecision(3)))} ms`;
 
-/** Whether some messages take driftingDelay (assembly/runtime/network/delay.ts). Those over links never do. */
+/** Whether any messages use driftingDelay (assembly/runtime/network/delay.ts). Messages over links never do. */
 function hasDriftingLatency({ protocol, parameters }: Scenario): boolean {
   const { inOrder, linkWords, model } = protocol;
   if (inOrder !== undefined || connectedKinds(protocol, parameters) === false) return false;

@@ -1,4 +1,4 @@
-/** Runs a first trial of new steps, which may contain an endless loop. */
+/** Runs the first trial of newly compiled steps under a watchdog, in case they contain an infinite loop. */
 import { isDebugged } from "../../shared/debugged.js";
 import { Hangs } from "../../shared/errors.js";
 import { announceWarnings } from "../../shared/step-findings.js";
@@ -7,12 +7,9 @@ import { workClock } from "./cpu-time.js";
 import type { TrialExecutor } from "./trials.js";
 import type { BackendName } from "../scenario/scenario.js";
 
-/**
- * One round of a small trial needs more CPU time than this only in an endless loop. Wall time is unreliable on a busy
- * machine.
- */
+/** A round that uses more CPU time than this counts as an infinite loop. Wall time is unreliable on a busy machine. */
 const ENDLESS_MS = 5000;
-/** A longer time without CPU use means that threads wait for each other. */
+/** A round that takes this much wall time without reaching the CPU limit counts as a deadlock. */
 const STUCK_MS = 120_000;
 
 /** @throws Hangs for an endless loop; its thread runs until the pool is closed */

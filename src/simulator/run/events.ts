@@ -12,7 +12,7 @@ import { isOfLinks } from "../settings/faults.js";
 
 type Event = NonNullable<ScenarioRecord["events"]>[number];
 
-/** When there are more outages, one span represents them all, because a chart has no space for more names. */
+/** More outages than this are merged into one span, because a chart has no room for their labels. */
 const OUTAGES_MAX = 4;
 /** A repeated outage is listed at most this many times. */
 const REPEATS_MAX = 30;

@@ -1,4 +1,4 @@
-/** Judges goals by the trials of a run. */
+/** Gathers the evidence on each goal from a run's trials, for metrics/goals.ts to judge. */
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
 import { isUpper, type Goal } from "../metrics/goal-statistics.js";
 import { judgeGoals, type GoalResult, type TrialEvidence } from "../metrics/goals.js";
@@ -26,7 +26,7 @@ function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
   return unsure?.measures.includes(measure) === true;
 }
 
-/** These grow while a trial lasts, although they are not totals with a rate. */
+/** Measures that grow with the length of a trial, although they are not declared as totals. */
 const GROWING = ["rounds", "redundancy", "elapsedMs"];
 
 /** Whether the round limit ended a trial before it could break a goal: before a fault, or while the measure still grew. */
@@ -35,12 +35,12 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
   const { protocol, stop } = scenario;
   const events = eventsOf(scenario);
   const end = trial.series.time.at(-1) ?? 0;
-  // The repetitions of an outage have no name, and go on for ever.
+  // Unnamed events are the endless repetitions of an outage, and are ignored.
   if (events.some(({ name, from }) => name !== "" && from >= end)) return true;
   const measure = measuresOf(scenario).find(({ name }) => name === goal.measure);
   const grows = isUpper(goal) && (measure?.total === true || GROWING.includes(goal.measure));
   if (protocol.endless !== true) return grows;
-  // Every trial of such a model ends at the limit. It is too short if the reaction to a fault is not over.
+  // An endless model always hits the limit. It is cut short only if it is still reacting to a fault.
   const isEarly = events.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
   return isEarly && (grows || measure?.none !== undefined);
 }
@@ -57,7 +57,7 @@ function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number 
   const changes = eventsOf(scenario).flatMap(({ name, from, until }) =>
     name === "" ? [] : [from, until ?? from],
   );
-  // Times of a spread count from the first news. Another time may count from the last event.
+  // Coverage times are measured from the first news. Other times may start as late as the last event.
   const start = goal.measure.startsWith("timeTo")
     ? (protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0)
     : Math.max(0, ...changes);

@@ -13,7 +13,7 @@ import type { FinishedTrial } from "../workers/jobs.js";
 
 /** The run gets a note when rates apply to less than this share of the counted bytes. */
 const CARRIED_MIN = 0.8;
-/** Up to this loss the longest delays of a connection agree with those of Linux too. */
+/** Up to this loss rate, even the tail latencies of connections match measurements on Linux. */
 const MEASURED_LOSS_MAX = 0.05;
 /** Up to this size, which is the first window, the mean delay under loss agrees with that of Linux. */
 const MEASURED_BYTES_MAX = 14_600;
@@ -54,7 +54,7 @@ function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): st
   return notes;
 }
 
-/** The kinds of faults that a trial has, and that did nothing to its nodes. */
+/** The faults in a trial that had no effect on its nodes, each with a note. */
 export function idleSpans(
   { protocol, network, parameters, clock }: TrialSettings,
   { output, series }: FinishedTrial,
@@ -73,7 +73,7 @@ export function idleSpans(
     [
       "split",
       output?.splitReads,
-      "split has no effect: its nodes read too little from streams while it lasted",
+      "split has no effect: its nodes read too little stream data while it was active",
     ],
     [
       "slowdisk",
@@ -128,7 +128,7 @@ function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string
     : [];
 }
 
-/** A sentence when the loss is beyond the one at which connections agree with real TCP; see docs/real-system-validation.md. */
+/** A note if the loss exceeds the range validated against real TCP; see docs/real-system-validation.md. */
 export function heavyLoss(settings: TrialSettings): string[] {
   if (planResends(settings).first === 0 || settings.network.lossRatio <= MEASURED_LOSS_MAX)
     return [];
@@ -148,7 +148,7 @@ export function longUnderLoss({ largestUnderLoss = 0 }: TrialResult): string[] {
   ];
 }
 
-/** A rolling restart that has begun, but whose last batch has not. The answer itself reports events that never begin. */
+/** A note if a rolling restart began but never reached its last batch. Faults that never begin are reported elsewhere. */
 function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: TrialResult): string[] {
   const { outages = [] } = network.environment ?? {};
   const hasBegun = ({ from }: Span): boolean => inTicks(from, clock) < rounds * clock.periodTicks;

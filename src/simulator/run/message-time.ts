@@ -12,7 +12,7 @@ import { Replay, Tape } from "../programs/tape.js";
 import { scenarioOf } from "../scenario/resolve.js";
 import { loadProgram } from "./own-program.js";
 
-/** Few nodes, so that Go's nodes start within a second. The node learns of a crash, and loses messages. */
+/** Small enough for Go nodes to start within a second. The scenario includes a crash and message loss. */
 const NODES = 32;
 const SEED = 1;
 const WORLD = {
@@ -21,7 +21,7 @@ const WORLD = {
   trials: 1,
   network: { lossRatio: 0.05 },
   crash: ["17@20s"],
-  // A long trial with few nodes spends most of its time on ticks.
+  // Coarse ticks, because tick overhead dominates a long trial with few nodes.
   clock: { tickMs: 10 },
 };
 /**
@@ -29,7 +29,7 @@ const WORLD = {
  * because its messages are slow.
  */
 const PERIODS = { go: 60, others: 600 } as const;
-/** The recorded node. It is not the first node, which others may join. */
+/** Not node 0, which may be atypical because other nodes join through it. */
 const RECORDED_NODE = 1;
 
 /** One bench, in the form that src/gate/processes/child.ts takes. */
@@ -44,7 +44,7 @@ interface MessageVariant {
   readonly name: string;
   /** Replays all inputs of the node. */
   run(): void;
-  /** The time so far, scaled as if a call of `run` were one message. */
+  /** The elapsed time divided by the number of messages, so that each call of `run` is timed as one message. */
   ownMs(): number;
 }
 
@@ -81,7 +81,7 @@ export async function taped(
   if (isBundle(module)) throw new Error(`${file} is not a WebAssembly module`);
   const stop = { maxRounds: isGo(module) ? PERIODS.go : PERIODS.others };
   const scenario = await scenarioOf({ ...WORLD, stop, protocol: known.id });
-  // Runs until the last period, at any coverage.
+  // Always run to the round limit, whatever the coverage.
   const lasting = { ...scenario.stop, coverage: Infinity };
   const settings = { ...scenario, stop: lasting, workers: 1, observe: false };
   const protocol = { ...settings.protocol, program };

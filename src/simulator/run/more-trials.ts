@@ -1,7 +1,7 @@
 /**
- * Chooses the number of trials when the user does not. Five give only a rough interval, so a small
- * scenario gets more. Their cost is estimated from the counts of the first trials, never from
- * elapsed time, so a seed gives the same trials on any machine, backend and number of workers.
+ * Chooses the number of trials when the user does not. The default of five gives only a rough interval, so a small
+ * scenario gets more. Their cost is estimated from the counts of the first trials, never from elapsed time, so a seed
+ * gives the same trials on any machine, backend and number of workers.
  */
 import type { TrialRecord } from "../../records/run/record.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -10,9 +10,9 @@ import { fewestTrials } from "../metrics/goal-statistics.js";
 import { isOverlay, type TopologyName } from "../network/build.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/** With 30 trials, 95 % intervals hold 90 % of the time or more, also for skewed times (bench/intervals.ts). */
+/** With 30 trials, 95 % intervals have at least 90 % coverage, even for skewed times (bench/intervals.ts). */
 const TRIALS = [30, 15] as const;
-/** Early deaths are rare events, which take more trials to see. */
+/** A rumor dying out early is a rare event, which takes more trials to observe. */
 const TRIALS_IF_DYING = 100;
 
 /** Rough costs in ms on both backends together, fitted to all built-in models with 50 nodes, and to rumors up to 1e5. */
@@ -21,7 +21,7 @@ const COST_MS = {
   messageOfBits: 0.000_05,
   messageOfRumor: 0.000_5,
   message: 0.002,
-  /** A single shard jumps over most ticks. */
+  /** Cheaper, because a single shard skips idle ticks. */
   tickAlone: 0.000_2,
   tickOfShard: 0.000_4,
   stateByteInRound: 0.000_005,
@@ -33,13 +33,13 @@ const COST_MS = {
 const OVERLAY_ROUNDS = 30;
 
 /**
- * @param first the trials that the scenario names, of one backend
- * @returns the trials in all, these included
+ * @param first the scenario's initial trials, from one backend
+ * @returns the total number of trials to run, including `first`
  */
 export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): number {
   const { spareMs = 0, trials } = scenario;
   if (spareMs === 0 || first.length < trials) return trials;
-  // The plan that runs may differ by its workers.
+  // Plan for one worker, so that the estimate does not depend on the worker count.
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
   const eachMs = sum(first, (trial) => costMs(scenario, plan, trial)) / trials;
   const mayDie =
@@ -56,7 +56,7 @@ export function trialsAtMost(scenario: Scenario): number {
   return Math.max(trials, ...wantedCounts(scenario, protocol.measures === undefined));
 }
 
-/** In descending order. They do not depend on a verdict: stopping at the first good one would bias it. */
+/** Candidate trial counts, largest first. They ignore the verdict, because stopping at a good one would bias it. */
 function wantedCounts({ goals = [] }: Scenario, mayDie: boolean): number[] {
   const forGoals = goals.map((goal) => fewestTrials(goal));
   return [...forGoals, ...(mayDie ? [TRIALS_IF_DYING] : []), ...TRIALS].sort((a, b) => b - a);

@@ -1,6 +1,7 @@
 /**
- * Measures the time of spreading. A read can have side effects, so probe reads go to a second copy of the trial. Verdict,
- * digest, traffic, log and counted work are those of the first. The copy's times are used only if it behaved the same.
+ * Measures how long the values of a set workload take to spread, by probing nodes with extra reads. A read can have
+ * side effects, so probe reads go to a second copy of the trial. Verdict, digest, traffic, log and counted work come
+ * from the original trial. The copy's times are used only if it behaved the same.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Program } from "../../protocols/program.js";
@@ -18,7 +19,7 @@ const SIDE_EFFECTS = "probe reads changed the behaviour of the program";
 /** Runs the same trial again, with this variant of its program. */
 type Repeat = (program: Program) => Promise<FinishedTrial>;
 
-/** Returns any trial without a set workload unchanged. */
+/** Adds the spread times to a trial with a set workload. Other trials are returned unchanged. */
 export async function withSpreadTimes(
   scenario: Scenario,
   trial: FinishedTrial,
@@ -32,8 +33,8 @@ export async function withSpreadTimes(
   });
   const probed = await probedCopy(scenario, trial, repeat);
   if ("reason" in probed) {
-    const why = `the times until a value is everywhere are lower bounds from the clients' reads, because ${probed.reason}`;
-    // `lowerBounds` already names the measures, and a bound can still miss a goal.
+    const why = `propagation times are lower bounds from the clients' reads, because ${probed.reason}`;
+    // No measure is marked unsure: they are already in `lowerBounds`, which can still fail a goal.
     return withClients({ unsure: { measures: [], why } });
   }
   const { metrics, curves } = probed.output!.clients!;

@@ -4,15 +4,12 @@ import { InputError } from "../../shared/errors.js";
 import { formatCount } from "../../shared/units.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/**
- * Limit for the numbers in the series of all trials. A number takes 3 to 8 characters, and 2^28 characters can be read
- * (records/json-text.ts).
- */
+/** The most numbers in all series of a record. Each takes 3 to 8 characters, and records/json-text.ts reads up to 2^28. */
 export const NUMBERS_MAX = 40_000_000;
-/** Time, coverage, messages, live nodes, and traffic between data centres. */
+/** The series common to all models: time, coverage, messages, live nodes, and traffic between data centres. */
 const SERIES = 5;
 
-/** Series of more steps than this are thinned to about this many points, which no chart exceeds. */
+/** A series longer than STEPS_MAX is downsampled to about POINTS points, which is enough for any chart. */
 const STEPS_MAX = 10_000;
 const POINTS = 2000;
 
@@ -22,7 +19,7 @@ export function stepsPerPoint({
   clock,
   stop,
 }: Pick<Scenario, "protocol" | "clock" | "stop">): number {
-  // The extension adds no points, so that as many trials fit into a record as without it.
+  // An extended trial is downsampled to its original number of points, so the record does not grow.
   if (stop.isExtended === true) return Math.ceil(stop.maxRounds / (stop.neededRounds ?? 1));
   const rounds =
     protocol.endless === true ? stop.maxRounds : Math.min(stop.maxRounds, stop.minRounds ?? 0);
@@ -32,7 +29,7 @@ export function stepsPerPoint({
 
 /**
  * The size of an endless model's record is known before the first trial, because it always runs to the last round.
- * @throws InputError with the trials that would fit
+ * @throws InputError with the number of trials that would fit
  */
 export function checkRecordSize({
   protocol,

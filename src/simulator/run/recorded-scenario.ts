@@ -12,7 +12,7 @@ export function isRecorded(scenario: object): scenario is ScenarioRecord {
 }
 
 /**
- * @param networkFields the names of the settings of a network. A record also has figures, such as its edges
+ * @param networkFields the names of the network settings, as opposed to derived values such as the edge count
  * @param build makes a scenario from settings in the form of a scenario file
  * @throws InputError when the record has something that these settings cannot express
  */
@@ -31,7 +31,7 @@ export async function scenarioFrom(
     clock: clock.kind === "round" ? clock : { ...clock, tickMs, periodMs: tickMs * periodTicks },
     stop,
   };
-  // A default limit lets a trial go on while its answer changes. A limit that is set does not.
+  // Prefer the default round limit if it matches, because only a default limit can extend a trial.
   const usual = await build(settings).catch(() => undefined);
   const scenario =
     usual !== undefined && usual.stop.maxRounds === (maxRounds ?? usual.stop.maxRounds)
@@ -42,7 +42,7 @@ export async function scenarioFrom(
     ...network.flatMap(([name]) =>
       name in rebuilt.network || networkFields.includes(name) ? [] : `network.${name}`,
     ),
-    // A period other than the model's own scales its parameters, and a record has the scaled ones.
+    // A custom period scales the model's parameters, so the recorded values may get scaled twice.
     ...Object.entries(given.parameters).flatMap(([name, value]) =>
       typeof value === "number" && rebuilt.parameters[name] !== value ? `parameters.${name}` : [],
     ),

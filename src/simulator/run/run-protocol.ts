@@ -1,4 +1,4 @@
-/** The library's functions that run one protocol with settings. */
+/** The public API for running a protocol or scenario from code. */
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord, ScenarioRecord } from "../../records/run/record.js";
 import { TrialFailure } from "../../shared/errors.js";
@@ -16,7 +16,7 @@ import type { Scenario } from "../scenario/scenario.js";
 /** A scenario from settings, in the form of a scenario file. Other settings have the defaults of `hearsay run`. */
 export type ShortScenario = Partial<ScenarioSettings> & { readonly protocol: string };
 
-/** @param scenario settings, of which `protocol` is enough; the scenario of a record; or a complete scenario */
+/** @param scenario partial settings (only `protocol` is required), a record's scenario, or a complete scenario */
 export async function runScenario(
   scenario: Scenario | ShortScenario | ScenarioRecord,
   hooks: RunHooks = {},
@@ -64,9 +64,9 @@ function isComplete(scenario: Scenario | ShortScenario | ScenarioRecord): scenar
 
 /**
  * Runs a protocol as `hearsay run` does, without files.
- * @param name a protocol of the package, or the folder of one
+ * @param name a built-in protocol, or the path of a protocol folder
  * @param settings in the form of a scenario file
- * @throws InputError for a setting that a scenario file could not have
+ * @throws InputError for an invalid setting
  * @throws TrialFailure when a trial fails, unless `hooks.onFailure` is given
  */
 export async function runProtocol(

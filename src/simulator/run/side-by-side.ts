@@ -53,7 +53,7 @@ type Slot = { scenario?: Scenario; executor?: TrialExecutor };
 
 /** Runs trials in the order in which they are asked for. A slot keeps the memory of its last scenario. */
 export class TrialPool {
-  /** Aborts the trials that are asked for from now on. */
+  /** Applies to trials that are requested after it is set. */
   signal: AbortSignal | undefined;
   /** Called after each trial. */
   onTrial: (() => void) | undefined;
@@ -130,7 +130,7 @@ export async function runOneTrial(
   return first!;
 }
 
-/** Summary of a trial without its series, which summaries do not need. The simulated length is kept. */
+/** Drops a trial's series, which summaries do not need, except for its end time. */
 export function withoutSeries(trial: TrialRecord): TrialRecord {
   const last = trial.series.time.slice(-1);
   return { ...trial, series: { time: last, coverage: [], messages: [] } };

@@ -17,7 +17,7 @@ export function workerNotes(scenario: Scenario, cores = availableParallelism()):
     return [`${workers} workers cannot all run at once: ${machine}`];
   }
   if (shards < workers) return [`only ${shards} of ${workers} workers can be used: ${division}`];
-  // On this path workers own whole shards, so all wait for the worker that has the most.
+  // On the mailbox path each worker owns whole shards, so the worker with the most sets the pace.
   const enough = Math.ceil(shards / Math.ceil(shards / workers));
   if (plan.path !== "mailbox" || enough === workers) return [];
   return [`${workers} workers are no faster than ${enough}: ${division}`];

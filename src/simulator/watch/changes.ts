@@ -6,7 +6,7 @@
 export interface Change {
   readonly at: number;
   readonly node: number;
-  /** The field of the view; "" when it has none. */
+  /** The name of the changed field, or "" if the view is not split into fields. */
   readonly part: string;
 }
 
@@ -17,14 +17,14 @@ const PARTS_MAX = 32;
 interface Part {
   kept: Change[];
   count: number;
-  /** One of this many changes is kept. */
+  /** Only every `stride`-th change is kept. */
   stride: number;
 }
 
 export class Changes {
   readonly #parts = new Map<string, Part>();
 
-  /** In the order of their times. */
+  /** All kept changes, in time order. */
   get all(): Change[] {
     return [...this.#parts.values()].flatMap(({ kept }) => kept).sort((a, b) => a.at - b.at);
   }

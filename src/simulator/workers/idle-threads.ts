@@ -1,7 +1,7 @@
 /** Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. */
 import type { Piscina } from "piscina";
 
-/** Threads, and the size of all memories that they have received. A thread may hold each of them until it ends. */
+/** A thread pool, and the total size of the memories sent to it, which its threads may retain until they exit. */
 export interface Threads {
   readonly piscina: Piscina;
   bytes: number;
@@ -10,7 +10,7 @@ export interface Threads {
 /** Larger sets of spare threads are not kept. */
 const SPARE_THREADS_MAX = 4;
 const SPARE_BYTES_MAX = 2 ** 28;
-/** The thread of a program's first trial waits this long for a hunt. */
+/** How long the thread that ran a program's test trial is kept for reuse by a hunt. */
 const WARM_MS = 2000;
 
 export class IdleThreads {
@@ -19,7 +19,7 @@ export class IdleThreads {
    * runs.
    */
   keepsSpares = false;
-  /** Threads whose trials all ended well and ran no program, by their number. */
+  /** Reusable pools by thread count. All their trials succeeded, and none ran a program. */
   readonly #spares = new Map<number, Threads>();
   /** A thread that has loaded a program. */
   #warm: { readonly threads: Threads; readonly timer: NodeJS.Timeout } | undefined;
@@ -40,7 +40,7 @@ export class IdleThreads {
     return true;
   }
 
-  /** Ends the previous warm thread, and this one too unless it is taken soon. */
+  /** Keeps a warm thread for WARM_MS, destroying the previous one. */
   keepWarm(threads: Threads): void {
     const end = (): void => void this.#takeWarm()?.piscina.destroy();
     end();

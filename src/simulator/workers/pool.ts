@@ -28,14 +28,14 @@ import type {
   TrialOutcome,
 } from "./jobs.js";
 
-/** Time in which the other workers of a trial must notice that one has died. */
+/** How long to wait for a trial's other workers to stop after one has failed. */
 const ABORT_GRACE_MS = 500;
 
 /** Shared by all pools of the process. */
 const idleThreads = new IdleThreads();
 let setupCount = 0;
 
-/** For tests: from now on a pool leaves its threads to the next pool, if all its trials have ended well. */
+/** For tests: makes each pool pass its threads on to the next, provided that all its trials succeeded. */
 export function reuseThreads(): void {
   idleThreads.keepsSpares = true;
 }
@@ -52,7 +52,10 @@ function startThreads(count: number): Threads {
   return { piscina, bytes: 0 };
 }
 
-/** The gate calls `runTrial` in builds of other commits (src/gate/processes/trial-side.ts), so its signature must stay. */
+/**
+ * The gate calls `runTrial` in builds of other commits (src/gate/processes/trial-side.ts), so its signature must not
+ * change.
+ */
 export class WorkerPool {
   static readonly supportsPacing = true;
   readonly threads: number;
@@ -65,7 +68,7 @@ export class WorkerPool {
   #unclean = 0;
   #isPassedOn = false;
 
-  /** @param mayBeWarm true: its trials are not measured, so it may take a thread that has run a program */
+  /** @param mayBeWarm allows reusing a thread that has run a program, which is fine for untimed trials */
   constructor(threads: number, mayBeWarm = false) {
     this.threads = threads;
     this.#pool = idleThreads.take(threads, mayBeWarm) ?? startThreads(threads);
@@ -125,7 +128,7 @@ export class WorkerPool {
     await piscina.destroy();
   }
 
-  /** Closes a pool of one idle thread, and leaves the thread to a pool that `mayBeWarm`. */
+  /** Closes a single-thread pool, keeping its thread for a pool that is created with `mayBeWarm`. */
   leaveWarm(): void {
     idleThreads.keepWarm(this.#pool);
     this.#isPassedOn = true;
@@ -145,7 +148,7 @@ export class WorkerPool {
     return setupCount;
   }
 
-  /** The pool chooses the thread. So a job is sent again, with its setup, when that thread has another. */
+  /** Sends a job without its setup, and resends it with the setup if the chosen thread does not have it cached. */
   async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial | undefined> {
     const outcome = await this.send(job);
     if ("needsSetup" in outcome) return this.#run({ ...job, setup }, setup);
@@ -161,8 +164,8 @@ export class WorkerPool {
   }
 
   /**
-   * Waits for all tasks. The first failure is the cause, because the other workers are stopped only after it. They get
-   * some time, and are then left alone.
+   * Waits for all tasks. The first failure is the cause, because the other workers are stopped only after it. They are
+   * abandoned if they do not stop within ABORT_GRACE_MS.
    */
   async #lead(
     tasks: readonly Promise<FinishedTrial | undefined>[],

@@ -36,7 +36,7 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   BigInt: "write it without n; an f64 is exact up to 2^53",
 };
 
-/** Names for the forms that a line of source does not make obvious. */
+/** Names to use in error messages for constructs that are not obvious from the quoted source line. */
 export const FORM_NAMES: Readonly<Record<string, string>> = {
   Ambient: "declare",
   AsyncFunction: "async functions or generators",
@@ -74,7 +74,7 @@ export const FOR_MEMBERS: Readonly<Record<string, string>> = {
   ),
 };
 
-/** For a value of one type where another is needed. */
+/** Suggests a conversion for a type mismatch. */
 export function forTypes(
   given: string,
   wanted: string,

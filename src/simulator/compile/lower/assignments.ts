@@ -12,7 +12,7 @@ import { literal } from "./whole.js";
 /** The target of an assignment: a variable or a member. */
 interface AssignmentTarget {
   readonly old: Value;
-  /** @param counts true: the value is the old one plus 1 */
+  /** @param counts whether the assignment is an increment by 1 */
   readonly write: (node: Ast, value: Value, counts?: boolean) => string;
 }
 
@@ -30,7 +30,7 @@ export function effect(frame: Frame, node: Ast): string {
 }
 
 const changes = ({ kind }: Ast): boolean => kind === "Assignment" || kind.startsWith("Update");
-/** true: evaluating the node may change state. */
+/** Whether evaluating the expression may have side effects. */
 export const mayAct = (node: Ast): boolean =>
   contains(node, (each) => changes(each) || each.kind === "Call");
 
@@ -84,7 +84,7 @@ function swap(frame: Frame, node: Ast): string {
   return sequence(before.slice(0, -1), before.at(-1)!);
 }
 
-/** @param waits true: other code runs before the value is written */
+/** @param waits whether other code runs between evaluating the target and writing to it */
 function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): AssignmentTarget {
   const { file } = frame;
   const target = given.kind === "Assertion" && given.toType === null ? given.expression : given;
@@ -128,7 +128,7 @@ function memberPlace(
       return { code: indexCode(frame, node, index), type: "u32", acts: index.acts === true };
     },
   );
-  // A template may use the owner and the index twice, and after the value.
+  // A template may evaluate the owner and index twice or out of order, so they may need temporaries.
   const holds = waits || [owner, ...indexes].some(({ acts }) => acts);
   const [self, ...rest] = [owner, ...indexes].map((each) =>
     holds ? hold(frame, target, each, before) : each,

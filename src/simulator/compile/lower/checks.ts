@@ -22,7 +22,7 @@ const IMPORTED = [
   ..."drawn chose changed moved movesSoFar unmoved".split(" "),
 ] as const;
 
-/** By the names under which lowered code calls them. */
+/** The import or definition of each check, by the name that lowered code calls. */
 export const CHECKS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     IMPORTED.map((name) => [
@@ -35,7 +35,7 @@ export const CHECKS: Readonly<Record<string, string>> = {
   for (let at = $firstNeighbourPlace(c$, node); at < end; at++) if ($neighbourInPlace(c$, node, at) == peer) return true;
   return false;
 }`,
-  // An edge in either direction counts. The shorter list comes first, so that a hub does not search its own for each message.
+  // An edge in either direction counts. The shorter list is searched first, to avoid scanning a hub's list.
   checkNeighbour$: `function checkNeighbour$(c$: u32, from: u32, to: u32, place: string): void {
   if (${contextWord("GRAPH")} == 0 || from == to) return;
   const degree = (node: u32) => $endNeighbourPlace(c$, node) - $firstNeighbourPlace(c$, node);
@@ -44,21 +44,21 @@ export const CHECKS: Readonly<Record<string, string>> = {
 }`,
 };
 
-/** Longer source, such as that of a whole function, is cut. */
+/** Source quoted in a message is truncated to this length. */
 const SOURCE_MAX = 60;
 
 /** A string literal with the file, line and source of a node. */
 export function placeCode({ file }: Frame, node: Ast, what = ""): string {
   const source = file.source(node).replace(/\s+/g, " ");
   const shown = source.length > SOURCE_MAX ? `${source.slice(0, SOURCE_MAX)}…` : source;
-  // A template must find no $ and no % in it.
+  // Escape the characters that templates use as placeholders.
   const text = JSON.stringify(`${file.place(node)}: ${what}${shown}`);
   return text.replaceAll("$", "\\x24").replaceAll("%", "\\x25").replaceAll("\u00a7", "\\xa7");
 }
 
 /**
  * Passes a value through a check that may warn.
- * @param more its arguments between the value and the place
+ * @param more extra arguments, passed between the value and the source location
  */
 export function warned(
   frame: Frame,

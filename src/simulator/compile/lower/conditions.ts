@@ -62,14 +62,14 @@ export function condition(frame: Frame, node: Ast): Value {
   return { ...bool(`(${guard.code} && ${truthOf(frame, node, value).code})`), acts: true };
 }
 
-/** `a?.b`: whether it has a value, and that value. */
+/** Lowers `a?.b` to a null guard, and the value to use if the guard passes. */
 export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
   const guards: string[] = [];
   const value = valueOf({ ...frame, guards }, node.expression);
   return { guard: { code: `(${guards.join(" && ") || "true"})`, type: "bool", acts: true }, value };
 }
 
-/** The owner in `a?.b`, which is not null from here on. */
+/** Adds a null guard for the `a` in `a?.b`, and returns `a` with a non-null type. */
 export function guarded(frame: Frame, node: Ast, owner: Value): Value {
   checkNullTest(frame, node.expression, owner);
   if (!owner.type.endsWith("?")) return owner;
@@ -149,7 +149,7 @@ function orElse(frame: Frame, node: Ast): Value {
   return choose(frame, node, { code: test, type: "bool", acts: true }, present, other);
 }
 
-/** `a?.b` is undefined where `a` is null, and steps have no such value. */
+/** Rejects `a?.b` without a fallback, because steps cannot represent undefined. */
 export function refuseChain(frame: Frame, node: Ast): never {
   const { type } = chain(frame, node).value;
   const other =

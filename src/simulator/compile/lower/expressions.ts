@@ -125,7 +125,7 @@ function cast(frame: Frame, node: Ast): Value {
     !shapeOf(frame, value.type)?.isScope;
   if (portableType(type) !== "u32" || !isWhole)
     return { code: convert(frame, node.expression, value, type), type, acts };
-  // A message that is null may be written to.
+  // Writing to a null message is allowed, so it needs no warning.
   if (value.type.endsWith("?") && !type.endsWith("?") && !fits(frame, type, "Message")) {
     const code = warned(frame, node, "number", value.code, nullOf(frame, value.type));
     return { code, type, acts, wasNullable: true };
@@ -139,7 +139,7 @@ function cast(frame: Frame, node: Ast): Value {
   };
 }
 
-/** A name or a member; with `call` its call. */
+/** Lowers a name or a member access, or a call to either if `call` is given. */
 function named(frame: Frame, node: Ast, call?: Ast): Value {
   const { file, words, scopes } = frame;
   const isMember = node.kind === "PropertyAccess";
@@ -233,12 +233,12 @@ function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): 
   const declared = found.type === null ? undefined : file.typeOf(found.type);
   const inlines = frame.inlines === true && file.words !== undefined;
   if (declared !== undefined && !inlines) return { code: node.text, type: declared };
-  // Its exact value is used in other files, which lack the names of this one.
+  // Inline nested constants, because the exact value may be used in files that do not import them.
   const top = { ...topOf(frame, file), inlines: true };
   const value = expression(top, found.initializer);
   if (declared !== undefined) return { code: convert(top, found, value, declared), type: declared };
   const { type, exact, range, isClamped = false } = value;
-  // Without a type, a whole number of portable code is an i32 in AssemblyScript.
+  // AssemblyScript infers i32 for an untyped integer constant in portable code.
   if (file.words === undefined) return { code: `(${node.text} as ${type})`, type };
   if (frame.file.wraps) return { code: node.text, type };
   return inlines
@@ -246,7 +246,7 @@ function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): 
     : { code: node.text, type, isClamped, ...(exact && { exact }), ...(range && { range }) };
 }
 
-/** With another value for its context, the function would read the memory of something else. */
+/** Requires the first argument to be the context `c`. Any other value would make the function read unrelated memory. */
 function checkContext({ file, scopes }: Frame, call: Ast): void {
   const isVariable = scopes.findLast((scope) => scope.has("c"))?.get("c")?.guess !== undefined;
   if (call.args[0]?.text === "c" && !isVariable) return;
@@ -282,9 +282,9 @@ function called(frame: Frame, call: Ast, found: Declaration): Value {
   const result = resultOf(frame, found);
   const { type } = result;
   if (shapeOf(frame, type) === undefined && !PLAIN.includes(withoutNull(type))) {
-    frame.file.fail(call, `${name} returns ${shownType(type)}, which this model lacks`);
+    frame.file.fail(call, `${name} returns ${shownType(type)}, which this model does not declare`);
   }
-  // In TypeScript, portable code may return a word with its sign.
+  // In TypeScript, portable code may return a u32 as a negative number.
   const isSigned = file.words === undefined && type === "u32";
   return { ...read(frame, isSigned ? `(${code} >>> 0)` : code, result), acts: true };
 }

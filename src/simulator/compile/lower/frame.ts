@@ -14,27 +14,27 @@ export interface Frame {
   readonly file: StepFile;
   readonly words: Vocabulary;
   readonly scopes: Map<string, Local>[];
-  /** Functions that the lowered file needs at its end, by name. */
+  /** Generated helper functions to append to the lowered file, by name. */
   readonly functions: Map<string, string>;
-  /** true: the code gets the checks of checks.ts. */
+  /** Whether to emit the runtime checks of checks.ts. */
   readonly checksIndexes: boolean;
   /** Result of the function that is being lowered; undefined outside functions. */
   result: string | undefined;
-  /** Makes the code of the value of a `return`, where that is not a conversion to `result`. */
+  /** Lowers the operand of a `return`. By default it is converted to `result`. */
   readonly returned?: ((frame: Frame, node: Ast) => string) | undefined;
   /** The types of the variables that order.ts has added to this function. */
   readonly held?: string[] | undefined;
-  /** The line that the lowered text has reached. Code that goes to the end of the file has none. */
+  /** The current output line. Absent for generated code that is appended to the file. */
   readonly cursor?: { line: number } | undefined;
   /** The target of the assignment, or the method such as `list.push`, that is being lowered. */
   readonly changed?: Ast;
-  /** Within `a?.b`: the conditions under which it has a value. */
+  /** Collects the null checks of an optional chain such as `a?.b`. */
   readonly guards?: string[];
   /** true: constants are replaced by their values. */
   readonly inlines?: boolean;
   readonly guesses: Guesses;
   readonly errors: StepError[];
-  /** Lowers an expression. It is passed along, because expressions and calls contain each other. */
+  /** Lowers an expression. Passed in the frame because expression and call lowering are mutually recursive. */
   readonly lower: (frame: Frame, node: Ast) => Value;
 }
 
@@ -42,7 +42,7 @@ export const valueOf = (frame: Frame, node: Ast): Value => frame.lower(frame, no
 export const shownType = (type: string): string => type.replace(/\?$/, " | null");
 export const anyActs = (...values: readonly Value[]): boolean => values.some(({ acts }) => acts);
 
-/** Notes an error and returns it, so that the lowering can go on and find the others. */
+/** Runs `lower`. A StepError is recorded and returned, so that lowering can continue and find further errors. */
 export function outcome<T>({ errors }: Frame, lower: () => T): T | StepError {
   try {
     return lower();
@@ -88,7 +88,7 @@ export function demand(frame: Frame, code: string): void {
     learn(frame, frame.guesses.all[Number(id)]!, { isRead: true });
 }
 
-/** The frame at the top of a file, maybe of another one. */
+/** A frame for the top level of `file`, which need not be the current file. */
 export function topOf(frame: Frame, file: StepFile): Frame {
   const words = file.words ?? frame.words;
   return {
@@ -134,8 +134,8 @@ export function nullOf(frame: Frame, type: string): string {
 }
 
 /**
- * In checked steps: throws for a null. A message that is null may be written to.
- * @param isWrite true: a member of it is changed, so a `!` does not excuse it
+ * In checked steps, adds a null check. Messages are exempt, because writing to a null message is allowed.
+ * @param isWrite whether a member is being assigned, in which case the check applies even after `!`
  */
 function checkedValue(frame: Frame, node: Ast, value: Value, isWrite = false): Value {
   const mayBeNull = value.type.endsWith("?") || (isWrite && value.wasNullable === true);
@@ -144,7 +144,7 @@ function checkedValue(frame: Frame, node: Ast, value: Value, isWrite = false): V
   return { code, type: withoutNull(value.type), acts: anyActs(value) };
 }
 
-/** true: the node is what `frame.changed` changes, or leads to it, as `a.b` does in `a.b[i].c = 1`. */
+/** Whether `node` is the assignment target or a prefix of it, as `a.b` is in `a.b[i].c = 1`. */
 export function isChanged({ changed }: Frame, node: Ast): boolean {
   let part = changed;
   while (part !== undefined && part !== node) part = part.expression;
@@ -178,12 +178,12 @@ export function checkType(frame: Frame, node: Ast, type: string, wanted: string)
   frame.file.fail(node, advice === undefined ? text : `${text}; ${advice}`);
 }
 
-/** Refuses a test for null of a value that TypeScript may find undefined, because steps would not. */
+/** Rejects a null test that relies on `undefined`, such as for an out-of-range list entry. Steps have no such value. */
 export function checkNullTest({ file }: Frame, node: Ast, { type, isEntry, local }: Value): void {
   if (type.endsWith("?")) return;
   const never = `${file.source(node)} is never null`;
   if ((isEntry ?? local?.isEntry) === true)
-    file.fail(node, `${never}, not even beyond the end of its list; test the length of the list`);
+    file.fail(node, `${never}, even if the index is out of range; test the length of the list`);
   if (local?.guess?.mayLack === true) file.fail(node, `${never}; initialise it to null`);
 }
 
@@ -191,7 +191,7 @@ export function checkNullTest({ file }: Frame, node: Ast, { type, isEntry, local
 function unsigned(frame: Frame, node: Ast, value: Value): string {
   const { code, exact, acts } = value;
   if (exact === undefined || rangeOf(value)[0] >= 0 || frame.result === undefined) return code;
-  // Checked steps must have the same variables as the others.
+  // Checked and unchecked steps must infer the same variable types.
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
   const checked = warned(frame, node, "unsigned", exact);
@@ -200,7 +200,7 @@ function unsigned(frame: Frame, node: Ast, value: Value): string {
   return isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]) ? `word$(${checked})` : code;
 }
 
-/** The code of a value that is stored as a type. */
+/** Code that converts a value to the type `wanted`. */
 export function convert(frame: Frame, node: Ast, value: Value, wanted: string): string {
   const { code, type } = value;
   const number = type === "f64" && wanted !== "f64" ? constantOf(value) : undefined;
@@ -219,7 +219,7 @@ export function convert(frame: Frame, node: Ast, value: Value, wanted: string): 
   return withoutNull(wanted) === "u32" ? unsigned(frame, node, plain) : code;
 }
 
-/** The code of an index. One below 0 lies outside of every list. */
+/** Code for an index. A negative index wraps to a u32 that is out of range for every list. */
 export function indexCode(frame: Frame, node: Ast, value: Value): string {
   if (value.type === "i32") return bitsOf(value, "u32");
   return value.type === "u32" ? value.code : convert(frame, node, value, "u32");
@@ -229,7 +229,7 @@ export function codeAs(frame: Frame, node: Ast, wanted: string): string {
   return convert(frame, node, valueOf(frame, node), wanted);
 }
 
-/** The narrowest type of two values. */
+/** The narrowest type to which both `a` and `b` are assignable. */
 export function commonType(frame: Frame, node: Ast, a: string, b: string): string {
   const other = a === "null" ? b : a;
   if ((a === "null" || b === "null") && !["f64", "bool", "i32", "null"].includes(other)) {

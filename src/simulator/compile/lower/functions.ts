@@ -33,7 +33,7 @@ const UNKNOWN: Result = { type: "" };
 /** true for a function in readable steps that receives the context as an implicit parameter. */
 export function hidesContext({ file, node }: Declaration): boolean {
   const [first] = node.parameters;
-  // Portable code may call it.
+  // Whether portable code may call the function, passing the context explicitly.
   const isOpen = file.wraps || file.source(node).startsWith("export");
   return (
     file.words !== undefined && !(isOpen && first?.name.text === "c" && first.type?.text === "u32")
@@ -64,7 +64,7 @@ function inferResult(frame: Frame, node: Ast, guess: Guess): void {
   frame.errors.push(...draft.errors);
 }
 
-/** @param first gives the code with which the body begins, from the name of the first parameter */
+/** @param first generates a prologue for the body, given the name of the first parameter */
 export function functionText(frame: Frame, node: Ast, first?: (name: string) => string): string {
   const result = attempt(frame, () => resultOf(frame, { file: frame.file, node })) ?? UNKNOWN;
   const start = { ...frame.cursor! };
@@ -108,15 +108,15 @@ function bodyText(frame: Frame, node: Ast, given: Map<string, Local>, first = ""
     const text = `the function may end without a result; return ${shownType(frame.result!)} at its end`;
     attempt(frame, () => frame.file.fail({ range: { start: node.range.end - 1, end: 0 } }, text));
   }
-  // asc does not see every way in which a function always returns.
+  // asc cannot always prove that every path returns, so it may need an unreachable `return`.
   const isUnreached = hasResult && node.body.statements.at(-1)?.kind !== "Return";
   return `{${heldVariables(held)}${body}${isUnreached ? ` return ${zeroOf(frame.result!)}; ` : ""}}`;
 }
 
 /**
- * Writes the function for an argument such as `(a, b) => a - b`. It gets the variables around it as parameters.
- * @param takes the types of its own parameters
- * @returns its name, and those variables as further parameters and as arguments
+ * Lifts a callback to a top-level function. Captured variables become extra parameters.
+ * @param takes the types of the callback's own parameters
+ * @returns the function's name, and the captured variables as parameter and argument lists
  */
 export function callback(frame: Frame, given: Ast, takes: readonly string[], result: string) {
   const { file } = frame;
@@ -162,7 +162,7 @@ export function callback(frame: Frame, given: Ast, takes: readonly string[], res
   return { name, parameters: typed(numbered), passed: listed(numbered), given: listed(outer) };
 }
 
-/** The name of a function stands for a callback that calls it. */
+/** Wraps a function that is passed by name in an equivalent arrow function. */
 function asFunction({ file }: Frame, node: Ast, most: number): Ast {
   if (node.kind === "Function") return node;
   const found = node.kind === "Identifier" ? file.find(node.text)?.node : undefined;

@@ -14,8 +14,9 @@ import { made, type Ast } from "./syntax.js";
 import { read } from "./variables.js";
 
 /**
- * A call of a function that the file declares, imports or exports again. It may leave out all parameters but the first.
- * @param results the types that it may return, with blanks between them
+ * Generates a call to a function that the file declares, imports or re-exports. The function may omit trailing
+ * parameters.
+ * @param results the allowed return types, separated by spaces
  * @param takes its parameters, as "name: Type". The call passes variables of these names.
  */
 export function engineCall(
@@ -42,7 +43,7 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
   const passed = found.node.parameters.map((each, index) => {
     const [variable = "", given = ""] = takes[index]?.split(": ") ?? wrong();
     const type = found.file.parameterType(each);
-    // A function may know that its node belongs to a group.
+    // A handler may narrow its node parameter to a group type.
     return (given === "Node" ? fits(frame, type, given) : fits(frame, given, type))
       ? `, ${variable}`
       : wrong();
@@ -123,9 +124,9 @@ export function checkHooks(frame: Frame, code: string): void {
 }
 
 /**
- * The engine starts all nodes of a batch before it calls the hook. Batches of messages differ with the number of workers,
- * so the sends of an `onStart` would change their order.
- * @returns the function that it calls, or ""
+ * The engine starts all nodes of a batch before it calls the hook. Batches of messages differ with the number of
+ * workers, so the sends of an `onStart` would change their order.
+ * @returns the source of the function that starts a node, or "" if none is needed
  */
 export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => boolean): string {
   const { file } = frame;
@@ -137,7 +138,7 @@ export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => b
   return `export function ${START_NODE}(c$: u32, node: u32): void {${begin} }\n`;
 }
 
-/** The tick at which a node started, as a member. Only a model with `measuredAs` has it, and only some need it. */
+/** The `startedAt` member (the tick at which a node started), if the model needs it. Requires `measuredAs`. */
 export function startedAt({ file, words }: Frame) {
   const isNeeded =
     words.letters.some(({ isTimer }) => isTimer) ||
@@ -151,8 +152,8 @@ export function startedAt({ file, words }: Frame) {
 }
 
 /**
- * A node starts with its first turn or message, also after a restart.
- * @returns the statement for that, or ""
+ * Generates the statement that starts a node on its first turn or message, including after a restart.
+ * @returns "" if nodes need no initialisation
  */
 export function beginning(frame: Frame, node: string): string {
   const { get, set } = startedAt(frame) ?? {};
@@ -160,7 +161,7 @@ export function beginning(frame: Frame, node: string): string {
   const onStart =
     frame.file.find("onStart") && engineCall(frame, "onStart", "void", ["node: Node"]).code;
   const restart = "restart$" in frame.words.functions ? "restart$(c$, node); " : "";
-  // Under churn, a node forgets its state when isUp is asked. So that comes first.
+  // Call isUp first: under churn, that call is what clears the state of a restarted node.
   const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${restart}${onStart ?? ""}; }`;
   const filled = body.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
   frame.functions.set("begin$", `function begin$(c$: u32, node: u32): void { ${filled} }`);

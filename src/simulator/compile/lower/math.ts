@@ -87,7 +87,7 @@ const absolute: Rule = (frame, [value]) => {
   return whole(frame, { ...fromFloat(exact, "u32", [0, most], value!.isClamped), acts });
 };
 
-/** A test of a number `%1`, which it may use twice. */
+/** A rule for a numeric predicate. The template may use its argument, `%1`, more than once. */
 const test =
   (template: string): Rule =>
   (frame, [value], node) => {

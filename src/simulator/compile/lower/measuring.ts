@@ -1,4 +1,7 @@
-/** Writes `measure` for a model with `measuredAs`. The cells are those of src/protocols/shared/offered.ts and measured.ts. */
+/**
+ * Generates `measure` for a model with `measuredAs`. It loops over a shard's live nodes and accumulates into cells (f64
+ * counters), which are declared in src/protocols/shared/offered.ts and measured.ts.
+ */
 import type { Model } from "../../../protocols/model.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
 import { isGathered, sampleName } from "../../../protocols/shared/gathered.js";
@@ -31,7 +34,7 @@ function offeredParts(frame: Frame, sort: NonNullable<Model["measuredAs"]>): Par
       return ["", `$noteFollower(c$, node, ${call("leaderOf", "Node?")});`, ""];
     case "detector": {
       const verdicts = shapes["Node"]!.members["lastVerdicts"]!.get.replace("%0", "node");
-      // Until its onStart, a node that has restarted has only zeros. It believes nothing.
+      // A restarted node's state is all zeros until onStart, so its verdicts are ignored until then.
       const started = startedAt(frame)?.get.replace("%0", "node");
       const hasStarted = started === undefined ? "" : `${started} != 0xffffffff && `;
       const isDown = hasStarted + call("believesDown", "bool", "subject: Subject");
@@ -50,7 +53,7 @@ function setSample({ words }: Frame, gauge: string, value: string): string {
   return `${set!.replaceAll("%0", "node").replace("%v", () => value)};`;
 }
 
-/** A node that is down has no value. */
+/** Resets the per-node gauge samples to NaN, so that nodes that are down contribute no value. */
 function clearedSamples(frame: Frame, { gauges = {} }: Model): string {
   const clears = Object.entries(gauges).flatMap(([name, given]) =>
     typeof given !== "string" && isGathered(given.of) ? setSample(frame, name, "NaN") : [],
@@ -74,9 +77,9 @@ const EACH_UP =
   "for (let node = $nextUp(c$, $getU32(c$, $FIRST), end$$); node < end$$; node = $nextUp(c$, node + 1, end$$))";
 
 /**
- * Before its `onStart` a node has only zeros, and all nodes would seem to agree. So a measure that reads the state
- * starts the nodes first. The engine sends what `start` posts.
- * @returns the functions for that, and the call in `measure`
+ * Before its `onStart` a node's state is all zeros, and all nodes would seem to agree. So a measure that reads the
+ * state starts the nodes first. The engine sends what `start` posts.
+ * @returns the generated start functions, and the call to insert in `measure`
  */
 function startParts(frame: Frame, model: Model): readonly [functions: string, call: string] {
   const { measuredAs, gauges, until } = model;
@@ -121,7 +124,7 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
   return cells.includes("upNodes") ? [add(cells.indexOf("upNodes")), ...parts] : parts;
 }
 
-/** "" for a model whose trials are measured by their informed nodes alone. */
+/** The source of `measure`, or "" if the model needs no generated one, as when only informed nodes are counted. */
 export function measureText(top: Frame): string {
   const frame = { ...top, result: "void" };
   const { model, numbered } = frame.words;
@@ -129,7 +132,7 @@ export function measureText(top: Frame): string {
   if (frame.words.hasInvariants && numbered.cell.length === 0)
     onStart?.file.fail(
       onStart.node.name,
-      "always would see nodes before their onStart: add a gauge or a condition, which starts all nodes at time 0",
+      "`always` would be checked before onStart has run: add a gauge or a condition, which starts all nodes at time 0",
     );
   if (model.measuredAs === undefined || numbered.cell.length === 0) return "";
   const own = frame.file.find("measure");

@@ -1,4 +1,4 @@
-/** Members of values: finds them in the vocabulary, and fills their templates. */
+/** Lowers member accesses: looks the member up, and fills in its code template (see vocabulary/shapes.ts). */
 import { meantName } from "../../../shared/check.js";
 import { INDEX, PLACE, type Argument, type Member } from "../vocabulary/shapes.js";
 import { FOR_MEMBERS, advised } from "./advice.js";
@@ -32,7 +32,7 @@ export function memberOf(frame: Frame, node: Ast, self: Value): Member {
   return frame.file.fail(node, `${owner} has no ${name}${hint || meantName(name, known)}`);
 }
 
-/** Puts a value and its arguments into a template of one of its members. */
+/** Substitutes the owner (`self`) and the arguments into a member's template. */
 export function fill(
   frame: Frame,
   node: Ast,
@@ -82,7 +82,7 @@ export function apply(frame: Frame, node: Ast, member: Member, operands: readonl
   return after(before, { code, type: member.type, acts: operands.some(({ acts }) => acts) });
 }
 
-/** The arguments of a call, each as the type that is asked for. */
+/** Lowers the arguments of a call, converting each to its parameter's type. */
 export function argumentsOf(
   frame: Frame,
   call: Ast,

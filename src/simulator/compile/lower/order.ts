@@ -7,7 +7,7 @@ import type { Value } from "./values.js";
 import type { Ast } from "./syntax.js";
 import { fromFloat, heldType, rangeOf } from "./whole.js";
 
-/** true: it has the same value wherever it is evaluated. */
+/** Whether the expression has the same value wherever it is evaluated. */
 function isStable({ code, local }: Value): boolean {
   return (
     local?.isFixed === true || /^(|true|false|c\$|held\$\d+|\(\d+ as u32\)|[\d.]+)$/.test(code)
@@ -15,8 +15,8 @@ function isStable({ code, local }: Value): boolean {
 }
 
 /**
- * Adds the evaluation of a value to `before`.
- * @returns what stands for it from then on
+ * Stores a value in a temporary, appending the assignment to `before`.
+ * @returns a value that reads the temporary
  */
 export function hold(frame: Frame, node: Ast, value: Value, before: string[]): Value {
   if (isStable(value)) return value;
@@ -38,7 +38,7 @@ export function sequence(before: readonly string[], code: string): string {
   return before.length === 0 ? code : `(${[...before, code].join(", ")})`;
 }
 
-/** A value that is evaluated after other code. */
+/** Prefixes a value with the expressions in `before`, using the comma operator. */
 export function after(before: readonly string[], value: Value): Value {
   if (before.length === 0) return value;
   const { local: _local, quotient: _quotient, exact, ...rest } = value;
@@ -46,7 +46,7 @@ export function after(before: readonly string[], value: Value): Value {
   return { ...rest, code, ...(exact && { exact: sequence(before, exact) }), acts: true };
 }
 
-/** Holds the operands of a template, unless it evaluates each once and in their order. */
+/** Moves the operands into temporaries, unless the template evaluates each exactly once and in order. */
 export function inOrder(
   frame: Frame,
   node: Ast,

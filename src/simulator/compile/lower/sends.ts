@@ -47,7 +47,7 @@ function entriesOf(
   });
 }
 
-/** The one place where steps reach the network. */
+/** Generates the runtime call that posts a message or sets a timer. */
 function postCode(
   { letter, route, bytes: usual, connection }: Sending,
   payload: string,
@@ -80,7 +80,7 @@ function checkOf(frame: Frame, call: Ast, { route, letter }: Sending) {
     const code = `check$chose($drawTick(c$), from, ${letter.kind}, place$); `;
     return { code, place: placeCode(frame, call.expression) };
   }
-  // A model with links declares which of its messages go to any node.
+  // Skip the neighbour check in a model with links, which declares the messages that may go to any node.
   if (route !== "send" || "link" in frame.words.shapes["Message"]!.members) return undefined;
   const place = placeCode(frame, call.args[0]!, "the receiver ");
   return { code: "checkNeighbour$(c$, from, to, place$); ", place };

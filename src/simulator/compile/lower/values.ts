@@ -1,15 +1,15 @@
-/** What the lowering knows about expressions and variables. */
+/** The types with which the step compiler describes expressions, variables and their inferred types. */
 import type { StepError } from "./source.js";
 import type { Ast } from "./syntax.js";
 
-/** An infinite end also stands for NaN and -0. */
+/** Inclusive bounds of a value. If either bound is infinite, the value may also be NaN or -0. */
 export type Range = readonly [least: number, most: number];
 
 /** A lowered expression. Its code is a name, a call, or parenthesised. */
 export interface Value {
   readonly code: string;
   readonly type: string;
-  /** true: it calls a function or assigns, so it must be evaluated once. */
+  /** Whether the expression may have side effects, and so must be evaluated exactly once. */
   readonly acts?: boolean;
   readonly local?: Local;
   /**
@@ -17,13 +17,13 @@ export interface Value {
    * or `code`, not both.
    */
   readonly exact?: string;
-  /** Default: that of its type. */
+  /** Defaults to the range of `type`. */
   readonly range?: Range;
-  /** true: `code` is not the low bits of `exact`, but the nearest u32. */
+  /** Whether `code` clamps `exact` to the u32 range, instead of taking its low bits. */
   readonly isClamped?: boolean;
-  /** true: it is an entry of a bounded list, where TypeScript would give undefined beyond the end. */
+  /** Whether this reads an entry of a bounded list, which in JavaScript would be undefined past the end. */
   readonly isEntry?: boolean;
-  /** true: only a `!` or an `as` says that it is not null. */
+  /** Whether the value is non-null only by assertion (`!` or `as`). */
   readonly wasNullable?: boolean;
   /** For `a / b`: the two operands. */
   readonly quotient?: readonly [Value, Value];
@@ -33,19 +33,19 @@ export const NULL: Value = { code: "", type: "null" };
 export interface Guess {
   readonly id: number;
   type?: string;
-  /** true: it has no initial value. */
+  /** The variable has no initialiser. */
   mayLack?: boolean;
-  /** true: it began as null, and got another value, which may have been refused. */
+  /** The variable was initialised to null and later assigned a value, even if that assignment had an error. */
   isTried?: boolean;
-  /** The largest of its values that fit the type. */
+  /** An upper bound on the assigned values that fit the type. */
   most: number;
-  /** true: it has `++`. */
+  /** The variable is incremented with `++`. */
   counts?: boolean;
   isNegative?: boolean;
-  /** true: a value may not fit the type, and gives its low bits or its nearest u32. */
+  /** An assigned value may overflow the type, and is reduced to its low bits (`wraps`) or clamped (`clamps`). */
   wraps?: boolean;
   clamps?: boolean;
-  /** true: more than its low bits is needed. */
+  /** Some code needs the exact value, not only the low 32 bits. */
   isRead?: boolean;
   /** For a function: whether its result is still being inferred. */
   state?: "open" | "known";
@@ -55,21 +55,21 @@ export interface Guess {
 export interface Guesses {
   readonly of: Map<Ast, Guess>;
   readonly all: Guess[];
-  /** Counts the changes. */
+  /** Incremented whenever a guess changes. */
   version: number;
 }
 export interface Local {
   readonly type: string;
-  /** Its declaration has this error, so it has no type. */
+  /** Set if the variable's declaration has an error, which leaves its type unknown. */
   readonly error?: StepError;
   readonly isFixed: boolean;
   readonly guess?: Guess;
   readonly range?: Range;
   readonly isEntry?: boolean;
-  /** In checked steps: it refers to a record, and `NAME$$since` tells since when. */
+  /** In checked steps, whether the variable refers to a record. `NAME$$since` records when it was bound. */
   readonly isReference?: boolean;
-  /** true: it belongs to the function around a callback. */
+  /** Whether a callback captures the variable from its enclosing function. */
   readonly isOuter?: boolean;
-  /** Addresses of its rows that were used, by name. They are computed where the variable gets its value. */
+  /** The addresses of state rows accessed through the variable, by name. Each is computed once, at the declaration. */
   readonly rows: Map<string, string>;
 }

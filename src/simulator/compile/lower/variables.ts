@@ -14,7 +14,7 @@ import { bitsOf, floatOf, fromFloat, limitsOf, rangeOf, wordOf } from "./whole.j
 import type { Range } from "./values.js";
 
 /**
- * No step counts this far with `++`. Upper bounds are rounded up to a multiple of it, so that
+ * The assumed limit on how far a step counts with `++`. Upper bounds are rounded up to a multiple of it, so that
  * inference converges quickly.
  */
 const COUNTED = 2 ** 29;
@@ -23,7 +23,7 @@ export function newLocal(type: string, isFixed: boolean): Local {
   return { type, isFixed, rows: new Map() };
 }
 
-/** A variable whose declaration has an error. Its uses report no other. */
+/** A placeholder for a variable whose declaration has an error, to avoid follow-on errors. */
 export function failedLocal(error: StepError): Local {
   return { ...newLocal("", false), error };
 }
@@ -49,12 +49,12 @@ export function settled(frame: Frame, lower: () => string): string {
 
 const isWhole = (type = ""): boolean => type === "u32" || type === "i32";
 
-/** true: the variable is an f64, although it holds whole numbers. */
+/** Whether an integer variable must be stored as an f64, because it may overflow 32 bits. */
 function isWide({ type, clamps, wraps, isRead }: Guess): boolean {
   return isWhole(type) && (clamps === true || (wraps === true && isRead === true));
 }
 
-/** true: a second variable has the low bits. An f64 loses them in a large product, which a hash needs. */
+/** Whether a second variable tracks the low 32 bits. Hashes need them, and an f64 loses them in a large product. */
 const hasWord = (guess: Guess): boolean => isWide(guess) && guess.wraps === true;
 
 const lowBits = (name: string, value: Value): string =>
@@ -93,8 +93,8 @@ function widened(frame: Frame, node: Ast, { type, mayLack }: Guess, given: strin
 }
 
 /**
- * Learns from a value that the variable gets.
- * @returns the code of that value for it
+ * Widens a variable's inferred type and range to include an assigned value.
+ * @returns code for the value, converted to the variable's storage type
  */
 export function stored(
   frame: Frame,
@@ -136,7 +136,7 @@ export function read(
     return { code, type, range: local.range ?? [limitsOf(type)[0], mostOf(guess)] };
   const range: Range = local.range ?? [isNegative === true ? -Infinity : 0, Infinity];
   if (isWide(guess)) return fromFloat(code, type, range, !wraps && type === "u32");
-  // The low bits are enough until this mark appears in the lowered text.
+  // `exact` is a placeholder. If it reaches the output, `demand` widens the variable for the next pass.
   return { code, type, range, exact: `\u00a7${guess.id}\u00a7` };
 }
 
@@ -153,8 +153,8 @@ export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
 }
 
 /**
- * In checked steps: a constant that refers to a record notes when it was made.
- * @returns the declaration for that
+ * In checked steps, timestamps a reference to a record, to detect its use after the record has moved.
+ * @returns the declaration of the timestamp, or ""
  */
 function referenceCheck(frame: Frame, name: string, scope: Map<string, Local>): string {
   const local = scope.get(name)!;
@@ -204,7 +204,7 @@ function inferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean
   return `${name}: ${storedType(local)} = ${code ?? firstValue(frame, node, type)}${word}`;
 }
 
-/** true: something within `node` assigns to the name. */
+/** Whether anything within `node` assigns to the name. */
 export function isAssigned(node: Ast, name: string): boolean {
   const isTarget = (each: Ast): boolean =>
     each.kind === "ArrayLiteral"

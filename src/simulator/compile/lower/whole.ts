@@ -46,7 +46,7 @@ export function floatOf(frame: Frame, { code, type, exact }: Value): string {
   if (exact !== undefined || type === "f64") return exact ?? code;
   const digits = /^\((\d+) as u32\)$/.exec(code)?.[1];
   if (digits !== undefined) return `${digits}.0`;
-  // A constant outside functions is faster when it calls none.
+  // A top-level constant is faster if its initialiser has no function call.
   return type === "i32" || frame.result === undefined ? `(${code} as f64)` : `$toF64(${code})`;
 }
 
@@ -100,7 +100,7 @@ export const NUMBER_FUNCTIONS = {
   if (Math.floor(size) != size || size >= 4294967296.0) return $exp_f64(exponent * $log_f64(base));
   return exponent < 0.0 ? 1.0 / $power_f64(base, $toU32(size)) : $power_f64(base, $toU32(size));
 }`,
-  // sin(x + quarters * pi / 2), by Taylor series. The first part of pi / 2 is short, so its multiples are exact.
+  // sin(x + quarters * pi / 2), by Taylor series. pi / 2 is split in two, and multiples of the high part are exact.
   sine$: `function sine$(x: f64, quarters: f64): f64 {
   const k = Math.round(x / 1.5707963267948966);
   const r = x - k * 1.5707963267341256 - k * 6.077100506506192e-11;

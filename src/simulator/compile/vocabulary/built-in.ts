@@ -1,10 +1,10 @@
-/** The types and values that the steps of every model have. */
+/** The built-in types and globals available to every model's steps. shapes.ts explains the template syntax. */
 import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
 
 const FIRST = contextWord("FIRST");
 const END = contextWord("END");
-/** A draw has the same result each time in a tick, which checked steps report. */
+/** Repeating a draw within a tick returns the same number, so checked steps warn about it. */
 const DRAWN = { checkedSelf: "check$drawn($drawTick(c$), %0, %1, %p)" };
 const value = (type: string, get: string): Member => ({ type, get });
 
@@ -40,7 +40,7 @@ function nodeMembers(): Shape["members"] {
   };
 }
 
-/** @param hasLinks true: the trial stores the links of a node in place of its edges */
+/** @param hasLinks whether the trial stores the links of a node in place of its edges */
 function neighbours(hasLinks: boolean): Shape {
   const [from, end, at] = hasLinks
     ? ["$firstLink(c$, %0)", "$endLink(c$, %0)", "$peerOf(c$,"]
@@ -71,7 +71,7 @@ function seeded(): Shape {
   });
 }
 
-/** The nodes whose period began `%0` ticks ago. The loop counts their places in the list by phase. */
+/** The nodes whose period began `%0` ticks ago. The loop iterates over indexes into the node list sorted by phase. */
 function nodesAtPhase(): Shape {
   const each = {
     type: "Node",

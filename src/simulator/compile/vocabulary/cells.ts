@@ -1,4 +1,7 @@
-/** The cells of a protocol's measures, and the function that adds its tallies to them. */
+/**
+ * Exposes cells, the f64 counters behind a protocol's measures, to its steps. Also generates `addTallies`, which adds
+ * each `count` member to the cell of the same name.
+ */
 import type { Draft } from "./memory.js";
 import { INDEX, contextWord, method, scope, type Member } from "./shapes.js";
 
@@ -6,7 +9,7 @@ const TABLES = { cells: "CELLS_AT", firstCells: "FIRST_CELLS_AT", lastCells: "LA
 
 export function addCells(draft: Draft): void {
   const names = draft.numbered.cell;
-  // hop1, hop2, … are also the list `hop`.
+  // Numbered cells such as hop1, hop2, … can also be indexed as a list, `hop`.
   const lists = Map.groupBy(
     names.filter((name) => /\d$/.test(name)),
     (name) => name.replace(/\d+$/, ""),

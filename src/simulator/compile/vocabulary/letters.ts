@@ -47,7 +47,7 @@ export function addLetters(draft: Draft, transport: Transport): void {
       refuseLink(draft, own, letter);
     }
     const stamp = letter.type.slots.find(({ name }) => name === STARTED_AT);
-    // The engine sets the timer of a break, and does not know when its node started.
+    // The engine itself sets the broken-connection timer, without the node's start time.
     const isStamped = stamp !== undefined && letter.name !== transport.onBreak;
     const startedAt = isStamped ? slotMember(draft, stamp, "m").get : undefined;
     draft.letters.push({ ...letter, shape: like?.shape ?? own, startedAt });
@@ -55,14 +55,17 @@ export function addLetters(draft: Draft, transport: Transport): void {
   }
 }
 
-/** Here the word of `m.link` holds the first member. Only models with their own loops may store a link in it. */
+/**
+ * Disallows `m.link` on a message that is not sent over a link, because that word holds the message's first member.
+ * Models with custom loops are exempt, as they may store a link there.
+ */
 function refuseLink({ model, shapes }: Draft, shape: string, { name }: Letter): void {
   if (model.measuredAs === undefined) return;
   const refusal = `does not exist: ${name} does not go over a link`;
   shapes[shape]!.members["link"] ??= { type: "Link", get: "", refusal };
 }
 
-/** An option can add a flag to those of the kind, but cannot remove one. */
+/** The send options that are invalid for this message kind, with reasons. Options can add flags but not remove them. */
 function optionRefusals(letter: Letter, { overTcp = false, inOrder }: Transport) {
   const isConnected = Array.isArray(overTcp)
     ? overTcp.includes(letter.kind) || overTcp.includes(letter.name)
@@ -72,9 +75,9 @@ function optionRefusals(letter: Letter, { overTcp = false, inOrder }: Transport)
     ...(overTcp === false && {
       overTcp: `needs overTcp: [] in the declaration; or add ${letter.name} to connections`,
     }),
-    ...(isConnected && { overTcp: `has no effect: each ${letter.name} goes over a connection` }),
-    ...(isConnected && { isLossless: `has no effect: a connection loses no ${letter.name}` }),
-    ...(isOrdered && { inOrder: `has no effect: each ${letter.name} keeps its order` }),
+    ...(isConnected && { overTcp: `has no effect: ${letter.name} always uses a connection` }),
+    ...(isConnected && { isLossless: `has no effect: ${letter.name} is already lossless` }),
+    ...(isOrdered && { inOrder: `has no effect: ${letter.name} is always delivered in order` }),
   };
 }
 
@@ -102,7 +105,7 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
   const sizes = slots
     .filter(({ isView }) => !isView)
     .map(({ name, type }) =>
-      // Only the entries that a bounded list has are on the wire.
+      // Only the used entries of a bounded list count towards the wire size.
       type.sort === "list" && type.start > 0
         ? `4 + $mul32($getU32(${name}_, 0), ${extentCode(draft, type.entry.bytes)})`
         : extentCode(draft, type.bytes),
@@ -131,7 +134,7 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
   add("m", "reply");
 }
 
-/** The numbers of one word are written at once. The value of a member `x` is called `x_`. */
+/** Generates the writes of a message's members, with one store per word. Member `x` is read from the variable `x_`. */
 function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
   const slots = type.slots.filter(({ name }) => given.includes(name));
   const isWhole = (slot: Slot): boolean => slot.type.sort === "number" && slot.type.name !== "f64";

@@ -5,11 +5,11 @@
 import { NONE, PLACE, method, portableType, withoutNull } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
 
-/** A list, as code in which `list` is its address. */
+/** Code fragments that describe a list. In them, the variable `list` is the list's address. */
 export interface ListCode {
-  /** Its name as a type. */
+  /** The list's type name. */
   readonly text: string;
-  /** Its entry `%1`, where `%0` is its address. */
+  /** Accesses entry `%1` of the list at address `%0`. */
   readonly entry: Member;
   readonly entryBytes: string;
   /** The address of its first entry. */
@@ -35,10 +35,10 @@ function toolsOf(
         ? `$copyShort(${address(index)}, ${value}, ${entryBytes});`
         : `${placed(entry.set, index).replace("%v", () => value)};`,
     each: `for (let i: u32 = 0; i < ${length}; i++)`,
-    /** The null of an entry; undefined where an entry cannot be null. */
+    /** Code for a null entry, or undefined if entries cannot be null. */
     none: entry.set === undefined ? "0" : portableType(entry.type) === "u32" ? NONE : undefined,
     call: (name: string): string => `${name}$${prefix}$`,
-    /** Lets a defined method of a list of records tell checked steps which entries it moves: from one index to another. */
+    /** In checked steps, makes a method report the index ranges of the records that it moves. */
     moves: (name: string, ...ranges: (readonly [string, string])[]): void => {
       if (entry.set !== undefined) return;
       const called = `${name}$${prefix}$`;
@@ -46,7 +46,7 @@ function toolsOf(
       checkedFunctions[called] = functions[called]!.replace("{", () => `{ ${notes.join(" ")}`);
     },
     /**
-     * A method that is a function of its own.
+     * Defines a method that is implemented by a generated function.
      * @param takes each as "name type"
      */
     define: (name: string, type: string, body: string, ...takes: string[]): Member => {
@@ -116,7 +116,7 @@ function searching(
   };
 }
 
-/** Sorts by insertion: that is stable, needs no memory, and is fast for short lists. */
+/** Sorting and reversing. Insertion sort is stable, in place, and fast for short lists. */
 function ordering(
   { address, define, get, put, call, moves }: Tools,
   list: ListCode,

@@ -1,4 +1,4 @@
-/** The members of records, lists and sets: how each is read and written. */
+/** Generates the code templates that read and write members of records, lists and sets; see shapes.ts. */
 import type { Layout } from "../../../protocols/model-layout.js";
 import type { Extent, ListType, NumberType } from "../../../protocols/model-types.js";
 import type { RecordType, SetType, Slot, Type } from "../../../protocols/model-types.js";
@@ -7,7 +7,7 @@ import { listMethods } from "./lists.js";
 import { INDEX, NONE, method } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
 
-/** A vocabulary that is being made, and its model. */
+/** A vocabulary under construction, with the memory layout of its model. */
 export interface Draft extends Vocabulary {
   readonly layout: Layout;
   /** true: the members of a message add to its size on the wire. */
@@ -19,7 +19,7 @@ export function extentCode({ numbered }: Draft, extent: Extent): string {
   return `$modelSize(c$, ${numbered.modelSize.indexOf(extent.key)})`;
 }
 
-/** null is stored as 0, so that a node's memory may begin as zeros. */
+/** Nullable values are stored plus 1, so that zeroed memory reads as null. */
 export function decoded({ name, isNullable }: NumberType, word: string): string {
   if (name === "bool") return `(${word} != 0)`;
   if (name === "i32") return `((${word} as i32) | 0)`;
@@ -30,13 +30,13 @@ export function encoded({ name, isNullable }: NumberType, value: string): string
   if (name === "i32") return `(${value} as u32)`;
   return isNullable ? `(${value} + 1)` : value;
 }
-/** A value as it lies within its word. */
+/** Code that masks a value and shifts it to its position within a word. */
 export function packed(type: NumberType, value: string, shift: number): string {
   const word = encoded(type, value);
   return type.bits === 32 ? word : `((${word} & ${2 ** type.bits - 1}) << ${shift})`;
 }
 
-/** The name of a type in steps. That of a record, a list or a set is added to the vocabulary here. */
+/** Returns a type's name in steps. Records, lists and sets are added to the vocabulary on first use. */
 export function nameOf(draft: Draft, type: Type): string {
   if (type.sort === "number") return `${type.name}${type.isNullable ? "?" : ""}`;
   if (!Object.hasOwn(draft.shapes, type.text)) {
@@ -133,7 +133,7 @@ function unitOf({ name, bytes }: NumberType): string {
   return `${name === "f64" ? "F" : "U"}${(bytes as number) * 8}`;
 }
 
-/** Entry `index` of values that follow each other from `address` on. */
+/** Accesses entry `index` of an array that starts at `address`. */
 export function entryOf(draft: Draft, type: Type, address: string, index: string): Member {
   const name = nameOf(draft, type);
   if (type.sort !== "number") {
@@ -147,7 +147,7 @@ export function entryOf(draft: Draft, type: Type, address: string, index: string
   };
 }
 
-/** @param wordBits of a small record: all its bits */
+/** @param wordBits the width of each memory access, which is 8 or 16 for a record of that size */
 export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 32): Member {
   const { type, base, bit } = slot;
   const address = base === 0 ? record : `(${record} + ${extentCode(draft, base)})`;

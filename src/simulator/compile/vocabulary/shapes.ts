@@ -1,7 +1,8 @@
 /**
- * The types that readable steps use, as a table. Every value is a number: a node's id, a link's index, or an address.
- * Each member has the portable expression that it stands for. In these templates `%0` is the value itself, `%@` the
- * address of its row, `%1` the first argument, `%v` the assigned value, and `$name` a name of assembly/internal.ts.
+ * The vocabulary is a table of the types ("shapes") and members that steps can use. Every value is a number: a node's
+ * id, a link's index, or an address. Each member has a template for the portable code that it compiles to. In these
+ * templates `%0` is the value itself, `%@` the address of its row, `%1` the first argument, `%v` the assigned value,
+ * and `$name` an export of assembly/internal.ts.
  */
 import type { Model } from "../../../protocols/model.js";
 import type { Layout } from "../../../protocols/model-layout.js";
@@ -13,21 +14,21 @@ export interface Argument {
   readonly otherwise?: string;
 }
 export interface Member {
-  /** With `?` at its end where it may be null. */
+  /** Ends in `?` if nullable. */
   readonly type: string;
   readonly get: string;
   readonly set?: string;
-  /** Makes it a method. */
+  /** The parameters, if the member is a method. */
   readonly takes?: readonly Argument[];
-  /** What `%@` stands for. It is computed once for each constant. */
+  /** The row address that replaces `%@`. If the owner is a constant, it is computed only once. */
   readonly row?: { readonly name: string; readonly address: string };
   /** `%1` must be below this number. */
   readonly bound?: string;
   /** Replaces `%0` in checked steps. `%p` is the place in the source. */
   readonly checkedSelf?: string;
-  /** Makes it a method that sends a message or sets a timer. */
+  /** Set for a method that sends a message or sets a timer. */
   readonly sends?: Sending;
-  /** Makes it a method with a callback. `body` is that of a function of `list`, and calls it as `%f(…)`. */
+  /** Set for a method with a callback. In `body`, `list` is the list and `%f(…)` calls the callback. */
   readonly loop?: {
     readonly takes: readonly string[];
     readonly result: string;
@@ -37,9 +38,9 @@ export interface Member {
    * For `push`: code that appends a zeroed entry and returns its address, or 0 if the list is full.
    */
   readonly grows?: string;
-  /** true: it is `node.pick`, and `get` draws the index. */
+  /** Set for `node.pick`, whose `get` draws the random index. */
   readonly picks?: boolean;
-  /** Why this model cannot use it. */
+  /** The error to report if the member is unavailable in this model. */
   readonly refusal?: string;
 }
 export interface Sending {
@@ -47,7 +48,7 @@ export interface Sending {
   readonly route: "send" | "gossip" | "reply" | "later" | "inTicks";
   /** Members that are given by name. */
   readonly members: readonly (Argument & { readonly isOptional: boolean })[];
-  /** Code for its bytes on the wire, where a send names none. */
+  /** Code for the wire size, used unless the send specifies `bytes`. */
   readonly bytes: string;
   /** Options that would have no effect, each with the reason. */
   readonly refusals: Readonly<Record<string, string>>;
@@ -56,12 +57,12 @@ export interface Sending {
   /** Statements that write members into the message `m`, and the value of its payload. */
   readonly writes: (given: readonly string[]) => { payload: string; rest: string };
 }
-/** `for (const x of value)` counts `%1` from `from` while it is below `%2`, which is `end`. */
+/** Templates for `for (x of value)`. The counter `%1` starts at `from`, and runs while it is below `end` (`%2`). */
 interface Walk {
   readonly type: string;
   readonly from: string;
   readonly end: string;
-  /** `%1` goes on until it is equal to `end`. */
+  /** Compare the counter with `end` using `!=` instead of `<`. */
   readonly isOpen?: boolean;
   /** true: `end` may change within the loop. */
   readonly isLive?: boolean;
@@ -72,9 +73,9 @@ interface Walk {
 }
 export interface Shape {
   readonly base?: string;
-  /** true: only a name for its members. It cannot be stored or passed. */
+  /** Whether the type is only a namespace for its members, and cannot be stored or passed. */
   readonly isScope?: boolean;
-  /** true: its null is 0. */
+  /** Whether values are addresses, so that null is represented by 0. */
   readonly isAddress?: boolean;
   readonly members: Record<string, Member>;
   readonly each?: Walk;
@@ -100,9 +101,9 @@ export interface Vocabulary {
   })[];
   /** Portable functions that members call, by their names, which end in `$`. */
   readonly functions: Record<string, string>;
-  /** Those that are different in checked steps. */
+  /** Replacements for some of `functions`, used in checked steps. */
   readonly checkedFunctions: Record<string, string>;
-  /** What the numbers in calls of these functions stand for. */
+  /** For each of these runtime accessors, the names in index order. */
   readonly numbered: Readonly<Record<"field" | "setting" | "cell" | "modelSize", string[]>>;
 }
 

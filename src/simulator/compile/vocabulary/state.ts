@@ -1,6 +1,6 @@
 /**
- * Adds the declared state to the vocabulary, as members of nodes, groups, links, shards and the
- * world.
+ * Adds a model's declared state to the vocabulary (see shapes.ts), as members of nodes, groups, links, shards and
+ * `world`.
  */
 import { isBit } from "../../../protocols/model-entries.js";
 import type { Column } from "../../../protocols/model-layout.js";
@@ -21,7 +21,7 @@ export function addState(draft: Draft): void {
     const members: Members = {};
     for (const column of columns) addAll(members, columnMembers(draft, column));
     const shape = shapes[owner === "tallies" ? "count" : owner]!;
-    // A declared name hides a built-in one, so that a later version may add more of those.
+    // Declared names shadow built-in ones, so that adding a built-in never breaks an existing model.
     Object.assign(shape.members, shape.isScope ? {} : forgetting(draft, owner, columns), members);
   }
   if (layout.link !== undefined) {
@@ -57,7 +57,7 @@ function addRestart(draft: Draft): void {
     `function restart$(c$: u32, node: u32): void { ${clears.join(" ")} }`;
 }
 
-/** The tracked nodes of a detector. */
+/** Adds `subjects`, the nodes that a failure detector tracks. */
 export function addTracked({ shapes, globals, numbered }: Draft): void {
   const count = `$setting(c$, ${numbered.setting.indexOf("subjects")})`;
   const node = { type: "Node", get: `$trackedNode(c$, ${count}, %0)` };
@@ -95,7 +95,7 @@ function partOf(draft: Draft, { field, owner, type }: Column): Member {
 
 function columnMembers(draft: Draft, column: Column): Members {
   const { field, type, isRow } = column;
-  // A row has no name of its own in steps, and must not take the name of a type.
+  // Rows are anonymous in steps. The prefix avoids a clash with a declared type.
   const part = partOf(
     draft,
     isRow ? { ...column, type: { ...type, text: `row.${field}` } } : column,

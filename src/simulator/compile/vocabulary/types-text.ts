@@ -1,11 +1,11 @@
-/** model.ts, as tsc and an editor see it. It has only types: the lowering removes its import. */
+/** Generates model.ts, the type declarations that tsc and editors use for steps. The lowering removes its import. */
 import { PLAIN, withoutNull, type Member, type Vocabulary } from "./shapes.js";
 
 /** First line of model.ts. A file of that name without it is the user's own. */
 export const WRITTEN =
   "/** Written by hearsay from the model of the declaration; do not edit. */\n";
 
-/** Types that steps cannot name get a name with `$`. */
+/** The TypeScript name of a type. Anonymous types are given a name that starts with `$`. */
 function shown(type: string): string {
   const name = withoutNull(type);
   const isNamed = PLAIN.includes(name) || /^[A-Z]\w*$/.test(name);
@@ -15,7 +15,7 @@ function shown(type: string): string {
   return name === type ? own : `${own} | null`;
 }
 
-/** The parameters of the callback of a method. */
+/** Parameter names for a callback, by its return type. */
 const CALLBACKS: Readonly<Record<string, readonly string[]>> = {
   bool: ["entry", "index"],
   f64: ["a", "b"],

@@ -28,7 +28,7 @@ export type Declaration = Pick<
   Pick<Protocol, "linkWords" | "overTcp" | "inOrder" | "onBreak">;
 
 /**
- * @param file the declaration, as messages name it
+ * @param file the file name to show in error messages
  * @throws InputError for a mistake in the model
  */
 export function vocabularyOf(declaration: Declaration, file: string): Vocabulary {
@@ -53,7 +53,7 @@ function draftOf(declaration: Declaration): Draft {
   const draft: Draft = {
     model,
     layout,
-    // The built-in models declare the sizes of real systems' messages. With bitRounds they are those of push and pull.
+    // Built-in models declare real message sizes, and bitRounds uses the sizes of push and pull.
     sizesMembers: model.measuredAs !== undefined && declaration.bitRounds === undefined,
     shapes: builtInShapes(hasLinks),
     globals: builtInGlobals(),

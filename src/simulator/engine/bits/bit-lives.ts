@@ -1,7 +1,7 @@
 /**
- * Tracks which nodes are up during a round on the bit path. A round has three moments: calls leave,
- * calls arrive, and answers arrive. Each moment has its own context and bit field of live nodes.
- * See assembly/runtime/rumor/bit-calls.ts.
+ * Tracks which nodes are up during a round on the bit path (see bit-rounds.ts). A round has three moments: calls leave,
+ * calls arrive, and answers arrive. Each moment has its own context and bit field of live nodes. See
+ * assembly/runtime/rumor/bit-calls.ts.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -18,16 +18,13 @@ export class BitLives {
   /** The addresses of the contexts. */
   readonly contexts: readonly [number, number, number];
   readonly #run: TrialRun;
-  /** Words of a bit field. */
+  /** The length of one bit field, in words. */
   readonly #length: number;
   readonly #surroundings: readonly Surroundings[];
-  /**
-   * For each moment: the first tick for which its bits do not hold, and the outages that erase the state of their
-   * nodes.
-   */
+  /** Per moment: the tick at which its live bits expire, and a mask of the outages that erase node state. */
   readonly #until = new Array<number>(UP_MOMENTS).fill(0);
   readonly #forgetting = new Array<number>(UP_MOMENTS).fill(0);
-  /** The batch that each outage of a long rolling restart has marked. */
+  /** The currently marked batch of a long rolling restart, by outage index. */
   readonly #batches = new Map<number, number>();
   readonly #writeAll: Job;
   readonly #forgetAll: Job;

@@ -1,7 +1,6 @@
 /**
- * Decides when to update the bits of awake nodes, and when nodes lose their state; see
- * assembly/runtime/nodes/awake.ts. An outage of consecutive ids costs time only for its own nodes,
- * so a rolling restart may have any number of batches.
+ * Decides when to update the bits of awake nodes, and when nodes lose their state; see assembly/runtime/nodes/awake.ts.
+ * An outage of an id range updates only that range, so a rolling restart may have any number of batches.
  */
 import { END, FIRST } from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -19,7 +18,7 @@ type Ids = Readonly<Record<"first" | "end", number>>;
 export class AwakeMarks {
   readonly #run: TrialRun;
   readonly #context: number;
-  /** For each shard the first tick at which all its nodes need new marks. */
+  /** Per shard, the tick at which all awake bits must be recomputed. */
   readonly #until: Float64Array;
   /** Ranges of ids that contain all nodes whose outages begin or end at the tick #changedAt. */
   #changed: readonly Ids[] = [];
@@ -34,7 +33,7 @@ export class AwakeMarks {
 
   /**
    * Call it once the active faults of the tick are in the context.
-   * @param mayChange false: no outage begins or ends now
+   * @param mayChange false if no outage begins or ends now
    */
   update(shard: number, tick: number, mayChange: boolean): void {
     const until = this.#until[shard]!;
@@ -43,7 +42,7 @@ export class AwakeMarks {
   }
 
   /**
-   * The nodes of the open shard lose their state.
+   * Erases the state of the affected nodes in the current shard.
    * @param outages a bit for each outage that begins at this tick
    */
   forget(tick: number, outages: number): void {
@@ -51,7 +50,7 @@ export class AwakeMarks {
     this.#eachChanged(tick, () => kernels.forgetHit(this.#context, outages));
   }
 
-  /** Under churn the marks hold until the next period begins. So all threads agree on that tick. */
+  /** Under churn, the bits expire at the start of the next period, a tick on which all threads agree. */
   #markShard(shard: number, tick: number): void {
     const { environment, clock } = this.#run.task.plan;
     const nextPeriod = tick + clock.periodTicks - (tick % clock.periodTicks);
@@ -65,7 +64,7 @@ export class AwakeMarks {
     this.#eachChanged(tick, () => kernels.markLives(this.#context, until));
   }
 
-  /** Narrows the open shard to each range of changed nodes in turn. A range has whole words of 32 bits. */
+  /** Calls `visit` with the context narrowed to each range of changed nodes, rounded out to multiples of 32. */
   #eachChanged(tick: number, visit: () => void): void {
     const { words, task } = this.#run;
     const c = this.#context >>> 2;
@@ -88,7 +87,7 @@ export class AwakeMarks {
   }
 }
 
-/** The ids of the outages that begin or end at a tick. All ids, when such an outage hits a share or a role. */
+/** The node ranges of outages that begin or end at `tick`. Returns all nodes if one selects by share or role. */
 function changedIds(outages: readonly PlannedOutage[], tick: number, all: number): Ids[] {
   const changed: Ids[] = [];
   for (const outage of outages) {

@@ -1,11 +1,10 @@
 /**
- * Marks the nodes of outages that are resolved during a trial: outages of a role, and the batches
- * of a long rolling restart.
+ * Marks the nodes of outages that are resolved during a trial: outages of a role, and the batches of a long rolling
+ * restart.
  *
- * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0
- * marks them before the stretch that contains that tick, so a role is read early by less than the
- * shortest latency. If connections hold messages, each crashed node's downtime is recorded at the
- * same time.
+ * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0 marks them before the
+ * stretch (the ticks between two synchronisations) that contains that tick, so a role is read early by less than the
+ * shortest latency. If connections hold messages, each crashed node's downtime is recorded at the same time.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Protocol } from "../../../protocols/protocol.js";
@@ -23,12 +22,12 @@ type Role = Outage["nodes"] & { kind: "role" };
 export type RoleReader = Pick<Protocol, "roles" | "knows" | "parameters" | "model">;
 
 export class ChangingHits {
-  /** The next tick in which an outage needs its nodes. */
+  /** The next tick at which the nodes of an outage must be chosen. */
   due: number;
   readonly #run: TrialRun;
   readonly #protocol: RoleReader;
   readonly #outages: readonly PlannedOutage[];
-  /** Next beginning of each outage; Infinity for one whose nodes stay. */
+  /** The next start of each outage, or Infinity if it needs no further marking. */
   readonly #begins: number[];
   /** The nodes of each rolling restart by role, by the index of the outage that serves its first batch. */
   readonly #rolling = new Map<number, readonly number[]>();
@@ -56,8 +55,8 @@ export class ChangingHits {
   }
 
   /**
-   * Marks the outages that need their nodes before tick `until`.
-   * @param context of any worker
+   * Chooses and marks the nodes of the outages that are due before tick `until`.
+   * @param context the address of any worker's context
    */
   pass(until: number, context: number): void {
     this.#outages.forEach((outage, index) => {
@@ -71,7 +70,7 @@ export class ChangingHits {
   }
 
   #isRecorded(outage: PlannedOutage): boolean {
-    // The kernel of a killed process goes on sending what its connections hold.
+    // After a process is killed, its operating system still sends the data buffered in its connections.
     if (outage.isKill) return false;
     return this.#run.task.plan.fields.downSpans !== undefined && has(outage, "endsProcess");
   }
@@ -136,7 +135,10 @@ export class ChangingHits {
     for (const node of nodes) hits[node]! |= 1 << index;
   }
 
-  /** The nodes of a fault by role that begins now. The context records a fault that will show no effect. */
+  /**
+   * Chooses the nodes for a role fault that begins now. Sets a flag in the context if too few match, or none is
+   * tracked.
+   */
   #hitNow(role: Role, index: number, tick: number, context: number): number[] {
     const hits = this.#hits;
     const bit = 1 << index;
@@ -165,8 +167,8 @@ export class ChangingHits {
   }
 
   /**
-   * Each node has a random rank for the whole trial, and the first ones with the role are hit. A detector sees only
-   * tracked nodes fail. So when a node has lost the role since it was marked, a tracked one takes its place.
+   * Each node has a random rank for the whole trial, and the lowest-ranked holders of the role are chosen. A detector
+   * sees only tracked nodes fail. So when a node has lost the role since it was marked, a tracked one takes its place.
    */
   #choose(
     { role, share, count }: Role,

@@ -11,9 +11,9 @@ export interface DelayTables {
   readonly table: Uint16Array;
   /** u16 factors in 1/256. */
   readonly inflation: Uint16Array;
-  /** u16 ticks of the finer tables, which follow a table of quantiles in memory. */
+  /** Finer-grained u16 tables for the distribution's tail, stored after the quantile table. */
   readonly tail?: Uint16Array;
-  /** Ticks by which a rare delay of the tail can exceed `longest`. Too few messages take them to need memory. */
+  /** How many ticks a tail delay can exceed `longest` by. Such delays are too rare to matter when sizing memory. */
   readonly tailTicks?: number;
   /** Longest and shortest delay in ticks. */
   readonly longest: number;
@@ -64,8 +64,8 @@ export function delayTables(
 }
 
 /**
- * Level by level, for each table. A distribution without a tail repeats its last entry. A delay beyond 16 bits is cut
- * off, and run/caveats.ts says so.
+ * Builds the tail tables, ordered by level and then by zone. A distribution without a tail repeats its last entry. A
+ * delay beyond 16 bits is clamped, and run/caveats.ts warns about it.
  */
 function tailOf(
   tables: Uint16Array,

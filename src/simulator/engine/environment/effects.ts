@@ -12,7 +12,7 @@ interface Applied {
   readonly activeWord: number | null;
   /** The outage's entry in the table at OUTAGE_AMOUNTS_AT, a u32. */
   readonly amount: ((outage: Outage, ticksOf: (time: Duration) => number) => number) | null;
-  /** true: the amount is the ticks that each end of a message adds to its delay. */
+  /** Whether the amount is a delay in ticks, added once for an affected sender and once for an affected receiver. */
   readonly delaysByAmount: boolean;
   /** The fast paths that implement the effect. A trial with this effect cannot use the others. */
   readonly paths: { readonly bits: boolean; readonly batches: boolean };
@@ -59,7 +59,7 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
   skew: { ...OF_HOST, amount: ({ offsetMs }) => offsetMs! },
   lossy: OF_LINKS,
   duplicate: OF_LINKS,
-  // The plan has it as a crash with `isKill`.
+  // Planned as a crash with `isKill` set.
   kill: OF_HOST,
   reset: OF_HOST,
   split: OF_HOST,
@@ -71,7 +71,7 @@ export type PlannedEffect = Effect | "cut";
 
 type Rule = "stopsNodes" | "endsProcess" | "holdsMessages" | "actsOnDeparture";
 
-/** Whether the effect of an outage has a rule of EFFECTS. */
+/** Whether the outage's effect has this flag in EFFECTS. */
 export function has({ effect }: { readonly effect: PlannedEffect }, rule: Rule): boolean {
   return effect !== "cut" && EFFECTS[effect][rule] === true;
 }

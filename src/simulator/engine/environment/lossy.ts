@@ -7,18 +7,18 @@ import type { Network } from "../../network/network.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
 const WORDS = 2 ** 32;
-/** Overlapping spans stay below the share at which a threshold would overflow. */
+/** Caps the combined ratio of overlapping faults, so that its u32 threshold cannot overflow. */
 const RATIO_MAX = 0.999;
 const SEGMENT_BYTES = 1460;
 const WINDOW_MAX = 2 ** 30;
-/** Segments of a round under a loss of p: this constant / sqrt(p) (Mathis et al. 1997). */
+/** At a loss rate of p, TCP sends MATHIS / sqrt(p) segments per round trip (Mathis et al. 1997). */
 const MATHIS = 1.22;
 
 /** The chance of at least one of several independent events. */
 const either = (first: number, others: readonly number[]): number =>
   others.reduce((sum, ratio) => Math.min(RATIO_MAX, sum + ratio - sum * ratio), first);
 
-/** The share of the messages that are lost, or duplicated, if all spans last at once. It sizes the memory. */
+/** The loss or duplication ratio if all faults are active at once. Used to size the memory. */
 export function highestRatio(
   { lossRatio, environment }: Pick<Network, "lossRatio" | "environment">,
   effect: "lossy" | "duplicate",
@@ -52,9 +52,9 @@ interface BaselinePlan {
 }
 
 /**
- * Writes the thresholds of a tick.
- * @param words of a context
- * @param lasting the outages that last, each with the tick of its end
+ * Writes the loss and duplication thresholds for the current tick.
+ * @param words a worker's context
+ * @param lasting the active outages, each with its end tick
  */
 export function writeRatios(
   { lossBelow, environment }: BaselinePlan,

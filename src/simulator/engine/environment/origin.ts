@@ -14,17 +14,17 @@ const ORIGIN_STREAM = 0x37000000;
 
 export interface Origin {
   readonly origin: number;
-  /** Nodes that a path from the origin reaches, itself included. */
+  /** The number of nodes reachable from the origin, including itself. */
   readonly reachable: number;
 }
 
-/** After this number of attempts without success there is no node to start from. */
+/** Give up looking for an eligible origin after this many draws. */
 const ATTEMPTS_MAX = 100_000;
 
 /**
- * A random node that no outage hits at the start; on a graph one that has a neighbour. When all are hit, it is one that
- * can still act, such as a slow node.
- * @throws InputError when outages or a trace leave none up
+ * Picks a random node that is not in an outage at the start and, on a graph, has a neighbour. If every node is
+ * affected, picks one that can still act, such as a slow node.
+ * @throws InputError if no node is up at the start
  */
 export function pickOrigin(network: Network, seed: number): Origin {
   const found =

@@ -16,8 +16,9 @@ export interface ClusterShape {
 }
 
 /**
- * Calls `hit` for each node that outage `index` hits, in ascending order: for a share, exactly that many units (at
- * least one), and each set is equally likely (Knuth, The Art of Computer Programming 2, algorithm 3.4.2 S).
+ * Calls `hit` for each node that outage `index` hits, in ascending order. A share selects an exact number of nodes,
+ * racks or data centres (at least one), uniformly at random (Knuth, The Art of Computer Programming 2, algorithm 3.4.2
+ * S).
  */
 export function eachHit(
   cluster: ClusterShape,

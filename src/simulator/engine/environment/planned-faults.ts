@@ -9,22 +9,22 @@ export interface Span {
 }
 
 export interface PlannedPartition extends Span, Omit<Partition, "from" | "until"> {
-  /** With a role: the outage whose bit marks the nodes. */
+  /** For a partition by role, the index of the outage that marks its nodes. */
   readonly outage?: number;
 }
 
 export interface PlannedOutage
   extends Span, Pick<Outage, "stateLost" | "diskLost" | "nodes" | "tracked" | "others"> {
   readonly effect: PlannedEffect;
-  /** A crash of the process alone. */
+  /** Only the process crashes; its machine stays up. */
   readonly isKill?: true;
   /** Ticks from one beginning to the next; 0 = only once. */
   readonly every: number;
-  /** Ticks before it begins in which its nodes know that they will leave. */
+  /** How many ticks of advance notice the affected nodes receive. */
   readonly notice: number;
   /** How strong its effect is; see effects.ts. */
   readonly amount?: number;
-  /** With `every`: from this tick on it does not begin again. */
+  /** The tick at which a recurring outage stops repeating. */
   readonly ends?: number;
   /**
    * Set for an outage that runs part of a rolling restart: batch `first` of `batches`, and every
@@ -34,7 +34,7 @@ export interface PlannedOutage
     readonly batches: number;
     readonly first: number;
     readonly step: number;
-    /** With a role: the nodes of a batch, and the index of the outage that represents all batches. */
+    /** For a restart by role: the batch size, and the index of the outage that represents the whole restart. */
     readonly size?: number;
     readonly whole?: number;
   };

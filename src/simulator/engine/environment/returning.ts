@@ -11,10 +11,7 @@ import type { PlannedOutage } from "./planned-faults.js";
 
 export interface Returning {
   readonly nodes: number;
-  /**
-   * Those that still have the rumor. Only single-rumor models can tell this for a node that is
-   * down.
-   */
+  /** How many of these nodes still have the rumor. Only single-rumor models can tell this for a node that is down. */
   readonly informed: number;
 }
 
@@ -76,7 +73,7 @@ export class ReturningNodes {
     return counted;
   }
 
-  /** The bits of the nodes from 32 * `word` on that any of the outages hits. */
+  /** A mask of the nodes hit by any of the outages, among the 32 nodes starting at 32 * `word`. */
   #hitBy(outages: number, word: number): number {
     const { nodes, fields } = this.#plan;
     const { hitBits, outageHits } = fields;

@@ -1,7 +1,4 @@
-/**
- * Converts the selection of peers to the words of the context that assembly/runtime/peers/selection.ts
- * reads.
- */
+/** Converts a peer selection rule to the context words that assembly/runtime/peers/selection.ts reads. */
 import type { Selection } from "../../network/network.js";
 
 export interface SelectionPlan {
@@ -35,7 +32,7 @@ export function planSelection(
   };
 }
 
-/** Words below this have the given probability; 0xffffffff means all words. */
+/** The threshold below which a random u32 falls with this probability. 0xffffffff means always. */
 function wordsBelow(probability: number): number {
   return probability === 1 ? 0xffffffff : Math.min(0xfffffffe, Math.round(probability * 2 ** 32));
 }

@@ -19,27 +19,27 @@ const RANDOM_TURNS = 8;
 
 const repeatsForever = ({ every, ends }: PlannedOutage): boolean => every > 0 && ends === undefined;
 
-/** true when the outage lasts in the tick before `tick`, which ends a step, or in that tick. */
+/** Whether the outage is active on either side of the step boundary at `tick`. */
 const lastsAround = (outage: PlannedOutage, tick: number): boolean =>
   ticksLeft(outage, tick - 1) > 0 || ticksLeft(outage, tick) > 0;
 
-/** A node's word of churn; see LIVES_AT in assembly/runtime/layout/context.ts. */
+/** Decodes a node's churn state; see LIVES_AT in assembly/runtime/layout/context.ts. */
 const isUp = (life: number): boolean => (life & 1) === 1;
 const nextChangeOf = (life: number): number => life >>> 1;
 
 export class Sleepers {
   readonly #run: TrialRun;
   readonly #turnTicks: number;
-  /** Outages that stop nodes for a while: those that come to an end, and those that repeat forever. */
+  /** Outages that stop nodes temporarily, split into finite ones and ones that repeat forever. */
   readonly #passing: readonly PlannedOutage[];
   readonly #repeated: readonly PlannedOutage[];
   /** true: nodes without the rumor send messages too. */
   #haveRequests = false;
-  /** Under churn: the nodes that have not been up for a turn in this silence, and when the others will have had it. */
+  /** Under churn: the nodes with no turn since the silence began, and the tick by which all others will have had one. */
   #unseen: number[] | undefined;
   #seenAt = 0;
 
-  /** @param turnTicks the time in which a node that is awake has a turn */
+  /** @param turnTicks the number of ticks within which every awake node has a turn */
   constructor(run: TrialRun, turnTicks: number) {
     const { outages } = run.task.plan.environment;
     const stopping = outages.filter((each) => has(each, "stopsNodes") && each.until < NEVER);
@@ -71,7 +71,7 @@ export class Sleepers {
     );
   }
 
-  /** true once a pause has begun that has no end. The messages to its nodes never arrive. */
+  /** Whether a permanent pause has begun. Messages to its nodes are never delivered. */
   holdForever(tick: number): boolean {
     return this.#run.task.plan.environment.outages.some(
       (outage) => has(outage, "holdsMessages") && outage.until >= NEVER && outage.from < tick,
@@ -108,7 +108,7 @@ export class Sleepers {
     this.#unseen = unseen;
   }
 
-  /** true when every node that could act has had a turn in this silence. */
+  /** Whether every node that could act has had a turn since the network fell silent. */
   areIdle(tick: number, quietTicks: number): boolean {
     return (
       this.#areChurnedIdle(tick) &&
@@ -149,7 +149,7 @@ export class Sleepers {
     return nodes;
   }
 
-  /** The outages that stop nodes around a tick. Those without an end come first. */
+  /** The outages that stop nodes around a tick. Permanent outages come first. */
   #stoppingAt(tick: number): { readonly index: number; readonly until: number }[] {
     return this.#run.task.plan.environment.outages
       .flatMap((outage, index) => {
@@ -159,7 +159,7 @@ export class Sleepers {
       .sort((a, b) => b.until - a.until);
   }
 
-  /** The bit path has a field of bits for each outage. The other paths have a word for each node, with a bit for each outage. */
+  /** The bit path stores one bit field per outage. The other paths store one outage mask per node. */
   #isHit(node: number, outage: number): boolean {
     const { words, task } = this.#run;
     const { outageHits, hitBits } = task.plan.fields;

@@ -20,7 +20,7 @@ import { cutWords, passesOf } from "./tcp.js";
 import type { TrialRun } from "../trial-run.js";
 
 export class Surroundings {
-  /** The words hold for the ticks [from, until). */
+  /** The values last written to the context are valid for the ticks [from, until). */
   from = 0;
   until = 0;
   #forgetting = 0;
@@ -39,7 +39,7 @@ export class Surroundings {
     this.#words = run.words.subarray(context >>> 2);
   }
 
-  /** @returns outages that begin at this tick and erase the state of their nodes, by bit */
+  /** @returns a mask of the outages that begin at this tick and erase node state */
   write(tick: number): number {
     if (tick < this.from || tick >= this.until) this.#change(tick);
     return tick === this.from ? this.#forgetting : 0;
@@ -69,7 +69,10 @@ export class Surroundings {
     this.until = nextChange(environment, tick);
   }
 
-  /** The first range of ids has words of its own, which batches read. See assembly/runtime/network/partitions.ts. */
+  /**
+   * The first partition by id range has dedicated context words, for batched sends. See
+   * assembly/runtime/network/partitions.ts.
+   */
   #writeCuts(cuts: readonly PlannedPartition[]): void {
     const words = this.#words;
     const range = cuts.find(({ outage, others }) => (outage ?? others) === undefined);

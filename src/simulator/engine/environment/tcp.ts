@@ -24,23 +24,23 @@ import { has, maskOf } from "./effects.js";
 import { highestRatio, unackedBelow } from "./lossy.js";
 import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
 
-/** Shortest timeout of Linux (TCP_RTO_MIN, include/net/tcp.h): round trips here are below it. */
+/** Linux's minimum retransmission timeout (TCP_RTO_MIN, include/net/tcp.h). Round trips are assumed to be shorter. */
 const FIRST_MS = 200;
-/** Linux waits 15 minutes, but most systems end a silent connection themselves, after 5 to 60 s. */
+/** The default connection timeout. Linux waits 15 minutes, but most applications give up after 5 to 60 s. */
 const BREAK = { ms: 30_000, rounds: 30 };
-/** The sum of a tick and some such spans must fit into 31 bits. */
+/** Leaves room to add several timeouts to a tick within 31 bits. */
 const BREAK_TICKS_MAX = 2 ** 28;
-/** The pool is first sized for messages that are held this long. It grows when more wait. */
+/** The message pool is initially sized for holds of this many ticks, and grows if necessary. */
 const PLANNED_HOLD_MAX = { event: 8192, round: 4 };
 
-/** In ticks; 0 where nothing is sent again. */
+/** Retransmission delays in ticks; all 0 if nothing is retransmitted. */
 export interface Resends {
   readonly first: number;
   readonly longest: number;
   readonly mean: number;
 }
 
-/** What loss adds to a delay, roughly. It sizes the pool of messages. */
+/** Estimates the delay that retransmissions add, to size the message pool. */
 export function planResends({ protocol, parameters, network, clock }: TrialSettings): Resends {
   const lossRatio = highestRatio(network, "lossy");
   if (connectedKinds(protocol, parameters) === false || clock.kind === "round" || lossRatio === 0) {
@@ -93,9 +93,9 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
   if (!hasCuts && !resends && kind === 0 && !stopsTransfers(settings)) return undefined;
   const hasCrashes = outages.some((each) => has(each, "endsProcess"));
   const isMortal = hasCrashes || churn !== undefined;
-  // A message that waits for one cause may be lost by another.
+  // A message that is held up by one fault may be lost to another.
   const causes = partitions.filter(cutsConnections).length + Number(resends) + Number(isMortal);
-  // With rates or windows, a cut may begin while a message leaves.
+  // With bandwidth or window limits, a partition may begin in the middle of a transmission.
   const leavesSlowly = (bandwidth ?? connections) !== undefined;
   const checksHeld = causes > 1 || (hasCuts && (clock.kind === "round" || leavesSlowly));
   return { ticks, kind, hasCuts, checksHeld, recordsOutages: hasCrashes };
@@ -146,7 +146,7 @@ function breakKind({ id, onBreak, model, program }: Protocol): number {
   );
 }
 
-/** For each cut that holds messages: the share of all messages that cross it, and the ticks for which the pool keeps them. */
+/** For each partition that holds messages: the share of messages that cross it, and the ticks they stay in the pool. */
 export function plannedHolds(settings: TrialSettings): { share: number; ticks: number }[] {
   const { network, clock, nodes } = settings;
   const breaks = planBreaks(settings);
@@ -155,7 +155,7 @@ export function plannedHolds(settings: TrialSettings): { share: number; ticks: n
     if (cut.until === null) return [];
     const length = Math.max(0, inTicks(cut.until, clock) - inTicks(cut.from, clock));
     const inside = cut.holders === undefined ? (cut.end - cut.first) / nodes : 0.5;
-    // The timeout that follows a cut comes up to twice its length after its start.
+    // With exponential backoff, the successful retry may come after twice the partition's length.
     const ticks = Math.min(Math.ceil(2 * length), breaks.ticks, PLANNED_HOLD_MAX[clock.kind]);
     return [{ share: 2 * inside * (1 - inside), ticks }];
   });
@@ -199,7 +199,7 @@ export function breakFields(plan: CutPlan, nodes: number): FieldSpec[] {
   ].filter(({ count }) => count > 0);
 }
 
-/** @param lossBelow the threshold of random words for a lost packet */
+/** @param lossBelow a packet is lost if a random u32 is below this threshold */
 export function breakContext(
   plan: CutPlan,
   lossBelow: number,

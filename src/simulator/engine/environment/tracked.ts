@@ -5,7 +5,7 @@
  */
 import type { Outage } from "../../network/network.js";
 
-/** Who is hit in a trial. */
+/** The nodes that a trial's faults affect. */
 export interface Hits {
   /** u32[nodes]: bit i is set for a node that outage i hits. */
   readonly byNode: Uint32Array;
@@ -16,11 +16,11 @@ export interface Hits {
 
 interface Group {
   readonly has: (node: number) => boolean;
-  /** true: the group gets its part of the tracked nodes, however large it is. */
+  /** Whether the group gets its full quota of tracked nodes even if it is too large to track completely. */
   readonly isAsked: boolean;
 }
 
-/** Partitions that separate groups: their bits and those of outages fit into a double. */
+/** The most partitions used for weighting. Their bits and the 32 outage bits must fit exactly in a double. */
 const PARTITIONS_MAX = 20;
 
 /** The nodes that assembly/runtime/models/tracked.ts tracks when it has no table. */
@@ -30,8 +30,8 @@ export function spreadNodes(nodes: number, trackedCount: number): number[] {
 }
 
 /**
- * Up to half of the tracked nodes are chosen because they are hit: small groups whole, and at least one node of every
- * other group. The rest stay where they are spread, so that false alarms are still seen.
+ * Up to half of the tracked nodes come from groups that a fault affects: all of a small group, and at least one node of
+ * a larger one. The rest remain evenly spaced by id, so that false alarms are still observed.
  * @returns ids in ascending order, `trackedCount` of them
  */
 export function trackedNodes(hits: Hits, trackedCount: number): number[] {
@@ -66,8 +66,8 @@ function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
 }
 
 /**
- * How much an alarm about each tracked node counts. Nodes that the same events hit share their tracked nodes, so a node
- * that is hit alone counts once. The mean weight is 1: as if the tracked nodes were a random sample of all.
+ * The weight of an alarm about each tracked node, as in stratified sampling. Nodes affected by the same faults form a
+ * stratum, whose size is divided among its tracked nodes. The weights are normalised to a mean of 1.
  */
 export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
   const cuts = partitions.slice(0, PARTITIONS_MAX);

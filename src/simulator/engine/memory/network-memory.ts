@@ -5,7 +5,10 @@ import { delayTables } from "../environment/delays.js";
 import { writeEnvironment } from "../environment/environment-memory.js";
 import type { TrialPlan } from "../plan/plan.js";
 
-/** Half-links as records, and where rows and their callers begin; see assembly/runtime/peers/overlay.ts. */
+/**
+ * Writes the half-link records, and each node's first link and first incoming link; see
+ * assembly/runtime/peers/overlay.ts.
+ */
 function writeLinks(
   { fields, linkWords }: TrialPlan,
   { offsets, targets }: Csr,
@@ -28,7 +31,7 @@ function writeLinks(
   }
 }
 
-/** A table by edge in the order of half-links. */
+/** Reorders a per-edge table to match the half-links. */
 function inOrder(table: Uint16Array, { places }: HalfLinks): Uint16Array {
   const ordered = new Uint16Array(table.length);
   for (let entry = 0; entry < places.length; entry++) ordered[places[entry]!] = table[entry]!;

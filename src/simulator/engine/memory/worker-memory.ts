@@ -1,4 +1,4 @@
-/** Memory that each worker has for itself, and that only some trials need. */
+/** Optional per-worker memory: the model's scratch space, and a buffer for duplicated messages. */
 import { highestRatio } from "../environment/lossy.js";
 import type { ProtocolSettings } from "../../../protocols/protocol.js";
 import type { FieldSpec } from "../../../shared/memory/layout.js";

@@ -1,4 +1,4 @@
-/** Chooses the code that runs a trial. All paths give the same result. */
+/** Chooses the engine path for a trial: the general "mailbox" path, or a fast path. All give the same result. */
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { isCalm, suitsBits, type EnvironmentPlan } from "../environment/environment.js";
 

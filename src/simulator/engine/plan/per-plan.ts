@@ -1,7 +1,7 @@
-/** Values that depend only on a plan. The trials of a run share their plan, so each thread computes these once. */
+/** Memoises values that depend only on a plan, so that each thread computes them once for all trials that share it. */
 import type { TrialPlan } from "./plan.js";
 
-/** @param compute its further arguments must be the same for all trials of a plan */
+/** @param compute a function whose extra arguments must be the same for all trials of a plan */
 export function perPlan<Rest extends unknown[], Value>(
   compute: (plan: TrialPlan, ...rest: Rest) => Value,
 ): (plan: TrialPlan, ...rest: Rest) => Value {

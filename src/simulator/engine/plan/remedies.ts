@@ -10,7 +10,7 @@ import { formatNodes } from "../../../shared/units.js";
 import type { TrialSettings } from "../../scenario/scenario.js";
 import { has } from "../environment/effects.js";
 
-/** Most remedies that are listed, besides fewer nodes. */
+/** The maximum number of remedies to list, besides reducing the node count. */
 const NAMED_MAX = 3;
 /** A value is halved or doubled at most this many times. */
 const STEPS_MAX = 32;
@@ -18,8 +18,8 @@ const STEPS_MAX = 32;
 type Fits = (changed: Partial<TrialSettings>) => boolean;
 
 /**
- * @param bytesOf memory of a trial with other settings
- * @returns what a user may do, such as "--nodes 6e6", "--set columns=64" or "shorter pauses"
+ * @param bytesOf computes the memory that a trial needs with the given settings
+ * @returns suggestions such as "--nodes 6e6", "--set columns=64" or "shorter pauses"
  */
 export function findRemedies(
   given: TrialSettings,
@@ -45,10 +45,7 @@ export function findRemedies(
   return [...(nodes === undefined ? [] : [`--nodes ${formatNodes(nodes)}`]), ...others];
 }
 
-/**
- * Converting the delays of many edges to ticks takes a second for each plan. So the longest delay represents all of
- * them and their table.
- */
+/** Replaces per-edge delays with their maximum, because converting them all can take a second per candidate plan. */
 function withOneDelay(network: Network): { network: Network; tableBytes: number } {
   const { latency, topology } = network;
   const delays = topology.kind === "graph" ? topology.csr.latencyMs : undefined;
@@ -61,10 +58,7 @@ function withOneDelay(network: Network): { network: Network; tableBytes: number 
   };
 }
 
-/**
- * The largest number of nodes that fits and is one digit followed by zeros. Memory is not linear in nodes, so each
- * is planned.
- */
+/** The largest round node count (such as 6e6) that fits. Memory is not linear in nodes, so each candidate is planned. */
 function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
   const { nodes, network, protocol } = settings;
   // Models without a bit path are traced by default in small runs.
@@ -123,7 +117,7 @@ function withoutPauses(network: Network): Network {
   return { ...network, environment: { ...environment, outages } satisfies Environment };
 }
 
-/** Places of nodes stay: they need memory whatever the delays are. */
+/** Sets all delays to zero. Node positions are kept, because they need memory regardless. */
 function withoutDelay(latency: Latency): Latency {
   if (latency.kind !== "distance") return { kind: "constant", ms: 0 };
   return { ...latency, delayMsByDot: new Float64Array(latency.delayMsByDot.length) };

@@ -29,7 +29,7 @@ const listsOf = perPlan((_, { cells, kept = [], isUsed }: Measures, settings: Me
 
 export class Cells implements Question {
   unanswered = 0;
-  /** What was derived last, from the combined cells in `last`. */
+  /** The values most recently derived from the combined cells in `last`. */
   values: Readonly<Record<string, number>> = {};
   readonly #histograms: readonly ShardedHistogram[];
   #histogramValues = 0;
@@ -45,10 +45,10 @@ export class Cells implements Question {
   readonly #used: Int32Array;
   /** Cells that are recorded as series without change. */
   readonly #kept: readonly { readonly index: number; readonly column: Column }[];
-  /** Index of the cells of all shards in `doubles`, and these cells by parity and shard. */
+  /** Where the per-shard cells start in `doubles`, and views of them by step parity and shard. */
   readonly #shards: number;
   readonly #rows: readonly (readonly Float64Array[])[];
-  /** Index of the combined cells of the start; those of the last step follow, and are #table. */
+  /** Where the initial combined cells start in `doubles`. They are followed by #table, the latest combined cells. */
   readonly #own: number;
   readonly #table: Float64Array;
   #first: readonly number[] = [];
@@ -120,7 +120,7 @@ export class Cells implements Question {
       run.doubles.set(cells, this.#own);
     }
     if (this.#haveMoreValues() || hasChanged || isStart) {
-      // At the start both are one array.
+      // At the start, the current and initial cells are the same array.
       const values = this.#measures.derive(
         isStart ? this.#first : cells,
         this.#first,
@@ -128,7 +128,7 @@ export class Cells implements Question {
       );
       this.#note(values);
       this.values = values;
-      // NaN, as when no node is up, leaves nothing open.
+      // NaN, as when no node is up, counts as answered.
       this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
     } else for (const column of this.#columns) column.repeat();
     return cells[this.#measures.covered ?? 0] ?? 0;
@@ -177,8 +177,8 @@ export class Cells implements Question {
   }
 
   /**
-   * Writes the cells of all nodes into #last and into #table.
-   * @returns true when one has changed
+   * Combines the cells of all shards into #last and #table.
+   * @returns whether any cell changed
    */
   #combine(parity: number, indexes: Int32Array): boolean {
     const rows = this.#rows[parity]!;

@@ -1,4 +1,7 @@
-/** Reads a histogram of all shards, as assembly/runtime/models/histograms.ts fills it. */
+/**
+ * Reads the per-shard histograms that assembly/runtime/models/histograms.ts fills, as one histogram. Each bin stores a
+ * count and a sum. Bins are grouped, with a count per group, so that a quantile is found in two short scans.
+ */
 import {
   GROUP_BINS,
   GROUP_COUNTS,
@@ -13,7 +16,7 @@ import type { Histogram } from "../../../protocols/protocol.js";
 export class ShardedHistogram implements Histogram {
   readonly #doubles: Float64Array;
 
-  /** @param doubles the tables of all shards. Their order fixes the bits of every sum. */
+  /** @param doubles the tables of all shards. They are summed in a fixed order, so results are reproducible. */
   constructor(doubles: Float64Array) {
     this.#doubles = doubles;
   }
@@ -29,7 +32,7 @@ export class ShardedHistogram implements Histogram {
   quantile(share: number): number {
     const { count } = this;
     if (count === 0) return NaN;
-    // 0.07 * 100 is a little more than 7.
+    // The epsilon absorbs rounding errors: 0.07 * 100 is slightly more than 7.
     let rank = Math.min(count, Math.max(1, Math.ceil(share * count * (1 - Number.EPSILON))));
     let group = 0;
     for (; group < GROUPS - 1; group++) {
@@ -42,7 +45,7 @@ export class ShardedHistogram implements Histogram {
       rank -= this.#total(bin);
       if (rank <= 0) break;
     }
-    // The mean of the bin is exact where its values are equal.
+    // Return the bin's mean, which is exact if all its values are equal.
     return this.#total(bin + 1) / this.#total(bin);
   }
 

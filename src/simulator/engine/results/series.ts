@@ -21,13 +21,10 @@ export interface TrialSeries {
   readonly inFlight: number[];
   /** Nodes that were up; empty when none can be down. */
   readonly live: number[];
-  /** Nodes that were down and were to return, and those of them that had the rumor; empty when there can be none. */
+  /** Nodes that were temporarily down, and how many of them had the rumor. Empty without temporary outages. */
   readonly returning: number[];
   readonly returningInformed: number[];
-  /**
-   * With zones: bytes that the network took from senders, and of these into another data centre, into
-   * another rack of the same one.
-   */
+  /** With zones: all bytes carried, bytes between data centres, and bytes between racks of one data centre. */
   readonly carriedBytes: number[];
   readonly crossDcBytes: number[];
   readonly crossRackBytes: number[];
@@ -37,7 +34,7 @@ export interface TrialSeries {
 
 type Counted = Exclude<keyof TrialSeries, "measures">;
 
-/** Pairs of a value and the number of steps that have it. */
+/** A run-length encoding: (value, number of steps) pairs. */
 type Runs = Float64Array;
 
 export interface PackedSeries {
@@ -65,7 +62,7 @@ export class Column {
     this.#steps++;
   }
 
-  /** Pairs of a value and its steps. */
+  /** The encoded (value, number of steps) pairs. */
   get runs(): readonly number[] {
     this.#close();
     return this.#runs;
@@ -98,12 +95,12 @@ export class SeriesWriter {
   };
   readonly #measures: Record<string, Column> = {};
 
-  /** The series of a value of the protocol. */
+  /** The column for one of the protocol's derived values, created on first use. */
   measure(name: string): Column {
     return (this.#measures[name] ??= new Column());
   }
 
-  /** All series share one buffer. A buffer for each would take a large part of a small trial. */
+  /** All series share one buffer, because separate allocations would be a large part of a small trial's run time. */
   get packed(): PackedSeries {
     const columns = [...Object.values(this.counts), ...Object.values(this.#measures)];
     const all = new Float64Array(columns.reduce((sum, { runs }) => sum + runs.length, 0));
@@ -129,7 +126,7 @@ export function unpacked({ counts, measures }: PackedSeries): TrialSeries {
   return { ...mapped(counts, valuesOf), measures: mapped(measures, valuesOf) };
 }
 
-/** The series of a trial that had only these steps. */
+/** Truncates the series to the first `steps` steps. */
 export function firstSteps({ measures, ...counts }: TrialSeries, steps: number): TrialSeries {
   return {
     ...mapped(counts, (values) => values.slice(0, steps)),

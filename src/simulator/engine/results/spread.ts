@@ -8,7 +8,7 @@ import { has } from "../environment/effects.js";
 import { COUNT_RING } from "../plan/plan.js";
 import type { TrialRun } from "../trial-run.js";
 
-/** Nodes that are up or will return, and of these the informed ones. */
+/** The number of nodes that are up or will return, and how many of them are informed. */
 interface NodeCounts {
   readonly informed: number;
   readonly live: number;
@@ -54,7 +54,7 @@ export class Spread {
   }
 
   /**
-   * Adds a step whose counts the run has already.
+   * Adds a step. Call it after the step's counts have been recorded in the run.
    * @param gained nodes that the step informed
    * @param reported for a model that does not count these nodes: the last tick at which an item arrived, or -1
    */
@@ -69,7 +69,10 @@ export class Spread {
     this.#add(isReported ? reported : (step + 1) * this.#stepTicks, informed, live);
   }
 
-  /** Counts forwards until the first outage of the step, and backwards until the last. Churn counts from the step's start. */
+  /**
+   * Ticks before the step's first outage change are counted forwards from its start, and ticks after the last are
+   * counted backwards from its end. Churn is treated as happening at the start of the step.
+   */
   #noteTicks(step: number, before: NodeCounts, gained: number): void {
     const { doubles, task } = this.#run;
     const { informed, live } = this.#run.reach;

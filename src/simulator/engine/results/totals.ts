@@ -30,7 +30,7 @@ import type { StepCounts, TrialRun } from "../trial-run.js";
 /** Reads the counters of closed steps, and keeps the running totals. */
 export class Totals {
   rounds = 0;
-  /** Second copies of messages with the rumor. */
+  /** The number of rumor messages that the network duplicated. */
   duplicates = 0;
   readonly outages: OutageTicks;
   readonly spread: Spread;
@@ -42,7 +42,7 @@ export class Totals {
   #reportedTick = -1;
   readonly #kinds: number[];
   readonly #kindColumns: readonly Column[];
-  /** The counters of a step, of all workers; as many as the protocol uses. */
+  /** A step's counters, summed over all workers. */
   readonly #total: Float64Array;
   readonly #countsAt: number;
 
@@ -109,7 +109,7 @@ export class Totals {
     return { sent, requests, gained, active: at(ACTIVE), inFlight, copies, waiting: at(WAITING) };
   }
 
-  /** Messages of each kind, and their bytes, that a node sent until now. */
+  /** Records the cumulative messages and bytes per node, for each message kind. */
   #noteKinds(): void {
     const { plan } = this.#run.task;
     if (plan.kinds.length === 0) return;

@@ -23,14 +23,14 @@ const EDGE_COLUMNS_MAX = 4;
 const NAMES_MAX = 2 ** 24 - 1;
 
 /**
- * The kinds that the start of a file does not rule out, the likeliest first. Their parser checks the whole file, so its
- * size has no effect on how it is read.
+ * The adjacency formats that the start of a file is consistent with, likeliest first. The parser then checks the whole
+ * file, so detection does not depend on the file's size.
  * @param head text from the start of the file
  * @param isWhole true when `head` is the whole file
  */
 export function adjacencyKinds(label: string, head: string, isWhole: boolean): AdjacencyKind[] {
   const lines = head.split("\n");
-  // The last line of a part may be cut.
+  // The last line may be truncated.
   if (!isWhole) lines.pop();
   const metis = new MetisCheck();
   const kinds: AdjacencyKind[] = lines.every((line) => metis.takes(line)) ? ["metis"] : [];
@@ -40,7 +40,7 @@ export function adjacencyKinds(label: string, head: string, isWhole: boolean): A
   return isRagged(data) ? [...kinds, "ragged"] : kinds;
 }
 
-/** Lines of many lengths, one for each node, some with two neighbours or more. */
+/** Whether lines vary in length, each starts with a different node, and some list two or more neighbours. */
 function isRagged(data: readonly string[]): boolean {
   const separator = separatorOf(data.slice(0, SAMPLE_LINES));
   if (endsByWord(cellsOf(data[0] ?? "", separator)) !== undefined) return false;
@@ -52,7 +52,7 @@ function isRagged(data: readonly string[]): boolean {
     owners.add(cells[0]!);
     lengths.add(cells.length);
   }
-  // Lines of two nodes are edges, so a shorter line is an error.
+  // With at most two cells per line, this is an edge list in which the short lines are errors.
   return lengths.size > 1 && [...lengths].some((length) => length > 2);
 }
 
@@ -60,11 +60,11 @@ function isRagged(data: readonly string[]): boolean {
 interface FormatCheck {
   takes(line: string): boolean;
   readonly isComplete: boolean;
-  /** The lines could as well be edges, some of them with further columns. */
+  /** Whether the file could also be an edge list in which some lines have extra columns. */
   readonly mayBeEdges?: boolean;
 }
 
-/** "n m", then n lines of neighbours, 2 m in all. A line may be empty. */
+/** METIS: a header "n m", then n possibly empty lines that list 2m neighbours in total. */
 class MetisCheck implements FormatCheck {
   #nodes = NaN;
   #ends = 0;
@@ -91,7 +91,7 @@ class MetisCheck implements FormatCheck {
   }
 }
 
-/** Each node that is named has exactly one line. */
+/** Checks that every node mentioned has exactly one line of its own. */
 class RaggedCheck implements FormatCheck {
   readonly #label: string;
   readonly #owners = new Set<string>();
@@ -177,7 +177,7 @@ export class AdjacencyParser {
     if (!this.#fits || this.#check?.isComplete === false) return undefined;
     if (this.#check?.mayBeEdges === true) throw ambiguous(this.#label);
     if (this.#wantsLatency) throw noLatency(this.#label, ["names of neighbours"]);
-    const kind = this.#kind === "metis" ? "a graph of METIS" : "an adjacency list";
+    const kind = this.#kind === "metis" ? "a METIS graph" : "an adjacency list";
     const way = 'put a header "from to" above it if its lines are edges';
     return this.#store.finish([`taken as ${kind} of ${this.#nodes} nodes; ${way}`], this.#nodes);
   }

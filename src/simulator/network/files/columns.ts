@@ -14,9 +14,9 @@ export interface LatencyColumn {
   readonly msPerUnit: number;
   /** true: neither unit nor direction had to be assumed. */
   readonly isExact: boolean;
-  /** "ms", "half of round trips in s". */
+  /** The unit as shown to the user, such as "ms" or "half of round trips in s". */
   readonly unit: string;
-  /** true: the values are round trips, so half of each is used, also of a value with its own unit. */
+  /** Whether the values are round-trip times. They are then halved, even if they carry their own unit. */
   readonly isRoundTrip?: boolean;
   readonly decimals?: Decimals;
 }
@@ -67,7 +67,7 @@ export function wordsOf(name: string): string[] {
     .filter((word) => word !== "");
 }
 
-/** The kind of latency that a name means: "latency_s", "delayMs", "rtt (us)"; undefined for "weight". */
+/** Interprets a name such as "latency_s", "delayMs" or "rtt (us)". Returns undefined for others, such as "weight". */
 function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
   // "latencyms" is one word with a unit. The s of "delays" is not a unit.
@@ -103,7 +103,7 @@ export function findLatency(names: readonly string[]): LatencyColumn | undefined
 }
 
 /**
- * One-way ms of a value such as 12.5, "10 ms" or "0,5".
+ * Converts a value such as 12.5, "10 ms" or "0,5" to a one-way latency in ms.
  * @param place names file and line, for the message
  */
 export function latencyMs(

@@ -10,10 +10,10 @@ import type { FoundEdges } from "./edge-store.js";
 
 export type DocumentKind = "xml" | "gml" | "json";
 
-/** Longest text that V8 holds. */
+/** V8's maximum string length. */
 const TEXT_BYTES_MAX = 2 ** 29 - 24;
 
-/** The kind of document that begins with this text; undefined for a file of lines. */
+/** Detects the format from the start of a file. Returns undefined for line-based formats. */
 export function documentKind(head: string, label: string): DocumentKind | undefined {
   const bare = head.replace(/^(\s*(#|\/\/).*\n)+/, "").trimStart();
   if (bare.startsWith("<")) return "xml";

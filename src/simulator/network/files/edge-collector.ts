@@ -1,4 +1,4 @@
-/** Collects nodes and edges from the reader of a document, and finds the latencies among their attributes. */
+/** Collects the nodes and edges that the XML, GML and JSON readers find, and extracts latencies from edge attributes. */
 import { InputError } from "../../../shared/errors.js";
 import { normalName } from "../../../shared/text/decode.js";
 import { findLatency, latencyMs, noLatency, type LatencyColumn } from "./columns.js";
@@ -29,7 +29,7 @@ export class EdgeCollector {
     this.#store.addNamed(source, target, this.#wantsLatency ? this.#latencyOf(attributes) : 0);
   }
 
-  /** Error with one line that names the problem of the document. */
+  /** A one-line error, prefixed with the file name. */
   failure(problem: string): InputError {
     return new InputError(`${this.#label} ${problem}`);
   }
@@ -41,7 +41,7 @@ export class EdgeCollector {
     }
     if (this.isDirected) {
       notes.push(
-        "its edges have directions and are taken both ways; network.directed: true keeps them",
+        "directed edges are treated as undirected; set network.directed to true to keep their direction",
       );
     }
     return this.#store.finish(notes, this.#nodes.size === 0 ? undefined : this.#nodes.size);

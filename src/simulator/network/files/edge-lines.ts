@@ -12,7 +12,7 @@ import type { Counts, TableLayout } from "./table-layout.js";
 import { repeats, rowCells } from "./table.js";
 import { nodeName } from "./values.js";
 
-/** With attributes a line may be long; a file without line ends is not an edge list. */
+/** Allows long lines with attributes, but rejects a file without line breaks. */
 const LINE_BYTES_MAX = 1 << 16;
 
 const TAB = 9;
@@ -31,11 +31,11 @@ export class EdgeLineParser {
   readonly #layout: TableLayout;
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
-  /** true: ends and latency are in the columns that the fast method expects. */
+  /** Whether the endpoints and latency are in the columns that the fast path expects. */
   readonly #isUsual: boolean;
-  /** Place in the line being read. */
+  /** The current byte offset of the fast path. */
   #at = 0;
-  /** Lines that lack a node, and the first of them. */
+  /** The number of lines with a missing endpoint, and the line number of the first. */
   #lacking = 0;
   #firstLacking = 0;
   /** Pajek: the current section contains edges. */
@@ -65,7 +65,7 @@ export class EdgeLineParser {
   /** @throws InputError when the file has no edge. */
   finish(): FoundEdges {
     this.#lines.finish();
-    const lacking = `lines without two nodes are left out: ${this.#lacking}, the first is line ${this.#firstLacking}`;
+    const lacking = `lines skipped for a missing endpoint: ${this.#lacking}, the first is line ${this.#firstLacking}`;
     if (this.#store.size === 0) {
       const only = this.#layout.hasHeader ? "only a header" : "only comments";
       throw new InputError(`${this.#label} has no edges, ${this.#lacking === 0 ? only : lacking}`);
@@ -77,7 +77,7 @@ export class EdgeLineParser {
     return hasHeader || !isHeader(found) ? found : withoutHeader(found);
   }
 
-  /** A first line "5 6" means 5 nodes and 6 edges where 6 lines follow. */
+  /** Treats a first line such as "5 6" as node and edge counts if exactly 6 edges follow. */
   #withoutCounts(found: FoundEdges, { nodes, edges, line, isEdge }: Counts): FoundEdges {
     const size = found.sources.length;
     if (!isEdge) {
@@ -87,7 +87,7 @@ export class EdgeLineParser {
     }
     if (edges !== size - 1 || (found.names === undefined && !fits(found, nodes))) return found;
     const meaning = `line ${line} (${nodes} ${edges}) is taken as ${nodes} nodes and ${edges} edges`;
-    const note = `${meaning}, as so many lines follow; a header "from to" above it changes that`;
+    const note = `${meaning}, which matches the line count; a header "from to" above it changes that`;
     return { ...withoutFirst(found, note), nodes };
   }
 
@@ -102,7 +102,7 @@ export class EdgeLineParser {
     this.#readCells(text.subarray(start, end));
   }
 
-  /** true for a line with an edge, in formats whose other lines contain nodes, colours or numbers. */
+  /** Whether a line of a DIMACS or Pajek file is an edge. These formats also have other kinds of lines. */
   #isInSection(text: Buffer, start: number, end: number): boolean {
     const first = String.fromCharCode(text[start]!);
     if (this.#layout.sections === "dimacs") return first === "e" || first === "a";
@@ -113,7 +113,7 @@ export class EdgeLineParser {
     throw new InputError(`${this.#lines.place()}: expected *Edges or *Arcs, got ${shown(title)}`);
   }
 
-  /** Reads a line by the fast method. false when the line has another form; then nothing was stored. */
+  /** The fast path. Returns false, without storing anything, if the line needs the general parser. */
   #readNumbers(text: Buffer, start: number, end: number): boolean {
     const { columns, latency } = this.#layout;
     this.#at = start;
@@ -132,7 +132,7 @@ export class EdgeLineParser {
     return true;
   }
 
-  /** Digits from here on; BROKEN when there is none. */
+  /** Reads an integer at the current offset, or returns BROKEN if there are no digits. */
   #readId(text: Buffer, end: number): number {
     const start = this.#at;
     let id = 0;
@@ -189,7 +189,7 @@ export class EdgeLineParser {
   }
 }
 
-/** The edges without the first, which was not an edge. */
+/** Drops the first entry, which turned out to be a header or a line of counts. */
 function withoutFirst(found: FoundEdges, note: string): FoundEdges {
   const { sources, targets, latencyMs, notes } = found;
   return {
@@ -210,13 +210,13 @@ function isHeader({ sources, targets, names }: FoundEdges): boolean {
   const stem = /^(\D+)1 \1[2]$/.exec(`${from} ${to}`)?.[1];
   const isOfNodes = stem === undefined || others.some((name) => name.startsWith(stem));
   if (/\d/.test(from + to) && isOfNodes) return false;
-  // Names are numbered as they come.
+  // Names are numbered in order of appearance, so the first line's names are 0 and 1.
   return [sources, targets].every((ends) => ends.subarray(1).every((end) => end > 1));
 }
 
 function withoutHeader(found: FoundEdges): FoundEdges {
   const [from, to] = found.names!;
-  const note = `"${from!} ${to!}" is taken as a header, as no other line has its names`;
+  const note = `"${from!} ${to!}" is taken as a header, as these names appear on no other line`;
   return withoutFirst(found, `${note}; a header "from to" above it changes that`);
 }
 

@@ -7,13 +7,13 @@ import { InputError } from "../../../shared/errors.js";
 import { normalName } from "../../../shared/text/decode.js";
 import { formatCount } from "../../../shared/units.js";
 
-/** Content of a file, in the order of the file. */
+/** The edges of a file, in file order. */
 export interface FoundEdges {
   readonly sources: Uint32Array;
   readonly targets: Uint32Array;
   /** One-way ms, where they were asked for. */
   readonly latencyMs: Float32Array | undefined;
-  /** If ends are names, the name of an end is names[sources[e]]. Otherwise ends are ids. */
+  /** If set, `sources` and `targets` are indexes into this list. Otherwise they are numeric ids. */
   readonly names: readonly string[] | undefined;
   /** Number of nodes, where the file lists or counts them. Some may have no edge. */
   readonly nodes?: number | undefined;
@@ -23,9 +23,9 @@ export interface FoundEdges {
 
 /** Largest node id: 2^32 - 1 stands for "no node" elsewhere. */
 export const NODE_ID_MAX = 2 ** 32 - 2;
-/** Rows of this many edges, both ways, fill the 4 GiB that a WebAssembly memory may have. */
+/** This many edges, stored in both directions, fill WebAssembly's 4 GiB of memory. */
 const EDGES_MAX = 2 ** 29;
-/** Entries of a Map in V8. */
+/** The maximum size of a Map in V8. */
 const NAMES_MAX = 2 ** 24;
 
 const WHOLE = /^(0|[1-9]\d{0,9})$/;
@@ -37,7 +37,7 @@ export class EdgeStore {
   #latencies: Float32Array | undefined;
   #numbers: Map<string, number> | undefined;
   size = 0;
-  /** Line of the first name; 0 where the reader does not know it. */
+  /** The line on which the first non-numeric name appeared, or 0 if unknown. */
   namedLine = 0;
 
   /** @param label the file's name in messages */
@@ -50,7 +50,7 @@ export class EdgeStore {
     return this.#numbers !== undefined;
   }
 
-  /** Adds an edge between two ids, as long as all ends are ids. */
+  /** Adds an edge between two numeric ids. Use `addNamed` once `isNamed` is true. */
   add(source: number, target: number, latencyMs: number): void {
     const edge = this.size;
     if (edge === this.#sources.length) this.#grow();
@@ -60,7 +60,7 @@ export class EdgeStore {
     this.size++;
   }
 
-  /** An edge between two names; whole numbers are names, too. */
+  /** Adds an edge whose endpoints are given as text, which may be numeric. */
   addNamed(source: string, target: string, latencyMs: number): void {
     if (this.#numbers === undefined) {
       const from = idOf(source);
@@ -96,7 +96,7 @@ export class EdgeStore {
     const odd = names.filter((name) => !/^\d+$/.test(name));
     if (odd.length === 0 || odd.length * 3 > names.length) return [];
     const place = this.namedLine > 0 ? ` (line ${this.namedLine})` : "";
-    return [`node ${shown(odd[0])}${place} is a name, while most are numbers`];
+    return [`node ${shown(odd[0])}${place} is not a number, unlike most other nodes`];
   }
 
   #numberOf(spelling: string): number {

@@ -17,14 +17,14 @@ export interface FileText {
   readonly head: Buffer;
   /** true: the head is the whole text. */
   readonly isWhole: boolean;
-  /** The head again, and the rest. */
+  /** The whole text, including the head. */
   readonly chunks: AsyncIterable<Buffer>;
 }
 
 const READ_BYTES = 1 << 20;
 
 /**
- * Gives the text of `file` to `consume` and returns its result.
+ * Passes the text of `file` to `consume` and returns its result.
  * @param label the file's name in messages
  * @throws InputError in one line: what is wrong with the file, or what `consume` throws
  */
@@ -53,7 +53,7 @@ async function checkIsFile(file: string, label: string): Promise<void> {
   if (found.size === 0) throw new InputError(`${label} is empty, expected an edge list`);
 }
 
-/** An incomplete file can look complete, so size and time are compared after reading, also after an error. */
+/** A half-written file can look complete, so its size and mtime are checked again after reading, even on error. */
 async function readUnchanged<T>(
   handle: FileHandle,
   label: string,
@@ -106,7 +106,7 @@ async function checkExpansion(
   await pipeline(packed, unpacker, counter);
 }
 
-/** A stream would close the file when unpacking fails. The limit ends the reading of a file that keeps growing. */
+/** Reads in chunks, because a read stream would close the file on an error. Stops at `size`, even if the file grows. */
 async function* bytesOf(handle: FileHandle, size: number): AsyncGenerator<Buffer> {
   for (let at = 0; at < size;) {
     const length = Math.min(READ_BYTES, size - at);

@@ -1,16 +1,19 @@
-/** GML: keys with numbers, texts or lists in brackets (Himsolt 1997). Nodes and edges are lists within "graph". */
+/**
+ * Reads GML (Himsolt 1997): keys whose values are numbers, strings or bracketed lists. Nodes and edges are lists within
+ * "graph".
+ */
 import type { EdgeCollector } from "./edge-collector.js";
 
-/** A bracket, a text, or a word; a line that begins with # is a comment. */
+/** Matches a bracket, a quoted string or a bare word, skipping # comments. */
 const TOKEN = /\s*(?:#[^\n]*\n\s*)*(?:(\[)|(\])|"([^"]*)"|([^\s[\]"]+))/y;
-/** Maximum depth of lists. Files of yEd need a little less. */
+/** The maximum nesting depth, which is slightly more than yEd's files need. */
 const DEPTH_MAX = 32;
 
 export function readGml(text: string, collector: EdgeCollector): void {
   const token = new RegExp(TOKEN);
   const next = (): RegExpExecArray | null => token.exec(text);
 
-  /** The values of a list; of equal keys the last is kept. Lists inside it are read and ignored. */
+  /** Returns a list's scalar values; the last of duplicate keys wins. Nested lists are passed to `take`. */
   function readList(depth: number): Record<string, string> {
     const values: Record<string, string> = {};
     for (let key = next(); key !== null && key[2] === undefined; key = next()) {

@@ -30,10 +30,7 @@ export function readJson(text: string, collector: EdgeCollector): void {
 
 type Matrix = readonly (readonly (number | null)[])[];
 
-/**
- * A matrix has as many lists as numbers in each list. Three lists of three may be edges with latencies, unless they
- * look like a matrix.
- */
+/** Whether this is a square matrix. 3 × 3 could be three weighted edges, so it must be symmetric with an empty diagonal. */
 function isMatrix(content: unknown): content is Matrix {
   if (!Array.isArray(content) || content.length < 3) return false;
   const isRow = (row: unknown): boolean =>
@@ -57,7 +54,7 @@ function readMatrix(rows: Matrix, collector: EdgeCollector): void {
   });
 }
 
-/** { "a": ["b", "c"], "b": ["c"] }: most neighbours have a list of their own, or it is another kind of file. */
+/** Checks for an adjacency map such as { "a": ["b", "c"], "b": ["c"] }. At least half the neighbours must be keys. */
 function ownersIn(
   graph: Mapping,
   collector: EdgeCollector,
@@ -157,7 +154,7 @@ function dataOf(element: Mapping): Attributes {
   return isMapping(element["data"]) ? element["data"] : element;
 }
 
-/** D3 replaces the name of an end by its node. */
+/** The name of an endpoint. D3 stores the whole node object in its place. */
 function nameOf(end: unknown): string {
   if (isMapping(end)) return nameOf(end["id"] ?? end["name"]);
   return typeof end === "string" || typeof end === "number" ? String(end) : "";

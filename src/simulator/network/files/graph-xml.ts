@@ -1,4 +1,4 @@
-/** GraphML (graphdrawing.org, 2007) and GEXF (gexf.net, 1.3), which differ in the names of attributes. */
+/** Reads GraphML (graphdrawing.org, 2007) and GEXF (gexf.net, 1.3), which differ mainly in tag and attribute names. */
 import sax from "sax";
 import type { EdgeCollector } from "./edge-collector.js";
 

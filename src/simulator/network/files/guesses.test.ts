@@ -376,6 +376,6 @@ it("the largest id is a number at either end and in documents, and a larger one 
   expect(await read("10 4294967294\n9 10")).toBe("9-10 10-4294967294 of 2");
   expect(await read("[[10,4294967294],[9,10]]")).toBe("9-10 10-4294967294 of 2");
   expect(await read("[[10,4294967295],[9,10]]")).toBe("10-4294967295 10-9 of 2");
-  expect(await read('[[1,2],[2,"x"]]')).toContain('node "x" is a name');
+  expect(await read('[[1,2],[2,"x"]]')).toContain('node "x" is not a number');
   expect(await read("PK\x03\x04")).toMatch(/^refused: f is not a valid zip file: /);
 });

@@ -4,10 +4,10 @@ import { InputError } from "../../../shared/errors.js";
 import { lineText } from "../../../shared/text/decode.js";
 
 const NEWLINE = 10;
-/** A line with a million neighbours of a node fits into it. */
+/** Enough for a line that lists a million neighbours. */
 export const LONG_LINE_BYTES = 1 << 26;
 
-/** Receives a line: text[start .. end), without its line end, but with a "\r" before it. */
+/** Receives a line as text[start .. end). It excludes the "\n", but may end in "\r". */
 export type LineReader = (text: Buffer, start: number, end: number) => void;
 
 export class LineSplitter {
@@ -33,7 +33,7 @@ export class LineSplitter {
     const text = this.#pending.length === 0 ? chunk : Buffer.concat([this.#pending, chunk]);
     let start = 0;
     for (;;) {
-      // The search costs more than an empty line.
+      // Skip the indexOf call for an empty line, where it would dominate the cost.
       const end = text[start] === NEWLINE ? start : text.indexOf(NEWLINE, start);
       if (end < 0) break;
       this.#take(text, start, end);
@@ -52,10 +52,10 @@ export class LineSplitter {
   /** "FILE:LINE" of the line that is being read. */
   readonly place = (): string => `${this.#label}:${this.line}`;
 
-  /** Decodes lines, all with the same encoding. Otherwise one name could become two names. */
+  /** Decodes a line. Mixed encodings are rejected, because they could turn one name into two. */
   decode(bytes: Buffer): string {
     const text = bytes.toString("utf8");
-    // Letters of ASCII are one byte each, and the same in both.
+    // Pure ASCII is the same in either encoding.
     if (text.length === bytes.length && !text.includes("\ufffd")) return text;
     if (isUtf8(bytes)) this.#utf8Line ||= this.line;
     else this.#otherLine ||= this.line;

@@ -47,7 +47,7 @@ const EDGE_COLUMNS_MAX = 16;
 const ODD_SHARE_MAX = 0.25;
 const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
 
-/** A name such as 3a is a name, not a number with a unit. */
+/** Parses a cell as a number, latency or boolean. Text such as "3a" is a name, and gives undefined. */
 function numberIn(cell: string): number | undefined {
   const { number, unit = "" } = quantityOf(cell) ?? {};
   if (number === undefined)
@@ -90,14 +90,14 @@ function lastFilled(cells: readonly string[]): number {
   return cells.findLastIndex((cell) => cell !== "") + 1;
 }
 
-/** Names that differ only in case or in the form of their accents mean one node. */
+/** Normalises case and Unicode form, to match row names with column names. */
 function keyOf(name: string): string {
   return normalName(name).toLowerCase();
 }
 
 /**
- * Rows that carry the names of the columns, in their first or last cell.
- * @param margin columns on the left that are empty
+ * Recognises a matrix by row labels, in the first or last column, that match the header.
+ * @param margin the number of empty columns on the left
  */
 function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
   if (header === undefined || rows.length < 2) return undefined;
@@ -132,7 +132,7 @@ function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | 
     const isSquare =
       keys.length > 2 && named === keys.length && !values.some((cell) => known.has(keyOf(cell)));
     if (!hasNumbers && !isSquare) continue;
-    // Some rows may have other names than their columns, such as abbreviations, if all are in the same order.
+    // If rows are in column order, some labels may differ from the header, such as abbreviations.
     const isInOrder = labels.every((label, row) => !known.has(label) || label === keys[row]);
     return {
       names: columns.map((column) => normalName(top[column]!)),
@@ -198,7 +198,7 @@ function plainShape(
   return names.length === size ? { names: names.map(normalName), header, columns } : undefined;
 }
 
-/** "# a, b, c" above a matrix of three. */
+/** Reads column names from a comment such as "# a, b, c". */
 function commentNames(comment: string | undefined, size: number): string[] | undefined {
   const names = cellsOf(comment ?? "", separatorOf([comment ?? ""]));
   return names.length === size && new Set(names).size === size ? names : undefined;

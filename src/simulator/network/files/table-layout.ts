@@ -1,6 +1,6 @@
 /**
- * Finds out how to read an edge list, from its first lines: the separator, the first edge, and the columns of the two
- * ends and of the latency. Assumptions become notes.
+ * Infers the layout of an edge list from its first lines: the separator, where the edges start, and the endpoint and
+ * latency columns. Any assumptions are reported as notes.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -12,7 +12,7 @@ export interface TableLayout {
   readonly separator: Separator;
   /** Lines before the first edge, comments included. */
   readonly skippedLines: number;
-  /** Cells of a line with an edge. */
+  /** The number of cells in an edge's line. */
   readonly columns: number;
   /** Columns of the two ends. */
   readonly ends: readonly [number, number];
@@ -21,9 +21,9 @@ export interface TableLayout {
   /** The numbers of nodes and edges, if the file states them before the edges. */
   readonly counts: Counts | undefined;
   readonly hasHeader: boolean;
-  /** Cells of the header, where it is a row. */
+  /** The header's cells, unless the header is a comment. */
   readonly header?: readonly string[] | undefined;
-  /** true: the first ends are numbers, so R's NA is a missing node and not a name. */
+  /** Whether the sampled endpoints are numeric, in which case R's NA means a missing node rather than a name. */
   readonly hasIds?: boolean;
   /** Formats in which only some lines are edges: "e 1 2" (DIMACS), lines below "*Edges" (Pajek). */
   readonly sections?: "dimacs" | "pajek" | undefined;
@@ -35,20 +35,20 @@ export interface Counts {
   readonly nodes: number;
   readonly edges: number;
   readonly line: number;
-  /** true: it has as many cells as an edge, and is read as the first one. */
+  /** Whether the line has as many cells as an edge, and so is provisionally read as one. */
   readonly isEdge: boolean;
 }
 
 interface Header {
   readonly names: readonly string[];
-  /** The rows that it takes: 0 if it is a comment. */
+  /** The number of rows that the header occupies: 0 if it is a comment. */
   readonly rows: 0 | 1;
 }
 
 /** Number of rows that are examined. */
 const SAMPLE_ROWS = 100;
 const WHOLE = /^\d+$/;
-/** A time in s or ms, or a date. Such a column contains no ids when the other columns have none of these values. */
+/** Matches a Unix timestamp or a date, so that a leading time column is not mistaken for node ids. */
 const TIME = /^(1\d{9}(\d{3})?(\.\d+)?|\d{4}-\d\d-\d\d.*)$/;
 /** Names of columns that are not an end of an edge. */
 const NO_END = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
@@ -72,7 +72,7 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   start += header?.rows ?? 0;
   const edges = rows.slice(start);
   const columns = edges[0]?.cells.length ?? 0;
-  // R gives the column of row names no name.
+  // R writes no header cell for the column of row names.
   const unnamed = Array<string>(
     header === undefined ? 0 : columns - header.names.length === 1 ? 1 : 0,
   ).fill("");
@@ -124,13 +124,13 @@ function sectionLayout(
     : { ...rest, sections: "pajek", columns: 2, ends: [0, 1] };
 }
 
-/** Details of an export, or names of groups of columns, may precede a header that contains "from" and "to". */
+/** Counts the rows of export metadata or column group titles above a header that contains "from" and "to". */
 function rowsAboveHeader(rows: readonly Row[]): number {
   const isHeader = ({ cells }: Row): boolean =>
     endsByWord(cells) !== undefined && !cells.some((cell) => /^\d/.test(cell));
   const index = rows.slice(0, ROWS_ABOVE_HEADER_MAX + 1).findIndex(isHeader);
   if (index <= 0) return 0;
-  // Nodes may be called source and target: then other rows name them too.
+  // If other rows contain these words too, they are node names and not a header.
   const { cells: names } = rows[index]!;
   const ends = endsByWord(names)!.map((column) => names[column]!);
   const others = rows.filter(({ cells }) => !repeats(names, cells));
@@ -154,7 +154,7 @@ function countsOf([first, second]: readonly Row[]): Counts | undefined {
   return { nodes, edges: edges ?? other ?? 0, line: first.line, isEdge };
 }
 
-/** The first row, where it names columns instead of nodes. */
+/** Returns the first row as a header, if it names columns rather than nodes. */
 function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   if (first === undefined) return undefined;
   const names = first.cells;
@@ -173,7 +173,7 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   return isKnown ? { names, rows: 1 } : undefined;
 }
 
-/** "# from to latency_s", as the last comment before the edges. */
+/** Reads a header from the last comment before the edges, such as "# from to latency_s". */
 function commentHeader({ commentAbove }: Sample, first: Row | undefined): Header | undefined {
   const comment = first === undefined ? undefined : commentAbove(first);
   if (comment === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Text as a table: its separator, comments, title, rows and decimal mark. Edge lists, matrices and churn traces are all
- * read through this file, cells.ts and values.ts.
+ * Parses text as a table, detecting its separator, comments, title, rows and decimal mark. Edge lists, matrices and
+ * churn traces are all read through this file, cells.ts and values.ts.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -40,10 +40,10 @@ export interface SampleOptions {
   readonly isExact?: boolean;
 }
 
-/** Rows with details of an export, or names of groups of columns, that may precede the header. */
+/** The maximum number of rows, such as export metadata, that may precede the header. */
 export const ROWS_ABOVE_HEADER_MAX = 8;
 
-/** Also true for a blank line, and for the rule below the header of Markdown or psql. Errors of spreadsheets, such as #N/A, are cells. */
+/** Also matches blank lines, and the header rule of Markdown or psql. Spreadsheet errors such as #N/A are not comments. */
 export function isComment(line: string): boolean {
   return /^\s*(#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)|%|\/\/|```|[|+: ]*---[-|+: ]*\r?$|$)/.test(line);
 }
@@ -130,7 +130,7 @@ export interface RowOptions {
   readonly lineBytesMax: number;
 }
 
-/** Takes the bytes of a table in chunks, and passes on each row. An empty cell keeps its column. */
+/** Returns a splitter that accepts chunks of bytes and calls `read` for each row. Empty cells are preserved. */
 export function rowReader(
   { label, separator, firstLine, lineBytesMax }: RowOptions,
   read: (row: Row) => void,
@@ -145,8 +145,8 @@ export function rowReader(
 }
 
 /**
- * `FILE:3: column 5 ("oslo")`.
- * @param column from 0
+ * Formats a cell's location, as in `FILE:3: column 5 ("oslo")`.
+ * @param column zero-based
  */
 export function cellPlace(label: string, line: number, column: number, name = ""): string {
   return `${label}:${line}: column ${column + 1}${name === "" ? "" : ` (${shown(name)})`}`;

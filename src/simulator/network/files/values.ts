@@ -16,7 +16,7 @@ const MISSING =
 /** Most cells have this form, and need no other test. */
 const PLAIN = /^\d+(\.\d+)?$/;
 
-/** true for a cell without a number, in a column of numbers. */
+/** Whether a cell in a numeric column denotes a missing value. */
 export function isMissing(cell: string): boolean {
   if (PLAIN.test(cell)) return false;
   return cell === "" || MISSING.test(cell) || /^(na|\.|[-+]?(inf|infinity|∞))$/i.test(cell);
@@ -42,7 +42,7 @@ export interface Quantity {
   readonly unit: string;
 }
 
-/** A cell such as 12.5, "10 ms" or "0,5", where a single mark is the decimal one; undefined for other text. */
+/** Parses a cell such as 12.5, "10 ms" or "0,5". A single comma or point is taken as the decimal mark. */
 export function quantityOf(cell: string): Quantity | undefined {
   if (PLAIN.test(cell)) return { number: Number(cell), unit: "" };
   const plain = cell
@@ -69,8 +69,8 @@ const FLOAT = /^(\d+)\.0*$/;
 const EXPONENT = /^\d(?:\.(\d+))?(e\+)(\d{1,2})$/i;
 
 /**
- * Name of the node in a cell. Programs write 1 as 1.0, and 100000 as 1e+05. "" when the node is missing; otherwise a
- * node called NaN would connect all nodes that lack a neighbour.
+ * The node name in a cell, with integers such as 1.0 and 1e+05 normalised. Returns "" for a missing value, which would
+ * otherwise become a hub called NaN.
  * @throws InputError for a long id that a spreadsheet has rounded
  */
 export function nodeName(cell: string, place: () => string): string {

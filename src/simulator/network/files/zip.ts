@@ -1,4 +1,4 @@
-/** Reads the only file of a zip archive while it is unpacked. This module is loaded only for such archives. */
+/** Streams the single file in a zip archive. This module is loaded on demand. */
 import type { Readable } from "node:stream";
 import yauzl, { type Entry } from "yauzl";
 import { InputError } from "../../../shared/errors.js";
@@ -7,7 +7,7 @@ import { expandsTooFar, unpackedBytesMax } from "../../../shared/text/packed.js"
 /**
  * Opens the file in the archive. Folders and files that macOS adds are ignored.
  * @param fd stays open
- * @throws InputError when there is not exactly one
+ * @throws InputError unless the archive contains exactly one file
  */
 export async function openZipped(fd: number, label: string): Promise<Readable> {
   const files: Entry[] = [];

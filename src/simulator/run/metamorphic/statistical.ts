@@ -20,14 +20,14 @@ import {
   type Subject,
 } from "./subject.js";
 
-/** Means agree within this share of the larger one. */
+/** The relative tolerance within which two means agree. */
 const SHARE_MAX = 0.1;
 /** A few trials can show that means agree. Only many can show that they differ. */
 const TRIALS = [2, 8, 32] as const;
-/** Standard errors by which a difference must exceed its limit. Chance does that less than once in 10,000 times. */
+/** A difference must exceed the tolerance by this many standard errors, for a false alarm rate below 1 in 10,000. */
 const ERRORS = 4;
 
-/** The answer of a run, and its traffic. */
+/** The names of a run's headline measures and of its traffic measure. */
 export function mainNames({ scenario, trials }: Run): string[] {
   const names = new Set([...answerOfRun(scenario), "bytesPerNode"]);
   return [...names].filter((name) => name in trials[0]!.metrics);
@@ -42,7 +42,7 @@ function meanOf(values: readonly number[]): { mean: number; error: number } {
   return { mean, error: (stddev ?? Infinity) / Math.sqrt(values.length) };
 }
 
-/** Some times are known only to a step, and the least change can move them to the next one. */
+/** The resolution of a time measure. Even a tiny change can shift it by a whole tick or step. */
 function resolutionOf({ scenario }: Run, name: string): number {
   const { kind, tickMs, periodTicks } = scenario.clock;
   const { unit, from = "" } = measuresOf(scenario).find((each) => each.name === name)!;
@@ -50,7 +50,7 @@ function resolutionOf({ scenario }: Run, name: string): number {
   return from.includes("Steps") ? (tickMs * periodTicks) / stepsPerRound(kind) : tickMs;
 }
 
-/** @param errors standard errors that are allowed too */
+/** @param errors extra tolerance, in standard errors */
 function differingMean(one: Run, other: Run, errors: number): string | undefined {
   for (const name of mainNames(one)) {
     const all = valuesOf(one, name);
@@ -95,7 +95,7 @@ const JITTER_MS = 2;
 
 export const slightJitter: Relation = {
   claim: "slight jitter changes measures only slightly",
-  // Rounds have no latency.
+  // A round clock has no latency.
   appliesTo: (_, clock) => clock === "event",
   test(subject) {
     const clock = { tickMs: 1 };

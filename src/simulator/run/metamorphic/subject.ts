@@ -37,7 +37,7 @@ export type Finding =
 export interface Relation {
   /** What must hold, as a sentence without its full stop. */
   readonly claim: string;
-  /** Default: it applies to all. */
+  /** By default, the relation applies to every protocol and clock. */
   readonly appliesTo?: (protocol: Protocol, clock: "round" | "event") => boolean;
   readonly test: (subject: Subject) => Promise<Finding>;
 }
@@ -59,7 +59,7 @@ export function brokenBy({ settings }: Run, difference: string): Finding {
   return { state: "broken", difference, settings };
 }
 
-/** So few that a failure detector tracks them all. Otherwise a fault decides which nodes are tracked. */
+/** Few enough that a failure detector tracks every node. Otherwise faults would change which nodes are tracked. */
 export const NODES = 16;
 export const LATENCY_MS = 40;
 /** Trials last as long as the model needs, within these limits. */
@@ -72,7 +72,7 @@ export class Subject {
   readonly #plain: Settings;
   readonly #runAll: RunAll;
 
-  /** @param more replaces the small settings */
+  /** @param more overrides for the default settings */
   constructor(
     protocol: Protocol,
     { clock, seed, more = {} }: { clock: "round" | "event"; seed: number; more?: Settings },
@@ -97,7 +97,7 @@ export class Subject {
   }
 
   /**
-   * Without a limit in `added`, the trials get one that leaves the model enough time.
+   * Runs with extra settings. The round limit defaults to what the model needs.
    * @returns undefined when the settings are refused
    */
   run(added: Settings = {}): Promise<Run | undefined> {
@@ -116,7 +116,7 @@ export class Subject {
     });
   }
 
-  /** A run with a change, and with the length and the work of `base`. Faults would otherwise add to both. */
+  /** Reruns `base` with a change, pinning its length and workload, which faults would otherwise increase. */
   runLike({ settings, scenario }: Run, change: Settings): Promise<Run | undefined> {
     const count = this.protocol.timing?.work?.count;
     const parameters = count === undefined ? {} : { [count]: scenario.parameters[count]! };
@@ -128,7 +128,7 @@ function enoughRounds({ stop: { neededRounds = 0 } }: Scenario): number {
   return Math.min(ROUNDS.max, Math.max(ROUNDS.min, neededRounds));
 }
 
-/** Groups are merged field by field. */
+/** Merges two sets of settings one level deep. `upper` takes precedence. */
 function merged(lower: Settings, upper: Settings): Settings {
   const environment = { ...lower.environment, ...upper.environment };
   return {

@@ -34,18 +34,18 @@ const ROUNDS = 30;
 const LATENCY_MS = 20;
 const LOSS = 0.3;
 const DUPLICATES = 0.5;
-/** Among this many messages some have a duplicate. */
+/** With this many messages, at least one duplicate is virtually certain. */
 const DUPLICATED_MIN = 40;
 /** A result may stay the same by chance, but not with this many seeds. */
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may differ from the loss that was set. */
 const ERRORS_MAX = 5;
-/** The time that a usual message needs on the narrow link of the last test. */
+/** The transmission time of a typical message on the slow link in `fastMessage`. */
 const NARROW_MS = 200;
 
 const half = { from: 0, share: 0.5 };
 const narrow = { queueMs: 60_000 };
-/** Each is strong enough to change any protocol that sends messages. */
+/** Network conditions that are severe enough to affect any protocol that sends messages. */
 const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
   loss: { network: { lossRatio: LOSS } },
   ...Object.fromEntries(
@@ -91,7 +91,7 @@ export async function brokenSurrounding(
       stop: { maxRounds: ROUNDS },
     };
     const trials = new Trials(plain, run);
-    // A partition without nodes cuts nothing, but the engine then counts the messages that are sent.
+    // An empty partition blocks nothing, but makes the engine count departing messages.
     const calm = await trials.with({ environment: { partitions: [{ from: 0, share: 0 }] } });
     if (calm === undefined || messagesOf(calm.result) === 0) continue;
     const broken =
@@ -179,7 +179,7 @@ async function wrongLoss(
   const trial = await trials.scenarioWith(lossy);
   if (trial === undefined) return undefined;
   const { datagrams, connected } = calm.result.departures!;
-  // Counts also find steps that drop messages unseen. But some steps count messages that they do not send, or the reverse.
+  // Prefer the counters, which also catch silent drops. Watch messages instead if the counters do not add up.
   const { sent, left } =
     datagrams + connected === messagesOf(calm.result)
       ? countedDatagrams((await trials.with(lossy))?.result)
@@ -197,7 +197,7 @@ async function wrongLoss(
   };
 }
 
-/** Datagrams that the steps sent, and those that were not lost. */
+/** The number of datagrams sent, and the number that survived loss. */
 type Datagrams = Readonly<Record<"sent" | "left", number>>;
 
 function countedDatagrams(result: TrialResult | undefined): Datagrams {

@@ -1,6 +1,7 @@
 /**
- * The metamorphic relations that `hearsay check` tries. They give warnings, because a protocol may break one on
- * purpose: its timeout may lie within the jitter, or it may use the length of its trial.
+ * Runs the metamorphic relations for `hearsay check`: changes to a scenario that should not affect its result. Failures
+ * are only warnings, because a protocol may break a relation on purpose: its timeout may lie within the jitter, or it
+ * may use the length of its trial.
  */
 import type { Protocol } from "../../../protocols/protocol.js";
 import { idleRules, earlierTrials, laterFault, longerLimit, tracing } from "./exact.js";
@@ -20,7 +21,7 @@ export const CHEAP_RELATIONS = {
 export interface MetamorphicWarning {
   readonly claim: string;
   readonly difference: string;
-  /** Of the run with the change. */
+  /** The settings of the changed run. */
   readonly settings: Settings;
 }
 

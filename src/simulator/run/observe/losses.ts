@@ -6,12 +6,12 @@ import type { PictureTime } from "./raster.js";
 
 /** Largest number of lost messages that a byte can represent. */
 const LOST_MAX = 255;
-/** Ranges of ids of one partition by role. Each takes about 50 bytes in a record. */
+/** The most id ranges stored for a partition by role. Each takes about 50 bytes in a record. */
 const RANGES_MAX = 10_000;
 
-/** The traced trial's own fields; `changes` only where nodes can be down. */
+/** Fields from the traced trial's memory. `changes` exists only if nodes can go down. */
 export interface KeptLosses {
-  /** u32[CHANGES_MAX * nodes]: stamps at which a node went down, came back, …; 0 = no more. */
+  /** u32[CHANGES_MAX * nodes]: each node's alternating down and up timestamps, padded with 0. */
   readonly changes?: Uint32Array;
   /** u32[nodes]: messages that the node could not send or receive. */
   readonly lostAt: Uint32Array;
@@ -26,7 +26,7 @@ export function packLosses(
   time: PictureTime,
   roundTicks: number,
 ): Losses {
-  // Messages of a round are stamped with the round plus two, those of a tick with the tick plus one.
+  // A timestamp is the round plus 2 on a round clock, and the tick plus 1 on an event clock.
   const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
   // A partial partition cuts no node off.
   const whole = partitions.filter(({ others }) => others === undefined);
@@ -62,7 +62,7 @@ function rangesOf(hits: Uint32Array, outage: number): { first: number; end: numb
   return ranges.length <= RANGES_MAX ? ranges : [];
 }
 
-/** For each node, the steps of its changes and a zero. Two changes within one step cancel out. */
+/** Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out. */
 function packChanges(
   changes: Uint32Array,
   { stepOf }: PictureTime,

@@ -1,4 +1,4 @@
-/** Additional data of a traced trial: hops, load of each node, the picture. */
+/** Extracts the extra data of a traced trial: hop counts, per-node load, and a picture of when each node was informed. */
 import { deflateRawSync } from "node:zlib";
 import type { TrialResult } from "../../engine/trial-run.js";
 import type { Observed } from "../../../records/run/record.js";
@@ -44,13 +44,13 @@ export function observe(scenario: Observable, executor: Traced, result: TrialRes
   return { ...observed, picture, losses: packLosses(losses, environment, time, ticks) };
 }
 
-/** A picture of more links would be a grey disc. */
+/** A drawing of a larger graph would be unreadable. */
 const SHOWN_NODES_MAX = 150;
 const SHOWN_LINKS_MAX = 3000;
-/** The longest histogram of degrees. Only a few hubs have higher degrees. */
+/** The degree histogram is omitted if any node has this many neighbours. */
 const DEGREES_MAX = 1000;
 
-/** Distribution of the number of neighbours. In small networks also all links. */
+/** The degree distribution and, for a small network, the list of links. */
 function linksOf(
   scenario: Observable,
   since: Uint32Array,
@@ -79,7 +79,7 @@ function isEvent({ clock }: Observable): boolean {
   return clock.kind === "event";
 }
 
-/** Returns undefined when only links lost messages. */
+/** Returns undefined if the trial did not record per-node losses. */
 function keptLosses(executor: Traced): KeptLosses | undefined {
   const { fields } = executor.plan;
   if (fields["lostAt"] === undefined) return undefined;

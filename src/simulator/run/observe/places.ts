@@ -1,4 +1,4 @@
-/** The places of nodes, packed for the record; the layout is that of pictureSchema.places. */
+/** Packs the geographic locations of nodes for the record, in the layout of pictureSchema.places. */
 import { deflateRawSync } from "node:zlib";
 import type { Picture } from "../../../records/run/record.js";
 import type { CityPlace } from "../../network/network.js";

@@ -1,4 +1,4 @@
-/** When each node was informed, as pixels: the picture of a traced trial without its packing. */
+/** Renders a traced trial as a picture with one pixel per node, whose value tells when the node was informed. */
 import type { Picture } from "../../../records/run/record.js";
 import type { Scenario } from "../../scenario/scenario.js";
 

@@ -1,6 +1,7 @@
 /**
- * Runs a race on many threads with the same outcome as on one thread. The race asks for one trial at a time, and gets the
- * results in this order. Free threads run trials that it will probably ask for. Those that it never asks for are dropped.
+ * Runs a race (see race.ts) speculatively on many threads, with the same outcome as on one. The race requests one trial
+ * at a time, and receives results in that order. Idle threads run the trials that it is likely to request next; unused
+ * results are discarded.
  */
 import type { Race } from "./race.js";
 
@@ -9,10 +10,7 @@ export interface RaceStep {
   readonly trial: number;
 }
 
-/**
- * The number of a setting's trials that may run before the race asks for them. It grows with the trials that the
- * setting has had.
- */
+/** How many trials a setting may run ahead of the race at first. The allowance grows as its results are used. */
 const GUESSES = 8;
 
 export class RaceAhead<Result> {
@@ -25,7 +23,7 @@ export class RaceAhead<Result> {
   readonly #used: number[];
   #awaited: RaceStep | undefined;
 
-  /** @param use gives a result to the race */
+  /** @param use passes a result to the race */
   constructor(
     race: Race,
     { settings, trialsMax }: { readonly settings: number; readonly trialsMax: number },
@@ -50,7 +48,7 @@ export class RaceAhead<Result> {
     return { setting, trial: this.#results[setting]!.push(undefined) - 1 };
   }
 
-  /** Takes results in any order. */
+  /** Accepts results in any order, and passes them to the race in the order it requested them. */
   keep({ setting, trial }: RaceStep, result: Result): void {
     this.#results[setting]![trial] = result;
     while (this.#awaited !== undefined) {

@@ -1,7 +1,7 @@
 /**
- * Chooses the next trial in the search for the cheapest setting that meets all goals. Every setting gets one trial,
- * which shows its cost. After that, a setting gets more trials only if it may meet the goals, and costs less than the
- * cheapest setting that is known to meet them. Expensive settings get no second trial.
+ * A "race" chooses the next trial in the search for the cheapest setting that meets all goals. Every setting gets one
+ * trial, which shows its cost. After that, a setting gets more trials only if it may meet the goals, and costs less
+ * than the cheapest setting that is known to meet them. Expensive settings get no second trial.
  */
 import type { Goal } from "../../metrics/goal-statistics.js";
 import {
@@ -42,10 +42,7 @@ export interface Standing {
   readonly goals: readonly GoalResult[];
 }
 
-/**
- * A setting is still considered when its cost is this many standard errors too high. The chance of a larger error is 1
- * in 40.
- */
+/** A setting stays in the race while its cost is within this many standard errors of the best (one-sided, 2.5 %). */
 const STANDARD_ERRORS = 2;
 /** Assumed relative error of a cost until a setting has two trials. */
 const SPREAD_AT_FIRST = 0.05;
@@ -82,8 +79,8 @@ export class Race {
   }
 
   /**
-   * The number of event-free trials needed to meet a goal on a rare event: enough simulated hours
-   * for the limit to allow 4.6 events. Undefined if there is no such goal.
+   * The number of event-free trials needed to prove a goal on an hourly rate. At 99 % confidence, they must last long
+   * enough that the limit rate would give 4.6 events. Undefined if there is no such goal.
    */
   unseenTrials(): { readonly goal: Goal; readonly trials: number } | undefined {
     const [goal] = this.#options.goals
@@ -98,7 +95,7 @@ export class Race {
     return { goal, trials: Math.ceil((needed * hours.length) / total) };
   }
 
-  /** The cheapest first; those without a cost last. */
+  /** All settings, cheapest first. Settings without a cost come last. */
   standings(): Standing[] {
     return this.#standings.toSorted((a, b) => this.#rank(a) - this.#rank(b));
   }
@@ -131,7 +128,7 @@ export class Race {
     if (rival !== undefined) return rival.setting;
     if (choice === undefined) return undefined;
     if (this.#begun[choice.setting]! < trialsMin) return choice.setting;
-    // Other settings that meet the goals and, as far as is known, cost the same.
+    // Otherwise try another passing setting whose cost is statistically tied with the choice.
     return this.standings()
       .filter(
         (each) => each.state === "met" && each !== choice && this.#least(each) < this.#rank(choice),
@@ -184,7 +181,7 @@ export class Race {
 
   #atLook(result: GoalResult): GoalResult {
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
-    // More trials cannot change this: the worst trial stays, and the interval is beyond the limit.
+    // An early miss is final if a node died, or if the goal is on the mean or on the worst trial.
     const worst = result.comparison.startsWith("<") ? "max" : "min";
     const isLasting = result.nodeDied === true || result.of === "mean" || result.of === worst;
     if ((result.state === "missed" && isLasting) || isBeyondTrials(result)) return result;

@@ -46,8 +46,8 @@ export async function runSweepTasks(
   let fresh = 0;
   const isLeft = (each: PendingTask): boolean => each.begun < each.planned;
   const next = (last: Wanted | undefined): Wanted | undefined => {
-    // A slot continues with the same scenario, which needs no new memory. Then it takes one that no other slot runs.
-    // At the end all slots help.
+    // Prefer the slot's previous scenario, to reuse its memory. Otherwise start a new scenario, and when none are left,
+    // help with an unfinished one.
     const own = last !== undefined && isLeft(last.of) ? last.of : undefined;
     const of = own ?? open[fresh++] ?? open.find(isLeft);
     return of === undefined ? undefined : { scenario: of.task.scenario, trial: of.begun++, of };
@@ -70,7 +70,7 @@ export async function runSweepTasks(
 
 /**
  * @param trialCount the number of trials of all combinations
- * @param trialCountMax the same, including all cheap trials that may be added
+ * @param trialCountMax an upper bound that includes automatically added trials
  */
 export function sweptRun(
   { key, values, scenario }: SweepTask,
@@ -122,7 +122,7 @@ function curvesOf(
   return curves.length === 0 ? {} : { curves: Object.fromEntries(curves) };
 }
 
-/** Equal for equal trials, on any machine. */
+/** Combines the digests of the trials. The result is the same on any machine. */
 function digestOf(trials: readonly TrialRecord[]): string {
   const digests = trials.map(({ digest }) => digest).join();
   return sha256(digests, 16);

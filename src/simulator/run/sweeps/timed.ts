@@ -8,7 +8,7 @@ import { trialsAtMost } from "../more-trials.js";
 import { runScenario } from "../run-scenario.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
 
-/** The same task with a key of its own, because its result includes times, which depend on the workers. */
+/** Marks a task as timed. It gets a different key, because times depend on the number of workers. */
 export function timedTask(task: SweepTask): SweepTask {
   const key = sha256(
     `${task.key} timed with ${task.settings.workers ?? 1} workers`,

@@ -1,4 +1,4 @@
-/** The search for the cheapest combination that meets all goals: a race whose trials run in parallel. */
+/** The search for the cheapest combination that meets all goals: runs the trials of a race (see race.ts) in parallel. */
 import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import type { Measure } from "../../metrics/common.js";
@@ -15,7 +15,7 @@ export interface TuneOptions {
   readonly least: Measure;
   readonly trialsMin: number;
   readonly trialsMax: number;
-  /** Aborted when the time is over. */
+  /** Aborted when the time budget runs out. */
   readonly signal: AbortSignal;
   readonly onTrial: (race: Race) => void;
   /** Runs the trials, on the cores of this machine or on runners. */
@@ -70,7 +70,7 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     // The race has finished or its time is over, so the result uses the trials so far.
     if (!either.aborted) throw error;
   }
-  // The verdicts of the race: a few trials that agree do not yet prove that a goal is met.
+  // Use the race's stricter verdicts, because a few passing trials do not prove that a goal is met.
   const decided = new Map(race.standings().map((each) => [each.setting, each.goals]));
   const trialCount = trials.flat().length;
   const runs = tasks.flatMap((task, setting) => {
