@@ -115,7 +115,7 @@ it("dpos-blocks accepts an offset of up to one turn", () => {
   };
   expect(sizesAt(1500)).toContain(1500);
   expect(sizesAt(1501)).toBe(
-    "offset must be at most a turn, 1500 ms (repetitions x slotTime), got 1501",
+    "offset must not exceed one turn of 1500 ms (repetitions x slotTime), got 1501",
   );
 });
 

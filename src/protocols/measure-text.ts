@@ -1,4 +1,4 @@
-/** How a protocol describes its measures, and which of them answer its question. */
+/** Types that describe a protocol's measures and select its headline measures. */
 
 /**
  * "time": rounds on a round clock, else ms. "share": from 0 to 1. "per hour": events for each node and hour. "number":
@@ -24,7 +24,7 @@ export interface MeasureText {
   readonly meaning: string;
   /** A short noun phrase for column heads and comparisons: "time until all know of a crash". Plural only for counts. */
   readonly label?: string;
-  /** true: the measure adds up over a trial. Trials of a fixed length are then compared by its rate. */
+  /** If true, the measure adds up over a trial. Trials of a fixed length are then compared by its rate. */
   readonly total?: boolean;
   /** The good direction. Default: neither is better. */
   readonly better?: "lower" | "higher";
@@ -43,8 +43,8 @@ export interface MeasureText {
    */
   readonly quantile?: number;
   /**
-   * For a time: the measures that count the work that never finished, or the share that did if higher is better. With
-   * more than 1 % unfinished, the time is only a lower bound, and meets no upper limit.
+   * For a time: the measures that give the share of unfinished work (or of finished work, if higher is better for
+   * them). If more than 1 % is unfinished, the time is only a lower bound and cannot satisfy an upper limit.
    */
   readonly unfinished?: readonly string[];
   /** The event that it measures: a node that stays down, or one that returns. */
@@ -67,9 +67,9 @@ export interface MeasureText {
    * the value 0, or 1 where higher is better.
    */
   readonly none?: string;
-  /** true: pages draw the series of this name over time. */
+  /** If true, pages draw the series of this name over time. */
   readonly hasCurve?: true;
-  /** true: a user-defined gauge or count. Another protocol may use the same name for something else. */
+  /** If true, a user-defined gauge or count. Another protocol may use the same name for something else. */
   readonly isDeclared?: true;
   /** For the measures of a named condition (shared/conditions.ts). `share` is absent where it tests gauges. */
   readonly condition?: {
@@ -96,7 +96,7 @@ export interface Answers {
   /** Nodes come and go all the time. Default: `pause`. */
   readonly churn?: readonly string[];
   /**
-   * true: tables and charts show how coverage grows. This is the default where an answer names a time such as timeTo99.
+   * If true, tables and charts show how coverage grows. This is the default where an answer names a time such as timeTo99.
    */
   readonly spreads?: boolean;
 }

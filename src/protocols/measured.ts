@@ -1,4 +1,4 @@
-/** Completes the declaration of a model with `measuredAs`: its measures, its answer, and how its trials end. */
+/** Fills in the defaults that `measuredAs` implies: the measures, the headline measures, and when a trial ends. */
 import { meantName } from "../shared/check.js";
 import type { Condition, Measured, Model } from "./model.js";
 import { COUNTED_KINDS } from "./protocol.js";

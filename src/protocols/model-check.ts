@@ -75,7 +75,7 @@ export function checkModel(model: Model): void {
   }
 }
 
-/** A restart keeps or clears a whole field. Any other `durable` would have no effect, or would affect other members. */
+/** Rejects a misplaced `durable`. A restart keeps or clears a whole field, so only whole node fields can be durable. */
 function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
   const durables = (members: string | Members): string[] =>
     Object.entries(members).flatMap(([name, type]) =>

@@ -1,4 +1,4 @@
-/** The entries of a declaration that follow from its model: fields, sizes of messages and links, names of kinds. */
+/** Derives parts of a protocol's declaration from its `model`: memory fields, message and link sizes, and message names. */
 import { fieldBytes, type FieldSpec } from "../shared/memory/layout.js";
 import { lettersOf, lineage, type Model, type SizeSettings } from "./model.js";
 import { HEADER_WORDS, layoutOf, type Column, type Layout } from "./model-layout.js";
@@ -46,7 +46,7 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
   };
 }
 
-/** Memory for a list of `scratch` that has no length. It holds 3 words for each message of a run of the inbox. */
+/** The size of a `scratch` list declared without a length: 3 words per message in an inbox batch. */
 const OPEN_LIST_BYTES = 12_288;
 
 function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
@@ -62,7 +62,7 @@ function payloadWords({ letters }: Layout, settings: Partial<SizeSettings>): num
   return letters.some(({ type }) => type.alignment === 8) ? words + (words & 1) : words;
 }
 
-/** true: a column of this type is a field of bits. */
+/** Whether a column of this type is stored as a bit field. */
 export function isBit(type: Type): boolean {
   return type.text === "bool" || type.text === "bool:1";
 }

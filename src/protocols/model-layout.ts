@@ -5,7 +5,7 @@ import type { Letter, Members, Model, SizeSettings, State } from "./model.js";
 import { NUMBERS, formulasOf, readMember, recordOf, valueOf } from "./model-types.js";
 import type { Extent, Formula, Names, RecordType, Type } from "./model-types.js";
 
-/** A field. It has a value of its type for each of its owners. */
+/** A memory field: an array with one value per owner, such as per node or per shard. */
 export interface Column {
   readonly field: string;
   /** "Node", the name of a group, "shard", "world", "tallies" or "scratch". */
@@ -13,7 +13,7 @@ export interface Column {
   readonly owners: Extent;
   readonly type: Type;
   readonly flags: readonly string[];
-  /** true: steps see the members of the record as members of the owner. */
+  /** If true, steps see the members of the record as members of the owner. */
   readonly isRow: boolean;
 }
 
@@ -27,7 +27,10 @@ export interface Layout {
   readonly link: RecordType | undefined;
   readonly scratch: RecordType;
   readonly letters: readonly (Letter & { readonly type: RecordType })[];
-  /** All formulas that steps read. Those of a family come first, so its steps find them in each protocol. */
+  /**
+   * All size formulas that steps read. The base model's come first, so shared steps use the same indexes in every
+   * protocol.
+   */
   readonly table: readonly Formula[];
 }
 
@@ -140,7 +143,10 @@ function columnsOf(model: Model, names: Names): Column[] {
   ];
 }
 
-/** The engine takes the first word after the header as a number. So a list, a set or a record begins after it. */
+/**
+ * The layout of a message or timer. The engine passes the first word after the header as a scalar, so a leading list,
+ * set or record starts one word later.
+ */
 function letterType(letter: Letter, names: Names, isMeasured: boolean): RecordType {
   const { like, isOverLink, isTimer } = letter;
   const members =

@@ -38,7 +38,7 @@ export interface SetType extends Sized {
   readonly sort: "set";
   readonly length: Extent;
   readonly words: Extent;
-  /** The name of its length: a set of `nodes` contains nodes. */
+  /** The name of the size that bounds the set. For example, a set of `nodes` contains node ids. */
   readonly of: string;
 }
 export type Type = NumberType | RecordType | ListType | SetType;
@@ -50,14 +50,14 @@ export interface Slot {
   readonly base: Extent;
   readonly bit: number;
   readonly flags: readonly string[];
-  /** true: it begins within an earlier member. */
+  /** Whether this member overlays an earlier one, as in a union. */
   readonly isView: boolean;
 }
 
 /** Resolves the names within a type. */
 export interface Names {
   /**
-   * A record, another name for a type, or undefined for a kind of number.
+   * Returns the record or aliased type, or undefined for a scalar type.
    * @throws for unknown names
    */
   type(name: string): Type | undefined;
@@ -156,7 +156,7 @@ function listOf(entry: Type, name: string, names: Names): ListType {
   return { sort: "list", text, entry, length, start, bytes, alignment };
 }
 
-/** true: it is or contains a bounded list. */
+/** Whether a type is or contains a bounded list. */
 export function hasLength(type: Type): boolean {
   if (type.sort === "record") return type.slots.some((slot) => hasLength(slot.type));
   return type.sort === "list" && (type.start > 0 || hasLength(type.entry));

@@ -1,4 +1,4 @@
-/** The state of a model as `roles` and `knows` read it: by the names and types of its members. */
+/** Reads a model's state from raw memory by member name, for a declaration's `roles` and `knows` functions. */
 import { isBit } from "./model-entries.js";
 import { layoutOf, type Column } from "./model-layout.js";
 import type { Extent, NumberType, Slot, Type } from "./model-types.js";
@@ -52,7 +52,7 @@ function numberAt({ name, bits, isNullable }: NumberType, data: DataView, bit: n
   return ((word >>> (bit & 7)) % 2 ** bits) + (isNullable ? NULL : 0);
 }
 
-/** A member of a record, an entry of a list, or an element of a set as a bool. undefined: the index is outside. */
+/** Follows one path segment to a record member, list entry or set element (as a bool). Returns undefined if out of range. */
 function descend(
   found: ValueLocation,
   step: string | number,
@@ -93,7 +93,7 @@ function wholeNumber(bits: number): NumberType {
   };
 }
 
-/** The numbers of a value, in their order. A set gives its words. */
+/** Flattens a value into the locations of its numbers. A set yields its words. */
 function numbersOf(found: ValueLocation, size: Size, data: DataView): ValueLocation[] {
   const { type, bit } = found;
   if (type.sort === "number") return [found];

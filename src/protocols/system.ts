@@ -31,10 +31,7 @@ export interface System {
   readonly unmodelled?: readonly string[];
   /** The prefix of environment variables that set keys: "ETCD_" for ETCD_ELECTION_TIMEOUT. */
   readonly variablePrefix?: string;
-  /**
-   * Returns a rule over several keys that these values break, as the end of a sentence that begins with the system's
-   * name.
-   */
+  /** Checks constraints across keys. Returns the violation as text that follows the system's name, or undefined. */
   readonly refuses?: (parameters: Values) => string | undefined;
 }
 

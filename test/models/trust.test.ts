@@ -28,8 +28,8 @@ const trustSchema = z.strictObject({
 const LEVELS = {
   system: "compared with the running system",
   figures: "compared with published figures or formulas",
-  "source code": "only reviewed against the source code",
-  publication: "only built from a description",
+  "source code": "checked only against the system's source code",
+  publication: "based only on a published description",
   "own design": "not compared with any system",
 } as const;
 
@@ -100,7 +100,7 @@ A match with such a figure is not independent evidence. \`validate\` only shows 
 |---|---|---|
 ${figures.join("\n")}
 
-These choices were made with a figure in view too. So the comparisons that they name are weaker than an independent test.
+The following choices were also made with the target figure known, so these comparisons are weaker than an independent test.
 
 ${others.join("\n")}
 
@@ -129,11 +129,11 @@ This table shows what each model was validated against, best validated first. Re
   Its release is often older than the one that the model follows. Larger clusters were not measured.
 - **Published figures or formulas**: \`npx hearsay validate SOURCE\` prints each figure next to ours, including those that disagree.
   Some sources are formulas that were derived from the rules ([the list](../bench/oracle/README.md)).
-- **Source code, or a description**: the rules were taken from it. No source of \`validate\` has figures for the model.
+- **Source code, or a description**: the rules were taken from it. \`validate\` has no reference figures for the model.
 
 A comparison covers only its own figures. Each model's README lists everything that it leaves out.
 
-| model | trust | sources of \`validate\` | follows | leaves out |
+| model | trust | \`validate\` sources | follows | leaves out |
 |---|---|---|---|---|
 ${rows.join("\n")}
 

@@ -1,4 +1,4 @@
-/** Presets of Alertmanager. */
+/** Presets for Alertmanager. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

@@ -33,8 +33,8 @@ const parameters = {
     description: "peers to gossip to per interval; Alertmanager uses half of the peers, at least 3",
     default: 3,
   },
-  alerts: whole("alerts that fire, one after the other", [8, 1, ALERTS_MAX], "alerts"),
-  alertInterval: whole("time from one alert to the next", [60_000, 200, 86_400_000], "ms"),
+  alerts: whole("number of alerts, fired in sequence", [8, 1, ALERTS_MAX], "alerts"),
+  alertInterval: whole("time between alerts", [60_000, 200, 86_400_000], "ms"),
   peerTimeout: whole(
     "how long a peer delays its notification for each peer ahead of it",
     [15_000, 0, 3_600_000],
@@ -181,7 +181,7 @@ export default defineProtocol({
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
       return "real peers stop retrying after group_interval (5 min) and take new turns; the model keeps retrying";
     if (nodes > WATCHED_MAX + 1 && (cutMs > 0 || nodesHit > WATCHED_MAX))
-      return `in the model only the first ${WATCHED_MAX} peers give up their positions, so real peers behind them can notify sooner`;
+      return `the model detects failures of only the first ${WATCHED_MAX} peers, so in a real cluster later peers can notify sooner`;
     return pauseMs > 0 || hasChurn
       ? "real peers move up a few seconds after a lower peer pauses or leaves; here they do so only after a crash or a partition"
       : undefined;
@@ -210,7 +210,7 @@ export default defineProtocol({
         transmits: "u32[digits]",
       },
       turnOrder: {
-        // The lower peers that have left the member list, and since when more of them are silent.
+        // How many peers with lower ids have left the member list, and when further ones fell silent.
         departed: "u32",
         silentSince: "u32?",
         // Alerts whose wait has begun, and `departed` at that time.

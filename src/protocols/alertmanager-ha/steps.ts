@@ -41,7 +41,7 @@ export function onTurn(node: Node): void {
     if (exchanges && i == 0) node.send.exchange(peers[i], { alerts: node.log }, { bytes: bytesOf(node.log) });
   }
 }
-/** A peer's attempts are lost when it stops, so it takes a new turn for their alerts. */
+/** Restarts a peer. Its pending notification attempts are lost, so it waits for its turn again for those alerts. */
 function restart(node: Node): void {
   node.startedAt = now;
   node.decided.deleteAll(node.sending);
@@ -71,7 +71,7 @@ function notify(node: Node): void {
     const readyAt = ticksOf(1.0 * alert * settings.alertInterval) + ticksOf(settings.groupWait);
     const waitsFrom = Math.max(readyAt, settledAt(node));
     if (waitsFrom > now) continue;
-    // The position counts as it is when the wait begins.
+    // The peer's position in the member list is fixed when the wait begins.
     if (!node.waiting.has(alert)) node.departedThen[alert] = node.departed;
     node.waiting.add(alert);
     const turnAt = waitsFrom + waitAt(node - node.departedThen[alert]);
@@ -114,7 +114,7 @@ export function onExchangeAnswer(node: Node, m: Entries): void {
   merge(node, m.alerts);
 }
 
-/** @returns true when an entry was new */
+/** @returns whether an entry was new */
 function merge(node: Node, alerts: Alerts): bool {
   scratch.news.copy(alerts);
   scratch.news.deleteAll(node.log);
@@ -160,7 +160,7 @@ export function measure(): void {
   addTallies();
 }
 
-/** Alerts for which the first running peer has had its turn. When no peer runs, all alerts that are ready. */
+/** Counts the alerts for which the first running peer has had its turn, or all ready alerts if no peer is running. */
 function dueAlerts(): u32 {
   for (const node of shard.nodes) {
     if (!node.isAwake) continue;

@@ -31,7 +31,7 @@ const withBlock = { found: "Found @4" };
 const model: Model<keyof typeof parameters> = {
   types: { Blocks: "bits[32]", Found: { number: "u32", height: "u32", born: "u32" } },
   node: {
-    // `height` is that of the highest checked block, `fastHeight` of the highest that was sent at once.
+    // `height`: the highest validated block. `fastHeight`: the highest block pushed before validation.
     rows: {
       have: "Blocks",
       asked: "Blocks",
@@ -97,7 +97,7 @@ const measures: Measures = {
     const [, interval = 1, miners = 1] = settings.parameters;
     const [deliveries = 0, delayMs = 0, checks = 0, minerDelayMs = 0, height = 0, found = 0] =
       cells.slice(OWN);
-    // While a miner does not know of a block, it finds its own at its share of the rate.
+    // Until a miner hears of a block, it keeps mining a competing one with its share of the hash rate.
     const unaware = (minerDelayMs / checks) * (1 - 1 / miners);
     return {
       ...deliveryTimes(settings),

@@ -40,7 +40,7 @@ export function onBlock(node: Node, m: Block): void {
 }
 /**
  * Notes that the peer knows a block.
- * @returns true when the node lacks it
+ * @returns whether the node lacks it
  */
 function isNew(node: Node, link: Link, block: Found): bool {
   link.known.add(slotOf(block));
@@ -65,7 +65,7 @@ export function onChecked(node: Node, m: Checked): void {
 
 // --- Relaying
 
-/** Peers that want blocks at once get the first block of each height before it is checked. */
+/** Stores a block. The first block at each height is sent to high-bandwidth peers before it is validated. */
 function hold(node: Node, block: Found): void {
   node.have.add(slotOf(block));
   countHolder();
@@ -73,7 +73,7 @@ function hold(node: Node, block: Found): void {
   node.fastHeight = block.height;
   for (const link of node.links) if (link.wantsAtOnce && !link.known.has(slotOf(block))) sendBlock(node, link, block);
 }
-/** The block is checked. A miner builds on it, and the other peers learn of it. */
+/** Called once a block is validated: the node builds on it, and announces it to the remaining peers. */
 function publish(node: Node, block: Found): void {
   if (!node.isUp) return;
   node.height = Math.max(node.height, block.height);
@@ -100,7 +100,7 @@ function ask(node: Node, link: Link, block: Found): void {
   node.asked.add(slotOf(block));
   node.send.getdata(link, { found: block }, { bytes: REQUEST_BYTES });
 }
-/** The node's own request returns to it when no answer came in time. */
+/** Answers a request. On a timeout, the engine hands a request back to its sender (`isOwn`), which retries. */
 export function onGetdata(node: Node, m: Getdata): void {
   if (m.isOwn) askAnother(node, m.link as Link | null, m.found);
   else sendBlock(node, m.link, m.found);
@@ -122,7 +122,7 @@ function askAnother(node: Node, failed: Link | null, block: Found): void {
   }
 }
 
-/** A block that has lost its slot is ignored. */
+/** Ignores messages about old blocks whose slot has been reused. */
 export function onMessage(node: Node, m: Message): void {
   if (m.kind == Kind.sendcmpct || (m as Headers).found.number + SLOTS > shard.blocksFound) deliver(node, m);
 }

@@ -50,7 +50,7 @@ function divide(node: Node, link: Link, items: Items): void {
   scratch.rest.deleteAll(items);
   link.set.addAll(scratch.rest);
 }
-/** With setsAtOnce only the ids that the link floods wait for its clock. */
+/** With `setsAtOnce`, moves queued ids straight into the reconciliation set. Only flooded ids wait for the link's timer. */
 function fillSet(node: Node, link: Link): void {
   if (!settings.setsAtOnce || !takeQueue(node, link, scratch.items)) return;
   divide(node, link, scratch.items);
@@ -75,7 +75,7 @@ export function onRound(node: Node): void {
     return;
   }
 }
-/** Ticks between two rounds of a node, which takes its dialled links in turn; 0 when none reconciles. */
+/** Ticks between a node's reconciliation rounds, which rotate over its outbound links; 0 if no link reconciles. */
 function roundTicks(node: Node): u32 {
   const flooding = settings.variant == Variant.backup ? settings.floodLinks : 0;
   if (node.dialled.length <= flooding) return 0;
@@ -101,7 +101,7 @@ function sendSketch(node: Node, link: Link, items: Items, elements: u32, isExten
   traffic.sketched += elements;
   node.send.sketch(link, { retired: retiredItems(c), items, elements, isExtension }, { bytes: elements * SHORT_BYTES });
 }
-/** The end that dialled finds the difference, asks for a longer sketch, or gives up and announces its whole set. */
+/** The initiator decodes the difference, asks for a longer sketch, or gives up and announces its whole set. */
 export function onSketch(node: Node, m: Sketch): void {
   const link = m.link;
   const traffic = countMessage(node);

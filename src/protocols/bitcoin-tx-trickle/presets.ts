@@ -1,4 +1,4 @@
-/** Presets of Bitcoin. */
+/** Presets for Bitcoin. */
 import type { Presets } from "../../simulator/settings/preset.js";
 
 export const presets: Presets = {

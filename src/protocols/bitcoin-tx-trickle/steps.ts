@@ -26,7 +26,7 @@ export function onCallersClock(node: Node): void {
 }
 /**
  * One inv with the queue of a link.
- * @returns true when the load limit leaves some ids in the queue
+ * @returns whether the load limit leaves some ids in the queue
  */
 function announce(node: Node, link: Link): bool {
   if (!takeQueue(node, link, scratch.items)) return false;

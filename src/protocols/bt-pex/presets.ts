@@ -1,4 +1,4 @@
-/** Presets of BitTorrent. */
+/** Presets for BitTorrent. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { HOMES } from "../shared/presets.js";
 

@@ -94,7 +94,7 @@ const session = {
   known: "u32",
   resting: "u32",
   boostsLeft: "u32",
-  // The smallest name in this part of the swarm, and the latest tick at which its peer was up.
+  // The smallest peer name in this connected component, and when that peer was last known to be up.
   leader: "u32",
   leaderAt: "u32",
   reportedAt: "u32",

@@ -15,7 +15,7 @@ import { comingTick, nameOf } from "./steps/swarm";
 export { onAccept, onClose, onDial } from "./steps/dialling";
 export { onDialDue, onPex, onPex as onKeepAlive } from "./steps/exchange";
 
-/** Each step counts the dead connections of one node in this many. */
+/** Dead connections are sampled: each step inspects one in this many nodes. */
 const SAMPLED: u32 = 32;
 
 export function onTurn(node: Node): void {

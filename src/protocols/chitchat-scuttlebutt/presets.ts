@@ -1,4 +1,4 @@
-/** Presets of chitchat and Quickwit. docs/systems has the source of each value. */
+/** Presets for chitchat and Quickwit. docs/systems has the source of each value. */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

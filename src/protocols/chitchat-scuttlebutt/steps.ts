@@ -20,7 +20,7 @@ import { deletes, missDeletions, writtenBy } from "./steps/tombstones";
 
 export { measure } from "./steps/measure";
 
-/** Purposes of random numbers: whether to call a dead node, and a seed. The purpose plus 1 chooses which one. */
+/** Random streams: whether to call a dead node, and a seed. The id plus 1 chooses which one. */
 const DEAD_STREAM = 0xf3000000;
 const SEED_STREAM = 0xf3000002;
 
@@ -95,7 +95,7 @@ function addDigest(m: Syn, node: Node): void {
   writeVersions(m.beats, node.heard, sizes.subjects);
 }
 
-/** Takes only entries that directly follow the node's version. After a gap, the entries in the gap would be lost. */
+/** Applies a writer's entries only if they continue from the node's version. Skipping a gap would lose the entries in it. */
 function applyDelta(node: Node, m: Syn): void {
   if (m.entries == 0) return;
   const versions = node.versions;

@@ -1,4 +1,4 @@
-/** The key of Quickwit's node configuration. Phi and the fan-out have none. */
+/** The setting in Quickwit's node configuration. The phi threshold and the fan-out are not configurable. */
 import type { System } from "../system.js";
 
 export const systems: readonly System[] = [

@@ -1,4 +1,4 @@
-/** Presets of CometBFT. */
+/** Presets for CometBFT. */
 import type { Presets } from "../../simulator/settings/preset.js";
 
 export const presets: Presets = {

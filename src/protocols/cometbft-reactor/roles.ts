@@ -1,4 +1,4 @@
-/** Roles that a fault may name, by the height and round that each validator is in. */
+/** Node roles that a fault can target, based on each validator's current height and round. */
 import type { Roles, RoleState } from "../protocol.js";
 
 function proposes({ node, nodes, parameters, known }: RoleState): boolean {

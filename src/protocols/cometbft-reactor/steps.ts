@@ -1,7 +1,7 @@
 /**
  * CometBFT. Validators decide one block after the other.
  * - In each round one validator proposes a block. All prevote for it, unless they are locked on another (steps/rounds.ts).
- * - With prevotes of more than two thirds a validator locks the block and precommits. As many precommits decide it.
+ * - With prevotes of more than two thirds a validator locks the block and precommits. A quorum of precommits decides it.
  * - A round without a decision times out, and the next validator proposes.
  * - Every node passes proposals and parts (steps/blocks.ts) and votes (steps/votes.ts) on to the peers that lack them
  *   (steps/peers.ts).

@@ -42,7 +42,7 @@ const parameters = {
   chunks: whole("number of chunks in the payload", [1, 1, 32], "pieces"),
   chunksPerMessage: whole("maximum chunks per message", [8, 1, 32], "pieces"),
   changes: whole("number of consecutive changes", [1, 1, 10_000], "changes"),
-  changeRounds: rounds("rounds from one change to the next", 40),
+  changeRounds: rounds("rounds between changes", 40),
   writers: whole(
     "nodes that take turns publishing changes, evenly spaced by id",
     [1, 1, 64],
@@ -161,8 +161,7 @@ export default defineProtocol({
     sizes: {
       chunkBytes: ({ parameters: given }) => Math.ceil(given.payloadBytes / given.chunks),
     },
-    // The newest known revision, the chunks of it that the node holds, the running revision, and the tick + 1 since
-    // which it runs.
+    // The newest known revision, a mask of its received chunks, the running revision, and its start tick plus 1.
     node: { rows: { newest: "u32", held: "u32", running: "u32", runningSince: "u32" } },
     tallies: { tallies: { chunks: "f64", wasted: "f64" } },
     messages: {

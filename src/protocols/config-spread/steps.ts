@@ -11,7 +11,7 @@ import {
 } from "./model.js";
 import { changeOf, isRollback, lastRevision, publishedBy, versionOf } from "./steps/revisions";
 
-/** Purpose of the random words that choose the first chunk of a sender. */
+/** Random stream that chooses the first chunk of a sender. */
 const FIRST_CHUNK = 0xfc200001;
 
 /**
@@ -70,7 +70,10 @@ function lackingOf(revision: u32, held: u32, newer: u32): u32 {
   return changeOf(revision) == changeOf(newer) ? allChunks() & ~held : allChunks();
 }
 
-/** As many of the chunks as fit a message. They begin at a random one, so that senders bring different ones. */
+/**
+ * Selects as many chunks as fit in a message, starting at a random chunk so that different senders send different
+ * chunks.
+ */
 function someOf(node: Node, chunks: u32): u32 {
   if (popcount(chunks) <= settings.chunksPerMessage) return chunks;
   const first = seeded.word(FIRST_CHUNK, now, node) % settings.chunks;

@@ -1,6 +1,6 @@
 /**
  * Locating nodes by gossip.
- * - Nodes exchange the numbers of other nodes (steps/swap.ts), and keep those that fit their tables (steps/table.ts).
+ * - Nodes exchange the ids of other nodes (steps/swap.ts), and keep those that fit their tables (steps/table.ts).
  * - A lookup goes from node to node until it reaches its target, which answers the asker.
  * - A node forgets a contact that does not answer, and asks another one after a time-out.
  */

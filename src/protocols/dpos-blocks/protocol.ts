@@ -168,13 +168,13 @@ const model: Model<Name> = {
       height: "u32",
       slot: "u32",
       producer: "u32",
-      // The lowest height that it confirms.
+      // The lowest height that this block confirms.
       confirmsFrom: "u32",
       // Legacy: the highest height that two thirds have confirmed. Savanna: the newest ancestor with enough votes.
       claim: "u32",
-      // The height up to which it makes the chain final.
+      // The highest height that is final as of this block.
       final: "u32",
-      // Elections whose votes are in the chain; how many are counted, and at which height; how many are in effect, and since which slot.
+      // Elections voted for on chain, the number tallied and at which height, and the number in effect and since when.
       voted: "Elections",
       counted: "u32",
       countedAt: "u32",
@@ -182,7 +182,7 @@ const model: Model<Name> = {
       activeSince: "u32",
     },
     Candidate: {
-      // The highest height that it made, and the parent of the block that it works on.
+      // The highest height that the candidate has produced, and the parent of the block that it is building.
       made: "u32",
       buildsOn: "u32?",
       lastVote: "u32",
@@ -197,7 +197,7 @@ const model: Model<Name> = {
     rows: { head: "u32 durable", highest: "u32 durable", seen: "bits[64] durable" },
     memory: {
       elections: "Elections",
-      // Until this tick it waits for the blocks that it has asked for.
+      // The tick at which the pending request for missing blocks times out.
       requestEnd: "u32",
       isCurrent: "bool",
       votes: "BlockVotes[votedBlocks]",
@@ -234,7 +234,7 @@ function checkedOffset({ parameters: given, periodTicks, ticksPerMs }: SizeSetti
   const turnMs = (repetitions * periodTicks) / ticksPerMs;
   if (offset <= turnMs) return offset;
   throw new InputError(
-    `offset must be at most a turn, ${turnMs} ms (repetitions x slotTime), got ${offset}`,
+    `offset must not exceed one turn of ${turnMs} ms (repetitions x slotTime), got ${offset}`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** Roles that a fault may name, by the schedule of the newest block that each node has. */
+/** Node roles that a fault can target, based on the producer schedule in each node's head block. */
 import type { Roles, RoleState } from "../protocol.js";
 
 /** The distance between the ids of two candidates. The first 1024 nodes share a shard. */

@@ -1,4 +1,4 @@
-/** Presets of the Dynamo paper. */
+/** Presets for the Dynamo paper. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

@@ -40,7 +40,7 @@ export function onMessage(node: Node, m: Message): void {
   openItems(c, m);
   deliver(node, m);
 }
-/** A miner has run its own block already. */
+/** Mines new blocks. The miner has already executed its block, so it sends the block and its hash at once. */
 export function eachTick(): void {
   const born = bornNow(c);
   for (let item = bornBefore(c); item < born; item++) {

@@ -7,9 +7,9 @@
  */
 import { type Node, type Rumor, Fate, hasRounds, now, period, round, seeded, settings, stayActive } from "./model.js";
 
-/** Further copies are counted up to here. */
+/** The duplicate counter saturates at this value. */
 const REPEATS_MAX = 255;
-/** Purpose of the random number for a node's one decision. */
+/** Random stream for a node's one decision. */
 const DECISION = 0x3e000000;
 
 /** Copies are counted only while they can still change what the node does. */

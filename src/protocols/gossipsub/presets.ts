@@ -1,4 +1,4 @@
-/** Presets of gossipsub's versions and implementations. */
+/** Presets for gossipsub's versions and implementations. */
 import type { Presets } from "../../simulator/settings/preset.js";
 
 const GOSSIPSUB_NETWORK = {

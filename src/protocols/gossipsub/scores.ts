@@ -1,7 +1,8 @@
 /**
- * The parameters of peer scores. The specification has no defaults. Weights, caps and thresholds are those of Prysm's
- * topic of blocks (beacon-chain/p2p/gossip_scoring_params.go), times its topic weight of 0.8. The decay times span as many
- * messages as there, at one message a second. Threshold, cap, window and activation of P3 are this model's own.
+ * Peer scoring parameters. The specification has no defaults, so weights, caps and thresholds come from Prysm's block
+ * topic (beacon-chain/p2p/gossip_scoring_params.go), scaled by its topic weight of 0.8. Decay times cover the same
+ * number of messages as in Prysm, at one message per second. The P3 threshold, cap, window and activation time were
+ * chosen for this model.
  */
 import type { Parameters } from "../protocol.js";
 import { onOff, real, whole } from "../shared/parameters.js";

@@ -149,7 +149,7 @@ export function onFollowup(node: Node, m: Followup): void {
   openItems(c, m);
   if (!m.items.isEmpty() && !m.items.intersects(node.have)) punish(m.source);
 }
-/** A node does not keep the hops of its copy, so the answer counts as the longest path. */
+/** Nodes do not store a message's hop count, so the reply is counted as HOPS_MAX hops. */
 export function onIwant(node: Node, m: Iwant): void {
   openItems(c, m);
   m.items.keepOnly(node.checked);

@@ -15,7 +15,7 @@ const REST_MS = 1000;
 
 const parameters = {
   spread: choice(
-    "a node forwards along a tree, to all connections, or to `fanout` peers of the passive view",
+    "how broadcasts spread: along a tree, to all connections, or to `fanout` peers of the passive view",
     ["tree", "flood", "gossip"],
   ),
   broadcasts: whole("total number of broadcasts", [60, 1, 1024], "broadcasts"),
@@ -24,7 +24,11 @@ const parameters = {
   active: whole("size of the active view: maximum connections per node", [5, 1, 32], "peers"),
   passive: whole("size of the passive view: maximum backup peers per node", [30, 1, 64], "peers"),
   activeWalk: whole("random walk length for joins and shuffles", [6, 1, 32], "steps"),
-  passiveWalk: whole("steps left when a join enters a passive view", [3, 0, 32], "steps"),
+  passiveWalk: whole(
+    "remaining walk length at which a joining node enters a passive view",
+    [3, 0, 32],
+    "steps",
+  ),
   fanout: whole("gossip: peers to which a node forwards a new broadcast", [4, 1, 32], "peers"),
   graftMs: whole("how long a node waits for an announced broadcast", [500, 1, 60_000], "ms"),
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),

@@ -1,9 +1,9 @@
-/** Presets of three ways to spread endpoints. */
+/** Presets for three ways to spread endpoints. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 
 export const presets: Presets = {
-  // The source of each value of these three: README.md.
+  // README.md gives the source of each value.
   kubernetes: {
     summary:
       "kube-proxies that watch one API server: silent nodes are removed after 50 s, slices of 100 endpoints",

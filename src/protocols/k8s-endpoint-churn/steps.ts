@@ -49,8 +49,8 @@ function isOwnChange(node: Node, change: u32): bool {
 }
 
 /**
- * A lease is renewed, or an agent compares itself with its server. After a failure it does so as soon as the server is a
- * member again (Consul's client_serf.go, nodeJoin).
+ * Whether a lease renewal (Kubernetes) or agent sync (Consul) is due. A failed report is retried soon after the server
+ * rejoins (Consul's client_serf.go, nodeJoin).
  */
 function isReportDue(node: Node): bool {
   if (isDue(c, node, shard.reportPeriods, REPORT_PHASE)) return true;

@@ -1,4 +1,4 @@
-/** Presets of the DHTs of BitTorrent and IPFS. */
+/** Presets for the DHTs of BitTorrent and IPFS. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { HOMES } from "../shared/presets.js";
 

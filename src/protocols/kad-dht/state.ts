@@ -15,7 +15,7 @@ type Name =
   | "slowMs"
   | "timeoutMs";
 
-/** Below this, the number of a node leaves eight bits of a contact's word free. They store half of its time. */
+/** Below this node count, a node id leaves eight bits of a contact's word free, which store half of its timestamp. */
 export const FEW_NODES = 0x20000;
 /** Longer paths count as this many hops. */
 export const HOPS = 12;
@@ -77,8 +77,8 @@ const tallies = {
   upkeepBytes: "f64",
 };
 /**
- * A mark identifies a lookup, because an answer may arrive when another lookup has taken its slot. It is 0 after the
- * lookup ends.
+ * A "mark" (slot and serial number) identifies a lookup, because a response may arrive after the slot was reused. It is
+ * 0 once the lookup ends.
  */
 const markAt = (word: number) => ({
   mark: `u32 @${word}`,

@@ -1,7 +1,7 @@
 /**
  * A distributed hash table after Kademlia, as BitTorrent and IPFS run it.
  * - A lookup asks nearer and nearer nodes for the nodes that are nearest to a target (steps/lookup.ts).
- * - Nodes enter those that they hear from into their tables (steps/contacts.ts), and keep these fresh (steps/upkeep.ts).
+ * - Nodes add the peers they hear from to their tables (steps/contacts.ts), and keep these fresh (steps/upkeep.ts).
  * - Lazy tables are not stored: their buckets are computed when they are needed (steps/buckets.ts).
  * This file starts the lookups that are measured, and the stores of records.
  */
@@ -23,7 +23,7 @@ export {
 export { onAnnounce } from "./steps/records";
 export { onComes } from "./steps/upkeep";
 
-/** Purposes of random numbers. */
+/** Ids of independent random streams. */
 const ASKER: u32 = 0x80000004;
 const TARGET: u32 = 0x80000005;
 const STORER: u32 = 0x80000007;
@@ -38,7 +38,7 @@ export function onAgain(node: Node, m: Again): void {
   begin(node, m.lookup);
 }
 
-/** Without a free slot a lookup waits. The wait counts as part of its time. */
+/** Starts a measured lookup, or retries later if no slot is free. The wait counts towards its latency. */
 function begin(node: Node, lookup: u32): void {
   const record = settings.records == 0 ? null : lookup % settings.records;
   const target = record == null ? seeded.word(TARGET, 0, lookup) : keyOf(record);

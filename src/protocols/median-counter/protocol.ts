@@ -20,9 +20,9 @@ const model: Model = {
   sizes: { firstOfC },
   node: {
     stage: "u8",
-    // Contacts since its last turn: the number at the same or a later stage, minus the others.
+    // Since the node's last turn: contacts at the same or a later stage, minus contacts at an earlier stage.
     balance: "i32 scratch",
-    // It has heard the rumor from a node in state C since its last turn.
+    // Whether the node has heard the rumor from a node in state C since its last turn.
     heard: "bool:8 scratch",
   },
   messages: { call: { hops: "u16", stage: "u16" }, answer: "call" },

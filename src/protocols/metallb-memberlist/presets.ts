@@ -1,4 +1,4 @@
-/** Presets of MetalLB. */
+/** Presets for MetalLB. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE, MEMBERLIST_LAN } from "../shared/presets.js";
 

@@ -15,14 +15,14 @@ import { Node, c, cells, now, seeded, settings, shard, sizes } from "./model";
 export { onMessage, beforeMessages, eachTick, handleTurns } from "../shared/steps/swim-run";
 
 const JOIN_PHASE = 2;
-/** Purpose of the random order of an address. */
+/** Random stream for the order of an address. */
 const ORDER = 0xff000000;
 
 export function start(): void {
   startMemberlist();
 }
 
-/** Speakers call the missing ones. */
+/** Each speaker periodically tries to rejoin the speakers that it believes dead. */
 export function afterTurns(): void {
   if (settings.joinInterval == 0) return;
   for (let s = 0; s < settings.subjects; s++) {
@@ -37,7 +37,7 @@ export function nextWork(): u32 {
   for (let s = 0; s < settings.subjects; s++) next = Math.min(next, nextJoin(nodeOfTracked(s) as Node, now + 1));
   return next;
 }
-/** The first tick from `from` on at which a speaker calls the missing ones. */
+/** The speaker's next rejoin attempt at or after tick `from`. */
 function nextJoin(speaker: Node, from: u32): u32 {
   const since = (from + (phaseWord(c, JOIN_PHASE, speaker) % sizes.joinTicks)) % sizes.joinTicks;
   return since == 0 ? from : from + sizes.joinTicks - since;

@@ -26,7 +26,7 @@ const parameters = {
     "ms",
   ),
   gossip: onOff(
-    "whether leaders and capacities are gossiped; without it clients try one store after the other",
+    "whether leaders and capacities are gossiped; if not, clients try each store in turn",
     1,
   ),
   heartbeatInterval: whole("time between a group's heartbeats", [1000, 10, 60_000], "ms"),
@@ -151,14 +151,14 @@ const model: Model<Name> = {
       leader: "u32?",
       last: "u32",
       lastTerm: "u32",
-      // For a leader: the entry up to which no client needs its answer, and the entries that each store has.
+      // Leader only: the last entry that needs no further reply to a client, and each store's match index.
       finished: "u32",
       match: "u32[7]",
       range: "u32",
       place: "u32",
       store: "Node",
     },
-    // Its first entry, and the term of the entry before it.
+    // A term's first log index, and the term of the preceding entry.
     Term: { first: "u32", before: "u32" },
     // For invariant checks: a group's latest leader and its last completed write.
     Truth: { term: "u32", place: "u32", finished: "u32", finishedTerm: "u32" },
@@ -169,7 +169,7 @@ const model: Model<Name> = {
   firstShard: {
     groups: "Replica[ranges][replicas]",
     leaders: "Truth[ranges]",
-    // After the last term no store asks for votes.
+    // Elections stop once this table is full.
     terms: "Term[ranges][16384] scratch",
     // The writes that wait for their majority at a leader, by their index.
     pending: "u32[ranges][replicas][1024] scratch",

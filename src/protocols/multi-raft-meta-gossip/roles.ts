@@ -1,4 +1,4 @@
-/** Roles that a fault may name: stores that lead at least one range, and those that lead none. */
+/** Node roles that a fault can target. Leaders are the stores that lead at least one range; other stores are followers. */
 import type { Roles, RoleState } from "../protocol.js";
 
 export const ROLES = ["follower", "candidate", "leader"];

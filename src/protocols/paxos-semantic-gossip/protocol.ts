@@ -76,7 +76,7 @@ const model: Model<Name> = {
   types: {
     Votes: "bits[acceptors]",
     Merged: "bits[mergedMax]",
-    // What a node has seen of an entry. `proposal` is the ballot of the last one that it passed on.
+    // A node's state for one log entry. `proposal` is the ballot of the last proposal that the node forwarded.
     Slot: {
       entry: "u32?",
       ballot: "u32",

@@ -1,4 +1,4 @@
-/** Roles that a fault may name. The acceptors are those that do not lead. */
+/** Node roles that a fault can target. `acceptors` excludes the leader. */
 import type { Roles } from "../protocol.js";
 
 export const roles: Roles = {

@@ -1,4 +1,4 @@
-/** Presets of Akka and Pekko. docs/systems has the source of each value. */
+/** Presets for Akka and Pekko. docs/systems has the source of each value. */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

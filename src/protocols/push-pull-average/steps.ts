@@ -10,9 +10,9 @@ import {
   origin, period, round, seeded, settings, shard,
 } from "./model.js";
 
-/** Purpose of the random input of a node. */
+/** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
-/** Purposes of random numbers: whether an exchange fails, and the pairs of a round. */
+/** Random streams: whether an exchange fails, and the pairs of a round. */
 const FAILS = 0x39000000;
 const MATCHING = 0x39100000;
 
@@ -23,7 +23,7 @@ export function start(): void {
   }
 }
 
-/** uniform: random, between 0 and 1. peak: 1 at the origin, and 0 elsewhere. linear: spread evenly over the nodes. */
+/** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
 function inputOf(node: Node): f64 {
   if (settings.initial == Initial.peak) return node == origin ? 1.0 : 0.0;
   if (settings.initial == Initial.linear) return (node + 0.5) / nodes.length;
@@ -40,7 +40,10 @@ export function onTurn(node: Node): void {
   }
 }
 
-/** Places 2 i and 2 i + 1 of a random order are a pair. null: the other node calls, or this one is left over. */
+/**
+ * The node's partner in a random matching, which pairs positions 2i and 2i + 1 of a permutation. Returns null if the
+ * partner makes the call, or the node is unpaired.
+ */
 function partnerOf(node: Node): Node | null {
   const place = seeded.permute(MATCHING, roundNumber(), node, nodes.length);
   if (place % 2 == 1 || place + 1 == nodes.length) return null;
@@ -84,7 +87,7 @@ function roundNumber(): u32 {
   return Math.floor(now / period);
 }
 
-/** 0 without epochs. */
+/** The epoch that a round belongs to; always 0 if epochs are off. */
 function epochOf(number: u32): u32 {
   return settings.epochRounds == 0 ? 0 : Math.floor(number / settings.epochRounds);
 }

@@ -8,7 +8,7 @@ import {
   type Node, type Share, Aggregate, Initial, cells, firstCells, nodes, origin, seeded, settings, shard,
 } from "./model.js";
 
-/** Purpose of the random input of a node. */
+/** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
 
 export function start(): void {
@@ -18,7 +18,7 @@ export function start(): void {
   }
 }
 
-/** uniform: random, between 0 and 1. peak: 1 at the origin, and 0 elsewhere. linear: spread evenly over the nodes. */
+/** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
 function inputOf(node: Node): f64 {
   if (settings.initial == Initial.peak) return node == origin ? 1.0 : 0.0;
   if (settings.initial == Initial.linear) return (node + 0.5) / nodes.length;

@@ -2,28 +2,28 @@
  * Quantiles by averaging a histogram.
  * - Every node begins with 1 in the bin of its value.
  * - In each round a node calls a peer, and both take the mean of their histograms, as in push-pull averaging.
- * - All tend to the histogram of all values, in which each node finds the quantile by interpolation.
+ * - All histograms converge to the histogram of all values, in which each node finds the quantile by interpolation.
  */
 import {
   type Answer, type Call, type Histogram, type Node, Initial, cells, firstCells, nodes, origin, scratch, seeded,
   settings, shard,
 } from "./model.js";
 
-/** Purpose of the random input of a node. */
+/** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
 
 export function start(): void {
   for (const node of shard.nodes) node.shares[Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1)] = 1;
 }
 
-/** uniform: random, between 0 and 1. peak: 1 at the origin, and 0 elsewhere. linear: spread evenly over the nodes. */
+/** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
 function inputOf(node: Node): f64 {
   if (settings.initial == Initial.peak) return node == origin ? 1.0 : 0.0;
   if (settings.initial == Initial.linear) return (node + 0.5) / nodes.length;
   return (seeded.word(INPUT, 0, node) + 0.5) / 4294967296.0;
 }
 
-/** A power of the first value, between 0 and 1. */
+/** The node's input raised to the power `skew`; between 0 and 1. */
 function valueOf(node: Node): f64 {
   const base = inputOf(node);
   let value = base;

@@ -1,4 +1,4 @@
-/** Presets of etcd, and of Consul's servers. */
+/** Presets for etcd, and of Consul's servers. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

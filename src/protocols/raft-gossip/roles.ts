@@ -1,4 +1,4 @@
-/** Roles that a fault may name. A leader that was cut off counts until it steps down. */
+/** Node roles that a fault can target. A leader that was cut off counts until it steps down. */
 import type { Roles } from "../protocol.js";
 
 export const roles: Roles = {

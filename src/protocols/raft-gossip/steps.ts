@@ -25,7 +25,7 @@ export { onAskPreVote, onAskVote, onPreVote, onVote } from "./steps/elections";
 export { onAppend } from "./steps/follower";
 export { onAppended } from "./steps/leader";
 
-/** Number of the random stream that chooses the voter that a learner asks. */
+/** Random stream that chooses the voter that a learner asks. */
 const ASKED = 4;
 
 // --- Learners
@@ -36,7 +36,7 @@ export function onNews(node: Node, m: News): void {
   if (voters.has(node)) countRedundant();
   else if (takeNews(node, m) && settings.relay) spreadNews(node, known, m.decided);
 }
-/** A learner asks any node for decisions that it missed, or a voter where nodes do not relay. */
+/** A learner pulls missed decisions from a random peer or, if relaying is off, from a random voter. */
 export function onTurn(node: Node): void {
   if (voters.has(node)) return;
   if (settings.relay) askAround(node);

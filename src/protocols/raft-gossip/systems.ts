@@ -7,7 +7,7 @@ import type { System } from "../system.js";
 const ELECTION_MS_MAX = 50_000;
 const HEARTBEATS_MIN = 5;
 
-/** etcd counts in heartbeats. A timeout is a random number of heartbeats, from e / h up to twice that. */
+/** etcd rounds the election timeout down to whole heartbeats, then picks a random timeout of up to twice that. */
 function timeouts({
   heartbeatInterval = 1,
   electionTimeoutMin = 1,

@@ -1,4 +1,4 @@
-/** Presets of Redis Cluster and Valkey. docs/systems has the source of each value. */
+/** Presets for Redis Cluster and Valkey. docs/systems has the source of each value. */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

@@ -29,7 +29,10 @@ const RETRIES = 2;
 /** cluster_legacy.h: the header of every message. */
 const HEADER_BYTES = 2256;
 
-/** A hint: pings come in waves, far above the engine's estimate. Each node may send a burst in a run, and gets answers. */
+/**
+ * Initial message pool size. Pings come in waves far above the engine's estimate: a burst per node per cron run, plus
+ * pongs.
+ */
 function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   const burst = Math.min(nodes, sizeOf(model, "burst", settings));
@@ -47,7 +50,7 @@ const OWN = ["suspected", "wrongly", ...TALLIES];
 
 const MASTER_CELLS = ["followedGroups", "servedGroups", "followedFirstsDown", "firstsDown"];
 
-/** From MASTER_CELLS; see steps/measure.ts. In a full table the count is exact. */
+/** Estimates the shards without a master from MASTER_CELLS (see steps/measure.ts). It is exact with a full table. */
 function withoutMaster([
   followed = 0,
   served = 0,
@@ -57,7 +60,7 @@ function withoutMaster([
   return Math.max(0, followed - served) * Math.max(1, down / Math.max(1, followedDown));
 }
 
-/** The cells as if only the groups without any node had no master. */
+/** Adjusts the cells so that `withoutMaster` counts only the shards whose nodes are all down. */
 function withLost([
   followed = 0,
   ,
@@ -280,7 +283,7 @@ const redisCluster = defineProtocol({
     if (nodes > DESIGN_NODES)
       return `${nodes} nodes exceed the roughly ${DESIGN_NODES} that Redis Cluster is designed for`;
     if (losesDisk)
-      return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it returns with its first role";
+      return "a real node that has lost its nodes.conf stays outside the cluster until CLUSTER MEET; here it rejoins in its initial role";
     if (parameters.replicas === 0) return undefined;
     if (hasChurn)
       return "under churn the model does not age the data of replicas, so it elects some that a real cluster would not";

@@ -1,4 +1,4 @@
-/** Roles that a fault may name. A node is a master when it believes that it owns its group's slots. */
+/** Node roles that a fault can target. A node is a master when it believes that it owns its group's slots. */
 import type { Roles, RoleState } from "../protocol.js";
 import { columnsOf, type Name } from "./state.js";
 

@@ -21,7 +21,7 @@ interface Cluster {
 
 /** Each row begins at a cache line. */
 const LINE_WORDS = 16;
-/** The most messages that the crons of all nodes together may send in one run, and the least limit for one node. */
+/** The cluster-wide message budget per cron run, and the minimum budget per node. */
 export const BURST_TOTAL = 262_144;
 const BURST_MIN = 4;
 const ENTRIES_MIN = 3;
@@ -51,8 +51,8 @@ function reportForm(cluster: Cluster): 0 | 1 | 2 {
 }
 
 /**
- * The number of columns. It is all nodes, or each subject and as many following nodes as leave memory for marks of
- * reports. With fewer columns, nodes are pinged in larger waves.
+ * The number of columns in a node's table: one per node in a small cluster. Otherwise each tracked node gets the same
+ * number of columns, limited by the memory for failure reports. Fewer columns cause larger ping waves.
  */
 export function columnsOf(cluster: Cluster): number {
   const { columns, subjects } = cluster.parameters;
@@ -98,7 +98,7 @@ export const model: Model<Name> = {
     columnWords,
     rowPadding: (cluster) =>
       (LINE_WORDS - ((sizeOf(model, "Row", cluster) / 4) % LINE_WORDS)) % LINE_WORDS,
-    // For a reduced table: its columns, the nodes from one subject to the next, and the columns among these.
+    // Reduced tables only: the column count, the id distance between tracked nodes, and the columns per tracked node.
     listedColumns: (cluster) => (columnsOf(cluster) < cluster.nodes ? columnsOf(cluster) : 0),
     stride: ({ nodes, parameters }) => Math.floor(nodes / parameters.subjects),
     subjectColumns: (cluster) => Math.floor(columnsOf(cluster) / cluster.parameters.subjects),

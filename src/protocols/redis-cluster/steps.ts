@@ -19,7 +19,7 @@ export { onPing, onPong, onUpdate } from "./steps/bus";
 export { onAuthAck, onAuthRequest, onFail } from "./steps/failover";
 export { measure } from "./steps/measure";
 
-/** Purpose of the random ages of the first pongs. */
+/** Random stream for the ages of the first pongs. */
 const FIRST_AGE = 0xfc000020;
 
 /** Every message is a sign of life, and begins with the sender's currentEpoch. */
@@ -73,7 +73,7 @@ export function afterTurns(): void {
 }
 
 export function nextWork(): u32 {
-  // Reporters are counted in each tick. With at least one node for each tick of a run, few ticks are empty.
+  // The "counts" form has work in every tick. Large clusters have too few idle ticks to be worth skipping.
   if (sizes.reportForm == ReportForm.counts || nodes.length >= lagOf(1)) return now + 1;
   let next = NONE;
   for (let run = 0; run < runs(); run++) next = Math.min(next, nextTurn(c, lagOf(run)));

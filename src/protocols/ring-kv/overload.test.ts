@@ -37,7 +37,9 @@ it.each<[string, boolean]>([
     folder,
   ]);
   const text = stdout.replaceAll(/\s+/g, " ");
-  expect(text.includes("4 of 16 instances are tracked: the model cannot tell")).toBe(isUnsure);
+  expect(
+    text.includes("4 of 16 instances are tracked: times, ages and false alarms are unreliable"),
+  ).toBe(isUnsure);
   expect(text).toContain(`> 1 s: ${isUnsure ? "undecided" : "met"}`);
   expect(text).toContain("<= 1: met");
 });

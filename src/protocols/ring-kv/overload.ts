@@ -10,7 +10,7 @@ import { retransmitLimit } from "../shared/swim-model.js";
 type Name = "retransmitMult" | "heartbeatInterval" | "mergesPerSecond" | "queue" | "packetBytes";
 type Unsure = NonNullable<Measures["unsure"]>;
 
-/** A node gets each entry about 8 times. So rarer drops hardly change when it has the entry. */
+/** A node receives each entry about 8 times, so a drop rate below this barely delays it. */
 const DROPPED_SHARE_MAX = 0.01;
 
 /** The default of `subjects`: all instances, when that is possible and they may be overloaded. */
@@ -47,6 +47,6 @@ export function unsureUnderOverload(
     measures: names.filter((name) => name !== "droppedShare"),
     why:
       `${isDropping ? "queues overflow" : "packets may be full"}, and ${tracked} of ${nodes} instances are tracked: ` +
-      `the model cannot tell times, ages and false alarms, which may be off by a third or more; ${remedy}`,
+      `times, ages and false alarms are unreliable, and may be off by a third or more; ${remedy}`,
   };
 }

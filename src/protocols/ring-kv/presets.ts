@@ -1,4 +1,4 @@
-/** Presets of Loki, Mimir and Tempo. */
+/** Presets for Loki, Mimir and Tempo. */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

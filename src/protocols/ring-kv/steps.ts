@@ -15,7 +15,7 @@ import { enqueue } from "./steps/queue";
 import { measureRing } from "./steps/measure";
 import { hasForgotten, meet, memberToRejoin, watchPartitions } from "./steps/partitions";
 
-/** Purposes of random numbers: whether an entry fits into a packet, and whether it fits into the queue. */
+/** Random streams: whether an entry fits into a packet, and whether it fits into the queue. */
 const PACKET_PLACE = 0xfc100000;
 const QUEUE_PLACE = 0xfc100001;
 
@@ -124,7 +124,7 @@ export function onEntries(node: Node, m: Entries): void {
   }
   if (!merge(node, m, enqueue(node, tracked, arriving))) countArrived(c, REDUNDANT);
 }
-/** An instance that fails alone represents only itself, so its silence takes only its own load away. */
+/** The number of instances that tracked instance `s` represents. An instance that fails alone represents only itself. */
 function instancesOf(s: u32, usual: f64): f64 {
   return usual * trackedWeight(c, s);
 }
@@ -147,9 +147,9 @@ function ringSize(): u32 {
 }
 
 /**
- * Takes newer entries. Of two with the same heartbeat, the one that has left wins.
- * @param share the share of the entries that are not dropped
- * @returns true when one was newer
+ * Merges newer entries into the node's ring. On equal heartbeats, a tombstone wins.
+ * @param share the probability that an entry survives the receive queue
+ * @returns whether any entry was newer
  */
 function merge(node: Node, m: Entries, share: f64): bool {
   meet(node, m.from);

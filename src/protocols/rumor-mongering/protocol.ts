@@ -15,7 +15,7 @@ const HUNTS_MAX = 7;
 /** Counters are u8, 255 means removed. */
 const K_MAX = 254;
 
-/** The rumor's fields and two bytes. The fields for a connection limit or a sequence exist only when they are used. */
+/** The memory fields. Those for the connection limit and for sequential judgement are allocated only if needed. */
 function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
   const { parameters, clock } = settings;
   const limited = parameters.connectionLimit > 0;

@@ -1,4 +1,4 @@
-/** Presets of Serf's and Consul's user events. */
+/** Presets for Serf's and Consul's user events. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { BETWEEN_CENTRES, CONSUL_WAN_NODES, DATA_CENTRE } from "../shared/presets.js";
 

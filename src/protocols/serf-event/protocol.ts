@@ -287,7 +287,7 @@ const model: Model<Name> = {
     Events: "bits[slots]",
     Cell: { held: "u32", transmits: "u32[digits]" },
     Leave: { event: "u32", stage: "Stage", announcedAt: "u32" },
-    // How many of the measured shares of the members an event has reached.
+    // How many coverage milestones (SHARES) an event has reached.
     Progress: { event: "u32", shares: "u32" },
   },
   node: {
@@ -323,7 +323,7 @@ const model: Model<Name> = {
     tier: "Events",
     readers: "Node[]",
   },
-  // `over` shows which event each slot meant when the message was sent.
+  // `over` is the number of retired events at send time, which lets the receiver map slots back to events.
   messages: {
     gossip: { over: "u32", events: "Events" },
     ping: "gossip",

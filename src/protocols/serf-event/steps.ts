@@ -19,7 +19,7 @@ import { bornBefore, bornUntil, measureEvents, overBy } from "./steps/spread";
 
 export { previewMessages } from "./steps/read-ahead";
 
-/** Purpose of the random target of a ping. */
+/** Random stream for the target of a ping. */
 const TARGETS = 0xed000000;
 const PROBE_PHASE = 0;
 const EXCHANGE_PHASE = 1;
@@ -125,14 +125,17 @@ export function eachTick(): void {
   for (let event = bornBefore(now); event < shard.born; event++) giveBirth(event);
   if (goesOn()) stayActive();
 }
-/** The trial waits for queues and leaves. Its first shard also waits for births, and for what exchanges can repair. */
+/**
+ * Whether the trial must continue: for queued events, unfinished leaves, future events, or gaps that state exchanges
+ * can still repair.
+ */
 function goesOn(): bool {
   if (count.queued > 0.0 || shard.openLeaves > 0) return true;
   const repairs = sizes.exchangePeriods > 0 && sizes.refusedMiB == 0 && settings.eventNames == 0;
   return shard.isFirst && (shard.born < settings.events || (shard.isIncomplete && repairs));
 }
 
-/** Most members have nothing to do in a beat. Bit i of each word is about member i of the batch. */
+/** Skips idle members, which are the majority. Bit i of each mask refers to member i of the batch. */
 export function handleTurns(batch: TurnBatch): void {
   const probes = dueBits(c, batch, batch.length, sizes.probePeriods, PROBE_PHASE);
   const exchanges = dueBits(c, batch, batch.length, sizes.exchangePeriods, EXCHANGE_PHASE);

@@ -5,7 +5,7 @@ import { choice, real } from "./parameters.js";
 /** UDP over IPv4: 20 + 8 bytes; kind, sender and epoch before the values. */
 const HEADER_BYTES = 28 + 12;
 
-/** The steps of each model apply it. */
+/** The distribution of initial values. Each model's steps implement it. */
 export const initial: ParameterSpec = choice(
   "initial values: random in (0, 1), 1 at one node and 0 elsewhere, or evenly spaced",
   ["uniform", "peak", "linear"],

@@ -1,4 +1,4 @@
-/** Answers that several models share; see `Answers` in ../measure-text.ts. */
+/** Headline measures that several models share; see `Answers` in ../measure-text.ts. */
 import type { Answers } from "../measure-text.js";
 
 /** For a single rumor. Nodes that were temporarily away learn it last, so pauses report the time to reach all nodes. */

@@ -73,12 +73,15 @@ export class Counters<const Counter extends string, Curve extends string = never
     return this.#ofCounters([counter], (at) => at(counter), text);
   }
 
-  /** Over all nodes, including those that are down. */
+  /** A counter divided by the number of nodes, including nodes that are down. */
   perNode(counter: Counter, text: Text): MeasureDefinition<Counter> {
     return this.formula((at, { nodes }) => at(counter) / nodes, text);
   }
 
-  /** Of the values in a histogram. It holds only what has finished, so the text must say where the rest is counted. */
+  /**
+   * A percentile of a histogram. Histograms hold only finished work, so `text.unfinished` must name the measures for
+   * the rest.
+   */
   percentile(
     percent: number,
     text: SampleText & Required<Pick<MeasureText, "unfinished">>,
@@ -123,7 +126,7 @@ export class Counters<const Counter extends string, Curve extends string = never
         return values;
       },
       summary(series) {
-        // Without any series, only the names are asked for.
+        // An empty `series` means that the caller wants only the names.
         const isEmpty = Object.keys(series).length === 0;
         const entries = all.map(({ key, atEnd }) => {
           const value = atEnd === undefined || isEmpty ? series[key]?.at(-1) : atEnd(series);

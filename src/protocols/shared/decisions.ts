@@ -38,7 +38,7 @@ export function decisionTiming(timeout: string): Timing<Name> {
 
 const TALLIES = ["leaderBytes", "allBytes"] as const;
 
-/** A model that extends it gives `committee` the number of its voters. */
+/** The base model for consensus. A model that extends it sets `committee` to its number of voters. */
 export const decisionModel: Model<Name> = {
   sizes: { committee: () => 0, carriedMax: ({ parameters }) => parameters["window"] ?? 0 },
   types: {

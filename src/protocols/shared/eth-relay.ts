@@ -46,7 +46,7 @@ export const ethModel: Model<Name> = {
   copies: ["whole"],
 };
 
-/** An item is on a node's links at most once, besides a request and a wait. Each node checks it once. */
+/** Bounds the messages in flight: per item, at most one message per link, plus a request and a timer per node. */
 function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
   const { items, activeItems, interval, checkMs, importMs = 0 } = parameters;
   const atOnce = Math.min(items, activeItems, 4);

@@ -1,7 +1,7 @@
 /**
- * Declarations that several protocols share, and that their common portable code reads by name. The build numbers them
- * as `RumorField`, `SwimCell` and so on (assembly/runtime/names.ts). A family with a `model` also gets the types for
- * readable steps, in steps/NAME.model.ts.
+ * Protocol families: declarations that several protocols share, and that their shared steps read by name. The build
+ * turns the names into enums such as `RumorField` and `SwimCell` (assembly/runtime/names.ts). For a family with a
+ * `model`, it also generates the step types in steps/NAME.model.ts.
  */
 import { modelEntries } from "../model-entries.js";
 import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";

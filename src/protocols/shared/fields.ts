@@ -24,10 +24,7 @@ interface ModelField extends FieldSpec {
   readonly changes: Partial<FieldSpec>;
 }
 
-/**
- * A field as the model declares it, but at this place among the fields, and with these changes. `count: 0` gives it no
- * memory.
- */
+/** Places a model's field at this position in the field list, with optional overrides. `count: 0` allocates no memory. */
 export function modelField(name: string, changes: Partial<FieldSpec> = {}): ModelField {
   return { ...field(name, "u8", 0, name), changes };
 }

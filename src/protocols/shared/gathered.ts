@@ -1,6 +1,6 @@
 /** Gauges that need the values of all nodes at once. The steps write each node's value into a field, and NaN for a node that is down. */
 
-/** Each takes the values of the nodes that are up, ascending. There is at least one. */
+/** Each statistic takes the live nodes' values as a non-empty, ascending array. */
 const STATISTICS = {
   distinct: (sorted) => runsOf(sorted).count,
   commonest: (sorted) => runsOf(sorted).longest / sorted.length,
@@ -20,7 +20,7 @@ export function isGathered(of: string | undefined): of is Gathered {
   return GATHERED.some((each) => each === of);
 }
 
-/** The member of a node with its last value of a gauge. */
+/** The name of the node member that stores a gauge's latest value. */
 export function sampleName(gauge: string): string {
   return `${gauge}Sample`;
 }

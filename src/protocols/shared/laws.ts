@@ -105,7 +105,7 @@ export function decisionsArrive(
   };
 }
 
-/** Time for stalled connections and for new leaders, before the work that is left. */
+/** The time allowed for stalled connections to recover and a new leader to take over, on top of the remaining work. */
 export const RECOVERY_MS = 60_000;
 
 export const minority = (voters: number): number => Math.floor((voters - 1) / 2);

@@ -1,4 +1,4 @@
-/** Short ways to declare the measures of a model: their texts, and cells that all nodes add to. */
+/** Helpers for declaring and computing a model's measures. A "cell" is an accumulator that the steps fill from all nodes. */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Members } from "../model.js";
 import type { Measures, MeasureSettings } from "../protocol.js";
@@ -14,7 +14,7 @@ export function measure(
   return { unit, meaning, ...(better === undefined ? {} : { better }), ...more };
 }
 
-/** Cells whose values of all nodes are added. */
+/** Cells that are summed over all nodes. */
 export function sums(
   names: readonly string[],
 ): { readonly name: string; readonly combine: "sum" }[] {

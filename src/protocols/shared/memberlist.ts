@@ -139,7 +139,10 @@ export const memberlistState: Model<Name> = {
   },
 };
 
-/** Periods until a crashed node is probed, with few exceptions, and gossip intervals until news has reached all. */
+/**
+ * The periods until a crashed node has almost surely been probed, and the gossip intervals until an update reaches
+ * everyone.
+ */
 const PROBED_PERIODS = 18;
 const SPREAD_BEATS = 10;
 /** Reconnect intervals within which some member contacts a lone failed node, with 95 % probability. */

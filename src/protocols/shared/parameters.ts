@@ -1,4 +1,4 @@
-/** Short ways to declare parameters: the meaning, then default, minimum and maximum. */
+/** Helpers for declaring parameters: the meaning, then default, minimum and maximum. */
 import type { ParameterSpec } from "../protocol.js";
 
 type Limits = readonly [byDefault: number, min: number, max: number];

@@ -1,4 +1,4 @@
-/** Roles of PBFT that a fault may name, by the view that each validator is in. */
+/** PBFT roles that a fault can target, based on each validator's current view. */
 import type { Roles, RoleState } from "../protocol.js";
 
 /** undefined for a node that is not a validator. */

@@ -131,9 +131,9 @@ export const pbftModel: Model<Name> = {
         replicas: {
           view: "u32",
           isChanging: "bool",
-          // Views that it asked for since the last decision.
+          // View changes requested since the last decision.
           failed: "u32",
-          // Its position in its order of peers.
+          // The validator's position in its peer order.
           cursor: "u32",
           // The tick at which it sends its merged votes; 0 while it has none.
           mergeAt: "u32",

@@ -1,4 +1,4 @@
-/** The timing of a model whose pieces of work begin at equal intervals. */
+/** Trial timing for models whose work items, such as requests or blocks, start at regular intervals. */
 import type { Timing } from "../protocol.js";
 
 /** Rounds of new work after an event, which show its effect. */
@@ -21,7 +21,7 @@ export function evenWork(count: string, interval: string, start?: string): Timin
   };
 }
 
-/** Like evenWork, for work that tests the network. It continues until after the last event. */
+/** Like evenWork, but the default workload is extended to outlast the last fault. */
 export function growingWork(count: string, interval: string, start?: string): Timing {
   return { ...evenWork(count, interval, start), settles: () => AFTER_ROUNDS };
 }

@@ -29,8 +29,7 @@ const named: Measures["named"] = {
 
 export default defineProtocol({
   title: "Sketch of size or sum",
-  summary:
-    "nodes spread the smallest random variates, which give an estimate of the number of nodes",
+  summary: "nodes spread the minima of random samples, and estimate the cluster size from them",
   answer: { calm: ["timeTo99", "errorRelativeRms", "residue", "bytesPerNode"] },
   workload: ["initial", "aggregate"],
   source: "Mosk-Aoyama, Shah 2006, Computing Separable Functions via Gossip",

@@ -1,4 +1,4 @@
-/** Presets of memberlist and Consul. */
+/** Presets for memberlist and Consul. */
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import {
   BETWEEN_CENTRES,

@@ -1,5 +1,5 @@
 /**
- * SWIM with Lifeguard, as HashiCorp's memberlist runs it. Its rules are those of its family, in ../shared/steps.
+ * SWIM with Lifeguard, as HashiCorp's memberlist runs it. The shared rules are in ../shared/steps.
  * - A node probes as in SWIM, and also pings over TCP. A helper that gets no ack sends a nack (swim-probe.ts).
  * - Missing nacks worsen a node's local health, which makes its probes wait longer.
  * - Each further accuser shortens a suspicion (swim-news.ts).

@@ -1,4 +1,4 @@
-/** Presets of Weave. */
+/** Presets for Weave. */
 import type { Presets } from "../../simulator/settings/preset.js";
 
 export const presets: Presets = {

@@ -17,7 +17,7 @@ import {
 const RECORD_BYTES: f64 = 50.0;
 const LINK_BYTES: f64 = 29.0;
 
-/** Purposes of random numbers: which link of a peer is tracked, when a peer gossips, with which neighbour it begins. */
+/** Random streams: which link of a peer is tracked, when a peer gossips, with which neighbour it begins. */
 const LINK_STREAM: u32 = 0xf7000000;
 const TURN_STREAM: u32 = 0xf7100000;
 const NEIGHBOUR_STREAM: u32 = 0xf7200000;
@@ -114,11 +114,11 @@ function bytesOf(records: Records): f64 {
   return bytes;
 }
 
-// --- The changes of the tracked links. They take the links in turn, and a link is down while its version is odd.
+// --- Link changes. They rotate over the tracked links, and a link is down while its version is odd.
 
 /**
  * Collects the node's own records whose links are gone.
- * @returns true when there is one
+ * @returns whether there is one
  */
 function findLostLinks(node: Node, lost: Records): bool {
   lost.clear();
@@ -191,7 +191,7 @@ function broadcast(node: Node): void {
   }
   passOn(node, Kind.update, scratch.records, null);
 }
-/** The tick itself is included. The first changes come an interval after the start. */
+/** The number of link changes up to and including `tick`. The first occur one interval after the start. */
 function changesUntil(tick: u32): u32 {
   return Math.min(Math.floor(tick / sizes.changeTicks) * settings.atOnce, settings.changes);
 }

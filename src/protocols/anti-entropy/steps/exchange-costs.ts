@@ -118,8 +118,8 @@ function tagBytes(ids: f64, share: f64): f64 {
 }
 
 /**
- * The callee streams symbols until the caller stops it. A message has `symbols` of them, or a sixteenth of all sent so
- * far if that is more.
+ * Rateless IBLT: the callee streams symbols until the caller stops it. Each message carries `symbols` symbols, or a
+ * sixteenth of the total sent so far if that is more.
  */
 function writeRateless(table: Costs, keys: f64, most: u32, symbols: u32): void {
   const summary = summaryBytes(keys);

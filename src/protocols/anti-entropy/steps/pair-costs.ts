@@ -1,6 +1,7 @@
 /**
- * The cost of one exchange between a caller a and a called node b: bytes and round trips until a knows the difference.
- * For trees and ranges it depends on the places of the differing keys, for the other methods only on their number.
+ * The cost of one exchange between caller A and callee B: the bytes and round trips until A knows the set difference.
+ * For trees and ranges, the cost depends on where the differing keys are in the key space; otherwise only on their
+ * number.
  */
 import { Method, Pair, Updates, count, settings, shard, world } from "../model";
 import {
@@ -40,8 +41,8 @@ function listBytes(ids: f64): f64 {
 }
 
 /**
- * The checksums differ. b sends its young ids. a sends its young ids that b lacks, and the checksum of what it has then.
- * If that is not b's checksum, b sends all its ids.
+ * The cost of a checksum mismatch. B sends its recent ids. A replies with the recent ids that B lacks and an updated
+ * checksum. If the checksums still differ, B sends all its ids.
  */
 function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   const youngOfA = shard.updates;
@@ -62,7 +63,7 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   pair.trips = 2;
 }
 
-/** A tree has 2^leafBits leaves. By default a leaf has four to eight of a's keys. */
+/** A tree has 2^leafBits leaves. By default each leaf holds four to eight of A's keys. */
 function leafBits(pair: Pair): u32 {
   if (settings.leafBits > 0) return settings.leafBits;
   let bits: u32 = 1;
@@ -70,7 +71,7 @@ function leafBits(pair: Pair): u32 {
   return bits;
 }
 
-/** Hashes down to the leaves that differ, then b's ids in these leaves. */
+/** The cost of a Merkle comparison: the hashes down to the differing leaves, then B's ids in those leaves. */
 function treeCosts(pair: Pair, difference: u32): void {
   const leaves = leafBits(pair);
   // The root is level 0. The level below it may have fewer bits than the others.
@@ -96,7 +97,7 @@ function treeCosts(pair: Pair, difference: u32): void {
   count.leafSent += equal + pair.missing;
 }
 
-/** a and b split the differing ranges in turn, until these are short enough to be listed. */
+/** The cost of range reconciliation: A and B take turns splitting differing ranges until they are short enough to list. */
 function rangeCosts(pair: Pair, difference: u32): void {
   const table = world.costs;
   pair.bytes = HEADER + table.firstBytes;
@@ -113,7 +114,7 @@ function rangeCosts(pair: Pair, difference: u32): void {
     size /= 1 << BUCKETS_BITS;
   }
   const lists = HEADER + startedPrefixes(bits) * skipBytes(table) + distinctPrefixes(bits) * (table.boundBytes + 2 + ID * size);
-  // a learns only from the lists of b. When a sends its list first, b answers.
+  // A learns the difference only from B's lists, so B must reply if A lists first.
   if (messages % 2 == 0) {
     pair.bytes += whole(lists + ID * pair.extra);
     messages++;
@@ -122,9 +123,9 @@ function rangeCosts(pair: Pair, difference: u32): void {
   pair.trips = (messages + 1) >>> 1;
 }
 
-// --- The places of the differing keys. A node of a tree, or a range, contains the places with one prefix.
+// --- Key prefixes. A key's "place" is its 32-bit position in the key space. A tree node or range covers one prefix.
 
-/** Lists these places in order, and counts how many leading bits each shares with the one before it. */
+/** Lists the differing keys' places in order, and counts the leading bits that each shares with its predecessor. */
 function countPrefixes(a: Updates, b: Updates): void {
   const places = shard.differing;
   const used = shard.used.count();

@@ -1,14 +1,14 @@
 /**
- * Mining, and the measures of block delays.
- * - Miners are spread over the nodes that others dialled. One of them finds the next block after an exponential time.
- * - Nodes know the latest blocks by a bit. A new block takes the slot of an old one.
+ * Mining, and the measurement of block delays. Miners are spread over the nodes with inbound connections, and block
+ * intervals are exponentially distributed. Each node tracks recent blocks in a bit set, where a new block reuses the
+ * oldest slot.
  */
 import { MORTAL, drawWait, getU32, noteValue, toMs } from "../../../../assembly/internal";
 import { Found, Node, c, cells, nodes, now, origin, seeded, settings, shard, ticks } from "../model";
 
 export const SLOTS: u32 = 32;
 const MINER_STREAM: u32 = 0x80000000;
-/** The id of the clock of all miners. It differs from the clocks of nodes. */
+/** The id of the random clock that all miners share. No node's clock has this id. */
 const MINING_CLOCK: u32 = 0xffff;
 const NO_NODE: u32 = 0xffffffff;
 

@@ -18,7 +18,7 @@ export function speaks(node: Node): bool {
 export function reconciles(node: Node, link: Link): bool {
   if (!speaks(node) || !speaks(link.peer)) return false;
   if (settings.variant != Variant.backup) return true;
-  // Both ends count from the end that dialled, which never changes.
+  // Both ends use the link's index at the dialling node, so they agree.
   return (node.dialled.has(link) ? placeOf(node, link) : placeOf(link.peer, link.mirror)) >= settings.floodLinks;
 }
 /** Filters `items` to those that a reconciling link still floods. */

@@ -10,8 +10,8 @@ import { Bucket, Items, Link, Node, c, now, scratch, settings, sizes } from "../
 const MILLI: u32 = 1000;
 
 /**
- * Moves the ids that are not released from `items` back to the queue of the link.
- * @returns true when there are some
+ * Moves rate-limited ids from `items` back to the link's queue.
+ * @returns whether any id was held back
  */
 export function holdBack(node: Node, link: Link, items: Items): bool {
   const isDialled = node.dialled.has(link);

@@ -41,7 +41,10 @@ export function tendDials(node: Node): void {
 export function boost(node: Node): void {
   if (node.boostsLeft > 0) node.boostsLeft -= dialSome(node, node.boostsLeft);
 }
-/** @returns how many candidates it took */
+/**
+ * Dials up to `wanted` random candidates.
+ * @returns the number of candidates used
+ */
 function dialSome(node: Node, wanted: u32): u32 {
   const most = Math.min(Math.min(wanted, freeSlots(node)), node.known);
   for (let i = 0; i < most; i++) {
@@ -116,7 +119,7 @@ export function hear(node: Node, peer: Node): Slot | null {
   slot.heard = now;
   return slot;
 }
-/** The timer sends the first report. Counts how long a newcomer waited for enough connections. */
+/** After a new connection: schedules its first report, and records how long a newcomer waited for enough connections. */
 function noteConnection(node: Node): void {
   if (settings.added > 0) startTimer(node);
   const since = node.waitsSince;

@@ -1,7 +1,7 @@
 /**
- * The exchange of peers (BEP 11). Once a period a peer reports the connections that it has gained and lost since its
- * last report. A new connection gets the whole list within a second. The receiver may dial the gained peers. It keeps
- * the lost ones, because they may only have closed that one connection.
+ * Peer exchange (BEP 11). Once per period, a peer reports the connections added and dropped since its last report. A
+ * new connection receives the full list within a second. The receiver may dial the added peers. It does not forget the
+ * dropped peers, because they may have closed only that one connection.
  */
 import { Node, Pex, Slot, count, now, period, scratch, settings, ticks } from "../model";
 import { boost, close, dialSoon, hear, lowestSlot, tendDials } from "./dialling";
@@ -63,7 +63,7 @@ export function takeTurn(node: Node): void {
   wakeCandidates(node);
   dialSoon(node);
 }
-/** A peer with more than 90 % of its connections closes some. */
+/** A peer that uses more than 90 % of its connection slots closes its lowest-ranked connections. */
 function turnOver(node: Node): void {
   if (node.connected * 10 <= settings.connections * 9) return;
   for (let i = 0; i < Math.ceil(settings.connections / TURNOVER_SHARE); i++) close(node, lowestSlot(node)!);
@@ -144,7 +144,8 @@ export function onPex(node: Node, m: Pex): void {
   dialSoon(node);
 }
 
-// --- The measure `parts`: each part of the swarm agrees on its smallest name. This adds no bytes.
+// --- To count the swarm's connected components (`parts`), each elects its smallest name as leader. No bytes are
+// counted.
 
 function standForPart(node: Node): void {
   const isGone = node.leaderAt == 0 || now - node.leaderAt > period * LEADER_TURNS;

@@ -1,4 +1,7 @@
-/** The two containers of a peer: slots for its connections, and a list of the peers that it may dial. */
+/**
+ * A peer's connection slots, and its list of dial candidates. A candidate is "known" (ready to dial) or "resting"
+ * (backing off).
+ */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
 import { FIRST_KEY, SECOND_KEY, getU32, mixed } from "../../../../assembly/internal";
 import { Node, Slot, c, now, seeded, settings, ticks } from "../model";
@@ -61,8 +64,8 @@ export function confirm(node: Node, slot: Slot): void {
   countConnection(node, indexOfSlot(node, slot));
 }
 /**
- * The peer becomes a resting candidate. Other peers know of a connection that is older than the last report, so the
- * next report names it as lost.
+ * Frees a slot, and makes its peer a resting candidate. If the connection was already reported, the next report lists
+ * it as dropped.
  */
 export function freeSlot(node: Node, slot: Slot): void {
   const peer = slot.peer!;
@@ -119,8 +122,8 @@ export function removeCandidate(node: Node, index: u32): void {
 }
 
 /**
- * Adds a peer without a slot. In a full list it replaces a resting one. A peer from the tracker has one failure
- * removed.
+ * Adds an unconnected peer as a candidate, replacing a resting candidate if the list is full. If the tracker names an
+ * existing candidate, one of its failures is forgiven.
  */
 export function learn(node: Node, peer: Node, isFromTracker: bool): void {
   if (peer == node || node.known == settings.candidates) return;
@@ -134,7 +137,7 @@ export function learn(node: Node, peer: Node, isFromTracker: bool): void {
   put(node, last, peer, 0, 0);
   wake(node, last);
 }
-/** A peer may be dialled again after a minute, and one more for each failure. */
+/** Starts a peer's backoff: one minute, plus one minute per failure. */
 function rest(node: Node, peer: Node, failures: u32): void {
   const index = findCandidate(node, peer);
   if (index != null) removeCandidate(node, index);

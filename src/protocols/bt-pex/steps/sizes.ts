@@ -4,8 +4,8 @@ function digits(bytes: u32): u32 {
   return bytes < 10 ? 1 : bytes < 100 ? 2 : 3;
 }
 /**
- * Bytes of a message as BEP 11 and BEP 10 have it: length, type and extension, then three bencoded strings. An address takes 6
- * bytes, and a gained one a byte of flags.
+ * The size of a PEX message (BEP 10, BEP 11): length, type and extension id, then three bencoded strings. Each address
+ * takes 6 bytes, and each added address also has a flag byte.
  */
 export function pexBytes(added: u32, dropped: u32): u32 {
   const gained = (added << 2) + (added << 1);

@@ -20,7 +20,7 @@ export function nameOf(node: Node): u32 {
 export function comingTick(node: Node): u32 {
   return 1 + fixedBelow(node, COMING_STREAM, ticks(settings.joinMs) + 1);
 }
-/** false for a peer behind a router that accepts no connections. */
+/** False for a peer behind a router that accepts no connections. */
 export function isReachable(node: Node): bool {
   return fixedWord(node, REACHABLE_STREAM) >= settings.unreachable * WORDS;
 }

@@ -12,14 +12,14 @@ import { goneNodes, isGone, isWhole } from "../../shared/steps/reach";
 import { Node, View, c, nodes, settings, shard, sizes } from "../model";
 import { REMOVED, findKnown } from "./versions";
 
-/** Times of pauses are eighths of a period plus 1, modulo 2^15. */
+/** Pause timestamps are in eighths of a period, modulo 2^15, plus 1 so that 0 means "none". */
 const EIGHTH = 32;
 const EIGHTHS_MASK = 0x7fff;
 /** No verdicts for 5 s after a pause of more than 5 s. */
 const PAUSE_EIGHTHS = 40;
 
 /**
- * Gives the verdicts of this period.
+ * Marks overdue endpoints as down.
  * @returns the node's view of the cluster, valid during its turn
  */
 export function checkStatus(node: Node, own: u32 | null, time: u32): View {

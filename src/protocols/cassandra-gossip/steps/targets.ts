@@ -12,7 +12,7 @@ import { REMOVED } from "./versions";
 
 /** Tries to find a live endpoint. When half of all nodes are down, all 64 fail with a chance of 2^-64. */
 const TRIES = 64;
-/** Purposes of random numbers. Each is for a coin toss, and the purpose plus 1 is for the choice of a node. */
+/** Ids of independent random streams. Each is for a coin toss, and the id plus 1 is for the choice of a node. */
 const LIVE_STREAM = 0xfb000000;
 const UNREACHABLE_STREAM = 0xfb000002;
 const SEED_STREAM = 0xfb000004;
@@ -38,7 +38,10 @@ function isBelievedUp(node: Node, peer: Node, view: View, purpose: u32): bool {
   return !isGone(c, node, peer) || coin(c, purpose, node) >= view.noticedShare;
 }
 
-/** With probability unreachable / (live + 1). Of the nodes that are not tracked, only those that are gone count. */
+/**
+ * Picks an unreachable endpoint with probability unreachable / (live + 1). Untracked nodes qualify only if they really
+ * are gone.
+ */
 export function unreachableTarget(node: Node, view: View): Node | null {
   if (view.unreachable == 0 || coin(c, UNREACHABLE_STREAM, node) >= view.unreachable / (view.live + 1)) return null;
   let index = Math.floor(coin(c, UNREACHABLE_STREAM | 1, node) * view.unreachable);

@@ -6,9 +6,9 @@ import { earlierBits, knownBits, laterBits, otherBits, writeChosen } from "../..
 import { GENERATION_MASK, VERSION_MASK } from "../../shared/steps/arrivals";
 import { Entries, Node, Subjects, popcount, scratch, sizes } from "../model";
 
-/** In place of a version: the endpoint was removed, and news of it is refused for a while. */
+/** A sentinel version: the endpoint was removed, and gossip about it is ignored for a while. */
 export const REMOVED = 1;
-/** Flags above the version of an entry: it brings this version, or asks for later ones. A digest has no flag. */
+/** Flag bits above an entry's version: DELTA delivers this version, REQUEST asks for newer ones. A digest has neither. */
 export const DELTA = 0x40000000;
 export const REQUEST = 0x20000000;
 export const ANY = VERSION_MASK;

@@ -19,7 +19,7 @@ export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   count.entries += entries;
   const delta = scratch.delta;
   for (let writer = 0; writer < chosen.length; writer++) {
-    // Without entries `last` is the receiver's own version, which changes nothing there.
+    // If no entries were chosen, `last` is the receiver's own version, so the delta is a no-op.
     delta[writer].last = m.versions[writer] + chosen[writer];
     delta[writer].count = chosen[writer];
   }

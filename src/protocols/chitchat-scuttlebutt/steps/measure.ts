@@ -32,7 +32,7 @@ export function measure(): void {
   cells.mostBehind = Math.max(cells.mostBehind, 0);
 }
 
-/** Writers that are down have written less, and write no more. */
+/** Computes how far a node lags behind the live writers. Writers that are down have stopped writing, and are skipped. */
 function gapsOfLiveWriters(gaps: Gaps, node: Node, written: u32): void {
   gaps.clear();
   for (let writer = 0; writer < sizes.subjects; writer++) {

@@ -20,13 +20,13 @@ function collected(): u32 {
   return now < grace ? 0 : writtenBy(now - Math.floor(grace));
 }
 
-/** true when a node with a writer's keys up to `version` may have missed a tombstone (state.rs, should_reset). */
+/** Whether a node with a writer's keys up to `version` may have missed a tombstone (state.rs, should_reset). */
 function isTooOld(version: u32): bool {
   const newest = collected();
   return version > 0 && newest - (newest % settings.deleteEvery) > version;
 }
 
-/** Keys up to `version` that are not deleted, and are sent once more because their receiver is reset. */
+/** The number of undeleted keys up to `version` that must be resent because the receiver is reset. */
 export function liveAgain(version: u32): u32 {
   return settings.resets && isTooOld(version) ? version - 2 * Math.floor(version / settings.deleteEvery) : 0;
 }

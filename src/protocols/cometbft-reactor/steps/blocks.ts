@@ -1,6 +1,7 @@
 /**
- * The loop for proposals and parts. A peer in the node's round gets the proposal, and then the parts that it lacks, one by
- * one. So does a peer in the round that decided the last height. Other peers that are behind get the stored block.
+ * The gossip loop for proposals and block parts. A peer in the node's current round, or in the round that decided the
+ * previous height, is sent the proposal and then its missing parts one by one. Peers further behind are sent the stored
+ * block.
  */
 import { drawWhole } from "../../../../assembly/internal";
 import {
@@ -15,14 +16,17 @@ const PROPOSAL_BYTES = 180;
 const PART_BYTES = 65536;
 /** config.go: a connection sends 5.12 MB a second. */
 const BYTES_PER_MS = 5120;
-/** Number of a random choice: which part a peer gets next. */
+/** Random stream that picks the next part to send. */
 const PART = 1;
 
 export function onDataTurn(node: Node, m: DataTurn): void {
   const busy = isConnected(node, m.over) ? sendData(node, m.over) : 0;
   node.inTicks.dataTurn(busy == 0 ? sleepTicks() : busy, { over: m.over });
 }
-/** @returns the ticks that a part takes; 0 when the peer lacks none */
+/**
+ * Sends the proposal if needed, and one missing part.
+ * @returns the transfer time in ticks; 0 if no part was sent
+ */
 function sendData(node: Node, link: Link): u32 {
   const isInSameRound = link.height == node.height && link.round == node.round && node.proposal != 0;
   const isInLastRound = link.height + 1 == node.height && link.round == node.lastRound && node.lastProposal != 0;
@@ -75,7 +79,10 @@ export function onPart(node: Node, m: Part): void {
   if (hasBlock(node)) progress(node);
 }
 
-/** Sends the stored block with its commit: at once, unless the peer gets parts, and again after each `timeoutCommit`. */
+/**
+ * Sends a lagging peer the stored block and its commit, once per `timeoutCommit`. The first send is skipped if the peer
+ * is receiving parts.
+ */
 function helpPeer(node: Node, link: Link, getsParts: bool): void {
   const since = link.behindSince;
   if (since != null && now < since + ticks(settings.timeoutCommit)) return;

@@ -1,14 +1,14 @@
 /**
- * What a node knows of its peers (consensus/reactor.go). Notices name a node's height, round and votes, so that peers need
- * not send these. Two loops for each peer send what it lacks, and sleep when it lacks nothing. A message leaves its
- * connection at the next flush.
+ * Tracks each peer's consensus state (consensus/reactor.go). Nodes announce their height, round and votes in notices,
+ * to avoid duplicates. Two loops per peer, for data and for votes, send whatever the peer lacks and otherwise sleep.
+ * Messages are buffered until the connection's next flush.
  */
 import { drawWhole } from "../../../../assembly/internal";
 import { isGone } from "../../shared/steps/reach";
 import { Broken, Link, Node, State, VoteSet, Voters, c, settings, sizes, ticks } from "../model";
 
 const HAS_VOTE_BYTES = 15;
-/** Numbers of random choices: the phases of the two loops. */
+/** Random streams for the start times of the two loops. */
 const DATA_PHASE = 2;
 const VOTE_PHASE = 3;
 
@@ -80,7 +80,10 @@ function resetPeer(link: Link, height: u32, round: u32): void {
 
 // --- Connections
 
-/** A connection breaks when one of its ends is down or cut off. A loop that finds it working again only sends a notice. */
+/**
+ * Whether the link is usable. It breaks while either end is down or cut off. The first call after it recovers only
+ * reconnects, and returns false.
+ */
 export function isConnected(node: Node, link: Link): bool {
   if (!node.isUp || isGone(c, node, link.peer)) link.isBroken = true;
   else if (link.isBroken) reconnect(node, link, true);

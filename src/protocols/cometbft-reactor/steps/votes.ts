@@ -1,7 +1,7 @@
 /**
- * The loop for votes. A peer gets all votes of the node's round that it lacks. A peer that is behind gets the precommits
- * that ended its round or its height. CometBFT sends them one by one without a pause. Here they are one message with the
- * bytes of all.
+ * The gossip loop for votes. A peer is sent the current round's votes that it lacks, and a lagging peer the precommits
+ * that ended its round or height. CometBFT sends votes back to back; the model combines them into one message of the
+ * same total size.
  */
 import { DataTurn, Link, Node, Step, VoteSet, Votes, count, popcount, scratch } from "../model";
 import { addVoters, announce, flushTicks, isConnected, movePeer, sleepTicks, votersIn } from "./peers";

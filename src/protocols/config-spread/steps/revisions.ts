@@ -1,10 +1,10 @@
 /**
- * Revisions. A revision is a change, or the verdict on a change that canaries have tried. A verdict has no payload,
- * so the revisions of one change share their chunks.
+ * Revision numbering. A revision is either a configuration change, or the decision to promote or roll back a change
+ * after its canary phase. A decision has no payload, so both revisions of a change share the same chunks.
  */
 import { type Node, period, seeded, settings } from "../model.js";
 
-/** Purpose of the random words that choose the canaries. */
+/** Random stream that chooses the canaries. */
 const CANARY = 0xfc200000;
 
 /** Whether changes are tried and judged, so that each has two revisions. */
@@ -26,7 +26,7 @@ export function publishedBy(tick: u32): u32 {
   return 2 * change + (isJudged ? 2 : 1);
 }
 
-/** Change of a revision, from 1; 0 for none. */
+/** The 1-based number of the change that a revision belongs to; 0 for revision 0. */
 export function changeOf(revision: u32): u32 {
   return isStaged() ? (revision + 1) >>> 1 : revision;
 }

@@ -1,4 +1,7 @@
-/** The gossip: once in a period a node sends a partner the nodes that are useful for it, and receives others. */
+/**
+ * Contact exchange: once per period, a node and a partner send each other contacts that suit the receiver's routing
+ * table.
+ */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
 import { freshBelow, seededNode } from "../../shared/steps/keyed-random";
 import { isAway } from "../../shared/steps/presence";
@@ -10,7 +13,7 @@ const ENTRY_BYTES: u32 = 28;
 /** One in this many turns goes to a random member. */
 const SAMPLED_TURNS: u32 = 4;
 const TRIES: u32 = 16;
-/** Purposes of random numbers. */
+/** Ids of independent random streams. */
 const BOOTSTRAP: u32 = 0x80000001;
 const PARTNER: u32 = 0x5a000000;
 const NAMED: u32 = 0x5b000000;

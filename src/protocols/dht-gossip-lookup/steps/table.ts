@@ -1,6 +1,6 @@
 /**
- * The nodes that a node knows. Contacts are in rows: by the length of the common prefix of the ids (T-Man), or by group
- * (Kelips). With groups a node also knows the members of its own group. The entries with the latest times stay.
+ * A node's routing table. Contacts are arranged in rows, by common id prefix length (T-Man) or by group (Kelips). With
+ * groups, a node also tracks the members of its own group. A full row keeps the most recently seen contacts.
  */
 import { fixedWord } from "../../shared/steps/keyed-random";
 import { Method, Node, now, settings, sizes } from "../model";

@@ -1,6 +1,6 @@
 /**
- * All blocks that were made, and which of them a node has. Nodes and messages name a block by its number. The first shard
- * writes a block before it reaches any other shard.
+ * The global block store, and each node's record of the blocks it has received. Blocks are referred to by number. The
+ * first shard writes each block before any other shard can read it.
  */
 import { Block, Node, count, now, period, settings, world } from "../model";
 
@@ -28,9 +28,9 @@ export function hasParent(node: Node, block: u32): bool {
   return hasBlock(node, blockOf(block).parent);
 }
 
-/** The node prefers the block with the highest final height, then the longer chain, then the block that came first. */
+/** Stores a block and applies the fork choice rule: highest finalised height, then longest chain, then first received. */
 export function keepBlock(node: Node, block: u32): void {
-  // The slots of the numbers in between still have the bits of older blocks.
+  // Clear the slots of skipped block numbers, which still hold the bits of older blocks.
   const from = node.highest + REMEMBERED < block ? block - REMEMBERED : node.highest;
   for (let skipped = from + 1; skipped < block; skipped++) node.seen.delete(skipped % REMEMBERED);
   node.highest = Math.max(node.highest, block);

@@ -5,7 +5,7 @@
  */
 import { Block, Election, Link, Node, count, nodes, now, period, seeded, settings, shard, sizes, ticks } from "../model";
 
-/** Purpose of the random number that chooses the node that casts a vote. */
+/** Random stream that chooses the node that casts a vote. */
 const VOTERS = 0x80000001;
 /** Bytes of a transaction, in addition to a short message. */
 const ELECTION_MORE = 129;
@@ -14,7 +14,7 @@ const ELECTION_MORE = 129;
 export function quorum(): u32 {
   return Math.floor((2 * sizes.seats) / 3) + 1;
 }
-/** The candidate that has a turn, by the schedule of a block. */
+/** The candidate that produces in this turn, according to the block's schedule. */
 export function producerOf(turn: u32, block: Block): u32 {
   const place = turn % sizes.seats;
   if (block.active <= place) return place;
@@ -34,7 +34,7 @@ export function needsDirect(node: Node, other: Node): bool {
   return other != node && nodes.has(other);
 }
 
-/** The time between two elections equals the time between two counts. */
+/** Casts the election votes that are due. Elections are `electionBlocks` slots apart, like the vote counts. */
 export function castElections(): void {
   for (let election = 0; election < settings.elections; election++) {
     if (now != ticks(settings.electionTime) + election * settings.electionBlocks * period) continue;

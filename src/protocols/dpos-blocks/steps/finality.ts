@@ -9,8 +9,8 @@ import { keepsVotes, votesFor } from "./votes";
 const TWO_FINAL_BLOCKS = 1;
 
 /**
- * Legacy: a block confirms all heights since its producer's last one. It claims the highest that two thirds have
- * confirmed. A height that two thirds of the producers claim is final.
+ * Legacy finality has two stages. Each block confirms all heights since its producer's previous block, and "claims" the
+ * highest height confirmed by two thirds of the producers. A height claimed by two thirds of the producers is final.
  */
 export function settleLegacy(number: u32): void {
   const block = blockOf(number);
@@ -18,7 +18,10 @@ export function settleLegacy(number: u32): void {
   block.final = Math.max(block.final, claimedHeight(number));
 }
 
-/** Each block confirms a range of heights that ends with its own. */
+/**
+ * The highest height that a quorum has confirmed. Each block confirms a range of heights up to its own, so this walks
+ * back from `newest` and counts the overlapping ranges.
+ */
 function confirmedHeight(newest: u32): u32 {
   const ends = world.confirmations;
   ends.clear();
@@ -36,7 +39,10 @@ function confirmedHeight(newest: u32): u32 {
   return 0;
 }
 
-/** Older blocks never have higher claims. So the last producer that a quorum needs has the lowest claim. */
+/**
+ * The highest height that a quorum has claimed. Claims never decrease along the chain, so this walks back until it has
+ * seen a quorum of producers, and returns the last claim.
+ */
 function claimedHeight(newest: u32): u32 {
   const seen = world.confirmations;
   seen.clear();

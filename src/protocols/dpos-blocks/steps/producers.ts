@@ -1,7 +1,7 @@
 /**
- * Producers and their times (producer_plugin.cpp). A turn begins at the time of the last block before it. Each of its
- * blocks takes a slot, minus its share of the offset. A block builds on the newest one that its producer has at the
- * start.
+ * Block production and its timing (producer_plugin.cpp). A producer's turn starts at the timestamp of the previous
+ * turn's last block. Each block takes one slot to build, minus its share of the production offset, and extends the
+ * producer's head as of the start of that build.
  */
 import { TICKS_PER_MS, getF64, noteBroken } from "../../../../assembly/internal";
 import { Finality, c, count, now, period, settings, sizes, world } from "../model";

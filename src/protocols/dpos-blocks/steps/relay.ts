@@ -63,7 +63,7 @@ export function afterBlock(node: Node, block: u32, source: Link | null): void {
   if (!isOwn) noteHandover(candidate, block);
   if (settings.finality == Finality.savanna) voteFor(candidate, block);
 }
-/** Measures the time that the last block of a turn has left when the next producer gets it. */
+/** Measures how long before its deadline the last block of a turn reaches the next producer. */
 function noteHandover(candidate: u32, block: u32): void {
   const next = blockOf(block).slot + 1;
   if (next % settings.repetitions != 0) return;

@@ -1,7 +1,8 @@
 /**
- * Savanna's votes (finalizer.cpp). Each vote of a producer is for a later block than its last vote. It votes only for a
- * chain that contains its locked block, or that claims a newer block. After a change of branch its votes are weak, until
- * a block claims one that is as new as its last vote on the other branch.
+ * Savanna's voting rules (finalizer.cpp). A block "claims" its newest ancestor with a quorum of votes. A producer votes
+ * only for blocks newer than its last vote, and only if they extend its locked block or claim a block newer than the
+ * lock. After it switches branches, its votes are weak until a block's claim is at least as new as its last vote on the
+ * old branch.
  */
 import {
   BlockVotes, Candidate, DirectVote, Link, Node, Strength, Vote, VoteRelay, count, settings, sizes, world,

@@ -38,7 +38,7 @@ export function truthOf(place: u32, key: u32): u32 {
   for (let candidate: u32 = 0; candidate < sizes.width; candidate++) truth |= countAt(candidate, countBeforeThisTick(entries[candidate]));
   return truth;
 }
-/** true when the node has every acknowledged write of the range. */
+/** Whether the node has every acknowledged write of the range. */
 export function isInSync(look: Look): bool {
   const replica = look.node.clocks[look.slot];
   for (let key: u32 = 0; key < replica.length; key++) if (knowsAll(replica[key], truthOf(look.place, key)) == 0) return false;

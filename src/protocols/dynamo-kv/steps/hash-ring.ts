@@ -1,12 +1,13 @@
 /**
- * A consistent hashing ring without a table. It has `tokens` rounds of n places. In round t, place i belongs to node
- * (c_t i + b_t) mod n, with a random c_t that is coprime to n. So every node has one token in each round, with
- * different neighbours each time, and owners and tokens can be computed. b_t is chosen again until neighbours are also
- * distinct where two rounds meet (a seam). All ranges are equal, as in Dynamo's third strategy of partitioning.
+ * A consistent hashing ring that is computed instead of stored. The ring consists of `tokens` segments ("rounds") of n
+ * positions ("places"). In round t, place i belongs to node (c_t * i + b_t) mod n, where c_t is random and coprime to
+ * n. Every node therefore has one token per round, with different neighbours each time. b_t is redrawn until nearby
+ * places also have distinct owners across the boundary between two rounds (a "seam"). All ranges have the same size, as
+ * in Dynamo's third partitioning strategy.
  */
 import { NODES, SEED, div32, drawBelow, getU32, mul32, setU32, toF64, toU32 } from "../../../../assembly/internal";
 
-/** A ring's words: its places, its rounds, then for each round c, its inverse, and b. */
+/** Memory layout, in words: the number of places, the number of rounds, then c, its inverse and b for each round. */
 const PLACES: u32 = 0;
 const ROUNDS: u32 = 1;
 const FIRST_ROUND: u32 = 2;

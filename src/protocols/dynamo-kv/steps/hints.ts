@@ -1,6 +1,6 @@
 /**
- * Hinted handoff. A substitute keeps a write for a home that did not answer, and offers it to the home from time to time.
- * It forgets the hint when the home has the write, when the hint is too old, or when a newer hint needs its place.
+ * Hinted handoff. When one of a key's replicas (a "home") does not answer, a substitute node stores the write as a hint
+ * and periodically tries to deliver it. A hint is dropped once it is delivered, expires, or is evicted by a newer hint.
  */
 import { Hint, Node, PutHint, count, now, settings, sizes } from "../model";
 import { siblingBytes, takeWrite } from "./ranges";
@@ -68,7 +68,7 @@ export function onHint(node: Node, m: Hint): void {
   m.reply.hintArrived({ index: m.index, slot: m.slot, key: m.key, clock: m.clock });
 }
 
-/** A hint that got another write meanwhile stays. */
+/** Drops a delivered hint, unless another write was merged into it in the meantime. */
 export function onHintArrived(node: Node, m: Hint): void {
   if (!node.held.has(m.index) || !isFor(node, m.index, m.from, m.slot, m.key) || node.hints[m.index].clock != m.clock) return;
   node.held.delete(m.index);

@@ -1,6 +1,6 @@
 /**
- * The operator removes nodes and lets others join. Random pairs of nodes exchange their sets of these changes. A node
- * that is no longer a home of a range streams the range to the new home.
+ * Membership changes. The operator removes and adds nodes, and random pairs of nodes exchange the changes they know. A
+ * node that stops being a replica ("home") of a key range streams the range to its new home.
  */
 import { trackedNode } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";

@@ -5,7 +5,7 @@
  */
 import { leadingZeros, lowestBit, mul32, threefry } from "../../../../assembly/internal";
 
-/** Purpose of the random word whose top bits are the leaf of a recent key. */
+/** Random stream for the word whose top bits are the leaf of a recent key. */
 const LEAF_STREAM: u32 = 0xef000202;
 
 /**
@@ -33,8 +33,8 @@ export function differingLeaves(seed: u32, place: u32, differing: u32, depth: u3
 }
 
 /**
- * Counts the equal keys in differing leaves, if keys are spread uniformly. It is rounded so that the mean over `word`
- * is exact.
+ * The number of identical keys that share a leaf with a differing key, assuming uniformly spread keys. `word`
+ * randomises the rounding, so the result is unbiased.
  * @param keys all other keys of the range; leaves * keys < 2^32 - 2^depth
  * @param word uniform, u32
  */

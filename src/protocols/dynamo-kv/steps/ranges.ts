@@ -51,7 +51,7 @@ function isMember(node: Node, changes: u32): bool {
   if (change == sizes.changes) return true;
   return change < settings.removals ? !contains(changes, change) : contains(changes, change);
 }
-/** true for a node whose join is not among the known changes. */
+/** True for a node whose join is not among the known changes. */
 export function isToJoin(node: Node, changes: u32): bool {
   return settings.joins > 0 && !isMember(node, changes) && trackedIndex(c, sizes.changes, node) >= settings.removals;
 }
@@ -76,7 +76,7 @@ export function isHome(look: Look, changes: u32): bool {
 
 /**
  * Merges a clock into a replica.
- * @returns true when the replica changed
+ * @returns whether the replica changed
  */
 export function takeClock(replica: Clocks, key: u32, clock: u32): bool {
   const merged = mergeClocks(replica[key], clock);

@@ -1,7 +1,7 @@
 /**
- * Anti-entropy between two homes of a range. They find the keys in which they differ, by whole lists or down a binary
- * Merkle tree, and both take what they lack. Both methods end in the same state. The steps compare the recent keys
- * themselves, and count what a walk down the trees of all keys would send (merkle-walk.ts).
+ * Anti-entropy between two replicas ("homes") of a key range. They find their differing keys by exchanging full lists
+ * or by walking a binary Merkle tree, then merge them. Both methods end in the same state, so the model compares the
+ * recent keys directly and only computes the traffic of a tree walk (merkle-walk.ts).
  */
 import { SEED, getU32, threefry } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
@@ -13,7 +13,7 @@ import { mergeClocks } from "./vector-clock";
 /** A key with its version in a list. */
 const ENTRY_BYTES: u32 = 32;
 
-/** Purposes of random numbers: the range, the partner, and the equal keys in differing leaves. */
+/** Random streams: the range, the partner, and the equal keys in differing leaves. */
 const RANGE_STREAM: u32 = 0xef000200;
 const PARTNER_STREAM: u32 = 0xef000201;
 const BESIDE_STREAM: u32 = 0xef000203;

@@ -40,8 +40,8 @@ export function mergeClocks(a: u32, b: u32): u32 {
 }
 
 /**
- * A write through coordinator `i`, whose replica holds `stored`. It replaces the versions of `context`, which its
- * client has read; others stay beside it.
+ * The clock after a write through coordinator `i`, whose replica holds `stored`. The write supersedes the versions that
+ * the client read (`context`). Concurrent versions remain as siblings.
  * @param count the number of the coordinator's writes, this one included
  */
 export function writeClock(stored: u32, context: u32, i: u32, count: u32): u32 {

@@ -27,7 +27,7 @@ export function checkTicks(node: Node): u32 {
   return ticks(isSlow(node) ? settings.checkMs + settings.slowMs : settings.checkMs);
 }
 
-/** Counts the time of new messages at an honest node, in a run with hostile ones. */
+/** Records the latency of new messages at an honest node, if the run has hostile nodes. */
 export function countHonest(node: Node, items: Items): void {
   if (settings.hostile == 0 || isWithholding(node)) return;
   for (const item of items) {

@@ -25,7 +25,7 @@ export function scoreOf(link: Link): f64 {
 export function isBelow(link: Link, threshold: f64): bool {
   return keepsScores() && scoreOf(link) < threshold;
 }
-/** P3: the square of the missing deliveries. The time until it applies begins no earlier than the first message. */
+/** P3: the squared delivery deficit. Its activation delay starts at the graft or the first message, whichever is later. */
 function failure(link: Link): f64 {
   const since = Math.max(link.seen[0].graftedAt, settings.settle * period);
   if (!link.inMesh || now <= since + ticks(settings.meshActivationMs)) return 0.0;
@@ -44,8 +44,8 @@ export function punish(link: Link): void {
   if (keepsScores()) link.seen[0].penalties += 1.0;
 }
 /**
- * Scores messages that came over a link, before the node takes them. A later copy is in time while the first one is
- * checked, and for meshWindowMs more.
+ * Credits a peer for delivered messages; call this before storing them. A duplicate still counts while the first copy
+ * is being validated, and for `meshWindowMs` afterwards.
  */
 export function noteDeliveries(node: Node, link: Link, items: Items, checkTicks: u32): void {
   const seen = link.seen[0];

@@ -23,7 +23,7 @@ const SHUFFLED_PASSIVE: u32 = 4;
 const ATTEMPTS_MAX: u32 = 8;
 const MEMBER_TRIES: u32 = 16;
 
-/** Purposes of random numbers. */
+/** Ids of independent random streams. */
 const MEMBER: u32 = 0x80000001;
 const EVICTED: u32 = 1;
 const CANDIDATE: u32 = 2;

@@ -1,4 +1,7 @@
-/** The two views of a node. Both are lists of slots, and a free slot has no peer. */
+/**
+ * A node's HyParView views: active (open connections) and passive (backup peers). Each is an array of slots; a free
+ * slot's peer is null.
+ */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
 import { isCut } from "../../../../assembly/internal";
 import { freshBelow } from "../../shared/steps/keyed-random";
@@ -12,7 +15,7 @@ const REPLACED: u32 = 0;
 export function randomBelow(node: Node, purpose: u32, salt: u32, bound: u32): u32 {
   return freshBelow(node ^ ((salt + 1) * 0x9e3779b1), STREAM | purpose, bound);
 }
-/** true when a connection to a node of any shard would work now. TCP reports when it does not. */
+/** Whether a connection to a node of any shard would work now. TCP reports when it does not. */
 export function reaches(node: Node, peer: Node): bool {
   return !isAway(peer) && !isCut(c, node, peer);
 }
@@ -27,7 +30,10 @@ function countPeers(view: View, size: u32): u32 {
   for (let i = 0; i < size; i++) if (view[i].peer != null) peers++;
   return peers;
 }
-/** @param others the number of its peers besides `except` */
+/**
+ * Picks a random peer other than `except`.
+ * @param others the number of such peers in the view
+ */
 function randomPeer(node: Node, view: View, others: u32, except: Node | null, purpose: u32, salt: u32): Node | null {
   if (others == 0) return null;
   let skipped = randomBelow(node, purpose, salt, others);

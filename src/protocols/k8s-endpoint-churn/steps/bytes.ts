@@ -1,4 +1,7 @@
-/** Sizes of changes and lists on the wire. The change of a tracked node has the size of all nodes that it represents. */
+/**
+ * Wire sizes of endpoint changes and lists. A tracked node is a sample that represents many nodes, so its changes are
+ * scaled up.
+ */
 import { LEAVING_NOW, OUTAGES_NOW, getU32, isGone, trackedNode } from "../../../../assembly/internal";
 import { hitNodes } from "../../shared/steps/reach";
 import { Mode, c, settings, shard } from "../model";

@@ -9,7 +9,7 @@ import { Hub, List, Mode, Node, Report, Share, c, count, nodes, now, settings, s
 import { listBytes, watchBytes } from "./bytes";
 import { deathOf, goneFor, perMs, returnOf, ticksOf } from "./truth";
 
-/** The number of watchers that a hub checks in a tick, to find one that waits. */
+/** The maximum number of watchers that a hub scans to find one that is waiting for a list. */
 const LOOKS = 4096;
 const HEADER_BYTES = 400;
 /** Bytes in a millisecond at 1 Mbit/s. */

@@ -3,7 +3,7 @@ import { isDownNow, trackedNode } from "../../../../assembly/internal";
 import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
 import { standsFor } from "./bytes";
 
-/** Endpoints that are removed: odd changes. */
+/** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
 /** The cell of the first crash, after those of the changes. */
 const CRASHES = 32;
@@ -38,7 +38,7 @@ function areEqual(a: Changes, b: Changes): bool {
   return true;
 }
 
-/** Counts `proxies` proxies that follow these changes. */
+/** Adds to the measures `proxies` proxies that have all applied the changes in `followed`. */
 function countProxies(followed: Changes, proxies: f64): void {
   const happened = shard.happened.words;
   const deaths = sizes.endpointWords;

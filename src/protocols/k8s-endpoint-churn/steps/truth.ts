@@ -1,9 +1,8 @@
 /**
- * The true state of the endpoints: which changes have happened, and which tracked nodes are gone or back with their
- * pods. Every shard computes it for itself, from random numbers and outages alone.
- *
- * Changes have numbers. First come those of single endpoints: an even one is added, an odd one is removed. A word of
- * tracked nodes that went down follows, then a word of those that came back.
+ * The ground truth: which endpoint changes have happened, and which tracked nodes are down or back. Each shard derives
+ * it independently from the seed and the outages. A change's number is its index in a bit set: first the single
+ * endpoints (even: added, odd: removed), then 32 bits for tracked nodes that went down, then 32 bits for tracked nodes
+ * that returned.
  */
 import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNode } from "../../../../assembly/internal";
 import { LN_10 } from "../../shared/steps/phi";
@@ -12,7 +11,7 @@ import { Mode, Pattern, c, nodes, now, period, seeded, settings, shard, sizes } 
 /** A rolling update replaces a quarter at a time, within a second. */
 const BATCHES = 4;
 const BATCH_MS = 1000;
-/** Purposes of random numbers: times, owners, services. */
+/** Random streams: times, owners, services. */
 const TIMES = 0xf6000000;
 const OWNERS = 0xf6100000;
 const SERVICE = 0xf6200000;

@@ -9,7 +9,7 @@ import { endRank, firstRank } from "./ids";
 import { goneFrom, isMortal, isThere } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 
-/** A range of up to this many times the capacity is searched. In a larger range each contact is picked separately. */
+/** An id range with up to this many times a bucket's capacity is scanned in full. Larger ranges are sampled. */
 const NEAR: u32 = 4;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 16;
@@ -37,7 +37,7 @@ export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
   return count;
 }
 
-/** Each node prefers the nodes of a small range in an order of its own, which does not depend on who is up. */
+/** Fills a bucket from a small id range. Each node ranks the candidates in its own fixed random order. */
 function pickNear(node: Node, bucket: u32, first: u32, size: u32, capacity: u32): u32 {
   const list = scratch.bucket;
   const preferences = scratch.preferences;

@@ -1,6 +1,6 @@
 /**
  * How contacts enter and leave a table.
- * - A node enters those that it hears from where their bucket is not full.
+ * - A node adds each peer that it hears from, if the bucket has room.
  * - Old contacts come first. A full bucket pings its oldest silent contact, and replaces it after two missed pings.
  * - A contact is dropped after `failures` questions in a row without an answer, or after one if it has never answered.
  */
@@ -12,7 +12,7 @@ import {
   addContact, bucketFor, contactAge, dropContact, isFree, peerIn, placeOf, stampBucket, stampContact,
 } from "./table";
 
-/** Missed pings after which a newcomer takes the place. */
+/** The number of missed pings after which an old contact is replaced by a newcomer. */
 const PINGS_OF_OLD: u32 = 2;
 const FAILURES_MAX: u32 = 31;
 
@@ -52,7 +52,7 @@ function welcome(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
   // A full bucket of IPFS rejects the newcomer. IPFS pings only during a refresh.
   if (oldest != null && settings.upkeep != Upkeep.cycle) ping(node, oldest, peer);
 }
-/** An answer named a peer. It gets a free place, and stays if it answers. */
+/** Adds a peer learned from a response as an unverified contact, if its bucket has room. */
 export function hearOf(node: Node, peer: Node): void {
   const bucket = bucketFor(node, peer);
   if (node == peer || placeOf(node, bucket, peer) != null) return;
@@ -100,7 +100,7 @@ export function noteSilence(node: Node, peer: Node): void {
 }
 /**
  * Counts a failure.
- * @returns true when the contact must go
+ * @returns whether the contact must go
  */
 function failsForGood(contact: Contact): bool {
   contact.failures = Math.min(contact.failures + 1, FAILURES_MAX);

@@ -1,6 +1,7 @@
 /**
- * Ids have 32 bits and follow from the node's number. No two are alike. Their distance is their XOR. `world.order` has all
- * nodes in the order of their ids, so a range of ids is a range of ranks. `world.starts` has the first rank of each bin.
+ * Node ids and XOR distance. Each node's unique 32-bit id is derived from its number. `world.order` lists all nodes
+ * sorted by id, and a node's index in it is its "rank". Ids with the same leading bits form a bin, and `world.starts`
+ * holds each bin's first rank.
  */
 import { fixedWord } from "../../shared/steps/keyed-random";
 import { Node, nodes, sizes, world } from "../model";

@@ -4,7 +4,7 @@
  * - The lookup ends when the nearest nodes have answered. Nodes that were silent for a time-out do not count.
  * - With `followUp` it then asks the rest of the K nearest at once, and waits for them (runLookupWithFollowup of IPFS).
  * - After `slowMs` without an answer, the node already asks another one.
- * A shard has slots for its lookups. Each slot has a timer, which frees it when it finds the lookup over.
+ * A shard has slots for its lookups. Each slot has a timer, which frees the slot once the lookup has ended.
  */
 import { connect, noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
@@ -126,7 +126,7 @@ function advanceLookup(lookup: Lookup): void {
   }
   if (lookup.queries > before) lookup.rounds++;
 }
-/** The K nearest nodes are now fixed. */
+/** Freezes the set of the K nearest nodes, and queries any that have not been queried yet. */
 function followUp(lookup: Lookup): void {
   const before = lookup.queries;
   let size = 0;
@@ -139,7 +139,7 @@ function followUp(lookup: Lookup): void {
   lookup.isFollowingUp = true;
   if (lookup.queries > before) lookup.rounds++;
 }
-/** true when the `wanted` nearest nodes have answered. Silent ones do not count. */
+/** Whether the `wanted` nearest nodes have answered. Silent ones do not count. */
 function haveAnswered(lookup: Lookup, wanted: u32): bool {
   let remaining = wanted;
   for (let i = 0; i < lookup.size && remaining > 0; i++) {
@@ -232,7 +232,10 @@ export function onLookupDue(node: Node, m: LookupDue): void {
   }
   lookup.purpose = Purpose.none;
 }
-/** @returns ticks until the next question is overdue, or until one that is asked now would be */
+/**
+ * Marks overdue queries as slow or silent.
+ * @returns ticks until the next timeout, assuming that a new query may be sent now
+ */
 function noteOverdue(lookup: Lookup): u32 {
   let wait = firstLimit();
   for (let i = 0; i < lookup.size; i++) {

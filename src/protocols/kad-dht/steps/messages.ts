@@ -1,10 +1,10 @@
-/** The sizes of messages, bencoded as in BEP 5, or as dht.proto of go-libp2p-kad-dht has them. */
+/** Message sizes for BitTorrent (bencoded, BEP 5) and libp2p (dht.proto in go-libp2p-kad-dht). */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
 import { Kind, Transport, c, count, settings } from "../model";
 
 const FIND_NODE_BYTES: u32 = 92;
 const GET_PEERS_BYTES: u32 = 95;
-/** With a token of 8 bytes, which the answer to get_peers has too. */
+/** Includes an 8-byte token, as does the get_peers response. */
 const ANNOUNCE_BYTES: u32 = 147;
 const TOKEN_BYTES: u32 = 17;
 const PING_BYTES: u32 = 56;
@@ -32,8 +32,8 @@ function protobufSize(kind: Kind, nodes: u32): u32 {
 }
 
 /**
- * Bytes beyond the headers.
- * @param nodes that an answer names
+ * The payload size of a message.
+ * @param nodes the number of nodes listed in a response
  */
 export function sizeOf(kind: Kind, nodes: u32 = 0): u32 {
   if (isLibp2p()) return protobufSize(kind, nodes);

@@ -1,4 +1,4 @@
-/** Records that users store. A node keeps those that it was given until they expire. */
+/** DHT records. A node stores each record announced to it until the record expires. */
 import { Announce, Node, now, seeded, settings, ticks } from "../model";
 import { hear, onPing } from "./contacts";
 import { isLibp2p } from "./messages";

@@ -28,7 +28,7 @@ export function peerIn(contact: Contact): Node {
 function stampNow(): u32 {
   return Math.floor(now / exactTicks(STAMP_MS)) & 0xffff;
 }
-/** In units of refreshMs. From 1 on, a contact or a bucket needs upkeep. */
+/** The age of a timestamp in units of `refreshMs`. At 1 or more, the contact or bucket needs a refresh. */
 function ageOf(stamp: u32): f64 {
   return (((stampNow() - stamp) & 0xffff) * STAMP_MS) / settings.refreshMs;
 }

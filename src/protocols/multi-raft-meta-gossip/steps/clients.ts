@@ -7,7 +7,7 @@ import { clientOf, storeOf } from "./stores";
 /** The index of this histogram in the declaration. */
 const WRITE_TIMES = 1;
 
-/** Further tries count as this many. */
+/** The attempt counter saturates at this value. */
 const TRIES_MAX = 254;
 /** Replaces the count of tries when the write is done. */
 const DONE = 255;

@@ -1,6 +1,7 @@
 /**
- * The leader of a group sends heartbeats. A store that receives none asks for votes in a new term. A store has one vote
- * in a term, for a store whose log is not behind its own. A new leader publishes itself by gossip.
+ * Raft leader election within each group. A store that receives no heartbeats starts a new term and requests votes.
+ * Each store votes once per term, and only for a candidate whose log is at least as up to date as its own. A new leader
+ * announces itself by gossip.
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
 import { Ask, Node, Replica, Role, Vote, c, count, nodes, now, settings, sizes, ticks, world } from "../model";

@@ -1,6 +1,7 @@
 /**
- * An info has a key, a stamp and a content, and the newer stamp wins. A node sends a new info at once to all peers that
- * lack it. The first keys are ranges, with the position of their leader. The others are capacities of stores.
+ * Gossips cluster metadata. An "info" is a timestamped key-value pair, and the newer timestamp wins. A node immediately
+ * forwards a new info to all peers that lack it. The first `ranges` keys hold each range's leader; the rest hold store
+ * capacities.
  */
 import { noteValue } from "../../../../assembly/internal";
 import { InfoMessage, Node, c, nodes, now, settings, sizes, ticks } from "../model";

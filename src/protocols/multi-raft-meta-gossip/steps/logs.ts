@@ -1,6 +1,7 @@
 /**
- * The leader adds a client's write to its log, and sends it to the other stores of the group. A store takes entries only
- * if it has the one before them. A write of the leader's own term is done when a majority has the log up to it.
+ * Raft log replication. The leader appends a client's write to its log and sends it to the group's other stores, which
+ * accept entries only if they have the preceding one. A write from the leader's own term is committed once a majority
+ * has replicated it.
  */
 import { Append, Appended, Node, Replica, Role, Write, count, settings, sizes, world } from "../model";
 import { enterTerm, waitForLeader } from "./elections";

@@ -9,7 +9,7 @@ import { Replica, c, world } from "../model";
 const TWO_LEADERS = 1;
 const LOST_WRITE = 2;
 
-/** The replica leads its term from the end of its log on. */
+/** Records where a new leader's term starts: just after the end of its current log. */
 export function openTerm(replica: Replica): void {
   const term = world.terms[replica.range][replica.term];
   term.first = replica.last + 1;

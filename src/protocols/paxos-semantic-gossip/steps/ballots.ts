@@ -1,7 +1,7 @@
 /**
- * Phase 1. An acceptor that wants to lead asks all to promise that they accept no older ballot. With the promises of a
- * majority it leads, and proposes again the values that any of them has accepted. A promise refers to the disk of its
- * sender.
+ * Paxos phase 1. A would-be leader asks all acceptors to promise to reject older ballots. Once a majority has promised,
+ * it leads and re-proposes the values they have accepted. In the model, the leader reads those values from the
+ * acceptors' durable state instead of from the promise messages.
  */
 import { carry, openCarried } from "../../shared/steps/carried";
 import { askFor } from "../../shared/steps/decisions";

@@ -3,7 +3,7 @@ import { NO_ALARM, setAlarm } from "../../shared/steps/alarms";
 import { requestTick, ticksOf } from "../../shared/steps/decisions";
 import { Acceptor, Node, Slot, acceptors, now, settings } from "../model";
 
-/** Acceptors that are further behind the leader than this all wait equally long. */
+/** Caps the timeout multiplier, which grows with an acceptor's distance from the leader in the ballot rotation. */
 const RANK_MAX = 8;
 
 export function majority(): u32 {
@@ -19,7 +19,7 @@ export function nextBallot(acceptor: Acceptor): u32 {
   const size = acceptors.length;
   return acceptor.promised + 1 + ((acceptor + size - (acceptor.promised % size)) % size);
 }
-/** Restarts the acceptor's wait for a decision. The further it is behind the leader, the longer it waits. */
+/** Restarts the acceptor's decision timeout. Acceptors later in the ballot rotation wait longer. */
 export function restartPatience(acceptor: Acceptor): void {
   if (acceptor.decided >= settings.entries) {
     setAlarm(acceptor, NO_ALARM);

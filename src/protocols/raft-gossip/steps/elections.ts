@@ -61,7 +61,7 @@ function countVote(voter: Voter, from: Voter): void {
 
 // --- The other voters
 
-/** A pre-vote changes nothing. It names the term that was asked for; a refusal names the voter's own. */
+/** A pre-vote changes no state. A grant echoes the requested term, and a refusal carries the voter's own term. */
 export function onAskPreVote(voter: Voter, m: AskPreVote): void {
   if (hasLease(voter, m.from as Voter)) return;
   const isGranted = m.term > voter.term && isUpToDate(voter, m);

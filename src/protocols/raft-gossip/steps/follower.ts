@@ -1,6 +1,7 @@
 /**
- * A follower takes entries only if its log has the entry before them (section 3.5 of the thesis), and answers the
- * leader. With gossip it passes each round on once, and helps other voters that lack entries.
+ * A Raft follower accepts entries only if its log contains the preceding entry (section 3.5 of Ongaro's thesis), and
+ * replies to the leader. With gossip, it also forwards each round of entries once, and sends missing entries to other
+ * voters.
  */
 import { ticksOf } from "../../shared/steps/decisions";
 import { Append, Voter, countRedundant, settings, voters, world } from "../model";
@@ -9,7 +10,7 @@ import { agreeAt, termAt } from "./log";
 import { watchAgreement } from "./truth";
 import { after, follow, isPolled, restartTimeout } from "./voters";
 
-/** Number of the random stream that chooses the voter to ask for missing entries. */
+/** Random stream that chooses the voter to ask for missing entries. */
 const HELPER = 3;
 
 export function onAppend(voter: Voter, m: Append): void {
@@ -54,8 +55,8 @@ function take(voter: Voter, m: Append): bool {
 }
 
 /**
- * With gossip, the missing entries may still be on their way, so the voter waits for them once. Then it asks the sender
- * of the message, or any voter where that was the leader.
+ * Handles entries that do not match the log. With gossip, the missing entries may still be in flight, so the voter
+ * waits once. It then requests them from the sender, or from a random voter if the sender is the leader.
  */
 function refuse(voter: Voter, m: Append, leader: Voter): void {
   const isGossip = settings.relay && m.round != HELP;

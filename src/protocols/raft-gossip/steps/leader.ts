@@ -1,6 +1,7 @@
 /**
- * The leader (section 3.5 of the thesis) adds requests to its log and sends them in numbered rounds. Each voter answers
- * it. What a majority has stored is decided. A voter that refuses entries gets earlier ones.
+ * The Raft leader (section 3.5 of Ongaro's thesis) appends client requests to its log and replicates them in numbered
+ * rounds. An entry is committed once a majority has stored it. If a voter rejects entries, the leader retries from an
+ * earlier index.
  */
 import { setAlarm } from "../../shared/steps/alarms";
 import { requestsBorn, ticksOf } from "../../shared/steps/decisions";
@@ -11,7 +12,7 @@ import { openTerm, requestsIn, termAt } from "./log";
 import { noteLeader } from "./truth";
 import { after, follow, majority } from "./voters";
 
-/** Number of the random stream that chooses the time of the first heartbeat. */
+/** Random stream that chooses the time of the first heartbeat. */
 const BEAT = 5;
 
 /** A new leader adds an empty entry, because earlier entries are decided only with an entry of its own term. */
@@ -43,8 +44,9 @@ export function startBeats(leader: Voter): void {
 }
 
 /**
- * Clients find the newest leader at once, and repeat what an earlier one lost.
- * @returns whether it took a request
+ * Passes pending requests to the newest leader. Clients find it instantly, and resend requests that an earlier leader
+ * lost.
+ * @returns whether the leader accepted a request
  */
 export function serveClients(): bool {
   const leader = world.leader;
@@ -117,7 +119,10 @@ function sendMissing(leader: Voter, other: Voter): void {
   progress.next = last + 1;
   sendEntries(leader, other, previous, last, settings.relay ? HELP : leader.heard);
 }
-/** etcd's flow control: no entries for a voter that has refused some, or that owes answers for `inFlightMax`. */
+/**
+ * etcd's flow control: entries are held back while a voter is being probed after a rejection, or has `inFlightMax`
+ * unacknowledged entries.
+ */
 function isHeldBack(progress: Progress): bool {
   return settings.inFlightMax > 0 && (progress.isProbing || progress.next > progress.match + settings.inFlightMax);
 }
@@ -151,7 +156,7 @@ function onTaken(leader: Voter, other: Voter, shared: u32): void {
 }
 function onRefused(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
-  // A whole term may be refused at once, and with it entries that are known to be shared.
+  // A rejection can cover a whole term, including entries that are known to match.
   const next = Math.max(shared, progress.match) + 1;
   if (progress.isProbing && next >= progress.next) return;
   progress.next = next;
@@ -162,7 +167,7 @@ function onRefused(leader: Voter, other: Voter, shared: u32): void {
   progress.isProbing = true;
 }
 
-/** What a majority has is decided, if its last entry is of the leader's own term (section 3.6.2). */
+/** Commits the highest entry that a majority has stored, if it is from the leader's own term (section 3.6.2). */
 function advance(leader: Voter): void {
   let stored = leader.commit;
   let beyond = leader.last + 1;

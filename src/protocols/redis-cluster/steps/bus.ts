@@ -1,6 +1,7 @@
 /**
- * Pings and pongs. Each has the sender's claim to slots, and a gossip section: random nodes with the time of their last
- * pong, and all nodes that are PFAIL. A master's entry about a failing node is a failure report.
+ * Pings and pongs on the cluster bus. Each carries the sender's slot claim and a gossip section, which lists random
+ * nodes with their last pong time, plus all suspected (PFAIL) nodes. A master's entry about a failing node counts as a
+ * failure report. See table.ts for columns and reduced tables.
  */
 import { firstKey, mixed, mulHigh, rejectBelow, secondKey } from "../../../../assembly/internal";
 import { Beat, Node, Ping, Pong, Update, c, count, nodes, scratch, settings, sizes } from "../model";
@@ -11,14 +12,14 @@ import {
   slotsColumn, stampOf, tenths,
 } from "./table";
 
-/** cluster_legacy.h: an entry of the section; name, epoch and slots of an UPDATE. */
+/** Sizes from cluster_legacy.h: one gossip entry, and the name, epoch and slots of an UPDATE. */
 const ENTRY_BYTES = 104;
 const UPDATE_BYTES = 2096;
 /** Random nodes that are tried for each entry. */
 const TRIES = 3;
 /** Times of pongs travel in whole seconds. */
 const TENTHS_OF_SECOND = 10;
-/** Purpose of the random numbers of a section. */
+/** Random stream for a section. */
 const SECTION = 0xfd000000;
 
 export function ping(node: Node, peer: Node): void {
@@ -105,7 +106,10 @@ export function failIfMajority(node: Node, column: u32, time: u32): void {
   node.unannounced.add(column);
 }
 
-/** A later pong that another node received counts like the node's own pong, unless a ping is open or a report is valid. */
+/**
+ * Processes a gossip section. The node adopts a newer pong time, unless it has a pending ping or a valid failure report
+ * for that peer.
+ */
 function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
   const stamp = stampOf(time);
   for (let i = 0; i < beat.length; i++) {

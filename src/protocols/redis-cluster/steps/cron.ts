@@ -1,4 +1,7 @@
-/** The pings of clusterCron, and the verdict PFAIL. A node may send a burst of pings in one run; the rest waits. */
+/**
+ * The part of clusterCron that pings nodes and marks them as suspected (PFAIL). Each run sends at most one burst of
+ * pings; the rest wait for the next run. See table.ts for columns and reduced tables.
+ */
 import { isDownNow } from "../../../../assembly/internal";
 import { pick, pickOther } from "../../shared/steps/coin";
 import { isGone } from "../../shared/steps/reach";
@@ -6,15 +9,15 @@ import { Node, c, lowestBit, nodes, settings, sizes } from "../model";
 import { failIfMajority, ping } from "./bus";
 import { ageOf, columnNode, columnOf, isMaster, isReduced, stampOf, suspect } from "./table";
 
-/** Nodes of which the one with the oldest pong is pinged each second. */
+/** Each second, a node samples this many peers and pings the one with the oldest pong. */
 const SAMPLES = 5;
-/** Purposes of random numbers: sampled nodes, their stand-ins, nodes of a block, others. */
+/** Random streams: sampled nodes, their stand-ins, nodes of a block, others. */
 const SAMPLE = 0xfc000000;
 const STAND_IN = 0xfc000010;
 const BLOCK = 0xfc000040;
 const OTHERS = 0xfc800000;
 
-/** Pings the node with the oldest pong among a few random ones. A random column represents a node that has none. */
+/** Pings the sampled peer with the oldest pong. A peer without a column borrows a random column's pong time. */
 export function pingOldest(node: Node, time: u32): void {
   const ownColumn = columnOf(node);
   const stamp = stampOf(time);
@@ -95,10 +98,10 @@ function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
 }
 
 /**
- * Pings the nodes that a column represents: those between its own node and that of the next column. Their pongs are
- * as old as that of its own node. It must be these nodes, because a node that all others ping at the same time learns
- * most.
- * @returns pings sent, at most `capacity`; the others are owed
+ * Pings the nodes that a column represents: the ids between this column's node and the next column's. They share the
+ * column's pong time. Random targets would not be equivalent, because a node learns most when all others ping it at
+ * once.
+ * @returns the number of pings sent, at most `capacity`; the rest are added to `owedPings`
  */
 function pingBlock(node: Node, column: u32, capacity: u32): u32 {
   const first = columnNode(column) + 1;

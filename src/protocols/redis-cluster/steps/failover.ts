@@ -85,7 +85,7 @@ function ticksOf(ms: f64): u32 {
   return Math.floor((ms * period) / 1000);
 }
 
-/** A master gives one vote in an epoch, and one in two timeouts for the replicas of the same master. */
+/** A master votes at most once per epoch, and once per two node timeouts for replicas of the same master. */
 export function onAuthRequest(node: Node, m: AuthRequest): void {
   if (!isMaster(node, node) || m.epoch < node.currentEpoch || node.lastVoteEpoch == node.currentEpoch) return;
   const slots = slotsColumn(m.from);
@@ -105,8 +105,8 @@ export function onAuthAck(node: Node, m: AuthAck): void {
 }
 
 /**
- * Continues the messages to all nodes, up to a burst. A victory comes before a request for votes, and both before a
- * FAIL. A broadcast that is interrupted starts again later.
+ * Sends the next burst of pending broadcasts, in priority order: election win, vote request, FAIL. An interrupted
+ * broadcast restarts later.
  */
 export function broadcast(node: Node): void {
   let capacity = sizes.burst;

@@ -1,6 +1,6 @@
 /**
- * The verdicts about subjects, and the groups without a master. FAIL is the belief that a subject is down. PFAIL or FAIL
- * is a suspicion.
+ * Measures failure detection for the tracked nodes, and counts the master-replica groups without a master. FAIL counts
+ * as declaring a node down; both PFAIL and FAIL count as suspecting it.
  */
 import { countBeliever, forgetBelievers, isDownNow, measureBeliefs } from "../../../../assembly/internal";
 import { addTallies, c, cells, nodes, settings, shard, sizes } from "../model";
@@ -21,8 +21,8 @@ export function measure(): void {
 }
 
 /**
- * A group is served while a member that is up believes that it owns the group's slots. Only groups with a column can
- * fail over. In a reduced table they represent the others, by the first masters that are down.
+ * Counts the served groups: those in which a live member believes that it owns the slots. Only groups with a column can
+ * fail over, so with a reduced table the result is extrapolated from the number of initial masters that are down.
  */
 function measureMasters(): void {
   for (let column = 0; column < sizes.columns; column++) {

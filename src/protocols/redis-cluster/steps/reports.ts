@@ -52,7 +52,10 @@ export function reportsOf(node: Node, column: u32, time: u32): u32 {
   return valid;
 }
 
-/** Starts a new window of marks or counts. A window is two thirds of the validity, so a report lasts as long on average. */
+/**
+ * Rotates the report windows. A window lasts two thirds of the validity period, so that the average report expires on
+ * time.
+ */
 export function ageReports(node: Node, time: u32): void {
   if (sizes.reportForm == ReportForm.times) return;
   const window = Math.floor((3 * time) / (2 * sizes.validity + 1));
@@ -101,7 +104,7 @@ function uncountReport(node: Node, column: u32, master: Node): void {
 function coin(node: Node, column: u32, master: Node): f64 {
   return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / WORDS;
 }
-/** true for one in `countUnit` reports. It reads the second word of the last coin. */
+/** True for one in `countUnit` reports. It reads the second word of the last coin. */
 function isWholeUnit(): bool {
   return (threefrySecond() as f64) * sizes.countUnit < WORDS;
 }
@@ -114,7 +117,7 @@ function otherReporters(node: Node, column: u32): f64 {
   return isAmong && reporters > 0 ? reporters - 1 : reporters;
 }
 
-/** Counts the shard's masters that report each column. Two tables take turns: shards write one and read the other. */
+/** Counts the shard's masters that report each column as failing. The counts are double-buffered by tick. */
 export function countReporters(): void {
   if (sizes.reportForm != ReportForm.counts) return;
   const reporters = world.reporters[now & 1][shard.index];

@@ -1,7 +1,7 @@
 /**
- * What a node knows, as a table with a column for each other node. Above a limit the table is reduced: only the
- * tracked nodes and some other nodes have columns. A master and its replicas are a group (seats.ts). Times are
- * tenths of a second, and are stored as stamps of 16 bits.
+ * A node's view of the cluster: a table with one column per node. Large clusters use a "reduced" table, which has
+ * columns only for the tracked nodes and a sample of the rest. A master and its replicas form a group (seats.ts). Times
+ * are in tenths of a second, stored as 16-bit stamps.
  */
 import {
   SEED, TRACKED_AT, acquit, convict, getU32, isDownNow, placeIn, trackedNode, trackedIndex,
@@ -33,7 +33,7 @@ export function ageOf(nowStamp: u32, stamp: u32): u32 {
   if (stamp == 0) return STAMPS;
   return nowStamp >= stamp ? nowStamp - stamp : nowStamp + STAMPS - stamp;
 }
-/** true as long as later times have larger stamps. */
+/** True as long as later times have larger stamps. */
 export function areStampsOrdered(time: u32): bool {
   return time < FIRST_REPEAT;
 }
@@ -73,8 +73,8 @@ function spreadColumn(node: u32): u32 {
 }
 
 /**
- * Lists the nodes of a reduced table; each shard writes the same. A tracked node that lies between the spread columns takes
- * the place of the next free one.
+ * Chooses the nodes of a reduced table by merging the tracked nodes into an evenly spaced sample. Each tracked node
+ * outside the sample displaces the next untracked one. All shards write the same result.
  */
 export function listColumns(): void {
   if (!isReduced()) return;
@@ -110,7 +110,7 @@ export function listColumns(): void {
 export function slotsColumn(member: Node): u32 | null {
   return columnOf(mateOf(member, 0));
 }
-/** true when `node` believes that `other` is a master with slots. */
+/** Whether `node` believes that `other` is a master with slots. */
 export function isMaster(node: Node, other: Node): bool {
   const slots = slotsColumn(other);
   return memberOf(other) == (slots == null ? 0 : node.owners[slots].member);

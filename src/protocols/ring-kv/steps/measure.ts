@@ -75,7 +75,7 @@ function measureOldest(node: Node): void {
 function beatsOf(entry: Entry): u32 {
   return entry.hasLeft ? 0 : entry.beats;
 }
-/** false for an instance that is down or has left. */
+/** False for an instance that is down or has left. */
 function hasAge(s: u32): bool {
   return isGone(c, trackedNode(c, settings.subjects, s)) == 0 && !(s == leaver() && leaverHasLeft());
 }

@@ -1,12 +1,13 @@
 /**
- * The sides of a long partition forget each other, because memberlist declares the other side dead. A node knows that
- * side again when a message comes from there. It sends one itself only to rejoin (dskit's rejoin_interval).
+ * Models long partitions: memberlist declares the other side dead, so the two sides forget each other. A node
+ * rediscovers a side when it receives a message from it, but contacts a forgotten side only to rejoin (dskit's
+ * rejoin_interval).
  */
 import { SEED, cutRanges, drawBelow, getU32, isDue, rangeEnd, rangeFirst } from "../../../../assembly/internal";
 import { Node, Split, c, nodes, now, settings, sizes } from "../model";
 
 const REJOIN_PHASE = 2;
-/** Purpose of the random choice of a member. */
+/** Random stream for the choice of a member. */
 const REJOIN = 0xfc110000;
 const REJOIN_SPLIT = 0xfc120000;
 /** dskit's memberlist: a probe at the worst local health, the shortest suspicion of up to 10 members, gossip to the dead. */

@@ -17,9 +17,10 @@ export function beatTick(s: u32, beats: u32): f64 {
   return (phaseOf(s) + beats - 2.0) * beatTicks();
 }
 /**
- * A tracked instance brings the load of w instances at once. With random phases the load would vary w times as much as that of all
- * instances. A heartbeat in a crowded phase would then be dropped each time, and all nodes would raise an alarm. So most phases lie on
- * an even grid with a random start. A share q is random, and leaves gaps in the grid. That gives q (2 - q) of the variance, which is 1 / w.
+ * The heartbeat phase of tracked instance `s`, from 0 to 1. Each tracked instance carries the load of w instances, so
+ * fully random phases would inflate the load's variance w-fold. Heartbeats in a crowded phase would then always be
+ * dropped, causing false alarms. Instead, most phases are evenly spaced and only a share q is random. That scales the
+ * variance by q * (2 - q), and q is chosen to make this 1 / w.
  */
 function phaseOf(s: u32): f64 {
   const word = phaseWord(c, BEAT_PHASE, s) / 4294967296.0;

@@ -1,8 +1,11 @@
-/** The order of the calls that reach a node in one round: which ones a limit accepts, and which copy is the first. */
+/**
+ * Orders the simultaneous calls to a node at random, to decide which calls its connection limit admits and which copy
+ * of the rumor arrives first.
+ */
 import { knewAt, nextMessage, previewInbox } from "../../../../assembly/internal";
 import { Call, Judgement, Kind, Node, arrivalRound, c, hasRounds, now, seeded, settings } from "../model";
 
-/** Purposes of random words: the callers that a limit accepts, and the first copy of a tick. */
+/** Random streams: the callers that a limit accepts, and the first copy of a tick. */
 const ADMISSION = 0x3c000000;
 const FIRST_COPY = 0x3d000000;
 

@@ -2,7 +2,7 @@
 import { GRAPH, drawTick, getU32 } from "../../../../assembly/internal";
 import { Node, c, nodes, seeded } from "../model";
 
-/** Purpose of the random words; the low byte numbers the attempt, bits 8..17 count rejected words. */
+/** Random stream for the words; the low byte numbers the attempt, bits 8..17 count rejected words. */
 const HUNT = 0x3b000000;
 
 /**

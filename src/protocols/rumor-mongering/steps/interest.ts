@@ -3,7 +3,7 @@ import { Interest, Minimization, Node, Removal, now, seeded, settings } from "..
 
 /** Counter of a removed node. */
 export const REMOVED = 255;
-/** Purpose of the random words of the coin. */
+/** Random stream for the coin. */
 const COIN = 0x3a000000;
 
 /**
@@ -24,7 +24,10 @@ export function comparesCounters(): bool {
   return settings.removal != Removal.coin && settings.interest != Interest.blind;
 }
 
-/** Minimization: of two infective nodes only the one with the smaller (larger) counter counts. */
+/**
+ * Minimization: when two infective nodes meet, only the one with the smaller (or, if configured, larger) counter
+ * increments it.
+ */
 function isSpared(node: Node, otherCounter: u32): bool {
   if (!comparesCounters()) return false;
   return settings.minimization == Minimization.smaller ? node.counter > otherCounter : node.counter < otherCounter;

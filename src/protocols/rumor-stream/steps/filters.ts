@@ -5,7 +5,7 @@ import {
 import { Filter, Node, Salt, nodes, now, scratch, seeded, settings, shard, sizes } from "../model";
 import { ticksOf } from "./lives";
 
-/** Purpose of the random word that makes the keys differ between trials. */
+/** Random stream that makes the keys differ between trials. */
 const TRIAL_SALT = 0xf5000000;
 const NODE_SALT = 0x9e3779b1;
 /** Words of a block of a split-block filter. */

@@ -1,4 +1,4 @@
-/** When rumors start and end. Rumors that are alive at once have different slots, and 32 slots share a cell. */
+/** Rumor lifetimes and storage. Each active rumor has its own slot in a node's state, and slots are packed 32 to a cell. */
 import { bornBy } from "../../../../assembly/internal";
 import { Node, Slots, period, settings, sizes } from "../model";
 

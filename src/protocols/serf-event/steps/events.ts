@@ -1,6 +1,7 @@
 /**
- * What a member of Serf does with an event (serf.go, handleUserEvent). Its clock moves beyond the event's time. It drops
- * an event that is too old for its buffer, or that it knows by time and name. It delivers any other, and queues it.
+ * How a Serf member handles a user event (serf.go, handleUserEvent). It advances its Lamport clock past the event's
+ * time, and drops the event if it is too old for the buffer or is a duplicate (same time and name). Otherwise it
+ * delivers the event and queues it for gossip.
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
 import {
@@ -9,7 +10,7 @@ import {
 import { enqueue, holds, hold, isQueued, release } from "./queue";
 import { bornBefore, eventInSlot, setTime, slotOf, timeOf } from "./spread";
 
-/** Purpose of the random choice of a sender. */
+/** Random stream for the choice of a sender. */
 const SENDERS = 0xf4000000;
 
 export function senderOf(event: u32): Node {
@@ -40,7 +41,7 @@ function isTooOld(node: Node, event: u32): bool {
 /**
  * Reads the events of a message, the newest first, as a packet has them. A newer one can make an older one too old.
  * @param first the oldest event that had a slot when it was sent
- * @returns true when one was new
+ * @returns whether one was new
  */
 export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
   let isNew = false;
@@ -83,7 +84,7 @@ function takeEvent(node: Node, event: u32, isExchange: bool): bool {
   }
   return true;
 }
-/** true when the member has another event of the same Lamport time and name. */
+/** Whether the member has another event of the same Lamport time and name. */
 function holdsDuplicate(node: Node, event: u32): bool {
   const end = bornBefore(now);
   for (let other = shard.over; other < end; other++) {

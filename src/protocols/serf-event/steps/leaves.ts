@@ -1,6 +1,7 @@
 /**
- * Serf's Leave. A member is leaving until it has sent its intent for the last time, or until a timeout. It then
- * announces its death, waits a little, and has left. Members that lack the intent by then show it as failed.
+ * Serf's graceful leave. A member gossips its leave intent until the transmits are used up or a timeout expires. It
+ * then announces itself dead, waits for `leavePropagateDelay`, and exits. Members that missed the intent show it as
+ * failed.
  */
 import { ticksPerMs } from "../../../../assembly/internal";
 import { Leave, Node, Stage, c, count, now, period, settings, shard } from "../model";

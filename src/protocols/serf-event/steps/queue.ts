@@ -1,7 +1,7 @@
 /**
- * A member's events and its queue (memberlist's queue.go). A packet takes the events with the most transmits left, and
- * of these the newest. An event leaves the queue with its last transmit.
- * A cell packs 32 slots: a bit for each that is held, and their transmits as in countdown.ts.
+ * A member's known events and broadcast queue (memberlist's queue.go). Packets prefer the events with the most
+ * transmits left, then the newest. An event is dequeued after its last transmit. Each cell stores 32 event slots: a
+ * `held` bit mask, and bit-sliced transmit counters (shared/steps/countdown.ts).
  */
 import { countingDown, equalTo, highest, lower, setCountdown } from "../../shared/steps/countdown";
 import { Node, count, popcount, scratch, shard, sizes } from "../model";
@@ -18,7 +18,7 @@ export function hold(node: Node, slot: u32): void {
 export function isQueued(node: Node, slot: u32): bool {
   return (countingDown(node.cells[slot >>> 5].transmits, sizes.digits) & bitOf(slot)) != 0;
 }
-/** The length of the queue. A bit lets most members skip reading their rows. */
+/** The queue length. The `mayHaveQueue` flag avoids a cache miss for idle members. */
 export function depthOf(node: Node): u32 {
   if (!node.mayHaveQueue) return 0;
   if (node.depth == 0) node.mayHaveQueue = false;

@@ -87,7 +87,7 @@ function recount(): u32 {
   return live;
 }
 
-/** The first shard reads the cells of the last step. So a time is exact to a step, a tenth of a period. */
+/** Records spread times from the previous step's totals, so their resolution is one step (a tenth of a period). */
 function timeSpread(): void {
   const last = shard.lastStep;
   const end = bornBefore(last);
@@ -98,8 +98,8 @@ function timeSpread(): void {
   shard.lastStep = now;
 }
 /**
- * Adds the age of an event to the time of each share that it has newly reached.
- * @returns true when all members have it
+ * Records an event's age for each coverage milestone that it has newly reached.
+ * @returns whether all members have the event
  */
 function timeEvent(event: u32, periods: f64): bool {
   const progress = shard.progress[slotOf(event)];

@@ -1,6 +1,7 @@
 /**
- * What a node knows of each tracked node `s`: its latest version, the time of its arrival, the window of intervals
- * for phi, and the verdict. The state is declared in ../arrivals.ts. `time` is always the result of `clock()`.
+ * Per-node state for phi accrual failure detection. For each tracked node `s`, a node stores the latest heartbeat
+ * version, its arrival time, a window of intervals, and whether `s` is considered down. The state is declared in
+ * ../arrivals.ts. `time` is always the result of `clock()`.
  */
 import { isAnySilent } from "../../../../assembly/kernels/versions";
 import {
@@ -51,7 +52,7 @@ export function beat(node: Node, s: u32, time: u32): void {
   const before = node.heard[s].version;
   hear(node, s, before == 0 ? boot(s) : before + 1, time);
 }
-/** The first version of a tracked node that has just started. Its disk has the number of generations. */
+/** Starts a new generation for a tracked node, and returns its first version. The generation counter survives crashes. */
 export function boot(s: u32): u32 {
   world.boots[s] = Math.min(world.boots[s] + 1, GENERATION_MAX);
   return (world.boots[s] << BEAT_BITS) | 1;
@@ -81,12 +82,12 @@ export function clearWindow(node: Node, s: u32): void {
 export function meanOf(node: Node, s: u32): f64 {
   return node.windows[s].sum / node.windows[s].count;
 }
-/** true when the silence is longer than `limit` mean intervals. Without samples it is false. */
+/** Whether the silence is longer than `limit` mean intervals. Without samples it is false. */
 export function isOverdue(node: Node, s: u32, time: u32, limit: f64): bool {
   const window = node.windows[s];
   return (silenceOf(node, s, time) as f64) * window.count > limit * window.sum;
 }
-/** The same for any tracked node, in one pass. `prior` intervals with the sum `priorSum` are added to each window. */
+/** Checks `isOverdue` for all tracked nodes in one pass, adding `prior` intervals that total `priorSum` to each window. */
 export function isAnyOverdue(node: Node, time: u32, limit: f64, prior: f64 = 0.0, priorSum: f64 = 0.0): bool {
   return isAnySilent(node.heard, node.timeLow, node.windows, sizes.subjects, time, prior, priorSum, limit) == 1;
 }

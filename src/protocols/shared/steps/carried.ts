@@ -4,7 +4,10 @@
  */
 import { Carried, Node } from "./decision.model";
 
-/** @param informed of the nodes that answered the leader, the one that knows most decisions */
+/**
+ * Starts collecting entries for a new term.
+ * @param informed the responder that knows the most decisions
+ */
 export function openCarried(carried: Carried, term: u32, informed: Node): void {
   carried.term = term;
   carried.first = informed.decided;

@@ -12,7 +12,7 @@ const LEARNED_TIMES = 1;
 
 // --- Time
 
-/** At least one tick. */
+/** Converts milliseconds to ticks; at least 1. */
 export function ticksOf(ms: u32): u32 {
   return Math.max(1, Math.round(ms * ticksPerMs(c, settings.pullInterval)));
 }
@@ -26,7 +26,7 @@ export function requestsBorn(): u32 {
 export function requestTick(request: u32): u32 {
   return bornTick(request, requestInterval());
 }
-/** NONE after the last request. */
+/** The tick of the next client request; NONE after the last one. */
 export function nextRequestTick(): u32 {
   const born = requestsBorn();
   return born < settings.entries ? requestTick(born) : NONE;

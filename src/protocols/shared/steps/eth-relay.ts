@@ -26,12 +26,12 @@ export function onHashes(node: Node, m: Hashes): void {
 export function onDue(node: Node, m: Due): void {
   ask(node, m.source, m.items);
 }
-/** One request is open for each item. */
+/** Requests the missing items that have no request pending. */
 function ask(node: Node, link: Link, items: Items): void {
   const count = claim(node, items, node.asked);
   if (count != 0) node.send.request(link, { retired: retiredItems(c), items }, { bytes: REQUEST_BYTES + count * HASH_BYTES });
 }
-/** The node's own request returns to it when no answer came in time. */
+/** Answers a request. On a timeout, the engine hands a request back to its sender (`isOwn`), which retries. */
 export function onRequest(node: Node, m: Request): void {
   if (m.isOwn) {
     askOthers(node, m.link as Link | null, m.items);
@@ -41,7 +41,7 @@ export function onRequest(node: Node, m: Request): void {
   if (isWithholding(node)) leaveUnanswered(c, m);
   else sendWhole(node, m.link, m.items);
 }
-/** Asks other peers that announced the items, from a random one on, and no peer twice. */
+/** Retries the request with other peers that announced the items, starting at a random link. No peer is asked twice. */
 function askOthers(node: Node, failed: Link | null, items: Items): void {
   unask(node, failed, items);
   const count = node.links.length;

@@ -23,7 +23,10 @@ function runDialledClocks(node: Node): void {
   node.dialledClocks = queued;
   node.inTicks.dialledClock(drawWait(c, node, clocks, settings.dialledMs / clocks), { clocks });
 }
-/** The link for which a timer of `clocks` clocks fires. null: its queue is empty by now, or the node is down. */
+/**
+ * Picks the link whose clock fired, for a timer that represents `clocks` clocks. Returns null if its queue has emptied
+ * or the node is down.
+ */
 export function firedLink(node: Node, clocks: u32): Link | null {
   // A node that lost its state has no clocks.
   if (!node.isUp || node.dialledClocks < clocks) return null;

@@ -1,4 +1,4 @@
-/** Requests for items, as the relays of Bitcoin and Ethereum keep them: one request is open for each item. */
+/** Request tracking for the Bitcoin and Ethereum relays: at most one request is pending per item (transaction or block). */
 import { Items, Link, Node } from "./item.model";
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Lifeguard's suspicion timer (memberlist's util.go and suspicion.go). The shortest suspicion lasts suspicionMult ×
- * max(1, log10 n) periods. The timer falls from a multiple of that to the shortest, with the logarithm of the confirmations.
+ * Lifeguard's suspicion timeout (memberlist's util.go and suspicion.go). The minimum is suspicionMult × max(1, log10 n)
+ * periods. The timeout starts at a multiple of the minimum, and shrinks logarithmically as other members confirm the
+ * suspicion.
  */
 import { weighTracked } from "./swim-tracked";
 import { nodes, period, settings, shard, sizes } from "./memberlist.model";

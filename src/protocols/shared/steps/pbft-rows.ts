@@ -26,7 +26,7 @@ export function isLiar(replica: Validator): bool {
 
 // --- Entries under way
 
-/** Earlier entries are decided, and later ones have to wait: the paper's two water marks. */
+/** Whether an entry is in progress, i.e. between the paper's low and high water marks. */
 export function isUnderWay(replica: Validator, entry: u32): bool {
   return entry >= replica.decided && entry < replica.decided + settings.window;
 }

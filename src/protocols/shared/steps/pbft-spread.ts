@@ -1,6 +1,6 @@
 /**
- * How the messages of PBFT reach the other validators. Without gossip each goes to all. With gossip it goes to a few,
- * which pass new messages on: each vote alone, or several votes in one message with a bit for each voter.
+ * PBFT message routing. Without gossip, every message is broadcast to all validators. With gossip, it is sent to a few,
+ * which forward it if it is new. Votes travel either individually or merged into one message with a bitmap of voters.
  */
 import { inOrder } from "./committee-order";
 import { ticksOf } from "./decisions";
@@ -47,7 +47,7 @@ export function spreadNewView(replica: Validator, view: u32): void {
   count.newViews += receivers();
 }
 
-/** Sends a vote that is new to the validator: now, or with all that come until `mergeWait` is over. */
+/** Sends a newly seen vote, either immediately or merged with the votes that arrive within `mergeWait`. */
 export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content: u32, voter: Validator): void {
   if (isMerging()) {
     slot.fresh.add(placeOf(phase, content));

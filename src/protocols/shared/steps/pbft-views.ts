@@ -1,7 +1,8 @@
 /**
- * View changes of PBFT (sections 4.4 and 4.5.2). A validator that waits too long stops voting and asks for the next view.
- * When a quorum asks, the primary of that view takes over, and proposes again all that any of them had prepared. A
- * message refers to the disk of its sender, which does not change until the new view begins.
+ * PBFT view changes (sections 4.4 and 4.5.2). A validator that times out stops voting and requests the next view. Once
+ * a quorum has done so, that view's primary takes over and re-proposes every entry they had prepared. The model reads
+ * those entries from the senders' durable state, which is frozen until the new view begins, instead of from their
+ * messages.
  */
 import { carry, openCarried } from "./carried";
 import { askFor } from "./decisions";
@@ -40,7 +41,10 @@ export function onViewChange(replica: Validator, m: ViewChange): void {
   if (isGossip()) spreadViewChange(replica, m.view, m.voter);
   countRequest(replica, m.voter, m.view);
 }
-/** A validator joins f + 1 requests for later views, since one of them is honest. A primary takes over with a quorum. */
+/**
+ * Counts a view-change request. A validator joins once f + 1 others request later views, since at least one is honest.
+ * The new primary takes over at a quorum.
+ */
 function countRequest(replica: Validator, voter: Validator, view: u32): void {
   const isFirst = replica.viewChanges[voter] < replica.view && view >= replica.view;
   replica.viewChanges[voter] = view;

@@ -13,8 +13,8 @@ import {
 // --- Proposals
 
 /**
- * Contents differ by their view: each primary orders the requests in its own way.
- * @param variant 1 only for a liar
+ * An id for a new proposal. It depends on the view, because each primary orders requests differently.
+ * @param variant 1 for a lying primary's second proposal, otherwise 0
  */
 function freshContent(view: u32, variant: u32): u32 {
   return 2 * (view + 1) + variant;
@@ -137,7 +137,7 @@ export function advance(replica: Validator): void {
   noteProgress(replica);
   propose(replica);
 }
-/** With gossip some peers get the news. Otherwise each validator has its own share of the other nodes. */
+/** Notifies non-validators of new decisions: a few peers with gossip, otherwise this validator's fixed share of them. */
 function informLearners(replica: Validator, known: u32): void {
   if (nodes.length == validators.length) return;
   if (isGossip()) spreadNews(replica, known, replica.decided);

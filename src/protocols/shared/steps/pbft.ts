@@ -18,7 +18,7 @@ import {
 export { onPull } from "./decisions";
 export { onNewView, onViewChange, onWhichView } from "./pbft-views";
 
-/** Number of the random stream that chooses the validator that a node asks for missed decisions. */
+/** Random stream that chooses the validator that a node asks for missed decisions. */
 const ASKED = 1;
 
 export function onPrePrepare(replica: Validator, m: PrePrepare): void {

@@ -11,15 +11,15 @@ import {
 const COUNTED: u32 = 0;
 const HIT: u32 = 1;
 const SEARCH_STREAM: u32 = 0xfb000006;
-/** 2^32 over the golden ratio. Its multiples spread evenly: three for each node reach every node. */
+/** 2^32 divided by the golden ratio. Its multiples are spread so evenly that 3n of them hit all n nodes. */
 const GOLDEN: u32 = 0x9e3779b9;
 
-/** true while `other` is down, or cut off from `node`. */
+/** True while `other` is down, or cut off from `node`. */
 export function isGone(c: u32, node: u32, other: u32): bool {
   return isDownNow(c, other) == 1 || isCut(c, node, other);
 }
 
-/** true when there is no outage and no partition: all nodes reach each other. */
+/** Whether there is no outage and no partition: all nodes reach each other. */
 export function isWhole(c: u32): bool {
   return getU32(c, OUTAGES_NOW) == 0 && !hasCutIds(c);
 }
@@ -35,7 +35,10 @@ export function goneNodes(c: u32, memo: u32, node: u32): f64 {
   const cut = toF64(nodesBeyondCuts(c, node));
   return cut + down - (cut * down) / nodes;
 }
-/** The borders of the partitions divide the ids into pieces. A node reaches all of a piece, or none of it. */
+/**
+ * Counts the nodes cut off from `node`. Partition boundaries split the ids into segments that are reachable entirely or
+ * not at all.
+ */
 function nodesBeyondCuts(c: u32, node: u32): u32 {
   let count: u32 = 0;
   for (let first: u32 = 0; first < getU32(c, NODES);) {

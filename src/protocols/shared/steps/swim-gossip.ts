@@ -14,13 +14,13 @@ import {
 } from "./swim.model";
 import { wireSize } from "./wire-bytes";
 
-/** Purposes of random numbers. */
+/** Ids of independent random streams. */
 const RECONNECT_COIN = 0xe9000001;
 const RECONNECT_PEER = 0xe9000002;
 const GOSSIP_PHASE = 0;
 const FIRST_GOSSIP_PACKET = 16;
 const MIB = 1048576.0;
-/** `States` packs a status of 2 bits and an incarnation of 8, three times in a word. */
+/** `States` packs three members per word, each with a 2-bit status and an 8-bit incarnation. */
 const STATE_BITS = 10;
 
 /** Sets the timer for the node's next beat, when it has news and no timer. */
@@ -57,7 +57,10 @@ function choosePartners(node: Node): u32 {
   }
   return chosen;
 }
-/** The dead get gossip for a while, so that they can refute. Members that have left get none. */
+/**
+ * Whether to gossip to a peer. Members recently declared dead are included so that they can refute it, unless they left
+ * voluntarily.
+ */
 function getsGossip(node: Node, peer: Node): bool {
   if (beliefOf(node, peer) != Status.dead) return true;
   const s = trackedOfNode(peer);

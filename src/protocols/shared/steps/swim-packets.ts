@@ -1,7 +1,7 @@
 /**
- * News is added to every datagram of the SWIM family while it fits (memberlist's queue.go). The least sent piece goes
- * first, then the longer one, then the newer one. A piece leaves the queue with its last transmit. A sender calls
- * `pack`, sends its message with the size that this returns, and passes the message to `attach`.
+ * Piggybacks membership updates ("news") on SWIM datagrams, as many as fit (memberlist's queue.go). The least-sent
+ * update goes first, then the longest, then the newest. An update is dequeued after its last transmit. To send, call
+ * `pack`, send the message with the returned size, and pass the message to `attach`.
  */
 import { coin } from "./coin";
 import { ACCUSER_MASK, hear } from "./swim-news";
@@ -24,8 +24,8 @@ export function pack(node: Node, ownBytes: u32, number: u32): u32 {
   return ownBytes;
 }
 /**
- * The same for a node that probably has news.
- * @returns bytes of the news alone
+ * Like `pack`, without the check for an idle node.
+ * @returns the size of the updates alone
  */
 export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
   scratch.packet.count = 0;
@@ -99,7 +99,7 @@ export function attach(m: Message | null): void {
   for (let i = 0; i < scratch.packet.count; i++) packet.pieces[i].whole = scratch.packet.pieces[i].whole;
 }
 
-/** @returns true when a piece was new to the node */
+/** @returns whether a piece was new to the node */
 export function hearPacket(node: Node, packet: Packet): bool {
   let isNew = false;
   for (let i = 0; i < packet.count; i++) {

@@ -17,7 +17,7 @@ import {
   period, scratch, settings, sizes,
 } from "./swim.model";
 
-/** Purposes of random numbers. */
+/** Ids of independent random streams. */
 const TARGETS = 0xed000000;
 const HELPERS = 0xe9000000;
 const ORDER = 0xd0000000;
@@ -94,7 +94,7 @@ function failProbe(node: Node): void {
 
 // --- After the timeout
 
-/** true when timeouts need no timers, because they follow the phases of the nodes. */
+/** Whether timeouts need no timers, because they follow the phases of the nodes. */
 export function timesOutByPhase(): bool {
   return getU32(c, TIMER_KIND) == 0 && sizes.timeout < period;
 }
@@ -140,7 +140,10 @@ export function onNack(node: Node, m: Nack): void {
 
 // --- A helper
 
-/** Without a free relay a helper passes an ack on, but sends no nack. */
+/**
+ * Pings the target on the sender's behalf. If no relay slot is free, the helper still forwards an ack but cannot send a
+ * nack.
+ */
 export function onPingRequest(node: Node, m: PingRequest): void {
   hearPacket(node, m.packet);
   const relay = findRelay(node, 0, 0);
@@ -188,7 +191,10 @@ function targetOf(node: Node, attempt: u32): Node {
   const rank = permute(node.probe.count - pass * others, others, key, threefrySecond());
   return (rank >= node ? rank + 1 : rank) as Node;
 }
-/** Writes the first target of each node into `scratch.targets`. The kernel replaces counts by members. */
+/**
+ * Writes each node's first probe target to `scratch.targets`. In round-robin mode, a kernel maps probe counts to
+ * members in place.
+ */
 export function firstTargets(batch: TurnBatch): void {
   const length = batch.length;
   for (let i = 0; i < length; i++) {

@@ -1,6 +1,6 @@
 /**
- * The period of a node of the SWIM family, and its hooks. The rules are in swim-probe.ts,
- * swim-news.ts, swim-packets.ts and swim-gossip.ts.
+ * The SWIM protocol period and the engine hooks. The rules are in swim-probe.ts, swim-news.ts, swim-packets.ts and
+ * swim-gossip.ts.
  */
 import {
   MORTAL, NONE, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureBeliefs, nextTurn,
@@ -19,7 +19,7 @@ import {
   Gossip, Kind, Message, Node, TurnBatch, addTallies, c, cells, deliver, now, period, scratch, settings, shard, sizes,
 } from "./swim.model";
 
-/** Each of these happens at a phase of its own. */
+/** Random streams that stagger state exchanges and reconnects. */
 const EXCHANGE_PHASE = 1;
 const RECONNECT_PHASE = 3;
 
@@ -33,7 +33,10 @@ function onPeriod(node: Node, target: Node): void {
   probeNext(node, target);
   if (node.busy) setGossipTimer(node);
 }
-/** A timer that was due while the node was down is gone. A healthy node with an empty row is not busy any more. */
+/**
+ * Discards timers that expired while the node was down, and clears `busy` if the node is healthy and has nothing
+ * pending.
+ */
 function resumeTimers(node: Node): void {
   if (node.gossipDue < now) node.gossipDue = 0;
   if (node.suspicionDue < now) node.suspicionDue = 0;
@@ -77,7 +80,7 @@ export function swimNextWork(): u32 {
   return Math.min(turn, nextTurn(c, sizes.timeout));
 }
 
-/** Nodes that are not busy are healthy, know of no dead, and have no news. */
+/** Only busy nodes are read: the others are healthy, and have no dead members or queued updates. */
 export function swimMeasure(): void {
   // A node that crashes does not retract its verdicts, so they are counted again.
   const mayCrash = getU32(c, MORTAL) == 1;

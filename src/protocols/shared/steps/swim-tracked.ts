@@ -56,7 +56,7 @@ export function memberWeight(s: u32): f64 {
   return weights == 0 ? 1.0 : getF64(weights, s);
 }
 
-/** Remembers the partitions that last now, because their sides may stay apart after them. */
+/** Records the active partitions, because their sides may stay separated after they heal. */
 export function notePartition(): void {
   for (let range = 0; range < cutRanges(c); range++) noteRange(rangeFirst(c, range), rangeEnd(c, range));
 }

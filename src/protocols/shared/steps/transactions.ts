@@ -46,7 +46,7 @@ function idBytes(count: u32): u32 {
   return count * ID_BYTES + (count < 253 ? 1 : 3);
 }
 
-/** The node's own request returns to it when no answer came in time. */
+/** Answers a request. On a timeout, the engine hands a request back to its sender (`isOwn`), which retries. */
 export function onGetdata(node: Node, m: Getdata): void {
   if (m.isOwn) {
     unask(node, m.link as Link | null, m.items);
@@ -58,7 +58,7 @@ export function onGetdata(node: Node, m: Getdata): void {
   if (isHostile(c, node, settings.hostile)) withhold(node, m);
   else sendTransactions(node, m.link, m.items);
 }
-/** Asks `count` of the node's links, from a random one on, for the items that they announced. */
+/** Requests the items from the peers that announced them, trying `count` links from a random starting point. */
 function askAmong(node: Node, first: u32, count: u32, items: Items): void {
   if (count == 0) return;
   const start = node.drawBelow(RETRY_STREAM, count);
