@@ -1,4 +1,4 @@
-/** Scales of all charts: thin grid, few ticks, units in the title. */
+/** Chart.js axis options for all charts. A "gutter" is an extra position for off-scale values such as "never". */
 import type { Scale, ScaleOptions } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import type { Axis } from "../report/chart.js";
@@ -30,7 +30,7 @@ export function valueAxis(
       includeBounds: false,
       ...(axis.format === "count" ? { precision: 0 } : {}),
       maxRotation: 0,
-      // Other ticks give way to that of the gutter.
+      // The gutter's tick is a major tick, so auto-skipping never drops it.
       major: { enabled: axis.gutter !== undefined },
       autoSkipPadding: 14,
       maxTicksLimit: position === "x" ? 9 : 6,
@@ -76,7 +76,7 @@ function ownTicks({ scale, format, gutter, min, max }: Axis): object {
   return { afterBuildTicks: (axis: Scale) => void (axis.ticks = byteTicks(axis.max)) };
 }
 
-/** Ticks from zero in steps of a power of two: whole KiB, not 1.95. */
+/** Ticks from zero in power-of-two steps, so that labels read "2 KiB" rather than "1.95 KiB". */
 function byteTicks(max: number): { value: number }[] {
   const step = 2 ** Math.ceil(Math.log2(Math.max(1, max / BYTE_TICKS_MAX)));
   return Array.from({ length: Math.floor(max / step) + 1 }, (_, index) => ({
@@ -96,7 +96,7 @@ function byteLogTicks(min: number, max: number): { value: number }[] {
 }
 
 /**
- * Powers of ten, with 2 and 5 between where there are few.
+ * Ticks at powers of ten, with intermediate ticks if the axis spans three decades or fewer.
  * @param end the last value of a sweep, such as 4 or 16; it gets a tick where there is room
  */
 function logTicks(min: number, max: number, end?: number): { value: number }[] {
@@ -126,7 +126,7 @@ function tickText(value: number, axis: Axis): string {
   if (axis.names !== undefined) return axis.names[value - 1] ?? "";
   if (axis.format === "duration") {
     if (value === 0) return "0";
-    // Round numbers of seconds stay round.
+    // Use seconds, because a round number of seconds is rarely a round number of minutes.
     if (value >= 60_000) return `${formatValue(value / 1000, "count")} s`;
   }
   const text = formatValue(value, axis.format);
@@ -134,7 +134,7 @@ function tickText(value: number, axis: Axis): string {
 }
 
 /**
- * Options of an axis that only holds rows: names are above the rows, see labels.ts.
+ * Options for a hidden axis that positions the rows. labels.ts draws the row names.
  * @param below free space under the last row, in rows
  */
 export function rowAxis(rows: number, below = 0): ScaleOptions<"linear"> {

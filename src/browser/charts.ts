@@ -45,7 +45,7 @@ Chart.register(
   annotationPlugin,
 );
 
-// Charts are drawn at once and fill their boxes. No legend plugin is registered, because the page has the key.
+// Charts fill their containers and are not animated. The legend is HTML, so no legend plugin is registered.
 Object.assign(Chart.defaults, { animation: false, maintainAspectRatio: false });
 
 /** A rendered chart. */
@@ -58,8 +58,8 @@ interface Mounted {
 const mounted = new Set<Mounted>();
 
 /**
- * Draws the charts from the top, each in its own task, so that the page can scroll. Resolves when
- * all are done. A chart in a closed fold is drawn when the fold opens.
+ * Draws the charts from top to bottom, one per task so that the page stays responsive. A chart inside a closed
+ * <details> element is drawn when that element opens.
  */
 export async function mountCharts(): Promise<void> {
   for (const figure of document.querySelectorAll<HTMLElement>("figure:has(> [data-model])")) {
@@ -73,7 +73,7 @@ export async function mountCharts(): Promise<void> {
   });
 }
 
-/** Uses a message, because a timer waits a second in a background tab. */
+/** Yields to the event loop. Uses a MessageChannel, because background tabs throttle timers. */
 function nextTask(): Promise<void> {
   return new Promise((resolve) => {
     const { port1, port2 } = new MessageChannel();
@@ -118,7 +118,7 @@ function mountChart(figure: HTMLElement): Mounted {
   return self;
 }
 
-/** A model for each panel, with its lines and the answers that lie on them. */
+/** Splits a chart into one model per panel, each with its own lines and circled points (`answers`). */
 function plotsOf(model: ChartModel): ChartModel[] {
   const panels = panelsOf(model);
   if (model.kind !== "lines" || panels.length === 0) return [model];
@@ -132,7 +132,7 @@ function plotsOf(model: ChartModel): ChartModel[] {
   });
 }
 
-/** Large bars have no canvas. They are saved as dots with whiskers, at this size. */
+/** Export size for HTML bar charts, which have no canvas. They are exported as dots with error bars. */
 const BARS_SAVED = { left: 0, top: 0, width: 720, height: 300 };
 
 /** The current chart as SVG. */
@@ -182,7 +182,7 @@ const FOREST_KEYS: Readonly<Record<string, string>> = {
   ArrowUp: "ArrowLeft",
 };
 
-/** Left and right go along a series, up and down change the series, Escape ends. */
+/** Keyboard navigation: left and right move along a series, up and down switch series, Escape deselects. */
 function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: () => Chart): void {
   const reading = byId(`${model.id}-reading`);
   const isForest = model.kind === "forest";

@@ -35,7 +35,7 @@ export function keepChoices(): void {
 
 function choicesOfAddress(): URLSearchParams {
   const text = location.hash.slice(1);
-  // A link to a section has no value.
+  // A fragment without "=" is an ordinary section link.
   return new URLSearchParams(text.includes("=") ? text : "");
 }
 

@@ -1,12 +1,11 @@
 /**
- * Coast lines of the world: Natural Earth 1:110m land (public domain) as the npm package world-atlas 2.0.2
- * has it. Changes: lines simplified (Douglas-Peucker, 0.35 degrees), islands of
- * fewer than four corners left out, rings cut at 180 degrees.
+ * World coastlines: Natural Earth 1:110m land (public domain), from the npm package world-atlas 2.0.2. Changes: lines
+ * simplified (Douglas-Peucker, 0.35 degrees), islands with fewer than four vertices removed, rings cut at 180 degrees.
  */
 
 /**
- * Base64 of raw deflate of i16: for each ring its number of points, then longitude and latitude of each as
- * the difference to the point before it, in tenths of degrees; a ring's first point is relative to 0, 0.
+ * An i16 array, raw-deflated and base64-encoded. Each ring is a point count followed by (longitude, latitude) pairs in
+ * tenths of a degree. Each pair is a delta from the previous point, starting at (0, 0).
  */
 export const COAST = [
   "PZlZjKTnVYaf+mtfurt6n5mens0zHi9jGyexTRIvwlmMnUACSQQKQYqQUBBBQiJSgnIRJLgAcZeLsCUhQkJwQQQkkXAW",

@@ -1,8 +1,8 @@
-/** Finds and makes elements. Text becomes text nodes, never markup: much of it comes from a URL. */
+/** DOM helpers. Strings are inserted as text nodes, never as markup, because many come from the URL. */
 
 type Child = Node | string | undefined;
 
-/** An element that the markup of the page is known to have. */
+/** Returns an element that is known to exist in the page. */
 export function byId<Found extends Element = HTMLElement>(id: string): Found {
   return document.getElementById(id) as Element as Found;
 }

@@ -1,4 +1,4 @@
-/** Saves files that are made in the page. */
+/** Offers files generated in the page as downloads. */
 import { make } from "./dom.js";
 
 /** Saves a text when the element with this id is clicked. */

@@ -1,4 +1,4 @@
-/** The second picture: which nodes were down, cut off or left out at a moment, or lost messages. */
+/** Paints the failure view: each node's state ("fate") at a given step, or its number of lost messages. */
 import type { Losses } from "../records/run/record.js";
 import { inflate } from "./inflate.js";
 import { paintCells, pixel, RAMP, type CellLayout, type Raster, type Rgb } from "./raster.js";
@@ -21,7 +21,7 @@ const DOWN = 4;
 export interface Fates {
   readonly raster: Raster;
   readonly losses: Losses | undefined;
-  /** For each node, its changes and then a zero. Empty if no node could be down. */
+  /** Per node, a zero-terminated list of the steps at which it went down or came up. Empty if no node could fail. */
   readonly changes: Uint8Array;
   /** u8[nodes]: messages lost at the node; empty if they were not recorded. */
   readonly lost: Uint8Array;
@@ -55,7 +55,7 @@ export function fatesAt({ raster, losses, changes }: Fates, step: number): Uint8
   return fates;
 }
 
-/** Paints the fates of a step; returns how many nodes have each. */
+/** Paints the node states at a step, and returns the number of nodes in each state. */
 export function paintFates(
   canvas: HTMLCanvasElement,
   fates: Fates,
@@ -70,10 +70,7 @@ export function paintFates(
   return counts;
 }
 
-/**
- * Paints the messages lost at each node in the whole trial: none, then dark to light on a log
- * scale.
- */
+/** Paints each node's lost-message count for the whole trial, from dark to light on a log scale. */
 export function paintLost(canvas: HTMLCanvasElement, fates: Fates, layout: CellLayout): void {
   const palette = new Uint32Array(256);
   for (let count = 0; count < 256; count++) palette[count] = pixel(lostColour(fates, count));

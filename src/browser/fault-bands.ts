@@ -2,7 +2,7 @@
 import type { Shade } from "../report/chart.js";
 import { make } from "./dom.js";
 
-/** The lines of names that fit. Further faults have their names only as a title. */
+/** Maximum number of visible labels. Further faults are named only in a tooltip. */
 const ROWS = 3;
 
 /** @param placeOf the position of a time on the axis, from 0 to 1 */
@@ -20,7 +20,7 @@ export function faultBands(
     if (name === "" || row === ROWS) return [band];
     const label = make("span", {}, name);
     label.style.top = `${1.2 * row++}em`;
-    // A name stands on the side that has more room.
+    // Put the label on the side with more room.
     if (left < 0.5) label.style.left = band.style.left;
     else label.style.right = `${100 * (1 - left)}%`;
     return [band, label];

@@ -1,5 +1,6 @@
 /**
- * The Chart.js configuration of a forest plot: rows with intervals, in front of the floor's band.
+ * Chart.js configuration for a forest plot: one confidence interval per row. A shaded band marks the "floor", the range
+ * within which a change is too small to count.
  */
 import type { Chart, ChartConfiguration, Plugin, Scale, ScaleOptions } from "chart.js";
 import { roundLog } from "../report/chart-axes.js";
@@ -11,11 +12,11 @@ import { errorBars } from "./marks.js";
 import { colourOf, faded, type Theme } from "./theme.js";
 import { textTooltip } from "./tooltip.js";
 
-/** Share of the width for names, and its bounds in pixels. */
+/** Width of the name column: a fraction of the chart's width, capped at NAME_MAX pixels. */
 const NAME_SHARE = 0.37;
 const NAME_MAX = 320;
 const NAME_GAP = 8;
-/** The width for a row's change, right of the plot. */
+/** Width of the value column to the right of the plot, in pixels. */
 const FIGURE_WIDTH = 64;
 
 export function forestConfig(model: ForestModel, theme: Theme): ChartConfiguration {
@@ -59,7 +60,7 @@ export function forestConfig(model: ForestModel, theme: Theme): ChartConfigurati
   };
 }
 
-/** Narrower charts have room for three ticks, and for the title in two lines. */
+/** Below this width in pixels, the axis shows only three ticks and wraps its title onto two lines. */
 const NARROW = 480;
 
 function changeAxis(axis: ForestModel["x"], theme: Theme): ScaleOptions<"linear"> {
@@ -100,7 +101,7 @@ function bands({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
         const [left, right] = band.map((end) =>
           x.getPixelForValue(Math.min(max, Math.max(min, end))),
         ) as [number, number];
-        // Whole pixels: neighbours that overlapped would show as lines.
+        // Round to whole pixels, because overlapping bands would leave visible seams.
         const [top, bottom] = [row - 0.5, row + 0.5].map((at) =>
           Math.round(y.getPixelForValue(at)),
         );
@@ -129,7 +130,7 @@ function names({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
         const at = y.getPixelForValue(row);
         ctx.fillStyle = theme.ink;
         ctx.textAlign = "left";
-        // Names of one family differ at their ends.
+        // Truncate at the start, because related names differ at the end.
         ctx.fillText(fitted(ctx, shown[row]!, nameWidth(chart) - NAME_GAP, "start"), 0, at);
         const isBeyond = value > axis.max || value < axis.min;
         ctx.fillStyle = isBeyond ? theme.ink : theme.muted;

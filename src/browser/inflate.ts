@@ -1,4 +1,4 @@
-/** Decodes base64 of raw deflate, the form in which a page stores large data. */
+/** Decompresses data embedded in the page, which is raw-deflated and base64-encoded. */
 export async function inflate(base64: string): Promise<Uint8Array<ArrayBuffer>> {
   const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));

@@ -1,4 +1,4 @@
-/** Plugins that write names and values into the plot: beside lines, above rows, behind bars. */
+/** Chart.js plugins that draw labels inside the plot: next to lines, above rows and at the ends of bars. */
 import type { Chart, Plugin } from "chart.js";
 import type { BarsModel } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
@@ -22,7 +22,7 @@ export const LABEL_HEIGHT = 14;
 /** More names than this are unreadable in the plot; the key below lists them. */
 const LINE_LABELS_MAX = 7;
 
-/** Text gets an outline in the colour of the paper, because lines that pass below it would strike it out. */
+/** Returns a function that draws text with a background-coloured outline, so that it stays legible over lines. */
 export function outlinedWriter(ctx: CanvasRenderingContext2D, theme: Theme) {
   ctx.lineWidth = 4;
   ctx.lineJoin = "round";
@@ -57,8 +57,7 @@ interface Named {
 }
 
 /**
- * Draws names beside their lines, without overlap. `done` gets whether all names fit; if not, the
- * key is shown.
+ * Labels each line without overlap. `done` reports whether every label fitted; if not, the caller shows a legend.
  * @param first `order` of the data set that holds the first line
  * @param taken boxes that already contain text
  */
@@ -93,7 +92,7 @@ export function lineLabels(
 /** A box that overlaps nothing. */
 const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 
-/** One box per line; undefined where a name would lie on another name. */
+/** Returns one label box per line, or undefined if the labels cannot be placed without overlap. */
 function placeLabels(
   chart: Chart,
   named: readonly Named[],
@@ -133,7 +132,7 @@ function placeLabels(
   return placed;
 }
 
-/** Points along the plotted line, a few pixels apart, so that a crossing is seen between data points. */
+/** Samples a plotted line every few pixels, so that collisions between data points are detected too. */
 export function linePixels(chart: Chart, order: number): Point[] {
   const index = chart.data.datasets.findIndex((dataset) => dataset.order === order);
   const elements = chart.getDatasetMeta(index).data as unknown as Point[];
@@ -184,7 +183,7 @@ function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): nu
   return cost;
 }
 
-/** 0 for a point within the box. */
+/** Distance from a point to a box; 0 if the point is inside. */
 export function distance({ left, top, right, bottom }: Box, { x, y }: Point): number {
   return Math.hypot(Math.max(left - x, 0, x - right), Math.max(top - y, 0, y - bottom));
 }
@@ -193,14 +192,12 @@ export function overlaps(a: Box, b: Box): boolean {
   return a.left < b.right + 4 && b.left < a.right + 4 && a.top < b.bottom && b.top < a.bottom;
 }
 
-/**
- * When rows are closer than this, in pixels, names are smaller and higher, to avoid the figures.
- */
+/** Below this row spacing in pixels, names are drawn smaller and higher to keep clear of the values. */
 const DENSE_PITCH = 36;
 
-/** From this width of a chart on, in pixels, names of rows are beside their rows and not above them. */
+/** Charts at least this many pixels wide show row names beside the rows instead of above them. */
 const BESIDE_WIDTH = 640;
-/** Share of the width for those names, and for the figures at the right edge, in pixels. */
+/** Widths of the name column (a fraction of the chart) and the value column (pixels). */
 const NAME_SHARE = 0.3;
 const FIGURES_WIDTH = 120;
 

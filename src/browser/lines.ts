@@ -1,4 +1,4 @@
-/** The Chart.js configuration of curves with bands. */
+/** Chart.js configuration for line charts with shaded bands. */
 import type { ChartConfiguration, ChartDataset } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import { dashOf, MARKERS, type LineSeries, type LinesModel } from "../report/chart.js";
@@ -10,9 +10,9 @@ import { tooltip } from "./tooltip.js";
 
 /** Markers along a line: enough to distinguish lines without colour. */
 const MARKERS_ALONG = 7;
-/** A line of this many points has a marker on each. */
+/** Lines with up to this many points show a marker on every point. */
 const MARKED_MAX = 12;
-/** Bands of more lines than this cover each other and the lines. */
+/** With more lines than this, bands are omitted because they would obscure the chart. */
 const BANDS_MAX = 12;
 
 export function linesConfig(
@@ -26,7 +26,7 @@ export function linesConfig(
   const bands = model.series.flatMap((series, index) => bandOf(series, index, theme, isCrowded));
   const edge = freeEdge(model);
   const { shades = [] } = model;
-  // Lines of one scale lie close together, and panels share one key.
+  // Use the legend instead of labels for lines on an ordered colour scale (too close together) and for panels.
   const hasLabels = named.every(({ level, panel }) => level === undefined && panel === undefined);
   const labels = lineLabels(named, theme, onLabels, 0, (chart) =>
     faultNames(chart, shades, edge, theme),
@@ -61,7 +61,7 @@ export function linesConfig(
   };
 }
 
-/** The edge of the plot that the first line is not near when the first fault begins. */
+/** Chooses the edge for fault labels: the one farther from the first line when the first fault starts. */
 function freeEdge({ series, y, shades = [] }: LinesModel): Edge {
   const points = series[0]?.points ?? [];
   const heights = points.map(([, value]) => (y.scale === "log" ? Math.log(value) : value));
@@ -74,7 +74,7 @@ function lineOf(series: LineSeries, order: number, theme: Theme): ChartDataset<"
   const { label, style, points } = series;
   const colour = colourOf(series, theme);
   const stride = points.length <= MARKED_MAX ? 1 : Math.ceil(points.length / MARKERS_ALONG);
-  // Lines with the same stride would carry their markers in the same places.
+  // Stagger the markers, so that different lines do not place them at the same x.
   const shift = (style * 2) % stride;
   return {
     label,

@@ -1,4 +1,4 @@
-/** The script of pages that run no simulation. */
+/** Browser entry point for report pages without a playground. */
 import { mountPage } from "./page.js";
 
 mountPage();

@@ -1,6 +1,6 @@
 /**
- * Nodes as a map of the world: Equal Earth (Šavrič, Patterson, Jenny 2018), which keeps areas. The nodes of
- * a place fill the free cells nearest to it; of large populations several nodes share a cell.
+ * Lays out nodes on a world map in the equal-area Equal Earth projection (Šavrič, Patterson, Jenny 2018). Nodes fill
+ * the free cells nearest to their location. In large networks, several nodes share a cell.
  */
 import { COAST } from "./coast.js";
 import { inflate } from "./inflate.js";
@@ -16,7 +16,7 @@ const COLUMNS_MAX = 2600;
  * place.
  */
 const COLUMNS_PER_ROOT = 8.2;
-/** More cells than these push neighbouring countries into the sea. */
+/** Maximum number of occupied cells. With more, nodes in dense regions would spill into the sea. */
 const CELLS_FILLED_MAX = 100_000;
 const GRATICULE_DEGREES = 30;
 const OCEAN: Rgb = [16, 20, 28];
@@ -29,7 +29,7 @@ const COAST_LINE: Rgb = [72, 84, 104];
  */
 const WAITING: Rgb = [72, 80, 98];
 
-/** @param places of the raster */
+/** Builds the map layout for a raster, given the locations of its nodes. */
 export async function loadMap(places: Places, { steps, order }: Raster): Promise<CellLayout> {
   const nodes = steps.length;
   const share = Math.max(1, Math.ceil(nodes / CELLS_FILLED_MAX));
@@ -78,10 +78,10 @@ function fillCells(places: Places, nodes: number, share: number, size: Size): Ui
   return cells;
 }
 
-/** Offsets of all cells within a radius, the nearest first: dx and dy in turn. */
+/** Offsets of all cells within a radius, nearest first, as interleaved dx and dy values. */
 function nearestFirst(radius: number): Int16Array {
   const side = 2 * radius + 1;
-  // Sorted as plain numbers: pairs and a comparing function take seven times as long.
+  // Pack distance and cell into one sort key. Sorting pairs with a comparator takes seven times as long.
   const keys = new Float64Array(side * side);
   let count = 0;
   for (let cell = 0; cell < side * side; cell++) {

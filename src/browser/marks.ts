@@ -1,4 +1,4 @@
-/** Marks that several kinds of charts have: goals as dashed lines, the answer as a circle, and whiskers. */
+/** Annotations shared by several chart types: dashed goal lines, circled results and error bars. */
 import type { ChartConfiguration } from "chart.js";
 import type { ChartModel } from "../report/chart.js";
 import type { Theme } from "./theme.js";
@@ -12,7 +12,7 @@ export function withMarks(
 ): ChartConfiguration {
   const { goals = [], answers = [] } = model;
   if (goals.length + answers.length === 0) return config;
-  // Above the plot no point has a label, but a y axis has its title there.
+  // Put the label above the plot, clear of point labels, unless the y axis title is there.
   const isAbove = (axis: string): boolean => axis === "x" && !("y" in model);
   const lines = goals.map(({ axis, at, label }) => {
     const line = { ...labelledLine(label, theme.ink, theme), scaleID: axis, value: at };
@@ -56,7 +56,7 @@ export function labelledLine(content: string, colour: string, theme: Theme) {
   };
 }
 
-/** The options of a data set for its whiskers. */
+/** Error bar options for a dataset. */
 export function errorBars<Colour>(colour: Colour, lineWidth = 1.5, whiskerSize = 8) {
   return {
     errorBarColor: colour,

@@ -1,4 +1,4 @@
-/** The script of a timing page: draws charts, unpacks the chosen row, and offers downloads. */
+/** Browser entry point for timing reports: draws the charts, unpacks the selected benchmark and offers downloads. */
 import type { TimingRow } from "../records/timing/record.js";
 import { distributionChart, differencesChart } from "../report/documents/timing/row-charts.js";
 import { timeLineChart } from "../report/documents/timing/time-line.js";
@@ -58,7 +58,7 @@ async function mountRows(): Promise<void> {
   await show();
 }
 
-/** null where the page leaves the row's quads out. */
+/** Decompresses one benchmark's timings. Returns null if its raw samples (`quads`) are not embedded in the page. */
 async function unpack({ quads, warmUps }: PackedRow): Promise<TimingRow | null> {
   if (quads === null) return null;
   const slim = (await parsed(quads)) as SlimRow;
@@ -70,9 +70,7 @@ async function parsed(text: string): Promise<unknown> {
   return JSON.parse(new TextDecoder().decode(await inflate(text)));
 }
 
-/**
- * The records and their rows as JSON Lines. It equals the command's file if the page has all data.
- */
+/** Exports the records as JSON Lines. The result matches the original record file if the page embeds all its data. */
 async function jsonLines(): Promise<string> {
   const lines: string[] = [];
   for (const [index, header] of packed.headers.entries()) {

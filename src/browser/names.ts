@@ -1,4 +1,4 @@
-/** Labels points with their names if all fit, else with numbers that the key explains. */
+/** Labels scatter plot points by name, or by numbers listed in the legend if the names do not all fit. */
 import type { Chart, Plugin } from "chart.js";
 import type { ScatterModel } from "../report/chart.js";
 import {
@@ -38,7 +38,7 @@ const DIRECTIONS = [
   [-0.7, 0.7],
 ] as const;
 
-/** @param done is called with whether the names themselves are in the plot */
+/** @param done called with true if names were drawn, or false if numbers were used instead */
 export function pointNames(
   model: ScatterModel,
   theme: Theme,
@@ -70,7 +70,7 @@ export function pointNames(
   };
 }
 
-/** Where marks overlap, their numbers overlap too. The list below has all of them. */
+/** Fallback placement that allows overlaps. The list below the chart still names every point. */
 function besideMarks(chart: Chart, marks: readonly Mark[], texts: readonly string[]): Box[] {
   return marks.map(
     (mark, index) => boxesAround(mark, chart.ctx.measureText(texts[index]!).width)[0]!,

@@ -1,4 +1,4 @@
-/** What every page does: draws its charts and pictures and offers its records. */
+/** Initialises a report page: draws its charts and network pictures, and sets up the download buttons. */
 import type { RunRecord } from "../records/run/record.js";
 import { runCsv } from "../report/documents/run/exports/csv.js";
 import { csvText } from "../report/formats/csv.js";
@@ -15,7 +15,7 @@ export function mountPage(): void {
   document.documentElement.classList.add("live");
   restoreSelections();
   const charts = mountCharts();
-  // A page of runs may hold overlays beside them: one download contains all.
+  // The JSON download also includes any overlay records on the page.
   const views = document.getElementById("views-records")?.textContent ?? "[]";
   const json = (): string => renderJson([...records, ...(JSON.parse(views) as object[])]);
   offerDownload("download-json", "hearsay-records.json", "application/json", json);

@@ -1,4 +1,4 @@
-/** The key of a picture: bars of the nodes informed per step, times under them, swatches. */
+/** The legend of the network picture: a histogram of newly informed nodes, time labels and colour swatches. */
 import { formatValue } from "../report/format.js";
 import { stepText } from "../report/documents/run/picture/picture-steps.js";
 import { make, svg } from "./dom.js";
@@ -11,13 +11,13 @@ import {
   type Rgb,
 } from "./raster.js";
 
-/** Height of the key's drawing, in its own units. */
+/** Height of the histogram in SVG units. */
 const KEY_HEIGHT = 40;
 const KEY_LABELS = 5;
-/** Shares of the informed nodes whose colour and time the legend shows, between the first and the last. */
+/** Arrival time quantiles that the legend shows, in addition to the first and last arrival. */
 const LEGEND_SHARES = [0.1, 0.5, 0.9] as const;
 
-/** Times under the key, evenly spaced; the first and the last with their unit. */
+/** Evenly spaced time labels for the histogram. Only the first and last include the unit. */
 export function momentLabels({ steps, stepUnit }: PictureShape): HTMLElement[] {
   const count = Math.min(KEY_LABELS, steps);
   return Array.from({ length: count }, (_, index) => {
@@ -28,10 +28,7 @@ export function momentLabels({ steps, stepUnit }: PictureShape): HTMLElement[] {
   });
 }
 
-/**
- * Colours follow the order of arrival; so the legend shows by when a share of the nodes was
- * informed.
- */
+/** Colours encode arrival order, so each entry gives the time by which a percentage of the nodes was informed. */
 export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLElement[] {
   const { counts, picture } = raster;
   const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
@@ -65,7 +62,7 @@ export function legendEntry(
   return make(tag, {}, swatch, ` ${text}`);
 }
 
-/** Nodes informed per step as bars in their colours: key to the picture and curve of the epidemic. */
+/** Draws the histogram of newly informed nodes per step. Its bars double as the picture's colour key. */
 export function drawKey(key: SVGElement, raster: Raster): void {
   const { counts } = raster;
   const { steps } = raster.picture;

@@ -1,4 +1,4 @@
-/** Pictures with their controls: which run, which moment, play and pause, save. */
+/** The animated network picture and its controls: run selector, time slider, playback and export. */
 import type { RunRecord } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { formatValue } from "../report/format.js";
@@ -81,7 +81,7 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
     saveCanvas(byId("picture-canvas"), nameOf(shown?.record)),
   );
   await choose();
-  // A link that names a moment stops it again: see choices.ts.
+  // Autoplay. If the URL specifies a step, choices.ts stops the playback again.
   if (panel.hasAttribute("data-plays") && !prefersStillness()) byId("picture-play").click();
 }
 
@@ -91,7 +91,7 @@ function nameOf(record: RunRecord | undefined): string {
 }
 
 /**
- * The slider and the button. With prefers-reduced-motion there is no animation: each press moves one step.
+ * Sets up the slider and play button. With prefers-reduced-motion, each press advances one step instead of playing.
  * @returns a function that stops the animation
  */
 function mountPlayer(
@@ -108,7 +108,7 @@ function mountPlayer(
     play.textContent = reduced.matches ? "Next step" : "Play";
     play.classList.remove("playing");
   };
-  /** The clock selects the step. A slow picture skips steps instead of taking longer. */
+  /** Derives the step from elapsed time, so slow rendering drops steps instead of prolonging the playback. */
   const start = (first: number, to: number): void => {
     const stepMs = Math.min(STEP_MS_MAX, PLAY_MS / to);
     let startedAt: number | undefined;

@@ -1,16 +1,16 @@
 /**
- * The locations of nodes. Nodes of one place are rendered in the order in which they were informed.
- * So a city is a patch with the first nodes in its middle, not noise that a small screen blurs into
- * one colour. For the same reason, nearby towns are merged.
+ * Loads node locations for the map. Within a location, nodes are drawn in the order they were informed, so a city
+ * appears as a patch that spreads from its centre. In id order it would be noise, which small screens blur into one
+ * colour. Nearby towns are merged for the same reason.
  */
 import { inflate } from "./inflate.js";
 
 const PLACE_BYTES = 8;
-/** Towns as near as this to each other, in hundredths of a degree (about 80 km), are one place. */
+/** Towns within this distance are merged. In hundredths of a degree; about 80 km. */
 const TOWN_DISTANCE = 75;
 
 export interface Places {
-  /** The number of nodes of each place, in the order of their ids. */
+  /** Node count per place, in node id order. */
   readonly nodes: Uint32Array;
   /** Hundredths of degrees. */
   readonly lat: Int16Array;
@@ -28,10 +28,7 @@ export async function loadPlaces(packed: string): Promise<Places> {
   });
 }
 
-/**
- * Towns of one region follow each other in the order of ids. A merged place gets the location of
- * most of its nodes.
- */
+/** Merges consecutive nearby towns (towns in one region have adjacent ids) at the location of the largest. */
 export function joined({ nodes, lat, lon }: Places): Places {
   const groups: { nodes: number; largest: number }[] = [];
   let first = 0;
@@ -55,7 +52,7 @@ export function joined({ nodes, lat, lon }: Places): Places {
 }
 
 /**
- * Nodes by place, those of one place by the step that informed them; nodes that were never informed come last.
+ * Counting-sorts each place's nodes by the step at which they were informed. Uninformed nodes come last.
  * @param steps u8[nodes]; 0 = never
  * @returns u32[nodes]: a node's number for each position
  */
@@ -66,7 +63,7 @@ export function byArrival({ nodes }: Places, steps: Uint8Array): Uint32Array {
   for (const count of nodes) {
     const end = Math.min(steps.length, first + count);
     next.fill(0);
-    // Step 0 becomes 255, all others one less.
+    // Subtract 1 modulo 256, so that step 0 (never) sorts last.
     for (let node = first; node < end; node++) next[((steps[node]! + 255) & 255) + 1]!++;
     for (let step = 1; step < next.length; step++) next[step]! += next[step - 1]!;
     for (let node = first; node < end; node++) {

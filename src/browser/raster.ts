@@ -1,4 +1,4 @@
-/** The picture's pixels: which cell a node has, which colour a step has, and the painting itself. */
+/** Paints the network picture: maps nodes to cells (pixels), coloured by the step at which they were informed. */
 import type { Picture } from "../records/run/record.js";
 import { gilbertCells } from "../report/documents/run/picture/gilbert.js";
 import { inflate } from "./inflate.js";
@@ -12,13 +12,13 @@ export type PictureShape = Omit<Picture, "data" | "places">;
 export interface CellLayout {
   readonly width: number;
   readonly height: number;
-  /** u32[nodes]: the cell of each position; undefined where it is the position's number. */
+  /** u32[nodes]: maps each drawing position to a cell. Undefined means the identity mapping. */
   readonly cells: Uint32Array | undefined;
-  /** u32[nodes]: the node at each position; undefined where it is the position's number. */
+  /** u32[nodes]: maps each drawing position to a node. Undefined means the identity mapping. */
   readonly order: Uint32Array | undefined;
   /** u32[width * height]: pixels beneath the nodes; transparent where undefined. */
   readonly background?: Uint32Array;
-  /** Colour of what is not informed, if it is not the background. */
+  /** Colour of uninformed nodes. Default: the background colour. */
   readonly waiting?: Rgb;
 }
 
@@ -31,15 +31,15 @@ export interface Raster {
   readonly order: Uint32Array | undefined;
   /** undefined if the nodes have no locations. */
   readonly places: Places | undefined;
-  /** counts[step] = nodes with that step. */
+  /** The number of nodes informed at each step. */
   readonly counts: Uint32Array;
-  /** u32[256]: the pixel of each step, once the replay has reached it. */
+  /** u32[256]: the RGBA colour of the nodes informed at each step. */
   readonly palette: Uint32Array;
 }
 
 export type Rgb = readonly [red: number, green: number, blue: number];
 
-/** From the first informed to the last: each darker than the one before, the last much lighter than the background. */
+/** Colours from first to last informed. They darken steadily, but stay well above the background's brightness. */
 export const RAMP: readonly Rgb[] = [
   [255, 246, 204],
   [254, 214, 110],
@@ -75,8 +75,8 @@ export function rasterOf(picture: PictureShape, steps: Uint8Array, places?: Plac
 }
 
 /**
- * Colours follow the order in which nodes were informed, not the clock: most nodes share few rounds, and would
- * share few colours. A step has the colour of its middle node.
+ * Assigns colours by arrival rank rather than time, because most nodes are informed within a few rounds and would
+ * otherwise look alike. Each step uses the colour of its median node.
  */
 function paletteOf(counts: Uint32Array): Uint32Array {
   const informed = sum(counts.subarray(1));
@@ -114,7 +114,7 @@ export function stepColour({ palette }: Raster, step: number): string {
   return `#${channels.map((channel) => channel.toString(16).padStart(2, "0")).join("")}`;
 }
 
-/** The plain layout of a picture: near-square, by number or along the curve. */
+/** The default, near-square layout: nodes in id order, row by row or along a Hilbert curve. */
 export function plainLayout({ picture: { width, height }, cells, order }: Raster): CellLayout {
   return { width, height, cells, order };
 }

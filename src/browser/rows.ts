@@ -12,7 +12,7 @@ import { tooltip } from "./tooltip.js";
 const TOTAL_WIDTH = 64;
 /** Free space below the last row for the name of the reference line, in rows. */
 const REFERENCE_ROOM = 0.6;
-/** Markers of one row stand this far apart, in rows, so that equal values do not hide each other. */
+/** Vertical offset between the markers in a row, in row heights, so that equal values stay visible. */
 const MARKER_STEP = 0.2;
 
 export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
@@ -103,7 +103,7 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
   };
 }
 
-/** "3.3 ns · 10.7 ns": the values of a row, in the order of the key. A missing value before another keeps its place. */
+/** Formats a row's values in legend order: "3.3 ns · 10.7 ns". Only trailing missing values are dropped. */
 function figuresOf({ series, x }: DotsModel, row: number): string {
   const values = series.map((each) => each.values[row]?.[0]);
   const shown = values.slice(0, values.findLastIndex((value) => value !== undefined) + 1);
@@ -115,7 +115,7 @@ function referenceLine({ at, label }: { at: number; label: string }, theme: Them
   return { annotation: { annotations: { reference: { ...line, borderDash: [3, 3] } } } };
 }
 
-/** Diagonal lines: a third part that can be recognised without colour. */
+/** A hatch pattern for the third segment of a stacked bar, recognisable without colour. */
 function hatched(theme: Theme): CanvasPattern | string {
   const tile = document.createElement("canvas");
   tile.width = tile.height = 6;

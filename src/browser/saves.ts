@@ -3,7 +3,7 @@ import { csvText } from "../report/formats/csv.js";
 import { button, make } from "./dom.js";
 import { saveBlob, saveCanvas } from "./download.js";
 
-/** Pixels of a PNG for each pixel of the page. */
+/** PNG pixels per CSS pixel. */
 const PNG_SCALE = 2;
 
 export function mountSaves(id: string, svg: () => string): void {

@@ -1,6 +1,4 @@
-/**
- * The Chart.js configuration of points with whiskers or names, and of lines through or beside them.
- */
+/** Chart.js configuration for scatter plots, with optional error bars, point labels and lines. */
 import type { ChartConfiguration, ChartDataset } from "chart.js";
 import { axisTitleOf } from "../report/chart-axes.js";
 import {
@@ -36,7 +34,7 @@ export function scatterConfig(
   named: Hidden,
 ): ChartConfiguration {
   const first = model.series.length;
-  // Whiskers of Chart.js are rendered with their points; lines follow, so that they lie below.
+  // Chart.js draws later datasets underneath, so the lines come after the points.
   const datasets = [
     ...model.series.map((series, index) => pointsOf(series, index, theme, model.isFine === true)),
     ...model.lines.map((line, index) => pathOf(line, first + index, theme)),
@@ -45,7 +43,7 @@ export function scatterConfig(
   const labelled = model.lines.map(({ label, style, isReference }) => {
     return { label: isReference === true || isNamed ? "" : label, style };
   });
-  // Only the key names a reference line. Without labelled lines, it also distinguishes several kinds of marks.
+  // A legend is needed for reference lines, and for multiple series that have no line labels.
   const needsKey =
     model.lines.some(({ isReference }) => isReference === true) ||
     (model.series.length > 1 && labelled.every(({ label }) => label === ""));
@@ -126,7 +124,7 @@ function pathOf(line: ScatterLine, order: number, theme: Theme): ChartDataset<"l
   };
 }
 
-/** A faint line that separates the points that have no value on the scale. */
+/** A faint line that sets off the gutter, where off-scale values such as "never" are plotted. */
 function gutterLine({ x, series }: ScatterModel, theme: Theme): object {
   const never = x.gutter!.at;
   const last = Math.max(

@@ -1,4 +1,4 @@
-/** The second picture: what was lost at the same moment. It has a legend and two modes. */
+/** The failure view next to the main network picture. It shows either node states or lost messages per node. */
 import type { Losses } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { byId } from "./dom.js";
@@ -9,7 +9,7 @@ import { cssColour, type CellLayout, type Raster, type Rgb } from "./raster.js";
 
 export interface SecondPicture {
   load(raster: Raster, losses: Losses | undefined): Promise<void>;
-  /** Paints a step in a layout; remembers both. */
+  /** Paints a step. The arguments are saved for repainting when the mode changes. */
   show(layout: CellLayout, step: number): void;
 }
 

@@ -7,10 +7,10 @@ import { faded, type Theme } from "./theme.js";
 const PADDING = 4;
 const LINE_HEIGHT = 15;
 
-/** The edge of the plot that gets the names: the top, or the bottom. */
+/** Where fault labels go: at the top of the plot ("start") or the bottom ("end"). */
 export type Edge = "start" | "end";
 
-/** The faults that begin within the axis, and their ends in pixels. */
+/** Pixel ranges of the faults that start before the end of the x axis. */
 function spansOf({ chartArea, scales }: Chart, shades: readonly Shade[]) {
   const place = (time: number): number =>
     Math.min(chartArea.right, Math.max(chartArea.left, scales["x"]!.getPixelForValue(time)));
@@ -23,7 +23,7 @@ function spansOf({ chartArea, scales }: Chart, shades: readonly Shade[]) {
     }));
 }
 
-/** The names of faults, each in a line of its own, beside the moment at which the fault begins. */
+/** Positions the fault labels, one per line, next to each fault's start time. */
 export function faultNames(
   chart: Chart,
   shades: readonly Shade[],

@@ -1,4 +1,4 @@
-/** A chart as SVG: rendered once more, by the same library, into a context that writes vectors. */
+/** Exports a chart as SVG by having Chart.js redraw it into a canvas-like context that emits SVG. */
 import { BasicPlatform, Chart, type ChartConfiguration } from "chart.js";
 import { dashOf, keySeries, type ChartModel, type Look } from "../report/chart.js";
 import { escape } from "../report/escape.js";
@@ -13,7 +13,7 @@ const MARGIN = 12;
 /** The only plot of a chart, or one of its panels. */
 export interface Plot {
   readonly config: ChartConfiguration;
-  /** "" for the only plot. */
+  /** The panel's name; empty for a single-plot chart. */
   readonly name: string;
   readonly left: number;
   readonly top: number;
@@ -21,7 +21,7 @@ export interface Plot {
   readonly height: number;
 }
 
-/** @param hasKey whether names are beside the plot and not in it */
+/** @param hasKey whether the chart needs a legend, because its series are not labelled in the plot */
 export function chartSvg(
   model: ChartModel,
   plots: readonly Plot[],
@@ -68,7 +68,7 @@ function drawPlot({ config, width, height }: Plot, theme: Theme, prefix: string)
   const canvas = { width, height, getContext: () => context };
   const context = new SvgContext(canvas, measure, theme.accent, prefix);
   for (const dataset of config.data.datasets) {
-    // Lines with segments are rendered point by point; others as a Path2D, which cannot be read back.
+    // Setting `segment` makes Chart.js draw point by point instead of using a Path2D, which cannot be read back.
     Object.assign(dataset, { segment: {} });
   }
   const options = { ...config.options, responsive: false, devicePixelRatio: 1, animation: false };
@@ -85,7 +85,7 @@ interface KeyLine extends Look {
 }
 
 function keyOf(model: ChartModel): KeyLine[] {
-  // The rows of a forest are named beside it.
+  // A forest plot labels its rows directly.
   if (model.kind === "forest") return [];
   if (model.kind === "bars") {
     if (model.parts.length === 1) return [];

@@ -10,7 +10,7 @@ export interface Theme {
   readonly tint: string;
   /** One per series style, see COLOURS in chart.ts. */
   readonly series: readonly string[];
-  /** The ordered scale. */
+  /** The sequential colour scale, for ordered series. */
   readonly levels: readonly string[];
   readonly wrong: string;
   readonly font: string;
@@ -48,7 +48,7 @@ export function onThemeChange(callback: () => void): void {
   addEventListener("afterprint", setPrinting(false));
 }
 
-/** A colour `#rrggbb` made transparent. */
+/** Adds an alpha channel to a `#rrggbb` colour. */
 export function faded(colour: string, opacity: number): string {
   const byte = Math.round(opacity * 255);
   return `${colour}${byte.toString(16).padStart(2, "0")}`;

@@ -5,7 +5,7 @@ import { formatValue } from "../report/format.js";
 import type { Theme } from "./theme.js";
 
 interface Point {
-  /** When present, these replace all other text. */
+  /** Custom tooltip lines, which replace the default text. */
   readonly words?: readonly string[];
   readonly x: number;
   readonly y: number;
@@ -101,7 +101,7 @@ function isRows(where: Axis | readonly string[]): where is readonly string[] {
   return Array.isArray(where);
 }
 
-/** The sentence for one point of a chart. */
+/** Describes one data point for screen readers. */
 export function readPoint(
   chart: Chart,
   where: Axis | readonly string[],

@@ -14,22 +14,22 @@ const DOTS_MAX = 2000;
 /** Reading a node takes up to 10 µs, so this many reads take about half a second. */
 const READS = 60_000;
 const MOMENTS = { min: 48, max: 300 } as const;
-/** The picture continues for this share of its time after the last change. */
+/** The animation continues past the last change by this fraction of its length. */
 const AFTER = 0.15;
 /**
- * Beliefs are stable for a long time, and then change quickly. So a few dots are read this many
- * times as often as the others.
+ * A failure detector's beliefs stay stable for long periods and then change quickly. To catch those changes, `dots`
+ * sample nodes are polled `perStride` times between regular frames.
  */
 const PROBES = { dots: 16, perStride: 8 } as const;
 
-/** Beside this many nodes there is room for this many values. */
+/** Networks of up to `dots` nodes show up to `values` extra values next to each node. */
 const NOTES = { dots: 9, values: 2 } as const;
 
 const NO_ALARM = 0xffffffff;
 
 type Value = Known[string] | undefined;
 
-/** What the dots show. */
+/** The part of a node's state that determines its colour. */
 interface Focus {
   readonly caption: string;
   readonly read: (known: Known) => Value;
@@ -54,7 +54,7 @@ export class Camera {
   readonly #kernels: Kernels;
   readonly #knowledge: Knowledge;
   readonly #momentsMax: number;
-  /** A detector without a crash runs for an hour to find false alarms. The picture shows its beginning. */
+  /** The last tick to record. A failure detector may run for an hour to find false alarms; only its start is shown. */
   readonly #lastTick: number;
   #moments: Moment[] = [];
   #stride: number;
@@ -81,15 +81,15 @@ export class Camera {
     this.#next = lead < this.#lastTick ? Math.max(0, lead) : 0;
     this.#nextEvent = nextChange(trial.plan.environment, 0);
     this.#from = this.#next * clock.tickMs;
-    // Half of the moments are reserved for times of change.
+    // Reserve half of the frames for periods of change.
     const ticks =
       protocol.endless === true ? 2 * shownRounds(stop) * clock.periodTicks : clock.periodTicks;
     this.#stride = Math.ceil(ticks / (this.#momentsMax - 1));
   }
 
   /**
-   * Called when all nodes have acted in a tick. The end is not known, so moments are thinned out
-   * along the way.
+   * Called after each tick, and records a frame if one is due. The trial's length is unknown, so whenever the frame
+   * limit is reached, every other frame is dropped and the interval doubles.
    */
   capture(context: number, tick: number, isLast = false): void {
     if (tick > this.#lastTick && this.#moments.length > 0) return;
@@ -165,26 +165,26 @@ export class Camera {
     return false;
   }
 
-  /** The timers of a committee, such as the election timeouts of Raft; see src/protocols/shared/steps/alarms.ts. */
+  /** Each node's timer deadline, such as Raft's election timeout. See src/protocols/shared/steps/alarms.ts. */
   #alarms(): number[] {
     const { plan, memory } = this.#trial;
     const field = plan.fields["alarms"];
     if (field === undefined || this.#dots.ids.length > NOTES.dots) return [];
-    // The first word is the earliest of them.
+    // Skip the first word, which holds the earliest deadline of any node.
     const ticks = new Uint32Array(memory.buffer, field.at, field.count).subarray(1);
     return Array.from(this.#dots.ids, (id) =>
       (ticks[id] ?? NO_ALARM) === NO_ALARM ? Infinity : ticks[id]!,
     );
   }
 
-  /** u32[nodes]: the outages that hit each node, by bit. */
+  /** u32[nodes]: a bitmask of the outages that affect each node. */
   #hits(): Uint32Array {
     const { plan, memory } = this.#trial;
     const { at = 0, count = 0 } = plan.fields["outageHits"] ?? {};
     return new Uint32Array(memory.buffer, at, count);
   }
 
-  /** A name that is a whole number stands for a node: then the model is a failure detector. */
+  /** Chooses what to display. Integer keys in a node's state are peer ids, which indicate a failure detector. */
   #choose(): Focus {
     const names = Object.keys({ ...this.#knowledge.of(0), ...this.#knowledge.of(1) });
     const others = names.filter((name) => /^\d+$/.test(name)).map(Number);
@@ -195,7 +195,7 @@ export class Camera {
       return { caption: `“${name}” of each node`, read: (known) => known[name], noted };
     }
     const hits = this.#hits();
-    // The node of the outage that was named last.
+    // Focus on the node affected by the last-listed outage.
     const [hit] = others.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
     if (hit !== undefined) {
       return {
@@ -210,14 +210,14 @@ export class Camera {
   }
 }
 
-/** A line for each number. Lists and words are too long for the picture. */
+/** A node's caption, with one line per numeric value. Lists and strings would not fit. */
 function noteOf(known: Known, names: readonly string[]): string {
   return names
     .flatMap((name) => (typeof known[name] === "number" ? `${name} ${trimmed(known[name])}` : []))
     .join("\n");
 }
 
-/** A trial whose answer still changes is longer than planned. */
+/** Maximum rounds to show, allowing for trials that are extended while their result is still changing. */
 export function mostShownRounds(stop: Scenario["stop"]): number {
   return (stop.isExtended === true ? undefined : stop.goesOn?.mostRounds) ?? shownRounds(stop);
 }
@@ -245,7 +245,7 @@ type Coloured = Pick<Film, "legend" | "ramp"> & {
   readonly caption?: string;
 };
 
-/** Words get a colour each. Numbers, and lists of them, get a ramp. */
+/** Maps values to display states: one colour per word, or a colour ramp for numbers and lists of numbers. */
 function coloured(moments: readonly (readonly Value[])[]): Coloured {
   const distinct = new Set<Value>();
   for (const values of new Set(moments)) for (const value of values) distinct.add(value);
@@ -289,7 +289,7 @@ function coloured(moments: readonly (readonly Value[])[]): Coloured {
   return { states, legend: [], ramp: isList ? ["less", "more"] : [trimmed(least), trimmed(most)] };
 }
 
-/** A list such as "0 3 4" grows with its entries and with their values. */
+/** A value's magnitude for the colour ramp. For a list such as "0 3 4", this is its sum plus its length. */
 function sizeOf(value: Value): number {
   if (typeof value !== "string") return Number(value) || 0;
   return (value.match(/\d+/g) ?? []).reduce((total, entry) => total + Number(entry) + 1, 0);

@@ -10,11 +10,11 @@ import { sizedTitle } from "../simulator/scenario/resolve.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 import type { ReadCommand } from "./read.js";
 
-/** Sizes that take about a second: of a rumor, and of a model with more state. */
+/** Node counts that simulate in about a second, for rumor protocols and for heavier models. */
 const RUMOR_NODES = 10_000;
 const MODEL_NODES = 64;
 
-/** A built-in scenario hides a protocol or a preset of the same name, as on the command line. */
+/** Lists all models. As on the command line, a built-in scenario shadows a protocol or preset of the same name. */
 export async function modelsOf(own: readonly Protocol[]): Promise<Model[]> {
   const names = builtinNames();
   const ofProtocol = (group: Model["group"], prefix = "") => {
@@ -52,7 +52,7 @@ export function describe({ suite, resolved }: ReadCommand, scenario: Scenario): 
   )!.settings;
   const given = PRESETS[String(preset)]?.parameters ?? {};
   return {
-    // The summary of a preset may state values that the sliders change.
+    // Prefer the short title: a preset's full summary may quote values that the sliders have changed.
     title: isSuite ? scenario.title : (suite.shortTitle ?? suite.title),
     protocol: protocol.id,
     parts: isSuite ? suite.scenarios.map(({ settings }) => settings.name ?? "") : [],

@@ -1,4 +1,4 @@
-/** Which nodes a picture shows, and how they are arranged. */
+/** Chooses the nodes that the playground draws ("dots"), and their layout. */
 import type { Film, Layout } from "../browser/playground/jobs.js";
 import type { CityPlace } from "../simulator/network/network.js";
 import { dcRange } from "../simulator/network/zones.js";
@@ -30,7 +30,7 @@ export function dotsOf({ nodes, network }: Scenario, most: number): Dots {
   return { nodes, ids, layout };
 }
 
-/** Rows and columns are thinned alike, so that a wave keeps its shape. */
+/** Samples rows and columns at the same stride, so that a spreading wave keeps its shape. */
 function gridDots(nodes: number, most: number): Dots {
   const side = Math.round(Math.sqrt(nodes));
   const stride = Math.ceil(Math.sqrt(nodes / most));

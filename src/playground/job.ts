@@ -1,4 +1,4 @@
-/** One job of a worker: reads the command, runs its trials, and replies as results come. */
+/** Runs a playground job in a worker: parses the command, runs its trials and streams the results to the page. */
 import type { Job, Reply } from "../browser/playground/jobs.js";
 import { RECORDED_NODES_MAX } from "../records/microscope/record.js";
 import { valuesOf } from "../report/playground/address.js";
@@ -12,13 +12,13 @@ import { readCommand } from "./read.js";
 import { messagesOf, Trials, type OnProgress } from "./trials.js";
 import { CAN_WATCH } from "./stand-ins/ts.js";
 
-/** A run that needs more memory waits for a click, because it may crash the tab. There is no time limit. */
+/** Runs that need more memory than this require confirmation, because they could crash the tab. */
 const BYTES_MAX = 512 * 2 ** 20;
-/** The network of this many nodes is small enough to be built before its size is known. */
+/** Up to this many nodes, the network is built without estimating its memory first. */
 const NODES_UNASKED = 20_000;
 const PROGRESS_MS = 100;
 
-/** The run is large. The message names its size. */
+/** Thrown when a large run needs the user's confirmation. The message states its size. */
 export class Waiting extends Error {}
 
 type Send = (reply: Reply) => void;
@@ -43,7 +43,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   let done = 0;
   if (wants !== "record") {
     const { result, film } = await trials.trace(watchProgress(send));
-    // Times of kernels replace the picture, whose replay would disturb them.
+    // Skip the animation when comparing kernel times, because playing it would disturb the timings.
     if (backends.length < 2 || result.kernelMs === undefined) send({ kind: "film", film });
     if (!isTimed) {
       session.add("wasm", result);
@@ -55,7 +55,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
     }
     if (wants === "picture") return;
   }
-  // Times count only when the code is compiled.
+  // Warm up each backend, so that JIT compilation is not timed.
   if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
   for (let spentMs = 0, sentAt = 0, toldAt = 0; done < scenario.trials; done++) {
     const start = performance.now();
@@ -66,7 +66,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
     const end = performance.now();
     spentMs += end - start;
     const isLast = done === scenario.trials - 1;
-    // A record has all trials so far, so it is sent less often as the run goes on.
+    // The record grows with every trial, so send it less often as the run progresses.
     if (isLast || end - sentAt > Math.max(3 * PROGRESS_MS, spentMs / 4)) {
       send({ kind: "record", record: session.record(trials) });
       sentAt = end;
@@ -90,7 +90,7 @@ function watchProgress(send: Send): OnProgress {
   return (share) => {
     if (performance.now() - sentAt < PROGRESS_MS) return;
     sentAt = performance.now();
-    // The traced trial may be near its end, but it is not done.
+    // The fraction is an estimate, so never report the trial as complete.
     send({ kind: "progress", trials: Math.min(0.99, share) });
   };
 }

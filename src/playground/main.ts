@@ -1,6 +1,6 @@
 /**
- * Entry of the playground's workers: `hearsay run` in a browser. The build replaces the modules that need Node by those
- * in stand-ins/; see tools/build/playground.ts.
+ * Entry point of the playground's web workers, the browser equivalent of `hearsay run`. The build replaces Node-only
+ * modules with those in stand-ins/; see tools/build/playground.ts.
  */
 import type { Job, Modules, Reply } from "../browser/playground/jobs.js";
 import type { Protocol } from "../protocols/protocol.js";
@@ -9,7 +9,7 @@ import { modelsOf } from "./describe.js";
 import { runJob, Waiting } from "./job.js";
 import { useModules } from "./stand-ins/wasm.js";
 
-/** The page puts the declarations of users' protocols before this script. */
+/** User-defined protocols, whose declarations the page prepends to this script. */
 const own = (globalThis as { hearsayProtocols?: readonly Protocol[] }).hearsayProtocols ?? [];
 for (const protocol of own) addProtocol({ ...protocol, built: protocol.id });
 

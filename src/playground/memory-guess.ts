@@ -1,4 +1,4 @@
-/** How much memory a large run will need, before its network is built. */
+/** Estimates a large run's memory use without building its network. */
 import { withValues, type Command } from "../report/playground/address.js";
 import { InputError } from "../shared/errors.js";
 import { planTrial } from "../simulator/engine/plan/plan.js";
@@ -7,7 +7,7 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 import { FAULT_NAMES } from "../simulator/settings/faults.js";
 import { readCommand } from "./read.js";
 
-/** Two small sizes. Their difference leaves out the memory that every size needs. */
+/** Node counts to sample. Using two separates the per-node cost from the fixed overhead. */
 const SAMPLES = [2000, 4000] as const;
 
 /** The memory of a trial, and of the graph that is copied into it. */
@@ -19,7 +19,7 @@ export function bytesOf(scenario: Scenario): number {
 }
 
 /**
- * Plans the same run at two small sizes, and extends the line between them.
+ * Plans the same run at two small sizes and extrapolates linearly.
  * @returns undefined if the run cannot be made that small
  */
 export async function guessBytes(command: Command, nodes: number): Promise<number | undefined> {

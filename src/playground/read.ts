@@ -29,7 +29,7 @@ export interface ReadCommand {
   readonly resolved: ResolvedScenario;
 }
 
-/** @throws InputError with the message of the command line */
+/** @throws InputError with the same message that the CLI would print */
 export async function readCommand(command: Command): Promise<ReadCommand> {
   const flagged = flagLayer(parsedFlags(command));
   const own = findProtocol(command.name.replace(/^\.\//, ""));
@@ -39,7 +39,7 @@ export async function readCommand(command: Command): Promise<ReadCommand> {
   return { suite, resolved: resolveScenario([suite.scenarios[names.indexOf(part)]!, flagged]) };
 }
 
-/** The values in the form of commander's parsed flags. */
+/** Parses the flags into the options object that commander would produce. */
 function parsedFlags({ flags }: Command): ScenarioFlags {
   const known = scenarioFlags();
   const values: Record<string, unknown> = { observe: true };

@@ -1,4 +1,4 @@
-/** The picture of a rumor, read from the memory of a traced trial after its end. */
+/** Builds the animation of a spreading rumor from the arrival times in a finished trial's memory. */
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film } from "../browser/playground/jobs.js";
 import { outagesAt } from "../simulator/engine/environment/environment.js";
 import type { Prepared } from "../simulator/engine/plan/prepare.js";
@@ -51,8 +51,8 @@ export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: n
 }
 
 /**
- * Positions on the ramp follow the rank of the values, because most nodes share a few rounds and
- * would share a few colours.
+ * Assigns ramp colours by rank rather than value, because most nodes are informed within a few rounds and would
+ * otherwise look alike.
  */
 export function byOrder(values: Uint32Array): Uint8Array {
   const sorted = values.filter((value) => value !== 0).sort();

@@ -1,4 +1,4 @@
-/** Runs the trials of one scenario in this thread, on one memory. The first can be traced for its picture. */
+/** Runs a scenario's trials on this thread, reusing one WASM memory. The first trial can be traced for animation. */
 import * as CONTEXT from "../../assembly/runtime/layout/context.js";
 import type { Film, Messages } from "../browser/playground/jobs.js";
 import type { Backend } from "../shared/kernels/backend.js";
@@ -51,7 +51,7 @@ export class Trials {
     }, this.#capacity);
   }
 
-  /** Runs the first seed on the general path, message by message. */
+  /** Runs the first seed with per-message simulation instead of the fast path, and records its animation. */
   trace(onProgress: OnProgress): Promise<{ result: TrialResult; film: Film }> {
     const settings = this.#scenario;
     const { protocol, nodes, stop, clock, seed } = settings;
@@ -70,7 +70,7 @@ export class Trials {
         camera?.capture(c, tick);
         if ((work += nodes + 100) < NODE_TICKS_PER_REPORT) return;
         work = 0;
-        // News spreads exponentially, so the logarithm of the informed nodes grows evenly.
+        // The informed count grows exponentially, so its logarithm gives roughly linear progress.
         if (plan.endless) onProgress(tick / (stop.maxRounds * clock.periodTicks));
         else onProgress(Math.log1p(progress[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
       });
@@ -95,7 +95,7 @@ export class Trials {
   }
 }
 
-/** The same steps, with a call when the last shard has acted. */
+/** Wraps a backend to call `onTick` at the end of each tick, after the last shard has acted. */
 function watched(
   backend: Backend,
   { plan, memory }: Prepared,
@@ -117,8 +117,8 @@ function watched(
 }
 
 /**
- * Every message of the first seed, as the microscope records them.
- * @param until end of the picture
+ * Reruns the first seed and records its messages.
+ * @param until the end time of the animation
  */
 export async function messagesOf(scenario: Scenario, until: number): Promise<Messages> {
   const { stop, clock, seed } = scenario;

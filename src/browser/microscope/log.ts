@@ -1,8 +1,8 @@
-/** What the nodes have printed up to a step. */
+/** Shows the nodes' log output up to the current step of a recording. */
 import type { Trace } from "../../report/documents/microscope/trace.js";
 import { logLine } from "../../report/documents/microscope/words.js";
 
-/** Earlier lines show at earlier steps. */
+/** Only the most recent lines are shown. Step back to see earlier ones. */
 const LINES_SHOWN = 200;
 
 /** @param node shows only the lines of this node */

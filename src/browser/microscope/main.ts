@@ -1,4 +1,4 @@
-/** The microscope in the page: buttons and keys move through the steps of a recording. */
+/** Browser entry point for the microscope, a viewer that steps through a recorded trial event by event. */
 import type { Recording } from "../../records/microscope/record.js";
 import { causesOf, traceOf, Knowing, type Trace } from "../../report/documents/microscope/trace.js";
 import type { Shown } from "../../report/documents/microscope/drawing.js";
@@ -11,7 +11,7 @@ import { showLog } from "./log.js";
 import { KnownTable, mountMessages } from "./tables.js";
 import { Timeline } from "./timeline.js";
 
-/** The real time of one step while the recording plays. */
+/** Wall-clock time per step during playback. */
 const STEP_MS = 350;
 
 class Microscope {
@@ -80,14 +80,14 @@ class Microscope {
     onThemeChange(() => this.#timeline.resize());
   }
 
-  /** Goes through the visible steps by itself, until the last one or until the reader moves. */
+  /** Starts or stops playback. Playback also stops at the last step, or when the user navigates. */
   #play(isOn: boolean): void {
     clearInterval(this.#player);
     this.#player = undefined;
     if (isOn && this.#next(1) === undefined) this.#go(0);
     byId("play").textContent = isOn ? "Pause" : "Play";
     byId("play").classList.toggle("playing", isOn);
-    // A screen reader would read every step.
+    // Mute the live region during playback, or screen readers would announce every step.
     byId("now").ariaLive = isOn ? "off" : "polite";
     if (!isOn) return;
     this.#player = setInterval(() => {
@@ -139,7 +139,7 @@ class Microscope {
 
   /**
    * The next visible step, if there is one.
-   * @param isChange true: skip all messages, and the log
+   * @param isChange whether to skip messages and log lines
    */
   #next(by: 1 | -1, isChange = false): number | undefined {
     const { steps, kinds } = this.#trace;

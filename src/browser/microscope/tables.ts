@@ -19,7 +19,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   left: "–",
 };
 
-/** A longer value may take several lines. */
+/** Values longer than this may wrap. */
 const SHORT_CHARS = 24;
 
 export class KnownTable {
@@ -69,7 +69,7 @@ export class KnownTable {
   }
 }
 
-/** The table is made when it is opened: most readers never do. */
+/** Builds the message table lazily, because most readers never open it. */
 export function mountMessages(table: HTMLElement, { lines, heading }: Trace): void {
   const details = table.closest("details")!;
   details.addEventListener("toggle", () => {

@@ -1,7 +1,6 @@
 /**
- * The canvas of the timeline. It has the size of its window; an empty element behind it gives the
- * length to scroll. Only the visible part is rendered, so a step costs as much with ten thousand
- * messages as with a hundred.
+ * The message timeline, drawn on a virtually scrolled canvas. The canvas fills the viewport, and an empty element
+ * behind it sets the scroll length. Only the visible part is rendered, so long recordings draw as fast as short ones.
  */
 import type { Trace } from "../../report/documents/microscope/trace.js";
 import {
@@ -18,21 +17,21 @@ import { SvgContext } from "../../report/svg-context.js";
 
 /** Rendering more messages than this takes longer than a frame. */
 const VISIBLE_MESSAGES_MAX = 2000;
-/** Messages that the first viewport shows at most, on a phone and on a wide screen. More arrows cannot be told apart. */
+/** Maximum number of messages in the initial view, on phones (tall) and desktops (wide). */
 const IN_SIGHT_FIRST = { tall: 40, wide: 80 } as const;
-/** A first viewport has this many messages, and a usual message is this many pixels long where that is possible. */
+/** Minimum number of messages in the initial view. */
 const IN_SIGHT_MIN = 16;
-/** A failure opens with this many of the messages that led to it. */
+/** For a failed trial, the initial view shows this many messages leading up to the failure. */
 const IN_SIGHT_LAST = 24;
 const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
-/** Share of the viewport that lies before the present step. */
+/** Fraction of the viewport shown before the current step. */
 const BEFORE = 0.35;
 /** With this many nodes or more, the window is taller. */
 const CROWDED_NODES = 40;
 
 export class Timeline {
-  /** Called with the time at which somebody clicks. */
+  /** Called with the simulated time at the clicked position. */
   onPick: (time: number) => void = () => undefined;
   readonly #window: HTMLElement;
   readonly #space: HTMLElement;
@@ -95,7 +94,7 @@ export class Timeline {
     return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_FIRST.tall : IN_SIGHT_FIRST.wide));
   }
 
-  /** The first viewport: close enough that arrows show their delay, and wide enough to have messages. */
+  /** Sets the initial zoom: close enough for arrows to slant visibly, but wide enough to include several messages. */
   open(time: number): void {
     const { lines, steps, heading } = this.#trace;
     const lead = lines.at(-IN_SIGHT_LAST)?.seen.at;

@@ -24,23 +24,23 @@ export interface Answer {
 export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Answer {
   const [run] = prepareRuns([record]);
   if (timesKernels(run!) && speedupOf(run!) !== null) {
-    // The bars show the facts.
+    // Omit the fact tiles, because the bars show the same numbers.
     return { ...speedupAnswer(run!), facts: [], ratios: kernelRatios(run!) };
   }
   if (pinned === undefined) return answerOf([run!]);
-  // In a built-in scenario a run names its baseline. Here the baseline is the pinned run.
+  // Drop the baseline that a built-in scenario may name: here the pinned run is the baseline.
   const alone = (each: RunRecord): RunRecord => {
     const { against: _, ...scenario } = each.scenario;
     return { ...each, scenario };
   };
   const both = prepareRuns([alone(pinned), alone(record)]);
   if (pairsAnswer(both) !== undefined) return answerOf(both);
-  // The headline belongs to the run in the picture.
+  // The runs are not comparable, so summarise only the current one.
   const own = answerOf([run!]);
   return { ...own, notes: ["The pinned run has no measure to compare with.", ...own.notes] };
 }
 
-/** A curve of more trials looks the same, and would slow the page. */
+/** Maximum trials per curve. More would slow the page without visibly changing the curve. */
 const CURVE_TRIALS_MAX = 50;
 
 export interface Curves {
@@ -51,7 +51,7 @@ export interface Curves {
   readonly faults: readonly Shade[];
 }
 
-/** The curves to show: nodes that know of a crash, or else informed nodes, or else the traffic, or else a measure that changes. */
+/** Picks the first curve that applies: crash awareness, informed nodes, traffic, then any measure that varies. */
 export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Curves {
   const { clock } = record.scenario;
   const isComparable = pinned?.scenario.clock.kind === clock.kind;

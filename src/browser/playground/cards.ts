@@ -14,8 +14,8 @@ interface Card {
   readonly text: string;
   readonly address: string;
   /**
-   * Flags that make the picture's trial small. The race has none, because a short trial gives wrong
-   * times.
+   * Flags that scale the trial down for the thumbnail. Omitted for the WASM comparison, because a short trial would
+   * give misleading timings.
    */
   readonly small?: string;
 }
@@ -47,7 +47,7 @@ export const CARDS: readonly Card[] = [
   },
   {
     title: "An Ethereum block spreads",
-    text: "100 kB cross a gossipsub mesh, with the settings of the consensus layer.",
+    text: "A 100 kB block crosses a gossipsub mesh with consensus-layer settings.",
     address: "ethereum-consensus&nodes=2000&latency=cities",
     small: "nodes=700",
   },
@@ -58,13 +58,13 @@ export const CARDS: readonly Card[] = [
   },
 ];
 
-/** Motion that starts by itself ends within five seconds. */
+/** For accessibility, autoplaying animation must end within five seconds. */
 const REPLAY_MS = 4000;
 
 export class Cards {
   readonly element = make("ul.pg-cards");
   readonly #runner = new Runner();
-  /** Cards whose picture has not run yet. */
+  /** Cards whose thumbnail has not been simulated yet. */
   readonly #pending: { readonly card: Card; readonly link: HTMLElement }[];
 
   constructor() {
@@ -78,7 +78,7 @@ export class Cards {
     });
   }
 
-  /** Runs the remaining pictures, one after the other. */
+  /** Simulates the remaining thumbnails, one at a time. */
   start(): void {
     const [next] = this.#pending;
     this.element.dataset["state"] = next === undefined ? "done" : "running";
@@ -101,7 +101,7 @@ export class Cards {
   }
 }
 
-/** Replays the film up to its busiest moment: now, and whenever the reader points at the card. */
+/** Plays the thumbnail up to its busiest moment, immediately and again on hover or focus. */
 function animate(link: HTMLElement, painter: Painter): void {
   const { from } = painter.film;
   const end = painter.liveliest;

@@ -11,7 +11,7 @@ export type OnChange = (key: string, text: string) => void;
 
 interface Control {
   readonly element: HTMLElement;
-  /** @returns false where the control cannot show these settings */
+  /** @returns false if the control cannot represent these settings and must be rebuilt */
   readonly update: (description: Description) => boolean;
 }
 
@@ -33,7 +33,7 @@ export class Controls {
     this.#onChange = onChange;
   }
 
-  /** Reuses existing controls, so that a slider keeps its focus and its pointer. */
+  /** Reuses existing controls, so that an update does not interrupt a drag or move the focus. */
   show(description: Description): void {
     const { protocol, parts, parameters } = description;
     const shown = [protocol, ...parts].join();
@@ -100,7 +100,7 @@ export class Controls {
     return control;
   }
 
-  /** Any text may be typed: the parsers of the command line check it. */
+  /** Creates a text field or dropdown. Its value is validated later, by the command-line parsers. */
   #field(
     key: string,
     label: string,

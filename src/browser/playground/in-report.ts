@@ -1,4 +1,4 @@
-/** The browser's part of a report with "Try it here": the functions of every page, and the playground. */
+/** Browser entry point for reports that embed the playground ("Try it here"). */
 import { parseAddress } from "../../report/playground/address.js";
 import { byId } from "../dom.js";
 import { mountPage } from "../page.js";

@@ -1,9 +1,9 @@
-/** What the page and its workers (src/playground) send to each other. */
+/** Types of the messages between the playground page and its workers (src/playground). */
 import type { ParameterSpec } from "../../protocols/protocol.js";
 import type { RunRecord } from "../../records/run/record.js";
 import type { Command } from "../../report/playground/address.js";
 
-/** Compiled once by the page: the package's module, and the steps of users' protocols by their ids. */
+/** WASM modules, compiled once by the page: the built-in kernels, and user protocols keyed by id. */
 export interface Modules {
   readonly kernels: WebAssembly.Module;
   readonly own: Readonly<Record<string, WebAssembly.Module>>;
@@ -11,18 +11,16 @@ export interface Modules {
 
 export interface Job {
   readonly command: Command;
-  /**
-   * "picture": only the first trial. "record": no picture. "models": only the list of what can run.
-   */
+  /** "picture" records only the first trial, "record" skips the animation, and "models" only lists the models. */
   readonly wants: "all" | "picture" | "record" | "models";
-  /** true: the reader asked for this run, so it starts however large it is. */
+  /** Whether to start even a large run without asking for confirmation. */
   readonly isAllowed: boolean;
 }
 
 export type Reply =
   | { readonly kind: "models"; readonly models: readonly Model[] }
   | { readonly kind: "described"; readonly description: Description }
-  /** The number of trials that are done, with a share of the one that runs. */
+  /** Completed trials, plus the completed fraction of the current one. */
   | { readonly kind: "progress"; readonly trials: number }
   | { readonly kind: "film"; readonly film: Film }
   | { readonly kind: "messages"; readonly messages: Messages }
@@ -47,7 +45,7 @@ export interface Model {
 export interface Description {
   readonly title: string;
   readonly protocol: string;
-  /** Runs of a built-in scenario that has several, and the one that is shown. */
+  /** The runs of a multi-run built-in scenario. `part` is the selected one. */
   readonly parts: readonly string[];
   readonly part: string;
   readonly nodes: number;
@@ -61,13 +59,13 @@ export interface Description {
 export interface Parameter extends ParameterSpec {
   readonly name: string;
   readonly value: number;
-  /** true: the parameter describes the workload, not the protocol. */
+  /** Whether the parameter configures the workload rather than the protocol. */
   readonly isWorkload: boolean;
   /** The value in the run's preset, if the preset sets one. */
   readonly ofPreset: number | undefined;
 }
 
-/** States of a dot. From RAMP_FIRST on they are positions on a colour ramp. */
+/** Display states of a dot (a drawn node). Values from RAMP_FIRST up are positions on a colour ramp. */
 export const STATE = {
   waiting: 0,
   down: 1,
@@ -80,27 +78,27 @@ export const STATE = {
 export const RAMP_FIRST = 16;
 export const RAMP_STEPS = 64;
 
-/** The states of the nodes in the first trial, at several moments. */
+/** The animation data: snapshots (frames) of the node states during the first trial. */
 export interface Film {
   readonly unit: "ms" | "rounds";
-  /** The moments, in ascending order. */
+  /** Frame times, in ascending order. */
   readonly times: readonly number[];
-  /** When the picture begins and ends. A model may set itself up before its first news. */
+  /** The playback range. It may start after 0, to skip a model's setup phase. */
   readonly from: number;
   readonly until: number;
   readonly nodes: number;
   /** u32[dots], ascending: the node of each dot. A large network shows a sample. */
   readonly ids: Uint32Array;
-  /** For each moment u8[dots]. */
+  /** Dot states, one u8[dots] per frame. */
   readonly states: readonly Uint8Array[];
-  /** Only for a few nodes. For each moment and dot: what else the node knows, such as "term 2". */
+  /** A caption per frame and dot, such as "term 2". Small networks only. */
   readonly notes?: readonly (readonly string[])[];
-  /** Only for a few nodes with timers. For each moment and dot: the time at which the timer ends; Infinity without one. */
+  /** The timer deadline per frame and dot, or Infinity if no timer is set. Small networks only. */
   readonly timers?: readonly (readonly number[])[];
   readonly layout: Layout;
   readonly caption: string;
   readonly legend: readonly (readonly [state: number, name: string])[];
-  /** Names of the two ends of the ramp, where dots have its colours. */
+  /** Labels for the two ends of the colour ramp, if it is used. */
   readonly ramp?: readonly [string, string];
 }
 

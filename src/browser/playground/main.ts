@@ -1,4 +1,4 @@
-/** The page of `hearsay playground`: the cards if the URL names no run, else that run. */
+/** Browser entry point for `hearsay playground`. Shows the run given in the URL, or else the example cards. */
 import {
   addressText,
   lengthError,
@@ -50,7 +50,7 @@ function route(): void {
   } else {
     cards.stop();
     if (error !== undefined) return playground.refuse(error);
-    // The sizes of the cards are known to be small enough.
+    // The example runs are known to be small enough to start without confirmation.
     playground.open(
       address,
       CARDS.some((card) => card.address === text),

@@ -1,6 +1,6 @@
-/** The runs that the menu offers by title. Its search finds all other models. */
+/** The featured runs in the playground's menu. All other models are available through its search box. */
 
-/** By group: a title, and an address that gives a picture within seconds. */
+/** Menu entries by group. Each address is a URL fragment for a run that takes only seconds. */
 export const MENU: Readonly<
   Record<string, readonly (readonly [title: string, address: string])[]>
 > = {

@@ -1,4 +1,4 @@
-/** Paints one moment of a film on a canvas: the map, the messages under way, and the nodes. */
+/** Paints one frame of a recorded trial (a Film) on a canvas: the map, the messages in flight and the nodes. */
 import { coastLines, type Line } from "../map.js";
 import { BACKGROUND, cssColour, pixel, rampColour, type Rgb } from "../raster.js";
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
@@ -15,21 +15,21 @@ const COLOURS = Array.from({ length: RAMP_FIRST + RAMP_STEPS }, (_, state) =>
     ? (PLAIN[state] ?? BACKGROUND)
     : rampColour((state - RAMP_FIRST) / (RAMP_STEPS - 1)),
 );
-/** A large area of nodes that are down: dim, so that the others stand out. */
+/** Colour for crashed nodes when there are many. It is dim, so that live nodes stand out. */
 const DOWN_AREA: Rgb = [112, 48, 48];
 export const TIMER_COLOUR = "#d5dbe3";
 const KINDS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff", "#d5dbe3"];
 
-/** More dots are written as pixels: circles would take longer than a frame. */
+/** Above this count, dots are drawn as raw pixels, because circles would take longer than a frame. */
 const CIRCLES_MAX = 6000;
 const MESSAGES_IN_SIGHT_MAX = 1500;
-/** The share of a film's time for which a change glows. */
+/** How long a node glows after a state change, as a fraction of the film's duration. */
 const GLOW = 0.035;
-/** The share of a film's time that the shortest message takes. */
+/** Minimum displayed flight time of a message, as a fraction of the film's duration. */
 const FLIGHT = 0.02;
-/** The line of a message fades in this multiple of FLIGHT. */
+/** Fade-out time of a message's trail, as a multiple of FLIGHT. */
 const FADE = 1.5;
-/** Up to this many nodes, each pair has a faint line. */
+/** Up to this many nodes, every pair is joined by a faint line. */
 const CHORDS_DOTS_MAX = 12;
 
 export function colourOf(state: number): string {
@@ -93,7 +93,7 @@ export class Painter {
     return Math.max(0, after);
   }
 
-  /** The nearest dot within reach of a finger. */
+  /** The dot nearest to (x, y), if it is within touch distance. */
   dotAt(x: number, y: number): number | undefined {
     const { xy, radius } = this.#fit().positions;
     let found = undefined as number | undefined;
@@ -152,7 +152,7 @@ export class Painter {
     }
   }
 
-  /** A note stands on the outer side of its node on the circle. */
+  /** Draws each node's caption on the outside of the ring. */
   #paintNotes(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
     if (this.film.layout.kind !== "plain") return;
@@ -225,7 +225,7 @@ export class Painter {
     return image;
   }
 
-  /** Colour is never the only sign: a suspicion is a ring, a verdict a diamond, a node that is down a cross. */
+  /** Shapes encode state as well as colours: a ring for suspicion, a diamond for a bad state, a cross for a crash. */
   #paintCircles({ xy, radius }: Positions, states: Uint8Array, before: Uint8Array): void {
     const ctx = this.#ctx;
     const isNumbered = radius >= 9 && states.length <= 100;
@@ -263,7 +263,7 @@ export class Painter {
     }
   }
 
-  /** Each message is a streak from its sender to its receiver. One that is lost ends on its way, in a cross. */
+  /** Draws each message as a streak from sender to receiver. A lost message stops partway, at a cross. */
   #paintMessages(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
     const least = FLIGHT * this.#span;

@@ -1,6 +1,6 @@
 /**
- * The menu of models: titles in groups, and a search of all others. The list for the search comes from a worker,
- * because the page itself has no models.
+ * The model picker: featured runs in groups, and a search box for all models. The full list is fetched from a worker,
+ * because the page's own bundle contains no models.
  */
 import { parseAddress, type Command } from "../../report/playground/address.js";
 import { button, make } from "../dom.js";
@@ -62,11 +62,11 @@ export class Picker {
     this.#search.addEventListener("input", () => this.#render());
     this.#search.addEventListener("keydown", (event) => {
       if (event.key !== "Enter" || this.#search.value.trim() === "") return;
-      // The key would also press the button that gets the focus back.
+      // Otherwise Enter would also activate the button that regains focus when the dialog closes.
       event.preventDefault();
       this.#groups.querySelector("button")?.click();
     });
-    // The content covers the dialog, so only a click beside it has this target.
+    // The dialog itself is the target only for clicks on the backdrop.
     this.#dialog.addEventListener("click", ({ target }) => {
       if (target === this.#dialog) this.#dialog.close();
     });
@@ -78,7 +78,7 @@ export class Picker {
     this.#dialog.showModal();
     this.#listing ??= listModels().then((models) => {
       this.#models = models;
-      // New buttons would take the focus from the reader, so they are made only where they differ.
+      // Re-rendering loses the focus, so skip it unless the list changes.
       const isSame = this.#search.value === "" && models[0]?.group !== "Your protocols";
       if (!isSame) this.#render();
     });
@@ -104,7 +104,7 @@ export class Picker {
     this.#groups.replaceChildren(...groups);
     const isListed = this.#models !== undefined;
     this.#found.textContent =
-      entries.length > 0 ? "" : isListed ? "No model has this name." : "Searching …";
+      entries.length > 0 ? "" : isListed ? "No matching models." : "Searching …";
   }
 
   #item({ title, command }: Entry, hasName: boolean): HTMLElement {

@@ -1,6 +1,6 @@
 /**
- * One run on one screen: sentence, picture, curve and controls. The URL is the whole state. Each
- * control changes the URL, and the trial runs again.
+ * The playground's main view: a run's summary, animation, curve and controls. All state is in the URL (the "address").
+ * Each control updates the URL, which reruns the simulation.
  */
 import type { RunRecord } from "../../records/run/record.js";
 import { factTiles } from "../../report/facts.js";
@@ -29,11 +29,11 @@ export interface Host {
   readonly heading: "h1" | "h3";
   /** The version of hearsay; undefined in a report, which has no links. */
   readonly version: string | undefined;
-  /** @param isStep true: Back should return to the address before this one */
+  /** @param isStep whether to add a browser history entry instead of replacing the current one */
   readonly onAddress: (address: Address, isStep: boolean) => void;
 }
 
-/** One of the two runs, and what its worker has sent. */
+/** The current or the pinned run, with the results received from its worker. */
 interface Side {
   readonly runner: Runner;
   key: string;
@@ -41,9 +41,9 @@ interface Side {
   end?: End | undefined;
 }
 
-/** A slider that is being dragged starts a run when it has rested this long. */
+/** Debounce delay between the last slider movement and the start of a run. */
 const REST_MS = 120;
-/** Changes of one setting within this time are one step for Back. */
+/** Repeated changes to one setting within this time share a browser history entry. */
 const STEP_MS = 1000;
 /** A longer sentence gets a smaller font, so that the picture stays in its place. */
 const LONG_SENTENCE = 62;
@@ -53,7 +53,7 @@ const BUSY = "Simulating on this device …";
 const keyOf = (command: Command | undefined): string =>
   command === undefined ? "" : addressText({ name: command.name, flags: command.flags });
 
-/** A crash of a node that a smaller network lacks goes to its last node. */
+/** Retargets crashes of out-of-range nodes to the last node, for when the network shrinks. */
 function withCrashesBelow(command: Command, nodes: number): Command {
   const crashes = valuesOf(command, "crash").map((crash) =>
     crash.replace(/^\d+(?=@)/, (node) => String(Math.min(Number(node), nodes - 1))),
@@ -88,11 +88,11 @@ export class Playground {
   /** The setting that changed within the last STEP_MS, if any. */
   #dragged = "";
   #dragTimer: ReturnType<typeof setTimeout> | undefined;
-  /** Trials that are done, with a share of the one that runs. */
+  /** Completed trials, plus the completed fraction of the current one. */
   #progress = 0;
-  /** A screen reader would read every change. */
+  /** Excluded from the live region, or screen readers would announce every update. */
   readonly #progressText = make("span", { "aria-live": "off" });
-  /** It stays in the page during a run, so that it keeps the focus and a click. */
+  /** Reused across progress updates, so that it loses neither focus nor a click in progress. */
   readonly #stopButton = button("pg-quiet", "Stop", () => this.#stop());
 
   constructor(host: Host) {
@@ -115,7 +115,7 @@ export class Playground {
 
   /**
    * Starts the run of an address. The old picture stays until there is a new one.
-   * @param isAllowed true: a large run does not wait for a click
+   * @param isAllowed whether to start a large run without asking for confirmation
    */
   open(address: Address, isAllowed = false): void {
     this.#halt();

@@ -1,4 +1,4 @@
-/** Where the dots of a film are on a canvas, in CSS pixels. */
+/** Computes the canvas position of each drawn node (dot), in CSS pixels. */
 import { ASPECT, project, type Size } from "../map.js";
 import type { Film } from "./jobs.js";
 
@@ -13,7 +13,7 @@ export interface Positions {
 const RING_DOTS_MAX = 100;
 const GOLDEN_ANGLE = Math.PI * (3 - Math.sqrt(5));
 const MARGIN = 12;
-/** The map leaves out the Pacific's edges and the Antarctic: this much of its width and height is shown. */
+/** The visible fraction of the world map, and its offset. The Pacific edges and Antarctica are cropped. */
 const MAP = { width: 0.8, height: 0.88, east: 0.1, north: 0.09 } as const;
 
 export function positionsOf(film: Film, size: Size): Positions {
@@ -37,7 +37,7 @@ function onRing(dots: number, { width, height }: Size): Positions {
   return { xy, radius, labels: [] };
 }
 
-/** Without a number of columns the rows fill the canvas, each shifted by half a place like a honeycomb. */
+/** A grid with `given` columns, or by default a honeycomb that fills the canvas. */
 function inRows(dots: number, size: Size, given?: number): Positions {
   const width = size.width - 2 * MARGIN;
   const height = size.height - MARGIN;
@@ -56,7 +56,7 @@ function inRows(dots: number, size: Size, given?: number): Positions {
   return { xy, radius: step * (step < 4 ? 0.45 : 0.3), labels: [] };
 }
 
-/** A disc for each data centre, in as many rows as make the discs largest. */
+/** One disc per data centre. The number of rows is chosen to maximise the disc size. */
 function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Size): Positions {
   const zones = Math.ceil(nodes / zoneNodes);
   const cellOf = (rows: number): number => Math.min(width / Math.ceil(zones / rows), height / rows);
@@ -85,7 +85,7 @@ function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Siz
   return { xy, radius: Math.min(12, step * 0.62), labels: cell > 110 ? labels : [] };
 }
 
-/** The nodes of a city fill a disc around it, in the order of their colours at the end. */
+/** Each city's nodes fill a disc around it, sorted by their final colour. */
 function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positions {
   const fair = mapWidth(size) / Math.sqrt(ids.length);
   const radius = Math.min(6, Math.max(0.6, fair / 11));

@@ -19,7 +19,7 @@ export function raceOf(ratios: readonly NamedRatio[]): HTMLElement {
   return element;
 }
 
-/** The list of kernels, before they have times. */
+/** Placeholder bars for kernels that have not been timed yet. */
 export function openRace(): HTMLElement {
   const rows = Object.values(KERNEL_NAMES).map((name) => {
     const bars = make(

@@ -1,4 +1,4 @@
-/** The command of a run, which the reader may edit, and its digest beside the expected one. */
+/** Shows a run's editable command line, and whether its result digest matches the expected one. */
 import type { RunRecord } from "../../records/run/record.js";
 import {
   commandLine,
@@ -17,7 +17,7 @@ export interface Verdict {
   readonly text: string;
 }
 
-/** @param version of this page; undefined in a report, where the address comes from a record */
+/** @param version the hearsay version of this page; undefined when embedded in a report */
 export function verdictOf(digest: string, address: Address, version: string | undefined): Verdict {
   const source = version === undefined ? "the run in this report" : "the link";
   if (address.digest === undefined) {

@@ -27,7 +27,7 @@ export function isEnd(reply: Reply): reply is End {
   return reply.kind === "done" || reply.kind === "waiting" || reply.kind === "failed";
 }
 
-/** Runs one job at a time. A worker that has finished takes the next one, with its code already compiled. */
+/** Runs one job at a time. An idle worker is reused, so that its code stays compiled. */
 export class Runner {
   #worker: Worker | undefined;
   #isBusy = false;

@@ -1,4 +1,4 @@
-/** Which settings of a run get a slider, and which values it has. */
+/** Chooses which settings get a slider, and the values that each slider offers. */
 import { formatBytes, formatCount, formatDuration, formatShare } from "../../shared/units.js";
 import type { Description, Parameter } from "./jobs.js";
 
@@ -20,10 +20,10 @@ const NODES = [
 const LOSSES = [0, 0.001, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5];
 const FACTORS = [0.1, 0.25, 0.5, 0.75, 1, 1.5, 2, 4, 10];
 
-/** Nodes, loss, and parameters: first those that the preset sets, and among equals those that `tune` varies. */
+/** Sliders for node count, loss and parameters. Parameters set by the preset take priority, then tunable ones. */
 export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
   const numbers = parameters.filter(({ choices, min, max }) => choices === undefined && min < max);
-  // dLow and dHigh are bounds of d: one slider is enough for them.
+  // Skip parameters that refine another one, such as dLow and dHigh for d.
   const isDetail = ({ name }: Parameter): boolean =>
     numbers.some(
       (other) => name.startsWith(other.name) && /^[A-Z]/.test(name.slice(other.name.length)),

@@ -19,7 +19,7 @@ const MOVES: Readonly<Record<string, number>> = {
   ArrowDown: 10,
   ArrowUp: -10,
 };
-/** All further kinds of messages share the last colour. */
+/** Number of message kinds with their own colour. The rest share one. */
 const KINDS_NAMED = 6;
 
 export class NetworkView {
@@ -125,12 +125,12 @@ export class NetworkView {
     return this.#painter === undefined && this.#cover.childElementCount === 0;
   }
 
-  /** Shows content in front of the picture, which stays. */
+  /** Shows content on top of the picture without clearing it. */
   overlay(...content: readonly Node[]): void {
     this.#overlay.replaceChildren(...content);
   }
 
-  /** @param share of the work that is done; undefined when nothing runs */
+  /** @param share the completed fraction, or undefined when idle */
   progress(share: number | undefined): void {
     this.#bar.style.width = share === undefined ? "0" : `${4 + 96 * Math.min(1, share)}%`;
   }

@@ -6,11 +6,11 @@ import { faultBands } from "../fault-bands.js";
 import type { Curves } from "./answer.js";
 import type { Film } from "./jobs.js";
 
-/** The real time of a whole replay. A film with messages is slower. */
+/** Wall-clock duration of a replay. Small networks play more slowly, because their messages are drawn too. */
 const REPLAY_MS = { many: 7000, few: 14_000 } as const;
 const FEW_NODES = 100;
 const STEPS = 500;
-/** Units of the curve's drawing. */
+/** Width and height of the SVG viewBox. */
 const SIZE = 1000;
 
 export class Timeline {
@@ -38,7 +38,7 @@ export class Timeline {
     until: 1,
     nodes: 1,
   };
-  /** End of the axis: that of the film, or later where the pinned curve continues. */
+  /** End time of the axis: the end of the recording, extended if the pinned run's curve settles later. */
   #end = 1;
   #frame = 0;
 
@@ -108,7 +108,7 @@ export class Timeline {
     );
     const range = isShare ? "0\u00a0to\u00a0100\u00a0%" : `0 to ${trimmed(top)}`;
     const dashes = pinned === undefined ? "" : "; dashed: pinned";
-    // A line of zeros shows nothing.
+    // Hide a curve that is zero throughout.
     if (most === 0) this.#plot.replaceChildren();
     this.#title.textContent = most === 0 ? "Time" : `${title}, ${range}${dashes}`;
     this.#faults.replaceChildren(...faultBands(faults, (time) => this.#placeOf(time)));
@@ -120,7 +120,7 @@ export class Timeline {
     this.time = Math.min(this.#end, Math.max(this.#film.from, time));
     this.#slider.value = String(Math.round(this.#placeOf(this.time) * STEPS));
     this.#clock.textContent = this.timeText(this.time);
-    // A screen reader would read every frame.
+    // Update only while paused, or screen readers would announce every frame.
     if (this.#frame === 0) this.#slider.setAttribute("aria-valuetext", this.#clock.textContent);
     this.#onTime(this.time);
   }

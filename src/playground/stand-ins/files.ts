@@ -1,6 +1,6 @@
 /**
- * Replaces every module that reaches a disk or the machine: node:fs, node:path, src/shared/artifacts.ts and the
- * readers of files. The only files are those that the build has put into the worker.
+ * Browser stubs for the modules that access the file system or the host: node:fs, node:path, src/shared/artifacts.ts
+ * and the file readers. Only files embedded by the build are available.
  */
 import type { Environment } from "../../records/head.js";
 import { InputError } from "../../shared/errors.js";
@@ -18,7 +18,7 @@ export function basename(path: string, ending = ""): string {
   return path.slice(path.lastIndexOf("/") + 1, path.length - ending.length);
 }
 
-/** A text in a URL never names a file. */
+/** Arguments from a URL never refer to files. */
 export const existsSync = (): boolean => false;
 export const isPath = existsSync;
 export const isScript = existsSync;
@@ -44,15 +44,15 @@ export function readEdgeList(): never {
 }
 export const readChurnTrace = readEdgeList;
 
-/** A record of the playground is not stored, so it needs no id and no machine. */
+/** Playground records are never stored, so their id and machine details can be empty. */
 export const randomUUID = (): string => "";
 export function readEnvironment(): Environment {
   const texts = { node: "", v8: "", os: "", arch: "", cpu: "", wasmHash: "", class: "" };
   return { ...texts, cores: 1, memoryBytes: 0, commit: null, dirty: null, flags: [] };
 }
 
-/** Of node:os. A trial in a page has one thread. */
+/** Stub for node:os. Trials in the browser are single-threaded. */
 export const availableParallelism = (): number => 1;
 
-/** Of node:diagnostics_channel. Nothing in a page subscribes to one. */
+/** Stub for node:diagnostics_channel, which has no subscribers in the browser. */
 export const channel = () => ({ hasSubscribers: false, publish: (): void => undefined });

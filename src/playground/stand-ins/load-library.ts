@@ -1,4 +1,4 @@
-/** Replaces src/shared/kernels/load-library.ts: the page's module already has the library's kernels. */
+/** Browser replacement for src/shared/kernels/load-library.ts. Reuses the kernels in the page's WASM module. */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import type { Kernels } from "../../shared/kernels/functions.js";
 import { compileWasm, wasmBackend } from "./wasm.js";

@@ -1,4 +1,7 @@
-/** Replaces src/shared/memory/memory.ts. A page has shared memory only when its host sends special headers. */
+/**
+ * Browser replacement for src/shared/memory/memory.ts. Uses unshared memory, so the page needs no cross-origin
+ * isolation headers.
+ */
 import { PAGE_BYTES } from "../../shared/memory/layout.js";
 
 export function createMemory(bytes: number): WebAssembly.Memory {
@@ -6,7 +9,7 @@ export function createMemory(bytes: number): WebAssembly.Memory {
   return new WebAssembly.Memory({ initial: pages, maximum: pages });
 }
 
-/** Growth detaches older views of this memory. The workspace makes new ones after each allocation. */
+/** Growing this memory detaches existing views, so the workspace recreates them. */
 export function createGrowableMemory(): WebAssembly.Memory {
   // 1 GiB: phones refuse to reserve the 4 GiB that WebAssembly allows.
   return new WebAssembly.Memory({ initial: 2, maximum: 2 ** 30 / PAGE_BYTES });

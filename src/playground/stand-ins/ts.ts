@@ -1,6 +1,6 @@
 /**
- * Replaces src/shared/kernels/ts.ts: the page puts the bundles before the worker's script, if it
- * has them.
+ * Browser replacement for src/shared/kernels/ts.ts. If the page includes the TypeScript backend, it prepends the
+ * bundles to the worker script, where they appear as globals.
  */
 import { InputError } from "../../shared/errors.js";
 import { findSteps, type Backend } from "../../shared/kernels/backend.js";
@@ -11,12 +11,12 @@ const { hearsayTs, hearsayWatched } = globalThis as {
   hearsayWatched?: WatchedBundle;
 };
 
-/** true where the messages of a built-in model can be recorded. */
+/** Whether the page includes the bundle that records the messages of built-in models. */
 export const CAN_WATCH = hearsayWatched !== undefined;
 
 export function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {
   if (hearsayTs === undefined || built !== undefined) {
-    throw new InputError("--backend must be wasm in a report; hearsay playground has both");
+    throw new InputError("--backend must be wasm in a report; use hearsay playground for ts");
   }
   return Promise.resolve(bound(hearsayTs, memory));
 }

@@ -1,4 +1,4 @@
-/** Replaces src/shared/kernels/wasm.ts: the page has compiled the modules. */
+/** Browser replacement for src/shared/kernels/wasm.ts. Uses the modules that the page compiled for the worker. */
 import type { Modules } from "../../browser/playground/jobs.js";
 import type { Backend } from "../../shared/kernels/backend.js";
 import { instanceBackend, moduleImports, withSteps } from "../../shared/kernels/instance.js";
