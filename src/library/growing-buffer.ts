@@ -1,4 +1,4 @@
-/** A buffer in a workspace that grows as needed. It loses its content when it grows. */
+/** A scratch buffer in kernel memory that grows on demand. Growing discards its contents. */
 import type { Workspace } from "../shared/kernels/workspace.js";
 
 export class GrowingBuffer {
@@ -10,7 +10,7 @@ export class GrowingBuffer {
     this.#space = space;
   }
 
-  /** Address of at least `bytes` bytes. */
+  /** Ensures a capacity of at least `bytes`, and returns the buffer's address. */
   reserve(bytes: number): number {
     if (bytes > this.#bytes) {
       this.release();

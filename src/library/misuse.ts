@@ -4,13 +4,13 @@ import { InputError } from "../shared/errors.js";
 
 /**
  * Rejects a use after `dispose`, because the memory may now belong to another object.
- * @param what "filter", "tree"
+ * @param what the kind of object, such as "filter" or "tree"
  */
 export function throwDisposed(what: string): never {
   throw new InputError(`this ${what} has been disposed of and can no longer be used`);
 }
 
-/** Has the type `never` unless the names are all keys of T, so that a new option cannot be left out. */
+/** Resolves to `never` unless Names covers every key of T, so that forgetting a new option is a type error. */
 type Complete<T, Names extends readonly unknown[]> = [keyof T] extends [Names[number]]
   ? unknown
   : never;
@@ -19,7 +19,7 @@ const warned = new Set<string>();
 
 /**
  * Warns once about each unknown option. It does not throw, because earlier releases accepted such options.
- * @param callee "BloomFilter", "PeerSampler.round"
+ * @param callee the name to show in the warning, such as "BloomFilter" or "PeerSampler.round"
  */
 export function warnOfUnknown<T extends object, const Names extends readonly (keyof T & string)[]>(
   callee: string,

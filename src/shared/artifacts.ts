@@ -1,6 +1,6 @@
 /**
- * Where the built files are: the WASM module, the TypeScript backend, the thread entry, the report's client script.
- * Paths start at the package root, so they are the same for sources and bundles.
+ * Locates build outputs, such as the WASM module and the worker entry point. Paths are resolved from the package root,
+ * so they work from both sources and bundles.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";

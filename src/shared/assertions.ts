@@ -19,8 +19,8 @@ const SAME_STRUCTURE = "same structure but";
 const OWN_CLASSES = "Each node has its own copy of a class, so compare plain data.";
 
 /**
- * Evaluates a property. One that contains assertions holds if it returns. Any other must return a boolean, so that a
- * forgotten `return` does not pass.
+ * Evaluates a property. A property that uses assertions holds if it returns without throwing. Otherwise it must return
+ * a boolean, so that a forgotten `return` does not count as a pass.
  * @returns the boolean result, the assertion error, or `{ other }` for any other return value
  */
 export function answerOf<Given extends unknown[]>(

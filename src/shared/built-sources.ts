@@ -1,6 +1,6 @@
 /**
- * Tells whether a clone's build is older than the sources that it measures. The build lists these files with their
- * hashes. An installed package has no list. The build imports this file as it is, so it imports only from Node.
+ * Detects a stale build in a source checkout by comparing the sources with hashes recorded at build time. Installed
+ * packages have no such record. The build imports this file directly, so it may import only Node built-ins.
  */
 import { hash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";

@@ -8,7 +8,7 @@ export function fromHex(text: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** In ASCII only the letters have bit 6, and their low bits count from 1. */
+/** Decodes an ASCII hex digit. Letters have bit 6 set and low bits 1 to 6, so adding 9 gives their value. */
 function digitOf(code: number): number {
   return (code & 15) + 9 * (code >> 6);
 }

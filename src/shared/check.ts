@@ -1,7 +1,4 @@
-/**
- * Validators that name the field: every message reads `FIELD must be RANGE, got VALUE`. They run once, where input
- * enters. Later code does not check again.
- */
+/** Input validators, whose errors read `FIELD must be RANGE, got VALUE`. Input is validated once, at the boundary. */
 import { InputError } from "./errors.js";
 import { mayHavePassword } from "./postgres/address.js";
 import { quantityIn } from "./units.js";
@@ -10,7 +7,7 @@ import { quantityIn } from "./units.js";
 export interface NumberRange {
   readonly min: number;
   readonly max: number;
-  /** true: only whole numbers. */
+  /** Whether only integers are allowed. */
   readonly integer?: boolean;
   readonly unit?: string;
 }
@@ -35,7 +32,7 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
     const unit = (range.unit ?? "") === "" ? "" : ` ${range.unit}`;
     const isOpen = range.max === Number.MAX_VALUE && range.min === -range.max;
     const span = isOpen ? "" : ` from ${range.min} to ${range.max}`;
-    // Only text can have a per cent sign. Callers of the library pass numbers.
+    // Suggest a percentage only for string input, because library callers pass numbers.
     const share = isText && Number(value) >= 1 ? withUnit(`${value}%`, range) : undefined;
     const hint =
       share !== undefined && share >= range.min && share <= range.max
@@ -58,7 +55,7 @@ export function checkTime(field: string, text: string): number {
   );
 }
 
-/** Returns `value` when it is one of `allowed`; otherwise names the nearest and lists them all. */
+/** Returns `value` if it is allowed. Otherwise throws, listing the choices and suggesting the closest. */
 export function checkChoice<T extends string>(
   field: string,
   value: string,
@@ -101,7 +98,7 @@ export function nearestName(name: string, candidates: readonly string[]): string
   return best?.candidate;
 }
 
-/** A shorter text would match the beginning of too many names. */
+/** Minimum length for prefix matching. Shorter input would match too many names. */
 const PART_CHARS_MIN = 3;
 
 /** The edit distance between two names, reduced for prefix and word matches. */

@@ -1,6 +1,9 @@
-/** Naming scheme for the measures of a condition, shared by the protocols that produce them and the reports. */
+/** Names the measures derived from a condition (a predicate on node state). Shared by protocols and reports. */
 
-/** The derived names. The bare name serves both for the series of the share of nodes and for the time it first holds. */
+/**
+ * Returns the suffixed measure names. The unsuffixed name is used for two more: the fraction of nodes that satisfy the
+ * condition over time, and the time at which it first holds.
+ */
 export function conditionNames(name: string) {
   return {
     holds: `${name}Holds`,

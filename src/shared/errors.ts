@@ -5,7 +5,7 @@
  */
 import type { NodeNotes } from "./node-notes.js";
 
-/** The user's input cannot be used. The message is one line: the place, the allowed values and the given value. */
+/** Invalid user input. The one-line message says where it is, what is allowed and what was given. */
 export class InputError extends Error {
   override readonly name = "InputError";
 

@@ -1,5 +1,8 @@
 /** Speeds up code that esbuild has bundled with `keepNames`. */
 
-/** esbuild redefines the name of each function, which makes it larger and slower to create. Most already have that name. */
+/**
+ * Patches esbuild's `__name` helper to skip functions that already have the right name, as most do. Redefining the name
+ * makes a function larger and slower to create.
+ */
 export const withFewerRenames = (code: string): string =>
   code.replace("var __name = (target, value) => ", "$&target.name === value ? target : ");

@@ -5,8 +5,8 @@
 import { devNull } from "node:os";
 
 /**
- * The output of `git rev-parse --local-env-vars`, and two variables of hooks on servers. GIT_CONFIG_COUNT stays, because
- * git never sets it, and CI jobs pass safe.directory through it.
+ * The variables to remove: those listed by `git rev-parse --local-env-vars`, plus two set for server-side hooks.
+ * GIT_CONFIG_COUNT is kept, because git never sets it and CI jobs use it to pass safe.directory.
  */
 const OF_REPOSITORY = new Set(
   `ALTERNATE_OBJECT_DIRECTORIES COMMON_DIR CONFIG CONFIG_PARAMETERS DIR GRAFT_FILE IMPLICIT_WORK_TREE INDEX_FILE

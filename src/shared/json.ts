@@ -5,7 +5,7 @@ export type Mapping = Readonly<Record<string, unknown>>;
 export const isMapping = (value: unknown): value is Mapping =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** undefined for a text that is not JSON. For a user's file, parseJson of records/json-text.ts names the error. */
+/** Parses JSON, or returns undefined. For user files, use parseJson in records/json-text.ts, which reports errors. */
 export function jsonIn(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -1,4 +1,4 @@
-/** Notes on TypeScript nodes that accompany every verdict, because the verdict may depend on them. */
+/** Caveats collected while simulating TypeScript nodes. They are shown with every verdict, as they may affect it. */
 
 /** Maximum notes per kind. Further notes mostly differ only in an address or a number. */
 export const NOTES_MAX = 20;

@@ -10,7 +10,7 @@ function statsOf(path: string, stat = statSync): Stats | undefined {
   }
 }
 
-/** These two follow links, so both are false for a broken one. */
+/** isFile and isFolder follow symlinks, so both return false for a broken link. */
 export const isFile = (path: string): boolean => statsOf(path)?.isFile() === true;
 export const isFolder = (path: string): boolean => statsOf(path)?.isDirectory() === true;
 

@@ -31,7 +31,7 @@ interface RecordedNetwork {
   readonly network: Readonly<Record<string, number | string | boolean | undefined>>;
 }
 
-/** Whether another seed gives other links, or other weights of the links. */
+/** Whether the network's links or link weights depend on the seed. */
 export function isRandom({
   nodes,
   network: { topology, rewire, sources },

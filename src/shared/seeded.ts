@@ -28,12 +28,12 @@ export class SeededStream {
   }
 
   /**
-   * Uniform over 0 .. bound - 1, unbiased: words above the last whole multiple are sampled again.
+   * A uniform integer in 0 .. bound - 1. Rejection sampling avoids modulo bias.
    * @param bound 1 .. 2^32
    */
   below(bound: number): number {
     if (bound === 2 ** 32) return this.nextU32();
-    // With these shifts the compiler divides integers. The remainder of a double is slow.
+    // The `>>> 0` shifts make V8 use integer division, because floating-point remainder is slow.
     const divisor = bound >>> 0;
     for (;;) {
       const word = this.nextU32() >>> 0;

@@ -16,7 +16,7 @@ export function shellWord(text: string, platform: NodeJS.Platform = process.plat
 const WORD = /"[^"]*"|(?:'[^']*'(?:\\')?)+|\S+/g;
 const POSIX_QUOTED = /^'[^']*'(?:\\''[^']*')*$/;
 
-/** The arguments of a line whose words come from shellWord, on any system. */
+/** Splits a command line that was quoted with shellWord, for any platform, back into arguments. */
 export function shellWords(line: string): string[] {
   return (line.match(WORD) ?? []).map((word) => {
     if (word.startsWith('"')) return word.slice(1, -1);

@@ -2,7 +2,7 @@
 import { channel } from "node:diagnostics_channel";
 import { TrialFailure } from "./errors.js";
 
-/** A check has ended a trial. The message names the line. */
+/** A runtime check failed and aborted the trial. The message gives the source line. */
 export class StepFault extends TrialFailure {}
 
 /** Warning texts by deduplication key. Warnings with the same key differ only in the values that they show. */

@@ -34,7 +34,7 @@ export function unshared(module: Uint8Array): Uint8Array<ArrayBuffer> {
           bytes[at] = bytes[at]! & ~SHARED;
           return bytes;
         }
-        // A function import has only its type.
+        // Skip the function import's type index.
         number();
       }
     }

@@ -1,4 +1,4 @@
-/** Lists as parts of a sentence. */
+/** Formats lists for use in English sentences. */
 
 /** "a", "a and b", "a, b and c". */
 export function listInWords(parts: readonly string[]): string {

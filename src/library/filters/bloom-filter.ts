@@ -38,7 +38,7 @@ export interface BloomFilterOptions {
 
 const KINDS = ["split-block", "blocked", "classic"] as const;
 const ITEMS = { min: 1, max: 2 ** 32, integer: true };
-/** 512 MiB: the classic kind addresses bits by 32-bit words. */
+/** The maximum is 512 MiB, because the classic layout uses 32-bit bit indexes. */
 const BITS = { min: 64, max: 2 ** 32 - 512, integer: true };
 const PROBES = { min: 1, max: 32, integer: true };
 

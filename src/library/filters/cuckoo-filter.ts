@@ -57,12 +57,12 @@ export class CuckooFilter extends Filter {
     return this.#held;
   }
 
-  /** The share of slots that are used. */
+  /** The load factor: the fraction of slots in use. */
   get load(): number {
     return this.#held / (this.#buckets * BUCKET);
   }
 
-  /** 1 - (1 - 1 / (2^f - 1))^(8 load), because 0 is not a valid fingerprint. Default: the current load. */
+  /** The rate is 1 - (1 - 1 / (2^f - 1))^(8 * load) for non-zero f-bit fingerprints. Default: the current load. */
   expectedFalsePositiveRate(load: number = this.load): number {
     return 1 - (1 - 1 / (2 ** this.fingerprintBits - 1)) ** (2 * BUCKET * load);
   }

@@ -1,4 +1,4 @@
-/** The base class of filters. It hashes keys and returns one answer for each key. */
+/** Base class for membership filters. It hashes the keys; subclasses insert and query the hashes. */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed } from "../misuse.js";

@@ -50,7 +50,7 @@ export class FixedFilter {
   readonly #seed: number;
 
   /**
-   * @param keys the set, or what `load` has read
+   * @param keys the keys of the set, or a table deserialised by `load`
    * @throws InputError for a key of another type, no keys or more than 2^26, or when there is not enough memory
    */
   constructor(keys: FilterKeys | StoredTable, options: FixedFilterOptions = {}) {

@@ -1,5 +1,5 @@
 /**
- * A filter as bytes, little-endian: 40 bytes of header, the body, 8 bytes of checksum (XXH64 of all before).
+ * The serialised filter format (little-endian): a 40-byte header, the body, and an XXH64 checksum of both.
  *
  *   0 "HSFT" | 4 format | 5 kind | 6 two bytes of 0 | 8 four numbers, f64 | 40 body | XXH64
  */

@@ -1,7 +1,7 @@
 /**
- * Deduplication of an endless stream with two generations (Yoon 2010, "A2"). Both are queried, and the active one gets
- * new keys. When it contains `items` keys, the older one is emptied and becomes active. So the last `items` to 2 *
- * `items` keys are remembered, and none of them is ever reported as new.
+ * Deduplicates an unbounded stream with two generations of Bloom filter (Yoon 2010, "A2"). Queries check both, and new
+ * keys go into the active one. Once that holds `items` keys, the older one is cleared and becomes active. The filter
+ * therefore always remembers at least the last `items` keys, and at most twice as many.
  */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
@@ -13,7 +13,7 @@ import { falsePositiveRate, RATE, shapeFor } from "./sizing.js";
 export interface RotatingBloomFilterOptions {
   /** Keys per generation. */
   readonly items: number;
-  /** The rate of one full generation. Both together stay below twice this rate. Default: 0.01. */
+  /** False-positive rate of one full generation. The overall rate is less than twice this. Default: 0.01. */
   readonly falsePositiveRate?: number;
   readonly backend?: BackendName;
 }
@@ -44,7 +44,7 @@ export class RotatingBloomFilter extends Filter {
     return this.#blocks * 64;
   }
 
-  /** How often a generation was emptied. */
+  /** The number of rotations so far. */
   get turns(): number {
     return this.#turns;
   }

@@ -1,6 +1,6 @@
 /**
- * A Bloom filter that grows (Almeida et al. 2007). When a slice is full, the next one gets new keys. It is twice as
- * large and has half the false-positive rate, so the rates of all slices add up to at most the requested rate.
+ * A Bloom filter that grows by adding sub-filters, called slices (Almeida et al. 2007). Each slice has twice the
+ * capacity and half the false-positive rate of the previous one, so the rates sum to at most the requested rate.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -12,12 +12,12 @@ import type { FilterKey, FilterKeys } from "./keys.js";
 export interface ScalableBloomFilterOptions {
   /** The capacity of the first slice. Default: 1024. */
   readonly items?: number;
-  /** The highest rate, for any number of keys. Default: 0.01. */
+  /** Upper bound on the false-positive rate, for any number of keys. Default: 0.01. */
   readonly falsePositiveRate?: number;
   readonly backend?: BackendName;
 }
 
-/** Slice s holds GROWTH^s times the first one's keys at TIGHTENING^s times its rate. */
+/** Each new slice multiplies the capacity by GROWTH and the false-positive rate by TIGHTENING. */
 const GROWTH = 2;
 const TIGHTENING = 0.5;
 const RATE = { min: 1e-6, max: 0.5 };
@@ -47,7 +47,7 @@ export class ScalableBloomFilter {
     return this.#slices.reduce((sum, slice) => sum + slice.bytes, 0);
   }
 
-  /** Bound on the rate, whatever the number of keys: P0 / (1 - r). */
+  /** Upper bound on the false-positive rate: P0 / (1 - r) in the paper. */
   get falsePositiveRateMax(): number {
     return this.#rate;
   }

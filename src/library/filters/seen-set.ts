@@ -78,7 +78,7 @@ export class SeenSet {
     return { owner, at: this.#space.allocate(owner, places * 8), places };
   }
 
-  /** Doubles until `size` items fill at most half. */
+  /** Doubles the table until `size` items fill at most half of it, and rehashes. */
   #grow(size: number): void {
     const old = this.#table;
     let { places } = old;
@@ -120,7 +120,7 @@ export class SeenSet {
     return results;
   }
 
-  /** Writes all pairs except (0, 0), which this function answers itself. Returns where their results belong. */
+  /** Copies pairs into kernel memory and returns their input indexes. The pair (0, 0) is handled here instead. */
   #place(
     nodes: Uint32Array,
     messages: Uint32Array,

@@ -16,9 +16,9 @@ export interface StableBloomFilterOptions {
   readonly probes?: number;
   /** Value of a cell that a key has just set, 1 .. 255; default 3. */
   readonly most?: number;
-  /** Cells lowered per key; default 10. */
+  /** Cells decremented per insertion; default 10. */
   readonly fade?: number;
-  /** Seed for the random places where fading starts; default 1. */
+  /** Seed for choosing which cells to decrement; default 1. */
   readonly seed?: number;
   readonly backend?: BackendName;
 }
@@ -58,13 +58,13 @@ export class StableBloomFilter extends Filter {
     return (this.space.kernels.zeroCells(this.#at, this.cells) >>> 0) / this.cells;
   }
 
-  /** Share of zero cells that a long stream tends to: (1 / (1 + 1 / (P (1/K - 1/m))))^Max. */
+  /** The steady-state fraction of zero cells. In the paper's notation: (1 / (1 + 1 / (P (1/K - 1/m))))^Max. */
   expectedZeroShare(): number {
     const { cells, probes, most, fade } = this;
     return (1 / (1 + 1 / (fade * (1 / probes - 1 / cells)))) ** most;
   }
 
-  /** Rate that a long stream of distinct keys tends to: (1 - zero share)^K. */
+  /** The steady-state false-positive rate for a stream of distinct keys. */
   expectedFalsePositiveRate(): number {
     return (1 - this.expectedZeroShare()) ** this.probes;
   }
@@ -100,7 +100,7 @@ export class StableBloomFilter extends Filter {
     this.addUnseenHashes(hashesAt, count, this.unreadAt);
   }
 
-  /** A query fades nothing. */
+  /** Unlike an insertion, a query does not decrement any cells. */
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels } = this.space;
     kernels.stableQuery(this.#at, this.cells, this.probes, hashesAt, count, resultsAt);

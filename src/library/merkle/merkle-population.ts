@@ -1,7 +1,7 @@
 /**
- * One small Merkle tree for each node, for a million nodes in one memory. Updates and comparisons come in batches, as
- * in a round of anti-entropy. With 64 leaves a tree takes 552 bytes at fanout 16 (69 hashes), 1016 at fanout 2 (127
- * hashes).
+ * One small Merkle tree per node, stored contiguously so that a million nodes fit in memory. Updates and comparisons
+ * are batched, as in an anti-entropy round. A 64-leaf tree takes 552 bytes at fanout 16 (69 hashes), or 1016 bytes at
+ * fanout 2 (127 hashes).
  */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -22,7 +22,7 @@ import { hex64 } from "./xxh64-nodes.js";
 
 /** Limited so that a bitmask of a tree's leaves fits in a u64. */
 const POPULATION_LEAVES_MAX = 64;
-/** With 2 leaves, the smallest trees, this is 1.5 GiB. */
+/** At this limit, even two-leaf trees take 1.5 GiB in total. */
 const POPULATION_NODES_MAX = 2 ** 26;
 
 export interface MerklePopulationOptions {
@@ -47,9 +47,9 @@ export interface PopulationUpdates {
 }
 
 export interface PopulationDiff {
-  /** A bit per differing leaf, leaf 0 lowest. */
+  /** Per pair, a bitmask in which bit i is set if leaf i differs. */
   readonly masks: BigUint64Array;
-  /** Hashes compared on the way down, the root's included: 1 where the trees are equal. */
+  /** Per pair, the number of hashes compared, including the root. It is 1 for equal trees. */
   readonly hashesCompared: Uint32Array;
 }
 
@@ -84,7 +84,7 @@ export class MerklePopulation {
     this.backend = backend;
     this.bytesPerNode = this.shape.nodes * 8;
     this.#open = workspace(backend);
-    // The buffer is never freed. It is allocated before the trees, so that their memory is freed in one piece.
+    // Allocate the permanent shared buffer first, so that freeing the trees leaves one contiguous block.
     itemBuffer(this.#space);
     this.#formAt = this.#space.allocate(this, FORM_WORDS * 4);
     this.#treesAt = this.#space.allocate(this, this.memoryBytes);

@@ -14,14 +14,14 @@ import {
 
 /** 2^25 hashes of 8 bytes take 256 MiB: several such trees fit into 4 GiB. */
 export const LEAVES_MAX = 2 ** 24;
-/** Levels of such a tree with fanout 2. */
+/** Height of the largest tree at fanout 2. */
 export const LEVELS_MAX = 25;
-/** Up to here keys and their quotients are exact in a double. */
+/** Up to this limit, keys and their quotients are exact as doubles. */
 export const KEY_RANGE_MAX = 2 ** 53;
 
 export type MerkleFanout = 2 | 16;
 
-/** Nodes of one level, and how many children each has: 0 for leaves. */
+/** A level's node count, and the number of children per node (0 for leaves). */
 export interface MerkleLevel {
   readonly nodes: number;
   readonly fanout: number;
@@ -76,7 +76,7 @@ export function keyPlacement(range: number | undefined, leaves: number): KeyPlac
   return { range, width: Math.ceil(range / leaves) };
 }
 
-/** Positions that fall into a leaf, `to` excluded: keys, or their XXH64 where they are placed by hash. */
+/** The half-open range that a leaf covers: keys, or key hashes if keys are placed by hash. */
 export function leafPositions(
   leaf: number,
   { leaves }: MerkleShape,
@@ -89,7 +89,7 @@ export function leafPositions(
   return { from: from < end ? from : end, to: to < end ? to : end };
 }
 
-/** Writes the form at `formAt`, u32[FORM_WORDS]. */
+/** Writes the tree descriptor, u32[FORM_WORDS], to `formAt`. */
 export function writeForm(
   words: Uint32Array,
   formAt: number,

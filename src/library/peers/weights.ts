@@ -22,8 +22,8 @@ export type PeerWeights =
   /** In proportion to degree^exponent (default 1). */
   | { readonly by: "degree"; readonly graph: PeerGraph; readonly exponent?: number }
   /**
-   * In proportion to latency^-exponent (default 1). latencyMs is f64[nodes], of each node, or with
-   * groups f64[groups * groups], from the row's group to the column's.
+   * In proportion to latency^-exponent (default 1). `latencyMs` has one entry per node. With `groups`, it is a
+   * groups-by-groups matrix with one row per source group.
    */
   | {
       readonly by: "latency";
@@ -32,8 +32,8 @@ export type PeerWeights =
       readonly exponent?: number;
     }
   /**
-   * A number: the share of samples that stay in the node's group; the others are uniform over all other
-   * nodes. f64[groups]: a node is chosen in proportion to the weight of its group.
+   * If `weights` is a number, it is the probability of choosing within the node's own group; otherwise the choice is
+   * uniform over the nodes outside it. If it is an array, each node is weighted by its group's entry.
    */
   | { readonly by: "group"; readonly groups: Groups; readonly weights: number | Float64Array }
   /**
@@ -50,7 +50,7 @@ const TOTAL_MIN = 1e-200;
 const TOTAL_MAX = 1e200;
 
 /**
- * Checks f64[count] of weights, at least `positives` of them above 0.
+ * Checks that there are `count` valid weights, of which at least `positives` are above 0.
  * @throws InputError naming `field`
  */
 export function checkWeights(
@@ -113,7 +113,7 @@ export function checkGraph(field: string, { offsets, targets }: PeerGraph, nodes
   }
 }
 
-/** The number of groups: the largest group number plus one. */
+/** Validates the group assignment and returns the number of groups. */
 export function checkGroups(field: string, groups: Groups, nodes: number): number {
   checkLength(field, groups, nodes);
   let count = 0;
@@ -148,9 +148,7 @@ export function latencyWeights(
   });
 }
 
-/**
- * f64[nodes - 1]: weight of the step s + 1 from any node, by distance^-exponent, on ring or torus.
- */
+/** Weights by relative position on a ring or torus. Entry s is distance^-exponent for the node at offset s + 1. */
 export function stepWeights(nodes: number, width: number, exponent: number): Float64Array {
   const height = nodes / width;
   const byDistance = new Map<number, number>();

@@ -1,4 +1,4 @@
-/** The random generator for direct use: words and bounded integers, keyed by their purpose. */
+/** Public access to the counter-based random number generator: raw 32-bit words and bounded integers. */
 import { checkNumber } from "../../shared/check.js";
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace } from "../../shared/kernels/workspace.js";
@@ -8,7 +8,7 @@ import { warnOfUnknown } from "../misuse.js";
 export interface DrawKey {
   /** u32, default 1. */
   readonly seed?: number;
-  /** 0 .. 255, one for each kind of random value of a model; default 0. */
+  /** 0 .. 255; default 0. Use a different value for each kind of random decision, to keep them independent. */
   readonly purpose?: number;
   /** u32, default 0. */
   readonly tick?: number;
@@ -17,7 +17,7 @@ export interface DrawKey {
 
 const WORD_MAX = 2 ** 32 - 1;
 const STREAM_MAX = 2 ** 29 - 1;
-/** 256 MiB in one call. */
+/** Limits one call's output to 256 MiB. */
 const COUNT_MAX = 2 ** 26;
 
 /**

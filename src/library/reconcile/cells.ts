@@ -1,6 +1,6 @@
 /**
- * Converts the cells of plain and rateless IBLTs into lists of ids and into messages. In memory a cell is 16 bytes {
- * i32 count, u32 checkSum, u64 idSum }.
+ * Serialises the cells of invertible Bloom lookup tables (IBLTs), and extracts decoded ids from them.
+ * In memory, a cell is 16 bytes: { i32 count, u32 checkSum, u64 idSum }.
  */
 import { InputError } from "../../shared/errors.js";
 import type { Workspace } from "../../shared/kernels/workspace.js";
@@ -27,8 +27,8 @@ export function cellsOf({ u32 }: Workspace, at: number, count: number): Differen
 }
 
 /**
- * Appends cells. An empty cell is one byte 0. Another cell is a varint, checkSum and idSum. The varint is 1 +
- * zigzag(count - expected count), so counts near the expected one take one byte.
+ * Appends cells to a message. An empty cell is a single zero byte. Any other cell is a varint followed by checkSum and
+ * idSum. The varint is 1 + zigzag(count - expected count), so typical counts take one byte.
  */
 export function writeCells(
   space: Workspace,

@@ -14,7 +14,7 @@ import {
 export interface ReconcileCurveOptions {
   /** The number of ids on each side, 1 .. 2^24. */
   readonly items: number;
-  /** Ids that only one side has, both sides together: 0 .. 2 * items. */
+  /** The symmetric difference sizes to measure, each 0 .. 2 * items. */
   readonly differences: readonly number[];
   /** Default: all. */
   readonly methods?: readonly ReconcileMethod[];
@@ -70,9 +70,9 @@ export function differingSets(
   const { kernels } = workspace("wasm");
   const extra = Math.floor(differences / 2);
   const ids = BigUint64Array.from({ length: items + differences - extra }, (_, i) =>
-    // XXH64 of a word is a permutation: no id occurs twice.
+    // XXH64 is a bijection on 64-bit words, so the ids are distinct.
     bigintOf(kernels.xxh64Of8(i, 0, seed, 0), kernels.xxh64High()),
   );
-  // a: the first `items`; b: all but the first `extra`.
+  // The sets are overlapping windows into `ids`, offset by `extra`.
   return [ids.subarray(0, items), ids.subarray(extra)];
 }

@@ -3,10 +3,10 @@ import { MESSAGE_HEADER_BYTES, type ExchangeCost } from "../merkle/exchange.js";
 import { MessageReader, type MessageWriter } from "./message.js";
 
 export class Exchange {
-  /** Messages with their headers, both directions. */
+  /** Total size of the messages in both directions, including headers. */
   bytes = 0;
   messages = 0;
-  /** The number of answers to messages of `a`. A stream of answers counts once. */
+  /** How many times side `b` replied to side `a`. Consecutive replies count once. */
   roundTrips = 0;
   #last: "a" | "b" = "b";
 

@@ -47,7 +47,7 @@ export class Field {
     return field;
   }
 
-  /** Adds the odd powers of u64[count] elements, none 0, to u64[capacity] syndromes. */
+  /** Adds the odd powers of `count` non-zero elements to the `capacity` syndromes. */
   addSyndromes(syndromesAt: number, capacity: number, elementsAt: number, count: number): void {
     const scratch = [this.#tableAt, this.#squareAt, this.#elementAt] as const;
     const { gfSyndromes } = this.space.kernels;
@@ -83,7 +83,10 @@ export class Field {
     this.space.kernels.gfInvert(outAt, aAt, this.bits, this.#squareAt);
   }
 
-  /** Remainder into the lowest `degree` coefficients, quotient above; the divisor's leading 1 is left out. */
+  /**
+   * Divides a polynomial in place by a monic divisor, stored without its leading 1. The lowest `degree` coefficients
+   * become the remainder, and the rest the quotient.
+   */
   divide(polyAt: number, length: number, divisorAt: number, degree: number): void {
     const { gfDivide } = this.space.kernels;
     gfDivide(polyAt, length, divisorAt, degree, this.bits, this.#tableAt);

@@ -1,7 +1,7 @@
 /**
- * Reconciliation by IBLT (Eppstein et al. 2011). a sends an estimate of the difference or a strata estimator. b answers
- * with a table of its set. a subtracts its own set and decodes the rest. When the table was too small, a asks for one
- * with twice the cells and another seed.
+ * Set reconciliation with an invertible Bloom lookup table (Eppstein et al. 2011). Side `a` sends an estimate of the
+ * difference size, or a strata estimator. Side `b` replies with a table of its set, which `a` subtracts from its own
+ * and decodes. If decoding fails, `a` requests a table with twice the cells and a new seed.
  */
 import { cellsFor, Iblt, PART_CELLS_MAX } from "./iblt.js";
 import { isProved, type Difference, type IdSet } from "./id-set.js";
@@ -18,13 +18,13 @@ import {
 import { StrataEstimator } from "./strata.js";
 
 export interface IbltSettings {
-  /** Differences that the first table is sized for; undefined: a sends a strata estimator. */
+  /** The difference size that the first table is sized for. If undefined, `a` sends a strata estimator. */
   readonly estimate: number | undefined;
   readonly hashes: number;
   readonly seed: number;
 }
 
-/** @returns undefined when the table would pass the largest size */
+/** @returns undefined if the table would exceed the maximum size */
 export function ibltExchange(sides: Sides, settings: IbltSettings): Difference | undefined {
   const { a, exchange } = sides;
   const answer = exchange.send(
@@ -46,7 +46,7 @@ export function ibltExchange(sides: Sides, settings: IbltSettings): Difference |
   }
 }
 
-/** The request of a: the number of cells if a has an estimate, else its strata. */
+/** Builds the request from `a`: a cell count if there is an estimate, otherwise a strata estimator. */
 function request({ a, space }: Sides, { estimate, seed }: IbltSettings): MessageWriter {
   const writer = writeSummary(new MessageWriter(), a);
   if (estimate !== undefined) return writer.varint(cellsFor(estimate));
@@ -56,7 +56,7 @@ function request({ a, space }: Sides, { estimate, seed }: IbltSettings): Message
   return writer;
 }
 
-/** The answer of b: either "equal", or its summary and a table. */
+/** Builds the reply from `b`: either EQUAL, or its summary and a table. */
 function firstAnswer(sides: Sides, asked: MessageReader, settings: IbltSettings): MessageWriter {
   const { b, space } = sides;
   if (isSummaryOf(readSummary(asked), b)) return new MessageWriter().byte(EQUAL);

@@ -1,6 +1,6 @@
 /**
- * An invertible Bloom lookup table: its cells contain sums of a set. The table of one set minus that of another
- * contains their difference. It can be decoded when the difference is small enough for the number of cells.
+ * An invertible Bloom lookup table (IBLT). Each id is summed into several cells. Subtracting one set's table from
+ * another's leaves only their difference, which can be decoded if it is small enough for the number of cells.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -26,13 +26,13 @@ export interface IbltOptions {
   readonly cells: number;
   /** The number of cells for each id; default 4. With 3, two ids share all cells too often (1 in 200 tables). */
   readonly hashes?: number;
-  /** Tables are subtracted only when their seeds are equal; default 0. */
+  /** Two tables must have the same seed to be subtracted; default 0. */
   readonly seed?: number;
   /** Default wasm. */
   readonly backend?: BackendName;
 }
 
-/** `extra`: ids inserted, or only in the table subtracted from; `missing`: deleted, or only in the other. */
+/** `extra` lists ids with a positive count (inserted); `missing`, ids with a negative one (deleted or subtracted). */
 export interface IbltDecoded extends Difference {
   /** Whether all ids were decoded. When false, the lists hold the ids that were found. */
   readonly isComplete: boolean;
@@ -77,14 +77,14 @@ export class Iblt {
     this.#add(ids, -1);
   }
 
-  /** As `insert` for u64[count] in this backend's workspace. */
+  /** Like `insert`, for a u64[count] array already in kernel memory. */
   insertAt(idsAt: number, count: number): void {
     this.#space.kernels.ibltAdd(...this.#form(), idsAt, count, 1);
   }
 
   /**
    * Subtracts the ids of `other` from this table.
-   * @throws InputError unless both have the same form
+   * @throws InputError unless both tables have the same options
    */
   subtract(other: Iblt): void {
     this.#checkAlike(other);
@@ -96,7 +96,7 @@ export class Iblt {
     return this.#decode(undefined);
   }
 
-  /** The result of `subtract` and `decode`, without a change of either table. */
+  /** Equivalent to `subtract` followed by `decode`, but modifies neither table. */
   decodeDifference(other: Iblt): IbltDecoded {
     this.#checkAlike(other);
     return this.#decode(other);
@@ -116,8 +116,8 @@ export class Iblt {
   }
 
   /**
-   * A table from its bytes.
-   * @throws InputError when they are truncated, altered or not of a table
+   * Loads a table from the output of `serialise`.
+   * @throws InputError if the data is truncated, corrupt or not an IBLT
    */
   static load(bytes: Uint8Array, backend: BackendName = "wasm"): Iblt {
     const body = bytes.subarray(0, Math.max(0, bytes.length - 8));
@@ -175,7 +175,7 @@ export class Iblt {
     const { ibltSubtract, ibltPeel, ibltOccupied } = space.kernels;
     const owner = {};
     const bytes = this.cells * CELL_BYTES;
-    // A copy of the table, the cells found, the stack.
+    // One allocation holds a copy of the table, the decoded cells and the peeling stack.
     const copyAt = space.allocate(owner, bytes * 2 + this.cells * this.hashes * 4);
     space.u8.copyWithin(copyAt, this.#tableAt, this.#tableAt + bytes);
     if (other !== undefined) ibltSubtract(copyAt, other.#tableAt, this.cells);
@@ -202,7 +202,7 @@ export class Iblt {
     return [this.#tableAt, this.#partCells, this.hashes, this.seed];
   }
 
-  /** Ids inserted minus ids deleted: the counts of the first partition. */
+  /** Insertions minus deletions. Each id occurs once per partition, so summing the first partition is enough. */
   #netCount(): number {
     const words = this.#space.u32;
     let net = 0;

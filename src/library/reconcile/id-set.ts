@@ -1,6 +1,6 @@
 /**
- * Sorted sets of distinct 64-bit ids. Their checksum verifies a difference: it is the sum modulo 2^64 of the XXH64 of
- * all ids.
+ * Sorted sets of distinct 64-bit ids. A set's checksum is the sum of its ids' XXH64 hashes modulo 2^64, and is used to
+ * verify a decoded difference.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -24,7 +24,7 @@ export interface Difference {
   readonly extra: BigUint64Array;
 }
 
-/** A set as a method needs it; `ids` are ascending and distinct. */
+/** A set prepared for reconciliation. `ids` is sorted and has no duplicates. */
 export interface IdSet {
   readonly ids: BigUint64Array;
   /** Address of u64[ids.length] in the workspace. */
@@ -33,7 +33,7 @@ export interface IdSet {
 }
 
 /**
- * A sorted copy without repetitions.
+ * Returns a sorted copy without duplicates.
  * @throws InputError naming the invalid id
  */
 export function sortedIds(field: string, ids: Ids): BigUint64Array {
@@ -94,7 +94,7 @@ export function checksumOf({ kernels }: Workspace, ids: BigUint64Array): bigint 
   return bigintOf(low, high);
 }
 
-/** Whether `difference` leads from a set with checksum `own` to one with checksum `other`. */
+/** Whether applying the difference to a set with checksum `own` yields checksum `other`. */
 export function isProved(
   space: Workspace,
   own: bigint,

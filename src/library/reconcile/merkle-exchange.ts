@@ -1,6 +1,6 @@
 /**
- * Reconciliation by Merkle trees. Side a sends hashes, down to the leaves that differ. Right after its last answer, b
- * sends the ids that it has in these leaves.
+ * Set reconciliation with Merkle trees. Side `a` sends hashes level by level until the differing leaves are found. Side
+ * `b` then sends its ids in those leaves, without an extra round trip.
  */
 import type { MerkleFanout } from "../merkle/shape.js";
 import { MerkleTree } from "../merkle/merkle-tree.js";
@@ -16,7 +16,7 @@ export interface MerkleSettings {
 }
 
 const IDS_PER_LEAF = 8;
-/** Depth and fanout, which the first message contains. */
+/** Bytes for the tree's depth and fanout in the first message. */
 const FORM_BYTES = 2;
 
 export function merkleExchange(sides: Sides, settings: MerkleSettings): Difference {

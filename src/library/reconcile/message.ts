@@ -133,7 +133,7 @@ export function unzigzag(value: number): number {
   return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
 }
 
-/** Both words of a 64-bit number as one bigint; words may be signed. */
+/** Combines two 32-bit halves, signed or unsigned, into an unsigned 64-bit bigint. */
 export function bigintOf(low: number, high: number): bigint {
   return BigInt((high >>> 0) * TWO_TO_32) + BigInt(low >>> 0);
 }

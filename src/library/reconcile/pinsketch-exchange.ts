@@ -1,7 +1,7 @@
 /**
- * Reconciliation by PinSketch, as Erlay does it (Naumenko et al. 2019): b sends a sketch, a adds its own and decodes.
- * If the sketch was too small, b sends more syndromes, and a keeps the earlier ones. Where elements are shorter than
- * ids they are salted hashes, and a asks for the ids of those it does not know.
+ * Set reconciliation with PinSketch, as in Erlay (Naumenko et al. 2019). Side `b` sends a sketch, which side `a` merges
+ * with its own and decodes. If the capacity was too small, `b` extends the sketch with more syndromes. In fields under
+ * 64 bits, the elements are salted hashes of the ids, so `a` must then request the full ids that it lacks.
  */
 import type { FieldBits } from "./field.js";
 import { isProved, wordsOf, type Difference, type IdSet } from "./id-set.js";
@@ -116,7 +116,7 @@ function partOf(
   return bytes;
 }
 
-/** The elements that a decodes from its own sketch and all received parts. */
+/** Merges the received syndromes with side `a`'s own elements, and decodes the difference. */
 function decodedElements(
   { space }: Sides,
   { list }: Elements,

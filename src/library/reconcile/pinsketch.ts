@@ -1,6 +1,6 @@
 /**
- * PinSketch (Dodis et al. 2004) as in minisketch: a sketch of capacity c over elements of `bits` bits takes
- * c * bits bits and can decode a set of up to c elements. The sum of two sketches is that of the difference.
+ * PinSketch (Dodis et al. 2004), as in minisketch. A sketch of capacity c is the size of c elements, and can recover
+ * any set of up to c elements. XORing two sketches gives the sketch of their symmetric difference.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -68,7 +68,7 @@ export class PinSketch {
 
   /**
    * Adds the other sketch. Elements that are in both cancel out.
-   * @throws InputError unless both have the same form
+   * @throws InputError unless both sketches have the same options
    */
   merge(other: PinSketch): void {
     if (other.#open === undefined) throwDisposed("sketch");
@@ -103,7 +103,7 @@ export class PinSketch {
 
   /**
    * A sketch from the bytes of `serialise`.
-   * @throws InputError for another length
+   * @throws InputError if `bytes` has the wrong length
    */
   static load(bytes: Uint8Array, options: PinSketchOptions): PinSketch {
     const sketch = new PinSketch(options);
@@ -146,7 +146,7 @@ export class PinSketch {
     return this.#open ?? throwDisposed("sketch");
   }
 
-  /** Calls `visit` with the nibbles of syndromes in their order: byte address and shift of each. */
+  /** Calls `visit` with the index, byte address and bit shift of each nibble in the given syndromes. */
   #eachNibble(
     from: number,
     end: number,

@@ -22,11 +22,11 @@ export interface RangeSettings {
   readonly idListBelow: number;
 }
 
-/** Counts of an exchange, for comparison with published counts. */
+/** Statistics of an exchange, for comparison with published results. */
 export interface RangeTrace {
   readonly difference: Difference;
   readonly fingerprints: number;
-  /** Mean number of ids in the lists of the first message that has one. */
+  /** Mean length of the id lists in the first message that contains any. */
   readonly firstListIds: number;
   /** Messages up to the first list of ids; 0 when none was sent. */
   readonly messagesToList: number;
@@ -160,7 +160,7 @@ class RangePeer {
   }
 }
 
-/** Ranges in ascending order. Reconciled ranges are joined, and omitted at the end. */
+/** Builds a message of ascending ranges. Adjacent reconciled ranges are merged, and trailing ones are omitted. */
 class RangeMessage {
   readonly writer = new MessageWriter();
   isEmpty = true;

@@ -12,7 +12,7 @@ const SEEDS_HIGH = [3, 4] as const;
 /** The size of the hash's input: two sums and a count, 8 bytes each. */
 const HASHED_BYTES = 24;
 
-/** Above every id. */
+/** An upper bound greater than every id. */
 export const BOUND_END = 2n ** 64n;
 /** Length byte of a bound that is BOUND_END. */
 const END_LENGTH = 9;
@@ -53,7 +53,7 @@ export class FingerprintedSet {
     return new Uint8Array(result.buffer);
   }
 
-  /** Index of the first id from `from` on that is not below `bound`. */
+  /** Binary search for the first id >= `bound`, starting at index `from`. */
   indexOf(bound: bigint, from: number): number {
     let low = from;
     let high = this.ids.length;
@@ -85,7 +85,7 @@ function prefixSums({ kernels }: Workspace, ids: BigUint64Array): Uint32Array {
   return sums;
 }
 
-/** The shortest bound above `below` and not above `id`: as few leading bytes of `id` as distinguish the two. */
+/** Returns the shortest byte prefix of `id`, zero-padded, that is greater than `below`. */
 export function boundBetween(below: bigint, id: bigint): bigint {
   for (let shift = 56n; shift > 0n; shift -= 8n) {
     const prefix = (id >> shift) << shift;

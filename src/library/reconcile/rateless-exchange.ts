@@ -1,7 +1,7 @@
 /**
- * Reconciliation by rateless IBLT (Yang, Gilad, Alizadeh 2024): b streams coded symbols, without waiting for anything,
- * until a has decoded the difference and asks to stop. No estimate is needed. Symbols that are in flight at the stop
- * depend on the link, and are not counted.
+ * Set reconciliation with a rateless IBLT (Yang, Gilad, Alizadeh 2024). Side `b` streams coded symbols until side `a`
+ * has decoded the difference and tells it to stop, so no size estimate is needed. Symbols still in flight at that point
+ * are not counted, because their number depends on the link.
  */
 import { isProved, type Difference } from "./id-set.js";
 import { MessageWriter } from "./message.js";
@@ -17,7 +17,7 @@ import {
 } from "./sides.js";
 
 export interface RatelessSettings {
-  /** Symbols in a message. A later message has a sixteenth of all symbols sent so far, if that is more. */
+  /** Minimum symbols per message. Later messages grow to a sixteenth of the symbols sent so far. */
   readonly symbolsPerMessage: number;
   readonly seed: number;
 }

@@ -7,9 +7,9 @@ import { CELL_BYTES, readCells, writeCells } from "./cells.js";
 import type { Difference } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "./message.js";
 
-/** Bytes of a source in memory: id, state of its generator, next symbol, check. */
+/** Size of a source, the per-id encoder state: id, generator state, next symbol index and checksum. */
 const SOURCE_BYTES = 24;
-/** Symbols made at first; then their number doubles. */
+/** Initial number of symbols. The buffer doubles as needed. */
 const SYMBOLS_START = 64;
 
 /** The mean number of ids in a symbol, for a set of `count` ids. Messages store counts relative to it. */
@@ -37,7 +37,7 @@ export class CodedSymbols {
     this.#cells = { owner: {}, at: 0, end: 0 };
   }
 
-  /** Address of the first `end` symbols; stays valid until more are asked for. */
+  /** Encodes at least `end` symbols and returns their address, which is valid until the buffer next grows. */
   reach(end: number): number {
     const { owner, at, end: had } = this.#cells;
     if (end <= had) return at;
@@ -71,7 +71,7 @@ interface DecoderMemory {
   readonly owner: object;
   readonly symbols: number;
   readonly cellsAt: number;
-  /** Sources of ids that only the other set has, and that only this one has. */
+  /** Decoded ids, stored as sources: `missing` from the local set, or `extra` in it. */
   readonly missingAt: number;
   readonly extraAt: number;
   readonly stackAt: number;

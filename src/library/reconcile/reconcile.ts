@@ -33,7 +33,7 @@ export type ReconcileMethod = (typeof RECONCILE_METHODS)[number];
 export interface ReconcileSettings {
   /** full: a checksum goes first, so that equal sets cost two short messages. Default true. */
   readonly checksumFirst?: boolean;
-  /** merkle: a power of two, 2 .. 2^24; default: four to eight ids of a in a leaf. */
+  /** merkle: leaf count, a power of two, 2 .. 2^24. The default gives set `a` four to eight ids per leaf. */
   readonly leaves?: number;
   /** merkle: children of a node, 2 or 16; default 16. */
   readonly fanout?: MerkleFanout;
@@ -43,13 +43,13 @@ export interface ReconcileSettings {
   readonly estimate?: number;
   /** iblt: cells for each id, 2 .. 8; default 4. */
   readonly hashes?: number;
-  /** rateless-iblt: coded symbols of the first messages, 1 .. 4096; default 16. */
+  /** rateless-iblt: initial number of coded symbols per message, 1 .. 4096; default 16. */
   readonly symbolsPerMessage?: number;
   /** range: the number of parts into which a differing range is split, 2 .. 256; default 16. */
   readonly buckets?: number;
   /** range: a range of fewer ids is sent as a list; default twice the buckets, which is also the minimum. */
   readonly idListBelow?: number;
-  /** pinsketch: bits of an element, 12, 32 or 64; default 64. Shorter ones are hashes of ids. */
+  /** pinsketch: bits per element, 12, 32 or 64; default 64. Below 64, ids are hashed to fit. */
   readonly bits?: FieldBits;
   /** pinsketch: capacity of the first sketch, 1 .. 2048; default 32. */
   readonly capacity?: number;

@@ -34,7 +34,7 @@ export function isSummaryOf({ count, checksum }: Summary, set: IdSet): boolean {
   return count === set.ids.length && checksum === set.checksum;
 }
 
-/** a sends its summary. If b has the same set, it answers EQUAL. Otherwise the caller sends the answer of b. */
+/** Sends the summary of `a`. If the sets match, `b` replies EQUAL; otherwise the caller must send the reply. */
 export function agreeAtOnce({ a, b, exchange }: Sides): boolean {
   const asked = exchange.send("a", writeSummary(new MessageWriter(), a));
   if (!isSummaryOf(readSummary(asked), b)) return false;

@@ -35,7 +35,7 @@ export function decodeSyndromes(
 /**
  * Berlekamp-Massey over all syndromes: the even ones are squares, and their discrepancies are 0 (Massey
  * 1969; Berlekamp's binary case), so only every second step is taken.
- * @returns degree of the polynomial written to `outAt`, -1 when it would pass the capacity
+ * @returns the degree of the polynomial written to `outAt`, or -1 if it would exceed the capacity
  */
 function locatorOf(
   field: Field,
@@ -150,7 +150,7 @@ class RootFinder {
     return u8.subarray(this.#leftAt, this.#leftAt + bytes).every((byte, i) => byte === first[i]);
   }
 
-  /** Leaves the square of u64[degree] modulo the polynomial at the start of `left`. */
+  /** Squares the polynomial at `fromAt` modulo the one being factored, and writes the result to `#leftAt`. */
   #squareTo(fromAt: number): void {
     const field = this.#field;
     const degree = this.#degree;
@@ -167,8 +167,8 @@ class RootFinder {
   }
 
   /**
-   * The trace of x^bit times the variable, modulo the polynomial: 0 at half of the elements, 1 at the
-   * others. For any two elements some bit differs.
+   * Computes the trace Tr(b * x) modulo the polynomial, where b is basis element number `bit`. The trace is 0 for half
+   * of the field and 1 for the rest, and any two roots are separated by some choice of `bit`.
    */
   #writeTrace(bit: number): void {
     const field = this.#field;

@@ -10,10 +10,10 @@ import { Iblt } from "./iblt.js";
 import { idArray, wordsOf, type Ids } from "./id-set.js";
 import type { MessageReader, MessageWriter } from "./message.js";
 
-/** Strata and their cells as in the paper (section 5): 32 of 80 cells. */
+/** 32 strata of 80 cells each, as in section 5 of the paper. */
 const STRATA = 32;
 const STRATUM_CELLS = 80;
-/** High seed word of the hash that places ids. */
+/** High seed word for the hash that assigns ids to strata. */
 const PLACE_SEED_HIGH = 2;
 
 export interface StrataOptions {

@@ -1,4 +1,4 @@
-/** Connected components of a graph, with directions ignored. It uses disjoint sets with path halving. */
+/** Finds a graph's weakly connected components, using union-find with path halving. */
 
 export interface Components {
   readonly count: number;
@@ -11,7 +11,7 @@ const FIRST_LINKS = 2;
 
 /**
  * @param offsets links of node v are targets[offsets[v] .. offsets[v + 1])
- * @param counted the nodes that count; without it all nodes do
+ * @param counted the nodes to include; default: all
  */
 export function componentsOf(
   offsets: Uint32Array,

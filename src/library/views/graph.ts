@@ -23,9 +23,9 @@ export interface ViewGraph extends OutGraph {
 export interface ViewSource {
   readonly nodes: number;
   isAlive(node: number): boolean;
-  /** The number of entries in a node's view, at most `room`. */
+  /** The number of entries in a node's view (its list of known peers). */
   sizeOf(node: number): number;
-  /** Writes the ids of a node's view to `into` from `at` on; returns how many. */
+  /** Copies a node's view to `into` at offset `at`, and returns the number of ids copied. */
   copyView(node: number, into: Uint32Array, at: number): number;
 }
 
@@ -45,7 +45,7 @@ export function snapshot(source: ViewSource): ViewGraph {
   return { ...graph, inOffsets, inSources };
 }
 
-/** Only the outgoing links, which takes less time. */
+/** A cheaper snapshot with only the outgoing links. */
 export function outLinks(source: ViewSource): OutGraph {
   const { nodes } = source;
   const live = liveNodes(source);

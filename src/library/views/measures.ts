@@ -1,6 +1,6 @@
 /**
- * Measures of an overlay. In-degree follows the directions of links; clustering, paths and components take links as
- * undirected, as Jelasity et al. 2007 (section 5) do. All measures cover only live nodes.
+ * Graph metrics over an overlay's live nodes. In-degree uses directed links. Clustering, path length and components
+ * treat links as undirected, following Jelasity et al. 2007 (section 5).
  */
 import { componentsOf, type Components } from "./components.js";
 import type { OutGraph, ViewGraph } from "./graph.js";
@@ -69,7 +69,7 @@ export function clustering(graph: ViewGraph, sample: Uint32Array): number {
       for (let entry = outOffsets[peer]!; entry < outOffsets[peer + 1]!; entry++) {
         const other = outTargets[entry]!;
         if (mark[other] !== node + 1) continue;
-        // When two nodes know each other, only the link of the smaller one counts.
+        // Count a mutual link only once, from the node with the lower id.
         if (other > peer || !knows(graph, other, peer)) links++;
       }
     }
@@ -108,7 +108,7 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
   };
 }
 
-/** Queues the neighbours of one direction that were not reached yet; returns the queue's end. */
+/** Enqueues a node's unvisited neighbours from one adjacency list, and returns the new queue length. */
 function visit(
   targets: Uint32Array,
   offsets: Uint32Array,

@@ -23,13 +23,13 @@ import {
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import type { ViewSettings } from "./options.js";
 
-/** Bytes of a list's head and of a chunk: see assembly/views/lists.ts. */
+/** Size of a node's list headers, and the number of values per chunk. See assembly/views/lists.ts. */
 const LISTS_BYTES = 16;
 const CHUNK_VALUES = 15;
 
 export interface RowLayout {
   readonly rowBytes: number;
-  /** The number of id slots, 0 for lists. Then the offset of the ages, 0 when there are none. */
+  /** The number of id slots, or 0 if views are linked lists. `agesOffset` is 0 if entries have no age. */
   readonly slots: number;
   readonly agesOffset: number;
 }

@@ -14,27 +14,27 @@ interface CommonOptions {
 }
 
 /**
- * The initial views. random: each node knows `view` random nodes. lattice: it knows the nodes that follow it on a ring.
- * star: it knows node 0.
+ * The initial topology. Each node starts out knowing `view` random nodes ("random"), its successors on a ring
+ * ("lattice"), or only node 0 ("star").
  */
 export type ViewStart = "random" | "lattice" | "star";
 
 export interface CyclonOptions extends CommonOptions {
   readonly protocol: "cyclon";
-  /** Entries of a view, 1 .. 64; default 20. */
+  /** View size, 1 .. 64; default 20. */
   readonly view?: number;
   /** Entries swapped, own descriptor included, 1 .. view; default 8. */
   readonly shuffle?: number;
-  /** Steps of the walks of a join, 1 .. 64; default 5. */
+  /** Length of the random walks when a node joins, 1 .. 64; default 5. */
   readonly joinWalk?: number;
   readonly start?: ViewStart;
 }
 
 export interface FrameworkOptions extends CommonOptions {
   readonly protocol: "framework";
-  /** Entries of a view (c), 2 .. 64; default 30. */
+  /** View size (c), 2 .. 64; default 30. */
   readonly view?: number;
-  /** rand: any peer; tail: the oldest (default). */
+  /** Whether to contact a random peer ("rand") or the oldest entry ("tail", the default). */
   readonly peerSelection?: "rand" | "tail";
   /** H: how many of the oldest entries are dropped first, 0 .. view / 2. Default: 1. */
   readonly healer?: number;
@@ -42,8 +42,8 @@ export interface FrameworkOptions extends CommonOptions {
   readonly swapper?: number;
   readonly exchange?: "push" | "push-pull";
   /**
-   * What happens to the entry of a peer that does not answer. Default: keep with rand, as the paper
-   * measures it; drop with tail, which would ask the same dead peer forever.
+   * Whether to keep or drop an unresponsive peer. The default is "keep" with "rand", as in the paper, and "drop" with
+   * "tail", which would otherwise contact the same dead peer forever.
    */
   readonly timeout?: "keep" | "drop";
   readonly start?: ViewStart;
@@ -51,16 +51,16 @@ export interface FrameworkOptions extends CommonOptions {
 
 export interface NewscastOptions extends CommonOptions {
   readonly protocol: "newscast";
-  /** Entries of a view, 1 .. 64; default 20. */
+  /** View size, 1 .. 64; default 20. */
   readonly view?: number;
   readonly start?: ViewStart;
 }
 
 export interface ScampOptions extends CommonOptions {
   readonly protocol: "scamp";
-  /** c: the copies of a subscription in addition to one for each peer of the contact, 0 .. 64. Default: 1. */
+  /** Extra subscription copies (c) that the contact node forwards, beyond one per peer, 0 .. 64. Default: 1. */
   readonly copies?: number;
-  /** Rounds after which a subscription ends and is renewed; 0 (default): never. */
+  /** Rounds until a subscription expires and is renewed. Default: 0, which means never. */
   readonly leaseRounds?: number;
 }
 
@@ -70,9 +70,9 @@ export interface HyParViewOptions extends CommonOptions {
   readonly active?: number;
   /** Entries of the passive view, 1 .. 64; default 30. */
   readonly passive?: number;
-  /** ARWL: the length of the walks of a join and of a shuffle, 1 .. 64. Default: 6. */
+  /** Random walk length for joins and shuffles (ARWL), 1 .. 64. Default: 6. */
   readonly activeWalk?: number;
-  /** Steps left when a join's walk enters passive views (PRWL), 0 .. activeWalk; default 3. */
+  /** Remaining walk length at which a joining node is added to a passive view (PRWL), 0 .. activeWalk; default 3. */
   readonly passiveWalk?: number;
   /** Active entries in a shuffle (ka), 0 .. active; default 3. */
   readonly shuffleActive?: number;
@@ -95,10 +95,10 @@ const COMMON = ["protocol", "nodes", "nodesMax", "seed", "backend"] as const;
 
 /** Maximum view size. An exchange buffer is half a view, and must fit in a 32-bit mask. */
 const VIEW_MAX = 64;
-/** Rows of 64 bytes for this many nodes fill WebAssembly memory. */
+/** At 64 bytes per node, this many nodes fill WebAssembly's address space. */
 const NODES_MAX = 2 ** 26;
 
-/** The checked options with their defaults, as the portable code receives them. */
+/** Validated options with defaults applied, in the form that assembly/views expects. */
 export interface ViewSettings {
   readonly protocol: ViewProtocol;
   readonly nodes: number;
@@ -107,7 +107,7 @@ export interface ViewSettings {
   readonly backend: BackendName;
   /** Maximum number of entries of a view (in HyParView, of the active view). 0 means no limit. */
   readonly view: number;
-  /** null: nodes join one after another. */
+  /** The initial topology, or null if nodes join one at a time. */
   readonly start: ViewStart | null;
   /** Words P0, P1 ... of the context: see the protocol's file in assembly/views. */
   readonly parameters: readonly number[];

@@ -7,7 +7,7 @@ import { checkOptions, type PeerSamplingOptions, type ViewProtocol } from "./opt
 import { OVERLAYS, type OverlayName } from "./presets.js";
 import { PeerSamplingService } from "./service.js";
 
-/** The current views, and the rule by which they change. */
+/** The views and protocol settings that a trial needs to keep the overlay running. */
 export interface LiveViews {
   readonly protocol: Exclude<ViewProtocol, "scamp">;
   /** Words of the context that describe the rows; see assembly/views/context.ts. */
@@ -38,12 +38,12 @@ const ROUNDS = 20;
 const DATAGRAM = { message: 28, entry: 8 };
 const CONNECTION = { message: 40, entry: 6 };
 
-/** Called before each round of an overlay that is built. */
+/** Progress callback, called before each round while the overlay is being built. */
 export type OnRound = (round: number, rounds: number) => void;
 
 /**
- * @param view the most peers of a node. Default: the value of the overlay's authors, reduced if there are too few nodes
- * @throws InputError for more than 4 GiB
+ * @param view maximum peers per node. Default: the protocol's published value, reduced for small networks
+ * @throws InputError if the overlay needs more than 4 GiB
  */
 export function buildOverlay(
   name: OverlayName,
@@ -78,7 +78,7 @@ export function buildOverlay(
   }
 }
 
-/** The options for another view size, including the parameters that depend on it. */
+/** Adapts a preset to a view size, including the parameters that depend on that size. */
 function sized(name: OverlayName, nodes: number, view: number | undefined): object {
   const preset: Readonly<Record<string, unknown>> = OVERLAYS[name];
   const { protocol } = preset;

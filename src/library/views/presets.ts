@@ -1,6 +1,6 @@
 /**
- * Overlays by name: the protocols with their defaults, and the three corners of the generic framework
- * (Jelasity et al. 2007, section 4): blind, healer and swapper.
+ * Named overlay presets: each protocol with its defaults, plus the blind, healer and swapper configurations of the
+ * generic peer sampling framework (Jelasity et al. 2007, section 4).
  */
 import type { PeerSamplingOptions } from "./options.js";
 

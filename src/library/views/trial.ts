@@ -25,7 +25,7 @@ interface OverlayVariant {
   readonly backend: BackendName;
   /** The digests before the crash and at the end. */
   readonly digests: readonly [string, string];
-  /** The time of the rounds, without measuring. */
+  /** Wall-clock time of the rounds before the crash, excluding graph measurements. */
   readonly elapsedMs: number;
 }
 
@@ -53,7 +53,7 @@ export function roundsToMeasure(rounds: number, most: number = MEASUREMENTS_MAX)
   return all.filter((round) => round <= eachUntil || (rounds - round) % stride === 0);
 }
 
-/** Nodes from which the paths of an overlay are measured. */
+/** The number of source nodes to use when measuring path lengths. */
 export function pathSourcesOf(nodes: number): number {
   return Math.max(SOURCES.min, Math.min(SOURCES.max, Math.floor(SOURCES.visits / nodes)));
 }
@@ -86,7 +86,7 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   return { arms: variants, looks, healing, survivors, bytesPerNode };
 }
 
-/** @param looks receives the measures; undefined: the overlay is run without measuring */
+/** @param looks receives the graph measurements; if undefined, none are taken */
 function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,

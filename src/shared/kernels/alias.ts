@@ -1,7 +1,11 @@
-/** Twin of assembly/kernels/alias.ts: the same sweep, the same f64 operations in the same order. */
+/**
+ * Alias tables for constant-time weighted sampling. Each column holds its own item and an alias, and a threshold
+ * decides between them. "Light" items weigh less than one column and are topped up from "heavy" ones.
+ * TypeScript version of assembly/kernels/alias.ts, with identical floating-point operations.
+ */
 import { f64, u32 } from "./memory.js";
 
-/** 2^32: a threshold is the share of a column that its own item has, in units of 2^-32. */
+/** Thresholds are fixed-point fractions of a column, in units of 2^-32. */
 const WHOLE = 2 ** 32;
 const FULL = 0xffffffff;
 
@@ -68,15 +72,15 @@ export function aliasBuild(
   setColumn(table, heavy, FULL, heavy);
 }
 
-/** A part of a column in units of 2^-32, modulo 2^32. */
+/** Converts a fraction of a column to a threshold, modulo 2^32. */
 function thresholdOf(part: number): number {
   return (part * WHOLE) | 0;
 }
 
 /**
- * Lists items that need less than a column from the front of u32[count], and the others from its back, both in
- * ascending order. Each item is written at both ends and counted at one, which avoids a branch. The comparison uses the
- * same product as the threshold: a share of 1 would become 0.
+ * Writes light items to the front of `list` and heavy items to the back. To avoid a branch, each item is written at
+ * both ends and only one cursor advances. The test uses the same product as the threshold, because a fraction of
+ * exactly 1 would wrap to 0.
  * @returns number of items that need less than a column
  */
 function partition(weights: number, columnsPerWeight: number, count: number, list: number): number {
@@ -94,7 +98,7 @@ function partition(weights: number, columnsPerWeight: number, count: number, lis
   return front - list;
 }
 
-/** The sampled item: `column` below the number of columns, `word` any word. */
+/** Samples an item, given a uniformly chosen column and a random 32-bit word. */
 export function aliasItem(tableAt: number, column: number, word: number): number {
   const cell = (tableAt >>> 2) + column * 2;
   // The processor cannot predict this comparison, so a mask is faster than a branch.

@@ -1,5 +1,6 @@
 /**
- * Twin of assembly/kernels/bloom-cells.ts: counting and stable filters, and the exact set.
+ * Kernels for counting Bloom filters, stable Bloom filters and an exact hash set.
+ * TypeScript version of assembly/kernels/bloom-cells.ts.
  */
 import { u32, u8 } from "./memory.js";
 import { mixed, scaled } from "./words.js";
@@ -24,7 +25,7 @@ function setCounter(base: number, place: number, value: number): void {
 }
 
 /**
- * Raises the counters of each hash.
+ * Increments each hash's counters.
  * @param filterAt u8[size / 2], two counters in a byte
  */
 export function countingInsert(
@@ -46,7 +47,7 @@ export function countingInsert(
   }
 }
 
-/** Lowers the counters of each hash. The caller has inserted each hash before. */
+/** Decrements each hash's counters. Every hash must have been inserted before. */
 export function countingRemove(
   filterAt: number,
   size: number,
@@ -224,7 +225,7 @@ export function seenQuery(
   return hits;
 }
 
-/** Index of the item's low word, or of the empty place where it belongs. */
+/** Returns the u32 index of the item's slot, or of the empty slot where it would be inserted. */
 function findItem(table: number, mask: number, low: number, high: number): number {
   const words = u32;
   let place = mixed((low + mixed(high)) | 0) & mask;

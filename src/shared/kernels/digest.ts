@@ -1,5 +1,6 @@
 /**
- * Twin of assembly/kernels/digest.ts: the same four lanes, kept in four locals.
+ * Hashes a trial's final state into a 64-bit digest, using four interleaved MurmurHash3 lanes.
+ * TypeScript version of assembly/kernels/digest.ts.
  */
 import { u32 } from "./memory.js";
 

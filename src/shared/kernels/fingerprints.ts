@@ -1,15 +1,16 @@
 /**
- * Twin of assembly/kernels/fingerprints.ts: cuckoo, xor and binary fuse filters, with hashes as two words.
+ * Kernels for cuckoo, xor and binary fuse filters. Each 64-bit hash is handled as two 32-bit words.
+ * TypeScript version of assembly/kernels/fingerprints.ts.
  */
 import { u16, u32, u8 } from "./memory.js";
 import { scaled } from "./words.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
-/** Number of fingerprints that an insertion moves before it gives up, as in the authors' library. */
+/** Maximum evictions per insertion, as in the reference cuckoo filter implementation. */
 const KICKS_MAX = 500;
 const GOLDEN = 0x9e3779b9;
 
-/** 1 .. 2^bits - 1: 0 stands for an empty slot. */
+/** Returns a fingerprint in 1 .. 2^bits - 1, because 0 marks an empty slot. */
 function cuckooFingerprint(low: number, bits: number): number {
   return 1 + scaled(low, (1 << bits) - 1);
 }
@@ -148,7 +149,7 @@ export function cuckooRemove(
 
 /**
  * Writes 1 for each hash that may be in the filter, else 0.
- * @returns how many may be in
+ * @returns the number of hits
  */
 export function cuckooQuery(
   filterAt: number,
@@ -173,7 +174,7 @@ export function cuckooQuery(
   return hits;
 }
 
-/** High word of the last seeded(), as xxh64High is. */
+/** The high word of the last seeded() result. */
 let highWord = 0;
 
 /**

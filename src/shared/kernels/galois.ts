@@ -1,10 +1,12 @@
 /**
- * Twin of assembly/kernels/galois.ts: an element is two 32-bit words; private functions return their result in `low`
- * and `high`.
+ * GF(2^bits) arithmetic for PinSketch. Squaring and multiplying by a constant are linear maps, applied through lookup
+ * tables four input bits at a time. An element is two 32-bit words, so private functions return their result in the
+ * module variables `low` and `high`.
+ * TypeScript version of assembly/kernels/galois.ts.
  */
 import { u32 } from "./memory.js";
 
-/** Words of the sixteen entries for four bits of the input. */
+/** Table size in words per four input bits: sixteen 64-bit entries. */
 const WINDOW_WORDS = 32;
 
 /** The current element. */
@@ -12,7 +14,7 @@ let low = 0;
 let high = 0;
 
 /**
- * Writes the table of "times the element at factorAt".
+ * Builds the lookup table for multiplying by the element at `factorAt`.
  * @param tableAt u64[256]
  */
 export function gfTimesTable(tableAt: number, factorAt: number, bits: number): void {
@@ -25,7 +27,7 @@ export function gfTimesTable(tableAt: number, factorAt: number, bits: number): v
 }
 
 /**
- * Writes the table of squaring, which is linear in characteristic 2.
+ * Builds the lookup table for squaring, which is linear in characteristic 2.
  * @param tableAt u64[256]
  */
 export function gfSquareTable(tableAt: number, bits: number): void {
@@ -87,7 +89,7 @@ export function gfDot(
 }
 
 /**
- * 1 / a = a^(2^bits - 2) by Itoh and Tsujii: a^(2^k - 1) for k from the leading bits of bits - 1.
+ * Computes 1 / a = a^(2^bits - 2) by the Itoh-Tsujii method, which builds up a^(2^k - 1) until k = bits - 1.
  * @param aAt an element other than 0
  * @param squareAt table of squaring
  */
@@ -222,7 +224,7 @@ function map(elementLow: number, elementHigh: number, tableAt: number): void {
   if (elementHigh !== 0) addHalf(elementHigh, table + 8 * WINDOW_WORDS);
 }
 
-/** Adds one entry for each four bits of a half; unrolled, the loads overlap. */
+/** XORs in one table entry per nibble of a 32-bit half. Unrolled so that the loads overlap. */
 function addHalf(half: number, table: number): void {
   const words = u32;
   const a = table + ((half << 1) & 30);

@@ -1,6 +1,8 @@
 /**
- * Twin of assembly/kernels/iblt-rateless.ts: the generator's state in two 32-bit words, its value as the
- * double that the conversion of a 64-bit number would round to.
+ * Encodes and decodes rateless invertible Bloom lookup tables. Each id is added to a pseudorandom, increasingly sparse
+ * sequence of coded symbols. A "source" tracks an id's progress in six words: the id (2), the generator state (2), the
+ * next symbol index and a checksum.
+ * TypeScript version of assembly/kernels/iblt-rateless.ts. The 64-bit state rounds to the same double in both.
  */
 import { u32 } from "./memory.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
@@ -14,7 +16,7 @@ const NEVER = 0xffffffff;
 const TWO_TO_32 = 2 ** 32;
 const TWO_TO_MINUS_16 = 2 ** -16;
 
-/** Writes the sources of u64[count] ids. Each begins with symbol 0. */
+/** Initialises one source per id. Every sequence starts at symbol 0. */
 export function ratelessPrepare(
   sourcesAt: number,
   idsAt: number,
@@ -153,7 +155,7 @@ function holdsOne(cell: number, seed: number): boolean {
 
 /** High word of the generator's next state; both words 0 .. 2^32 - 1. */
 function productHigh(low: number, high: number): number {
-  // The high word of low x MULTIPLIER_LOW by halves of `low`: both products are exact, below 2^49.
+  // Multiply by each 16-bit half of `low` separately, so that the products stay exact (below 2^49).
   const carry = ((low & 0xffff) * MULTIPLIER_LOW * TWO_TO_MINUS_16) >>> 0;
   const top = (((low >>> 16) * MULTIPLIER_LOW + carry) * TWO_TO_MINUS_16) >>> 0;
   return (top + Math.imul(low, MULTIPLIER_HIGH) + Math.imul(high, MULTIPLIER_LOW)) >>> 0;

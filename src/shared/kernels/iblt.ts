@@ -1,6 +1,8 @@
 /**
- * Twin of assembly/kernels/iblt.ts: a cell is four 32-bit words. Partitions have at most 2^21 cells, so
- * that the product which picks a cell is exact in a double.
+ * Kernels for invertible Bloom lookup tables. Each id maps to one cell per partition. A cell is four words: a count,
+ * the XOR of the checksums, and the 64-bit XOR of the ids. Partitions have at most 2^21 cells, so that the product
+ * which selects a cell is exact as a double.
+ * TypeScript version of assembly/kernels/iblt.ts.
  */
 import { u32 } from "./memory.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
@@ -140,7 +142,7 @@ function isSingle(count: number): boolean {
   return count === 1 || count === 0xffffffff;
 }
 
-/** Finaliser of MurmurHash3, then scaled to 0 .. bound - 1: words of one id lead to unrelated cells. */
+/** Maps a word to 0 .. bound - 1. The MurmurHash3 finaliser decorrelates the cells chosen for one id. */
 function cellBelow(word: number, bound: number): number {
   let h = Math.imul(word ^ (word >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);

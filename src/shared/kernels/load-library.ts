@@ -10,7 +10,7 @@ import { moduleImports } from "./instance.js";
 export type LoadedKernels = LibraryKernels & { bindMemory?(buffer: ArrayBufferLike): void };
 
 export function loadLibrary(backend: BackendName, memory: WebAssembly.Memory): LoadedKernels {
-  // A bundler turns a namespace into getters. The copy has plain properties.
+  // Copy the namespace into a plain object, because bundlers implement its exports as getters.
   if (backend === "ts") return { ...twins } as LoadedKernels;
   const module = new WebAssembly.Module(fromHex(MODULE_HEX));
   const { exports } = new WebAssembly.Instance(module, moduleImports(memory));

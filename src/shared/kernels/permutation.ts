@@ -1,8 +1,12 @@
-/** Twin of assembly/kernels/permutation.ts: halves are at most 2^16, so products are exact. */
+/**
+ * Keyed pseudorandom permutations that need no table, used for round-robin peer selection. An index is split into two
+ * halves for a Feistel network, which is reapplied until the result is in range (cycle walking).
+ * TypeScript version of assembly/kernels/permutation.ts. The halves are at most 2^16, so products are exact.
+ */
 import { u32 } from "./memory.js";
 import { threefry, threefrySecond } from "./random.js";
 
-/** Purpose of the keys of an order. Each epoch and node has its own key. */
+/** Random stream id for permutation keys. Each (epoch, node) pair has its own key. */
 const ORDER = 0xd0000000;
 /** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
 const ROUNDS = 8;
@@ -78,8 +82,8 @@ export function orderedPeers(
 }
 
 /**
- * Like orderedPeers for the nodes of a list, each at its own place. The epoch follows from the place.
- * @param placesAt u32[count rounded up to 4]: places of all epochs; each is replaced by the peer
+ * Like orderedPeers, for a list of nodes that are each at a different position.
+ * @param placesAt u32[count rounded up to 4]: epoch * bound + position; overwritten with the peers
  * @param nodesAt  u32[count rounded up to 4]
  */
 export function orderedPeersOf(
@@ -97,7 +101,7 @@ export function orderedPeersOf(
 }
 
 /**
- * Peers over the rows of a graph: epoch and place follow from `index` and the node's degree.
+ * Like orderedPeers, for graph neighbours. The epoch is `index` / degree, and the position is the remainder.
  * @param outAt     u32[count]; receives `none` for a node without neighbours
  * @param offsetsAt u32[nodes + 1]
  * @param targetsAt u32[offsets[nodes]]
@@ -132,7 +136,7 @@ export function orderedNeighbours(
   }
 }
 
-/** Number of left halves. With (size - 1) / lefts + 1 right halves, fewer than `lefts` pairs are not valid values. */
+/** The range of the left half. A near-square split leaves few out-of-range pairs for cycle walking to skip. */
 function leftsOf(size: number): number {
   return Math.ceil(Math.sqrt(size));
 }

@@ -1,18 +1,20 @@
 /**
- * Twin of assembly/kernels/random.ts, with four scalar xoshiro128++ lanes instead of one SIMD stream. The high word of
- * a product is computed with doubles, unless the low word shows that rounding could affect it.
+ * Counter-based random numbers. Threefry hashes (seed, purpose, tick, node) into single values, and seeds four
+ * interleaved xoshiro128++ lanes for bulk output. A "purpose" is an id that keeps different uses independent.
+ * TypeScript version of assembly/kernels/random.ts. The high word of a product is computed with doubles, unless
+ * rounding could affect it.
  */
 import { mulHigh, u32 } from "./memory.js";
 
-/** Words in a block; node v finds its word at v mod BLOCK_WORDS of block v / BLOCK_WORDS. */
+/** Random words per block. Node v uses word v % BLOCK_WORDS of block v / BLOCK_WORDS. */
 export const BLOCK_WORDS = 1024;
 /** Purpose of the random value that replaces a rejected or repeated peer. */
 const REDRAW = 0x20000000;
 /** Purpose of the random blocks for peers; the slot of the fanout is added. */
 const PEER = 0x10000000;
 /**
- * The product of two words as a double is off by at most 2^10. So its high word is exact unless the low word is this close
- * to 2^32. Adding this number to a low word lets one comparison find such products, and those that are rejected.
+ * As a double, the product of two words is off by at most 2^10, so its high word is exact unless the low word is close
+ * to 2^32. Adding this margin to the low word lets one comparison detect both that case and a rejected sample.
  */
 export const ROUNDING = 2048;
 const TWO_TO_MINUS_32 = 2 ** -32;
@@ -90,7 +92,7 @@ export function threefryOfNodes(
   }
 }
 
-/** Remainder below which the low product word marks a biased value (Lemire 2019). */
+/** Lemire's rejection threshold (2019): a sample is rejected if its low product word is below this value. */
 export function rejectBelow(bound: number): number {
   return ((-bound >>> 0) % (bound >>> 0)) >>> 0;
 }
@@ -110,7 +112,7 @@ export function drawBelow(
   for (let attempt = 0; ; attempt++) {
     const word = mixed(seed, purpose | (attempt << 8), tick, node);
     const low = Math.imul(word, bound) >>> 0;
-    // The limit is below `bound`, so it is computed only for small products, because a division is slow.
+    // The threshold is always below `bound`, so testing `bound` first usually avoids a slow division.
     if (low >= bound || low >= rejectBelow(bound)) return mulHigh(word, bound);
   }
 }
@@ -254,7 +256,7 @@ function makeDistinct(
   }
 }
 
-/** Whether any node of a block has its peer in an earlier slot too. In a large network few blocks do, and this loop has no call. */
+/** Whether any node's peer duplicates an earlier slot. A cheap pre-check: duplicates are rare in large networks. */
 function hasRepeats(start: number, slot: number): boolean {
   const words = u32;
   for (let apart = slot * BLOCK_WORDS; apart > 0; apart -= BLOCK_WORDS) {
@@ -273,7 +275,10 @@ function isRepeated(cell: number, slot: number): boolean {
   return false;
 }
 
-/** Short random words: out[i] = mixed(first, second, a[i], b[i]) of assembly/runtime/numbers/short-random.ts. */
+/**
+ * Batch form of the cheap hash in assembly/runtime/numbers/short-random.ts:
+ * out[i] = mixed(first, second, a[i], b[i]).
+ */
 export function mixWords(
   outAt: number,
   aAt: number,

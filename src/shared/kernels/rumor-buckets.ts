@@ -1,4 +1,9 @@
-/** Twin of assembly/kernels/rumor-buckets.ts: the same buckets over one Uint32Array. */
+/**
+ * Speeds up rumor rounds when the bitmap of informed nodes exceeds the cache. Contacts are sorted into buckets by peer,
+ * so that each bucket's part of the bitmap fits in L2. Processing a bucket yields one answer bit per contact: whether
+ * the peer is informed.
+ * TypeScript version of assembly/kernels/rumor-buckets.ts, which documents the memory layout.
+ */
 import { u32 } from "./memory.js";
 
 const SHIFT = 0;
@@ -34,7 +39,7 @@ export function roomOfBuckets(at: number): number {
 }
 
 /**
- * Sorts the contacts of 32 callers.
+ * Distributes the contacts of 32 calling nodes into buckets.
  * @param calls  index of the word with the first peer
  * @param pushes bit i: caller i pushes the rumor
  */
@@ -51,7 +56,7 @@ export function sortCalls(at: number, calls: number, pushes: number): void {
   }
 }
 
-/** Runs the contacts of all buckets, and sets each bucket back to its first contact. */
+/** Processes every bucket's contacts, and rewinds the cursors for takeAnswers. */
 export function runBuckets(at: number, informedAt: number, nextAt: number): void {
   const words = u32;
   const head = at >>> 2;
@@ -86,7 +91,7 @@ function runContacts(informed: number, next: number, contacts: number, count: nu
 }
 
 /**
- * Takes the answers to 32 callers, who come in the order of sortCalls.
+ * Reads the answers for 32 calling nodes. Must be called in the same order as sortCalls.
  * @returns bit i: peer i is informed
  */
 export function takeAnswers(at: number, calls: number): number {

@@ -1,12 +1,15 @@
 /**
- * Twin of assembly/kernels/rumor-marks.ts: the same marks over one Uint32Array.
+ * A summary of the bitmap of informed nodes, for when that bitmap exceeds the cache. Early and late in an epidemic,
+ * most groups of nodes are "plain": all uninformed, or all informed. One mark bit per group flags the others, so
+ * contacting a plain group avoids a cache miss.
+ * TypeScript version of assembly/kernels/rumor-marks.ts, which documents the memory layout.
  */
 import { u32 } from "./memory.js";
 
 const HEADER_WORDS = 4;
 
 /**
- * Marks the groups of the mark words [from, to).
+ * Computes words [from, to) of the mark bitmap.
  * @param groupShift log2 of the nodes of a group, 6 or more
  * @param plain      0 or 0xffffffff
  */

@@ -1,9 +1,13 @@
-/** Twin of assembly/kernels/rumor-words.ts. */
+/**
+ * Helpers for bitmap-based rumor rounds that process 32 calling nodes at once. Bit i of a word belongs to caller i,
+ * whose peer is element i of the u32[32] at `calls`.
+ * TypeScript version of assembly/kernels/rumor-words.ts.
+ */
 import { NEIGHBOUR } from "../../../assembly/runtime/peers/peer-words.js";
 import { mulHigh, u32 } from "./memory.js";
 import { drawBelow, rejectBelow } from "./random.js";
 
-/** true when no node of the block of 1024 at `at` is informed. */
+/** Whether all 1024 nodes in the bitmap block at `at` are uninformed. */
 export function isBlank(at: number): boolean {
   const first = at >>> 2;
   let any = 0;
@@ -11,7 +15,7 @@ export function isBlank(at: number): boolean {
   return any === 0;
 }
 
-/** Bit i of the result: word i of u32[32] at `at` lies below `below`. */
+/** Returns a mask in which bit i is set if random word i is less than the loss threshold `below`. */
 export function lossMask(at: number, below: number): number {
   const first = at >>> 2;
   let mask = 0;
@@ -21,7 +25,7 @@ export function lossMask(at: number, below: number): number {
   return mask;
 }
 
-/** Bit i of the result: peer i has its bit in both fields. */
+/** Returns a mask in which bit i is set if peer i is in both bitmaps. */
 export function peersInBoth(oneAt: number, otherAt: number, calls: number): number {
   const words = u32;
   const one = oneAt >>> 2;
@@ -69,7 +73,7 @@ export function pickNeighbours(
       continue;
     }
     let place = degree <= fanout ? slot : mulHigh(word, degree);
-    // The exact limit of biased words needs a division, and is less than the degree.
+    // The rejection threshold is below `degree`, so testing `degree` first usually avoids a division.
     const rest = Math.imul(word, degree) >>> 0;
     if (degree > fanout && rest < degree && rest < rejectBelow(degree)) {
       place = drawBelow(seed, NEIGHBOUR | slot, round, first + i, degree);

@@ -116,7 +116,7 @@ export function drawn(tick: number, of: number, which: number, place: string): n
   return of;
 }
 
-/** @param kind of the message, or 0 for `choosePeers`. Different kinds may go to the same peers on purpose */
+/** @param kind the message kind, or 0 for `choosePeers`. Different kinds may deliberately go to the same peers */
 export function chose(tick: number, of: number, kind: number, place: string): number {
   if (isRepeated(tick, of, DRAW_NUMBERS + kind)) {
     const text = "chooses peers again in the same tick or round, so it gets the same ones";

@@ -1,4 +1,4 @@
-/** The pure TypeScript backend: the same portable sources, bundled over the twins of the kernels. */
+/** Loads the pure TypeScript backend: the same protocol sources as WASM, bundled with the TypeScript kernels. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { artifact } from "../artifacts.js";
@@ -11,7 +11,7 @@ export interface Bundle extends Kernels {
   readonly takeWarnings?: Backend["takeWarnings"];
 }
 
-/** The bundle that reports every message to a witness, and the parts of it that the witness uses. */
+/** A bundle variant that reports every message to a listener (see witness.ts), for recording trials. */
 export interface WatchedBundle extends Bundle {
   readonly listen: typeof listen;
   sendPosted(context: number): void;
@@ -20,7 +20,7 @@ export interface WatchedBundle extends Bundle {
 }
 
 /**
- * Binds this thread's one bundle to `memory`: a thread runs one TypeScript trial at a time.
+ * Binds the bundle to `memory`. The binding is per thread, so a thread runs one TypeScript trial at a time.
  * @param built folder with the bundle of a user's protocol
  */
 export async function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {

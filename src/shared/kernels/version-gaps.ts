@@ -1,4 +1,8 @@
-/** Twin of assembly/kernels/version-gaps.ts: one version after the other. */
+/**
+ * Compares version vectors (rows of u16). A "digest" is a copy of a row, and a "gap" is how far one version is ahead of
+ * another, or 0 if it is not ahead.
+ * TypeScript version of assembly/kernels/version-gaps.ts, which documents each function.
+ */
 import { u16, u32 } from "./memory.js";
 
 export function writeDigest(digest: number, row: number, count: number): void {

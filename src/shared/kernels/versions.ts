@@ -1,4 +1,8 @@
-/** Twin of assembly/kernels/versions.ts: one word after the other. */
+/**
+ * Compares the versions that a node has heard with those in a message. Each word of `heard` packs a 26-bit version
+ * above 6 timestamp bits. The *Bits functions compare up to 32 entries and return one bit per entry.
+ * TypeScript version of assembly/kernels/versions.ts, which documents each function.
+ */
 import { u16, u32 } from "./memory.js";
 
 const TIME_BITS = 6;

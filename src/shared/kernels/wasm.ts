@@ -13,7 +13,7 @@ export function compileWasm(): WebAssembly.Module {
   return (compiled ??= new WebAssembly.Module(readFileSync(artifact("hearsay.wasm"))));
 }
 
-/** Steps of users' protocols by their folders: one thread runs many trials of a protocol. */
+/** Compiled user protocols, cached by build folder because a thread runs many trials of each. */
 const compiledSteps = new Map<string, WebAssembly.Module>();
 
 /**

@@ -1,4 +1,8 @@
-/** Twin of assembly/kernels/weighted-strips.ts: the same words, node by node. */
+/**
+ * Samples one weighted peer per node for a strip of 128 consecutive nodes, using alias tables (alias.ts). Rejected
+ * samples are set to NO_PEER for the caller to retry.
+ * TypeScript version of assembly/kernels/weighted-strips.ts.
+ */
 import { aliasItem } from "./alias.js";
 import { u32 } from "./memory.js";
 import { NO_PEER, STRIP_NODES } from "./peer-sampling.js";
@@ -15,8 +19,8 @@ const FLIP = 0x80000000;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**
- * Fills u32[STRIP_NODES] with items of a table, NO_PEER where the word has to be rejected or, with
- * width 0, the item is the node itself.
+ * Fills u32[STRIP_NODES] with samples from an alias table. A sample is rejected if it would be biased or, when `width`
+ * is 0, if it is the node itself.
  * @param wordsAt u32[2 * STRIP_NODES], may begin at `at`
  * @returns true when any is NO_PEER
  */
@@ -55,7 +59,7 @@ export function sampleItems(
 
 /**
  * Fills u32[STRIP_NODES] at `at` with peers by group, NO_PEER where a word has to be rejected.
- * @param wordsAt u32[3 * STRIP_NODES], apart from `at`
+ * @param wordsAt u32[3 * STRIP_NODES]; must not overlap `at`
  * @returns true when any is NO_PEER
  */
 export function sampleMembers(
@@ -96,7 +100,7 @@ export function sampleMembers(
   return isRejected;
 }
 
-/** The peer that three words give; NO_PEER when one of them has to be rejected. */
+/** Picks a group with `word` and `choice`, then a member with `placeWord`. Returns NO_PEER on rejection. */
 export function sampledMember(
   node: number,
   groupsAt: number,

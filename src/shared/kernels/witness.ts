@@ -1,6 +1,6 @@
 /**
- * Replaces assembly/runtime/witness.ts in the microscope's bundle, and forwards all calls. That file describes the
- * functions.
+ * Forwards message events to a listener (the "witness") that records a trial. In the recording bundle, this file
+ * replaces assembly/runtime/witness.ts, which documents the hooks. `c` is the context, and `m` a message's address.
  */
 
 export interface Witness {

@@ -1,7 +1,7 @@
 /**
- * Steps of XXH64 that the twins xxhash.ts and merkle.ts share. V8 compiles BigInt.asUintN(64, …) to machine words, as
- * long as no BigInt lives across a loop or a call. Otherwise it allocates one at every step. So the steps are written
- * out, and take and leave their words in typed arrays. That is up to three times as fast as pairs of 32-bit words.
+ * XXH64 building blocks for xxhash.ts and merkle.ts. V8 compiles BigInt.asUintN(64, …) to machine arithmetic, provided
+ * that no BigInt lives across a loop or a call; otherwise every operation allocates. The code is therefore inlined by
+ * hand and passes values through typed arrays. This is up to three times as fast as using pairs of 32-bit words.
  */
 
 export const PRIME_1 = 0x9e3779b185ebca87n;
@@ -47,7 +47,7 @@ export function mergeLanes(out: BigUint64Array, at: number, lanes: BigUint64Arra
   out[at] = BigInt.asUintN(64, (h ^ (((d << 31n) | (d >> 33n)) * PRIME_1)) * PRIME_1 + PRIME_4);
 }
 
-/** The last mixing of the hash at `out[at]`. */
+/** Applies the final avalanche to the hash at `out[at]`. */
 export function finish(out: BigUint64Array, at: number): void {
   let h = out[at]!;
   h = BigInt.asUintN(64, (h ^ (h >> 33n)) * PRIME_2);

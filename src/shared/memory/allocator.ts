@@ -20,12 +20,12 @@ export class Allocator {
     this.#end = start;
   }
 
-  /** First address above everything ever handed out. The memory must reach this far. */
+  /** The end of the highest allocated range. The memory must be at least this large. */
   get end(): number {
     return this.#end;
   }
 
-  /** Sum of the ranges that are taken, rounded up to FIELD_ALIGNMENT each. */
+  /** Total allocated bytes, including alignment padding. */
   get liveBytes(): number {
     let bytes = 0;
     for (const taken of this.#taken.values()) bytes += taken;

@@ -11,15 +11,15 @@ export function createMemory(bytes: number): WebAssembly.Memory {
 const RESERVED_PAGES_MIN = 2 ** 12;
 
 /**
- * A memory that grows up to the limit: shared, so that growth moves and detaches nothing. A page needs cross-origin
- * isolation only to send such a memory to another thread.
+ * Creates a growable memory. It is shared, so that growing it does not detach existing views. Browsers require
+ * cross-origin isolation only for sending such a memory to another thread.
  */
 export function createGrowableMemory(): WebAssembly.Memory {
   for (let maximum = MEMORY_LIMIT_BYTES / PAGE_BYTES; ; maximum /= 2) {
     try {
       return new WebAssembly.Memory({ initial: 2, maximum, shared: true });
     } catch (error) {
-      // The address range is reserved at once, and phones refuse 4 GiB.
+      // The maximum is reserved up front, and phones refuse 4 GiB, so retry with half.
       if (maximum <= RESERVED_PAGES_MIN) throw error;
     }
   }

@@ -9,19 +9,19 @@ export const HIDDEN_ADDRESS = "postgres://…";
 const URL_FORM = /^\s*(postgres(ql)?:\/\/|pg:\/\/|socket:\/)/i;
 const PAIRS_FORM = /^\s*(host|hostaddr|port|dbname|user|password|sslmode)\s*=/;
 
-/** True for a URL of PostgreSQL, and for pairs such as "host=db user=ci". */
+/** Whether the text is a PostgreSQL URL or a keyword/value string such as "host=db user=ci". */
 export function isAddress(text: string): boolean {
   return URL_FORM.test(text) || PAIRS_FORM.test(text);
 }
 
-/** True for a text that is or contains an address that could have a password. Such a text is omitted completely. */
+/** Whether the text might contain a password in a connection string, and so must never be printed. */
 export function mayHavePassword(text: string): boolean {
   const scheme = text.indexOf("://");
   if (scheme >= 0 && text.includes("@", scheme)) return true;
   return /\b(postgres(ql)?|pg):\/\/(?!…)|\bsocket:\/|password\s*=/i.test(text);
 }
 
-/** True for a value of --store that is meant as a server, also a mistyped one such as "ci:word@db/app". */
+/** Whether a --store value appears to name a server, even if it is malformed, such as "ci:word@db/app". */
 export function isServer(text: string): boolean {
   return (
     isAddress(text) || mayHavePassword(text) || /:\/\/|^(?![a-z]:[/\\])[^/\\]+:.*@/is.test(text)
@@ -29,8 +29,8 @@ export function isServer(text: string): boolean {
 }
 
 /**
- * An address as a URL for pg.
- * @param address a URL, pairs, or the folder of a socket and a database: "/run/postgresql app"
+ * Converts a connection string to a URL for the pg package.
+ * @param address a URL, keyword/value pairs, or a socket folder and database such as "/run/postgresql app"
  * @returns undefined for any other text
  */
 export function urlOf(address: string): string | undefined {

@@ -98,7 +98,7 @@ function withTls(flag: string, url: string): Tls {
   };
 }
 
-/** @param parse makes a client that is never connected: pg reads the address and the environment for it */
+/** @param parse creates a throwaway client, so that pg resolves the address and environment variables */
 function configOf(flag: string, parse: () => Client): ClientConfig {
   let parsed: Login & { readonly password: string | null };
   try {

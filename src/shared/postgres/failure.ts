@@ -2,7 +2,7 @@
 
 /** The code of the error when the server asks for a password and there is none. */
 export const NO_PASSWORD = "HEARSAY_NO_PASSWORD";
-/** pg gives this error no code. */
+/** Matched by message, because pg gives this error no code. */
 export const NO_TLS = "The server does not support SSL connections";
 
 const NO_SERVER = "no server is responding at this host and port";
@@ -34,7 +34,7 @@ export function statementFailure(error: unknown): string {
   return REASONS[code] ?? (isOwnText ? message : connectionFailure(error));
 }
 
-/** For an error while connecting. */
+/** Describes a failed connection attempt. */
 export function connectionFailure(error: unknown): string {
   const { code = "", message = "" } = error as Partial<NodeJS.ErrnoException>;
   if (/CERT|SIGNATURE/.test(code)) {

@@ -12,7 +12,7 @@ export interface Login {
 
 /**
  * The password of the first line HOST:PORT:DATABASE:USER:PASSWORD that matches; `*` matches anything.
- * @returns undefined too when the file is missing or others may read it, as psql does
+ * @returns undefined if no line matches or the file is missing. Like psql, ignores a file that others can access.
  */
 export function storedPassword({ host, port, database, user }: Login): string | undefined {
   const wanted = [

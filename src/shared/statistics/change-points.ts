@@ -1,6 +1,6 @@
 /**
- * Finds where a series of measured values changes its level. It makes an exact piecewise-constant fit under weighted L1
- * cost. It keeps only the breaks that pass Welch's test, have a minimum size, and have enough points on both sides.
+ * Detects level shifts in a series of measurements. It computes the optimal piecewise-constant fit under a weighted L1
+ * cost, then keeps only the breaks that pass Welch's test, reach a minimum size and have enough points on both sides.
  */
 import { countBefore } from "../bisect.js";
 import { studentTCdf } from "./distributions.js";
@@ -12,7 +12,7 @@ export interface SeriesPoint {
 }
 
 export interface ChangePoint {
-  /** Index of the first point of the new level; the last of the old level is the one before. */
+  /** Index of the first point at the new level. */
   readonly index: number;
   /** New level minus old level. */
   readonly size: number;
@@ -64,7 +64,7 @@ export function changePoints(
   }
 }
 
-/** The fit whose penalty, from a geometric grid, minimises (4 ln n / n) jumps + ln(cost). */
+/** Tries a geometric grid of penalties, and returns the fit that minimises jumps * 4 ln(n) / n + ln(cost). */
 export function chosenFit(points: readonly SeriesPoint[]): Fit {
   const costs = segmentCosts(points);
   const count = points.length;
@@ -85,7 +85,7 @@ export function chosenFit(points: readonly SeriesPoint[]): Fit {
   return best;
 }
 
-/** Least sum of segment costs plus `gamma` for each segment: exact, by dynamic programming. */
+/** Minimises the total segment cost plus a penalty of `gamma` per segment, by dynamic programming. */
 export function penalisedFit(points: readonly SeriesPoint[], gamma: number): Fit {
   return fitOf(segmentCosts(points), gamma);
 }

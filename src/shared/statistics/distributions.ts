@@ -9,7 +9,7 @@ const PRECISION = 1e-16;
 const TERMS_MAX = 1000;
 /** Replaces zero in Lentz's method, where a zero denominator would end the recurrence. */
 const TINY = 1e-300;
-/** Above this many degrees of freedom the expansion is exact and the beta fraction loses digits. */
+/** Above this many degrees of freedom, use Hill's expansion, because the continued fraction loses precision. */
 const FREEDOM_EXACT_MAX = 200;
 /** Below this distance the series converges fast, above it the continued fraction does. */
 const NORMAL_SERIES_MAX = 2.5;
@@ -77,7 +77,7 @@ export function studentTQuantile(probability: number, freedom: number): number {
 export function regularizedBeta(x: number, a: number, b: number, complement = 1 - x): number {
   if (!(a > 0 && b > 0 && x >= 0 && x <= 1)) return NaN;
   if (x === 0 || complement === 0) return x === 0 ? 0 : 1;
-  // The fraction converges fast left of the mean; right of it the mirrored one does.
+  // The continued fraction converges quickly only below the mean, so use symmetry above it.
   if (x > (a + 1) / (a + b + 2)) return 1 - regularizedBeta(complement, b, a, x);
   const logFront = a * logOf(x, complement) + b * logOf(complement, x) - logBeta(a, b);
   return (Math.exp(logFront) / a) * betaFraction(x, a, b);
@@ -168,7 +168,7 @@ function awayFromZero(value: number): number {
   return Math.abs(value) < TINY ? TINY : value;
 }
 
-/** ln(value) by way of 1 - value where value is near 1 and its complement is known exactly. */
+/** ln(value), computed from the exact complement 1 - value when the value is near 1. */
 function logOf(value: number, complement: number): number {
   return value > 0.5 ? Math.log1p(-complement) : Math.log(value);
 }

@@ -1,6 +1,6 @@
 /**
- * 95 % confidence intervals of a mean and of the ratio of paired times, both by Student's t.
- * They assume independent samples, roughly normal (for the ratio: in the logarithm). A share of events has an exact interval.
+ * 95 % confidence intervals. Means and ratios use Student's t, which assumes independent, roughly normal samples
+ * (log-normal for paired ratios). Proportions use the exact binomial interval.
  */
 import { invariant } from "../errors.js";
 import { regularizedBeta, studentTQuantile } from "./distributions.js";
@@ -35,7 +35,7 @@ export function binomialInterval(seen: number, count: number, level = 0.95): [nu
   return [1 - highest(count - seen), highest(seen)];
 }
 
-/** The upper end alone, as a one-sided bound. It is found by bisection, and is too high by at most `error`. */
+/** The one-sided upper Clopper-Pearson bound. Found by bisection, it overestimates by at most `error`. */
 export function highestChance(seen: number, count: number, level: number, error: number): number {
   if (seen === count) return 1;
   let low = seen / count;
@@ -92,8 +92,8 @@ export interface SampleFigures {
 }
 
 /**
- * The mean of one sample divided by the mean of an independent one, with the interval of its logarithm: the delta
- * method's standard error and Welch's degrees of freedom. Both means must be above zero.
+ * The ratio of the means of two independent samples. Its confidence interval is computed on the log scale, using the
+ * delta method and Welch's degrees of freedom. Both means must be positive.
  */
 export function ratioOfMeans(
   sample: SampleFigures,

@@ -10,7 +10,7 @@ const STEPS_BITS = 10;
 const STEPS = 2 ** STEPS_BITS;
 
 export class LatencyHistogram {
-  /** Values below STEPS have a cell each; above, STEPS cells for every octave. */
+  /** One bucket per value below STEPS, then STEPS buckets per power of two. */
   readonly #counts = new Uint32Array((OCTAVES - STEPS_BITS + 1) * STEPS);
   #count = 0;
 
@@ -24,10 +24,7 @@ export class LatencyHistogram {
     this.#count++;
   }
 
-  /**
-   * The percentile for a `share` from 0 to 1, to three digits: the smallest value that at least this share does not
-   * exceed.
-   */
+  /** Returns the nearest-rank quantile for `share` (0 to 1), to three significant digits. */
   percentile(share: number): number {
     invariant(this.#count > 0, "a histogram without values has no percentile");
     const rank = Math.max(1, Math.ceil(share * this.#count));
@@ -44,12 +41,12 @@ function cellOf(ns: number): number {
   const value = Math.min(Math.floor(ns), 2 ** OCTAVES - 1);
   if (value < STEPS) return value;
   const octave = Math.floor(Math.log2(value)) - STEPS_BITS;
-  // Above 2^31 a shift would lose bits; a logarithm may round up to the next power of two.
+  // Divide, because shifts are limited to 32 bits. `step` is negative if log2 rounded up to the next integer.
   const step = Math.floor(value / 2 ** octave) - STEPS;
   return step < 0 ? octave * STEPS + STEPS - 1 : (octave + 1) * STEPS + step;
 }
 
-/** The middle of the values that a cell holds. */
+/** The midpoint of a bucket's range. */
 function middleOf(cell: number): number {
   if (cell < STEPS) return cell;
   const octave = Math.floor(cell / STEPS) - 1;

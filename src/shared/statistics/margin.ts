@@ -1,6 +1,6 @@
 /**
- * Tests a mean against a margin: whether it is beyond it or within it, and the smallest detectable change. Values are
- * on a scale with zero for no change (log ratios); the degrees of freedom are the samples minus one.
+ * Student's t-tests of whether a mean is beyond or within a margin, and the minimum detectable effect. Values use a
+ * scale on which zero means no change, such as log ratios.
  */
 import { studentTCdf, studentTQuantile } from "./distributions.js";
 import { meanInterval } from "./interval.js";
@@ -59,12 +59,12 @@ export function pBelow(estimate: MeanEstimate, margin: number): number {
   return pAbove({ ...estimate, mean: -estimate.mean }, -margin);
 }
 
-/** Two one-sided tests (Schuirmann 1987): small when the mean lies within +-margin. */
+/** The p-value of the TOST equivalence test (Schuirmann 1987). It is small if the mean is within ±margin. */
 export function pWithin(estimate: MeanEstimate, margin: number): number {
   return Math.max(pAbove(estimate, -margin), pBelow(estimate, margin));
 }
 
-/** The mean that a one-sided test at `alpha` against `margin` finds with probability `power`. */
+/** The smallest true mean that a one-sided test against `margin` detects at the given `alpha` and `power`. */
 export function detectableMean(
   { standardError, count }: MeanEstimate,
   margin: number,

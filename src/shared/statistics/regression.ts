@@ -1,6 +1,6 @@
 /**
- * Straight lines through points by least squares, with 95 % intervals by Student's t. They assume
- * independent errors around a true line: of equal spread, or of spreads that weights give.
+ * Ordinary and weighted least-squares linear regression, with 95 % confidence intervals from Student's t. Errors are
+ * assumed to be independent, with variance that is constant or inversely proportional to the weights.
  */
 import { invariant } from "../errors.js";
 import { studentTQuantile } from "./distributions.js";
@@ -19,7 +19,7 @@ export interface Line {
 
 /**
  * @param xs, ys of equal length, all finite
- * @returns null when fewer than two values of x differ: no line is determined
+ * @returns null if there are fewer than two distinct x values
  */
 export function leastSquares(xs: readonly number[], ys: readonly number[]): Line | null {
   const line = weightedLeastSquares(xs, ys, Array<number>(xs.length).fill(1));
@@ -44,10 +44,10 @@ export interface WeightedLine {
 }
 
 /**
- * The line that minimises sum w (y - a - b x)^2 (Aitken 1935). Weights need to be right only up to a factor:
- * intervals take the scale from the points around the line, so a poor fit widens them.
+ * Fits the line that minimises sum w (y - a - b x)^2 (Aitken 1935). Only relative weights matter: the intervals are
+ * scaled by the residuals, so a poor fit widens them.
  * @param weights above 0, as 1 / variance of y
- * @returns null when fewer than two values of x differ: no line is determined
+ * @returns null if there are fewer than two distinct x values
  */
 export function weightedLeastSquares(
   xs: readonly number[],
@@ -63,7 +63,7 @@ export function weightedLeastSquares(
   );
   if (new Set(xs).size < 2) return null;
   const total = sum(weights);
-  // Sums are taken over differences from the first value, so that equal values give exactly it.
+  // Sum the offsets from the first value, so that the mean of identical values is exact.
   const meanOf = (values: readonly number[]): number =>
     values[0]! + sum(values.keys(), (i) => weights[i]! * (values[i]! - values[0]!)) / total;
   const meanX = meanOf(xs);
@@ -75,7 +75,7 @@ export function weightedLeastSquares(
     spreadX += weights[i]! * dx * dx;
     common += weights[i]! * dx * (ys[i]! - meanY);
   }
-  // Differing values whose squares underflow determine no line either.
+  // The squared deviations can underflow to zero even if the x values differ.
   if (spreadX === 0) return null;
   const slope = common / spreadX;
   const intercept = meanY - slope * meanX;
@@ -83,7 +83,7 @@ export function weightedLeastSquares(
     const open: Interval = [null, null];
     return { slope, intercept, slopeCi95: open, interceptCi95: open, chiSquare: null, points };
   }
-  // Around the means, so that a large intercept does not cancel digits.
+  // Use centred values, to avoid cancellation when the intercept is large.
   let squares = 0;
   for (let i = 0; i < points; i++) {
     squares += weights[i]! * (ys[i]! - meanY - slope * (xs[i]! - meanX)) ** 2;

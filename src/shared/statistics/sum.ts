@@ -1,4 +1,4 @@
-/** Sums and means. They add from the first value to the last, so that the same values give the same bits. */
+/** Sums and means. Values are always added in order, so results are reproducible bit for bit. */
 
 /** 0 for no values. */
 export function sum(values: Iterable<number>): number;

@@ -3,14 +3,14 @@
  * quotes.
  */
 
-/** "" means blanks, with at most one other separator between them: "1 2", "1 , 2". */
+/** The empty string means whitespace, optionally around one other separator: "1 2" or "1 , 2". */
 export type Separator = "\t" | ";" | "," | "|" | "";
 
 /** The most reliable separator first: a comma may be part of a name or of a number. */
 const SEPARATORS = ["\t", ";", "|", ","] as const;
 /** An arrow between two nodes separates them, too: "a -> b", "a -- b". */
 const BLANKS = /\s*[\t;|,]\s*|\s*<?[-=]{1,2}>\s*|\s+--\s+|\s+/;
-/** A quoted cell, in which "" is a quote; or what comes before the next separator. */
+/** Matches one cell: either quoted, with "" as an escaped quote, or running up to the next separator. */
 const QUOTED: Readonly<Record<Separator, RegExp>> = {
   "\t": /[^\S\t]*(?:"((?:[^"]|"")*)"|([^\t]*))[^\S\t]*(?:\t|$)/y,
   ";": /\s*(?:"((?:[^"]|"")*)"|([^;]*))\s*(?:;|$)/y,
@@ -22,12 +22,12 @@ const QUOTED: Readonly<Record<Separator, RegExp>> = {
 /** A number such as 1,250, which can mean 1.25 or 1250. */
 export const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
 
-/** A line as Python prints a pair or a list: (1, 2). */
+/** Matches a line printed as a Python tuple or list, such as (1, 2). */
 const BRACKETS = /^(?:\((.*)\)|\[(.*)\])[,;]?$/;
 
 /**
  * Splits a line into trimmed, unquoted cells, keeping empty ones. Brackets around the line are removed.
- * @param isExact true: a tab at either end of the line, and a separator after a last quote, stand for empty cells
+ * @param isExact whether leading or trailing tabs, and a separator after a final quote, produce empty cells
  */
 export function cellsOf(line: string, separator: Separator, isExact = false): string[] {
   const trimmed = isExact && separator === "\t" ? line : line.trim();
@@ -49,7 +49,7 @@ export function cellsOf(line: string, separator: Separator, isExact = false): st
   return cells;
 }
 
-/** The first separator that all lines with several cells contain. */
+/** Detects the separator: the first candidate that occurs in every multi-cell line. */
 export function separatorOf(lines: readonly string[]): Separator {
   // A separator at the end of a line does not begin another cell.
   const bare = (line: string): string => line.replace(/"[^"]*"|[\s;|,]+$/g, "");

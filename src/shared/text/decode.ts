@@ -4,7 +4,7 @@ import { isUtf8 } from "node:buffer";
 const NEWLINE = 10;
 const WINDOWS = new TextDecoder("windows-1252");
 
-/** UTF-16 begins with a byte-order mark, or has a zero in one of the two bytes of its first letter. */
+/** Detects UTF-16 from a byte-order mark, or from a zero byte in the first character. */
 export function utf16Of([first, second]: Uint8Array): "utf-16le" | "utf-16be" | undefined {
   if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
   return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : undefined;
@@ -17,7 +17,7 @@ export function textOf(bytes: Uint8Array): string {
     encoding === undefined
       ? singleBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
       : new TextDecoder(encoding).decode(bytes);
-  // Python's csv module writes "\r\r\n" on Windows. Files that were joined have a mark at the start of each part.
+  // Python's csv module writes "\r\r\n" on Windows. Concatenated files may contain several byte-order marks.
   const text = decoded.includes("\r") ? decoded.replace(/\r{0,2}\n|\r/g, "\n") : decoded;
   return text.includes("\ufeff") ? text.replace(/^\ufeff+/gm, "") : text;
 }
@@ -36,7 +36,7 @@ function singleBytes(bytes: Buffer): string {
   return singleBytes(bytes.subarray(0, cut)) + singleBytes(bytes.subarray(cut));
 }
 
-/** One spelling for names that look the same: macOS writes "ü" as "u" and a combining accent. */
+/** Normalises Unicode so that identical-looking names match. macOS writes "ü" as "u" plus a combining accent. */
 export function normalName(name: string): string {
   return name.normalize("NFC");
 }

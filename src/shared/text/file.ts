@@ -29,7 +29,7 @@ export function readTextFile(file: string, limits: TextLimits = {}): string {
   }
 }
 
-/** Like readTextFile. It waits for a pipe whose writer is still running. */
+/** Like readTextFile, for a stream. Reads until the writer closes it. */
 export async function readTextStream(
   stream: AsyncIterable<Buffer | string>,
   { label = "stdin", bytesMax = TEXT_BYTES_MAX }: TextLimits = {},
@@ -122,7 +122,7 @@ export function readFailure(error: unknown, label: string): unknown {
   return new InputError(`${label} cannot be read: ${CAUSES[code] ?? code}`, { cause: error });
 }
 
-/** Turns a system error of `read` into one line. */
+/** Calls `read`, and converts any system error to a one-line InputError. */
 export function reading<T>(label: string, read: () => T): T {
   try {
     return read();

@@ -39,7 +39,7 @@ interface TreeReader<Scalar> {
   readonly failure: Failure;
   /** @param at the scalar's end offset; an empty scalar gets that of the previous node */
   readonly scalarOf: (event: ScalarEvent, at: number) => Scalar;
-  /** Gets the place of each anchor's and alias's name, and returns the name. */
+  /** Returns the name of an anchor or alias, given its source range. */
   readonly nameAt: (from: number, to: number) => string;
 }
 
