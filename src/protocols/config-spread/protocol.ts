@@ -7,23 +7,10 @@ import {
   measure,
   real,
   share,
-  sums,
   whole,
   type Measures,
 } from "hearsay/protocol";
 
-const TALLIES = ["chunks", "wasted"] as const;
-const CELLS = [
-  "done",
-  "live",
-  "behind",
-  "oneBehind",
-  "moreBehind",
-  "versionsBehind",
-  "onBad",
-  "oldest",
-  "newest",
-] as const;
 /** IPv4, UDP, kind, sender, revision, chunks held. */
 const HEADER_BYTES = 28 + 20;
 
@@ -52,6 +39,38 @@ const parameters = {
   canaryRounds: rounds("rounds until a change on the canaries is promoted or rolled back", 20),
   badChange: whole("which change is bad, counting from 1; 0 = none", [0, 0, 10_000], ""),
 };
+
+/** `derive` receives the values of the parameters in their declared order. */
+function parameter(values: readonly number[], name: keyof typeof parameters): number {
+  return values[Object.keys(parameters).indexOf(name)]!;
+}
+
+/** The counters that `measure` in steps.ts fills. */
+const CELLS = [
+  // Live nodes that run the last change. Coverage is computed from this counter.
+  { name: "done", combine: "sum" },
+  // The number of live nodes.
+  { name: "live", combine: "sum" },
+  // Live nodes that run another version than they should: all of them, those off by one, and those off by more.
+  { name: "behind", combine: "sum" },
+  { name: "oneBehind", combine: "sum" },
+  { name: "moreBehind", combine: "sum" },
+  // The number of versions by which each live node lags.
+  { name: "versionsBehind", combine: "sum" },
+  // Live nodes that run the bad change.
+  { name: "onBad", combine: "sum" },
+  // The oldest and the newest version that a live node runs.
+  { name: "oldest", combine: "min" },
+  { name: "newest", combine: "max" },
+  // Chunks sent since the start, and those that their receiver did not need.
+  { name: "chunks", combine: "sum" },
+  { name: "wasted", combine: "sum" },
+] as const;
+type Counter = (typeof CELLS)[number]["name"];
+
+function reader(cells: readonly number[]): (counter: Counter) => number {
+  return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
+}
 
 const named: Measures["named"] = {
   versionSkewMax: measure(
@@ -87,31 +106,20 @@ const named: Measures["named"] = {
 const measures: Measures = {
   reached: "run the last change",
   named,
-  cells: [
-    ...CELLS.map((name) => ({
-      name,
-      combine:
-        name === "oldest"
-          ? ("min" as const)
-          : name === "newest"
-            ? ("max" as const)
-            : ("sum" as const),
-    })),
-    ...sums(TALLIES),
-  ],
+  cells: CELLS,
   derive(cells, _, { parameters: given, nodes }) {
-    const [, live = 0, behind = 0, oneBehind = 0, moreBehind = 0, versions = 0] = cells;
-    const [onBad = 0, oldest = 0, newest = 0, sent = 0, wasted = 0] = cells.slice(6);
-    const chunks = given[Object.keys(parameters).indexOf("chunks")] ?? 1;
+    const at = reader(cells);
+    const live = at("live");
+    const chunksPerPayload = parameter(given, "chunks");
     return {
-      behindShare: behind / live,
-      oneBehindShare: oneBehind / live,
-      moreBehindShare: moreBehind / live,
-      versionsBehindMean: versions / live,
-      versionSkew: live === 0 ? 0 : newest - oldest,
-      onBadNodes: onBad,
-      payloadsPerNode: sent / chunks / nodes,
-      wastedPerNode: wasted / chunks / nodes,
+      behindShare: at("behind") / live,
+      oneBehindShare: at("oneBehind") / live,
+      moreBehindShare: at("moreBehind") / live,
+      versionsBehindMean: at("versionsBehind") / live,
+      versionSkew: live === 0 ? 0 : at("newest") - at("oldest"),
+      onBadNodes: at("onBad"),
+      payloadsPerNode: at("chunks") / chunksPerPayload / nodes,
+      wastedPerNode: at("wasted") / chunksPerPayload / nodes,
     };
   },
   summary(series) {

@@ -11,7 +11,6 @@ import {
   measure,
   modelField,
   real,
-  sums,
   tolerance,
   vectorBytes,
   whole,
@@ -23,6 +22,35 @@ import {
 
 const DOUBLE_BYTES = 8;
 
+const parameters = {
+  initial,
+  aggregate: choice("what two nodes in contact keep: their mean, the larger or the smaller value", [
+    "average",
+    "max",
+    "min",
+  ]),
+  tolerance,
+  failedExchanges: real(
+    "probability that an exchange fails before it changes either node",
+    [0, 0, 0.99],
+  ),
+  pairing: choice(
+    "the peer that a node calls: a random one, or its partner in a perfect matching of all nodes",
+    ["peers", "matching"],
+  ),
+  epochRounds: whole(
+    "rounds after which all nodes start again from their input; 0 = never",
+    [0, 0, 65_535],
+    "rounds",
+  ),
+  drift: real("growth of each node's input per round", [0, 0, 1_000_000]),
+};
+
+/** `derive` receives the values of the parameters in their declared order. */
+function parameter(values: readonly number[], name: keyof typeof parameters): number {
+  return values[Object.keys(parameters).indexOf(name)]!;
+}
+
 /** A matching pairs any two nodes, so it needs the complete graph. */
 function traffic(settings: ProtocolSettings): TrafficBounds {
   if (settings.edges > 0 && settings.parameters.pairing === 1) {
@@ -33,7 +61,10 @@ function traffic(settings: ProtocolSettings): TrafficBounds {
   return contactTraffic(settings);
 }
 
-/** Estimates are the values. With epochs they are the results of the last epoch, and the initial values before that. */
+/**
+ * Without epochs, a node's estimate is its current `value`, and the other two fields take no memory. With epochs, its
+ * estimate is `result`: the value at the end of the previous epoch, or its input during the first epoch.
+ */
 function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Protocol["fields"]> {
   const used = parameters.epochRounds > 0 ? {} : { count: 0 };
   return [
@@ -43,14 +74,46 @@ function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Pro
   ];
 }
 
-/** Sum of squared distances of the estimates from the truth. */
-function missesOf(cells: Cells, isFirst: boolean, nodes: number, aggregate: number): number {
-  const [, sums, offsets, squares, least, most, , , misses, living] = cells;
-  if (!isFirst) return misses;
-  // The first sample measures deviations from 0, because the true value is not known yet.
-  const truth = [sums / nodes, most, least][aggregate]!;
-  const all = Math.max(0, squares - 2 * truth * offsets + nodes * truth * truth);
-  return (all * living) / nodes;
+/** The counters that `measure` in steps.ts fills. */
+const CELLS = [
+  // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
+  { name: "within", combine: "sum" },
+  // The values of all nodes, including those that are down.
+  { name: "sums", combine: "sum" },
+  // The differences between each value and the previous sample's mean, and their squares. They give the variance.
+  { name: "offsets", combine: "sum" },
+  { name: "squares", combine: "sum" },
+  // The smallest and the largest estimate of a live node.
+  { name: "least", combine: "min" },
+  { name: "most", combine: "max" },
+  // How much of `sums` is due to the `drift` of the inputs, and therefore is no error.
+  { name: "due", combine: "sum" },
+  // The estimates of the live nodes.
+  { name: "shown", combine: "sum" },
+  // The squared errors of these estimates.
+  { name: "misses", combine: "sum" },
+  // The number of live nodes.
+  { name: "living", combine: "sum" },
+] as const;
+type Counter = (typeof CELLS)[number]["name"];
+
+function reader(cells: readonly number[]): (counter: Counter) => number {
+  return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
+}
+
+/**
+ * The sum of the live nodes' squared errors in the first sample. The steps do not know the true aggregate yet, so they
+ * measure `offsets` and `squares` from 0, and the errors are derived from these.
+ * @param aggregate the index of the choice: average, max or min
+ */
+function initialSquaredErrors(
+  at: (counter: Counter) => number,
+  nodes: number,
+  aggregate: number,
+): number {
+  const trueValue = [at("sums") / nodes, at("most"), at("least")][aggregate]!;
+  const ofAllNodes = at("squares") - 2 * trueValue * at("offsets") + nodes * trueValue * trueValue;
+  return (Math.max(0, ofAllNodes) * at("living")) / nodes;
 }
 
 /** Mean over the second half of a series, where the start no longer matters. */
@@ -85,28 +148,7 @@ export default defineProtocol({
     drift > 0 ? { calm: ["trackingError", "bytesPerNode"] } : ESTIMATE_ANSWERS,
   workload: ["initial", "aggregate", "tolerance", "drift"],
   source: "Jelasity, Montresor, Babaoglu 2005, Gossip-Based Aggregation in Large Dynamic Networks",
-  parameters: {
-    initial,
-    aggregate: choice(
-      "what two nodes in contact keep: their mean, the larger or the smaller value",
-      ["average", "max", "min"],
-    ),
-    tolerance,
-    failedExchanges: real(
-      "probability that an exchange fails before it changes either node",
-      [0, 0, 0.99],
-    ),
-    pairing: choice(
-      "the peer that a node calls: a random one, or its partner in a perfect matching of all nodes",
-      ["peers", "matching"],
-    ),
-    epochRounds: whole(
-      "rounds after which all nodes start again from their input; 0 = never",
-      [0, 0, 65_535],
-      "rounds",
-    ),
-    drift: real("growth of each node's input per round", [0, 0, 1_000_000]),
-  },
+  parameters,
   fields,
   traffic,
   model: {
@@ -118,25 +160,24 @@ export default defineProtocol({
   measures: {
     reached: ESTIMATE_REACHED,
     named,
-    cells: [
-      ...sums(["within", "sums", "offsets", "squares"]),
-      { name: "least", combine: "min" },
-      { name: "most", combine: "max" },
-      ...sums(["due", "shown", "misses", "living"]),
-    ],
-    derive(cells, first, { nodes, parameters }) {
-      const [, sums, offsets, squares, least, most, due, shown, , living] = cells as Cells;
-      const [, firstSums] = first as Cells;
-      const misses = missesOf(cells as Cells, cells === first, nodes, parameters[1]!);
+    cells: CELLS,
+    derive(cells, first, { nodes, parameters: given }) {
+      const at = reader(cells);
+      const atStart = reader(first);
+      const squaredErrors =
+        cells === first
+          ? initialSquaredErrors(at, nodes, parameter(given, "aggregate"))
+          : at("misses");
+      const offsets = at("offsets");
       return {
-        estimateMean: shown / living,
-        estimateMin: least,
-        estimateMax: most,
-        variance: Math.max(0, squares - (offsets * offsets) / nodes) / (nodes - 1),
-        sumDrift: (sums - due) / firstSums - 1,
-        // With a peak of 1 as first values the inverse of an estimate is the number of nodes.
-        sizeMean: living / shown,
-        trackingError: Math.sqrt(misses / living),
+        estimateMean: at("shown") / at("living"),
+        estimateMin: at("least"),
+        estimateMax: at("most"),
+        variance: Math.max(0, at("squares") - (offsets * offsets) / nodes) / (nodes - 1),
+        sumDrift: (at("sums") - at("due")) / atStart("sums") - 1,
+        // With initial=peak, one node starts at 1 and all others at 0, so the estimates converge to 1 / nodes.
+        sizeMean: at("living") / at("shown"),
+        trackingError: Math.sqrt(squaredErrors / at("living")),
       };
     },
     summary: ({ variance = [], sumDrift = [], sizeMean = [], trackingError = [] }) => ({
@@ -149,5 +190,3 @@ export default defineProtocol({
   },
   wireBytes: () => vectorBytes(DOUBLE_BYTES),
 });
-
-type Cells = [number, number, number, number, number, number, number, number, number, number];

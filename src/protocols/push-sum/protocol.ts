@@ -8,13 +8,36 @@ import {
   fanout,
   initial,
   measure,
-  sums,
   tolerance,
   vectorBytes,
   type Measures,
 } from "hearsay/protocol";
 
 const DOUBLE_BYTES = 8;
+
+/** The counters that `measure` in steps.ts fills. */
+const CELLS = [
+  // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
+  { name: "within", combine: "sum" },
+  // The sums and the weights of the live nodes.
+  { name: "sums", combine: "sum" },
+  { name: "weights", combine: "sum" },
+  // Live nodes that have an estimate, because their weight is not 0.
+  { name: "defined", combine: "sum" },
+  // The errors of these estimates, and their squares.
+  { name: "errors", combine: "sum" },
+  { name: "squares", combine: "sum" },
+  // The square of `sum - weight * true value` at each live node.
+  { name: "potential", combine: "sum" },
+  // The smallest and the largest estimate of a live node.
+  { name: "least", combine: "min" },
+  { name: "most", combine: "max" },
+] as const;
+type Counter = (typeof CELLS)[number]["name"];
+
+function reader(cells: readonly number[]): (counter: Counter) => number {
+  return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
+}
 
 const named: Measures["named"] = {
   errorRelativeRms: {
@@ -58,30 +81,27 @@ export default defineProtocol({
   measures: {
     reached: ESTIMATE_REACHED,
     named,
-    cells: [
-      ...sums(["within", "sums", "weights", "defined", "errors", "squares", "potential"]),
-      { name: "least", combine: "min" },
-      { name: "most", combine: "max" },
-    ],
+    cells: CELLS,
     derive(cells, first) {
-      const [, sums, weights, defined, errors, squares, potential, least, most] = cells as Cells;
-      const [, firstSums, firstWeights] = first as Cells;
-      const truth = firstSums / firstWeights;
+      const at = reader(cells);
+      const atStart = reader(first);
+      const truth = atStart("sums") / atStart("weights");
+      const defined = at("defined");
       // The first sample measures deviations from 0, and later samples from the true value.
       const isFirst = cells === first;
-      const meanError = errors / defined - (isFirst ? truth : 0);
+      const meanError = at("errors") / defined - (isFirst ? truth : 0);
       const meanSquare = isFirst
-        ? squares / defined - (2 * truth * errors) / defined + truth * truth
-        : squares / defined;
+        ? at("squares") / defined - (2 * truth * at("errors")) / defined + truth * truth
+        : at("squares") / defined;
       return {
         estimateMean: truth + meanError,
-        estimateMin: least,
-        estimateMax: most,
+        estimateMin: at("least"),
+        estimateMax: at("most"),
         errorSquareMean: Math.max(0, meanSquare),
         errorRelativeRms: Math.sqrt(Math.max(0, meanSquare)) / Math.abs(truth),
-        potential: isFirst ? potential - truth * truth * weights : potential,
-        sumDrift: sums / firstSums - 1,
-        weightDrift: weights / firstWeights - 1,
+        potential: isFirst ? at("potential") - truth * truth * at("weights") : at("potential"),
+        sumDrift: at("sums") / atStart("sums") - 1,
+        weightDrift: at("weights") / atStart("weights") - 1,
       };
     },
     summary: ({ potential = [], errorRelativeRms = [], sumDrift = [], weightDrift = [] }) => ({
@@ -93,5 +113,3 @@ export default defineProtocol({
   },
   wireBytes: () => vectorBytes(2 * DOUBLE_BYTES),
 });
-
-type Cells = [number, number, number, number, number, number, number, number, number];

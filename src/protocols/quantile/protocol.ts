@@ -15,9 +15,45 @@ import {
 
 /** A cell for each bin. */
 const BINS_MAX = 128;
-/** Cells before those of the bins. */
-const OWN_CELLS = 6;
-type Cells = [number, number, number, number, number, number];
+
+const parameters = {
+  bins: whole(
+    "equal-width bins from 0 to 1; the quantile is off by at most one bin",
+    [32, 2, BINS_MAX],
+    "bins",
+  ),
+  level: real(
+    "share of the values below the estimated quantile; 0.5 = the median",
+    [0.5, 0.001, 0.999],
+  ),
+  initial,
+  skew: whole("exponent applied to the initial values; higher gives more small values", [1, 1, 16]),
+  tolerance,
+};
+
+/** `derive` receives the values of the parameters in their declared order. */
+function parameter(values: readonly number[], name: keyof typeof parameters): number {
+  return values[Object.keys(parameters).indexOf(name)]!;
+}
+
+/** The counters that `measure` in steps.ts fills. The cells of the bins follow them. */
+const CELLS = [
+  // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
+  { name: "within", combine: "sum" },
+  // Live nodes that have an estimate, because their histogram is not empty.
+  { name: "defined", combine: "sum" },
+  // Their estimates, and the squared errors of these.
+  { name: "estimates", combine: "sum" },
+  { name: "squares", combine: "sum" },
+  // The smallest and the largest estimate of a live node.
+  { name: "least", combine: "min" },
+  { name: "most", combine: "max" },
+] as const;
+type Counter = (typeof CELLS)[number]["name"];
+
+function reader(cells: readonly number[]): (counter: Counter) => number {
+  return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
+}
 
 const named: Measures["named"] = {
   errorRms: {
@@ -43,23 +79,7 @@ export default defineProtocol({
   answer: ESTIMATE_ANSWERS,
   workload: ["initial", "level", "skew", "tolerance"],
   source: "push-pull averaging (Jelasity, Montresor, Babaoglu 2005), once for each bin",
-  parameters: {
-    bins: whole(
-      "equal-width bins from 0 to 1; the quantile is off by at most one bin",
-      [32, 2, BINS_MAX],
-      "bins",
-    ),
-    level: real(
-      "share of the values below the estimated quantile; 0.5 = the median",
-      [0.5, 0.001, 0.999],
-    ),
-    initial,
-    skew: whole(
-      "exponent applied to the initial values; higher gives more small values",
-      [1, 1, 16],
-    ),
-    tolerance,
-  },
+  parameters,
   fields: () => [],
   model: {
     // The share of the nodes in each bin.
@@ -72,24 +92,23 @@ export default defineProtocol({
   measures: {
     reached: ESTIMATE_REACHED,
     named,
-    cells: [
-      ...sums(["within", "defined", "estimates", "squares"]),
-      { name: "least", combine: "min" },
-      { name: "most", combine: "max" },
-      ...sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`)),
-    ],
-    derive(cells, first, { nodes, parameters }) {
-      const [, defined, estimates, squares, least, most] = cells as unknown as Cells;
-      const truth = quantileOf(first.slice(OWN_CELLS), parameters[0]!, parameters[1]!);
+    cells: [...CELLS, ...sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`))],
+    derive(cells, first, { nodes, parameters: given }) {
+      const at = reader(cells);
+      const bins = cells.slice(CELLS.length);
+      const firstBins = first.slice(CELLS.length);
+      const truth = quantileOf(firstBins, parameter(given, "bins"), parameter(given, "level"));
       // The first sample measures deviations from 0, and later samples from the true value.
       const square =
-        cells === first ? squares - 2 * truth * estimates + defined * truth * truth : squares;
+        cells === first
+          ? at("squares") - 2 * truth * at("estimates") + at("defined") * truth * truth
+          : at("squares");
       return {
-        estimateMean: estimates / defined,
-        estimateMin: least,
-        estimateMax: most,
-        errorRms: Math.sqrt(Math.max(0, square) / defined),
-        massDrift: cells.slice(OWN_CELLS).reduce((sum, mass) => sum + mass, 0) / nodes - 1,
+        estimateMean: at("estimates") / at("defined"),
+        estimateMin: at("least"),
+        estimateMax: at("most"),
+        errorRms: Math.sqrt(Math.max(0, square) / at("defined")),
+        massDrift: bins.reduce((sum, mass) => sum + mass, 0) / nodes - 1,
       };
     },
     summary: ({ estimateMean = [], errorRms = [], massDrift = [] }) => ({

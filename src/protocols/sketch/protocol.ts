@@ -4,7 +4,6 @@ import {
   defineProtocol,
   initial,
   measure,
-  sums,
   vectorBytes,
   whole,
   type Measures,
@@ -12,7 +11,27 @@ import {
 
 /** A cell for each variate. For more variates, averaging is the better method. */
 const VARIATES_MAX = 256;
-type Cells = [number, number, number, number, number, number, number];
+
+/** The counters that `measure` in steps.ts fills. The cells of the variates follow them. */
+const CELLS = [
+  // Live nodes that have the minima of all nodes. Coverage is computed from this counter.
+  { name: "converged", combine: "sum" },
+  // The estimates of the live nodes, and their squared errors.
+  { name: "estimates", combine: "sum" },
+  { name: "squares", combine: "sum" },
+  // The smallest and the largest estimate of a live node.
+  { name: "least", combine: "min" },
+  { name: "most", combine: "max" },
+  // The values of all nodes, whose sum is the true value. Only the first sample has it.
+  { name: "values", combine: "sum" },
+  // The number of live nodes.
+  { name: "living", combine: "sum" },
+] as const;
+type Counter = (typeof CELLS)[number]["name"];
+
+function reader(cells: readonly number[]): (counter: Counter) => number {
+  return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
+}
 
 const named: Measures["named"] = {
   errorRelativeRms: {
@@ -58,27 +77,28 @@ export default defineProtocol({
     reached: "have the final estimate",
     named,
     cells: [
-      ...sums(["converged", "estimates", "squares"]),
-      { name: "least", combine: "min" },
-      { name: "most", combine: "max" },
-      ...sums(["values", "living"]),
+      ...CELLS,
       ...Array.from({ length: VARIATES_MAX }, (_, index) => ({
         name: `largest${index}`,
         combine: "max" as const,
       })),
     ],
     derive(cells, first) {
-      const [converged, estimates, squares, least, most, , living] = cells as unknown as Cells;
-      const [, , , , , truth] = first as unknown as Cells;
+      const at = reader(cells);
+      const atStart = reader(first);
+      const truth = atStart("values");
+      const living = at("living");
       // The first sample measures deviations from 0, and later samples from the true value.
       const square =
-        cells === first ? squares - 2 * truth * estimates + living * truth * truth : squares;
+        cells === first
+          ? at("squares") - 2 * truth * at("estimates") + living * truth * truth
+          : at("squares");
       return {
-        convergedShare: converged / living,
-        estimateMean: estimates / living,
-        estimateMin: least,
-        estimateMax: most,
-        errorRelative: estimates / living / truth - 1,
+        convergedShare: at("converged") / living,
+        estimateMean: at("estimates") / living,
+        estimateMin: at("least"),
+        estimateMax: at("most"),
+        errorRelative: at("estimates") / living / truth - 1,
         errorRelativeRms: Math.sqrt(Math.max(0, square) / living) / truth,
       };
     },
