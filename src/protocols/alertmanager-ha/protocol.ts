@@ -6,7 +6,8 @@ import { fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import { lastOf, measure, numbered, sums, sumsAndMaxima } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { lastOf, measure, numbered } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
@@ -83,9 +84,13 @@ const parameters = {
   ),
 } satisfies Record<string, ParameterSpec>;
 
-const CELLS = ["complete", "running", "fired", "ready"] as const;
-/** These counts of alerts depend only on the time, so they are equal at all peers. */
-const TIMES = ["fired", "ready"];
+/** The number of notifications of each alert. */
+const NOTIFICATIONS = numbered("notifications", ALERTS_MAX);
+const counters = new Counters({
+  names: ["complete", "running", "fired", "ready", ...NOTIFICATIONS],
+  // These counts of alerts depend only on the time, so they are equal at all peers.
+  maxima: ["fired", "ready"],
+});
 
 const named: Measures["named"] = {
   notificationDelay: measure("time", "from an alert until its first notification", "lower", {
@@ -114,19 +119,19 @@ const named: Measures["named"] = {
 
 const measures: Measures = {
   named,
-  cells: [...sumsAndMaxima(CELLS, TIMES), ...sums(numbered("notifications", ALERTS_MAX))],
+  cells: counters.cells,
   derive(cells) {
-    const [complete = 0, running = 0, alertsFired = 0, alertsReady = 0] = cells;
-    const counts = cells.slice(CELLS.length);
+    const at = counters.read(cells);
+    const counts = counters.slice(cells, NOTIFICATIONS);
     const alertsNotified = counts.filter((count) => count > 0).length;
     const notifications = counts.reduce((sum, count) => sum + count, 0);
     return {
-      alertsFired,
-      alertsReady,
+      alertsFired: at("fired"),
+      alertsReady: at("ready"),
       alertsNotified,
       notifications,
       duplicates: notifications - alertsNotified,
-      logCompleteShare: running === 0 ? 0 : complete / running,
+      logCompleteShare: at("running") === 0 ? 0 : at("complete") / at("running"),
     };
   },
   open: ({ alertsFired = 0, alertsNotified = 0 }) => alertsFired - alertsNotified,

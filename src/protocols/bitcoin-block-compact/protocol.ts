@@ -1,16 +1,22 @@
 /** Relay of Bitcoin blocks by compact blocks (BIP 152); its steps are in steps.ts. */
-import { f64s, measure, ratio, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, measure, parameterIn, ratio } from "../shared/measure.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
-import { deliveryTimes, itemCells, itemMeasures, itemRelay, lastValues } from "../shared/items.js";
+import {
+  deliveryTimes,
+  ITEM_COUNTERS,
+  itemMeasures,
+  itemRelay,
+  lastValues,
+} from "../shared/items.js";
 import { onOff, share, whole } from "../shared/parameters.js";
 import { modelField } from "../shared/fields.js";
 import { evenWork } from "../shared/work.js";
 
 /** BIP 324: length 3, header 1, type 1, tag 16. */
 const FRAME_BYTES = 21;
-const LIMIT = "max" as const;
 
 const parameters = {
   blocks: whole("blocks mined per trial", [10, 1, 100_000], "blocks"),
@@ -26,7 +32,7 @@ const parameters = {
   validationMs: whole("time to validate a block", [200, 0, 60_000], "ms"),
 };
 
-const TALLIES = ["deliveries", "delayMs", "minerChecks", "minerDelayMs"];
+const TALLIES = ["deliveries", "delayMs", "minerChecks", "minerDelayMs"] as const;
 const withBlock = { found: "Found @4" };
 const model: Model<keyof typeof parameters> = {
   types: { Blocks: "bits[32]", Found: { number: "u32", height: "u32", born: "u32" } },
@@ -59,12 +65,10 @@ const model: Model<keyof typeof parameters> = {
   copies: ["cmpctblock", "block"],
 };
 
-const own = [
-  ...sums(TALLIES),
-  { name: "height", combine: LIMIT },
-  { name: "found", combine: LIMIT },
-];
-const OWN = itemCells.length;
+const counters = new Counters({
+  names: [...ITEM_COUNTERS, ...TALLIES, "height", "found"],
+  maxima: ["height", "found"],
+});
 
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
@@ -91,18 +95,18 @@ const named: NonNullable<Measures["named"]> = {
 
 const measures: Measures = {
   named,
-  cells: [...itemCells, ...own],
+  cells: counters.cells,
   histograms: 1,
   derive(cells, _, settings) {
-    const [, interval = 1, miners = 1] = settings.parameters;
-    const [deliveries = 0, delayMs = 0, checks = 0, minerDelayMs = 0, height = 0, found = 0] =
-      cells.slice(OWN);
+    const at = counters.read(cells);
+    const interval = parameterIn(settings, parameters, "interval");
+    const miners = parameterIn(settings, parameters, "miners");
     // Until a miner hears of a block, it keeps mining a competing one with its share of the hash rate.
-    const unaware = (minerDelayMs / checks) * (1 - 1 / miners);
+    const unaware = (at("minerDelayMs") / at("minerChecks")) * (1 - 1 / miners);
     return {
       ...deliveryTimes(settings),
-      deliveredMsMean: delayMs / deliveries,
-      staleShare: 1 - ratio(height, found),
+      deliveredMsMean: at("delayMs") / at("deliveries"),
+      staleShare: 1 - ratio(at("height"), at("found")),
       staleExpected: miners === 1 ? 0 : 1 - Math.exp(-unaware / interval),
     };
   },

@@ -3,7 +3,8 @@ import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model } from "../model.js";
 import { choice, real, whole } from "../shared/parameters.js";
-import { cellReader, f64s, measure, ratio, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, measure, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 import { modelField } from "../shared/fields.js";
 
@@ -80,12 +81,10 @@ const model: Model = {
   copies: ["copy"],
 };
 
-const cells: Measures["cells"] = [
-  ...sums(["observers", "connections", "alone"]),
-  ...sums(JUDGED),
-  { name: "lastHop", combine: "max" },
-];
-const read = cellReader(cells);
+const counters = new Counters({
+  names: ["observers", "connections", "alone", ...JUDGED, "lastHop"],
+  maxima: ["lastHop"],
+});
 
 const named: NonNullable<Measures["named"]> = {
   delivery: {
@@ -126,9 +125,9 @@ const named: NonNullable<Measures["named"]> = {
 
 const measures: Measures = {
   named,
-  cells,
-  derive(values) {
-    const { at } = read(values);
+  cells: counters.cells,
+  derive(cells) {
+    const at = counters.read(cells);
     const others = at("got") - 1;
     return {
       delivery: at("delivered") / at("owed"),

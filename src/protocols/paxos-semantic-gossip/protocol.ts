@@ -41,15 +41,15 @@ const parameters = {
 };
 type Name = keyof typeof parameters;
 
-const TALLIES = ["votesSent", "freshVotes", "knownVotes", "filteredVotes", "ballots"];
+const TALLIES = ["votesSent", "freshVotes", "knownVotes", "filteredVotes", "ballots"] as const;
 
 const measures = decisionMeasures({
   tallies: TALLIES,
-  derive: ({ votesSent = 0, freshVotes = 0, knownVotes = 0, filteredVotes = 0, ballots = 0 }) => ({
-    votesSent,
-    filteredVotes,
-    duplicateShare: knownVotes / (freshVotes + knownVotes),
-    ballots,
+  derive: (at) => ({
+    votesSent: at("votesSent"),
+    filteredVotes: at("filteredVotes"),
+    duplicateShare: at("knownVotes") / at("freshVotes", "knownVotes"),
+    ballots: at("ballots"),
   }),
   named: {
     votesSent: measure("number", "votes sent over all links", "lower"),

@@ -16,6 +16,7 @@ import { CALM_NODE_ROUNDS, detectorFields, detectorLength, subjects } from "../s
 import { contactTraffic, fanout } from "../shared/rumor.js";
 import { choice, real, whole } from "../shared/parameters.js";
 import { believesDown } from "../shared/knows.js";
+import { Counters } from "../shared/counters.js";
 import { lastOf, measure } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
@@ -80,6 +81,8 @@ const named: Measures["named"] = {
   }),
 };
 
+const counters = new Counters({ names: ["arrivals"] });
+
 export default defineProtocol({
   title: "Phi accrual failure detector",
   summary:
@@ -141,8 +144,8 @@ export default defineProtocol({
     checkTicks(settings) === settings.periodTicks ? 0 : settings.periodTicks,
   measures: arrivalMeasures({
     named,
-    cells: [{ name: "arrivals", combine: "sum" }],
-    derive: ([arrivals = 0]) => ({ arrivals }),
+    cells: counters.cells,
+    derive: (cells) => ({ arrivals: counters.read(cells)("arrivals") }),
     summary: ({ arrivals = [], pairsUp = [], falseAlarms = [] }) => {
       const periods = sum(pairsUp.slice(1)) / STEPS_PER_PERIOD;
       const count = lastOf(arrivals);

@@ -8,11 +8,13 @@ import {
   CALM_NODE_ROUNDS,
   detectorLength,
   detectorMeasures,
+  observerCount,
   subjects,
 } from "../shared/detector.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
 import { areaOf, stepsBetween } from "../shared/leads.js";
-import { lastOf, measure, mostOf, sums } from "../shared/measure.js";
+import { Counters, type Read } from "../shared/counters.js";
+import { lastOf, measure, mostOf } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type Name } from "./state.js";
 import { systems } from "./systems.js";
@@ -46,29 +48,24 @@ function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
   };
 }
 
-const OWN = ["suspected", "wrongly", ...TALLIES];
+const OWN = ["suspected", "wrongly", ...TALLIES] as const;
+/** Counts of groups and of their initial masters; see steps/measure.ts. */
+const GROUP_COUNTERS = [
+  "followedGroups",
+  "servedGroups",
+  "followedFirstsDown",
+  "firstsDown",
+  "lostGroups",
+] as const;
+const counters = new Counters({ names: [...OWN, ...GROUP_COUNTERS, "staleReplicas"] });
 
-const MASTER_CELLS = ["followedGroups", "servedGroups", "followedFirstsDown", "firstsDown"];
-
-/** Estimates the shards without a master from MASTER_CELLS (see steps/measure.ts). It is exact with a full table. */
-function withoutMaster([
-  followed = 0,
-  served = 0,
-  followedDown = 0,
-  down = 0,
-]: readonly number[]): number {
-  return Math.max(0, followed - served) * Math.max(1, down / Math.max(1, followedDown));
-}
-
-/** Adjusts the cells so that `withoutMaster` counts only the shards whose nodes are all down. */
-function withLost([
-  followed = 0,
-  ,
-  followedDown = 0,
-  down = 0,
-  lost = 0,
-]: readonly number[]): number[] {
-  return [followed, followed - lost, followedDown, down];
+/**
+ * Scales a number of groups that have a column up to the whole cluster, by the initial masters that are down. It is exact
+ * with a full table.
+ */
+function extrapolate(groups: number, at: Read<(typeof GROUP_COUNTERS)[number]>): number {
+  const scale = at("firstsDown") / Math.max(1, at("followedFirstsDown"));
+  return Math.max(0, groups) * Math.max(1, scale);
 }
 
 /** Shards that have a replica, and no master yet. */
@@ -132,13 +129,16 @@ const named: Measures["named"] = {
 const measures: Measures = (() => {
   const detector = detectorMeasures({
     named,
-    cells: sums([...OWN, ...MASTER_CELLS, "lostGroups", "staleReplicas"]),
-    derive: (cells) => ({
-      ...Object.fromEntries(OWN.map((name, index) => [name, cells[index] ?? 0])),
-      shardsWithoutMaster: withoutMaster(cells.slice(OWN.length)),
-      shardsLost: withoutMaster(withLost(cells.slice(OWN.length))),
-      staleReplicas: cells[OWN.length + MASTER_CELLS.length + 1] ?? 0,
-    }),
+    cells: counters.cells,
+    derive(cells) {
+      const at = counters.read(cells);
+      return {
+        ...Object.fromEntries(OWN.map((name) => [name, at(name)])),
+        shardsWithoutMaster: extrapolate(at("followedGroups") - at("servedGroups"), at),
+        shardsLost: extrapolate(at("lostGroups"), at),
+        staleReplicas: at("staleReplicas"),
+      };
+    },
   });
   return {
     ...detector,
@@ -147,7 +147,7 @@ const measures: Measures = (() => {
     open: (values, faults) =>
       detector.open!(values, faults) + waitingShards(values.shardsWithoutMaster, values.shardsLost),
     derive(cells, first, settings) {
-      const [observers = 0] = cells;
+      const observers = observerCount(cells);
       const { suspected = 0, mentions = 0, ...values } = detector.derive(cells, first, settings);
       const down = values.subjectsDown ?? 0;
       const names = Object.keys(redisCluster.parameters);

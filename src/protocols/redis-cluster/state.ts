@@ -28,7 +28,7 @@ const ENTRIES_MIN = 3;
 /** A count of reports has 16 bits. Larger clusters count in units of several reports. */
 const COUNT_MAX = 32_768;
 const REPORT_FORMS = ["times", "marks", "counts"];
-export const TALLIES = ["falsePfails", "elections", "promotions", "adoptions", "mentions"];
+export const TALLIES = ["falsePfails", "elections", "promotions", "adoptions", "mentions"] as const;
 
 /** The number of groups: the initial masters, each with its replicas. */
 export function groupsOf({ nodes, parameters }: Cluster): number {

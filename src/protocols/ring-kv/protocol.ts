@@ -6,7 +6,8 @@ import { fanout } from "../shared/rumor.js";
 import { DATAGRAM_BYTES, FALSE_BELIEFS_AT_END } from "../shared/swim.js";
 import { whole } from "../shared/parameters.js";
 import { believes } from "../shared/knows.js";
-import { f64s, lastOf, meanOf, measure, ratio, sums } from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, lastOf, meanOf, measure, ratio } from "../shared/measure.js";
 import { pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { modelField } from "../shared/fields.js";
 import { agreement, AGREEMENT, OVERDUE, overdueShare } from "../shared/agreement.js";
@@ -121,24 +122,28 @@ const named: Measures["named"] = {
   ghosts: measure("number", "instances that left and are still in a ring", "lower"),
 };
 
+const counters = new Counters({
+  names: [...TALLIES, ...GAUGES, "firstBeats", "firstKnown"],
+  // For the first tracked instance: the newest heartbeat that any node has, and the newest that all have.
+  maxima: ["firstBeats"],
+  minima: ["firstKnown"],
+});
+
 const measures = detectorMeasures({
   named,
   subjectsAt: 0,
-  cells: [
-    ...sums([...TALLIES, ...GAUGES]),
-    // For the first tracked instance: the newest heartbeat that any node has, and the newest that all have.
-    { name: "firstBeats", combine: "max" },
-    { name: "firstKnown", combine: "min" },
-  ],
-  derive([offered = 0, dropped = 0, leftOut = 0, ages = 0, known = 0, ghosts = 0, ...rest]) {
-    const [backlog = 0, oldest = 0, watchers = 0, newest = 0, knownByAll = 0] = rest;
+  cells: counters.cells,
+  derive(cells) {
+    const at = counters.read(cells);
+    const newest = at("firstBeats");
+    const knownByAll = at("firstKnown");
     return {
-      droppedShare: ratio(dropped, offered),
-      entriesLeftOut: leftOut,
-      heartbeatAgeTicks: ratio(ages, known),
-      oldestHeartbeatAgeTicks: ratio(oldest, watchers),
-      ghosts,
-      messagesWaiting: backlog,
+      droppedShare: ratio(at("dropped"), at("offered")),
+      entriesLeftOut: at("leftOut"),
+      heartbeatAgeTicks: ratio(at("ages"), at("known")),
+      oldestHeartbeatAgeTicks: ratio(at("oldest"), at("watchers")),
+      ghosts: at("ghosts"),
+      messagesWaiting: at("backlog"),
       // Neither maximum nor minimum is finite while nobody is up.
       firstBeats: Number.isFinite(newest) ? newest : 0,
       firstKnownByAll: Number.isFinite(knownByAll) ? knownByAll : 0,

@@ -1,4 +1,5 @@
 /** User events of Serf and Consul; its steps are in steps.ts. */
+import { sum } from "../../shared/statistics/sum.js";
 import { defineProtocol } from "../define.js";
 import { sizeOf } from "../model-layout.js";
 import type { Model, SizeSettings } from "../model.js";
@@ -7,15 +8,8 @@ import { memberBytes, memberSizes, refusedMiB, refusedState } from "../shared/sw
 import { consul } from "../shared/consul.js";
 import { choice, onOff, whole } from "../shared/parameters.js";
 import { bitNumbers } from "../shared/knows.js";
-import {
-  f64s,
-  finiteOrNull,
-  measure,
-  mostOf,
-  numbered,
-  sums,
-  sumsAndMaxima,
-} from "../shared/measure.js";
+import { Counters } from "../shared/counters.js";
+import { f64s, finiteOrNull, measure, mostOf, numbered, parameterIn } from "../shared/measure.js";
 import { TRANSMITS_MAX, periodsOf, pushPullScale, retransmitLimit } from "../shared/swim-model.js";
 import { evenWork } from "../shared/work.js";
 
@@ -63,12 +57,22 @@ const TALLIES = [
   "queued",
   "queueDepthMax",
 ] as const;
-const LEAVE_TALLIES = ["leavesSent", "leaveWaits", "leaveTimeouts", "leavesEnded", "unaware"];
+const LEAVE_TALLIES = [
+  "leavesSent",
+  "leaveWaits",
+  "leaveTimeouts",
+  "leavesEnded",
+  "unaware",
+] as const;
 const SHARES = ["50", "99", "99_9", "100"] as const;
-const SPREAD_TALLIES = SHARES.flatMap((share) => [`spread${share}`, `reached${share}`]);
-const SPREADS = 2 + TALLIES.length;
-const OWN = SPREADS + 2 * SHARES.length;
-const GOSSIP_INTERVAL = 2;
+/** For each share of the members: the periods that events took to reach it, and the number of these events. */
+const SPREAD_TALLIES = SHARES.flatMap((share) => [`spread${share}`, `reached${share}`] as const);
+/** The number of members that hold the event in each slot. */
+const HOLDERS = numbered("slot", SLOTS_MAX);
+const counters = new Counters({
+  names: ["covered", "live", ...TALLIES, ...SPREAD_TALLIES, ...HOLDERS, ...LEAVE_TALLIES],
+  maxima: ["queueDepthMax"],
+});
 
 const named: Measures["named"] = {
   spreadMsTo50: measure("ms", "from an event until 50 % of the members have it", "lower", {
@@ -136,28 +140,19 @@ const named: Measures["named"] = {
 
 const measures: Measures = {
   named,
-  cells: [
-    ...sumsAndMaxima(["covered", "live", ...TALLIES], ["queueDepthMax"]),
-    ...sums(SPREAD_TALLIES),
-    ...sums(numbered("slot", SLOTS_MAX)),
-    ...sums(LEAVE_TALLIES),
-  ],
-  derive(cells, _, { parameters }) {
-    const at = (name: (typeof TALLIES)[number]): number => cells[2 + TALLIES.indexOf(name)]!;
-    const [covered = 0, live = 0] = cells;
-    const held =
-      cells.slice(OWN, OWN + SLOTS_MAX).reduce((sum, count) => sum + count, 0) + at("delivered");
-    const periodMs = parameters[GOSSIP_INTERVAL]!;
-    const [sent = 0, waits = 0, timeouts = 0, left = 0, unaware = 0] = cells.slice(OWN + SLOTS_MAX);
-    const spreads = SHARES.map((share, index) => {
-      const sum = cells[SPREADS + 2 * index]!;
-      const count = cells[SPREADS + 2 * index + 1]!;
-      return [`spreadMsTo${share}`, (sum / count) * periodMs];
+  cells: counters.cells,
+  derive(cells, _, settings) {
+    const at = counters.read(cells);
+    const held = sum(counters.slice(cells, HOLDERS)) + at("delivered");
+    const periodMs = parameterIn(settings, parameters, "gossipInterval");
+    const spreads = SHARES.map((share) => {
+      const periods = at(`spread${share}`) / at(`reached${share}`);
+      return [`spreadMsTo${share}`, periods * periodMs] as const;
     });
     return {
-      ...(Object.fromEntries(spreads) as Record<string, number>),
-      deliveredShare: covered / live,
-      eventsToAll: cells[OWN - 1]!,
+      ...Object.fromEntries(spreads),
+      deliveredShare: at("covered") / at("live"),
+      eventsToAll: at("reached100"),
       copiesPerDelivery: at("copies") / held,
       repairedShare: at("repaired") / held,
       tooOld: at("tooOld"),
@@ -165,12 +160,12 @@ const measures: Measures = {
       expired: at("expired"),
       crowdedOut: at("crowdedOut"),
       exchangesRefused: at("exchangesRefused"),
-      queueDepth: at("queued") / live,
+      queueDepth: at("queued") / at("live"),
       queueDepthMax: at("queueDepthMax"),
-      ...(parameters[LEAVES] === 1 && {
-        leaveMs: (waits / sent) * periodMs,
-        leaveTimeoutShare: timeouts / sent,
-        takenForFailedShare: unaware / left,
+      ...(parameterIn(settings, parameters, "leaves") === 1 && {
+        leaveMs: (at("leaveWaits") / at("leavesSent")) * periodMs,
+        leaveTimeoutShare: at("leaveTimeouts") / at("leavesSent"),
+        takenForFailedShare: at("unaware") / at("leavesEnded"),
       }),
     };
   },
@@ -254,7 +249,6 @@ const parameters = {
   ),
 } satisfies Record<string, ParameterSpec>;
 type Name = keyof typeof parameters;
-const LEAVES = Object.keys(parameters).indexOf("leaves");
 
 /** The latest Lamport time that a member has seen, the length of its queue, and its events. */
 const row = { latestTime: "u32", depth: "u32", cells: "Cell[cells]" };

@@ -1,6 +1,7 @@
 /**
  * Declares each measure of a model once: its formula over named counters, its population and its text. The compiler checks
- * the names. A formula without samples gives NaN, which a trial records as no value.
+ * the names. A formula without samples gives NaN, which a trial records as no value. A model that writes its own
+ * `derive` uses only `cells`, `read` and `slice`.
  */
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, MeasureSettings } from "../protocol.js";
@@ -8,7 +9,7 @@ import { histogramOf } from "./histograms.js";
 import { finiteOrNull, ratio } from "./measure.js";
 
 /** Returns the sum of the named counters. */
-type Read<Counter> = (...names: Counter[]) => number;
+export type Read<Counter> = (...names: Counter[]) => number;
 type OneOrSum<Counter> = Counter | readonly Counter[];
 
 /** The unit defaults to "number". */
@@ -43,10 +44,29 @@ interface MeasureDefinition<Counter> {
 }
 
 export class Counters<const Counter extends string, Curve extends string = never> {
+  readonly cells: Measures["cells"];
   readonly #layout: Layout<Counter, Curve>;
+  readonly #indexes: ReadonlyMap<Counter, number>;
 
   constructor(layout: Layout<Counter, Curve>) {
+    const { names, maxima = [], minima = [] } = layout;
+    this.cells = names.map((name) => ({
+      name,
+      combine: maxima.includes(name) ? "max" : minima.includes(name) ? "min" : "sum",
+    }));
     this.#layout = layout;
+    this.#indexes = new Map(names.map((name, index) => [name, index]));
+  }
+
+  /** Reads counters by name from the `cells` that `derive` receives. */
+  read(cells: readonly number[]): Read<Counter> {
+    return reader((name) => cells[this.#indexes.get(name)!]!);
+  }
+
+  /** The values of consecutive counters, such as a list from `numbered`. */
+  slice(cells: readonly number[], names: readonly Counter[]): number[] {
+    const first = this.#indexes.get(names[0]!)!;
+    return cells.slice(first, first + names.length);
   }
 
   /** A sum divided by its number of samples. */
@@ -105,8 +125,7 @@ export class Counters<const Counter extends string, Curve extends string = never
   }
 
   measures(declared: Readonly<Record<string, MeasureDefinition<Counter>>>): Measures {
-    const { names, maxima = [], minima = [], stored = [], series: further } = this.#layout;
-    const indexes = new Map(names.map((name, index) => [name, index]));
+    const { stored = [], series: further } = this.#layout;
     const all = Object.entries(declared).map(([name, each]) => ({
       ...each,
       name,
@@ -114,12 +133,9 @@ export class Counters<const Counter extends string, Curve extends string = never
     }));
     return {
       named: Object.fromEntries(all.map(({ name, text }) => [name, { unit: "number", ...text }])),
-      cells: names.map((name) => ({
-        name,
-        combine: maxima.includes(name) ? "max" : minima.includes(name) ? "min" : "sum",
-      })),
-      derive(cells, _, settings) {
-        const at = reader<Counter>((name) => cells[indexes.get(name)!]!);
+      cells: this.cells,
+      derive: (cells, _, settings) => {
+        const at = this.read(cells);
         const values: Record<string, number> = further?.(at, settings) ?? {};
         for (const name of stored) values[name] = at(name);
         for (const { key, atStep } of all) if (atStep) values[key] = atStep(at, settings);

@@ -8,7 +8,8 @@ import { lastValues } from "./items.js";
 import { histogramOf } from "./histograms.js";
 import { fanout } from "./rumor.js";
 import { real, whole } from "./parameters.js";
-import { f64s, measure, parameterIn, sums } from "./measure.js";
+import { Counters, type Read } from "./counters.js";
+import { f64s, measure, parameterIn } from "./measure.js";
 import { evenWork } from "./work.js";
 
 /** The first parameters of every model, in this order. */
@@ -124,29 +125,28 @@ const named: NonNullable<Measures["named"]> = {
 
 /**
  * Adds a model's own measures after the shared ones.
- * @param own cells that sum over shards, with their names as measures
+ * @param own its `tallies`, which are summed over the shards, the series that it derives from them, and their texts
  */
-export function decisionMeasures(own: {
+export function decisionMeasures<const Tally extends string>(own: {
   readonly named?: Measures["named"];
-  readonly tallies?: readonly string[];
-  readonly derive?: (tallies: Parameters) => Parameters;
+  readonly tallies?: readonly Tally[];
+  readonly derive?: (at: Read<NoInfer<Tally>>) => Parameters;
 }): Measures {
-  const { tallies = [], derive = (values) => values } = own;
-  const shared = [
-    ...sums(["knowingAll"]),
-    { name: "decidedMost", combine: "max" as const },
-    ...sums(TALLIES),
-  ];
+  const { tallies = [], derive } = own;
+  const counters = new Counters({
+    names: ["knowingAll", "decidedMost", ...TALLIES, ...tallies],
+    maxima: ["decidedMost"],
+  });
   return {
     reached: "have all entries",
     named: { ...named, ...own.named },
-    cells: [...shared, ...sums(tallies)],
+    cells: counters.cells,
     histograms: 2,
     derive(cells, _, settings) {
-      const [, decided = 0, leaderBytes = 0, allBytes = 0] = cells;
+      const at = counters.read(cells);
+      const decided = at("decidedMost");
       const decision = histogramOf(settings, 0);
       const learned = histogramOf(settings, 1);
-      const values = cells.slice(shared.length);
       return {
         decided,
         decisionTicks: decision.mean,
@@ -154,10 +154,10 @@ export function decisionMeasures(own: {
         learnedTicks: learned.mean,
         learnedTicksP99: learned.quantile(0.99),
         unfinishedShare: 1 - decision.count / parameterIn(settings, decisionParameters, "entries"),
-        bytesPerEntry: allBytes / decided,
-        leaderBytesPerEntry: leaderBytes / decided,
-        leaderShare: leaderBytes / allBytes,
-        ...derive(Object.fromEntries(tallies.map((name, index) => [name, values[index] ?? 0]))),
+        bytesPerEntry: at("allBytes") / decided,
+        leaderBytesPerEntry: at("leaderBytes") / decided,
+        leaderShare: at("leaderBytes") / at("allBytes"),
+        ...derive?.(at),
       };
     },
     /** All counts are cumulative, so the last value is the total. */

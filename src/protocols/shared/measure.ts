@@ -1,7 +1,7 @@
 /** Helpers for declaring and computing a model's measures. A "cell" is an accumulator that the steps fill from all nodes. */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Members } from "../model.js";
-import type { Measures, MeasureSettings } from "../protocol.js";
+import type { MeasureSettings } from "../protocol.js";
 import type { MeasureText, MeasureUnit } from "../measure-text.js";
 
 /** A measure's text from its unit, its meaning, its good direction, and further entries. */
@@ -21,30 +21,17 @@ export function sums(
   return names.map((name) => ({ name, combine: "sum" }));
 }
 
-/** Cells that are added, except for the `maxima`, which take the largest value of any node. */
-export function sumsAndMaxima(
-  names: readonly string[],
-  maxima: readonly string[],
-): Measures["cells"] {
-  return names.map((name) => ({ name, combine: maxima.includes(name) ? "max" : "sum" }));
-}
-
 /** The members of a model's tallies: an f64 for each name. */
 export function f64s(names: readonly string[]): Members {
   return Object.fromEntries(names.map((name) => [name, "f64"]));
 }
 
 /** "bin0", "bin1", … */
-export function numbered(prefix: string, count: number): string[] {
-  return Array.from({ length: count }, (_, index) => `${prefix}${index}`);
-}
-
-/** Reads values by the names of their cells. */
-export function cellReader(cells: Measures["cells"]) {
-  const places = new Map(cells.map(({ name }, index) => [name, index]));
-  return (values: readonly number[]) => ({
-    at: (name: string): number => values[places.get(name)!]!,
-  });
+export function numbered<Prefix extends string>(
+  prefix: Prefix,
+  count: number,
+): `${Prefix}${number}`[] {
+  return Array.from({ length: count }, (_, index) => `${prefix}${index}` as const);
 }
 
 /**

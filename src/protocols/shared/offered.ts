@@ -6,6 +6,7 @@ import type { Measures, Series } from "../protocol.js";
 import type { Answers } from "../measure-text.js";
 import { ESTIMATE_REACHED } from "./answers.js";
 import { areaOf, stepsBetween } from "./leads.js";
+import { Counters } from "./counters.js";
 import { finiteOrNull, lastOf, measure, sums } from "./measure.js";
 
 /** Only the first cell, which coverage counts. */
@@ -14,6 +15,8 @@ export const COVERAGE_MEASURES: Measures = {
   derive: () => ({}),
   summary: () => ({}),
 };
+
+const estimateCounters = new Counters({ names: ["covered", "estimates", "errorSquares"] });
 
 export const ESTIMATE_MEASURES: Measures = {
   reached: ESTIMATE_REACHED,
@@ -24,10 +27,11 @@ export const ESTIMATE_MEASURES: Measures = {
       hasCurve: true,
     }),
   },
-  cells: sums(["covered", "estimates", "errorSquares"]),
-  derive: ([, estimates = 0, squares = 0]) => ({
-    errorRelativeRms: Math.sqrt(squares / estimates),
-  }),
+  cells: estimateCounters.cells,
+  derive(cells) {
+    const at = estimateCounters.read(cells);
+    return { errorRelativeRms: Math.sqrt(at("errorSquares") / at("estimates")) };
+  },
   summary: (series) => ({ errorRelativeRms: finiteOrNull(series.errorRelativeRms?.at(-1)) }),
 };
 
@@ -36,6 +40,13 @@ export const ELECTION_ANSWERS: Answers = {
   crash: ["leaderlessMs", "newAgreement", "bytesPerNodeSecond"],
   pause: ["newAgreement", "leadersMax", "bytesPerNodeSecond"],
 };
+
+/** `covered` counts the live nodes. The last two are the lowest and the highest id that a node follows. */
+const electionCounters = new Counters({
+  names: ["covered", "followers", "leaders", "leastLeader", "mostLeader"],
+  minima: ["leastLeader"],
+  maxima: ["mostLeader"],
+});
 
 export const ELECTION_MEASURES: Measures = {
   named: {
@@ -73,15 +84,14 @@ export const ELECTION_MEASURES: Measures = {
       },
     ),
   },
-  cells: [
-    ...sums(["covered", "followers", "leaders"]),
-    { name: "leastLeader", combine: "min" },
-    { name: "mostLeader", combine: "max" },
-  ],
-  derive: ([up, followers, leaders = 0, least, most]) => ({
-    leaders,
-    isAgreed: Number(leaders === 1 && followers === up && least === most),
-  }),
+  cells: electionCounters.cells,
+  derive(cells) {
+    const at = electionCounters.read(cells);
+    const leaders = at("leaders");
+    const allFollowOne =
+      at("followers") === at("covered") && at("leastLeader") === at("mostLeader");
+    return { leaders, isAgreed: Number(leaders === 1 && allFollowOne) };
+  },
   open: ({ leaders = 0, isAgreed }) => (isAgreed === 1 ? 0 : 1 + Math.abs(leaders - 1)),
   summary(series) {
     const { leaders = [], isAgreed = [] } = series;

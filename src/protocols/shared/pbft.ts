@@ -59,14 +59,18 @@ const TALLIES = [
   "duplicateVotes",
   "freshVotes",
   "viewsBegun",
-];
+] as const;
 
 export const pbftMeasures = decisionMeasures({
   tallies: TALLIES,
-  derive: ({ duplicateVotes = 0, freshVotes = 0, viewsBegun = 0, ...sent }) => ({
-    ...sent,
-    duplicateShare: duplicateVotes / (duplicateVotes + freshVotes),
-    views: viewsBegun,
+  derive: (at) => ({
+    prePrepares: at("prePrepares"),
+    prepares: at("prepares"),
+    commits: at("commits"),
+    viewChanges: at("viewChanges"),
+    newViews: at("newViews"),
+    duplicateShare: at("duplicateVotes") / at("duplicateVotes", "freshVotes"),
+    views: at("viewsBegun"),
   }),
   named: {
     prePrepares: measure("number", "proposals sent"),

@@ -10,7 +10,8 @@ import {
 } from "./detector.js";
 import { believesStatus } from "./knows.js";
 import { onOff, whole } from "./parameters.js";
-import { lastOf, measure, mostOf, sums } from "./measure.js";
+import { Counters } from "./counters.js";
+import { lastOf, measure, mostOf } from "./measure.js";
 import { TALLIES } from "./swim-model.js";
 
 const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
@@ -147,18 +148,20 @@ const SWIM_MEASURES: Measures["named"] = {
   unhealthyNodesMax: measure("number", "peak number of nodes with a local health score above 0"),
 };
 
-/** Maps cells to values by name, except the first one, `probes`. */
-function byName(names: readonly string[]): (cells: readonly number[]) => Record<string, number> {
-  return (cells) =>
-    Object.fromEntries(names.map((name, index) => [name, cells[index] ?? 0] as const).slice(1));
-}
+const COUNTERS = [...TALLIES, ...OWN];
+const counters = new Counters({ names: COUNTERS });
+/** `probes` is `kept`, so `derive` must not read it. */
+const DERIVED = COUNTERS.filter((name) => name !== "probes");
 
 export const swimMeasures: Measures = (() => {
   const detector = detectorMeasures({
     named: SWIM_MEASURES,
     subjectsAt: 0,
-    cells: sums([...TALLIES, ...OWN]),
-    derive: byName([...TALLIES, ...OWN]),
+    cells: counters.cells,
+    derive(cells) {
+      const at = counters.read(cells);
+      return Object.fromEntries(DERIVED.map((name) => [name, at(name)]));
+    },
   });
   return {
     ...detector,

@@ -5,7 +5,7 @@ import type { Model } from "../model.js";
 import type { Measures, Protocol } from "../protocol.js";
 import {
   deliveryTimes,
-  itemCells,
+  ITEM_COUNTERS,
   itemFields,
   itemMeasures,
   itemModel,
@@ -17,7 +17,8 @@ import {
   lastValues,
 } from "./items.js";
 import { whole, share } from "./parameters.js";
-import { cellReader, measure, sums } from "./measure.js";
+import { Counters } from "./counters.js";
+import { measure, parameterIn } from "./measure.js";
 import { modelField } from "./fields.js";
 
 /** BIP 324: length 3, header 1, type 1, tag 16. */
@@ -79,13 +80,18 @@ export const transactionModel: Model<Name> = {
 };
 
 const COUNTED = ["messages", "ids", "txs", "sketched"] as const;
-const own: Measures["cells"] = [
-  ...sums(["AtOthers", "AtReachable"].flatMap((where) => COUNTED.map((what) => what + where))),
-  ...sums(["reachable", "links"]),
-  { name: "firstInvMs", combine: "min" },
-];
-export const transactionCells: Measures["cells"] = [...itemCells, ...own];
-const read = cellReader(transactionCells);
+const counters = new Counters({
+  names: [
+    ...ITEM_COUNTERS,
+    ...COUNTED.map((what) => `${what}AtOthers` as const),
+    ...COUNTED.map((what) => `${what}AtReachable` as const),
+    "reachable",
+    "links",
+    "firstInvMs",
+  ],
+  minima: ["firstInvMs"],
+});
+export const transactionCells: Measures["cells"] = counters.cells;
 
 /** The leading fields of every protocol in this family. */
 export function transactionFields(): FieldSpec[] {
@@ -117,11 +123,9 @@ export const transactionMeasures: Measures = {
   cells: transactionCells,
   histograms: 1,
   derive(cells, _, settings) {
-    const {
-      nodes,
-      parameters: [items = 1],
-    } = settings;
-    const { at } = read(cells);
+    const { nodes } = settings;
+    const items = parameterIn(settings, itemParameters, "items");
+    const at = counters.read(cells);
     const reachable = at("reachable");
     const counted = COUNTED.flatMap((what) => [
       [`${what}PerReachable`, at(`${what}AtReachable`) / reachable],
@@ -130,7 +134,7 @@ export const transactionMeasures: Measures = {
     return {
       ...deliveryTimes(settings),
       ...(Object.fromEntries(counted) as Record<string, number>),
-      idsPerLink: (at("idsAtReachable") + at("idsAtOthers")) / 2 / at("links") / items,
+      idsPerLink: at("idsAtReachable", "idsAtOthers") / 2 / at("links") / items,
       firstInvMs: at("firstInvMs"),
     };
   },
