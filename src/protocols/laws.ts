@@ -17,7 +17,7 @@ export interface Law {
 
 export interface LawState {
   readonly values: Cluster["values"];
-  /** undefined in steps where this kind of property is skipped because the cluster is large. */
+  /** Returns undefined in steps where this kind of property is skipped because the cluster is large. */
   readonly cluster: (kind: LawKind) => Cluster | undefined;
   /** Only for TypeScript nodes. */
   readonly nodes:

@@ -118,8 +118,8 @@ export function memberNames(model: Model): string[] {
 /**
  * @param sizes the values of the model's table of sizes
  * @param values the memory of a whole field
- * @returns the numbers at a path, as one node sees them: none for state that it does not have. undefined: the model
- *   has no member of this name
+ * @returns the numbers at a path, as one node sees them. The list is empty for state that the node does not have, and
+ *   undefined if the model has no member of this name.
  */
 export function readMembers(
   model: Model,

@@ -56,7 +56,7 @@ export function findKey(systems: readonly System[], typed: string): SystemKey | 
   return keys.find(([name]) => `.${plain(name)}`.endsWith(wanted))?.[1];
 }
 
-/** Why a system does not start with these values; undefined when it does. */
+/** Returns why a system would not start with these values, or undefined if it would. */
 export function refusalOf(system: System, parameters: Values): string | undefined {
   for (const [key, { sets, accepts, convert = Number }] of Object.entries(system.keys)) {
     const value = parameters[sets];

@@ -84,9 +84,9 @@ const SUMS = ["came", "settled", "dials", "failed", "refused", "named", "common"
 
 const session = {
   isMember: "bool:1",
-  // true while the timer dialDue runs.
+  // Whether the timer dialDue is running.
   isDialling: "bool:1",
-  // null once the peer has had enough connections.
+  // This is null once the peer has had enough connections.
   waitsSince: "u32?",
   connected: "u32",
   awaited: "u32",

@@ -35,7 +35,7 @@ const model: Model = {
     // The flags above the version: steps/versions.ts.
     Entry: { version: "u32:26", _flags: "u32:6" },
     Entries: "Entry[subjects]",
-    // Endpoints that a node believes live and unreachable, and the subjects among the unreachable ones.
+    // Endpoints that a node believes to be live or unreachable, and the subjects among the unreachable ones.
     View: { live: "f64", unreachable: "f64", noticedShare: "f64", downSubjects: "u32" },
   },
   // When a node last checked phi, and when it last noticed that it had been paused.
@@ -62,7 +62,7 @@ export function restartKnown(version: Values, known: Values): number | null {
   return newest < 2 || end < 0 ? null : end - start;
 }
 
-/** Steps from the last return of node 0 until nobody believes it down any more. */
+/** Steps from the last return of node 0 until nobody believes it to be down any more. */
 export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): number | null {
   const start = firstIsDown.findLastIndex(
     (down, step) => down === 0 && firstIsDown[step - 1] === 1,

@@ -43,7 +43,7 @@ export function onTurn(node: Node): void {
   if (settings.seeds > 0 && (!hasMetSeed || live < settings.seeds)) callSeed(node, live);
 }
 
-/** These calls reconnect two sides that believe each other dead. */
+/** These calls reconnect two sides that believe each other to be dead. */
 function callDead(node: Node, dead: u32): void {
   let index = pick(c, DEAD_STREAM | 1, node, dead);
   for (const writer of node.downs) {

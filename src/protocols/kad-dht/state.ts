@@ -3,8 +3,8 @@ import type { Model, SizeSettings } from "../model.js";
 import { f64s } from "../shared/measure.js";
 import { bucketCapacity } from "./steps/capacities.js";
 
-type Settings = SizeSettings<Name>;
-type Name =
+type Settings = SizeSettings<ParameterName>;
+type ParameterName =
   | "k"
   | "alpha"
   | "wideBuckets"
@@ -35,7 +35,7 @@ export const isStored = ({ parameters }: Settings): boolean => parameters.tables
 const buckets = ({ nodes }: Settings): number => 32 - Math.clz32(nodes);
 /** Nodes are sorted into bins of two to four. */
 const binBits = (settings: Settings): number => Math.max(0, buckets(settings) - 2);
-const inTicks = (name: Name) => (settings: Settings) =>
+const inTicks = (name: ParameterName) => (settings: Settings) =>
   Math.round(settings.parameters[name] * settings.ticksPerMs);
 
 function places(settings: Settings): number {
@@ -84,11 +84,11 @@ const markAt = (word: number) => ({
   mark: `u32 @${word}`,
   slot: `u32:20 @${word}`,
   serial: `u32:11 @${word}.20`,
-  // true for a user's lookup, false for maintenance.
+  // Whether a user started the lookup. All other lookups are maintenance.
   isUsers: `bool:1 @${word}.31`,
 });
 
-export const model: Model<Name> = {
+export const model: Model<ParameterName> = {
   sizes: {
     buckets,
     binBits,

@@ -3,7 +3,7 @@
  * - Each address has its own order of the speakers. A speaker announces it when it believes that all speakers before it
  *   are dead.
  * - So an address has no owner until a crash is noticed, and two owners while the speakers disagree.
- * - Once in a join interval a speaker calls all speakers that it believes dead (speakerlist.go, mlJoin).
+ * - Once in a join interval a speaker calls all speakers that it believes to be dead (speakerlist.go, mlJoin).
  */
 import { phaseWord } from "../../../assembly/internal";
 import { startMemberlist } from "../shared/steps/memberlist";
@@ -22,7 +22,7 @@ export function start(): void {
   startMemberlist();
 }
 
-/** Each speaker periodically tries to rejoin the speakers that it believes dead. */
+/** Each speaker periodically tries to rejoin the speakers that it believes to be dead. */
 export function afterTurns(): void {
   if (settings.joinInterval == 0) return;
   for (let s = 0; s < settings.subjects; s++) {

@@ -1,7 +1,7 @@
 /** Why a shard of a Redis Cluster got no new master, or a late one. */
 import type { Cause, Measures, Parameters } from "../protocol.js";
 import { noMajority } from "../shared/measure.js";
-import { columnsOf, groupsOf, type Name } from "./state.js";
+import { columnsOf, groupsOf, type ParameterName } from "./state.js";
 
 /** clusterHandleSlaveFailover: a replica without a majority tries again after four timeouts, and at least 4 s. */
 export function retryMs({ nodeTimeout }: Parameters<"nodeTimeout">): number {
@@ -12,7 +12,7 @@ export const cause: NonNullable<Measures["cause"]> = (
   measured,
   { nodes, parameters },
 ): Cause | undefined => {
-  const cluster = { nodes, parameters: parameters as Parameters<Name> };
+  const cluster = { nodes, parameters: parameters as Parameters<ParameterName> };
   const { shardsWithoutMaster, shardsLost, elections, promotions, promotedAll } = measured;
   if (typeof shardsWithoutMaster !== "number" || typeof shardsLost !== "number") return undefined;
   const hasLostElection = elections! > promotions!;

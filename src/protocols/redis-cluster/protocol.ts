@@ -16,7 +16,7 @@ import { areaOf, stepsBetween } from "../shared/leads.js";
 import { Counters, type Read } from "../shared/counters.js";
 import { lastOf, measure, mostOf } from "../shared/measure.js";
 import { DETECTOR_ANSWERS } from "../shared/answers.js";
-import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type Name } from "./state.js";
+import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type ParameterName } from "./state.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP } from "../shared/laws.js";
 
@@ -35,7 +35,7 @@ const HEADER_BYTES = 2256;
  * Initial message pool size. Pings come in waves far above the engine's estimate: a burst per node per cron run, plus
  * pongs.
  */
-function traffic(settings: ProtocolSettings<Name>): TrafficBounds {
+function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   const burst = Math.min(nodes, sizeOf(model, "burst", settings));
   const perTickOfRun = (2 * nodes * burst) / Math.max(1, periodTicks / RUNS);
@@ -153,7 +153,7 @@ const measures: Measures = (() => {
       const names = Object.keys(redisCluster.parameters);
       const parameters = Object.fromEntries(
         names.map((name, i) => [name, settings.parameters[i]!]),
-      ) as Parameters<Name>;
+      ) as Parameters<ParameterName>;
       const columns = columnsOf({ nodes: settings.nodes, parameters });
       return {
         ...values,
@@ -165,7 +165,7 @@ const measures: Measures = (() => {
   };
 })();
 
-/** Steps from the first outage of a subject; null for what did not happen. */
+/** Times are in steps from the first outage of a tracked node. The time of an event that did not happen is null. */
 function summary(series: Series): Record<string, number | null> {
   const { subjectsDown = [], suspectedShare = [], promotions = [], adoptions = [] } = series;
   const last = (name: string): number => lastOf(series[name]);

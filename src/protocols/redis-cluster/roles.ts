@@ -1,9 +1,9 @@
 /** Node roles that a fault can target. A node is a master when it believes that it owns its group's slots. */
 import type { Roles, RoleState } from "../protocol.js";
-import { columnsOf, type Name } from "./state.js";
+import { columnsOf, type ParameterName } from "./state.js";
 
 /** The column of a node; -1 when it has none. */
-function columnOf(state: RoleState<Name>, node: number): number {
+function columnOf(state: RoleState<ParameterName>, node: number): number {
   const columns = columnsOf(state);
   if (columns === state.nodes) return node;
   // Binary search: columns are sorted by node id.
@@ -17,7 +17,7 @@ function columnOf(state: RoleState<Name>, node: number): number {
   return state.member("columnNodes", first) === node ? first : -1;
 }
 
-function isMaster(state: RoleState<Name>): boolean {
+function isMaster(state: RoleState<ParameterName>): boolean {
   const { node, nodes, parameters, member } = state;
   // See steps/seats.ts.
   const hasSeats = columnsOf(state) === nodes;
@@ -27,7 +27,7 @@ function isMaster(state: RoleState<Name>): boolean {
   return place === (column < 0 ? 0 : member("owners", column, "member"));
 }
 
-export const roles: Roles<Name> = {
+export const roles: Roles<ParameterName> = {
   masters: isMaster,
   replicas: (state) => !isMaster(state),
 };

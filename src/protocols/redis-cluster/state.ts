@@ -1,4 +1,11 @@
-/** State and messages of a Redis Cluster's bus, and the sizes that follow from the settings. */
+/**
+ * State and messages of a Redis Cluster's bus, and the sizes that follow from the settings.
+ * - Each node has a table of the cluster. A *column* is its entry about one node: pong time, flags and failure reports.
+ * - A full table has a column for every node. A large cluster uses a *reduced* table, which has columns only for the
+ *   tracked nodes and a sample of the others (steps/table.ts).
+ * - A *group* is an initial master with its replicas. A node's *seat* is `group * groupSize + position in the group`
+ *   (steps/seats.ts).
+ */
 import type { Model } from "../model.js";
 import { sizeOf } from "../model-layout.js";
 import type { Parameters, Protocol, ProtocolSettings } from "../protocol.js";
@@ -6,7 +13,8 @@ import { believerField } from "../shared/detector.js";
 import { modelField } from "../shared/fields.js";
 import { f64s } from "../shared/measure.js";
 
-export type Name =
+/** The parameters on which the sizes depend. */
+export type ParameterName =
   | "subjects"
   | "columns"
   | "replicas"
@@ -16,7 +24,7 @@ export type Name =
   | "reportMegabytes";
 interface Cluster {
   readonly nodes: number;
-  readonly parameters: Parameters<Name>;
+  readonly parameters: Parameters<ParameterName>;
 }
 
 /** Each row begins at a cache line. */
@@ -27,6 +35,11 @@ const BURST_MIN = 4;
 const ENTRIES_MIN = 3;
 /** A count of reports has 16 bits. Larger clusters count in units of several reports. */
 const COUNT_MAX = 32_768;
+/**
+ * How a column stores its failure reports, from the most to the least detailed (steps/reports.ts). "times" has the time
+ * of each master's report. "marks" has a bit per master for each of the last two time windows. "counts" has only the
+ * number of reports in each of these windows.
+ */
 const REPORT_FORMS = ["times", "marks", "counts"];
 export const TALLIES = ["falsePfails", "elections", "promotions", "adoptions", "mentions"] as const;
 
@@ -81,18 +94,22 @@ const row = {
   isAsking: "bool:1",
   hasWon: "bool:1",
   nextReceiver: "u32",
+  // The number of the time window to which the `recent` marks or counts of reports belong.
   window: "u32",
+  // With a reduced table, the pings that did not fit into earlier cron runs and are still to be sent.
   owedPings: "u32",
+  // The columns of the nodes that this node has flagged as PFAIL, and as FAIL.
   pfails: "Columns",
   fails: "Columns",
   // Sets of columns: FAIL is still to be broadcast; a ping has no pong yet; there may be failure reports.
   unannounced: "Columns",
   awaited: "Columns",
   reported: "Columns",
+  // For each block of 32 columns, the earliest time at which a new ping can be due, in tenths of a second.
   nextWatch: "u32[columnWords]",
 };
 
-export const model: Model<Name> = {
+export const model: Model<ParameterName> = {
   sizes: {
     columns: columnsOf,
     columnWords,
@@ -156,6 +173,7 @@ export const model: Model<Name> = {
   world: {
     reporters: "u32[2][shards][columns] scratch",
     columnNodes: "Node[listedColumns] scratch",
+    // The seat of each node, and the node in each seat. With a reduced table both are empty, and a seat equals the id.
     seats: "u32[seats] scratch",
     seated: "Node[seats] scratch",
   },
@@ -173,7 +191,7 @@ export const model: Model<Name> = {
 };
 
 /** The fields of the nodes. Some of their flags depend on the settings, which a model cannot express. */
-export function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
+export function fields(settings: ProtocolSettings<ParameterName>): ReturnType<Protocol["fields"]> {
   // Short rows are read ahead. In a long row a message needs only a few places.
   const ahead = columnsOf(settings) < settings.nodes;
   return [

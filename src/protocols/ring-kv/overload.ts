@@ -7,7 +7,12 @@ import type { Measures, Parameters, ProtocolSettings } from "../protocol.js";
 import { subjects } from "../shared/detector.js";
 import { retransmitLimit } from "../shared/swim-model.js";
 
-type Name = "retransmitMult" | "heartbeatInterval" | "mergesPerSecond" | "queue" | "packetBytes";
+type ParameterName =
+  | "retransmitMult"
+  | "heartbeatInterval"
+  | "mergesPerSecond"
+  | "queue"
+  | "packetBytes";
 type Unsure = NonNullable<Measures["unsure"]>;
 
 /** A node receives each entry about 8 times, so a drop rate below this barely delays it. */
@@ -16,7 +21,7 @@ const DROPPED_SHARE_MAX = 0.01;
 /** The default of `subjects`: all instances, when that is possible and they may be overloaded. */
 export function trackedForOverload(
   nodes: number,
-  given: Parameters<Name>,
+  given: Parameters<ParameterName>,
   entryBytes: number,
 ): { subjects?: number } {
   // The entries that a node receives in a heartbeat interval.

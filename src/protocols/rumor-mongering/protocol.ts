@@ -8,7 +8,7 @@ import { modelField } from "../shared/fields.js";
 import { RUMOR_ANSWERS } from "../shared/answers.js";
 
 /** Parameters that memory depends on. */
-type Name = "connectionLimit" | "judgement";
+type ParameterName = "connectionLimit" | "judgement";
 
 /** Retries within one round; a round has ticks for a call, an answer to each and the feedback. */
 const HUNTS_MAX = 7;
@@ -16,7 +16,7 @@ const HUNTS_MAX = 7;
 const K_MAX = 254;
 
 /** The memory fields. Those for the connection limit and for sequential judgement are allocated only if needed. */
-function fields(settings: ProtocolSettings<Name>): ReturnType<Protocol["fields"]> {
+function fields(settings: ProtocolSettings<ParameterName>): ReturnType<Protocol["fields"]> {
   const { parameters, clock } = settings;
   const limited = parameters.connectionLimit > 0;
   const ranked = clock === "round";

@@ -14,7 +14,7 @@ export function believes(belief: (state: NodeState, s: number) => string): Knows
   };
 }
 
-/** A bit for each tracked node that the node believes down. */
+/** A bit for each tracked node that the node believes to be down. */
 export const believesDown: Knows = believes(({ member }, s) =>
   member("downs", s) === 1 ? "down" : "up",
 );

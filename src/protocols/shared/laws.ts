@@ -16,7 +16,7 @@ export const BELIEFS_ARE_TRUE: ClusterLaws = { ...LIVE_ARE_UP, ...DEAD_ARE_DOWN 
 
 /**
  * For nodes that learn of members only by their heartbeats, and lose them at a restart.
- * @param isTrusted whether a node has heard tracked node `s`, and believes it up
+ * @param isTrusted whether a node has heard tracked node `s`, and believes it to be up
  */
 export function noDeadIsTrusted(
   isTrusted: (member: Cluster["member"], node: number, s: number) => boolean,

@@ -107,8 +107,8 @@ export const ELECTION_MEASURES: Measures = {
 };
 
 /**
- * The mean length in steps of the gaps in which a series is 0, after its first other value. Null when there is no gap,
- * or the series ends in one.
+ * The mean length in steps of the gaps in which a series is 0, after its first other value. Returns null if there is no
+ * gap, or if the series ends in one.
  */
 export function meanGap(values: readonly number[], series: Series = {}): number | null {
   const first = values.findIndex((value) => value > 0);

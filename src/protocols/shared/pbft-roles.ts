@@ -1,7 +1,7 @@
 /** PBFT roles that a fault can target, based on each validator's current view. */
 import type { Roles, RoleState } from "../protocol.js";
 
-/** undefined for a node that is not a validator. */
+/** Whether the node leads its current view. Returns undefined for a node that is not a validator. */
 function leads({ node, nodes, parameters, known }: RoleState): boolean | undefined {
   const { view } = known();
   if (view === undefined) return undefined;

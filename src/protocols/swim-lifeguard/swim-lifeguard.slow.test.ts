@@ -176,7 +176,7 @@ describe("leaving", () => {
       expect(measures.subjectsKnownByAll![leaves], `seed ${seed}`).toBe(1);
       expect(last(measures.falseAlarms), `seed ${seed}`).toBe(0);
       expect(last(measures.healthyAccused), `seed ${seed}`).toBe(0);
-      // The node returns with a later incarnation, and all nodes believe it alive again.
+      // The node returns with a later incarnation, and all nodes believe it to be alive again.
       expect(last(measures.falseBeliefs), `seed ${seed}`).toBe(0);
       // The node represents only itself: 1 of 64, where the mean of the 8 tracked nodes is 8.
       expect(last(measures.retractions), `seed ${seed}`).toBe(63 / 8);

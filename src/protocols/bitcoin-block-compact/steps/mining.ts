@@ -22,7 +22,7 @@ export function start(): void {
 }
 /**
  * Fills `block` with the next block. All shards agree on it.
- * @returns its miner; null when the miner is in another shard
+ * @returns its miner, or null if the miner is in another shard
  */
 export function findBlock(block: Found): Node | null {
   block.number = shard.blocksFound;

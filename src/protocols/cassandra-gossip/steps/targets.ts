@@ -1,6 +1,6 @@
 /**
  * Chooses the nodes that a node calls in a period: a live endpoint, perhaps an unreachable one, and perhaps a seed.
- * null means no call.
+ * A choice is null if the node does not make that call.
  */
 import { GRAPH, getU32 } from "../../../../assembly/internal";
 import { asTracked, nodeOf } from "../../shared/steps/arrivals";
@@ -17,7 +17,7 @@ const LIVE_STREAM = 0xfb000000;
 const UNREACHABLE_STREAM = 0xfb000002;
 const SEED_STREAM = 0xfb000004;
 
-/** A uniform choice among the nodes that the node believes up. */
+/** A uniform choice among the nodes that the node believes to be up. */
 export function liveTarget(node: Node, view: View): Node | null {
   if (view.live < 1) return null;
   if (getU32(c, GRAPH) == 1) {

@@ -15,7 +15,7 @@ const GOSSIP_PEER: u32 = 10;
 
 /**
  * Forwards a broadcast that is new to the node.
- * @param from null for the node's own broadcast
+ * @param from the sender, or null for the node's own broadcast
  */
 export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null): void {
   const latest = broadcast % LATEST;

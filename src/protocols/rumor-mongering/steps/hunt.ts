@@ -6,7 +6,7 @@ import { Node, c, nodes, seeded } from "../model";
 const HUNT = 0x3b000000;
 
 /**
- * A uniform peer other than `refused`; null when there is none.
+ * Returns a uniformly random peer other than `refused`, or null if there is none.
  * @param attempt 1, 2, … within one turn of the node
  */
 export function otherPeer(node: Node, refused: Node, attempt: u32): Node | null {

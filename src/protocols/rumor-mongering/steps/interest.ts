@@ -9,7 +9,7 @@ const COIN = 0x3a000000;
 /**
  * `node` learns the result of a contact in which it sent the rumor.
  * @param wasNeeded the other node lacked the rumor; a blind node ignores this
- * @param otherCounter null when the other node is not infective, or sent nothing
+ * @param otherCounter the other node's counter, or null if that node is not infective or sent nothing
  */
 export function noteContact(node: Node, other: Node, wasNeeded: bool, otherCounter: u32 | null): void {
   const contacts = node.contacts;

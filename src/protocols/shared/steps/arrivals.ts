@@ -113,7 +113,7 @@ export function notePhi(node: Node, s: u32, phi: f64): void {
   noteValue(c, 0, phi);
 }
 
-/** Counts the nodes that are up and believe a tracked node down. Few do, so all verdicts of the shard are read as one set. */
+/** Counts the live nodes that believe a tracked node to be down. Few do, so the shard's verdicts are read as one set. */
 export function measureVerdicts(): void {
   forgetBelievers(c, sizes.subjects);
   const first = shard.first;

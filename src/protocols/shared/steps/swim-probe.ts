@@ -114,7 +114,7 @@ export function probeIndirectly(node: Node): void {
   if (sizes.hasTcpPings == 1) node.send.tcpPing(probe.target, { sequence: probe.sequence }, { bytes: sizes.pingBytes });
 }
 /**
- * Lists distinct members that the node believes alive in `scratch.peers`.
+ * Lists distinct members that the node believes to be alive in `scratch.peers`.
  * @returns how many
  */
 function chooseHelpers(node: Node, target: Node): u32 {
@@ -173,7 +173,7 @@ function findRelay(node: Node, asker: u32, sequence: u32): Relay | null {
 
 // --- Targets
 
-/** The next member that the node does not believe dead. */
+/** The next member that the node does not believe to be dead. */
 function nextTarget(node: Node, first: Node): Node | null {
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     const peer = attempt == 0 ? first : targetOf(node, attempt);

@@ -74,7 +74,7 @@ function sideOf(node: Node): u32 {
   return side;
 }
 
-/** The tracked node that stands in for the untracked `peer` in `node`'s view. null: the peer counts as alive. */
+/** The tracked node that stands in for the untracked `peer` in `node`'s view, or null if the peer counts as alive. */
 export function representativeOf(node: Node, peer: Node): u32 | null {
   const outages = outagesOf(peer) & getU32(c, OUTAGES_NOW);
   if (outages != 0) return shard.groups[lowestBit(outages)].firstSubject;
