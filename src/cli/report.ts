@@ -161,7 +161,7 @@ async function report(
 function formatOf(flags: ReportFlags): Output {
   const named = namedFormat(flags);
   if (flags.tidy === true && named !== undefined && named !== "csv")
-    throw new InputError(`--tidy is a form of --csv, got the format ${named}`);
+    throw new InputError(`--tidy writes CSV, so it cannot be used with the format ${named}`);
   const format = flags.tidy === true ? "tidy" : (named ?? "html");
   for (const [flag, formats] of Object.entries(FLAGS_OF_FORMATS)) {
     if (!Object.hasOwn(flags, flag) || formats.some((each) => each === format)) continue;
@@ -222,13 +222,11 @@ async function render(
   if (kinds.length > 1 && format !== "json") {
     const where = kinds.includes("messages") ? "" : ` for --${format}`;
     throw new InputError(
-      `RECORD must be records of one kind${where}, got ${kinds.join(" and ")}: ${advice}`,
+      `all records must be of the same kind${where}, got ${kinds.join(" and ")}: ${advice}`,
     );
   }
   if (parts.length > 1 && format !== "json") {
-    throw new InputError(
-      `RECORD must be one sweep for --${format}, got ${parts.length}: ${advice}`,
-    );
+    throw new InputError(`--${format} takes only one sweep, got ${parts.length}: ${advice}`);
   }
   if (kind === "messages" && format === "html" && found.length > 1) {
     throw new InputError(`RECORD must be a single message recording, got ${found.length}`);

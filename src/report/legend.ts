@@ -19,8 +19,8 @@ const COLUMNS: Readonly<Record<string, string>> = {
   p99: "99th percentile",
   // Views
   "In-degree sd": "standard deviation of the number of nodes that know a node",
-  Clustering: "how many neighbours of a node know each other, 0 to 1",
-  "Path length": "links between two nodes, on average",
+  Clustering: "share of a node's neighbour pairs that know each other",
+  "Path length": "mean number of hops between two nodes",
   "Rounds to heal": "rounds until no link leads to a crashed node",
   "Largest component": "live nodes that are still connected",
   // Benches and measuring
@@ -34,7 +34,7 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "Moved by": "change between two runs of identical code; 0 on a quiet machine",
   "Relative to WASM": "time ÷ WASM time",
   "Bytes touched": "memory that the benchmark works on",
-  Misfit: "about 1 where the line fits the times",
+  Misfit: "reduced chi-square, about 1 if the line fits the times",
   "Clearly faster from": "size from which the speed-up is statistically significant",
   // Published figures
   Kind: "a strict case must pass, an approximate one may be off by three tolerances",

@@ -334,7 +334,7 @@ export function refusal(
   for (const { key, spec } of settings) {
     const [min, max] = spec.accepts ?? [0, Infinity];
     if (values[key]! >= min && values[key]! <= max) continue;
-    const text = `${system.name} accepts ${key} only from ${min} to ${max}, not ${values[key]}`;
+    const text = `${system.name} requires ${key} to be between ${min} and ${max}, got ${values[key]}`;
     return { key, text };
   }
   const written = settings.map(({ key, spec }) => [spec.sets, values[key]!] as const);
@@ -348,7 +348,10 @@ export function refusal(
     const value = parameters[spec.sets]!;
     if (value >= min && value <= max && (!integer || Number.isInteger(value))) continue;
     const range = `${min} to ${max}${unit === "ms" ? " whole ms" : ""}`;
-    return { key, text: `the model supports ${key} only from ${range}, not ${values[key]}` };
+    return {
+      key,
+      text: `the model only supports values of ${key} from ${range}, got ${values[key]}`,
+    };
   }
   return undefined;
 }

@@ -21,7 +21,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
   );
   if (chosen.length !== 1) {
     throw new InputError(
-      `the format must be one of --bencher, --github-action-benchmark, got ${chosen.length} of them`,
+      `pass exactly one of --bencher and --github-action-benchmark, got ${chosen.length}`,
     );
   }
   if (flags.output !== undefined) checkFileWritable("--output", flags.output);
@@ -32,7 +32,7 @@ export function runExport(file: string, flags: ExportFlags, context: Context): R
     context.note(`omitted ${plural(omitted, "result")} without a timing for the head`);
   if (untimed > 0) {
     context.stderr.write(
-      `  ${plural(untimed, "benchmark")} did the same work and went untimed: use gate --no-count to time everything\n`,
+      `  ${plural(untimed, "benchmark")} had equal work counts and no timing: use gate --no-count to time everything\n`,
     );
   }
   return flags.output === undefined ? { output: text } : { files: [{ file: flags.output, text }] };

@@ -57,7 +57,11 @@ function nodesOf({ nodeCount, node = [], nodes }: MaelstromFlags) {
   const first = Number(/^n(\d{1,6})$/.exec(names[0] ?? "")?.[1] ?? 1);
   const isAsGiven = names.every((name, index) => name === `n${first + index}`);
   const notes = [
-    ...(isAsGiven ? [] : [`Names are consecutive here: n${first} to n${first + count - 1}.`]),
+    ...(isAsGiven
+      ? []
+      : [
+          `hearsay numbers nodes consecutively, so they are named n${first} to n${first + count - 1}.`,
+        ]),
     ...(first === 0 ? [] : [`hearsay counts nodes from 0, so "node 0" is n${first}.`]),
   ];
   return { nodes: count, first, notes };

@@ -36,6 +36,6 @@ export function fitDemo(
   const fitted = { ...suite, scenarios };
   if (most === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
   const [needed, free] = [bytesOf(SIZES[0]!), freeBytes].map(formatBytes);
-  const note = `the demo uses ${formatCount(most)} nodes: ${formatCount(SIZES[0]!)} need ${needed} of memory, and ${free} are free`;
+  const note = `the demo uses ${formatCount(most)} nodes: ${formatCount(SIZES[0]!)} nodes would need ${needed} of memory, but only ${free} is free`;
   return { suite: fitted, note };
 }

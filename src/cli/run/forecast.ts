@@ -34,7 +34,7 @@ export async function forecast(
   const largest = sized.at(-1)!;
   const lines = [
     `${plural(sized.length, "run")}, ${plural(trials, "trial")} in total`,
-    `memory: up to ${formatBytes(largest.bytes)} per trial, ${formatCount(slots)} at a time on this machine`,
+    `memory: up to ${formatBytes(largest.bytes)} per trial; this machine can run ${formatCount(slots)} at a time`,
   ];
   const wanted = pickSamples(sized);
   const samples = await timeSamples(wanted);
@@ -49,7 +49,7 @@ export async function forecast(
           `${plural(samples.length, "trial")} that took ${formatDuration(finished)}`,
   );
   if (tasks.some(({ scenario }) => scenario.spareMs !== undefined))
-    lines.push("without --trials, a run may add up to a second of further trials");
+    lines.push("without --trials, a run may spend up to a second on extra trials");
   return lines.join("\n");
 }
 

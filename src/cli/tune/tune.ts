@@ -52,7 +52,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const layer = flagLayer(flags);
   const ranged = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
   if (ranged === undefined) {
-    throw new InputError("tune needs settings with a range, such as --set fanout=1..8, got none");
+    throw new InputError("tune needs settings with a range, such as --set fanout=1..8");
   }
   if (sweepsWorkers(ranged)) {
     throw new InputError("tune takes a single --workers value: use hearsay run to compare several");

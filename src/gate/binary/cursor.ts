@@ -2,12 +2,12 @@
 
 /** The bytes are not a complete module. */
 export class MalformedModule extends Error {
-  /** Continues the words "the module must". */
-  readonly required: string;
+  /** What is wrong, without the words "malformed module". */
+  readonly problem: string;
 
-  constructor(required: string) {
-    super(`the module must ${required}`);
-    this.required = required;
+  constructor(problem: string) {
+    super(`malformed module: ${problem}`);
+    this.problem = problem;
   }
 }
 
@@ -29,7 +29,7 @@ export class Cursor {
 
   byte(): number {
     if (this.at < this.end) return this.#bytes[this.at++]!;
-    throw new MalformedModule(`continue past byte ${this.at}, but ends there`);
+    throw new MalformedModule(`unexpected end at byte ${this.at}`);
   }
 
   /** LEB128. Signed and very large numbers are only skipped, so their value does not matter. */
@@ -41,7 +41,7 @@ export class Cursor {
       if (byte < 128) return value;
     }
     throw new MalformedModule(
-      `have numbers of at most ${NUMBER_BYTES_MAX} bytes, got more before byte ${this.at}`,
+      `the number before byte ${this.at} is longer than ${NUMBER_BYTES_MAX} bytes`,
     );
   }
 
@@ -58,7 +58,7 @@ export class Cursor {
     const at = this.at;
     if (length <= this.end - at) return new Cursor(this.#bytes, at, (this.at += length));
     throw new MalformedModule(
-      `hold all of ${what}, ${length} bytes from byte ${at} on, got ${this.end - at} bytes`,
+      `${what} at byte ${at} needs ${length} bytes, but only ${this.end - at} are left`,
     );
   }
 
@@ -86,6 +86,6 @@ export class Cursor {
   #count(): number {
     const value = this.number();
     if (value < 2 ** 32) return value;
-    throw new MalformedModule(`have numbers below 2^32, got ${value} before byte ${this.at}`);
+    throw new MalformedModule(`the number before byte ${this.at} must be below 2^32, got ${value}`);
   }
 }

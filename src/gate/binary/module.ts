@@ -108,7 +108,7 @@ export class WasmModule {
     cursor.each(() => read(cursor));
     if (cursor.at === cursor.end) return;
     throw new MalformedModule(
-      `end section ${kind} at byte ${cursor.end}, got its end at ${cursor.at}`,
+      `section ${kind} should end at byte ${cursor.end}, but ends at byte ${cursor.at}`,
     );
   }
 
@@ -133,7 +133,9 @@ function sectionsOf(bytes: Uint8Array): Section[] {
   if (PREAMBLE.some((byte, at) => bytes[at] !== byte)) {
     const found = [...bytes.subarray(0, PREAMBLE.length)];
     const hex = found.map((each) => each.toString(16).padStart(2, "0")).join(" ");
-    throw new MalformedModule(`begin with "\\0asm" and version 1, got ${hex || "no bytes"}`);
+    throw new MalformedModule(
+      `it must begin with "\\0asm" and version 1, got ${hex || "no bytes"}`,
+    );
   }
   const sections: Section[] = [];
   for (const cursor = new Cursor(bytes, PREAMBLE.length); cursor.at < cursor.end;) {
@@ -141,7 +143,7 @@ function sectionsOf(bytes: Uint8Array): Section[] {
     const id = cursor.byte();
     const kind = SECTIONS[id];
     if (kind === undefined) {
-      throw new MalformedModule(`have sections 0 to 13, got ${id} at byte ${start}`);
+      throw new MalformedModule(`section ids must be 0 to 13, got ${id} at byte ${start}`);
     }
     const content = cursor.part(`section ${kind}`);
     const name = kind === "custom" ? content.text() : null;
@@ -156,7 +158,7 @@ function skipImport(cursor: Cursor): number {
   cursor.part("a name");
   const kind = cursor.byte();
   if (kind > KINDS.tag) {
-    throw new MalformedModule(`import kinds 0 to 4, got ${kind} before byte ${cursor.at}`);
+    throw new MalformedModule(`import kinds must be 0 to 4, got ${kind} before byte ${cursor.at}`);
   }
   if (kind === KINDS.table || kind === KINDS.global) cursor.type();
   // Limits: flags, the minimum, and a maximum if the flags declare one.

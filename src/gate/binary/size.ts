@@ -48,8 +48,6 @@ function read(file: string, bytes: Uint8Array): WasmModule {
     return new WasmModule(bytes);
   } catch (error) {
     if (!(error instanceof MalformedModule)) throw error;
-    throw new InputError(
-      `${file} must ${error.required}: the file is not a complete WebAssembly module`,
-    );
+    throw new InputError(`${file} is not a complete WebAssembly module: ${error.problem}`);
   }
 }

@@ -98,7 +98,7 @@ export function changedResult(base: readonly Leaves[], head: readonly Leaves[]):
     const newer = new Map(head[call]);
     const [path, was] = leaves.find(([at, text]) => (newer.get(at) ?? text) !== text) ?? [];
     if (path !== undefined)
-      return `in call ${call + 1}, ${path} was ${was} and is ${newer.get(path)}`;
+      return `in call ${call + 1}, ${path} changed from ${was} to ${newer.get(path)}`;
   }
   return null;
 }

@@ -40,8 +40,7 @@ const SUSPECT =
   patches/a+1.patch tsconfig.json unknown.kind vitest.config.ts webpack.config.prod.js`.split(
     /\s+/,
   );
-const HARMLESS =
-  `LICENSE-MIT README.md dist/a.js.map dist/compiler.key docs/a.png lowered/key
+const HARMLESS = `LICENSE-MIT README.md dist/a.js.map dist/compiler.key docs/a.png lowered/key
   reports/gate-0123abcd.jsonl src/a.rs
   src/b.ts src/config.js`.split(/\s+/);
 

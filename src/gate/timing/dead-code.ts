@@ -18,7 +18,7 @@ export function deadReason({
   halving,
   overhead,
 }: Pick<Inspection, "halving" | "overhead">): string | null {
-  if ((halving ?? 0) > HALVING_MAX) return "half a block takes as long as a block";
+  if ((halving ?? 0) > HALVING_MAX) return "halving the number of calls does not reduce the time";
   return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes hardly longer than an empty one" : null;
 }
 

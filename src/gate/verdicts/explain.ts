@@ -97,7 +97,7 @@ function lookLines(
     `look ${judgement.look} of ${rule.looks.length}: K = ${first.length}, Delta = ${digits(mean)}, the mean of ` +
       `the middle ${count}; SE = ${digits(error)}, df = ${count - 1}`,
     `95 % interval ${percent(low)} to ${percent(high)}; ` +
-      `finds ${(100 * (detectable(judgement.estimate, floor) ?? NaN)).toFixed(2)} % with 80 % power`,
+      `detects a change of ${(100 * (detectable(judgement.estimate, floor) ?? NaN)).toFixed(2)} % with 80 % power`,
     `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${digits(judgement.pRegressed!)}; ` +
       `p improved = ${digits(judgement.pImproved!)}; p equivalent = ${digits(judgement.pEquivalent!)}`,
     isJudged
@@ -185,8 +185,8 @@ function evidenceLines(row: TimingRow): string[] {
   }
   if (row.halving !== null && row.overhead !== null) {
     lines.push(
-      `half a block takes ${digits(row.halving)} of a block; ` +
-        `the empty loop ${(100 * row.overhead).toFixed(3)} % of it`,
+      `half a block takes ${digits(row.halving)} times as long as a full one; ` +
+        `an empty loop takes ${(100 * row.overhead).toFixed(3)} % as long`,
     );
   }
   return lines;
@@ -215,9 +215,11 @@ function noiseLines(row: TimingRow, seed: number): string[] {
   const { within, between, bestQuads } = varianceSplit(rounds, callsOfRow(row));
   const sd = (variance: number): string => `${(100 * Math.sqrt(variance)).toFixed(2)} %`;
   const advice =
-    bestQuads === null ? "the quads explain all noise" : `best at ${bestQuads} quads per round`;
+    bestQuads === null
+      ? "the quads explain all noise"
+      : `${bestQuads} quads per round would be best`;
   return [
-    `a call: base ${time("A")}, head ${time("B")}; median of rounds, BCa bootstrap`,
+    `time per call: base ${time("A")}, head ${time("B")}; median of rounds, BCa bootstrap`,
     `noise of a round: ${sd(within)} from its quads, ${sd(between)} from other causes: ${advice}`,
   ];
 }

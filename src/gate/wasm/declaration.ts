@@ -61,7 +61,7 @@ interface Resident {
 /** @throws Error for glue that is not hearsay's */
 export function residentOf(glue: Glue, sample: readonly unknown[]): Resident {
   if (glue.resident !== undefined) return glue.resident(sample);
-  throw new Error("resident requires AssemblyScript, or a function that takes addresses");
+  throw new Error('"resident" requires AssemblyScript, or a function that takes addresses');
 }
 
 /** For a function that needs no glue, or brings its own. */

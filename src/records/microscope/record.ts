@@ -172,17 +172,19 @@ function checkEvents(
     const unknown = named.find((each) => each >= nodes);
     if (unknown !== undefined) throw new InputError(`${where}: there is no node ${unknown}`);
     if (event.at < last)
-      throw new InputError(`${where}: at must not be earlier than in the previous line`);
+      throw new InputError(`${where}: "at" must not be earlier than on the previous line`);
     last = event.at;
     if ("after" in event && event.after !== undefined && event.after > count) {
-      throw new InputError(`${where}: after must be an earlier message, got ${event.after}`);
+      throw new InputError(
+        `${where}: "after" must be the number of an earlier message, got ${event.after}`,
+      );
     }
     if (!("message" in event)) continue;
     if (event.message !== ++count) {
-      throw new InputError(`${where}: message must be ${count}, got ${event.message}`);
+      throw new InputError(`${where}: "message" must be ${count}, got ${event.message}`);
     }
     if (event.arrives === undefined && event.lost === undefined) {
-      throw new InputError(`${where}: a message needs arrives or lost`);
+      throw new InputError(`${where}: a message needs an "arrives" or a "lost" field`);
     }
   }
 }

@@ -99,7 +99,7 @@ function checkedParts(parts: readonly Part[]): Part[] {
   if (byIndex.size > count)
     throw new InputError(`a shard number exceeds the shard count of ${count}`);
   if (count > 1 && first.record.header.plan === undefined) {
-    throw new InputError(`${first.name} has no plan of the whole run`);
+    throw new InputError(`${first.name} does not list the rows of the whole run`);
   }
   return [...byIndex.entries()].toSorted(([a], [b]) => a - b).map(([, part]) => part);
 }
@@ -149,7 +149,7 @@ function inOrder(plan: readonly string[], shards: readonly Shard[]): TimingRow[]
   const lastPlace = new Map(plan.map((id, place) => [id, place]));
   const rows = plan.flatMap((id, place) => {
     const queue = waiting.get(id) ?? [];
-    if (queue.length === 0) throw new InputError(`no part has the planned row ${id}`);
+    if (queue.length === 0) throw new InputError(`the row ${id} is missing from all parts`);
     return queue.splice(0, lastPlace.get(id) === place ? queue.length : 1);
   });
   return [...rows, ...canaries];

@@ -66,7 +66,7 @@ export function pairedRatio(
   times: readonly number[],
   baseTimes: readonly number[],
 ): PairedRatio | null {
-  invariant(times.length === baseTimes.length, "paired times differ in number");
+  invariant(times.length === baseTimes.length, "paired lists of times must have the same length");
   const logRatios: number[] = [];
   for (const [index, time] of times.entries()) {
     const logRatio = Math.log(time) - Math.log(baseTimes[index] ?? NaN);
@@ -99,7 +99,10 @@ export function ratioOfMeans(
   sample: SampleFigures,
   base: SampleFigures,
 ): { readonly ratio: number; readonly ci95: Interval } {
-  invariant(sample.mean > 0 && base.mean > 0, "a ratio of means that are not above zero");
+  invariant(
+    sample.mean > 0 && base.mean > 0,
+    "a ratio of means requires both means to be positive",
+  );
   const ratio = sample.mean / base.mean;
   const parts: { variance: number; freedom: number }[] = [];
   for (const [own, other] of [

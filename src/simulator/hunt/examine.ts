@@ -288,7 +288,7 @@ class CaseTrials {
     if (program !== undefined) return undefined;
     const workers = this.#station.pool.threads;
     if (workers > 1 && (await this.#run(scenario, "wasm", { workers })).digest !== digest)
-      return "one worker and two differ";
+      return "one worker and two workers give different results";
     if (bitRounds === undefined) return undefined;
     const fast = await this.#run(scenario, "wasm", { workers, observe: false });
     return fast.digest === digest ? undefined : FALSE_BIT_ROUNDS;

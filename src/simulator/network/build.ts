@@ -204,7 +204,7 @@ function topologyOfOverlay(
   const { frozen = false, directed = true } = spec;
   if (!directed && !frozen && live !== undefined) {
     throw new InputError(
-      `${reader.field("directed")} false needs fixed views: set ${reader.field("frozen")} to true`,
+      `${reader.field("directed")} can only be false with fixed views: set ${reader.field("frozen")} to true`,
     );
   }
   const sources = new Uint32Array(targets.length);
@@ -221,7 +221,7 @@ function topologyOfOverlay(
 async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Described<Topology>> {
   if (spec.file === undefined) {
     throw new InputError(
-      `${reader.field("file")} must name an edge list for topology file, got nothing`,
+      `${reader.field("file")} must name an edge list when the topology is "file"`,
     );
   }
   const directed = spec.directed ?? false;
@@ -342,7 +342,7 @@ function latencyOf(
       }
       const got = spec.file === undefined ? `topology ${spec.topology}` : shown(spec.file);
       throw new InputError(
-        `${reader.field("latency")} edge requires an edge list with one-way latencies, got ${got}`,
+        `${reader.field("latency")} "edge" requires an edge list with one-way latencies, got ${got}`,
       );
     }
     case "cities": {
@@ -373,7 +373,7 @@ function zonesLatencyOf(reader: Reader): Described<Latency> {
   const dcs = reader.number("dcs");
   if (dcs < 2) {
     throw new InputError(
-      `${reader.field("latency")} zones needs ${reader.field("dcs")} of 2 or more, got ${dcs}`,
+      `${reader.field("latency")} "zones" needs ${reader.field("dcs")} to be 2 or more, got ${dcs}`,
     );
   }
   const within = logNormalOf(reader, latencyMs);

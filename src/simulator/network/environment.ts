@@ -93,7 +93,7 @@ function sleepOf(
   const sleeps = awakeShare < 1;
   if (sleeps !== (wakeEvery !== undefined)) {
     throw new InputError(
-      `${reader.field("awakeShare")} below 1 and environment.wakeEvery must be used together`,
+      `${reader.field("awakeShare")} must be below 1 if, and only if, environment.wakeEvery is set`,
     );
   }
   if (awakeMilliwatts === undefined && sendMicrojoules !== undefined) {

@@ -69,7 +69,7 @@ function cutOff(
   }
   checkOneOf({ share: spec.share, dc: spec.dc, first: spec.first }, field);
   if (spec.first === undefined && spec.count !== undefined) {
-    throw new InputError(`${field("count")} has no effect without first: leave it out`);
+    throw new InputError(`${field("count")} has no effect without "first": leave it out`);
   }
   if (spec.first === undefined) return rangeOf(spec, field, place);
   const { first, end } = consecutiveIds(spec, field, place);
@@ -89,7 +89,7 @@ function othersOf(
 ): { others?: Ids } {
   if (otherFirst === undefined) {
     if (otherCount === undefined) return {};
-    throw new InputError(`${field("otherCount")} has no effect without otherFirst: leave it out`);
+    throw new InputError(`${field("otherCount")} has no effect without "otherFirst": leave it out`);
   }
   const names = ["otherFirst", "otherCount"] as const;
   const { first, end } = consecutiveIds(
@@ -109,14 +109,14 @@ function checkOneOf(ways: Readonly<Record<"share" | "dc" | "first", unknown>>, f
   const given = Object.entries(ways).filter(([, value]) => value !== undefined);
   if (given.length === 1) return;
   const got = given.length === 0 ? "none" : given.map(([name]) => name).join(" and ");
-  throw new InputError(`${field()} must have exactly one of share, dc and first, got ${got}`);
+  throw new InputError(`${field()} must have exactly one of "share", "dc" and "first", got ${got}`);
 }
 
 function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surroundings): Span {
   const from = parseDuration(field("from"), spec.from, clock);
   const until = spec.until === undefined ? null : parseDuration(field("until"), spec.until, clock);
   if (until !== null && !isLater(until, from)) {
-    const range = `must be later than from, in the same unit (${durationText(from)})`;
+    const range = `must be later than "from", in the same unit (${durationText(from)})`;
     throw new InputError(`${field("until")} ${range}, got ${shown(spec.until)}`);
   }
   return { from, until };
@@ -281,7 +281,7 @@ function everyOf(
   const length = until === null ? Infinity : amount(until) - amount(from);
   if ("ms" in every === "ms" in from && amount(every) > length) return every;
   throw new InputError(
-    `${field("every")} must be longer than the time between from and until, in the same unit, ` +
+    `${field("every")} must be longer than the time between "from" and "until", in the same unit, ` +
       `got ${shown(spec.every)}`,
   );
 }
@@ -295,7 +295,7 @@ function affectedNodes(spec: OutageSpec, field: Field, place: Surroundings): Out
   }
   checkOneOf({ share, dc, first }, field);
   if (spec.of !== undefined && share === undefined) {
-    throw new InputError(`${field("of")} has no effect without share: leave it out`);
+    throw new InputError(`${field("of")} has no effect without "share": leave it out`);
   }
   if (dc !== undefined) return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, place) };
   if (first !== undefined) return { kind: "range", ...consecutiveIds(spec, field, place) };
@@ -336,7 +336,7 @@ function consecutiveShare(spec: OutageSpec, field: Field, place: Surroundings): 
   for (const name of ["count", "of"] as const) {
     if (spec[name] === undefined) continue;
     throw new InputError(
-      `${field(name)} cannot be used together with first and share: leave it out`,
+      `${field(name)} cannot be used together with "first" and "share": leave it out`,
     );
   }
   const first = firstId(spec, field, place);

@@ -25,14 +25,14 @@ export function batchesOf(
   if (given[name] === undefined) return {};
   if (name === "batches" && given.batchSize !== undefined) {
     throw new InputError(
-      `${field("batchSize")} cannot be used together with batches: leave it out`,
+      `${field("batchSize")} cannot be used together with "batches": leave it out`,
     );
   }
   const isKnown = nodes.kind === "range" || (nodes.kind === "role" && name === "batchSize");
   if (!isKnown || until === null || every !== null) {
-    const who = `consecutive ids (first, count or dc)${name === "batches" ? "" : " or a role"}`;
+    const who = `consecutive ids ("first", "count" or "dc")${name === "batches" ? "" : " or a role"}`;
     throw new InputError(
-      `${field(name)} requires until and ${who}, and cannot be used with every, got ${shown(given[name])}`,
+      `${field(name)} requires "until" and ${who}, and cannot be used with "every", got ${shown(given[name])}`,
     );
   }
   const most = nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, place);

@@ -86,8 +86,8 @@ function ruleOf(
     case "nearest": {
       if (latency.kind !== "edge" && latency.kind !== "distance") {
         throw new InputError(
-          `${reader.field("selection")} nearest requires per-pair latencies: set ${reader.field("latency")} to ` +
-            "cities or edge",
+          `${reader.field("selection")} "nearest" requires per-pair latencies: set ${reader.field("latency")} to ` +
+            '"cities" or "edge"',
         );
       }
       const candidates = reader.number("candidates");
@@ -105,19 +105,21 @@ function graphFor(
 ): Topology & { readonly kind: "graph" } {
   if (topology.kind === "graph" && topology.views !== undefined) {
     throw new InputError(
-      `${reader.field("selection")} ${name} needs fixed neighbours: set ${reader.field("frozen")} to true`,
+      `${reader.field("selection")} "${name}" needs fixed neighbours: set ${reader.field("frozen")} to true`,
     );
   }
   if (topology.kind === "graph") return topology;
   throw new InputError(
-    `${reader.field("selection")} ${name} needs neighbours to choose from, got topology complete`,
+    `${reader.field("selection")} "${name}" needs neighbours to choose from, but the topology is "complete"`,
   );
 }
 
 /** @returns the number of nodes */
 function completeFor(reader: Reader, name: SelectionName, topology: Topology): number {
   if (topology.kind === "complete") return topology.nodes;
-  throw new InputError(`${reader.field("selection")} ${name} needs topology complete, got a graph`);
+  throw new InputError(
+    `${reader.field("selection")} "${name}" needs the topology "complete", got a graph`,
+  );
 }
 
 function byCentrality(reader: Reader, csr: Csr, seed: number): Described<SelectionRule> {
@@ -213,6 +215,6 @@ function rowOf(reader: Reader, spec: NetworkValues, nodes: number): number {
   while (nodes % rows !== 0) rows--;
   if (nodes / rows <= ASPECT_MAX * rows) return nodes / rows;
   throw new InputError(
-    `${reader.field("space")} torus requires a node count that forms a nearly square grid, such as 100 x 100, got ${nodes}`,
+    `${reader.field("space")} "torus" requires a node count that forms a nearly square grid, such as 100 x 100, got ${nodes}`,
   );
 }

@@ -54,8 +54,8 @@ function setArguments({ argv = [], env = {} }: NodeDefinition, context: NodeCont
   own.argv.push(...checkedArgv("argv", given(argv)));
   for (const [name, value] of checkedEnv("env", given(env))) {
     own.env[name] = value;
-    const why = `a module read process.env.${name} before env was set`;
-    if (missed.has(name)) running().world.noteRefusal(`${why}; load it with import() in start`);
+    const why = `a module read process.env.${name} before the node's environment was set`;
+    if (missed.has(name)) running().world.noteRefusal(`${why}; load it with import() in start()`);
   }
 }
 

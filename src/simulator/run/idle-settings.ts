@@ -48,7 +48,7 @@ function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): st
   }
   if (duplicateRatio > 0 && !duplicatesAll && sparesAll) {
     notes.push(
-      "environment.duplicateRatio has no effect: connections deliver each message once; environment.duplicated: all changes that",
+      'environment.duplicateRatio has no effect: connections deliver each message once unless environment.duplicated is "all"',
     );
   }
   return notes;
@@ -73,7 +73,7 @@ export function idleSpans(
     [
       "split",
       output?.splitReads,
-      "split has no effect: its nodes read too little stream data while it was active",
+      "the split fault has no effect: its nodes read too little stream data while it was active",
     ],
     [
       "slowdisk",
@@ -87,7 +87,7 @@ export function idleSpans(
     if (protocol.program === undefined && isConnected && !duplicatesAll) {
       add(
         "duplicates",
-        "the duplication burst has no effect: connections deliver each message once; environment.duplicated: all changes that",
+        'the duplication burst has no effect: connections deliver each message once unless environment.duplicated is "all"',
       );
     } else if (output?.usesStreams === true && output.usesDatagrams !== true) {
       add(
@@ -100,7 +100,7 @@ export function idleSpans(
   if (highestRatio(network, "lossy") > 0 && resendsAtOnce) {
     add(
       "loss",
-      "the loss has no effect: connections resend within the round; an event clock shows the delay",
+      "the loss has no effect: connections resend within the same round; use an event clock to see the delay",
     );
   }
   return idle;

@@ -30,7 +30,7 @@ export function resolveClock(
   if (kind === "round") {
     if (timed) {
       throw new InputError(
-        `${label("clock.kind")} must be event when latency is ${spec.latency}, got "round"`,
+        `${label("clock.kind")} must be "event" when latency is ${spec.latency}, got "round"`,
       );
     }
     refuseFlag(clock.periodMs, label, "needs an event clock (--clock event, or a latency)");

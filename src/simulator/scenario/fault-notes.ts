@@ -27,7 +27,7 @@ export function notesOnFaults(
     const name = nameOf(`environment.outages[${index}]`);
     const isIdle = count !== undefined && (first ?? role) === undefined;
     return [
-      ...(isIdle ? [`${name}.count has no effect without first: leave it out`] : []),
+      ...(isIdle ? [`${name}.count has no effect without "first": leave it out`] : []),
       ...roundedOutage(name, parts[index]!, ticks),
     ];
   });

@@ -83,7 +83,9 @@ export function trackingNotes(
   if (!isGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
   parameters["subjects"] = subjects.max;
   if (nodes <= subjects.max) return [];
-  return [`${subjects.max} nodes are tracked (subjects), and up to half of them crash`];
+  return [
+    `${subjects.max} nodes are tracked (the "subjects" parameter), and up to half of them crash`,
+  ];
 }
 
 /** A choice may be given by its number. Then a note names which choice it is. */

@@ -38,7 +38,7 @@ export function checkFaultsFit(
       const reason =
         program === undefined ? "is a model, which keeps its durable state" : "has no disk";
       throw new InputError(
-        `${field("state")} wiped needs TypeScript nodes, but ${id} ${reason}: use --crash to restart a node`,
+        `${field("state")} "wiped" needs TypeScript nodes, but ${id} ${reason}: use --crash to restart a node`,
       );
     }
     const effect = effectOf(outage);
@@ -50,7 +50,7 @@ export function checkFaultsFit(
     }
     if (effect === "skew" && program === undefined) {
       throw new InputError(
-        `${field("effect")} skew needs programs or TypeScript nodes, but ${id} is a model, whose nodes have no wall clock`,
+        `${field("effect")} "skew" needs programs or TypeScript nodes, but ${id} is a model, whose nodes have no wall clock`,
       );
     }
   }
@@ -63,7 +63,7 @@ export function withRestarts(spec: EnvironmentSpec, names?: FieldNames): Environ
     if (each.state === "wiped") return each;
     if (each.state !== "kept") return { ...each, state: "lost" };
     throw new InputError(
-      `${fieldIn(group, names)("state")} must be lost when nodes are programs, got "kept"`,
+      `${fieldIn(group, names)("state")} must be "lost" when nodes are programs, got "kept"`,
     );
   };
   return {

@@ -256,7 +256,7 @@ export const NETWORK = {
       centrality: "neighbours by score^alpha: coreness, pagerank, ...",
       zones: "by zone, as set by outsideDc and outsideRack",
       nearest: "the nearest of some candidates, by delay",
-      spatial: "at distance d by d^-rho, on a ring or torus of ids",
+      spatial: "weighted by distance^-rho, on a ring or torus of ids",
     },
   },
   directedRounds: {

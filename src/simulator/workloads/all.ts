@@ -87,5 +87,5 @@ function checked(given: unknown): Workload {
       `the workload's replies must include ${workload.final.type}, the type of its final request`,
     );
   if (Object.keys({ ...workload.always, ...workload.eventually }).length > 0) return workload;
-  throw new InputError("a workload needs a checker in always or eventually");
+  throw new InputError('a workload needs a checker under "always" or "eventually"');
 }

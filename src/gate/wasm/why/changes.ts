@@ -158,7 +158,7 @@ function resetsHeap(settings: Pick<Settings, "ascFlags" | "afterCall">): boolean
 export function checkSettings(settings: Partial<WasmInputs>): void {
   if (settings.resident === true && resetsHeap(settings)) {
     throw new Error(
-      "resident cannot be used with --runtime stub and afterCall: a reset frees the arguments",
+      '"resident" cannot be used with --runtime stub and afterCall, because resetting the heap frees the arguments',
     );
   }
 }

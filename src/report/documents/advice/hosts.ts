@@ -92,5 +92,5 @@ function resultText({ risksLeft, loss }: NonNullable<Hosts["fix"]>): string {
       : `That leaves ${plural(risksLeft, "host")} that must not fail.`;
   if (loss === undefined) return `${left} The cluster is too large to simulate this.`;
   const trials = `${loss.ms.count} of ${plural(loss.trials, "trial")}`;
-  return `${left} In ${trials} of that loss, ${loss.label} after ${timeText(loss.ms.mean)}.`;
+  return `${left} In ${trials} that simulate losing such a host, ${loss.label} after ${timeText(loss.ms.mean)}.`;
 }

@@ -195,7 +195,7 @@ export function stallNotes({ stalls, answers, change, words }: AdviceRecord): st
     form === "histogram" &&
       "The estimate assumes that stalls are spread evenly within each bucket. The bounds use the bucket's edges.",
     isAssumed &&
-      `Stalls up to ${timeText(needless.harmlessMs)} count as harmless, which the timers do not prove. That is 3/4 of the longest pause without an alarm.`,
+      `Stalls up to ${timeText(needless.harmlessMs)} (3/4 of the longest pause without an alarm) are assumed to be harmless. The timers do not guarantee this.`,
   ].filter((note) => note !== false);
 }
 

@@ -297,7 +297,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
     },
     {
       name: "hearsay_bench_correct",
-      help: "1 for a variant whose result was right, 0 for one whose result was not.",
+      help: "1 if the variant's result was correct, otherwise 0.",
       samples: variants.map(({ labels, variant, isKnown }) => {
         return { labels, value: isKnown ? Number(variant.status !== "wrong") : null };
       }),

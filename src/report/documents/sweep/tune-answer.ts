@@ -26,7 +26,7 @@ export function tuneAnswer(
   const open = rivals === 0 ? [] : [`${who}: ${remedy} may decide`];
   if (rivals > 0 && unseen !== undefined) {
     open.push(
-      `The goal ${unseen.goal} needs ${plural(unseen.trials, "trial")} of a setting in which the event never occurs`,
+      `To confirm the goal ${unseen.goal}, a setting needs ${plural(unseen.trials, "trial")} in which the event never occurs`,
     );
   }
   if (best === undefined) {

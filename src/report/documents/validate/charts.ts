@@ -97,7 +97,7 @@ function missSummary(name: string, axis: string, points: readonly Point[]): stri
   const [place, ours, theirs] = [at, measured, published].map((value) =>
     formatValue(value, "number"),
   );
-  return `The largest difference in ${name} is at ${axis} ${place}: ${ours} measured, ${theirs} published.`;
+  return `The measure "${name}" is furthest from its published value when ${axis} = ${place}: ${ours} measured, ${theirs} published.`;
 }
 
 function miss({ published, measured }: Point): number {

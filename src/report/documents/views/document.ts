@@ -125,7 +125,7 @@ function methodOf(records: readonly ViewsRecord[]): Block[] {
       ),
     ),
     text(
-      `In-degree counts links of live nodes; clustering, paths and components take links as undirected. Clustering is the mean of 1,000 random nodes, path lengths are measured from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times cover only the rounds, not the graph analysis.`,
+      `In-degree counts links from live nodes. Clustering, paths and components treat links as undirected. Clustering is averaged over 1,000 random nodes. Path lengths are measured from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times cover only the rounds, not the graph analysis.`,
     ),
   ];
 }

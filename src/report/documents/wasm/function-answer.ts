@@ -79,7 +79,7 @@ export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmF
   const last = hopeless.at(-1);
   if (last === undefined) return [];
   const list = listInWords(hopeless.map(({ bytes }) => formatCount(bytes)));
-  const bound = `${Number(last.bound.toPrecision(2))}× at best for ${formatCount(last.bytes)}, as written`;
+  const bound = `at ${formatCount(last.bytes)} ${unit}, this code can reach at most ${Number(last.bound.toPrecision(2))}× the speed of TypeScript`;
   return [
     {
       name: "WASM cannot win",

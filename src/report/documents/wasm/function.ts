@@ -263,7 +263,7 @@ function sharesChart({ sizes, unit }: WasmFunction, suffix: string): ChartWithTa
     id: `shares${suffix}`,
     kind: "bars",
     title: "Where WASM spends its time",
-    summary: `At ${last.label}, ${percent(last.computing)} of it is computing.`,
+    summary: `At ${last.label}, WASM spends ${percent(last.computing)} of its time computing.`,
     x: shareAxis("share of a call"),
     rows: known.map(({ label }) => label),
     parts: PARTS.map((label) => ({ label, values: known.map((shares) => shares[label]) })),

@@ -4,8 +4,8 @@
  */
 const CONSTANT = "use an enum from the model instead of a string";
 const FLAT = "declare the function outside of other functions, and call it by its name";
-const STATE = "declare a list, a set or a record in the model; use scratch for temporary values";
-const TYPES = "declare it under types in the model";
+const STATE = "declare a list, a set or a record in the model; use `scratch` for temporary values";
+const TYPES = "declare it under `types` in the model";
 const LOOP = "use a loop with for … of";
 
 export const ONLY_CONSTANTS =
@@ -27,13 +27,13 @@ export const FOR_FORMS: Readonly<Record<string, string>> = {
   ForInStatement: LOOP,
   SpreadElement: LOOP,
   LabeledStatement: "move the loops into a function, and leave it with return",
-  ThrowStatement: "declare an invariant under never, or count the case",
-  EnumDeclaration: "declare it under enums in the model",
+  ThrowStatement: "declare an invariant under `never`, or count the case",
+  EnumDeclaration: "declare it under `enums` in the model",
   TSTypeAliasDeclaration: TYPES,
   TSInterfaceDeclaration: TYPES,
   OptionalParameter: "give it a default value",
   RestElement: "name each parameter, or pass a list of the model",
-  BigInt: "write it without n; an f64 is exact up to 2^53",
+  BigInt: "omit the BigInt suffix `n`; an f64 is exact up to 2^53",
 };
 
 /** Names to use in error messages for constructs that are not obvious from the quoted source line. */
@@ -54,8 +54,8 @@ export const FORM_NAMES: Readonly<Record<string, string>> = {
 export const FOR_NAMES: Readonly<Record<string, string>> = {
   undefined: "write null",
   console: "use a count or a gauge, or look at the nodes with --microscope",
-  Date: "use now, the current time in ticks",
-  performance: "use now, the current time in ticks",
+  Date: "use `now`, the current time in ticks",
+  performance: "use `now`, the current time in ticks",
   setTimeout: "declare a timer, and set it with node.later",
 };
 

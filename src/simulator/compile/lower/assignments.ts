@@ -44,7 +44,10 @@ export function assignment(frame: Frame, node: Ast): Value {
 function assign(frame: Frame, node: Ast, before: string[], isNeeded: boolean) {
   const isStep = node.kind !== "Assignment";
   if (/^(&&|\|\||\?\?)=/.test(node.sign))
-    frame.file.fail(node, `${node.sign} must be a statement, without calls on its left; use if`);
+    frame.file.fail(
+      node,
+      `${node.sign} must be a statement of its own, with no call on its left side; use \`if\` instead`,
+    );
   const [given, place] = everyOne(frame, [0, 1], (side): Value | AssignmentTarget =>
     side === 1
       ? placeOf(

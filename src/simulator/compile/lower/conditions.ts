@@ -115,7 +115,7 @@ export function logical(frame: Frame, node: Ast): Value {
   const mixed = (): never =>
     frame.file.fail(
       node,
-      `${frame.file.source(node)} is ${shownType(a.type)} or ${shownType(b.type)}; write !!(…) for a bool, or choose with ? :`,
+      `${frame.file.source(node)} may be either ${shownType(a.type)} or ${shownType(b.type)}; write !!(…) for a bool, or choose with ? :`,
     );
   if (a.type === "bool" || b.type === "bool") mixed();
   if (isObjectLike(frame, a.type)) checkNullTest(frame, left, a);

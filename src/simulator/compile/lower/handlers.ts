@@ -147,7 +147,10 @@ export function startedAt({ file, words }: Frame) {
   if (!isNeeded || words.model.measuredAs === undefined) return undefined;
   return (
     words.shapes["Node"]!.members["startedAt"] ??
-    file.fail(null, "onStart has nothing to start: a model with bitRounds and no node has no state")
+    file.fail(
+      null,
+      "onStart has nothing to start: a model with `bitRounds` and no `node` has no state",
+    )
   );
 }
 

@@ -20,7 +20,8 @@ function isStable({ code, local }: Value): boolean {
  */
 export function hold(frame: Frame, node: Ast, value: Value, before: string[]): Value {
   if (isStable(value)) return value;
-  const types = frame.held ?? frame.file.fail(node, "this can be used only in functions");
+  const types =
+    frame.held ?? frame.file.fail(node, "this expression can be used only inside a function");
   const name = `held$${types.push(heldType(value))}`;
   before.push(`${name} = ${value.exact ?? value.code}`);
   const { type, exact, range, isClamped } = value;

@@ -37,7 +37,7 @@ export function delayTables(
     const rounded = Math.max(1, Math.round(ms / clock.tickMs));
     if (rounded <= DELAY_TICKS_MAX) return rounded;
     throw new InputError(
-      `clock.tickMs must make every delay at most ${DELAY_TICKS_MAX} ticks, got ${clock.tickMs} ` +
+      `clock.tickMs must be large enough that no delay exceeds ${DELAY_TICKS_MAX} ticks, got ${clock.tickMs} ` +
         `for a delay of ${ms} ms`,
     );
   };
@@ -116,7 +116,7 @@ function inTicks(values: Float32Array | Float64Array, ticks: (ms: number) => num
 function edgeLatencies(network: Network): Float32Array {
   const values = network.topology.kind === "graph" ? network.topology.csr.latencyMs : undefined;
   if (values === undefined) {
-    throw new InputError("network.latency edge needs a topology whose edges carry a latency");
+    throw new InputError('network.latency "edge" needs a topology whose edges carry a latency');
   }
   return values;
 }

@@ -45,7 +45,7 @@ export function readersOf(
     try {
       const numbers = typed?.(name, path) ?? stored(name, path);
       if (reader === "member" && numbers.length > 1)
-        throw new Error("refers to several numbers; use row");
+        throw new Error("refers to several numbers; use row()");
       return numbers;
     } catch (error) {
       const call = `${reader}(${JSON.stringify([name, ...path]).slice(1, -1)})`;

@@ -179,7 +179,7 @@ export class AdjacencyParser {
     if (this.#wantsLatency) throw noLatency(this.#label, ["names of neighbours"]);
     const kind = this.#kind === "metis" ? "a METIS graph" : "an adjacency list";
     const way = 'put a header "from to" above it if its lines are edges';
-    return this.#store.finish([`taken as ${kind} of ${this.#nodes} nodes; ${way}`], this.#nodes);
+    return this.#store.finish([`read as ${kind} of ${this.#nodes} nodes; ${way}`], this.#nodes);
   }
 
   #readLine(line: string): void {

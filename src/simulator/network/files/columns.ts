@@ -14,7 +14,7 @@ export interface LatencyColumn {
   readonly msPerUnit: number;
   /** true: neither unit nor direction had to be assumed. */
   readonly isExact: boolean;
-  /** The unit as shown to the user, such as "ms" or "half of round trips in s". */
+  /** What the column holds, as shown to the user, such as "latencies in ms". */
   readonly unit: string;
   /** Whether the values are round-trip times. They are then halved, even if they carry their own unit. */
   readonly isRoundTrip?: boolean;
@@ -83,7 +83,9 @@ function latencyColumn(name: string): LatencyColumn | undefined {
     msPerUnit,
     isRoundTrip,
     isExact: unit !== undefined && !isRoundTrip,
-    unit: isRoundTrip ? `half of round trips in ${unit ?? "ms"}` : (unit ?? "ms"),
+    unit: isRoundTrip
+      ? `round-trip times in ${unit ?? "ms"}, which are halved`
+      : `latencies in ${unit ?? "ms"}`,
   };
 }
 

@@ -37,7 +37,7 @@ export class EdgeCollector {
   finish(): FoundEdges {
     const notes: string[] = [];
     if (this.#latency?.isExact === false) {
-      notes.push(`attribute ${this.#latency.name} is taken as latencies: ${this.#latency.unit}`);
+      notes.push(`attribute ${this.#latency.name} is assumed to hold ${this.#latency.unit}`);
     }
     if (this.isDirected) {
       notes.push(

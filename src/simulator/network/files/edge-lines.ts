@@ -65,7 +65,7 @@ export class EdgeLineParser {
   /** @throws InputError when the file has no edge. */
   finish(): FoundEdges {
     this.#lines.finish();
-    const lacking = `lines skipped for a missing endpoint: ${this.#lacking}, the first is line ${this.#firstLacking}`;
+    const lacking = `lines skipped for a missing endpoint: ${this.#lacking} (the first is line ${this.#firstLacking})`;
     if (this.#store.size === 0) {
       const only = this.#layout.hasHeader ? "only a header" : "only comments";
       throw new InputError(`${this.#label} has no edges, ${this.#lacking === 0 ? only : lacking}`);
@@ -86,8 +86,8 @@ export class EdgeLineParser {
       throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
     }
     if (edges !== size - 1 || (found.names === undefined && !fits(found, nodes))) return found;
-    const meaning = `line ${line} (${nodes} ${edges}) is taken as ${nodes} nodes and ${edges} edges`;
-    const note = `${meaning}, which matches the line count; a header "from to" above it changes that`;
+    const meaning = `line ${line} (${nodes} ${edges}) is read as the numbers of nodes and edges`;
+    const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
     return { ...withoutFirst(found, note), nodes };
   }
 
@@ -216,8 +216,8 @@ function isHeader({ sources, targets, names }: FoundEdges): boolean {
 
 function withoutHeader(found: FoundEdges): FoundEdges {
   const [from, to] = found.names!;
-  const note = `"${from!} ${to!}" is taken as a header, as these names appear on no other line`;
-  return withoutFirst(found, `${note}; a header "from to" above it changes that`);
+  const note = `"${from!} ${to!}" is read as a header, because these names appear on no other line`;
+  return withoutFirst(found, `${note}; if it is an edge, put a header "from to" above it`);
 }
 
 /** false when an edge after the first has an id that is impossible with `nodes` nodes, counted from 0 or 1. */

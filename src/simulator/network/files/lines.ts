@@ -74,7 +74,7 @@ export class LineSplitter {
 
   #failTooLong(line: number): never {
     throw new InputError(
-      `${this.#label}:${line}: a line is longer than ${this.#bytesMax} bytes; not a table`,
+      `${this.#label}:${line}: a line is longer than ${this.#bytesMax} bytes, so this is not a table`,
     );
   }
 }

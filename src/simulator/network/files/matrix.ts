@@ -246,8 +246,8 @@ export class MatrixParser {
         `${this.#label} is neither an edge list nor a square matrix: ${got}; node ${shown(missing)} has no row`,
       );
     }
-    const latencies = this.#latency === undefined ? "" : ", its cells as latencies in ms";
-    const note = `taken as a matrix of ${nodes} nodes${latencies}`;
+    const latencies = this.#latency === undefined ? "" : ", with latencies in ms";
+    const note = `read as a matrix of ${nodes} nodes${latencies}`;
     const way = 'put a header "from to" above it if its lines are edges';
     return this.#store.finish([`${note}; ${way}`, ...this.#notes], nodes);
   }
@@ -256,7 +256,7 @@ export class MatrixParser {
     const { names, header, columns, isTriangle = false } = this.#layout;
     if (repeats(header?.cells, cells)) return;
     if (this.#waiting.size === 0 && filledCount(cells) === 1) {
-      this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is taken as a remark below the matrix`;
+      this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is skipped as a remark below the matrix`;
       return;
     }
     const owner = this.#ownerOf({ cells, line });

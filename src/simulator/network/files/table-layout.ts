@@ -141,7 +141,7 @@ function titleNotes([first, ...others]: readonly Row[]): string[] {
   const text = first?.cells.join(" ").trim() ?? "";
   if (first === undefined || text.startsWith("sep=")) return [];
   const more = others.length === 0 ? "" : `, down to line ${others.at(-1)!.line}`;
-  return [`line ${first.line} (${shown(text)}) is taken as a title${more}`];
+  return [`line ${first.line} (${shown(text)}) is skipped as a title${more}`];
 }
 
 function countsOf([first, second]: readonly Row[]): Counts | undefined {
@@ -207,13 +207,13 @@ function endsOf(
   if (from === undefined || to === undefined) {
     const header = `only ${(names ?? []).join(", ")}`;
     throw new InputError(
-      `${label} does not have two node columns, ${header}; name them from and to`,
+      `${label} does not have two node columns, ${header}; name them "from" and "to"`,
     );
   }
   // "from to latency" has a note of its own; the attributes that networkx writes are not a column.
   if (!(wantsLatency && columns === 3) && !edges[0]!.cells[2]!.startsWith("{")) {
     notes.push(
-      `columns ${from + 1} and ${to + 1} are taken as the ends of edges; a header with "from" and "to" changes that`,
+      `columns ${from + 1} and ${to + 1} are assumed to be the endpoints; to use others, name them "from" and "to" in a header`,
     );
   }
   return [from, to];
@@ -227,15 +227,14 @@ function latencyOf(
 ): NonNullable<TableLayout["latency"]> {
   const found = findLatency(names ?? []);
   if (names !== undefined && found !== undefined) {
-    if (!found.isExact)
-      notes.push(`column ${shown(found.name)} is taken as latencies: ${found.unit}`);
+    if (!found.isExact) notes.push(`column ${shown(found.name)} is assumed to hold ${found.unit}`);
     return { ...found, column: names.indexOf(found.name) };
   }
   if (names !== undefined || columns !== 3) {
     throw noLatency(label, names ?? [`${columns} columns without a header`]);
   }
   notes.push(
-    'column 3 is taken as latencies in ms; a header such as "from to latency_s" changes that',
+    'column 3 is assumed to hold latencies in ms; for another unit, add a header such as "from to latency_s"',
   );
   return { name: "column 3", msPerUnit: 1, isExact: false, unit: "ms", column: 2 };
 }

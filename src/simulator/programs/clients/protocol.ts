@@ -20,11 +20,14 @@ const BACKOFF_SECONDS = 240;
 const LOAD = {
   rate: real("operations per second across all clients", [20, 0.01, 1e5]),
   timeLimit: real("duration of the load", [20, 0.1, 86_400], "s"),
-  concurrency: whole("clients; 0: one or two per node, depending on the workload", [0, 0, 1e6]),
+  concurrency: whole(
+    "number of clients; 0 means one or two per node, depending on the workload",
+    [0, 0, 1e6],
+  ),
   clientTimeout: real("how long a client waits for its reply", [5, 0.001, 3600], "s"),
   warmup: real("when the load begins", [2, 2, 3600], "s"),
   recovery: real("wait before the final reads, after the load and all faults", [10, 0, 3600], "s"),
-  servers: whole("number of nodes that get requests, starting at node 0; 0: all", [0, 0, 1e6]),
+  servers: whole("number of nodes that get requests, starting at node 0; 0 means all", [0, 0, 1e6]),
   firstNodeName: whole("the number in the name of node 0; 1 gives n1, n2, …", [0, 0, 1e6]),
   strictReplies: onOff("fail on an extra field or a missing echo, as Maelstrom does", 0),
 };
@@ -144,7 +147,7 @@ export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["
   return ({ nodes, parameters }) => {
     const { rate, timeLimit, servers } = parameters as Load;
     if (servers > nodes)
-      return `servers must not exceed the number of nodes (${nodes}), got ${servers}`;
+      return `"servers" must not exceed the number of nodes (${nodes}), got ${servers}`;
     if (rate * timeLimit <= most) return undefined;
     return `rate * timeLimit must be at most ${most} operations, got ${rate * timeLimit}`;
   };

@@ -33,7 +33,7 @@ function untrackedText({ trials }: Run): string {
   const roles = [...new Set(blind.flatMap(({ untrackedRoles = [] }) => untrackedRoles))].join(
     " or ",
   );
-  return `in ${blind.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the subjects parameter`;
+  return `in ${blind.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the "subjects" parameter`;
 }
 
 function unsureText({ trials }: Run): string {

@@ -13,16 +13,13 @@ export function statusText(runs: readonly Run[]): string {
   const compared = runs.filter(
     ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
   );
-  const parts = [plural(runs.length, "run")];
-  parts.push(
-    partial.length === 0
-      ? runs.length === 1
-        ? "complete"
-        : "all complete"
-      : `${partial.length} interrupted (${names(partial)}) with valid but incomplete results`,
-  );
   const missed = runs.filter((run) => stateOf(run) === "missed");
+  const parts = [plural(runs.length, "run")];
+  if (partial.length === 0) parts.push(runs.length === 1 ? "complete" : "all complete");
+  else parts.push(`${partial.length} interrupted (${names(partial)})`);
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);
+  const caveat =
+    partial.length === 0 ? "" : ". The results of an interrupted run are valid but incomplete";
   const state =
     differing.length > 0
       ? `. WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
@@ -31,7 +28,7 @@ export function statusText(runs: readonly Run[]): string {
         : runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
           ? ". Only one backend ran, so there was nothing to compare"
           : "";
-  return `${parts.join(", ")}${state}.`;
+  return `${parts.join(", ")}${caveat}${state}.`;
 }
 
 /** Older records have "equal" even when only one backend ran. */

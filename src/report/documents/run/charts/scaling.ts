@@ -105,5 +105,5 @@ function summaryOf(curves: readonly Curve[]): string {
   const { label, from, to, growth } = steepest;
   const size = (point: Point): string =>
     `${formatValue(point.nodes, "count")} (${formatValue(point.memoryBytes, "bytes")})`;
-  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}: ${formatValue(growth, "ratio")} the time per node per round.`;
+  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per round changes by ${formatValue(growth, "ratio")}.`;
 }

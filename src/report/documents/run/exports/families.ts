@@ -28,7 +28,7 @@ export function runFamilies(records: readonly RunRecord[]): Family[] {
     },
     {
       name: "hearsay_run_digests_equal",
-      help: "1 where both backends ended every trial in the same state, 0 where not.",
+      help: "1 if both backends ended every trial in the same state, otherwise 0.",
       samples: records.map(({ id, scenario, agreement }) => ({
         labels: { record: id, scenario: scenario.name },
         value: agreement.digestsEqual === null ? null : Number(agreement.digestsEqual),

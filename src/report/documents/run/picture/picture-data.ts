@@ -82,7 +82,9 @@ function checkPlaces(run: Run, { places, nodes }: Picture): void {
   let held = 0;
   for (let place = 0; place < Math.floor(count); place++) held += bytes.readUInt32LE(4 * place);
   if (!Number.isInteger(count) || held !== nodes) {
-    throw new InputError(`${field} must contain ${nodes} nodes in places of 8 bytes, got ${held}`);
+    throw new InputError(
+      `${field} must consist of 8-byte entries whose node counts add up to ${nodes}, got ${held}`,
+    );
   }
 }
 

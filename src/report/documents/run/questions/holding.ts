@@ -81,7 +81,9 @@ function conditionNotes(runs: readonly Measured[]): string[] {
       .slice(0, RUNS_MAX)
       .flatMap(({ label, notes }) => notes.map((note) => `${label}: ${note}`)),
     ...(more > 0
-      ? [`In ${more} more, a condition holds from the start or later stops holding`]
+      ? [
+          `In ${more} more ${more === 1 ? "run" : "runs"}, a condition holds from the start or later stops holding`,
+        ]
       : []),
   ];
 }
