@@ -28,7 +28,7 @@ export interface CheckOptions {
     | undefined;
   /** Default: true, the hunt ends with its first failure. */
   readonly failFast?: boolean | undefined;
-  /** true: failures are added to the file of kept failures. */
+  /** Whether failures are added to the file of kept failures. */
   readonly keep?: boolean | undefined;
   /** Cases at a time. Default: all cores. */
   readonly workers?: number | undefined;

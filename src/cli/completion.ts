@@ -34,10 +34,7 @@ export const completionCommand: CommandDefinition = {
 interface Flag {
   readonly name: string;
   readonly description: string;
-  /**
-   * The flag's possible values: a list of names, or any text, such as a file. null: it takes no
-   * value.
-   */
+  /** The flag's possible values: a list of names, or any text, such as a file. Null if the flag takes no value. */
   readonly values: readonly string[] | null;
 }
 

@@ -10,7 +10,9 @@ import { sum } from "../shared/statistics/sum.js";
 
 type Trial = Pick<TrialRecord, "series" | "stopped">;
 
-/** The series that every trial has. It is final: when a trial ends by itself, no node is left to learn. */
+/**
+ * The one series that every trial has. If a trial ends by itself, its last coverage is final: no more nodes can learn.
+ */
 export const COVERAGE = "coverage";
 
 export function seriesIn({ series }: Trial, name: string): readonly (number | null)[] | undefined {
@@ -57,10 +59,10 @@ export function timeCurve(
   return curve;
 }
 
-/** Without the noise of the last bits: 5.2, not 5.200000000000001. */
+/** Removes floating-point noise: 5.200000000000001 becomes 5.2. */
 const exact = (value: number): number => Number(value.toPrecision(15));
 
-/** Evenly chosen times, ascending. They include the first, the last and `kept`. */
+/** Picks evenly spaced times in ascending order, always including the first, the last and `kept`. */
 function thinned(times: ReadonlySet<number>, kept: number, most: number): number[] {
   const all = [...times].sort((a, b) => a - b);
   const stride = Math.ceil(all.length / most) || 1;

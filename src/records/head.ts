@@ -26,14 +26,14 @@ export const environmentSchema = z.strictObject({
 
 export type Environment = z.infer<typeof environmentSchema>;
 
-/** Only in the output of `--json`: the facts of the answer. A report derives them again. */
+/** The facts of the answer, present only in the output of `--json`. A report derives them again. */
 export const printedFactsSchema = z.array(z.looseObject({ name: z.string() })).optional();
 
 /** The first fields of a record, after its schema and kind. */
 export const headFields = {
   id: z.string(),
   createdAt: z.string(),
-  /** partial: the command was interrupted, or a worker died. The results so far are valid. */
+  /** A record is "partial" if the command was interrupted or a worker died. The results so far are valid. */
   status: z.enum(["complete", "partial"]),
   /** The command line that repeats it. */
   command: z.string(),

@@ -5,12 +5,12 @@
 import type { ZodType } from "zod";
 import { InputError } from "../shared/errors.js";
 
-/** Much deeper than any record of hearsay (9). */
+/** The nesting limit. Records of hearsay are at most 9 levels deep. */
 const DEPTH_MAX = 64;
 /** Half of what V8 can hold as a string; a record of hearsay has less (src/simulator/run/record-size.ts). */
 export const JSON_CHARS_MAX = 2 ** 28;
 
-/** The characters that the message of V8 shows before an unexpected one. */
+/** How many characters V8's error message shows before the unexpected one. */
 const V8_CONTEXT_CHARS = 10;
 
 /**

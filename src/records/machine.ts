@@ -12,7 +12,7 @@ export const machineSchema = z.strictObject({
   /** The CPU governor of the first core: "performance", "schedutil", "powersave". */
   governor: text,
   boost: z.boolean().nullable(),
-  /** true: two threads share a core. */
+  /** Whether two hardware threads share a core. */
   smt: z.boolean().nullable(),
   /** A guess: "docker", "kubernetes" or "virtual machine". Null when there is no sign of one. */
   container: text,
@@ -86,7 +86,7 @@ function loadOf(read: Read): number | null {
   return cores === 0 || !Number.isFinite(load) ? null : load / cores;
 }
 
-/** user nice system idle iowait irq softirq steal; guests are in user already. */
+/** The CPU times user, nice, system, idle, iowait, irq, softirq and steal. Guest time is already included in user. */
 export function jiffiesOf(read: Read): readonly number[] | null {
   const line = /^cpu\s+(.*)$/m.exec(read("/proc/stat") ?? "")?.[1];
   const counts = line?.trim().split(/\s+/).slice(0, 8).map(Number) ?? [];

@@ -34,7 +34,7 @@ export function replaceWhole(file: string, text: string | Iterable<string>): voi
   });
 }
 
-/** True for a device or a pipe. /dev/stdout is one also when the shell has redirected it to a file. */
+/** Whether the file is a device or a pipe. /dev/stdout counts even if the shell has redirected it to a file. */
 export function isStream(file: string): boolean {
   if (/^\/dev\/(std(out|err)|fd\/\d+)$/.test(file)) return true;
   const found = existsSync(file) ? statSync(file) : undefined;
@@ -100,7 +100,7 @@ function writePieces(handle: number, pieces: Iterable<string>): void {
 }
 
 const swept = new Set<string>();
-/** Younger files may belong to a process on another machine. */
+/** The age at which a temporary file counts as abandoned. Younger ones may belong to a process on another machine. */
 const LEFT_MS = 3_600_000;
 
 /**
@@ -128,7 +128,7 @@ export function isRunning(pid: number): boolean {
   }
 }
 
-/** A write may be partial. On a full disk only the next write fails. */
+/** Writes all of the text. A single write may be partial, and on a full disk only the following write fails. */
 export function writeAll(handle: number, text: string): void {
   writeBytes(handle, text);
   fsyncSync(handle);
@@ -150,7 +150,7 @@ export function makeFolder(folder: string): void {
   }
 }
 
-/** Turns a system error of the work into one line. Other errors are bugs, and stay as they are. */
+/** Runs `work`, and turns a system error into a one-line message. Other errors are bugs, and are rethrown unchanged. */
 export function writing<T>(file: string, work: () => T): T {
   try {
     return work();

@@ -23,7 +23,7 @@ export interface BenchFlags extends RecordFlags {
   readonly quick?: true;
   readonly full?: true;
   readonly profile?: true;
-  /** false: --no-pin. Kernels are never pinned. */
+  /** False with --no-pin. Kernels are never pinned. */
   readonly pin?: boolean;
   readonly only?: string;
   readonly nodeFlag?: readonly string[];

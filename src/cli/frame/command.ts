@@ -46,7 +46,7 @@ export const RECORD_FLAGS: readonly CommonFlag[] = ["out", "report", "json", "qu
 /** The values of RECORD_FLAGS. */
 export interface RecordFlags extends OutputFlags {
   readonly out: string;
-  /** false: no HTML page. */
+  /** Whether to write an HTML page. */
   readonly report: boolean;
 }
 

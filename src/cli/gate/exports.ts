@@ -75,7 +75,7 @@ export function refuseExports(flags: ExportFlags, what: string): void {
 export interface ExportPlan {
   readonly accepted: readonly Accepted[];
   readonly flags: ExportFlags & EndingFlags;
-  /** true: also append the comment to the summary of the GitHub step, if there is one. */
+  /** Whether to also append the comment to the summary of the GitHub step, if there is one. */
   readonly toSummary: boolean;
 }
 

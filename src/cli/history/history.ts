@@ -116,7 +116,7 @@ export async function runHistoryTrend(
   return withStore(store, "read", (history) => trendResult(history, part, output, context));
 }
 
-/** @param output file of the page; undefined: none is written */
+/** @param output the file to write the page to, or undefined to write no page */
 async function trendResult(
   history: HistoryStore,
   part: string,

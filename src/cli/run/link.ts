@@ -60,7 +60,7 @@ export function checkLinkable(
 /**
  * One line for each record, on stdout. With --json, which allows nothing else there, the lines go
  * to stderr.
- * @param isSuite true: the name stands for several runs, so each URL also names its run
+ * @param isSuite whether the name stands for several runs, so each URL also names its run
  */
 export function linkOutput(
   { link, json }: RunFlags,

@@ -41,7 +41,7 @@ export interface WasmFlags extends RecordFlags {
   readonly only?: string;
   readonly quick?: true;
   readonly why?: true;
-  /** false: --no-pin. */
+  /** False with --no-pin. */
   readonly pin?: boolean;
   readonly samples?: number;
   readonly rounds?: number;

@@ -36,7 +36,7 @@ export interface InstallPlan {
   readonly commits: readonly string[];
   /** The working directory and the benchmark files, below the top folder. */
   readonly used: readonly string[];
-  /** true: the user's build command installs packages. */
+  /** Whether the user's build command installs packages. */
   readonly buildInstalls: boolean;
 }
 
@@ -46,7 +46,10 @@ export interface Install {
   readonly line: string;
   /** The project's own install scripts. They run afterwards, because they may patch packages. */
   readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
-  /** The file that makes the install necessary; null: the packages are the user's, so a copy can replace the install. */
+  /**
+   * The file that makes the install necessary. Null if the packages are the user's, so that a copy can replace the
+   * install.
+   */
   readonly cause: string | null;
   /** Whether the project contains a benchmark or the working directory. If not, a failed install is tolerated. */
   readonly isUsed: boolean;
@@ -223,7 +226,7 @@ async function changedPaths(repository: string, commit: string): Promise<string[
   return gitList(repository, ["diff-tree", "-r", "-z", "--name-only", commit, "HEAD", "--"]);
 }
 
-/** @returns null: there is no such file */
+/** @returns null if there is no such file */
 async function textAt(repository: string, commit: string, file: string): Promise<string | null> {
   const reading =
     commit === WORKING_TREE

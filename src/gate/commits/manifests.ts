@@ -75,7 +75,7 @@ export function projectOf(top: string, folder: string): string {
   return folder;
 }
 
-/** true: a file in this folder below `top` can import the package. */
+/** Whether a file in this folder below `top` can import the package. */
 export function isFound(top: string, folder: string, name: string): boolean {
   if (existsSync(join(top, folder, PACKAGES, name))) return true;
   return folder !== "." && isFound(top, posix.dirname(folder), name);

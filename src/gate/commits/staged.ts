@@ -16,7 +16,7 @@ const IDENTITY = {
 };
 
 export interface Staged {
-  /** null: this is the first commit of its branch. */
+  /** Null for the first commit of a branch. */
   readonly parent: string | null;
   /** No branch has this commit, so git removes it at a later garbage collection. It is `parent` if nothing is staged. */
   readonly commit: string;

@@ -8,7 +8,7 @@ import { cloneAt } from "./submodules.js";
 export interface Edit {
   /** Below the top folder of the repository. */
   readonly path: string;
-  /** false: the file is untracked. */
+  /** Whether git tracks the file. */
   readonly isTracked: boolean;
 }
 

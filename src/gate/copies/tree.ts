@@ -69,7 +69,7 @@ export function oversizedFiles(
   return oversized;
 }
 
-/** @returns null: the entry is left out */
+/** @returns null if the entry is left out */
 function ownKind(entry: Dirent): TreeEntry["kind"] | null {
   // The folder for temporary files may be inside the project.
   if (entry.name === ".git" || /^hearsay-tree-\d+-/.test(entry.name)) return null;

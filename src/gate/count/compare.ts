@@ -25,9 +25,8 @@ const KEYS: readonly ((one: FunctionCount) => string)[] = [
 ];
 
 /**
- * @param again the counts of a second process of each side; null: the first two are equal, so no
- * second count is needed
- * @param changedFiles the changed files that may reach the row
+ * @param again the counts from a second process of each side, or null if the first counts were equal
+ * @param changedFiles the changed files that may affect the row
  */
 export function workOf(
   first: Sides<RowCounts>,

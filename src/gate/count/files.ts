@@ -188,7 +188,7 @@ export class FileLog {
   }
 }
 
-/** @returns null: the file cannot be read, or can be read only once */
+/** @returns null if the file cannot be read, or can be read only once */
 function digestOf(file: string, what: Learned): string | null {
   try {
     const stats = fs.statSync(file);

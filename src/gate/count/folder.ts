@@ -31,13 +31,13 @@ export class SideFolder {
   }
 }
 
-/** @returns null: the URL is not a file */
+/** @returns null if the URL is not a file */
 export function fileOf(url: string): string | null {
   if (url.startsWith("file:")) return fileURLToPath(url);
   return isAbsolute(url) ? url : null;
 }
 
-/** The nearest folder at or above this one that has a `.git`; null: there is none. */
+/** The nearest folder at or above this one that has a `.git`, or null if there is none. */
 export function topOf(start: string): string | null {
   for (let folder = resolve(start); ; folder = dirname(folder)) {
     if (existsSync(join(folder, ".git"))) return folder;
@@ -45,7 +45,7 @@ export function topOf(start: string): string | null {
   }
 }
 
-/** The path from `folder` to `path`; null: it lies outside. */
+/** The path from `folder` to `path`, or null if `path` lies outside the folder. */
 export function below(folder: string, path: string): string | null {
   const place = relative(folder, path);
   return place.split(sep)[0] === ".." || isAbsolute(place) ? null : place;

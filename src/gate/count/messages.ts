@@ -13,7 +13,7 @@ export interface SourceLocation {
    * The path relative to the repository's root. It is the source file if a source map names one.
    */
   readonly file: string;
-  /** The line, from 1; null: unknown. */
+  /** The line number, starting at 1, or null if unknown. */
   readonly line: number | null;
 }
 
@@ -32,9 +32,9 @@ export interface Counts {
   readonly functions: readonly FunctionCount[];
   /** Each file that the process has loaded or read so far. A file may have several digests. */
   readonly files: readonly (readonly [file: string, digest: string])[];
-  /** Why this list of files may be incomplete; null: it is complete. */
+  /** Why this list of files may be incomplete, or null if it is complete. */
   readonly unseen: string | null;
-  /** Which work of these calls is not in the counts, apart from built-in functions; null: none. */
+  /** Describes work that the counts miss, apart from built-in functions. Null if there is none. */
   readonly uncounted: string | null;
 }
 
@@ -66,7 +66,7 @@ export type ChildRequest = OpenRequest | { readonly ask: "close" };
 
 export interface VariantReply {
   readonly failure?: string;
-  /** null: the side does not declare the variant. */
+  /** Null if the side does not declare the variant. */
   readonly value?: unknown;
 }
 

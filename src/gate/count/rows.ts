@@ -8,7 +8,7 @@ export function isSettled({ kind, status, work, flaws = [] }: TimingRow): boolea
   return kind === "wall" && status === "measured" && (isSameWork(work) || isVoid);
 }
 
-/** @returns null: counts do not decide this row */
+/** @returns null if counts do not decide this row */
 export function countVerdict(
   row: TimingRow,
 ): Pick<Verdict, "state" | "note" | "delta" | "reason"> | null {

@@ -96,7 +96,7 @@ export class Script {
 /** Line and column are from 0. The name is "" where the map has none. */
 export type SourceFinder = (line: number, column: number) => SourceLocation | null;
 
-/** @returns null: the code at `url` has no source map that can be read */
+/** @returns null if the code at `url` has no source map that can be read */
 export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): SourceFinder | null {
   if (mapUrl === "") return null;
   try {
@@ -137,7 +137,7 @@ export class Scripts {
   #isPaused: boolean;
 
   /**
-   * @param hasEarlier true: also scripts that were compiled before
+   * @param hasEarlier whether to include scripts that were compiled before
    * @param skips selects scripts to ignore, by their URL
    */
   constructor(session: Session, folder: SideFolder, hasEarlier = false, skips = isHarness) {
@@ -171,7 +171,7 @@ export class Scripts {
     return fresh.map((id) => this.get(id)!);
   }
 
-  /** @returns null: it belongs to Node or to the harness */
+  /** @returns null if the script belongs to Node or to the harness */
   get(scriptId: string): Script | null {
     const parsed = this.#parsed.get(scriptId);
     if (parsed === undefined) return null;

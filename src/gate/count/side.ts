@@ -23,9 +23,7 @@ type Loop = (run: () => unknown, calls: number) => unknown;
 export interface ReadyVariant {
   readonly size: number;
   readonly digest: string | null;
-  /**
-   * A function without work, to subtract the cost of the loop's hooks; null: there are no hooks.
-   */
+  /** An empty function, used to subtract the cost of the loop's hooks. Null if there are no hooks. */
   readonly empty: (() => unknown) | null;
   readonly run: () => unknown;
   newLoop(): Loop;
@@ -44,7 +42,7 @@ const TIMERS_MS = { most: 250, step: 2 };
 
 let counters: { readonly thread: ThreadCounter; readonly workers: WorkerCounts } | undefined;
 
-/** @param prepare loads the benchmark, at its smallest size; null: the side does not have it */
+/** @param prepare loads the benchmark at its smallest size, and gives null if this side does not have it */
 export async function countRow(
   { source, extent }: CountRequest,
   prepare: () => Promise<ReadyVariant | null>,

@@ -18,7 +18,7 @@ const ANSWER_MS_MAX = 20_000;
 
 interface Report {
   readonly threadId: number;
-  /** null: the worker has been created. */
+  /** Null in the messages with which the parent thread announces a worker or its end. */
   readonly counts: Counts | null;
   readonly isLast: boolean;
 }

@@ -49,9 +49,9 @@ export const BEHAVIOUR_PREFIX = "protocol/";
 
 interface Behaviour {
   readonly digest: string;
-  /** What the digest covers; undefined: only the final state, as in older commits. */
+  /** What the digest covers. Undefined in older commits, whose digests cover only the final state. */
   readonly digestKind: string | undefined;
-  /** Values by metric; null: never reached. */
+  /** The values by metric. A value is null if its event never happened. */
   readonly values: Readonly<Record<string, number | null>>;
 }
 
@@ -77,7 +77,7 @@ export const BEHAVIOUR_METRICS: readonly string[] = Object.keys(ALL_UNITS);
 interface Side {
   /** Each protocol's results: one for each seed, in order. */
   readonly found: ReadonlyMap<string, readonly Behaviour[]>;
-  /** Reason why its protocols are missing; null: none is missing. */
+  /** Why some of its protocols are missing, or null if none is. */
   readonly failure: string | null;
 }
 

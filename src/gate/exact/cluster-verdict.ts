@@ -6,7 +6,7 @@ import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 
-/** The values of one seed; null: the event that the measure times did not happen. */
+/** The values for one seed. A value is null if the event that the measure times did not happen. */
 export type Pair = readonly [base: number | null, head: number | null];
 
 /** The one-sided significance level. It is low because a cluster has about six measures, each tested up to twice. */

@@ -33,7 +33,7 @@ const FUNCTIONS_MAX = 20;
 export interface SizePlan {
   /** Patterns of files below either root. The files of one pattern are summed. */
   readonly files: readonly string[];
-  /** Growth above this ratio is a regression: 0.05 is 5 %; null: growth is only reported. */
+  /** Growth above this ratio (0.05 is 5 %) is a regression. If null, growth is only reported. */
   readonly limit: number | null;
   /** Only rows with this in their id. */
   readonly part: string;
@@ -91,7 +91,7 @@ async function compress(bytes: Buffer): Promise<readonly [number, number]> {
   return [small.length, smaller.length];
 }
 
-/** null: there is no such file. */
+/** Returns null if there is no such file. */
 async function readSizes(
   root: string,
   pattern: string,

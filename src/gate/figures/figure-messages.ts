@@ -22,7 +22,7 @@ export interface FigureReply {
     readonly p90: number;
     readonly p99: number;
   };
-  /** null: the sizes of the benchmark are too close together. */
+  /** Null if the sizes of the benchmark are too close together. */
   readonly growth?: readonly SizedTime[] | null;
 }
 

@@ -13,7 +13,7 @@ import { mean, sum } from "../../shared/statistics/sum.js";
 interface Metric {
   readonly metric: string;
   readonly unit: string;
-  /** Changes up to this ratio do not count; null: the limit for times. */
+  /** Changes up to this ratio are ignored. If null, the floor for times applies. */
   readonly floor: number | null;
   /** Reason why there is no value. */
   readonly lack: string;
@@ -30,7 +30,7 @@ export interface FigureContext {
 interface FigureKind {
   readonly metrics: readonly Metric[];
   request(context: FigureContext): FigureRequest;
-  /** Values by metric from the replies of one side; null: too few data. */
+  /** Computes a value per metric from the replies of one side. A value is null if there is too little data. */
   values(replies: readonly FigureReply[], context: FigureContext): readonly (number | null)[];
 }
 

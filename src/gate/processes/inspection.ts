@@ -1,6 +1,6 @@
 /** State that a counting or profiling process shares with the code that loads the user's files. */
 export const inspection = {
-  /** true: modules must keep their function names, and the clock must not decide what runs. */
+  /** While this is true, modules must keep their function names, and the clock must not decide what runs. */
   isOn: false,
   /** The names of compiled functions begin with a path from this folder. */
   sourceFolder: null as string | null,

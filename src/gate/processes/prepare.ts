@@ -10,7 +10,7 @@ interface Mismatch {
 }
 
 export interface Compared extends Pick<TimingRow, "digests" | "size" | "tasks"> {
-  /** Reason why the times of the two sides cannot be compared; null: they can. */
+  /** Why the times of the two sides cannot be compared, or null if they can. */
   readonly mismatch: Mismatch | null;
   /** Number of calls whose results were compared. */
   readonly calls: number;

@@ -44,7 +44,7 @@ export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize
 
 /**
  * A process can open only one task of a suite, because the file runs once; `walkSuite` reaches all.
- * @param compares true: call the task many times, and keep the digest of each result
+ * @param compares whether to call the task many times, and keep the digest of each result
  * @returns null when the source has no such variant
  */
 export async function openVariant(

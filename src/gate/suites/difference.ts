@@ -5,15 +5,15 @@ import { digestOf, firstDifference, preview, shapeOf, weightOf, type Shape } fro
 
 /** One result, in a form that passes between processes. */
 export interface ShownResult {
-  /** The serialized result; null: it was too large to keep. */
+  /** The serialized result, or null if it was too large to keep. */
   readonly shape: string | null;
-  /** Describes the call and its input; null: only its number is known. */
+  /** Describes the call and its input. Null if only the call's number is known. */
   readonly input: string | null;
 }
 
 export interface SideResults {
   readonly name: string;
-  /** One digest per call, in order. Empty: results are not compared. */
+  /** One digest per call, in order. Empty if results are not compared. */
   readonly digests: readonly string[];
   show(call: number): Promise<ShownResult>;
 }

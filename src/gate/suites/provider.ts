@@ -28,7 +28,7 @@ export interface ProviderOptions {
    * Folder for a record of each file, which `hearsay report` and `explain` can read. Left out: no record is written.
    */
   readonly out?: string;
-  /** Number of rounds with new processes for each pair; 0: everything runs in vitest's own process. */
+  /** The number of rounds with new processes for each pair. With 0, everything runs in vitest's own process. */
   readonly rounds?: number;
   /** Seed of all random orders. */
   readonly seed?: number;
@@ -136,7 +136,9 @@ function inCopies(
     .catch((error: Error) => warnNotIsolated(suite, error.message));
 }
 
-/** Compares each task with the first. null: Node cannot run the file by itself, or finds other tasks in it. */
+/**
+ * Compares each task with the first. Returns null if Node cannot run the file by itself, or finds other tasks in it.
+ */
 async function inProcesses(
   { test, registrations }: Group,
   { root, headRoot, suite }: SuiteFile,

@@ -12,7 +12,7 @@ export interface Inspected {
 
 /** The times of one task, in nanoseconds per call. */
 export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
-  /** The digests of the first results. Empty: results are not compared. */
+  /** The digests of the first results. Empty if results are not compared. */
   readonly digests: readonly string[];
   readonly calls: number;
   readonly rare: RareCalls | null;

@@ -80,7 +80,7 @@ const KINDS: readonly Kind[] = [
 /** More differing numbers than this are not looked at. */
 const PAIRS_MAX = 256;
 
-/** @returns one sentence without its full stop; null: the results are equal, or differ in another way */
+/** @returns one sentence without its full stop, or null if the results are equal or differ in another way */
 export function usualDifference(a: Shape, b: Shape): string | null {
   const pairs: Pair[] = [];
   let hasReversedBytes = true;

@@ -8,7 +8,7 @@ export interface Cores {
   readonly count: () => number;
   readonly read: Read;
   readonly canPin: () => boolean;
-  /** Never rejects. false: it failed. */
+  /** Resolves to whether pinning succeeded. Never rejects. */
   readonly pin: (core: number, pid: number) => Promise<boolean>;
 }
 
@@ -49,7 +49,7 @@ export async function shareCore(
   return (await Promise.all(pids.map((pid) => pin(core, pid)))).every(Boolean);
 }
 
-/** @param pins false: the machine leaves processes on all cores, as --no-pin asks */
+/** @param pins false with --no-pin, which lets processes run on all cores */
 export function withPinning<M extends { readonly shareCore: typeof shareCore }>(
   machine: M,
   pins = true,

@@ -13,7 +13,7 @@ const ATTEMPTS = 3;
 
 type Inspection = Pick<TimingRow, "halving" | "overhead"> & Pick<RowEvidence, "allocated">;
 
-/** Signs that the compiler has removed the work; null: there are none, or they were not checked. */
+/** Describes signs that the compiler has removed the work. Returns null if there are none, or they were not checked. */
 export function deadReason({
   halving,
   overhead,

@@ -36,7 +36,7 @@ export interface PairedPlan {
 export interface PairedTimes {
   /** Nanoseconds per call in each round: its median block. `pairedRatio` compares two sides. */
   readonly ns: readonly number[];
-  /** false: the side was still getting faster, so its times prove nothing. */
+  /** False if the side was still getting faster, in which case its times prove nothing. */
   readonly isSettled: boolean;
 }
 

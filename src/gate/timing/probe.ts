@@ -8,7 +8,7 @@ import type { VariantSource } from "../processes/messages.js";
 import { THIS_MACHINE, type Child, type Machine, type Pair } from "../processes/pair.js";
 
 /**
- * Both run at the same time, because their times do not count. null: the side cannot be probed.
+ * Probes both sides at once, because their times do not count. A side that cannot be probed gives null.
  * @param calls the calls per block, as in the rounds
  */
 export async function probePair(

@@ -61,7 +61,7 @@ function native<T>(name: string): T | null {
 }
 
 interface TopBits {
-  /** Bit for a function whose own code is of the top tier; 0: unknown. */
+  /** The bit that marks a function whose own code is at the top tier, or 0 if unknown. */
   readonly code: number;
   /** Bit for a function that currently runs at the top tier, also when its code was replaced during the call. */
   readonly frame: number;

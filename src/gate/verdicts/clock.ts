@@ -21,7 +21,7 @@ const EARLY_LEVEL = 0.99;
 
 export interface Checked {
   readonly verdict: Verdict;
-  /** true: the row needs another round. */
+  /** Whether the row needs another round. */
   readonly isOpen: boolean;
 }
 

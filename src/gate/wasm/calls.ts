@@ -177,7 +177,7 @@ interface Calls {
 }
 
 interface PreparedCalls extends Calls {
-  /** true: the function writes to its arguments, so each call gets a copy, which is not timed. */
+  /** Whether the function writes to its arguments. If so, each call gets a copy, and copying is not timed. */
   readonly changes: boolean;
 }
 

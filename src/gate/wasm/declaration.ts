@@ -43,7 +43,7 @@ export interface Glue {
   timed(sample: readonly unknown[]): Work;
   /** Absent for third-party glue, which cannot keep arguments in the module's memory between calls. */
   resident?(sample: readonly unknown[]): Resident;
-  /** true: hearsay has copied an argument back that the compiler's own bindings would not. */
+  /** Whether hearsay has copied an argument back that the compiler's own bindings would not. */
   addsCopyBack?(): boolean;
 }
 

@@ -20,7 +20,7 @@ import { PLAIN_TASK } from "./why/changes.js";
 import { attempt, findWhy, whySteps, type WhyPlan } from "./why/experiments.js";
 
 export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {
-  /** true: find the cause of the ratio at the largest size. */
+  /** Whether to find the cause of the ratio at the largest size. */
   readonly asksWhy: boolean;
   readonly parts: readonly WasmPart[];
   /** The number of processes for each start. */
@@ -31,7 +31,7 @@ export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {
 export interface MeasuredFunction {
   readonly function: WasmFunction;
   readonly boundary: Boundary | null;
-  /** The bytes of the module that it calls; null: none was seen. */
+  /** The bytes of the module that it calls, or null if no call was seen. */
   readonly module: Uint8Array | null;
   /** The rounds behind the times, with their warnings. */
   readonly rows: readonly TimingRow[];

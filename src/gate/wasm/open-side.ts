@@ -34,7 +34,7 @@ export interface SideFiles {
 export interface Loaded extends Glue {
   /** The export that `afterCall` names. */
   readonly after: Work | undefined;
-  /** true: it also exports a line-by-line port of the function. */
+  /** Whether it also exports a line-by-line port of the function. */
   readonly hasPlain: boolean;
 }
 

@@ -36,7 +36,9 @@ export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
   return sides.get(key)!;
 }
 
-/** @returns the path of the AssemblyScript that hearsay compiles for the WASM side; null: it has another source */
+/**
+ * @returns the path of the AssemblyScript file that hearsay compiles for the WASM side, or null for any other source
+ */
 export function assemblyScriptOf({ wasm, file }: WasmInputs): string | null {
   const isSource = typeof wasm === "string" && /\.as\.ts$|(^|[\\/])assembly[\\/].*\.ts$/.test(wasm);
   return isSource ? fileOf(wasm, file) : null;

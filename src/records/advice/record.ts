@@ -12,22 +12,27 @@ const parametersSchema = z.record(z.string(), z.union([z.number(), z.string()]))
 
 const hunkSchema = z.strictObject({
   /**
-   * lines: whole lines; added ones go before `line`. value: a key and its value, without the rest of their line.
-   * variable: a value from --env. command: for redis-cli.
+   * What the hunk changes:
+   * - "lines": whole lines. Added ones go before `line`.
+   * - "value": a key and its value, without the rest of their line.
+   * - "variable": a value that came from --env.
+   * - "command": a command to run with redis-cli.
    */
   kind: z.enum(["lines", "value", "variable", "command"]),
   ...place,
   removed: z.array(z.string()),
   added: z.array(z.string()),
-  /** For lines that have no place in the user's files: where the system reads them. */
+  /** Where to put lines that do not belong in any of the user's files. */
   target: z.string().optional(),
   /** The line after the hunk, if it can hold no secret. */
   context: z.string().optional(),
-  /** crlf: the lines end in CR LF. open: the last line of the hunk ends the file, without a line end. */
+  /** `crlf` is true if lines end in CR LF. `open` is true if the hunk ends the file without a final line break. */
   ends: z.strictObject({ crlf: z.boolean(), open: z.boolean() }).optional(),
 });
 
-/** Pauses of one length. `low` and `high` bound the share that causes an alarm, each with 95 % confidence. */
+/**
+ * The trials with pauses of one length. `low` and `high` are 95 % bounds on the share of pauses that cause an alarm.
+ */
 const pointSchema = z.strictObject({
   ms: z.number(),
   alarms: z.int(),
@@ -39,28 +44,35 @@ const pointSchema = z.strictObject({
 const curveSchema = z.strictObject({
   /** The longest pause that the timers prove to be safe when no message is lost. */
   safeMs: z.number(),
-  /** The shortest first. Empty when no pause causes an alarm. */
+  /** Sorted by pause length. Empty if no pause causes an alarm. */
   points: z.array(pointSchema),
-  /** The trials of --longest-pause. null without it, and when its length is safe. */
+  /** The trials with the pause given by --longest-pause. Null without that flag, or if such a pause is proved safe. */
   asked: pointSchema.nullable(),
 });
 
-/** Needless failovers in a week with the stalls of --stalls: the estimate, and its bounds. */
+/** The estimated needless failovers per week that the stalls from --stalls cause, with lower and upper bounds. */
 const perWeek = { perWeek: z.number(), low: z.number(), high: z.number() };
-/** Stalls up to `harmlessMs` count as harmless. Above `safeMs` that is an assumption. */
+/**
+ * Stalls up to `harmlessMs` count as harmless. Where that exceeds `safeMs`, it is an assumption rather than a proof.
+ */
 const needlessSchema = z.strictObject({ ...perWeek, harmlessMs: z.number() });
 
-/** Why no failover came in this many trials, or with `lateMs` why it came late. */
+/** The reasons why a failover did not happen (or came late, if `lateMs` is set), each with its number of trials. */
 const causesSchema = z.array(
   z.strictObject({ text: z.string(), trials: z.int(), lateMs: z.number().nullable() }),
 );
 
-/** The first of `of` zones or hosts fails with its `nodes`. `ms.count` is the number of trials that recovered. */
+/**
+ * Trials in which one zone or host fails. `of` is the number of zones or hosts, `nodes` the number of nodes that fail
+ * with it, and `ms.count` the number of trials in which the cluster recovered.
+ */
 const lossSchema = z.strictObject({
   unit: z.enum(["zone", "host"]),
   of: z.int(),
   nodes: z.int(),
-  /** The layout is that of CLUSTER NODES, and the host is its worst. Otherwise the layout is assumed. */
+  /**
+   * Set if the layout was read from CLUSTER NODES, and its most critical host fails. Otherwise the layout is assumed.
+   */
   isRead: z.literal(true).optional(),
   measure: z.string(),
   label: z.string(),
@@ -70,15 +82,18 @@ const lossSchema = z.strictObject({
   command: z.string(),
 });
 
-/** What is left after the loss of a host. The place is the line of one of its nodes in CLUSTER NODES. */
+/** What remains after a host is lost. `file` and `line` point to one of its nodes in the output of CLUSTER NODES. */
 const hostRiskSchema = z.strictObject({ ...place, mastersUp: z.int(), shardsLost: z.int() });
 
 const hostsSchema = z.strictObject({
   count: z.int(),
   masters: z.int(),
-  /** The hosts whose loss takes a shard, or the majority of the masters. */
+  /** The hosts whose loss would take down a shard, or the majority of the masters. */
   risks: z.array(hostRiskSchema),
-  /** CLUSTER FAILOVER on `replicas` leaves `risksLeft` such hosts. `loss` is then the loss of a former one. */
+  /**
+   * The proposed fix: after CLUSTER FAILOVER on `replicas`, `risksLeft` critical hosts remain. `loss` simulates losing
+   * a formerly critical host after the fix.
+   */
   fix: z
     .strictObject({
       replicas: z.array(z.strictObject(place)),
@@ -104,24 +119,24 @@ const tradeOffSchema = z.strictObject({
 /** Old records lack the optional fields. */
 const answersSchema = z.strictObject({
   trials: z.int(),
-  /** The seed of the first trial. The answers of a change have seeds that the search did not use. */
+  /** The seed of the first trial. A proposed change is verified with seeds that the search did not use. */
   seed: z.int().optional(),
   /**
-   * The times from a crash in ms, for each measure. The first is the main one. `count` is the number of trials that saw
-   * the event.
+   * For each measure, the time in ms from a crash to its event. The first measure is the main one. `count` is the
+   * number of trials in which the event happened.
    */
   times: z.array(z.strictObject({ measure: z.string(), label: z.string(), ms: summarySchema })),
   causes: causesSchema.optional(),
   /**
-   * The longest pause without an alarm in the trials. It is not a guarantee: see `pause`. null: no
-   * pause leads to a verdict.
+   * The longest pause that caused no alarm in the trials. It is not a guarantee; see `pause`. Null if no pause causes
+   * an alarm.
    */
   longestPauseMs: z.number().nullable(),
   pause: curveSchema.optional(),
   needless: needlessSchema.optional(),
   losses: z.array(lossSchema).optional(),
   bytesPerNodeSecond: z.number(),
-  /** Without a crash: false alarms per node and hour, or for etcd elections per hour. */
+  /** Alarms in runs without a crash: false alarms per node per hour, or for etcd, elections per hour. */
   alarms: z.array(
     z.strictObject({
       loss: z.number(),
@@ -130,7 +145,7 @@ const answersSchema = z.strictObject({
       nodeHours: z.number().optional(),
     }),
   ),
-  /** The goals. --longest-pause adds a last one. */
+  /** The goals. If --longest-pause is given, it is the last one. */
   goals: z.array(goalSchema),
   /** The command that repeats the trials with a crash. */
   command: z.string(),
@@ -176,28 +191,30 @@ export const adviceRecordSchema = z.strictObject({
     unmodelled: z.array(z.strictObject({ key: z.string(), ...place })),
   }),
   seed: z.int(),
-  /** The name of each file, if it has only usual words such as etcd.yaml. */
+  /** The name of each file, or null unless the name consists of common words, as etcd.yaml does. */
   fileNames: z.array(z.string().nullable()).optional(),
-  /** Text for the node that crashes or pauses, and for the alarm that a pause must not cause. */
+  /**
+   * The words that the report uses for the node that crashes or pauses, and for the alarm that a pause must not cause.
+   */
   words: z.strictObject({
     victim: z.string(),
     alarm: z.string(),
     alarms: z.string(),
     needless: z.string().optional(),
   }),
-  /** What --stalls has read. */
+  /** A summary of the --stalls file. */
   stalls: z
     .strictObject({
       form: z.enum(["column", "histogram"]),
       count: z.number(),
       overMs: z.number(),
-      /** The nodes in the file, and the nodes of the cluster whose stall can cause an alarm. */
+      /** `nodes` counts the nodes in the file. `exposed` counts the cluster's nodes whose stall can cause an alarm. */
       nodes: z.int(),
       exposed: z.int(),
       /** The longest stall, or the upper edge of its bucket. `unbounded` stalls were longer than the last edge. */
       longestMs: z.number(),
       unbounded: z.number(),
-      /** How often in a week the cluster has a stall that the file has once. */
+      /** Converts a count of stalls in the file to stalls per week in the cluster. */
       weekly: z.number(),
     })
     .optional(),
@@ -208,14 +225,16 @@ export const adviceRecordSchema = z.strictObject({
   hosts: hostsSchema.optional(),
   growth: z.array(growthSchema),
   /**
-   * met: the configuration meets all goals, or there are none. changed: it meets them with `change`. missed: it misses
-   * them, and no change was searched. impossible: no allowed values meet the goals. undecided: trials or time were too
-   * few.
+   * - "met": the configuration meets all goals, or there are none.
+   * - "changed": it meets them with `change`.
+   * - "missed": it misses them, and no search for a change was made.
+   * - "impossible": no allowed values meet the goals.
+   * - "undecided": there were too few trials, or too little time.
    */
   outcome: z.enum(["met", "changed", "missed", "impossible", "undecided"]),
   /**
-   * Why the search left it undecided. budget: it ran out of time. seeds: its values failed on new seeds. stalls: the
-   * lengths of too many stalls are unknown.
+   * Why the search ended undecided: it ran out of time ("budget"), its values failed on new seeds ("seeds"), or too
+   * many stalls have an unknown length ("stalls").
    */
   undecidedBy: z.enum(["budget", "seeds", "stalls"]).optional(),
   /** The keys whose values were tried, each with its range. */
@@ -225,7 +244,7 @@ export const adviceRecordSchema = z.strictObject({
       keys: z.array(z.strictObject({ key: z.string(), from: z.string(), to: z.string() })).min(1),
       parameters: parametersSchema,
       diff: z.array(hunkSchema),
-      /** The goals also hold when pauses, stalls and times after a crash are longer by this share. */
+      /** The goals still hold if pauses, stalls and times after a crash grow by this share. */
       margin: z.number().optional(),
       answers: answersSchema,
     })

@@ -10,16 +10,18 @@ const time = z.number().positive();
 const benchVariantSchema = z.strictObject({
   /** "wasm", "ts", "c", or a peer's package and version. */
   name: z.string(),
-  /** wrong: its result differs, so it was not timed; missing: it is not installed here. */
+  /**
+   * A variant is "wrong" if its result differs, in which case it is not timed, and "missing" if it is not installed.
+   */
   status: z.enum(["timed", "wrong", "missing"]),
-  /** The reason for a wrong or missing variant, and how to install it. For a timed one: why it has no ratio. */
+  /** Why the variant is wrong, or how to install a missing one. For a timed variant, why it has no ratio. */
   note: z.string().nullable(),
   /** The digest of the result. Null for another library whose results cannot equal ours and were checked in another way. */
   digest: z
     .string()
     .regex(/^[0-9a-f]{16}$/)
     .nullable(),
-  /** Median block of each round, in time order. */
+  /** The time per operation in the median block of each round, in time order. */
   nsPerOperation: z.array(time),
   summary: z.strictObject({ p50: time, min: time, max: time }).nullable(),
   /** Time of this variant divided by the time of WASM, paired by round; null where either was not timed. */
@@ -45,11 +47,13 @@ export const benchRowSchema = z.strictObject({
   scope: z.enum(["compute", "call", "end-to-end"]),
   operation: z.string(),
   size: z.int().min(1),
-  /** true: the size at which the bench is judged. */
+  /** Whether this is the size at which the bench is judged. */
   headline: z.boolean(),
   operations: z.int().min(1),
   workingSetBytes: z.number().min(0),
-  /** Only for a whole gossip round. Its size is the nodes, and each of its times is from one trial. */
+  /**
+   * Present only for a whole gossip round. Its size is the number of nodes, and each of its times comes from one trial.
+   */
   workers: z.int().min(1).optional(),
   /** The share of processor time that other programs took. */
   busyShare: z.number().min(0).optional(),

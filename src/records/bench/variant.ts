@@ -1,4 +1,4 @@
-/** Makes the stored form of a variant from its times. */
+/** Converts the times of a variant to the form in which they are stored. */
 import { pairedRatio } from "../../shared/statistics/interval.js";
 import { median, quantile } from "../../shared/statistics/quantile.js";
 import type { BenchVariant } from "./record.js";

@@ -22,7 +22,7 @@ const message = z.object({
   unit: z.string().optional(),
 });
 
-/** @param messages one a line */
+/** @param messages the parsed messages, one per line */
 export function readCriterionMessages(name: string, messages: readonly unknown[]): ToolResults {
   const benches = messages.flatMap((each, index) => {
     const place = `${name} line ${index + 1}`;

@@ -37,7 +37,10 @@ export function readHyperfine(name: string, value: unknown): ToolResults {
   };
 }
 
-/** Runs of one command differ by a parameter that only `--prepare` or `--setup` uses, or else by their order. */
+/**
+ * Gives each run a unique id. Runs of the same command are told apart by a parameter that only `--prepare` or `--setup`
+ * uses, or else by their order.
+ */
 function idsOf(runs: readonly Run[]): string[] {
   const byCommand = Map.groupBy(runs, ({ command }) => command);
   const seen = new Map<string, number>();

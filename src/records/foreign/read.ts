@@ -12,7 +12,9 @@ import { readPytest } from "./pytest.js";
 import { isTinybenchTable, printedRows, readTinybenchTable } from "./tinybench-table.js";
 import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.js";
 
-/** For each tool: the fields that identify its files, and a field that the entries of the last one have. */
+/**
+ * For each tool, the fields that identify its files. The last of them is a list, whose entries must have a given field.
+ */
 const READERS: readonly {
   readonly fields: readonly string[];
   readonly inner: string;

@@ -34,7 +34,7 @@ export const foreignRunSchema = z.strictObject({
   source: z.string(),
   tool: z.string(),
   createdAt: z.string().nullable(),
-  /** Machine as far as the tool reports it. */
+  /** The machine, as far as the tool reports it. */
   machine: z.string().nullable(),
   quality: z.literal("low: order lost"),
   benches: z.array(foreignBenchSchema).min(1),
@@ -53,7 +53,7 @@ export interface ToolResults {
   readonly empty?: readonly string[];
 }
 
-/** A bench of a file that has no samples. What the tool does not report is null. */
+/** Builds a bench from a file that has statistics but no samples. Values that the tool does not report are null. */
 export function fromStatistics(
   id: string,
   count: number,

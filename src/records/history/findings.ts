@@ -16,7 +16,7 @@ export interface HistoryEntry {
   readonly rows: number;
 }
 
-/** One row of one record, with a finding. */
+/** The result of one timed row of one record. */
 export interface HistoryPoint {
   readonly key: string;
   /** The id of the row: "random/raw-words/wasm". */
@@ -25,7 +25,7 @@ export interface HistoryPoint {
   readonly delta: number;
   readonly low: number;
   readonly high: number;
-  /** Smallest change that counts, as a ratio above 1. */
+  /** The smallest relative change that counts: 0.02 is 2 %. */
   readonly floor: number;
 }
 

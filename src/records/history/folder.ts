@@ -111,7 +111,7 @@ async function createIndex(name: string, file: string, database: Database): Prom
   return index;
 }
 
-/** SQLite does not wait for another process when it changes the kind of its log. */
+/** Switches to write-ahead logging. It retries, because SQLite does not wait for other processes during this switch. */
 async function useLog(database: Database): Promise<void> {
   const stepMs = 50;
   for (let waitedMs = 0; ; waitedMs += stepMs) {

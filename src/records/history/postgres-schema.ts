@@ -27,16 +27,16 @@ const TABLES = new Map(
   }).map(([table, columns]) => [table, columns.replaceAll("REAL", "DOUBLE PRECISION")]),
 );
 
-/** The tables that a reader uses. Each place is a quoted schema and a dot. */
+/** The tables that a reader uses. Each location is a table name prefix: a quoted schema and a dot. */
 export interface Layout {
-  /** An earlier version that is still in use adds its records to the old place. */
+  /** There can be several, because an earlier version that is still in use adds its records to the old schema. */
   readonly archives: readonly string[];
   /** Undefined when there is no current index that this user may read. */
   readonly index: string | undefined;
 }
 
 interface Table {
-  /** It has exactly the columns and the key that hearsay gives a table of this name. */
+  /** Whether it has exactly the columns and the key that hearsay gives a table of this name. */
   readonly isOwn: boolean;
   readonly mayRead: boolean;
   readonly mayMove: boolean;
@@ -237,7 +237,7 @@ async function createSchema(
   }
 }
 
-/** A table keeps its rows, its rights and the views on it. */
+/** Moves the tables to the new schema. Each keeps its rows, its privileges and the views on it. */
 async function move(database: Database, old: Schema, own: Schema): Promise<void> {
   for (const [table, { isOwn }] of old.tables) {
     if (isOwn && !own.tables.has(table)) {
@@ -246,7 +246,7 @@ async function move(database: Database, old: Schema, own: Schema): Promise<void>
   }
 }
 
-/** A new table gets the rights that users have on the archive. */
+/** Creates the missing tables, with the same privileges that users have on the archive. */
 async function createMissing(database: Database, schema: string): Promise<void> {
   const { at, tables } = await inspect(database, schema);
   const acl =

@@ -15,13 +15,16 @@ export interface Fault {
   readonly first: number;
   readonly count: number;
   readonly from: number;
-  /** A `stop` and a `reset` have none. */
+  /** Absent for a `stop` and a `reset`, which have no end. */
   readonly until?: number;
-  /** slow, slowdisk: the delay in ms. skew: the ms by which the clock is ahead, or behind if negative. loss, duplicates: percent. */
+  /**
+   * For `slow` and `slowdisk`, the delay in ms. For `skew`, the ms by which the clock is ahead (behind if negative).
+   * For `loss` and `duplicates`, a percentage.
+   */
   readonly amount?: number;
-  /** Of a cut: the packets of these nodes that are lost. */
+  /** For a cut, whether the incoming or the outgoing packets of these nodes are lost. */
   readonly direction?: "in" | "out";
-  /** Of a partial partition, or of a reset: it hits only the links to these nodes. */
+  /** For a partial partition or a reset, the nodes at the other end of the affected links. */
   readonly others?: { readonly first: number; readonly count: number };
 }
 
@@ -30,7 +33,7 @@ export interface Case {
   readonly nodes: number;
   readonly seed: number;
   readonly unit: TimeUnit;
-  /** In the order of their starts. */
+  /** Sorted by start time. */
   readonly faults: readonly Fault[];
   /** All other settings, such as the latency and those of the user. They do not name the subject. */
   readonly settings: CaseSettings;
@@ -61,18 +64,18 @@ export type FindingKind =
 /** What went wrong in one case. */
 export interface Finding extends Omit<Breach, "at"> {
   readonly kind: FindingKind;
-  /** One line with all that is known. */
+  /** A one-line description with all known details. */
   readonly message: string;
   /** When it occurred. For `slow` and `stuck`: the missed deadline. */
   readonly at?: number;
-  /** slow: when the property became true. stuck: when the hunt stopped waiting. */
+  /** For `slow`, when the property became true. For `stuck`, when the hunt stopped waiting. */
   readonly waitedUntil?: number;
-  /** unstable: the time from which the property had to stay true. */
+  /** For `unstable`, the time from which the property had to stay true. */
   readonly due?: number;
 }
 
 export interface Failure extends Finding {
-  /** The smallest case that was found. The fields of the finding are of this case. */
+  /** The smallest failing case that was found. The fields of the finding describe this case. */
   readonly case: Case;
   /** All settings of the trial of `case`, for `resolveScenario`. The trial lasts until `at`, or a little longer. */
   readonly settings: CaseSettings;
@@ -81,7 +84,7 @@ export interface Failure extends Finding {
   readonly found: {
     /** The case before shrinking. */
     readonly case: Case;
-    /** From 1. A kept case is counted among the kept ones. */
+    /** The number of the case, starting at 1. Kept cases are numbered separately. */
     readonly number: number;
     readonly isKept: boolean;
     /** Real time since the start of the hunt. */
@@ -89,26 +92,29 @@ export interface Failure extends Finding {
   };
   /** The kinds of faults in `case` that the subject does not claim to survive. Only a flag brings them into a hunt. */
   readonly excluded?: readonly FaultKind[];
-  /** Cases with this failure. */
+  /** The number of cases that showed this failure. */
   readonly count: number;
-  /** false: shrinking ran out of time or attempts. */
+  /** False if shrinking ran out of time or attempts. */
   readonly isSmallest: boolean;
-  /** false: a second run of `case` did not show it, so the nodes depend on something outside the simulation. */
+  /** Whether a second run of `case` failed too. If not, the nodes depend on something outside the simulation. */
   readonly repeats: boolean;
 }
 
 export interface HuntResult {
-  /** As the user named it. */
+  /** The code under test, as the user named it. */
   readonly subject: string;
   readonly seed: number;
-  /** undecided: nothing failed, but `doubts` says why that is inconclusive. */
+  /** The verdict is "undecided" if nothing failed, but `doubts` gives reasons why that is inconclusive. */
   readonly verdict: "passed" | "failed" | "undecided";
   /** Distinct failures, in the order in which they were found. */
   readonly failures: readonly Failure[];
   readonly doubts: readonly Doubt[];
   /** What became of each case of `options.first`. */
   readonly kept: readonly KeptOutcome[];
-  /** The file of kept failures, also if there is none yet, and the number that this hunt added. A replay has it only with --keep. */
+  /**
+   * The file of kept failures (which may not exist yet), and how many this hunt added. A replay has this field only
+   * with --keep.
+   */
   readonly keptIn?: {
     readonly file: string;
     /** The file beside the project's folder, whose cases ran after those of `file`. */
@@ -121,7 +127,7 @@ export interface HuntResult {
   readonly laws: {
     readonly always: readonly string[];
     readonly eventually: readonly string[];
-    /** Each with the number of cases in which it happened. */
+    /** The `sometimes` properties, each with the number of cases in which it happened. */
     readonly sometimes: readonly { readonly law: string; readonly cases: number }[];
   };
   readonly tried: Tried;
@@ -144,7 +150,7 @@ export type Doubt =
       readonly kind: "lost again";
       readonly law: string;
       readonly case: Case;
-      /** When the faults were over, and the last loss that was seen. */
+      /** When the faults ended, and when the property was last seen to become false. */
       readonly settled: number;
       readonly last: number;
       readonly repeat: readonly string[];
@@ -157,7 +163,7 @@ export type Doubt =
     }
   | { readonly kind: "refused"; readonly cases: number; readonly reason: string };
 
-/** What the search ran. The trials of shrinking are not counted. */
+/** Statistics of the search, not counting the trials that shrinking ran. */
 export interface Tried extends NodeNotes {
   /** Random cases that ran. */
   readonly cases: number;
@@ -171,7 +177,7 @@ export interface Tried extends NodeNotes {
   readonly unit: TimeUnit;
   /** The number of faults of each kind that the hunt could use. */
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
-  /** The kinds among them that did nothing to the nodes in any case. */
+  /** The kinds of faults that had no effect on the nodes in any case. */
   readonly idle: readonly { readonly kind: FaultKind; readonly reason: string }[];
   /** What no case exercised in TypeScript nodes, whichever faults the hunt used. */
   readonly untested?: readonly { readonly what: Untested; readonly reason: string }[];

@@ -10,12 +10,12 @@ import { mappingIn } from "../../shared/json.js";
 import { RECORD_SCHEMA } from "../head.js";
 import { checked } from "../json-text.js";
 
-/** With more nodes their lines are too close together. */
+/** With more nodes, the lines of the diagram would be too close together. */
 export const RECORDED_NODES_MAX = 100;
 /** A page with more messages is slow to open. */
 export const RECORDED_MESSAGES_MAX = 50_000;
 const NAME_CHARS_MAX = 200;
-/** Of a value that a node knows, and of a line of its log. */
+/** The maximum length of a value that a node knows, and of a line of its log. */
 export const VALUE_CHARS_MAX = 400;
 /** A recording keeps this many of the first bytes of a message. */
 export const CONTENT_BYTES_MAX = { text: 400, hex: 64 } as const;
@@ -42,7 +42,7 @@ const headingSchema = z.strictObject({
   unit: z.enum(["ms", "rounds"]),
   /** When the recording ends. */
   until: time,
-  /** false: the trial continued, but had too many messages. */
+  /** False if the recording was cut off because the trial had too many messages. */
   isWhole: z.boolean(),
   /** Set when the beginning had too many events. Before this time the recording has only the faults. */
   from: time.optional(),
@@ -65,16 +65,16 @@ const messageSchema = z.strictObject({
   arrives: time.optional(),
   /** Where the message was lost. A receiver loses it when it is down or full, or has no open socket for it. */
   lost: z.enum(["on its way", "at its receiver", "at a closed port"]).optional(),
-  /** Of a datagram: its receiver gets a duplicate right after it. */
+  /** Set for a datagram whose receiver gets a duplicate right after it. */
   twice: z.literal(true).optional(),
   /** The received message that caused this one. */
   after: message.optional(),
-  /** Of a packet: the port of its receiver, and the size of its payload. */
+  /** For a packet, the port of its receiver and the size of its payload. */
   port: z.int().min(0).optional(),
   bytes: z.int().min(0).optional(),
-  /** Of a TCP packet: the number of its connection, which is the same in both directions. */
+  /** For a TCP packet, the number of its connection, which is the same in both directions. */
   connection: z.int().min(0).optional(),
-  /** Its first bytes: binary ones, then those that are JSON or other text. */
+  /** The first bytes of the message: any binary prefix in hex, followed by the part that is JSON or other text. */
   hex: z
     .string()
     .max(2 * CONTENT_BYTES_MAX.hex)
@@ -87,7 +87,7 @@ const messageSchema = z.strictObject({
 const changeSchema = z.strictObject({
   at: time,
   node,
-  /** Names and their values now. A name that is a whole number stands for the node of this number. */
+  /** The current values, by name. A name that is a whole number refers to the node with that number. */
   knows: z.record(name, value),
   /** The message that caused the change. Absent when the node changed by itself. */
   after: message.optional(),

@@ -20,7 +20,7 @@ export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
  * @returns `end` in the unit of the series' time; undefined when no trial stopped at the limit
  */
 export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: number } | undefined {
-  // Trials of the default length may end at different times. The earliest end holds for all.
+  // Trials of the default length may end at different times. The earliest end is reported for all.
   const [cut] = trialsOf(record)
     .filter(({ stopped }) => stopped === "round-limit")
     .sort((a, b) => a.rounds - b.rounds);

@@ -23,9 +23,11 @@ const value = z.union([z.number(), z.string(), z.boolean()]);
 
 /** A setting that takes several values: a column of the table. */
 const sweptSettingSchema = z.strictObject({
-  /** Dotted path in a scenario file: "nodes", "parameters.fanout"; "scenario" where a suite is swept. */
+  /**
+   * The dotted path in a scenario file, such as "nodes" or "parameters.fanout". It is "scenario" when a suite is swept.
+   */
   field: z.string(),
-  /** The name for people: "fanout", "loss". */
+  /** The display name, such as "fanout" or "loss". */
   name: z.string(),
   unit: z.string(),
   values: z.array(value).min(1),
@@ -42,13 +44,13 @@ const curveSchema = z.strictObject({
   high: z.array(z.number()),
   /** The trials that have not ended before this time. */
   running: z.array(z.number()),
-  /** Times are left out, because a trial had no finite value there. */
+  /** Set if some times are left out, because a trial had no finite value there. */
   hasGaps: z.literal(true).optional(),
 });
 
 /** What a timed sweep measured for a combination, with one trial at a time and after a warm-up. */
 const timingSchema = z.strictObject({
-  /** May be fewer than the user asked for. */
+  /** The number of workers used, which may be fewer than the user asked for. */
   workers: z.int().min(1),
   /** Memory laid out for a trial. It is the same on both backends. */
   memoryBytes: z.number(),
@@ -105,7 +107,7 @@ export const sweepRecordSchema = z.strictObject({
   /** Made from the keys of all runs: the same sweep has the same id. */
   id: z.string(),
   createdAt: z.string(),
-  /** partial: it was interrupted, and continues when the same command is given again. */
+  /** A sweep is "partial" if it was interrupted. Running the same command again resumes it. */
   status: z.enum(["complete", "partial"]),
   command: z.string(),
   title: z.string(),

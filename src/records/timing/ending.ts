@@ -6,9 +6,9 @@ import type { TimingRecord, TimingRow } from "./record.js";
 export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
 
 export interface EndingFlags {
-  /** true: an inconclusive row, or a canary that changed, makes the outcome "undecided". */
+  /** If set, an inconclusive row, or a canary that changed, makes the outcome "undecided". */
   readonly strict?: true;
-  /** true: a benchmark that the head lacks makes the outcome "missing". */
+  /** If set, a benchmark that the head lacks makes the outcome "missing". */
   readonly requireAll?: true;
 }
 

@@ -7,9 +7,12 @@ import * as z from "zod";
 export const flawSchema = z.strictObject({
   side: z.enum(["base", "head"]),
   /**
-   * used-up: the first calls use up the input. slowing: each call is slower than the last. iterator: the task returns an
-   * iterator that nobody reads. open: it leaves promises, callbacks or requests open. foreign: source changed, and no row
-   * loads code of the repository. result: the head returns another value than the base.
+   * - "used-up": the first calls use up the input.
+   * - "slowing": each call is slower than the last.
+   * - "iterator": the task returns an iterator that is never consumed.
+   * - "open": the task leaves promises, callbacks or requests pending.
+   * - "foreign": the source changed, but no row loads code from the repository.
+   * - "result": the head returns a different value from the base.
    */
   kind: z.enum(["used-up", "slowing", "iterator", "open", "foreign", "result"]),
   /** The evidence, in a few words. */

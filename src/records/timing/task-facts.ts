@@ -1,17 +1,20 @@
 /** The facts that a row stores about a task of a user's suite, besides its times. */
 import * as z from "zod";
 
-/** A few calls take much of the time, as a flush or a rehash does. Times are nanoseconds of one call. */
+/**
+ * Describes a task in which a few slow calls, such as a flush or a rehash, take much of the time. Times are in
+ * nanoseconds per call.
+ */
 const rareCallsSchema = z.strictObject({
-  /** Mean number of calls from one long call to the next; null: too few were seen. */
+  /** The mean number of calls from one slow call to the next, or null if too few were seen. */
   everyCalls: z.number().positive().nullable(),
   meanNs: z.number().positive(),
   medianNs: z.number().positive(),
-  /** true: each block is long enough to contain them. false: the times of the row leave them out. */
+  /** Whether blocks are long enough to include the slow calls. If not, the row's times leave them out. */
   isIncluded: z.boolean(),
 });
 
-/** What one call works through, as its task declares it. */
+/** The amount of data that one call processes, as its task declares it. */
 export const amountsSchema = z.strictObject({
   items: z.number().min(0).optional(),
   bytes: z.number().min(0).optional(),
@@ -26,23 +29,23 @@ const taskFactsSchema = z.strictObject({
   name: z.string(),
   /** Notes about the task's file, such as options that are ignored. */
   notes: z.array(z.string()),
-  /** It returns no result, so V8 may remove its work. */
+  /** Whether the task returns no result, in which case V8 may remove its work. */
   returnsNothing: z.boolean(),
-  /** A call takes about as long as a call of an empty function. */
+  /** Whether a call takes about as long as a call to an empty function. */
   isEmpty: z.boolean(),
   /** Set when hooks run around each call, so that each call is timed alone. */
   isTimedAlone: z.literal(true).optional(),
   rare: rareCallsSchema.nullable(),
   ...amountsSchema.shape,
   /**
-   * The work of one call without the optimiser: its steps, and its calls of built-in functions that are never quick.
-   * null: counting failed. Absent: the task is too slow to count, or it was not tried.
+   * The work of one call without the optimiser: its steps, and its calls to built-in functions that are always slow.
+   * Null if counting failed. Absent if the task is too slow to count, or counting was not attempted.
    */
   counted: z
     .strictObject({ steps: z.number().min(0), builtIns: z.number().min(0) })
     .nullable()
     .optional(),
-  /** NODE_ENV in the process that timed it; null: it was not set. */
+  /** NODE_ENV in the process that timed the task, or null if it was not set. */
   nodeEnv: z.string().nullable().optional(),
 });
 

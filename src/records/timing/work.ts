@@ -1,62 +1,71 @@
-/** The facts that a row of the gate stores besides its times: counted work, changes of its bench, and a profile. */
+/**
+ * What the gate stores about a row (one benchmark) besides its times: counted work, changes to the benchmark's own
+ * files, and a profile.
+ */
 import * as z from "zod";
 
 const amount = z.number().min(0);
 
 const place = {
-  /** "" for a function without a name. */
+  /** Empty for an anonymous function. */
   name: z.string(),
-  /** The path from the top folder of the repository. */
+  /** The path, relative to the root of the repository. */
   file: z.string(),
   /** The line in the head, if the head has the function. Null when unknown. */
   line: z.int().min(1).nullable(),
 };
 
-/** A step is a token of JavaScript in a block that ran, or an instruction of WebAssembly. */
+/**
+ * The work counted for a row, in steps. A step is a JavaScript token in an executed block, or a WebAssembly
+ * instruction.
+ */
 export const rowWorkSchema = z.strictObject({
-  /** The size of the bench, and the number of calls, at which both sides were counted. */
+  /** Both sides were counted at this benchmark size, and with this number of calls. */
   size: z.int().min(0),
   calls: z.int().min(1),
-  /** Steps of one call. */
+  /** The steps per call on each side. */
   base: amount,
   head: amount,
-  /** true: each function has the same count on both sides. */
+  /** Whether every function has the same count on both sides. */
   isEqual: z.boolean(),
-  /** Set when the row ran no edited function, and all counts that repeat are equal. A short timing can pass it. */
+  /**
+   * Set if the row ran no edited function, and all of its repeatable counts are equal. A short timing is then enough to
+   * pass the row.
+   */
   isUnedited: z.literal(true).optional(),
-  /** false: two processes of one side gave different counts. */
+  /** Whether two processes of the same side gave the same counts. */
   isRepeatable: z.boolean(),
-  /** Changed files that may reach the row: their number, and the first ones. */
+  /** The number of changed files that may affect the row. `changedFiles` lists the first few. */
   changedFileCount: z.int().min(0),
   changedFiles: z.array(z.string()),
-  /** Why the row may read files that were not compared; null: it reads none. */
+  /** Why the row may read files that were not compared, or null if it reads none. */
   unseen: z.string().nullable(),
   /** The work that the counts miss, apart from built-in functions. Null when there is none. */
   uncounted: z.string().nullable(),
-  /** The functions that changed most, with their steps in one call of the row. Increases come first. */
+  /** The functions whose counts changed most, with their steps per call of the benchmark. Increases come first. */
   functions: z.array(
     z.strictObject({
       ...place,
       base: amount,
       head: amount,
-      /** true: its code differs in more than comments, layout and names of variables. */
+      /** Whether its code differs in more than comments, layout and variable names. */
       isEdited: z.boolean(),
-      /** true: it has new code that did not run in these calls. */
+      /** Whether it has new code that did not run in the counted calls. */
       hasIdleCode: z.boolean(),
     }),
   ),
   /**
-   * Changed functions of the head that a warm call does not contain. first: it ran only while the bench was loaded, or
-   * in the first calls. after: it ran after the calls had returned. Absent when there is none.
+   * Changed functions of the head that run outside a warmed-up call: only during loading or the first calls ("first"),
+   * or after the calls have returned ("after"). Absent if there are none.
    */
   outside: z.array(z.strictObject({ ...place, when: z.enum(["first", "after"]) })).optional(),
 });
 
-/** Only for a row whose bench differs between the commits. */
+/** Present only if the row's benchmark differs between the two commits. */
 export const rowBenchSchema = z.strictObject({
   /** The bench file whose head version ran on both sides. */
   shared: z.string().optional(),
-  /** Files of benches that ran in a different version on each side. So the sides may have had different inputs. */
+  /** Benchmark files of which each side ran its own version, so the sides may have had different inputs. */
   differs: z.array(z.string()).optional(),
   /** The id that the row seems to have had in the base. */
   renamedFrom: z.string().optional(),
@@ -80,22 +89,21 @@ export const WORK_METRIC = "work";
 export const WORK_UNIT = "steps/call";
 
 /**
- * A short timing may differ from the counts by this much, as a logarithm. Two builds of identical
- * code can differ that much.
+ * How far a short timing may differ from the counts, as a log ratio. Two builds of identical code can differ this much.
  */
 export const CLOCK_TOLERANCE = 0.03;
 
-/** Equal counts, and no changed file that may reach the row. */
+/** Whether the counts are equal, and no changed file can affect the row. */
 export function isSameWork(work: RowWork | undefined): boolean {
   return work?.isEqual === true && work.changedFileCount === 0 && work.unseen === null;
 }
 
-/** true when the head leaves changed work until after a call has returned. */
+/** Whether the head defers changed work until after a call has returned. */
 export function isDeferring(work: RowWork | undefined): boolean {
   return work?.outside?.some(({ when }) => when === "after") === true;
 }
 
-/** ln(head / base) of the steps; null: one side has none. */
+/** ln(head / base) of the step counts, or null if either side has no steps. */
 export function workDelta({ base, head }: RowWork): number | null {
   return base > 0 && head > 0 ? Math.log(head / base) : null;
 }

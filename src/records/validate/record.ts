@@ -1,6 +1,6 @@
 /**
- * The record of a validation: published figures beside ours, case by case, with the rule by which each
- * was judged. A measure passes when |measured - expected| <= reach, and reach is less than half of what is expected.
+ * The record of a validation, which compares published figures with measured ones, case by case. A measure passes when
+ * |measured - expected| <= reach (its tolerance), and reach is less than half of the expected value.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
@@ -18,9 +18,14 @@ const validatedMeasureSchema = z.strictObject({
   measured: z.number().nullable(),
   standardError: z.number().min(0),
   runs: z.int().min(1),
-  /** Largest difference that passes; null: the source gives no tolerance, so it is only shown. */
+  /**
+   * The largest difference that passes. Null if the source gives no tolerance, in which case the measure is only shown.
+   */
   reach: z.number().min(0).nullable(),
-  /** open: the measurement fits, but half of the expected value would fit too. The trials are too few to decide. */
+  /**
+   * A measure is "open" if it fits, but half of the expected value would fit too. The trials are then too few to
+   * decide.
+   */
   verdict: z.enum([pass, open, off, fail, shown]),
 });
 
@@ -32,9 +37,12 @@ const validatedCaseSchema = z.strictObject({
   parameters: z.record(z.string(), z.unknown()),
   acceptance: z.enum(["hard", "soft", "reference-only"]),
   measures: z.array(validatedMeasureSchema),
-  /** off: a soft case beyond its tolerance, but within three times the tolerance. */
+  /** An approximate case is "off" if it is beyond its tolerance, but within three times the tolerance. */
   verdict: z.enum(CASE_VERDICTS),
-  /** Why the case was skipped or could not be measured. If it has measures: how they differ from its parameters. */
+  /**
+   * Why the case was skipped or could not be measured. For a measured case, how its settings differ from the published
+   * ones.
+   */
   note: z.string().nullable(),
   /** Sentences on what was fitted to its figures, and on why it is off. */
   remarks: z.array(z.string()).optional(),
@@ -43,11 +51,11 @@ const validatedCaseSchema = z.strictObject({
 
 export const validateRecordSchema = z.strictObject({
   schema: z.enum(RECORD_SCHEMAS),
-  /** fidelity: the expected values were measured on real systems, not published. */
+  /** In a "fidelity" record, the expected values were measured on real systems instead of taken from publications. */
   kind: z.enum(["validate", "fidelity"]),
   ...measuredFields,
   effort: z.enum(["quick", "normal", "full"]),
-  /** Citation by source. */
+  /** The citation of each source. */
   sources: z.record(z.string(), z.string()),
   cases: z.array(validatedCaseSchema),
 });

@@ -1,6 +1,6 @@
 /**
- * The record of overlays of the peer sampling service: what they look like round by round, and how they heal after a
- * crash. Figures cover live nodes. Times are the milliseconds of the rounds, without measuring.
+ * The record of `hearsay views`: how peer-sampling overlays develop round by round, and how they heal after a crash.
+ * Figures cover live nodes only. Times are in ms, and exclude the analysis of the graph.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";

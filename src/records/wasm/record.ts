@@ -53,7 +53,7 @@ const startSchema = z.strictObject({
     .refine((all) => WASM_PHASES.every((wanted) => all.some(({ phase }) => phase === wanted)), {
       message: `each of ${WASM_PHASES.join(", ")} must be present`,
     }),
-  /** The steady time divided by that of `default`. */
+  /** This configuration's steady-state time divided by that of `default`. */
   overDefault: ratioSchema.nullable(),
   /** The steady time of TypeScript divided by that of this variant. Null when its flags differ from production. */
   tsOver: ratioSchema.nullable(),
@@ -91,7 +91,7 @@ const boundarySchema = z.strictObject({
   points: z.array(scopeRowSchema.omit({ kernel: true, scope: true })),
   wasm: lineSchema.nullable(),
   ts: lineSchema.nullable(),
-  /** Where the lines cross: WASM is faster always, never, or on one side of `bytes`. */
+  /** Where the fitted lines cross. WASM is faster always, never, or on one side of `bytes`. */
   breakEven: z
     .strictObject({
       wasmFaster: z.enum(["always", "never", "above", "below"]),
@@ -122,7 +122,7 @@ const memoryRowSchema = z.strictObject({
   /** The bytes that the allocator holds during the work, and after everything was disposed of. */
   liveBytes: z.int().min(0),
   liveBytesEnd: z.int().min(0),
-  /** Buffers outside the JavaScript heap, by V8; a shared linear memory is not among them. */
+  /** The bytes of buffers outside the JavaScript heap, as V8 reports them. A shared linear memory is not included. */
   externalBefore: z.int().min(0),
   externalAfter: z.int().min(0),
 });
@@ -132,7 +132,7 @@ const moduleSizeSchema = z.strictObject({
   rawBytes: z.int().min(0),
   gzipBytes: z.int().min(0),
   brotliBytes: z.int().min(0),
-  /** In the order of the file, headers included: they add up to rawBytes. */
+  /** The sections in file order. Their sizes include headers, and add up to rawBytes. */
   sections: z.array(z.strictObject({ name: z.string(), bytes: z.int().min(0) })),
   /** The functions, the largest first. The name is null for one that is neither exported nor named. */
   functions: z.array(z.strictObject({ name: z.string().nullable(), bytes: z.int().min(0) })),
@@ -153,9 +153,9 @@ export const TIME_PARTS = [
 ] as const;
 
 const sideProfileSchema = z.strictObject({
-  /** They add up to 1. */
+  /** The share of each kind of work. The shares add up to 1. */
   parts: z.record(z.enum(TIME_PARTS), share),
-  /** The functions with the most time of their own, the hottest first. */
+  /** The functions with the most self time, the hottest first. */
   functions: z.array(
     z.strictObject({ name: z.string(), place: z.string(), part: z.enum(TIME_PARTS), share }),
   ),
@@ -165,12 +165,12 @@ const sideProfileSchema = z.strictObject({
 const triedSchema = z.strictObject({
   id: name,
   title: z.string(),
-  /** What the user gives up or has to do; null: nothing. */
+  /** The trade-off that this change requires of the user, or null if there is none. */
   price: z.string().nullable(),
-  /** failed: it does not compile, traps, or gives other results. */
+  /** A change has "failed" if it does not compile, traps, or gives different results. */
   status: z.enum(["timed", "same-code", "failed"]),
   failure: z.string().nullable(),
-  /** From a few rounds. It only selects what is measured again. */
+  /** A rough gain from a few rounds, used only to select the changes to measure again. */
   firstGain: z.number().positive().nullable(),
 });
 
@@ -181,13 +181,13 @@ const stepSchema = z.strictObject({
   changes: z.array(name),
   gain: ratioSchema.nullable(),
   failure: z.string().nullable(),
-  /** true: the results are equal at all sizes, and the interval of the gain lies above 1. */
+  /** Whether the step is kept, which requires equal results at all sizes and a gain whose interval lies above 1. */
   isKept: z.boolean(),
-  /** true: arguments and result stay in the module's memory. */
+  /** Whether the arguments and the result stay in the module's memory. */
   isResident: z.boolean(),
-  /** Time of TypeScript divided by that of this step, from further rounds. Only a step that is advised has it. */
+  /** The time of TypeScript divided by that of this step, from further rounds. Null unless the step is recommended. */
   tsOverWasm: ratioSchema.nullable(),
-  /** The lines that give this step, and the file for each, from the folder of the command. */
+  /** The source lines that apply this step, each with its file, relative to the folder in which the command ran. */
   edits: z.array(z.strictObject({ file: z.string(), line: z.string() })),
 });
 
@@ -196,7 +196,7 @@ const whySchema = z.strictObject({
   size: z.int().min(0),
   tried: z.array(triedSchema),
   steps: z.array(stepSchema),
-  /** null: the side has no profile. */
+  /** A profile is null if the side has none. */
   profiles: z.strictObject({
     wasm: sideProfileSchema.nullable(),
     ts: sideProfileSchema.nullable(),
@@ -209,14 +209,14 @@ const functionSchema = z.strictObject({
   folder: z.string(),
   /** The folder as the command named it. */
   path: z.string().optional(),
-  /** true: the arguments were in the module's memory before a timed call, and the result stayed there. */
+  /** Whether the arguments were already in the module's memory before a timed call, and the result stayed there. */
   isResident: z.boolean().optional(),
-  /** NODE_ENV in the timed processes; null: it was not set. */
+  /** NODE_ENV in the timed processes, or null if it was not set. */
   nodeEnv: z.string().nullable().optional(),
-  /** true: both sides were pinned to one core. */
+  /** Whether both sides were pinned to one core. */
   isPinned: z.boolean().optional(),
   unit: z.string(),
-  /** The source of the WASM side. given: the file of inputs exports the function itself. */
+  /** Where the WASM side comes from. It is "given" if the inputs file exports the function itself. */
   kind: z.enum(["given", "JavaScript", "AssemblyScript", "module"]),
   loader: z.enum(["node", "vite"]),
   sizes: z.array(
@@ -238,14 +238,17 @@ const functionSchema = z.strictObject({
       firstCall: sampledSchema,
     }),
   ),
-  /** The size of the first call. Absent: the smallest. */
+  /** The size of the first call. If absent, it was the smallest size. */
   firstCallSize: z.int().min(0).optional(),
   /** Linear memory: when the module was instantiated, and after calls at all sizes. */
   memory: z
     .strictObject({
       startBytes: z.int().min(0),
       endBytes: z.int().min(0),
-      /** The bytes that each call at the largest size adds; 0: the memory stops growing; null: too few calls to tell. */
+      /**
+       * The bytes by which each call at the largest size grows the memory. It is 0 if the memory stops growing, and
+       * null if there were too few calls to tell.
+       */
       growthBytes: z.number().min(0).nullable().optional(),
     })
     .nullable(),
@@ -264,13 +267,16 @@ const engineRowSchema = z.strictObject({
   version: z.string(),
   /** Its name and short version, unique among the engines of a record: "Node 24.16". */
   label: z.string(),
-  /** skipped: the function needs Node. failed: an error, a crash or a hang. differs: the results are not equal. */
+  /**
+   * A row is "skipped" if the function needs Node, "failed" after an error, a crash or a hang, and "differs" if the
+   * results are not equal.
+   */
   status: z.enum(["timed", "skipped", "failed", "differs"]),
   /** Why it was not timed. */
   reason: z.string().optional(),
-  /** What its ratios measure besides the gain of WASM. */
+  /** Anything other than the gain from WASM that affects the ratios. */
   caveat: z.string().optional(),
-  /** The number of inputs with equal results, at the size with the fewest. */
+  /** The number of inputs for which the results were equal, at the size that had the fewest inputs. */
   inputs: z.int().min(0),
   /** One sample per process. A size whose times settled in no process is absent. */
   points: z.array(

@@ -5,7 +5,7 @@ import { table, text, type Block } from "../content.js";
 import { figureColumns, withShort, type Table } from "../table.js";
 import { renderBlocks } from "./terminal.js";
 
-/** @param columns the terminal's width; undefined: a pipe */
+/** @param columns the terminal's width, or undefined for a pipe */
 function linesOf(blocks: readonly Block[], columns?: number): string[] {
   const screen = Object.assign(
     new PassThrough(),

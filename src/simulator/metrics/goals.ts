@@ -114,11 +114,11 @@ export interface GoalSample {
   readonly hours: number;
   /** For a single rumor: how it ended in each trial. */
   readonly fates?: readonly Fate[] | undefined;
-  /** true: a trial ended before it could break the goal. */
+  /** Whether a trial ended before it had a chance to miss the goal. */
   readonly isUnfinished?: boolean;
-  /** true: the model cannot predict the measure for at least one trial. */
+  /** Whether the model cannot predict the measure for at least one trial. */
   readonly isUnsure?: boolean;
-  /** true: in some trial the true value may be higher than the measured one. */
+  /** Whether the true value may be higher than the measured one in some trial. */
   readonly isLowerBound?: boolean;
   /** For each trial that hit the round limit before it had a value: a lower bound on that value. */
   readonly atLeast?: readonly (number | undefined)[];

@@ -192,7 +192,10 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
 
 /** Data of a finished or stored trial. */
 export interface MeasuredTrial {
-  /** true: each alarm is weighted by the number of nodes that its tracked node represents. Old records have no weights. */
+  /**
+   * Whether each alarm is weighted by the number of nodes that its tracked node represents. Old records have no
+   * weights.
+   */
   readonly isWeighted?: boolean;
   readonly rounds: number;
   readonly elapsedMs: number;

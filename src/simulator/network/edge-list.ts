@@ -33,7 +33,7 @@ export interface EdgeList extends Components {
 }
 
 export interface EdgeListOptions {
-  /** true: edges have one direction, and every node must have a neighbour to send to. */
+  /** Whether edges are one-way. If so, every node must have a neighbour to send to. */
   readonly directed?: boolean;
   /** Whether to read csr.latencyMs. If so, a file without latencies is rejected. */
   readonly latency?: boolean;

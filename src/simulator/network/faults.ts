@@ -36,7 +36,7 @@ export interface Surroundings extends FieldNames {
   readonly clock: "round" | "event";
   /** The name of each node in a user's file. */
   readonly names?: Uint32Array | readonly string[] | undefined;
-  /** false: the network does not record which node dialled which. */
+  /** False if the network does not record which node dialled which. */
   readonly hasCallers?: boolean;
   /** Names of the protocol's roles. */
   readonly roles?: readonly string[];

@@ -23,7 +23,7 @@ export type Topology =
       readonly kind: "graph";
       readonly nodes: number;
       readonly csr: Csr;
-      /** true: it is known that each node can reach all others. */
+      /** True if each node is known to reach all others. */
       readonly isConnected?: boolean;
       /** An overlay that changes during a trial. The graph is its first state. */
       readonly views?: LiveViews;
@@ -137,9 +137,9 @@ export interface Outage {
         readonly share?: number;
         readonly count?: number;
       };
-  /** true: a node that comes back has forgotten everything. */
+  /** Whether a node that comes back has forgotten everything. */
   readonly stateLost: boolean;
-  /** true: up to half of the nodes that a failure detector's model tracks are chosen from these nodes. */
+  /** Whether up to half of the nodes that a failure detector's model tracks are chosen from these nodes. */
   readonly tracked?: boolean;
 }
 

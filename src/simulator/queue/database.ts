@@ -174,7 +174,10 @@ async function started(config: ClientConfig, { name, engine }: QueueUser): Promi
   }
 }
 
-/** Away: the database does not answer, and may come back. Empty: it answers, but has no queue. */
+/**
+ * Classifies an error: "away" if the database does not answer but may come back, "empty" if it answers but has no
+ * queue.
+ */
 function kindOf(error: unknown): "away" | "empty" | "other" {
   const { code = "", message = "" } = error as { code?: string; message?: string };
   // Classes of SQLSTATE: 08 connection, 57P server shuts down or starts, 53 too many connections.

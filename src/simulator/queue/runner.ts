@@ -34,7 +34,7 @@ export interface RunnerOptions {
   /** The number of trials that run at the same time, each on its own thread. */
   readonly slots: number;
   readonly memoryMib: number;
-  /** true: stop when no trial is waiting. */
+  /** Whether to stop when no trial is waiting. */
   readonly untilEmpty: boolean;
   readonly signal: AbortSignal;
   readonly onEnd: (title: string, outcome: TrialOutcome) => void;

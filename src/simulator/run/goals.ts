@@ -68,7 +68,7 @@ function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number 
 
 /**
  * Everything that the judge needs to know about a trial.
- * @param isLongEnough true: the caller has chosen the length of the trials for these goals
+ * @param isLongEnough whether the caller has chosen the length of the trials for these goals
  */
 export function evidenceOf(
   scenario: Scenario,

@@ -27,7 +27,9 @@ export function looseFields(layers: readonly Layer[]): IsLoose {
   };
 }
 
-/** @param isBuiltin true: the events come from a built-in scenario, so they may also hit other nodes than they name */
+/**
+ * @param isBuiltin whether the events come from a built-in scenario, and so may hit nodes other than those they name
+ */
 export function fitted(
   settings: PlainSettings,
   isLoose: IsLoose,

@@ -11,6 +11,6 @@ export type Label = (field: string) => string;
 export interface SettingsLayer {
   readonly settings: Readonly<Partial<ScenarioSettings>>;
   readonly label: Label;
-  /** true: a preset or a built-in scenario, whose values the user did not choose. */
+  /** Whether this is a preset or a built-in scenario, whose values the user did not choose. */
   readonly isShipped?: boolean;
 }

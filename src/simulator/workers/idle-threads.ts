@@ -24,7 +24,7 @@ export class IdleThreads {
   /** A thread that has loaded a program. */
   #warm: { readonly threads: Threads; readonly timer: NodeJS.Timeout } | undefined;
 
-  /** @param mayBeWarm true: the caller does not time its trials, so a thread that has run a program will do */
+  /** @param mayBeWarm true if the caller does not time its trials, so a thread that has run a program will do */
   take(count: number, mayBeWarm: boolean): Threads | undefined {
     if (mayBeWarm && count === 1 && this.#warm !== undefined) return this.#takeWarm();
     const spare = this.#spares.get(count);

@@ -5,8 +5,8 @@ import { dependenciesOf, manifestIn, projectOf } from "../../../gate/commits/man
 import { shellWord } from "../../../shared/shell.js";
 
 /**
- * @param folder of the package, below `top`
- * @returns undefined: nothing has a script "build"
+ * @param folder the package's folder, below `top`
+ * @returns undefined if there is no "build" script
  */
 export function buildLine(manager: string, top: string, folder: string): string | undefined {
   const hasBuild = (packageFolder: string): boolean =>

@@ -2,7 +2,7 @@
 import type { Submission } from "../../../simulator/queue/submit.js";
 import type { RunTrials } from "../../../simulator/run/side-by-side.js";
 
-/** @param url of a queue; undefined: `work` gets no executor, and uses the cores of this machine */
+/** @param url the URL of a queue. Without one, `work` gets no executor and uses the cores of this machine. */
 export async function withRunners<T>(
   url: string | undefined,
   submission: Submission & { readonly signal: AbortSignal },

@@ -110,7 +110,7 @@ function isTimed(tasks: readonly SweepTask[]): boolean {
 
 interface Running extends Watched {
   readonly keep: (run: SweptRun) => void;
-  /** The URL of a queue; undefined: use the cores of this machine. */
+  /** The URL of a queue, or undefined to use the cores of this machine. */
   readonly queue: string | undefined;
   readonly wasmHash: string;
 }

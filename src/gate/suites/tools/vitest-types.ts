@@ -13,7 +13,7 @@ export type Declare = (name: string, body: (context: { task: VitestTask }) => un
 
 export interface VitestRuntime {
   readonly major: number;
-  /** null: vitest is not installed, and `exports` stand in for it. */
+  /** Null if vitest is not installed. `exports` then stand in for it. */
   readonly url: string | null;
   readonly exports: Readonly<Record<string, unknown>> & {
     readonly test: Declare & Readonly<Record<"skip" | "only" | "todo", Declare>>;

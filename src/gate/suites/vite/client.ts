@@ -27,7 +27,7 @@ export interface ViteClient {
 
 const INTEROP = "hearsay:commonjs#";
 
-/** @param hasInterop true: all properties of a CommonJS package can be imported by name, as in vitest */
+/** @param hasInterop whether all properties of a CommonJS package can be imported by name, as in vitest */
 export async function connectVite(
   socket: string,
   suite: string,

@@ -28,7 +28,7 @@ export interface Linked {
   readonly url: string;
   /** A package in CommonJS, which Node loads. */
   readonly isCommonJs?: boolean;
-  /** Absent: Node loads the file itself. */
+  /** Absent if Node loads the file itself. */
   readonly module?: ViteModule;
 }
 

@@ -15,7 +15,7 @@ const SERVER = { file: ["measure", "vite-server.js"], flags: [] };
 const servers = new Map<string, { readonly socket: Promise<string>; stop(): void }>();
 let count = 0;
 
-/** The socket that serves the suite's modules; null: Node loads them. */
+/** The socket that serves the suite's modules, or null if Node loads them. */
 export async function viteSocket(root: string, suite: string): Promise<string | null> {
   if (viteProjectOf(root, suite) === null) return null;
   if (!servers.has(root)) start(root, count++);

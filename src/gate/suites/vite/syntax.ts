@@ -65,7 +65,7 @@ export function isCommonJs(source: string, body: readonly SyntaxNode[]): boolean
   return !isModule && /\bmodule\.exports\b|\bexports[.[,]/.test(source);
 }
 
-/** @param namesOf the exports of an imported module; null: they are unknown */
+/** @param namesOf gives the exports of an imported module, or null if they are unknown */
 export async function withoutMissingImports(
   source: string,
   body: readonly SyntaxNode[],

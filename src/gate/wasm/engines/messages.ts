@@ -4,7 +4,7 @@ import type { EngineRow } from "../../../records/wasm/record.js";
 /** The work of one process. */
 export interface Job {
   readonly seed: number;
-  /** false: results are compared for only one input per size. */
+  /** If false, results are compared for only one input per size. */
   readonly comparesAll: boolean;
 }
 

@@ -11,9 +11,9 @@ export interface Settings extends Pick<
   WasmInputs,
   "ascFlags" | "afterCall" | "resident" | "addedSource"
 > {
-  /** The AssemblyScript file; null: hearsay does not compile the WASM side. */
+  /** The AssemblyScript file, or null if hearsay does not compile the WASM side. */
   readonly source: string | null;
-  /** true: the file already has the function that resets the heap. */
+  /** Whether the file already has the function that resets the heap. */
   readonly hasReset: boolean;
 }
 
@@ -182,7 +182,7 @@ export function taskOfChanges(changes: readonly Change[]): string {
   return ["wasm", ...changes.map(({ id }) => id)].join("+");
 }
 
-/** @returns the inputs whose WASM side is this task; null: it is not a variant */
+/** @returns the inputs whose WASM side is this task, or null if the task is not a variant */
 export function inputsOfVariant(inputs: WasmInputs, task: string): WasmInputs | null {
   if (task === PLAIN_TASK) {
     const name = { ts: nameOf(inputs, "ts"), wasm: nameOf(inputs, "wasm") + PLAIN_ENDING };

@@ -44,7 +44,7 @@ export function whySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
   return 3 + changes * FIRST_ROUNDS + (steps + advised) * Math.max(ROUNDS_MIN, rounds);
 }
 
-/** @returns null: it failed */
+/** @returns null if profiling failed */
 export async function profileTask(
   source: VariantSource,
   signal: AbortSignal,

@@ -29,7 +29,7 @@ interface Frame {
 }
 
 /**
- * @param outer the work of the caller; null: the harness
+ * @param outer the kind of work that the caller does, or null if the caller is the harness
  * @returns null for the harness
  */
 function partOf(

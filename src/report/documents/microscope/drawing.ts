@@ -37,7 +37,7 @@ export interface Colours extends Readonly<Record<Tone, string>> {
 }
 
 export interface Viewport {
-  /** true: time runs down. */
+  /** Whether time runs from top to bottom. */
   readonly isTall: boolean;
   /** The picture's size in pixels. */
   readonly width: number;

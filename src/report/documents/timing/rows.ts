@@ -158,7 +158,7 @@ export function pairedTime(row: TimingRow, side: "base" | "head"): number | null
   return base * Math.exp(delta);
 }
 
-/** "1.2 µs → 3.1 µs"; null: the row is not judged by its times. */
+/** A text such as "1.2 µs → 3.1 µs", or null if the row is not judged by its times. */
 export function sidesText(row: TimingRow): string | null {
   const [base, head] = (["base", "head"] as const).map((side) =>
     isOfSteps(row) ? null : pairedTime(row, side),

@@ -56,7 +56,7 @@ function hasEvidence({ work, rounds, verdict }: TimingRow): boolean {
   return low > 0 || ratios.every((ratio) => ratio > Math.log(LARGE.always));
 }
 
-/** "benchmark a may be slower (+40 % time, undecided)"; null: no undecided row looks slower. */
+/** A text such as "benchmark a may be slower (+40 % time, undecided)", or null if no undecided row looks slower. */
 export function suspectWords(all: readonly Measured[]): string | null {
   const [first, ...others] = suspectsOf(all);
   if (first === undefined) return null;

@@ -53,7 +53,10 @@ export function workText({ row }: Measured): string {
   return `${work.isRepeatable ? "" : "~"}${changeText(workDelta(work))}`;
 }
 
-/** 1: slower, or more work than its floor. -1: faster, or less work. 0: neither. */
+/**
+ * Returns 1 for a row that is slower or does more work than its floor allows, -1 for one that is faster or does less
+ * work, and otherwise 0.
+ */
 function directionOf(measured: OfRow): number {
   const { verdict, work } = measured.row;
   if (work === undefined || voidingFlaw(measured.row) !== undefined) return 0;

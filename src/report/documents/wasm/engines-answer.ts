@@ -6,7 +6,7 @@ import { fasterSide, sizeText } from "./function-answer.js";
 
 interface Verdict {
   readonly label: string;
-  /** null: undecided. */
+  /** Null if undecided. */
   readonly side: ReturnType<typeof fasterSide>;
   readonly ratio: number;
 }

@@ -174,7 +174,7 @@ const shortened = (name: string): string =>
 export const percent = (share: number | undefined): string =>
   share === undefined ? "–" : `${Math.round(100 * share)} %`;
 
-/** @param suffix makes the id of the page's chart unique; null: for the terminal */
+/** @param suffix makes the id of the page's chart unique. It is null for the terminal. */
 export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null): Block[] {
   const isPage = suffix !== null;
   if (why === undefined) return [];

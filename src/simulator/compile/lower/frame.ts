@@ -30,7 +30,7 @@ export interface Frame {
   readonly changed?: Ast;
   /** Collects the null checks of an optional chain such as `a?.b`. */
   readonly guards?: string[];
-  /** true: constants are replaced by their values. */
+  /** Whether constants are replaced by their values. */
   readonly inlines?: boolean;
   readonly guesses: Guesses;
   readonly errors: StepError[];

@@ -10,7 +10,7 @@ import type { Member, Shape, Vocabulary } from "./shapes.js";
 /** A vocabulary under construction, with the memory layout of its model. */
 export interface Draft extends Vocabulary {
   readonly layout: Layout;
-  /** true: the members of a message add to its size on the wire. */
+  /** Whether the members of a message add to its size on the wire. */
   readonly sizesMembers: boolean;
 }
 

@@ -64,7 +64,7 @@ interface Walk {
   readonly end: string;
   /** Compare the counter with `end` using `!=` instead of `<`. */
   readonly isOpen?: boolean;
-  /** true: `end` may change within the loop. */
+  /** Whether `end` may change within the loop. */
   readonly isLive?: boolean;
   /** Default: `%1 + 1`. */
   readonly next?: string;
@@ -85,7 +85,7 @@ export interface Vocabulary {
   readonly shapes: Record<string, Shape>;
   /** The `never` invariants, for each of which the steps must have a function. */
   readonly laws: readonly string[];
-  /** true: the declaration has `always`, which reads the state of all nodes. */
+  /** Whether the declaration has `always`, which reads the state of all nodes. */
   readonly hasInvariants: boolean;
   /** Other names of types. */
   readonly aliases: Record<string, string>;

@@ -33,7 +33,7 @@ export class Sleepers {
   /** Outages that stop nodes temporarily, split into finite ones and ones that repeat forever. */
   readonly #passing: readonly PlannedOutage[];
   readonly #repeated: readonly PlannedOutage[];
-  /** true: nodes without the rumor send messages too. */
+  /** Whether nodes without the rumor send messages too. */
   #haveRequests = false;
   /** Under churn: the nodes with no turn since the silence began, and the tick by which all others will have had one. */
   #unseen: number[] | undefined;

@@ -60,11 +60,11 @@ export interface BreakPlan {
   readonly ticks: number;
   /** The kind of the timer that reports a break; 0 = none. */
   readonly kind: number;
-  /** true: partitions cut connections. */
+  /** Whether partitions cut connections. */
   readonly hasCuts: boolean;
-  /** true: a held message may be lost before it arrives. */
+  /** Whether a held message may be lost before it arrives. */
   readonly checksHeld: boolean;
-  /** true: the host records when each node was down. */
+  /** Whether the host records when each node was down. */
   readonly recordsOutages: boolean;
 }
 

@@ -12,7 +12,7 @@ import { checkOneReading, quantityOf, type Decimals } from "./values.js";
 export interface LatencyColumn {
   readonly name: string;
   readonly msPerUnit: number;
-  /** true: neither unit nor direction had to be assumed. */
+  /** Whether the name gives the unit and is not that of a round-trip time, so that nothing had to be assumed. */
   readonly isExact: boolean;
   /** What the column holds, as shown to the user, such as "latencies in ms". */
   readonly unit: string;

@@ -15,7 +15,7 @@ import { expandsTooFar, packingOf, unpackedBytesMax } from "../../../shared/text
 /** Text of a file: the first megabyte (or the whole text, where it is shorter), and the rest. */
 export interface FileText {
   readonly head: Buffer;
-  /** true: the head is the whole text. */
+  /** Whether the head is the whole text. */
   readonly isWhole: boolean;
   /** The whole text, including the head. */
   readonly chunks: AsyncIterable<Buffer>;

@@ -31,7 +31,7 @@ interface Shape {
   readonly columns: readonly number[];
   /** Column whose cells name the node of each row, so that rows may have any order. */
   readonly nameColumn?: number | undefined;
-  /** true: each row ends at the diagonal. */
+  /** Whether each row ends at the diagonal. */
   readonly isTriangle?: boolean;
 }
 
@@ -210,7 +210,7 @@ export class MatrixParser {
   readonly #layout: MatrixLayout;
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
-  /** undefined: latencies were not asked for. */
+  /** Undefined unless latencies were asked for. */
   readonly #latency: LatencyColumn | undefined;
   /** Nodes whose row has not been read yet. */
   readonly #waiting: Set<string>;

@@ -34,7 +34,7 @@ export interface Sample extends Dialect {
 
 export interface SampleOptions {
   readonly rowsMax: number;
-  /** false: the text is only the start of the file, so its last line may be cut. */
+  /** False if the text is only the start of the file, so that its last line may be cut off. */
   readonly isWhole: boolean;
   /** See cellsOf. */
   readonly isExact?: boolean;
