@@ -38,7 +38,7 @@ export function lastCell(c: u32, cell: u32): f64 {
 
 /** 1 when `value` lies within `tolerance` times |truth| of the truth; 0 while the truth is unknown. */
 export function isWithin(value: f64, truth: f64, tolerance: f64): u32 {
-  const off = value > truth ? value - truth : truth - value;
-  const reach = (truth < 0 ? 0.0 - truth : truth) * tolerance;
-  return off <= reach ? 1 : 0;
+  const error = value > truth ? value - truth : truth - value;
+  const allowed = (truth < 0 ? 0.0 - truth : truth) * tolerance;
+  return error <= allowed ? 1 : 0;
 }

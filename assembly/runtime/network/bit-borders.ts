@@ -58,10 +58,12 @@ function bytesOfCalls(c: u32, requests: u32, copies: u32, answers: u32): f64 {
   return ofCopies + toF64(popcount(requests)) * toF64(getU32(c, CONTROL_BYTES));
 }
 
+/** A mask of those of the 32 callers from `node` on whose id is below `id`. */
 function callersBelow(node: u32, id: u32): u32 {
   if (id <= node) return 0;
   return id - node >= 32 ? 0xffffffff : ~(0xffffffff << (id - node));
 }
+/** A mask of the callers whose peer is in [first, end). lossMask serves here as a comparison of 32 words. */
 function peersWithin(calls: u32, first: u32, end: u32): u32 {
   return lossMask(calls, end) & ~lossMask(calls, first);
 }

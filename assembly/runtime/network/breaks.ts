@@ -91,10 +91,10 @@ export function ticksUntilBreak(c: u32, m: u32): u32 {
   if (isKilled(c, messageTo(m))) return answerAfter(c, m, latencyOf(c, messageTo(m), messageFrom(m), IN_ORDER, NO_EDGE));
   // A node that is back answers with a reset. One that stays down is silent.
   const limit = getU32(c, BREAK_TICKS);
-  const left = limit > messageDelay(m) ? limit - messageDelay(m) : 0;
-  const down = ticksDown(c, messageTo(m));
-  const reset = (down < left ? down : left) + getU32(c, STRETCH_TICKS);
-  return reset > left && left >= getU32(c, STRETCH_TICKS) ? left : answerAfter(c, m, reset);
+  const untilTimeout = limit > messageDelay(m) ? limit - messageDelay(m) : 0;
+  const untilRestart = ticksDown(c, messageTo(m));
+  const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + getU32(c, STRETCH_TICKS);
+  return untilReset > untilTimeout && untilTimeout >= getU32(c, STRETCH_TICKS) ? untilTimeout : answerAfter(c, m, untilReset);
 }
 
 /**

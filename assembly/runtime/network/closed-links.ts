@@ -64,9 +64,9 @@ export function comesOverLink(c: u32, m: u32): bool {
  * This saves setting a timer for the many requests that are answered.
  */
 export function leaveUnanswered(c: u32, m: u32): void {
-  const limit = getU32(c, RETURN_TICKS);
-  const gone = messageDelay(m);
-  returnAfter(c, m, gone << 1 < limit ? limit - gone : limit);
+  const timeout = getU32(c, RETURN_TICKS);
+  const elapsed = messageDelay(m);
+  returnAfter(c, m, elapsed << 1 < timeout ? timeout - elapsed : timeout);
 }
 /** Returns a message to its sender after `ticks`. */
 export function returnAfter(c: u32, m: u32, ticks: u32): void {

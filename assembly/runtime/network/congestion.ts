@@ -15,25 +15,29 @@ const WINDOW_MAX: f64 = 1073741824.0;
 
 /**
  * Sends a large message with the window that earlier losses have left. Each full round adds a segment to it.
- * @param before bytes before the first lost segment; `size` or more when none is lost
+ * @param bytesUntilLoss bytes before the first lost segment; `size` or more when none is lost
  * @returns the rounds that this window adds until that segment, or the last one, leaves
  */
-export function addedRounds(c: u32, connection: u32, size: f64, before: f64): f64 {
+export function addedRounds(c: u32, connection: u32, size: f64, bytesUntilLoss: f64): f64 {
   if (size > toF64(getU32(c, LARGEST_UNDER_LOSS))) setU32(c, LARGEST_UNDER_LOSS, toU32(size < WINDOW_MAX ? size : WINDOW_MAX));
   const stall = stallOf(c, connection);
   const isShrunk = getU32(stall, SHRUNK_WINDOW) != 0;
-  if (!isShrunk && before >= size) return 0.0;
+  if (!isShrunk && bytesUntilLoss >= size) return 0.0;
   // A window grows only while the sender fills it.
   let window = isShrunk ? toF64(getU32(stall, SHRUNK_WINDOW)) : size + SEGMENT_BYTES;
   let rounds: f64 = 0;
-  for (let left = before + SEGMENT_BYTES < size ? before + SEGMENT_BYTES : size; left > window; window = window + SEGMENT_BYTES) {
-    left = left - window;
+  for (
+    let bytesLeft = bytesUntilLoss + SEGMENT_BYTES < size ? bytesUntilLoss + SEGMENT_BYTES : size;
+    bytesLeft > window;
+    window = window + SEGMENT_BYTES
+  ) {
+    bytesLeft = bytesLeft - window;
     rounds = rounds + 1.0;
   }
-  if (before < size) {
-    const steady = toF64(getU32(c, LOSS_WINDOW));
+  if (bytesUntilLoss < size) {
+    const steadyWindow = toF64(getU32(c, LOSS_WINDOW));
     // The rest of a long message is sent at the window that the loss allows; see roundsWithLoss.
-    window = size - before > steady ? steady : KEPT_SHARE * window;
+    window = size - bytesUntilLoss > steadyWindow ? steadyWindow : KEPT_SHARE * window;
   }
   setU32(stall, SHRUNK_WINDOW, toU32(window < WINDOW_LEAST ? WINDOW_LEAST : window < WINDOW_MAX ? window : WINDOW_MAX));
   return rounds;

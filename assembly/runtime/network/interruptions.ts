@@ -23,25 +23,25 @@ import { stallOf } from "./stalls";
  * @returns the tick at which the last byte arrives; or NEVER_COMPLETE and the tick of the break
  */
 export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, bytes: f64): u32 {
-  const ahead = breakAhead(c, from, to);
-  if (ahead != 0) return ahead;
+  const earlierBreak = breakAhead(c, from, to);
+  if (earlierBreak != 0) return earlierBreak;
   const received = getU32(c, DOWNLINK_AT) == 0 ? first : first + wholeTicks(downlinkTicks(c, to, bytes));
   const complete = received > last ? received : last;
   if (complete <= first || firstCutWithin(c, from, to, getU32(c, TICK) + 1, complete) == NO_TICK) return last;
   const oneWay = latencyOf(c, from, to, IN_ORDER, NO_EDGE);
   let leaves = first > getU32(c, TICK) + oneWay ? first - oneWay : getU32(c, TICK);
-  let left = complete - first;
+  let ticksLeft = complete - first;
   let due = last;
   while (true) {
-    const cut = firstCutWithin(c, from, to, leaves + 1, leaves + left);
+    const cut = firstCutWithin(c, from, to, leaves + 1, leaves + ticksLeft);
     if (cut == NO_TICK) return due;
-    left -= cut - leaves;
+    ticksLeft -= cut - leaves;
     const resumes = acknowledgedAfterCut(c, from, to, cut, oneWay << 1, timeoutTicks(c, oneWay << 1));
     leaves = resumes == NO_TICK ? NEVER_COMPLETE + cut + getU32(c, BREAK_TICKS) : resumes;
     setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, leaves);
     if ((leaves & DUE_TICK) > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, leaves & DUE_TICK);
     if (resumes == NO_TICK) return leaves;
-    due = leaves + left + oneWay;
+    due = leaves + ticksLeft + oneWay;
   }
 }
 

@@ -1,10 +1,10 @@
 /**
  * How TCP recovers a segment that was lost, or whose acknowledgement was lost. The rules are those of Linux: a later
- * segment reveals the loss (RACK), a probe asks for an acknowledgement (both RFC 8985), and at last a timeout resends the
- * segment, and doubles each time (RFC 6298). Random loss and cuts drop segments and acknowledgements alike.
+ * segment reveals the loss (RACK), a probe asks for an acknowledgement (both RFC 8985), and at last a timeout resends
+ * the segment, and doubles each time (RFC 6298). Random loss and cuts drop segments and acknowledgements alike.
  *
  * The whole recovery is computed when the segment first leaves. The times of later messages are not known then. So they
- * are taken to come at the interval of the last two.
+ * are assumed to follow at the same interval as the last two.
  */
 import { div32, getF64, getU32, setU32, toU32 } from "../../memory";
 import {
@@ -40,7 +40,10 @@ export function fateOf(c: u32, from: u32, to: u32, tick: u32, oneWay: u32, word:
   if (fate == SEGMENT_LOST || (hasCuts && isBlockedAt(c, from, to, tick))) return SEGMENT_LOST;
   return hasCuts && isBlockedAt(c, to, from, tick + oneWay) ? ACK_LOST : fate;
 }
-/** A resend may leave after the end of a span of loss. */
+/**
+ * Decides the random fate of a transmission. A resend may leave after a loss burst has ended, and then has lower
+ * thresholds.
+ */
 function randomFate(c: u32, tick: u32, word: u32): u32 {
   const isLater = getU32(c, LOSS_UNTIL) != 0 && tick >= getU32(c, LOSS_UNTIL);
   if (word < getU32(c, isLater ? LATER_LOSS_BELOW : LOSS_BELOW)) return SEGMENT_LOST;
@@ -49,73 +52,78 @@ function randomFate(c: u32, tick: u32, word: u32): u32 {
 
 /**
  * Computes how a segment is recovered. It changes no connection.
- * @param start tick of the first transmission, whose fate was `first`
+ * @param start tick of the first transmission, whose fate was `firstFate`
  * @param gap ticks between the messages of the connection
  * @param timeout ticks of the first timeout
  * @returns address of the result (recovery in layout/network.ts), which is valid until the next call
  */
-export function recover(c: u32, from: u32, to: u32, start: u32, first: u32, roundTrip: u32, gap: u32, timeout: u32): u32 {
+export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, roundTrip: u32, gap: u32, timeout: u32): u32 {
   const oneWay = roundTrip >>> 1;
   // RACK waits a quarter of a round trip for a segment that is only late (RFC 8985, 6.2).
   const reorderWait = roundTrip >>> 2;
   // The probe follows the last segment after two round trips (RFC 8985, 7.2).
   const probeWait = roundTrip << 1;
   let window = windowOf(c, roundTrip, gap);
-  let through: u32 = first == ACK_LOST ? start : NO_TICK;
-  let stops: u32 = NO_TICK;
-  let timed: u32 = NO_TICK;
+  let deliveredAt: u32 = firstFate == ACK_LOST ? start : NO_TICK;
+  let stopsSendingAt: u32 = NO_TICK;
+  let timedSegmentAt: u32 = NO_TICK;
   let attempt = FIRST_ATTEMPT;
   let sent = start;
   let timer = start;
   while (true) {
     timer = sent + timeout;
-    let last = sent;
+    let lastSent = sent;
     let inFlight: u32 = 1;
     let isRevealed = false;
-    for (; !isRevealed && inFlight < window && gap < timer - last; inFlight++) {
-      last += gap;
-      const later = fateOf(c, from, to, last, oneWay, postWord(c, from, attempt++));
-      if (later == ACK_LOST) timed = last;
-      isRevealed = later == ACKED;
+    for (; !isRevealed && inFlight < window && gap < timer - lastSent; inFlight++) {
+      lastSent += gap;
+      const laterFate = fateOf(c, from, to, lastSent, oneWay, postWord(c, from, attempt++));
+      if (laterFate == ACK_LOST) timedSegmentAt = lastSent;
+      isRevealed = laterFate == ACKED;
     }
     // A window is full only when an acknowledgement is overdue.
-    if (!isRevealed && inFlight >= window) stops = earlier(stops, last < sent + roundTrip ? sent + roundTrip : last + 1);
+    if (!isRevealed && inFlight >= window) {
+      stopsSendingAt = earlier(stopsSendingAt, lastSent < sent + roundTrip ? sent + roundTrip : lastSent + 1);
+    }
     if (!isRevealed && sent == start) {
       // The probe for a single segment is that segment. It waits for a delayed acknowledgement too.
-      last = inFlight > 1 ? earlier(last + probeWait, timer) : timer;
-      const probe = fateOf(c, from, to, last, oneWay, postWord(c, from, attempt++));
-      if (inFlight == 1 && probe != SEGMENT_LOST) through = earlier(through, last);
+      lastSent = inFlight > 1 ? earlier(lastSent + probeWait, timer) : timer;
+      const probe = fateOf(c, from, to, lastSent, oneWay, postWord(c, from, attempt++));
+      if (inFlight == 1 && probe != SEGMENT_LOST) deliveredAt = earlier(deliveredAt, lastSent);
       isRevealed = probe == ACKED;
-      timer = last + timeout;
+      timer = lastSent + timeout;
     }
     if (!isRevealed) break;
-    if (through != NO_TICK) return recoveryOf(c, start, through, last + roundTrip, stops, timed);
+    if (deliveredAt != NO_TICK) return recoveryOf(c, start, deliveredAt, lastSent + roundTrip, stopsSendingAt, timedSegmentAt);
     // From now on a segment leaves only for each one that is acknowledged (RFC 6937). So the lost one shrinks the window.
     window--;
-    sent = roundTrip + (last > sent + reorderWait ? last : sent + reorderWait);
+    sent = roundTrip + (lastSent > sent + reorderWait ? lastSent : sent + reorderWait);
     const fate = fateOf(c, from, to, sent, oneWay, postWord(c, from, attempt++));
-    if (fate != SEGMENT_LOST) through = sent;
-    if (fate == ACKED || sent - start >= getU32(c, BREAK_TICKS)) return recoveryOf(c, start, through, sent + roundTrip, stops, timed);
+    if (fate != SEGMENT_LOST) deliveredAt = sent;
+    if (fate == ACKED || sent - start >= getU32(c, BREAK_TICKS)) {
+      return recoveryOf(c, start, deliveredAt, sent + roundTrip, stopsSendingAt, timedSegmentAt);
+    }
   }
   // Nothing has revealed the loss. From now on only timeouts resend the segment.
-  stops = earlier(stops, timer);
+  stopsSendingAt = earlier(stopsSendingAt, timer);
   for (let wait = timeout; timer - start < getU32(c, BREAK_TICKS); timer += wait) {
     const resent = fateOf(c, from, to, timer, oneWay, postWord(c, from, attempt++));
-    if (resent != SEGMENT_LOST) through = earlier(through, timer);
+    if (resent != SEGMENT_LOST) deliveredAt = earlier(deliveredAt, timer);
     if (resent == ACKED) break;
     wait = doubled(c, wait);
   }
-  return recoveryOf(c, start, through, timer + roundTrip, stops, timed);
+  return recoveryOf(c, start, deliveredAt, timer + roundTrip, stopsSendingAt, timedSegmentAt);
 }
 
 /** Makes the result of `recover`. Nothing is sent or acknowledged after the connection has broken. */
-function recoveryOf(c: u32, start: u32, through: u32, acknowledged: u32, stops: u32, timed: u32): u32 {
+function recoveryOf(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, stopsSendingAt: u32, timedSegmentAt: u32): u32 {
   const recovery = c + (RECOVERY << 2);
-  const breaks = start + getU32(c, BREAK_TICKS);
-  setU32(recovery, GETS_THROUGH, through < breaks ? through : NO_TICK);
-  setU32(recovery, ACKNOWLEDGED, acknowledged < breaks ? acknowledged : NO_TICK);
-  setU32(recovery, STOPS_SENDING, acknowledged < breaks ? stops : through < breaks ? earlier(stops, breaks) : start);
-  setU32(recovery, TIMED_SEGMENT, timed);
+  const breaksAt = start + getU32(c, BREAK_TICKS);
+  setU32(recovery, GETS_THROUGH, deliveredAt < breaksAt ? deliveredAt : NO_TICK);
+  setU32(recovery, ACKNOWLEDGED, acknowledged < breaksAt ? acknowledged : NO_TICK);
+  setU32(recovery, STOPS_SENDING,
+    acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlier(stopsSendingAt, breaksAt) : start);
+  setU32(recovery, TIMED_SEGMENT, timedSegmentAt);
   return recovery;
 }
 
@@ -133,9 +141,9 @@ function doubled(c: u32, timeout: u32): u32 {
  * A cut drops a whole window from `start` on, so only timeouts resend. Random loss is left out.
  * @returns the tick of the first acknowledgement, or NO_TICK when the connection breaks first
  */
-export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, roundTrip: u32, first: u32): u32 {
-  let timeout = first;
-  for (let tick = start + first; tick + roundTrip - start < getU32(c, BREAK_TICKS);) {
+export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, roundTrip: u32, firstTimeout: u32): u32 {
+  let timeout = firstTimeout;
+  for (let tick = start + firstTimeout; tick + roundTrip - start < getU32(c, BREAK_TICKS);) {
     if (fateOf(c, from, to, tick, roundTrip >>> 1, NOT_LOST) == ACKED) return tick + roundTrip;
     // The first resend is the probe, which does not double the timeout.
     tick += timeout;

@@ -76,16 +76,16 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   const now = getU32(c, TICK);
   const stall = stallOf(c, connection);
   const isBusy = getU32(stall, RESUME) > now || (getU32(stall, RESUME) != 0 && getU32(connection, REACH) > now);
-  const used = getU32(connection, USED) < now ? getU32(connection, USED) : now;
+  const lastUsed = getU32(connection, USED) < now ? getU32(connection, USED) : now;
   // A node that has restarted has new connections.
-  if ((isBusy || isInterrupted(c, stall)) && wasDown(c, from, used)) forget(c, connection);
+  if ((isBusy || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) forget(c, connection);
   if (isInterrupted(c, stall) && reachableFrom(c, from, to, now) != now) stallBehindInterrupted(c, from, to, stall);
   let tick = now;
   if (now < getU32(stall, FLUSH)) {
-    const before = toF64(getU32(stall, WAITING_SIZE));
+    const bytesAhead = toF64(getU32(stall, WAITING_SIZE));
     tick = joinWaiting(c, from, stall, size, roundTrip);
     // Small messages share a segment, and its fate.
-    if (toU32(before / SEGMENT_BYTES) == toU32(toF64(getU32(stall, WAITING_SIZE)) / SEGMENT_BYTES)) return tick;
+    if (toU32(bytesAhead / SEGMENT_BYTES) == toU32(toF64(getU32(stall, WAITING_SIZE)) / SEGMENT_BYTES)) return tick;
   }
   if (tick < getU32(stall, RESUME) && (tick >= getU32(stall, STALL_FROM) || isBlockedAt(c, from, to, tick))) {
     if (isGivenUp(stall)) return loseWaiting(c, stall, roundTrip);
@@ -93,7 +93,7 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   }
   const fate = fateOf(c, from, to, tick, roundTrip >>> 1, word);
   if (fate == ACKED) return tick;
-  const gap = getU32(connection, WINDOW) == 0 ? NO_TICK : now - used;
+  const gap = getU32(connection, WINDOW) == 0 ? NO_TICK : now - lastUsed;
   const recovery = recover(c, from, to, tick, fate, roundTrip, gap, timeoutAt(c, stall, tick, roundTrip, gap));
   const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, recovery);
   const leaves = getU32(recovery, GETS_THROUGH);
@@ -192,16 +192,16 @@ function waitFirst(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u3
  * @returns the tick at which the last byte of the message leaves
  */
 function joinWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
-  const before = toF64(getU32(stall, WAITING_SIZE));
-  const most = toF64(getU32(c, LOSS_WINDOW));
-  let left = before + size < WAITING_SIZE_MAX ? before + size : WAITING_SIZE_MAX;
-  setU32(stall, WAITING_SIZE, toU32(left));
+  const bytesAhead = toF64(getU32(stall, WAITING_SIZE));
+  const maxWindow = toF64(getU32(c, LOSS_WINDOW));
+  let bytesLeft = bytesAhead + size < WAITING_SIZE_MAX ? bytesAhead + size : WAITING_SIZE_MAX;
+  setU32(stall, WAITING_SIZE, toU32(bytesLeft));
   let rounds: f64 = 0;
-  for (let window = SEGMENTS_AFTER_TIMEOUT * SEGMENT_BYTES; left > window && window < most; window = 2.0 * window) {
-    left = left - window;
+  for (let window = SEGMENTS_AFTER_TIMEOUT * SEGMENT_BYTES; bytesLeft > window && window < maxWindow; window = 2.0 * window) {
+    bytesLeft = bytesLeft - window;
     rounds = rounds + 1.0;
   }
-  const ticks = (rounds + toF64(toU32(left / most))) * toF64(roundTrip);
-  const queued: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, before);
-  return getU32(stall, FLUSH) + wholeTicks(ticks > queued ? ticks : queued);
+  const ticks = (rounds + toF64(toU32(bytesLeft / maxWindow))) * toF64(roundTrip);
+  const uplinkWait: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, bytesAhead);
+  return getU32(stall, FLUSH) + wholeTicks(ticks > uplinkWait ? ticks : uplinkWait);
 }

@@ -48,12 +48,12 @@ export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32
 
 /** The bytes in flight that keep the slower link of a stream busy. Called while links have rates. */
 export function streamWindow(c: u32, from: u32, to: u32): f64 {
-  const up: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, 1.0);
-  const down: f64 = getU32(c, DOWNLINK_AT) == 0 ? 0.0 : downlinkTicks(c, to, 1.0);
+  const upTicksPerByte: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, 1.0);
+  const downTicksPerByte: f64 = getU32(c, DOWNLINK_AT) == 0 ? 0.0 : downlinkTicks(c, to, 1.0);
   const slow: u32 = getU32(c, SLOW_NOW) == 0 ? 0 : slowTicks(c, from, to);
   const roundTrip = toF64((latencyOf(c, from, to, IN_ORDER, NO_EDGE) + slow) << 1);
   const ticks = WINDOW_ROUND_TRIPS * roundTrip + QUEUE_SHARE * getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT);
-  return ticks / (up > down ? up : down);
+  return ticks / (upTicksPerByte > downTicksPerByte ? upTicksPerByte : downTicksPerByte);
 }
 
 /** Adds headers and acknowledgements of a stream to the traffic. They take no time: rates leave a share for them. */

@@ -13,13 +13,23 @@ import { blockedCalls, countCrossings, hasCuts } from "../network/bit-borders";
 import { churnUp } from "../nodes/lives";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY, NEIGHBOUR, REPEAT } from "../peers/peer-words";
 
-/** The scratch has a block of peers for each slot. Two blocks of losses follow, and then a bit for each caller. */
+/**
+ * The offset of the callers' bits from the two blocks of loss words. The scratch holds a block of peers for each slot,
+ * then the loss words of calls and of answers, then one bit for each caller.
+ */
 const CALLERS: u32 = 8192;
+/** Values of `pull` (see rumorRound): 0 means no pull, 1 a pull whose requests are never lost, and 2 a lossy one. */
+const NO_PULL: u32 = 0;
+const LOSSY_PULL: u32 = 2;
 
 /**
  * Runs one round for the nodes [from, to). The first arguments are those of rumorRound.
+ *
+ * A round has three moments, each with its own context and its own bits of the nodes that are up.
  * @param scratchAt u32[(fanout + 3) * 1024]
- * @param leaving the context as calls leave; `arriving`: as they arrive; `ending`: as answers arrive
+ * @param leaving the context when calls leave
+ * @param arriving the context when calls arrive
+ * @param ending the context when answers arrive
  * @param graphAt offsets of a fixed graph, or the context of views that change; 0 for the complete graph
  * @param targetsAt targets of a fixed graph; otherwise 0
  */
@@ -27,19 +37,19 @@ export function callRound(
   informedAt: u32, nextAt: u32, from: u32, to: u32, nodes: u32, push: u32, pull: u32, fanout: u32, seed: u32, round: u32,
   lossBelow: u32, scratchAt: u32, resultAt: u32, leaving: u32, arriving: u32, ending: u32, graphAt: u32, targetsAt: u32,
 ): void {
-  const upAt = getU32(leaving, AWAKE_AT);
-  const reachedAt = getU32(arriving, AWAKE_AT);
-  const hearingAt = getU32(ending, AWAKE_AT);
+  const upWhenCalling = getU32(leaving, AWAKE_AT);
+  const upWhenCalled = getU32(arriving, AWAKE_AT);
+  const upWhenAnswered = getU32(ending, AWAKE_AT);
   const isCut = hasCuts(leaving) || hasCuts(arriving);
   const hasZones = getU32(leaving, DC_SIZE) != 0;
   const lossAt = scratchAt + (fanout << 12);
   const callersAt = lossAt + CALLERS;
   for (let first = from; first < to; first += BLOCK_WORDS) {
-    if (pull == 0 && isBlank(informedAt + (first >>> 3))) continue;
+    if (pull == NO_PULL && isBlank(informedAt + (first >>> 3))) continue;
     const end = to - first < BLOCK_WORDS ? to : first + BLOCK_WORDS;
     for (let word: u32 = 0; word < BLOCK_WORDS >>> 5; word++) {
-      const senders = pull == 0 ? getU32(informedAt, (first >>> 5) + word) : 0xffffffff;
-      setU32(callersAt, word, getU32(upAt, (first >>> 5) + word) & senders);
+      const senders = pull == NO_PULL ? getU32(informedAt, (first >>> 5) + word) : 0xffffffff;
+      setU32(callersAt, word, getU32(upWhenCalling, (first >>> 5) + word) & senders);
     }
     for (let slot: u32 = 0; slot < fanout; slot++) {
       const peersAt = scratchAt + (slot << 12);
@@ -49,27 +59,28 @@ export function callRound(
         rawBlock(lossAt, seed, LOSS_OF_PUSH | slot, round, first >>> 10);
         rawBlock(lossAt + 4096, seed, LOSS_OF_REPLY | slot, round, first >>> 10);
       }
+      // Each pass handles 32 callers. In the masks below, bit i stands for the caller `node + i`.
       for (let node = first; node < end; node += 32) {
-        const place = (node - first) << 2;
-        const calls = peersAt + place;
-        const known = getU32(informedAt, node >>> 5);
+        const offset = (node - first) << 2;
+        const calls = peersAt + offset;
+        const informed = getU32(informedAt, node >>> 5);
         const calling = getU32(callersAt, (node - first) >>> 5);
         if (calling == 0) continue;
-        const copies: u32 = push != 0 ? calling & known : 0;
-        let dropped: u32 = lossBelow == 0 ? 0 : (pull == 2 ? calling : copies) & lossMask(lossAt + place, lossBelow);
+        const copies: u32 = push != 0 ? calling & informed : 0;
+        let dropped: u32 = lossBelow == 0 ? 0 : (pull == LOSSY_PULL ? calling : copies) & lossMask(lossAt + offset, lossBelow);
         if (isCut) dropped |= blockedCalls(leaving, node, calls, false);
-        const answers: u32 = pull == 0 ? 0 : calling & ~dropped & peersInBoth(informedAt, reachedAt, calls);
+        const answers: u32 = pull == NO_PULL ? 0 : calling & ~dropped & peersInBoth(informedAt, upWhenCalled, calls);
         // A peer that answers is up and informed, so a copy changes nothing there.
-        const missed = informPeers(nextAt, reachedAt, calls, copies & ~dropped & ~answers);
-        let returned = lossBelow == 0 ? answers : answers & ~lossMask(lossAt + 4096 + place, lossBelow);
+        const lostAtPeers = informPeers(nextAt, upWhenCalled, calls, copies & ~dropped & ~answers);
+        let returned = lossBelow == 0 ? answers : answers & ~lossMask(lossAt + 4096 + offset, lossBelow);
         if (isCut) returned &= ~blockedCalls(arriving, node, calls, true);
         if (hasZones) countCrossings(leaving, resultAt, node, calls, calling & ~copies & ~dropped, copies & ~dropped, returned);
-        const heard = returned & getU32(hearingAt, node >>> 5);
+        const heard = returned & getU32(upWhenAnswered, node >>> 5);
         setU32(nextAt, node >>> 5, getU32(nextAt, node >>> 5) | heard);
         addF64(resultAt, PUSHED, toF64(popcount(copies)));
         addF64(resultAt, REQUESTS, toF64(popcount(calling & ~copies)));
         addF64(resultAt, REPLIED, toF64(popcount(answers)));
-        addF64(resultAt, LOST, toF64(popcount(copies & dropped) + missed + popcount(answers & ~heard)));
+        addF64(resultAt, LOST, toF64(popcount(copies & dropped) + lostAtPeers + popcount(answers & ~heard)));
       }
     }
   }
@@ -92,13 +103,13 @@ function neighbourBlock(
     if (getBit(callersAt, i) == 0) continue;
     for (let salt: u32 = 1; isRepeated(peersAt + (i << 2), slot); salt++) {
       const start = getU32(startsAt, i);
-      const place = drawBelow(seed, REPEAT | (salt << 18) | slot, round, first + i, getU32(endsAt, i) - start);
-      setU32(peersAt, i, getU32(targetsAt, start + place));
+      const index = drawBelow(seed, REPEAT | (salt << 18) | slot, round, first + i, getU32(endsAt, i) - start);
+      setU32(peersAt, i, getU32(targetsAt, start + index));
     }
   }
 }
 
-/** Slots are 4096 bytes apart. */
+/** Whether the peer at the address `cell` was already chosen for an earlier slot. Slots are 4096 bytes apart. */
 function isRepeated(cell: u32, slot: u32): bool {
   let repeats: u32 = 0;
   for (let back: u32 = 1; back <= slot; back++) repeats |= loadU32(cell - (back << 12)) == loadU32(cell) ? 1 : 0;
@@ -130,15 +141,19 @@ export function applyChurn(c: u32, from: u32, to: u32): void {
     let due: u32 = 0;
     for (let node = (word << 5) + 32; node != word << 5;) {
       node--;
+      // `life` is (tick of the next change << 1) | isUp; see lifeAt in nodes/lives.ts.
       const life = getU32(livesAt, node);
       up = (up << 1) | (life & 1);
+      // The sign bit is set if that change is due by now. This avoids a branch.
       due = (due << 1) | (((life >>> 1) - tick - 1) >>> 31);
     }
-    // As on the path of messages, the churn of a node waits while an outage has it down.
-    const spared = getU32(upAt, word);
+    // As on the message path, a node's churn is not advanced while an outage keeps it down.
+    const notInOutage = getU32(upAt, word);
     up &= ~due;
-    for (let rest = due & spared; rest != 0; rest &= rest - 1) up |= churnUp(c, (word << 5) + lowestBit(rest)) << lowestBit(rest);
-    setU32(upAt, word, up & spared);
+    for (let rest = due & notInOutage; rest != 0; rest &= rest - 1) {
+      up |= churnUp(c, (word << 5) + lowestBit(rest)) << lowestBit(rest);
+    }
+    setU32(upAt, word, up & notInOutage);
   }
 }
 

@@ -120,7 +120,7 @@ export function post(c: u32, count: u32): void {
   for (let draft = appendNear(c, drafts, end); draft < end; draft = appendNear(c, draft + 4, end)) {
     const m = place(c, loadU32(draft + DRAFT_TO), loadU32(draft + DRAFT_RANDOM));
     setU32(m, CONTACT_TO, loadU32(draft + DRAFT_TO));
-    // Lists of later blocks count nothing, so a needless answer is sent.
+    // Lists of later blocks have no counter for redundant answers (see appendNear), so send such an answer.
     const word = loadU32(draft + DRAFT_KIND);
     setU32(m, CONTACT_INFO, (word & ASKS) == 0 ? word | CARRIES : word);
   }
@@ -134,9 +134,9 @@ function addDelays(c: u32, drafts: u32, end: u32): void {
   const shift = senderShift(c);
   for (let draft = drafts; draft < end; draft += 4) {
     const delay = quantileDelay(c, table, 0, loadU32(draft + DRAFT_RANDOM));
-    const late = getU8(places, delay);
-    storeU32(draft + DRAFT_RANDOM, delay - late);
-    storeU32(draft + DRAFT_KIND, (loadU32(draft + DRAFT_FROM) << shift) | (late << 2) | loadU32(draft + DRAFT_KIND));
+    const tickInStretch = getU8(places, delay);
+    storeU32(draft + DRAFT_RANDOM, delay - tickInStretch);
+    storeU32(draft + DRAFT_KIND, (loadU32(draft + DRAFT_FROM) << shift) | (tickInStretch << 2) | loadU32(draft + DRAFT_KIND));
   }
 }
 

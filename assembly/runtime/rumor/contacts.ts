@@ -73,13 +73,13 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
 /** Informs the listed nodes. The list may contain duplicates. */
 function inform(c: u32, start: u32, end: u32): void {
   const informed = field(c, INFORMED_FIELD);
-  let twice: u32 = 0;
+  let duplicates: u32 = 0;
   for (let at = start; at < end; at += 4) {
-    twice += getBit(informed, loadU32(at));
+    duplicates += getBit(informed, loadU32(at));
     setBit(informed, loadU32(at));
   }
-  addArrived(c, INFORMED, toF64(((end - start) >>> 2) - twice));
-  addArrived(c, REDUNDANT, toF64(twice));
+  addArrived(c, INFORMED, toF64(((end - start) >>> 2) - duplicates));
+  addArrived(c, REDUNDANT, toF64(duplicates));
 }
 
 /**
@@ -91,30 +91,30 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   if (getU32(c, TICK) == 0 && shardOf(c, getU32(c, ORIGIN)) == getU32(c, SHARD)) {
     setBit(field(c, INFORMED_FIELD), getU32(c, ORIGIN));
   }
-  // The kind of call that an uninformed (`cold`) or informed (`hot`) node makes. The former calls only to pull.
-  const cold: u32 = pulls == 1 ? ASKS : 0;
-  const hot: u32 = pushes == 0 ? cold : cold | CARRIES;
+  // The kind of call that an uninformed or an informed node makes. The former calls only to pull.
+  const uninformedKind: u32 = pulls == 1 ? ASKS : 0;
+  const informedKind: u32 = pushes == 0 ? uninformedKind : uninformedKind | CARRIES;
   const row = lateRow(c, 0);
   const end = getU32(row, PHASE_END);
   const nodes = getU32(c, PHASE_NODES_AT);
   let known: u32 = 0;
   for (let index = getU32(row, PHASE_FIRST); index < end; index += DRAFTS) {
-    known += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, cold, hot);
+    known += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, uninformedKind, informedKind);
   }
-  const unknowing = end - getU32(row, PHASE_FIRST) - known;
-  const calls = (hot == ASKS ? known : 0) + (cold == ASKS ? unknowing : 0);
+  const uninformed = end - getU32(row, PHASE_FIRST) - known;
+  const calls = (informedKind == ASKS ? known : 0) + (uninformedKind == ASKS ? uninformed : 0);
   addSent(c, REQUESTED, toF64(calls));
-  addSent(c, SENT, toF64((hot & CARRIES) != 0 ? known : 0));
+  addSent(c, SENT, toF64((informedKind & CARRIES) != 0 ? known : 0));
 }
 
 /**
  * The `count` nodes in the list at `nodes` call.
  * @returns how many of them know the rumor
  */
-function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
+function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
   const drafts = getU32(c, SCRATCH_AT);
-  const known = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, cold, hot);
-  const calls = cold == 0 ? known : count;
+  const known = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, uninformedKind, informedKind);
+  const calls = uninformedKind == 0 ? known : count;
   const end = drafts + (calls << 2);
   mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, calls, firstKey(c), secondKey(c));
   const others = getU32(c, NODES) - 1;
@@ -125,10 +125,10 @@ function callBlock(c: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
   return known;
 }
 /**
- * Until its peer is chosen, a draft has the number of the random stream in its place.
+ * Writes a draft for each node that calls. Until its peer is chosen, DRAFT_TO holds the number of the random stream.
  * @returns as callBlock
  */
-function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u32, hot: u32): u32 {
+function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
   const purpose = EVENT_PEER;
   let draft = drafts;
   let known: u32 = 0;
@@ -136,9 +136,9 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, cold: u3
     const node = getU32(nodes, index);
     const knows = getBit(informed, node);
     storeU32(draft + DRAFT_FROM, node);
-    storeU32(draft + DRAFT_KIND, hot & ((knows << 1) | ASKS));
+    storeU32(draft + DRAFT_KIND, informedKind & ((knows << 1) | ASKS));
     storeU32(draft + DRAFT_TO, purpose);
-    draft += (cold | knows) << 2;
+    draft += (uninformedKind | knows) << 2;
     known += knows;
   }
   return known;

@@ -18,8 +18,8 @@ import { firstDeferred, moveDeferred } from "./deferred";
 import { copyOwnWords, wordsOfPost } from "./entries";
 
 /**
- * Until its peer is chosen, an entry has EVENT_PEER and its slot in the place of the receiver.
- * @param areAll true: all entries are to any peer
+ * Chooses the receivers. Until then, the receiver column of such an entry holds EVENT_PEER and its slot.
+ * @param areAll whether all entries have ANY_PEER
  * @returns the new end of the entries
  */
 export function stagePeers(c: u32, first: u32, end: u32, areAll: bool): u32 {
@@ -33,16 +33,16 @@ export function stagePeers(c: u32, first: u32, end: u32, areAll: bool): u32 {
   }
   if (isGraph) {
     readEdgeRows(first, end, getU32(c, OFFSETS_AT));
-    const left = areAll && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
-    const kept = chooseEdges(c, left, end) ? end : dropSurplus(c, first, end);
-    if (areAll) readTargets(first, kept, getU32(c, TARGETS_AT));
-    else readSomeTargets(getU32(c, TARGETS_AT), first, kept);
-    return kept;
+    const firstUnchosen = areAll && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
+    const newEnd = chooseEdges(c, firstUnchosen, end) ? end : dropSurplus(c, first, end);
+    if (areAll) readTargets(first, newEnd, getU32(c, TARGETS_AT));
+    else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
+    return newEnd;
   }
   const others = getU32(c, NODES) - 1;
-  let rest = takeAnyPeers(first, end, others);
-  if (hasRepeats(first, rest, getU32(c, SLOTS))) rest = first;
-  for (let entry = takePeers(rest, end, others); entry < end; entry = takePeers(entry + 4, end, others)) {
+  let firstSlow = takeAnyPeers(first, end, others);
+  if (hasRepeats(first, firstSlow, getU32(c, SLOTS))) firstSlow = first;
+  for (let entry = takePeers(firstSlow, end, others); entry < end; entry = takePeers(entry + 4, end, others)) {
     choosePeerSlowly(c, entry, others);
   }
   return end;

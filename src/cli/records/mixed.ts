@@ -4,7 +4,8 @@ import { contentOf, type TaggedRecord, type RenderOptions } from "./kinds.js";
 
 /**
  * Groups records into documents: one for each kind, but one for each sweep.
- * @param isPage whether to also make one for each record of `bench FILE`, whose rows compare tasks, not commits
+ * @param isPage if true, there is also one document for each record of `bench FILE`, whose rows compare tasks, not
+ *   commits
  */
 export function partsOf(found: readonly TaggedRecord[], isPage: boolean): TaggedRecord[][] {
   const isAlone = ({ kind, record }: TaggedRecord): boolean =>

@@ -19,10 +19,10 @@ export class BitLives {
   readonly contexts: readonly [number, number, number];
   readonly #run: TrialRun;
   /** The length of one bit field, in words. */
-  readonly #length: number;
+  readonly #fieldWords: number;
   readonly #surroundings: readonly Surroundings[];
   /** Per moment: the tick at which its live bits expire, and a mask of the outages that erase node state. */
-  readonly #until = new Array<number>(UP_MOMENTS).fill(0);
+  readonly #expiresAt = new Array<number>(UP_MOMENTS).fill(0);
   readonly #forgetting = new Array<number>(UP_MOMENTS).fill(0);
   /** The currently marked batch of a long rolling restart, by outage index. */
   readonly #batches = new Map<number, number>();
@@ -31,7 +31,7 @@ export class BitLives {
 
   constructor(run: TrialRun) {
     this.#run = run;
-    this.#length = paddedBytes(run.task.plan.nodes) / 4;
+    this.#fieldWords = paddedBytes(run.task.plan.nodes) / 4;
     this.contexts = [contextOf(run, 0), contextOf(run, 1), contextOf(run, 2)];
     this.#surroundings = this.contexts.map((context) => new Surroundings(run, context));
     this.#writeAll = run.team.define((worker, moment) => this.#write(worker, moment));
@@ -59,11 +59,12 @@ export class BitLives {
       const tick = round * roundTicks + offset;
       const surroundings = this.#surroundings[moment]!;
       const before = (moment + UP_MOMENTS - 1) % UP_MOMENTS;
+      // A moment at the same tick as the one before it reuses that moment's bits.
       const isRepeated = moment === 0 ? round > 0 : moment === 2 && roundTicks === 1;
       this.#forgetting[moment] = surroundings.write(tick);
       this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
-      if (tick < this.#until[moment]!) return;
-      this.#until[moment] = environment.churn === 0 ? surroundings.until : 0;
+      if (tick < this.#expiresAt[moment]!) return;
+      this.#expiresAt[moment] = environment.churn === 0 ? surroundings.until : 0;
       if (isRepeated) return this.#field("upBits", moment).set(this.#field("upBits", before));
       this.#markBatches(moment, tick);
       this.#writeAll(moment);
@@ -108,8 +109,8 @@ export class BitLives {
 
   /** One of several consecutive bit fields. */
   #field(name: string, index: number): Uint32Array {
-    const first = this.#run.at(name) / 4 + index * this.#length;
-    return this.#run.words.subarray(first, first + this.#length);
+    const first = this.#run.at(name) / 4 + index * this.#fieldWords;
+    return this.#run.words.subarray(first, first + this.#fieldWords);
   }
 
   #markHits(nodes: Parameters<typeof eachHit>[1], index: number, seed: number): void {
@@ -150,6 +151,7 @@ export class BitLives {
     const words = Math.ceil(nodes / 32);
     const [from, to] = ownRange(words, worker, workers);
     up.fill(0xffffffff, from, to);
+    // Clear the bits beyond the last node. JavaScript takes the shift count modulo 32.
     if (from < to && to === words) up[to - 1] = 0xffffffff >>> -nodes;
     this.#clearHits(up, this.#outagesOf(moment), from, to);
     if (environment.churn !== 0)
@@ -159,7 +161,7 @@ export class BitLives {
   #forget(worker: number, outages: number): void {
     const { workers, environment } = this.#run.task.plan;
     const informed = this.#field("informed", 0);
-    const [from, to] = ownRange(this.#length, worker, workers);
+    const [from, to] = ownRange(this.#fieldWords, worker, workers);
     this.#clearHits(informed, outages, from, to);
     if (!environment.churnForgets) return;
     const kept = this.#field("keptBits", 0);

@@ -79,7 +79,7 @@ export class ChangingHits {
   #record({ nodes, turns, from, until, every }: PlannedOutage, index: number, tick: number): void {
     const hits = this.#hits;
     const spans = this.#run.words.subarray(this.#run.at("downSpans") / 4);
-    const back = Math.min(NEVER, tick + until - from);
+    const returnsAt = Math.min(NEVER, tick + until - from);
     const { first, end } =
       nodes.kind === "range" && turns !== undefined
         ? batchOf(nodes, turns.batches, turns.first + (turns.step * (tick - from)) / every)
@@ -87,7 +87,7 @@ export class ChangingHits {
     for (let node = first; node < end; node++) {
       if ((hits[node]! & (1 << index)) === 0) continue;
       if (spans[2 * node + 1]! < tick) spans[2 * node] = tick;
-      spans[2 * node + 1] = Math.max(spans[2 * node + 1]!, back);
+      spans[2 * node + 1] = Math.max(spans[2 * node + 1]!, returnsAt);
     }
   }
 
@@ -184,11 +184,11 @@ export class ChangingHits {
       share === undefined
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
-    const classOf = (node: number): number =>
+    const priorityOf = (node: number): number =>
       tracked.size === 0 || (hits[node]! & (1 << index)) !== 0 ? 0 : tracked.has(node) ? 1 : 2;
     return holders
       .map((node) => ({ node, rank: threefry(seed, OUTAGE_STREAM | index, 1, node) >>> 0 }))
-      .sort((a, b) => classOf(a.node) - classOf(b.node) || a.rank - b.rank)
+      .sort((a, b) => priorityOf(a.node) - priorityOf(b.node) || a.rank - b.rank)
       .slice(0, wanted)
       .map(({ node }) => node);
   }
@@ -199,14 +199,14 @@ export class ChangingHits {
     const { roles, knows, model } = this.#protocol;
     const parameters = namedParameters(this.#protocol, plan);
     const values = fieldValues(plan, memory);
-    const all = {
+    const shared = {
       nodes: plan.nodes,
       parameters,
       tracked: [],
       periods: tick / plan.clock.periodTicks,
     };
     return Array.from({ length: plan.nodes }, (_, node) => node).filter((node) => {
-      const state = { ...all, node, ...readersOf(model, plan, node, values) };
+      const state = { ...shared, node, ...readersOf(model, plan, node, values) };
       return roles![role]!({ ...state, known: () => knows?.(state) ?? {} });
     });
   }

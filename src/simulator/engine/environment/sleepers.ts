@@ -31,13 +31,13 @@ export class Sleepers {
   readonly #run: TrialRun;
   readonly #turnTicks: number;
   /** Outages that stop nodes temporarily, split into finite ones and ones that repeat forever. */
-  readonly #passing: readonly PlannedOutage[];
+  readonly #finite: readonly PlannedOutage[];
   readonly #repeated: readonly PlannedOutage[];
   /** Whether nodes without the rumor send messages too. */
   #haveRequests = false;
   /** Under churn: the nodes with no turn since the silence began, and the tick by which all others will have had one. */
-  #unseen: number[] | undefined;
-  #seenAt = 0;
+  #awaitingTurn: number[] | undefined;
+  #turnsDoneAt = 0;
 
   /** @param turnTicks the number of ticks within which every awake node has a turn */
   constructor(run: TrialRun, turnTicks: number) {
@@ -45,21 +45,19 @@ export class Sleepers {
     const stopping = outages.filter((each) => has(each, "stopsNodes") && each.until < NEVER);
     this.#run = run;
     this.#turnTicks = turnTicks;
-    this.#passing = stopping.filter((each) => !repeatsForever(each));
+    this.#finite = stopping.filter((each) => !repeatsForever(each));
     this.#repeated = stopping.filter(repeatsForever);
   }
 
   /** true while a temporary outage is active. */
   areAway(tick: number): boolean {
-    for (const outage of this.#passing) if (ticksLeft(outage, tick) > 0) return true;
+    for (const outage of this.#finite) if (ticksLeft(outage, tick) > 0) return true;
     return false;
   }
 
   mayReturn(tick: number): boolean {
     const hasChurn = this.#run.task.plan.environment.churn !== 0;
-    return (
-      hasChurn || [...this.#passing, ...this.#repeated].some((each) => lastsAround(each, tick))
-    );
+    return hasChurn || [...this.#finite, ...this.#repeated].some((each) => lastsAround(each, tick));
   }
 
   /** true while a temporary partition may still delay messages on connections. */
@@ -83,7 +81,7 @@ export class Sleepers {
   }
 
   noteEndOfSilence(): void {
-    this.#unseen = undefined;
+    this.#awaitingTurn = undefined;
   }
 
   /**
@@ -96,16 +94,16 @@ export class Sleepers {
     const lives = this.#run.words.subarray(this.#run.at("lives") / 4);
     const stopping = this.#stoppingAt(tick);
     const turnEnd = tick + this.#turnTicks;
-    const unseen: number[] = [];
-    for (const node of this.#unseen ?? this.#nodesWithWork()) {
+    const awaitingTurn: number[] = [];
+    for (const node of this.#awaitingTurn ?? this.#nodesWithWork()) {
       const life = lives[node]!;
       // The churn of a node is not computed while an outage keeps it down.
       const outage = stopping.find(({ index }) => this.#isHit(node, index));
       if (outage === undefined && isUp(life) && nextChangeOf(life) > turnEnd)
-        this.#seenAt = turnEnd;
-      else if ((outage?.until ?? nextChangeOf(life)) < NEVER) unseen.push(node);
+        this.#turnsDoneAt = turnEnd;
+      else if ((outage?.until ?? nextChangeOf(life)) < NEVER) awaitingTurn.push(node);
     }
-    this.#unseen = unseen;
+    this.#awaitingTurn = awaitingTurn;
   }
 
   /** Whether every node that could act has had a turn since the network fell silent. */
@@ -132,7 +130,7 @@ export class Sleepers {
     if (churn === 0) return true;
     // A node that returns without its state has no news to spread.
     if (churnForgets) return !this.#actsWithoutNews;
-    return this.#unseen?.length === 0 && tick >= this.#seenAt;
+    return this.#awaitingTurn?.length === 0 && tick >= this.#turnsDoneAt;
   }
 
   get #actsWithoutNews(): boolean {

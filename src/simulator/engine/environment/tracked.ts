@@ -37,13 +37,13 @@ export function spreadNodes(nodes: number, trackedCount: number): number[] {
 export function trackedNodes(hits: Hits, trackedCount: number): number[] {
   const nodes = hits.byNode.length;
   const spread = spreadNodes(nodes, trackedCount);
-  const events = hits.outages.length + hits.partitions.length;
-  const places = Math.max(1, Math.floor(trackedCount / 2 / events));
+  const faultCount = hits.outages.length + hits.partitions.length;
+  const quota = Math.max(1, Math.floor(trackedCount / 2 / faultCount));
   const chosen = new Set(
     groupsOf(hits).flatMap(({ has, isAsked }) => {
       const members: number[] = [];
       for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
-      if (isAsked || members.length <= places) return evenly(members, places);
+      if (isAsked || members.length <= quota) return evenly(members, quota);
       return [spread.find(has) ?? members[0]!];
     }),
   );
@@ -71,23 +71,23 @@ function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
  */
 export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
   const cuts = partitions.slice(0, PARTITIONS_MAX);
-  const fateOf = (node: number): number =>
+  const stratumOf = (node: number): number =>
     cuts.reduce(
-      (fate, { first, end }, index) =>
-        node >= first && node < end ? fate + 2 ** (32 + index) : fate,
+      (stratum, { first, end }, index) =>
+        node >= first && node < end ? stratum + 2 ** (32 + index) : stratum,
       byNode[node]!,
     );
-  const groups = new Map(ids.map((node) => [fateOf(node), { nodes: 0, tracked: 0 }]));
-  for (const node of ids) groups.get(fateOf(node))!.tracked++;
+  const groups = new Map(ids.map((node) => [stratumOf(node), { nodes: 0, tracked: 0 }]));
+  for (const node of ids) groups.get(stratumOf(node))!.tracked++;
   let represented = 0;
   for (let node = 0; node < byNode.length; node++) {
-    const group = groups.get(fateOf(node));
+    const group = groups.get(stratumOf(node));
     if (group === undefined) continue;
     group.nodes++;
     represented++;
   }
   return ids.map((node) => {
-    const { nodes, tracked } = groups.get(fateOf(node))!;
+    const { nodes, tracked } = groups.get(stratumOf(node))!;
     return (nodes * ids.length) / (tracked * represented);
   });
 }

@@ -9,7 +9,7 @@ import { messageSize } from "./posts.js";
 /** Padding, so that two workers never share a cache line. */
 const LINE_BYTES = 64;
 
-export function workerFields(settings: TrialSettings, asked: ProtocolSettings): FieldSpec[] {
+export function workerFields(settings: TrialSettings, forProtocol: ProtocolSettings): FieldSpec[] {
   const { protocol, network, workers } = settings;
   const own = (name: string, bytes: number, meaning: string): FieldSpec[] => {
     const count = workers * LINE_BYTES * Math.ceil(bytes / LINE_BYTES);
@@ -17,7 +17,7 @@ export function workerFields(settings: TrialSettings, asked: ProtocolSettings): 
   };
   const hasDuplicates = highestRatio(network, "duplicate") > 0;
   return [
-    ...own("modelScratch", protocol.scratchBytes?.(asked) ?? 0, "scratch of the model"),
+    ...own("modelScratch", protocol.scratchBytes?.(forProtocol) ?? 0, "scratch of the model"),
     ...own("secondCopies", hasDuplicates ? messageSize(settings) : 0, "a message that comes again"),
   ];
 }

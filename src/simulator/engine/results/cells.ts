@@ -46,12 +46,12 @@ export class Cells implements Question {
   /** Cells that are recorded as series without change. */
   readonly #kept: readonly { readonly index: number; readonly column: Column }[];
   /** Where the per-shard cells start in `doubles`, and views of them by step parity and shard. */
-  readonly #shards: number;
+  readonly #shardCellsAt: number;
   readonly #rows: readonly (readonly Float64Array[])[];
   /** Where the initial combined cells start in `doubles`. They are followed by #table, the latest combined cells. */
-  readonly #own: number;
+  readonly #initialCellsAt: number;
   readonly #table: Float64Array;
-  #first: readonly number[] = [];
+  #initial: readonly number[] = [];
   readonly #last: number[];
   /** The values that were derived last: their names, and their series. */
   readonly #names: string[] = [];
@@ -78,14 +78,14 @@ export class Cells implements Question {
     this.#used = used;
     this.#kept = kept.map(({ name, index }) => ({ index, column: run.writer.measure(name) }));
     this.#last = measures.cells.map(() => NaN);
-    this.#shards = run.at("cells") / 8;
-    this.#own = run.at("allCells") / 8;
+    this.#shardCellsAt = run.at("cells") / 8;
+    this.#initialCellsAt = run.at("allCells") / 8;
     const { shards } = run.task.plan;
     const row = (first: number): Float64Array => run.doubles.subarray(first, first + this.#count);
-    this.#table = row(this.#own + this.#count);
+    this.#table = row(this.#initialCellsAt + this.#count);
     this.#rows = [0, 1].map((parity) =>
       Array.from({ length: shards }, (_, shard) =>
-        row(this.#shards + (parity * shards + shard) * this.#count),
+        row(this.#shardCellsAt + (parity * shards + shard) * this.#count),
       ),
     );
   }
@@ -99,7 +99,7 @@ export class Cells implements Question {
    * @param parity of the step that is measured
    */
   open(context: number, shard: number, parity: number): void {
-    const first = this.#shards + (parity * this.#run.task.plan.shards + shard) * this.#count;
+    const first = this.#shardCellsAt + (parity * this.#run.task.plan.shards + shard) * this.#count;
     this.#run.doubles.set(this.#neutral, first);
     this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = 8 * first;
   }
@@ -114,16 +114,19 @@ export class Cells implements Question {
     const cells = this.#last;
     this.#gather(parity);
     const hasChanged = this.#combine(parity, isStart ? this.#all : this.#used);
-    run.addTableToDigest(this.#own + this.#count, this.#count - (this.#measures.undigested ?? 0));
+    run.addTableToDigest(
+      this.#initialCellsAt + this.#count,
+      this.#count - (this.#measures.undigested ?? 0),
+    );
     if (isStart) {
-      this.#first = [...cells];
-      run.doubles.set(cells, this.#own);
+      this.#initial = [...cells];
+      run.doubles.set(cells, this.#initialCellsAt);
     }
     if (this.#haveMoreValues() || hasChanged || isStart) {
       // At the start, the current and initial cells are the same array.
       const values = this.#measures.derive(
-        isStart ? this.#first : cells,
-        this.#first,
+        isStart ? this.#initial : cells,
+        this.#initial,
         this.#settings,
       );
       this.#note(values);
@@ -139,7 +142,7 @@ export class Cells implements Question {
    * nothing may count as exact.
    */
   clear(): void {
-    this.#run.doubles.fill(NaN, this.#own, this.#own + 2 * this.#count);
+    this.#run.doubles.fill(NaN, this.#initialCellsAt, this.#initialCellsAt + 2 * this.#count);
   }
 
   /** Computes the cells that need the values of all nodes, and stores them in the first shard. */

@@ -79,18 +79,18 @@ export class Spread {
     const { first = -1, last = -1 } = this.#outages;
     const ticks = this.#stepTicks;
     const tables = this.#run.at("gains") / 8 + (step % COUNT_RING) * ticks;
-    let sum = 0;
-    for (let place = 0; place < ticks; place++) {
-      const tick = step * ticks + place;
+    let gainedSoFar = 0;
+    for (let offset = 0; offset < ticks; offset++) {
+      const tick = step * ticks + offset;
       let gains = 0;
       for (let worker = 0; worker < task.plan.workers; worker++) {
-        gains += doubles[tables + worker * COUNT_RING * ticks + place]!;
+        gains += doubles[tables + worker * COUNT_RING * ticks + offset]!;
       }
-      sum += gains;
+      gainedSoFar += gains;
       if (gains > 0) this.lastInformedTick = Math.max(this.lastInformedTick, tick);
       if (gains === 0 && tick !== last) continue;
-      if (tick < first) this.#add(tick, before.informed + sum, before.live);
-      else if (tick >= last) this.#add(tick, informed - gained + sum, live);
+      if (tick < first) this.#add(tick, before.informed + gainedSoFar, before.live);
+      else if (tick >= last) this.#add(tick, informed - gained + gainedSoFar, live);
     }
   }
 
