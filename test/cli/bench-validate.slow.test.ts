@@ -131,6 +131,6 @@ describe("bad names", () => {
     expect(stdout.match(/^## (?!How to reproduce)/gm)).toHaveLength(2);
     const { code, stderr } = await hearsayHere(["report", "both.json", "--csv"], cwd);
     expect(code).toBe(2);
-    expect(stderr).toContain("records of one kind for --csv, got bench and validate");
+    expect(stderr).toContain("of the same kind for --csv, got bench and validate");
   });
 });

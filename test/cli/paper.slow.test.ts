@@ -100,7 +100,7 @@ describe("a figure", () => {
 
   it("names a result that it cannot show", async () => {
     const { stderr, code } = await hearsay("report short.json -o short.svg");
-    expect([code, stderr]).toEqual([0, "1,000 nodes: no point (not within 11 rounds)\n"]);
+    expect([code, stderr]).toEqual([0, "1,000 nodes: not plotted (not within 11 rounds)\n"]);
   });
 
   it("marks a total that the limit cut off", async () => {
@@ -160,7 +160,7 @@ it.each([
   ["sweep.json -o out.svg --measure timeTo99,residue", "a figure takes only one --measure"],
   ["sweep.json -o out.tex --measure allKnow", "--measure must be one of"],
   ["sweep.json -o out.html --by loss", "--by needs --svg or --tex"],
-  ["sweep.json -o out.tex --tidy", "--tidy is a form of --csv"],
+  ["sweep.json -o out.tex --tidy", "--tidy writes CSV"],
 ])("report %s is refused, and writes nothing", async (line, cause) => {
   const { code, stderr } = await hearsay(`report ${line}`);
   expect(stderr).toContain(cause);

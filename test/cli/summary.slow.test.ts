@@ -98,7 +98,7 @@ describe("the summary of a run", () => {
     const { code, stderr } = await hearsayHere(["run", "bad.yaml"], cwd);
     expect(code).toBe(2);
     expect(stderr).toBe(
-      "hearsay: bad.yaml:5: environment.outages[0].until must be later than from, in the same unit " +
+      'hearsay: bad.yaml:5: environment.outages[0].until must be later than "from", in the same unit ' +
         "(2 rounds), got 1\n",
     );
   });

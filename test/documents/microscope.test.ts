@@ -190,11 +190,19 @@ describe("a file of messages", () => {
     [
       [sent, { at: 0.5, node: 0, is: "up" }],
       {},
-      "line 3: at must not be earlier than in the previous line",
+      'line 3: "at" must not be earlier than on the previous line',
     ],
-    [[{ ...sent, after: 1 }], {}, "line 2: after must be an earlier message, got 1"],
-    [[sent, sent], {}, "line 3: message must be 2, got 1"],
-    [[{ ...sent, arrives: undefined }], {}, "line 2: a message needs arrives or lost"],
+    [
+      [{ ...sent, after: 1 }],
+      {},
+      'line 2: "after" must be the number of an earlier message, got 1',
+    ],
+    [[sent, sent], {}, 'line 3: "message" must be 2, got 1'],
+    [
+      [{ ...sent, arrives: undefined }],
+      {},
+      'line 2: a message needs an "arrives" or a "lost" field',
+    ],
   ])("is refused, case %#", (events, changes, message) => {
     expect(() => read(events, changes)).toThrow(
       expect.objectContaining({ message: `f: ${message}` }),

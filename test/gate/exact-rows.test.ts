@@ -201,11 +201,9 @@ describe("sizes", () => {
       modules,
       (sections) => moduleSize("m", moduleOf(...sections)).functions,
     );
-    expect(
-      read.replaceAll(": the file is not a complete WebAssembly module", ""),
-    ).toMatchSnapshot();
+    expect(read.replaceAll(" is not a complete WebAssembly module", "")).toMatchSnapshot();
     expect(() => moduleSize("m", Uint8Array.of(0, 0x61, 0x73, 0x6d, 2, 0, 0, 0, 1))).toThrow(
-      "got 00 61 73 6d 02 00 00 00: the",
+      /got 00 61 73 6d 02 00 00 00$/,
     );
   });
 });

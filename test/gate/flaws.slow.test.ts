@@ -161,7 +161,7 @@ test("the gate gives a flawed row no ratio, and warns of a result that only the 
   repository.commit({ "lib.js": lib(5000, "c") });
   const { rows } = await repository.gate("--base", "HEAD~1", "--count");
   expect(rows["words"]!.flaws).toEqual([
-    { side: "head", kind: "result", detail: 'in call 1, result.all[1] was "b" and is "c"' },
+    { side: "head", kind: "result", detail: 'in call 1, result.all[1] changed from "b" to "c"' },
   ]);
   expect(rows["dice"]!.flaws).toBeUndefined();
   expect(rows["work"]!.verdict).toMatchObject({

@@ -128,7 +128,7 @@ it.each([
 
 it.each([
   [0.8, 0.5, 2, null],
-  [0.81, 0.5, 4, "half a block takes as long as a block"],
+  [0.81, 0.5, 4, "halving the number of calls does not reduce the time"],
   [0.8, 0.51, 2, "a call takes hardly longer than an empty one"],
 ])("halving %d and overhead %d need %i inspections", async (halving, overhead, count, note) => {
   world.reply = (side, { ask }) => (side === "B" && ask === "inspect" ? { halving, overhead } : {});

@@ -367,7 +367,7 @@ it.each([
     { protocol: "push", crash: ["leader@1s"] },
     'crash leader@1s: role is "leader", but the protocol declares no roles',
   ],
-  [{ pause: ["3@5s..2s"] }, "pause 3@5s..2s: until must be later than from"],
+  [{ pause: ["3@5s..2s"] }, 'pause 3@5s..2s: until must be later than "from"'],
   [{ slow: ["3@5s"] }, "slow must be WHO:DELAY@FROM..UNTIL"],
   [{ slow: ["3:2min@5s"] }, "slow 3:2min@5s: delay must be a positive time of at most 1 min"],
   [{ partition: ["leader:up@5s"] }, "partition must be WHO[:datagrams]@FROM..UNTIL"],

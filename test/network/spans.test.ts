@@ -83,8 +83,8 @@ it("skews only the clocks of its nodes, and adds up skews", async () => {
 });
 
 it.each<[Partial<ScenarioSettings>, RegExp]>([
-  [{ skew: ["1:+5s@3"] }, /^--skew 1:\+5s@3: effect skew needs programs or TypeScript nodes/],
-  [{ wipe: ["1@3..5"] }, /^--wipe 1@3..5: state wiped needs TypeScript nodes/],
+  [{ skew: ["1:+5s@3"] }, /^--skew 1:\+5s@3: effect "skew" needs programs or TypeScript nodes/],
+  [{ wipe: ["1@3..5"] }, /^--wipe 1@3..5: state "wiped" needs TypeScript nodes/],
   [{ lossy: ["100%@3..5"] }, /^--lossy 100%@3..5: ratio must be .*0\.99/],
   [{ lossy: ["1:30%@3..5"] }, /^--lossy must be SHARE@FROM..UNTIL/],
   [

@@ -107,18 +107,27 @@ describe("the size of a module", () => {
   });
 
   it.each([
-    [Uint8Array.of(), 'x must begin with "\\0asm" and version 1, got no bytes'],
+    [
+      Uint8Array.of(),
+      'x is not a complete WebAssembly module: it must begin with "\\0asm" and version 1, got no bytes',
+    ],
     [Uint8Array.from([...PREAMBLE.slice(0, 4), 2, 0, 0, 0]), "got 00 61 73 6d 02"],
-    [Uint8Array.from([...PREAMBLE, 14, 0]), "x must have sections 0 to 13, got 14 at byte 8"],
-    [Uint8Array.from([...PREAMBLE, 10, 9, 1]), "hold all of section code, 9 bytes"],
-    [Uint8Array.from([...PREAMBLE, 10, 0x80]), "but ends there"],
+    [Uint8Array.from([...PREAMBLE, 14, 0]), "section ids must be 0 to 13, got 14 at byte 8"],
+    [Uint8Array.from([...PREAMBLE, 10, 9, 1]), "section code at byte 10 needs 9 bytes"],
+    [Uint8Array.from([...PREAMBLE, 10, 0x80]), "unexpected end at byte 10"],
     [
       Uint8Array.from([...PREAMBLE, ...section(10, [1, 1, 0x0b, 0])]),
-      "end section code at byte 14",
+      "section code should end at byte 14",
     ],
-    [Uint8Array.from([...PREAMBLE, ...section(10, [1, 5, 0x0b])]), "hold all of body 0, 5 bytes"],
-    [Uint8Array.from([...PREAMBLE, ...section(2, [1, 0, 0, 9])]), "import kinds 0 to 4, got 9"],
-    [Uint8Array.from([...PREAMBLE, 1, 255, 255, 255, 255, 127]), "numbers below 2^32"],
+    [
+      Uint8Array.from([...PREAMBLE, ...section(10, [1, 5, 0x0b])]),
+      "body 0 at byte 12 needs 5 bytes",
+    ],
+    [
+      Uint8Array.from([...PREAMBLE, ...section(2, [1, 0, 0, 9])]),
+      "import kinds must be 0 to 4, got 9",
+    ],
+    [Uint8Array.from([...PREAMBLE, 1, 255, 255, 255, 255, 127]), "must be below 2^32"],
   ])("refuses %o in one line", (bytes, message) => {
     expect(() => moduleSize("x", bytes)).toThrow(InputError);
     expect(() => moduleSize("x", bytes)).toThrow(message);
@@ -140,6 +149,6 @@ describe("the size of a module", () => {
       holds(whole.with(at, byte));
     });
     fc.assert(check, { numRuns: 2000 });
-    expect(() => moduleSize("x", module.subarray(0, module.length - 1))).toThrow("hold all of");
+    expect(() => moduleSize("x", module.subarray(0, module.length - 1))).toThrow("bytes, but only");
   });
 });

@@ -223,7 +223,7 @@ describe("limits", () => {
     sampler.peers(0, 7, 2, { replace: true });
     const before = sampled();
     expect(() => sampler.peers(0, 8, 2)).toThrow(
-      "k must be at most the number of peers with significant weight: node 1 did not find 2 at tick 8",
+      "k must be at most the number of peers with significant weight: node 1 did not find 2 peers at tick 8",
     );
     // The failed call has overwritten the strip.
     expect(sampled()).toEqual(before);

@@ -63,7 +63,7 @@ describe("split and merge", () => {
     [
       "no plan",
       [one, two].map(({ header: { plan: _, ...header }, rows }) => ({ header, rows })),
-      "no plan",
+      "does not list the rows",
     ],
     [
       "a shard beyond the count",
@@ -78,7 +78,7 @@ describe("split and merge", () => {
     [
       "a planned row that nobody has",
       [one, { header: two.header, rows: two.rows.slice(0, -1) }],
-      "planned row c/3/ts",
+      "row c/3/ts is missing",
     ],
     [
       "a row that was not planned",

@@ -116,7 +116,7 @@ describe("paired ratio", () => {
     expect(pairedRatio([6, 0, 1, NaN], [2, 1, 0, 1])?.rounds).toBe(1);
     expect(pairedRatio([], [])).toBeNull();
     expect(pairedRatio([0], [1])).toBeNull();
-    expect(() => pairedRatio([1, 2], [1])).toThrow("differ in number");
+    expect(() => pairedRatio([1, 2], [1])).toThrow("must have the same length");
   });
 });
 

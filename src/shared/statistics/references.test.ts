@@ -128,10 +128,10 @@ describe("estimates", () => {
       ratio: 2,
       ci95: [null, null],
     });
-    expect(() => ratioOfMeans({ ...one, mean: 0 }, one)).toThrow("not above zero");
-    expect(() => ratioOfMeans(one, { ...one, mean: 0 })).toThrow("not above zero");
+    expect(() => ratioOfMeans({ ...one, mean: 0 }, one)).toThrow("both means to be positive");
+    expect(() => ratioOfMeans(one, { ...one, mean: 0 })).toThrow("both means to be positive");
     expect(() => meanInterval([])).toThrow("mean of no values");
-    expect(() => pairedRatio([1], [1, 2])).toThrow("differ in number");
+    expect(() => pairedRatio([1], [1, 2])).toThrow("must have the same length");
     expect([quantile([1, Infinity], 0), quantile([1, 2], 1)]).toEqual([1, 2]);
     expect(margin.benjaminiHochberg([0.5, 0.25], 0.5)).toEqual([true, true]);
     expect(margin.benjaminiHochberg([0.51, 0.26], 0.5)).toEqual([false, false]);

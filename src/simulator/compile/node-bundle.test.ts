@@ -149,7 +149,7 @@ it("runs an application's entry file with its arguments, variables and standard 
   expect(printed(0).slice(1)).toEqual(["got /project/app/main.cjs --id 0 string", ...lines, "end"]);
   expect(printed(1)).toEqual(["got true true", ...lines]);
   expect(refusals).toEqual([
-    "a module read process.env.MODE before env was set; load it with import() in start",
+    "a module read process.env.MODE before the node's environment was set; load it with import() in start()",
   ]);
 });
 

@@ -173,10 +173,10 @@ describe("refusals", () => {
     ],
     [
       { latency: "edge" },
-      "network.latency edge requires an edge list with one-way latencies, " +
+      'network.latency "edge" requires an edge list with one-way latencies, ' +
         "got topology complete",
     ],
-    [{ topology: "file" }, "network.file must name an edge list for topology file, got nothing"],
+    [{ topology: "file" }, 'network.file must name an edge list when the topology is "file"'],
     [{ topology: "file", file: join(folder, "none") }, "none cannot be read: no such file"],
     [{ topology: "file", file: plainFile, directed: true }, /^plain.txt: node 8 has no outgoing/],
   ])("%j", async (spec, message) => {

@@ -98,7 +98,7 @@ describe("readEdgeList", () => {
     const list = await read("from,to\n1,2\n2,NaN\n3,\n3,1\n");
     expect(list).toMatchObject({ nodes: 3, edges: 2 });
     expect(list.notes).toEqual([
-      "graph.txt: lines skipped for a missing endpoint: 2, the first is line 3",
+      "graph.txt: lines skipped for a missing endpoint: 2 (the first is line 3)",
     ]);
     expect((await read("NA ZA\nZA BW\nBW NA\n")).nodes).toBe(3);
   });
@@ -184,7 +184,10 @@ describe("a broken line", () => {
       "graph.txt has no latencies for --latency edge, only a, b, weight; " +
         "name the column latency_ms, latency_us or latency_s",
     ],
-    ["0 1\n" + "9".repeat(70_000), "graph.txt:2: a line is longer than 65536 bytes; not a table"],
+    [
+      "0 1\n" + "9".repeat(70_000),
+      "graph.txt:2: a line is longer than 65536 bytes, so this is not a table",
+    ],
   ])("case %#", async (content, message) => {
     const latency = message.includes("latenc");
     expect(await failure(fileOf("graph.txt", content), { latency })).toBe(message);

@@ -61,8 +61,12 @@ describe("an environment", () => {
   });
 
   it("needs both settings of a duty cycle, and an event clock", () => {
-    expect(() => build({ awakeShare: 0.1 })).toThrow("must be used together");
-    expect(() => build({ wakeEvery: "10 s" })).toThrow("must be used together");
+    expect(() => build({ awakeShare: 0.1 })).toThrow(
+      "if, and only if, environment.wakeEvery is set",
+    );
+    expect(() => build({ wakeEvery: "10 s" })).toThrow(
+      "if, and only if, environment.wakeEvery is set",
+    );
     expect(() => build({ awakeMilliwatts: 50 }, "round")).toThrow("requires an event clock");
     const { environment, description } = build({
       awakeShare: 0.1,
@@ -119,7 +123,7 @@ describe("an environment", () => {
     [{ duplicateRatio: 1 }, "environment.duplicateRatio must be a number from 0 to 0.99, got 1"],
     [
       { partitions: [{ from: 5, until: 5, share: 0.5 }] },
-      "environment.partitions[0].until must be later than from, in the same unit (5 rounds), got 5",
+      'environment.partitions[0].until must be later than "from", in the same unit (5 rounds), got 5',
     ],
     [
       { outages: [{ from: 5, until: 6, first: 0, count: 4, batches: 5 }] },

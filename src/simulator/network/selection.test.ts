@@ -120,14 +120,20 @@ describe("selection", () => {
 
   it.each([
     [{ selection: "hubs" as "degree" }, "network.selection must be one of uniform, degree, "],
-    [{ selection: "degree" }, "network.selection degree needs neighbours to choose from"],
+    [{ selection: "degree" }, 'network.selection "degree" needs neighbours to choose from'],
     [
       { selection: "spatial", topology: "ring" },
-      "network.selection spatial needs topology complete",
+      'network.selection "spatial" needs the topology "complete"',
     ],
-    [{ selection: "zones", dcs: 2, topology: "ring" }, "selection zones needs topology complete"],
-    [{ selection: "zones" }, "network.selection zones needs network.dcs or network.racks above 1"],
-    [{ selection: "nearest" }, "set network.latency to cities or edge"],
+    [
+      { selection: "zones", dcs: 2, topology: "ring" },
+      'selection "zones" needs the topology "complete"',
+    ],
+    [
+      { selection: "zones" },
+      'network.selection "zones" needs network.dcs or network.racks above 1',
+    ],
+    [{ selection: "nearest" }, 'set network.latency to "cities" or "edge"'],
     [{ alpha: 1 }, "network.alpha has no effect with selection uniform: leave it out, or set "],
     [{ directedRounds: 3 }, "network.directedRounds has no effect with selection uniform"],
     [{ selection: "spatial", outsideDc: 0.1 }, "has no effect with selection spatial"],

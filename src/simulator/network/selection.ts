@@ -159,7 +159,7 @@ function byZones(
 ): Described<SelectionRule> {
   if (zones === undefined) {
     throw new InputError(
-      `${reader.field("selection")} zones needs ${reader.field("dcs")} or ${reader.field("racks")} above 1`,
+      `${reader.field("selection")} "zones" needs ${reader.field("dcs")} or ${reader.field("racks")} above 1`,
     );
   }
   const needs = (field: "outsideDc" | "outsideRack", count: number): number => {

@@ -41,7 +41,7 @@ it.each<[string, Settings, string]>([
   [
     "rounds with a latency",
     { clock: { kind: "round" }, network: { latency: "constant", latencyMs: 5 } },
-    'clock.kind must be event when latency is constant, got "round"',
+    'clock.kind must be "event" when latency is constant, got "round"',
   ],
   ["a period on a round clock", { clock: { periodMs: 5 } }, ""],
   ["the period of a model", serf(200), ""],
@@ -69,7 +69,7 @@ it.each<[string, Settings, string]>([
   [
     "the crash of a group",
     { protocol: "swim-basic", nodes: 65, crash: ["1@5s", "10%@5s"] },
-    "64 nodes are tracked (subjects), and up to half of them crash",
+    '64 nodes are tracked (the "subjects" parameter), and up to half of them crash',
   ],
   [
     "a group and subjects",
@@ -152,7 +152,7 @@ describe("a scenario", () => {
       /^environment.outages\[0\].first must/,
     );
     await expect(built({ environment: { awakeShare: 0.5 }, crash: ["2@1"] })).rejects.toThrow(
-      /^environment.awakeShare below/,
+      /^environment.awakeShare must be below/,
     );
   });
 

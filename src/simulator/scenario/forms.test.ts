@@ -101,7 +101,7 @@ describe("programs", () => {
       churn: { session: 5, state: "lost" },
     });
     expect(() => withRestarts({ outages: [...outages, { from: 3, state: "kept" }] })).toThrow(
-      "environment.outages[2].state must be lost",
+      'environment.outages[2].state must be "lost"',
     );
   });
 

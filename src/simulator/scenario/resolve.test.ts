@@ -168,7 +168,7 @@ describe("resolveScenario", () => {
     [{ protocol: "push", clock: { kind: "event", tickMs: 300 } }, /periodMs must be a multiple/],
     [
       { protocol: "push", clock: { kind: "round" }, network: { latency: "cities" } },
-      /^file clock\.kind must be event when latency is cities/,
+      /^file clock\.kind must be "event" when latency is cities/,
     ],
   ] as const)("refuses %j", (settings, message) => {
     expect(refusal(layer("file", settings))).toMatch(message);

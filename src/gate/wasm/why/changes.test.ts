@@ -44,5 +44,7 @@ it.each<[Partial<Settings>, string[], string[]]>([
 });
 
 it("refuses to reset a heap that holds the arguments", () => {
-  expect(() => checkSettings({ ...STUB, resident: true })).toThrow("a reset frees the arguments");
+  expect(() => checkSettings({ ...STUB, resident: true })).toThrow(
+    "resetting the heap frees the arguments",
+  );
 });

@@ -151,8 +151,8 @@ function notesOf(all: readonly Result[], name: string, settings: readonly Settin
   return all.flatMap((each) => {
     const summary = valueOf(each, name);
     const label = labelOf(settings, each);
-    if (summary === undefined) return [`${label} is not plotted, because the run has no ${name}`];
-    if (summary.mean === null) return [`${label} is not plotted (${missingText(each, name)})`];
+    if (summary === undefined) return [`${label}: not plotted, because the run has no ${name}`];
+    if (summary.mean === null) return [`${label}: not plotted (${missingText(each, name)})`];
     const { length } = each.trials;
     const isPartial = summary.count < length;
     if (isPartial) return [`${label}: only ${summary.count} of ${length} trials have a value`];

@@ -79,16 +79,8 @@ describe("a picture", () => {
       "data must be 4 bytes, compressed with raw deflate and base64-encoded",
     ],
     [{ data: packed(1, 2, 4, 0) }, undefined, "values from 0 to 3 (steps), got 4"],
-    [
-      { places: packed(...place(3), ...place(0)) },
-      undefined,
-      "4 nodes in places of 8 bytes, got 3",
-    ],
-    [
-      { places: packed(...place(4), ...place(7), 0) },
-      undefined,
-      "4 nodes in places of 8 bytes, got 4",
-    ],
+    [{ places: packed(...place(3), ...place(0)) }, undefined, "node counts add up to 4, got 3"],
+    [{ places: packed(...place(4), ...place(7), 0) }, undefined, "node counts add up to 4, got 4"],
     [{ places: packed(...times(34, () => 0)) }, undefined, "32 bytes, compressed with raw deflate"],
     [{}, { lost: packed(0) }, "lost must contain 4 bytes, got 1"],
     [{}, cut({ end: 3 }), "cuts must lie within 4 nodes and 3 steps"],

@@ -82,7 +82,7 @@ const ok = node.peer && node.flag; ⇒ write !!(…) for a bool ⇒ const ok = !
 node.a = node.peer?.a; ⇒ write (node.peer?.a ?? 0) ⇒ node.a = (node.peer?.a ?? 0);
 if (node.peer?.peer == node) return; ⇒ write (node.peer?.peer ?? null) ⇒ if ((node.peer?.peer ?? null) == node) return;
 node.flag = node.peer?.flag; ⇒ write (node.peer?.flag ?? false) ⇒ node.flag = (node.peer?.flag ?? false);
-const n = (node.a ||= 1); ⇒ use if ⇒ if (!node.a) node.a = 1; const n = node.a;
+const n = (node.a ||= 1); ⇒ use \`if\` instead ⇒ if (!node.a) node.a = 1; const n = node.a;
 const n = 1; n++; ⇒ declare it with let ⇒ let n = 1; n++;
 var n = 1; ⇒ use let instead of var ⇒ let n = 1;
 node.view[0] = node.view[1]; ⇒ use copy(from) ⇒ node.view[0].copy(node.view[1]);
@@ -104,21 +104,21 @@ node.a = node.set.size; ⇒ a set has count(), and a list has length ⇒ node.a 
 node.flag = node.set.includes(1); ⇒ a set has add, delete, has and count() ⇒ node.flag = node.set.has(1);
 if (node.peer === undefined) return; ⇒ write null ⇒ if (node.peer === null) return;
 console.log(node.a); ⇒ use a count or a gauge, or look at the nodes with --microscope ⇒ count.odd++;
-node.a = Date.now(); ⇒ use now, the current time in ticks ⇒ node.a = now;
+node.a = Date.now(); ⇒ use \`now\`, the current time in ticks ⇒ node.a = now;
 setTimeout(f, 5); ⇒ declare a timer, and set it with node.later ⇒ node.later.ring(5);
 node.role = "leader"; ⇒ use an enum from the model instead of a string ⇒ node.role = Role.leader;
 const f = (a: u32) => a; node.a = f(1); ⇒ declare the function outside of other functions, and call it by its name ⇒ node.a = f(1); ## const f = (a: u32) => a;
-const seen = []; seen.push(1); ⇒ declare a list, a set or a record in the model; use scratch for temporary values ⇒ const seen = scratch.list; seen.clear(); seen.push(1);
+const seen = []; seen.push(1); ⇒ declare a list, a set or a record in the model; use \`scratch\` for temporary values ⇒ const seen = scratch.list; seen.clear(); seen.push(1);
 m.reply.ping({ ...m }); ⇒ name each member, as in { term: m.term } ⇒ m.reply.ping({ term: m.term });
 const [first] = node.list; ⇒ declare each variable in its own statement ⇒ const first = node.list[0];
 all: for (;;) for (;;) break all; ⇒ move the loops into a function, and leave it with return ⇒ f(); ## function f() { for (;;) for (;;) return; }
-if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under never, or count the case ⇒ if (node.a > 9) count.odd++;
-## enum Side { left } ⇒ declare it under enums in the model ⇒ node.role = Role.follower;
-## type Entry = { age: u32 }; ⇒ declare it under types in the model ⇒ const e: Entry = node.view[0];
+if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under \`never\`, or count the case ⇒ if (node.a > 9) count.odd++;
+## enum Side { left } ⇒ declare it under \`enums\` in the model ⇒ node.role = Role.follower;
+## type Entry = { age: u32 }; ⇒ declare it under \`types\` in the model ⇒ const e: Entry = node.view[0];
 ## function f(...all: u32[]) {} ⇒ name each parameter, or pass a list of the model ⇒ ## function f(a: u32, b: u32) {}
-node.a = 10n; ⇒ write it without n; an f64 is exact up to 2^53 ⇒ node.a = 10;
+node.a = 10n; ⇒ omit the BigInt suffix \`n\`; an f64 is exact up to 2^53 ⇒ node.a = 10;
 ## function f(a?: u32) {} ⇒ give it a default value ⇒ ## function f(a: u32 = 0) {}
-## function f(list: Node[]) {} ⇒ give a list or a record a name under types in the model ⇒ f(node.peers); ## function f(list: Peers8) {}
+## function f(list: Node[]) {} ⇒ give a list or a record a name under \`types\` in the model ⇒ f(node.peers); ## function f(list: Peers8) {}
 ## function f(a) { return a; } ⇒ a needs a type, such as u32, f64 or Node ⇒ ## function f(a: u32) { return a; }
 ## function f(a: u32) { return a ? f(a - 1) : 0; } ⇒ needs a return type, such as ): u32 { ⇒ ## function f(a: u32): u32 { return a ? f(a - 1) : 0; }
 ## function f(a: u32): u32 { if (a) return 1; } ⇒ return u32 at its end ⇒ ## function f(a: u32): u32 { if (a) return 1; return 0; }

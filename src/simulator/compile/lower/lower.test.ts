@@ -152,8 +152,12 @@ const VOTE = "node.send.vote(node, { term: 1, isGranted: true }";
 
 it.each<[string, Model, string]>([
   ["node.inform();", MODEL, 'node.inform needs measuredAs: "rumor"'],
-  ["node.term = node.links.length;", MODEL, "node.links needs link in the model"],
-  ["node.term = node.choosePeers().length;", LINKED, "node.choosePeers cannot be used with link"],
+  ["node.term = node.links.length;", MODEL, "node.links needs `link` in the model"],
+  [
+    "node.term = node.choosePeers().length;",
+    LINKED,
+    "node.choosePeers cannot be used in a model with `link`",
+  ],
   ["node.term = m.link.peer;", LINKED, "m.link does not exist: vote does not go over a link"],
   [`${VOTE}, { overTcp: true });`, MODEL, "the option overTcp needs overTcp: []"],
   [

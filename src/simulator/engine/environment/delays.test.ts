@@ -76,7 +76,7 @@ describe("the delays of a network", () => {
     const ms = 2 * DELAY_TICKS_MAX;
     expect(tablesOf({ kind: "constant", ms })[1]).toBe(DELAY_TICKS_MAX);
     expect(() => tablesOf({ kind: "constant", ms: ms + 2 })).toThrow(
-      `at most ${DELAY_TICKS_MAX} ticks, got 2 for a delay of ${ms + 2} ms`,
+      `exceeds ${DELAY_TICKS_MAX} ticks, got 2 for a delay of ${ms + 2} ms`,
     );
   });
 });

@@ -359,7 +359,7 @@ it("refuses lines that are valid both as edges and as lists of neighbours", asyn
   );
   // Both ends name each link, or a line is too long for an edge.
   for (const list of ["a b c\nb a\nc a\n", "a b c d e\nb c\nc d\nd e\ne b\n"])
-    expect(await read(list)).toContain("taken as an adjacency list");
+    expect(await read(list)).toContain("read as an adjacency list");
 });
 
 it("a large ring with decimal commas has all its edges", async () => {
