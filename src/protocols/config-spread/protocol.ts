@@ -99,7 +99,7 @@ const named: Measures["named"] = {
     from: "onBadNodeSteps",
     unfinished: ["residue"],
   }),
-  payloadsPerNode: measure("number", "full configurations received per node", "lower"),
+  payloadsPerNode: measure("number", "full configurations sent per node", "lower"),
   wastedPerNode: measure("number", "duplicate configurations received per node", "lower"),
 };
 
