@@ -241,7 +241,7 @@ describe("a failure outside a hunt", () => {
       `run ./a.node.ts ${CASE} --seed 8 --preset lan-dc --log --no-report`,
     );
     expect(code).toBe(4);
-    expect(stderr).toContain("seed 8: 3.000 s node 1: node-1:7 starts, time 2\nhearsay: always");
+    expect(stderr).toContain("seed 8: 3.000 s node 1: node-1:7 starts, time 2\nhearsay: invariant");
     expect(stderr).not.toMatch(/seed 9|wasm/);
     const again = await run([...repeatIn(stderr), "--no-report", "--log"]);
     const log = (text: string) => text.match(/\d\.\d{3} s node .*/g);

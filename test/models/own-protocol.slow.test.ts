@@ -182,7 +182,7 @@ describe("a message", () => {
       "protocol.ts",
       "dies:",
       "dise:",
-      /protocol\.ts: .* no entry "dise"; did you mean dies\?/,
+      /protocol\.ts: unknown declaration entry "dise"; did you mean dies\?/,
     ],
     ["field", "protocol.ts", '"u8"', '"u9"', /protocol\.ts: fields\.copies\.type must be one of/],
     ["syntax", "protocol.ts", "dies: true,", "dies true,", /protocol\.ts:5: Expected "}"/],

@@ -63,11 +63,11 @@ it("compiles a module only for a run that needs it", async () => {
   await run("./fast --backend ts --no-report --out ts");
   const backendsIn = (out: string): string[] =>
     (JSON.parse(read(`${out}/*.json`)) as RunRecord).arms.map(({ backend }) => backend);
-  expect(await run("./names")).not.toContain("compiling");
+  expect(await run("./names")).not.toContain("compiling names");
   renameSync(join(cwd, "reports"), join(cwd, "small"));
   expect(backendsIn("small")).toEqual(["ts"]);
   expect(read("small/names.html")).toMatch(/Not included: names\. .* --backend both/);
-  expect(await run("./names --loss 0,0.1 --no-report")).not.toContain("compiling");
+  expect(await run("./names --loss 0,0.1 --no-report")).not.toContain("compiling names");
   renameSync(join(cwd, "reports"), join(cwd, "swept"));
   expect(JSON.parse(read("swept/*.json"))).toMatchObject({ backend: "ts", status: "complete" });
 

@@ -41,7 +41,7 @@ export function onRing(node: Node): void {
   expect(errors).toEqual(
     expect.arrayContaining(
       containing(
-        'no entry "dise"',
+        'unknown declaration entry "dise"',
         '"agee"',
         "parameters.wait.default",
         "role: there is no type Rol",
@@ -66,7 +66,7 @@ export function onRumor(node: Node): void { node.infrom(); }`;
   expect(await errorsOf("two", declaration, steps)).toEqual(
     containing(
       "the protocol has 2 errors:",
-      "messages.ack must be",
+      "messages.ack must list members",
       "steps.ts:3: Node has no infrom",
     ),
   );
