@@ -32,6 +32,16 @@ it("follows frames that packets cut at any byte", () => {
   }
 });
 
+it("shows a frame that shares its packet with the upgrade as text", () => {
+  const response = "HTTP/1.1 101 X\r\nUpgrade: websocket\r\n\r\n";
+  const packet = { end: 5, body: Buffer.from(`${response}\x81\x05Hello`, "latin1") };
+  expect(contentOf(packet, new WebSockets().read(packet))).toMatchObject({
+    kind: "HTTP 101",
+    hex: "8105",
+    text: `${response}Hello`,
+  });
+});
+
 it("leaves other connections as they are", () => {
   expect(clientAfter(401)(HELLO).hex).toBe(HELLO.toString("hex"));
   expect(clientAfter(101)(HELLO, 6).hex).toBe(HELLO.toString("hex"));

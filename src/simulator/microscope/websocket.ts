@@ -58,7 +58,7 @@ export class WebSockets {
 
   /**
    * Call it for every packet, in the order of sending.
-   * @returns undefined unless the packet's connection has upgraded
+   * @returns undefined unless the packet's connection has upgraded. The upgrade's response counts as payload
    */
   read({ body, end }: SentPacket): Frames | undefined {
     if (end === undefined) return undefined;
@@ -68,8 +68,11 @@ export class WebSockets {
       UPGRADE.exec(new TextDecoder("latin1").decode(body.subarray(0, HEADERS_BYTES_MAX))) ?? [];
     if (response === undefined) return undefined;
     const ofServer = new FrameReader();
-    ofServer.read(body.subarray(response.length));
+    const { headers, payload } = ofServer.read(body.subarray(response.length));
     this.#readers.set(end, ofServer).set(end ^ 1, new FrameReader());
-    return undefined;
+    const joined = new Uint8Array(response.length + payload.length);
+    joined.set(body.subarray(0, response.length));
+    joined.set(payload, response.length);
+    return { headers, payload: joined };
   }
 }
