@@ -45,6 +45,17 @@ it.each(["", "--loss 0,1%"])(
   },
 );
 
+it("counts a connection to a killed process as a test of reconnection", async () => {
+  const node = `import net from "node:net";
+    export default { within: 4, start({ id, addressOf }) {
+      if (id === 0) net.createServer().listen(1);
+      else net.connect(1, addressOf(0));
+    } };`;
+  const note = "reconnection was not tested";
+  expect((await hearsayOn(node, "replay --nodes 2")).text).toContain(note);
+  expect((await hearsayOn(node, "replay --nodes 2 --kill 0@2s..3s")).text).not.toContain(note);
+});
+
 it("does not let the other nodes agree while one waits for its supervisor", async () => {
   const node = nodeWith(DIES, `${AGREED} restartAfter: 60,`);
   const { code, text } = await hearsayOn(node, "replay --nodes 2");

@@ -22,7 +22,7 @@ const US_PER_MS = 1000;
 export interface StreamOutput {
   /** Totals for all nodes, excluding loopback traffic: payload bytes, and write system calls. */
   readonly sent?: { readonly payloadBytes: number; readonly writes: number };
-  /** The number of open connections that failed on a live node. Absent if no connection was opened. */
+  /** The number of open connections that failed or whose process ended. Absent if no connection was opened. */
   readonly brokenConnections?: number;
   /** The number of reads that the `split` fault shortened. Absent if no connection was opened. */
   readonly splitReads?: number;

@@ -187,6 +187,7 @@ export class Connection {
    */
   closeAtExit(): void {
     if (this.#isNew && !this.#isDialled) return this.reset();
+    this.#noteBreak();
     if (!this.#isClosed) this.close();
     this.#flush(Infinity);
   }
@@ -293,8 +294,12 @@ export class Connection {
     if (this.#ownEnd === "sent") this.#forget();
   }
 
-  #break(code: Break): void {
+  #noteBreak(): void {
     if (this.#state === "open" && !this.#isClosed) running().world.streams.noteBreak(this.#end);
+  }
+
+  #break(code: Break): void {
+    this.#noteBreak();
     this.#forget();
     this.error = code;
     this.#pollLater();
