@@ -93,7 +93,7 @@ describe("a supervisor", () => {
   /** Node 0 counts its starts in a file without fsync, and ends 2 s after each. */
   const supervised = (end: string, trial: Trial = {}) => {
     const code = `__loaded({ restartAfter: "500 ms", start({ id }) {
-      if (id > 0) return;
+      if (id > 0) return void setInterval(() => {}, 1000);
       require("fs").appendFileSync("starts", "+");
       console.log(require("fs").readFileSync("starts", "utf8"));
       setTimeout(() => { try { ${end} } finally { if (${end === ENDINGS.exit}) require("fs").rmSync("starts"); } }, 2000);
@@ -119,6 +119,24 @@ describe("a supervisor", () => {
   it.each(["kill", "crash", "pause"])("waits for the end of a %s", async (fault) => {
     const { log } = await supervised(ENDINGS.exit, { [fault]: ["0@2200ms..4s"] });
     expect(startsIn(log).map(parseFloat)).toEqual([0, 4]);
+  });
+
+  it.each([
+    { rest: "", starts: [0, 2.5, 5] },
+    { rest: "setInterval(() => {}, 100).unref()", starts: [0, 2.5, 5] },
+    { rest: 'process.once("beforeExit", () => setTimeout(() => {}, 1000))', starts: [0, 3.5] },
+    { rest: 'require("net").connect(1).on("error", () => {})', starts: [0, 2.5, 5] },
+    { rest: "setInterval(() => {}, 100)", starts: [0] },
+    { rest: 'require("net").createServer().listen(1)', starts: [0] },
+    { rest: 'require("dgram").createSocket("udp4").bind(1)', starts: [0] },
+    {
+      rest: 'const server = require("net").createServer(() => server.close()).listen(1); require("net").connect(1)',
+      starts: [0],
+    },
+    { rest: "arguments[0].serve({})", starts: [0] },
+  ])("restarts a node only when its event loop is empty: $rest", async ({ rest, starts }) => {
+    const { log } = await supervised(rest);
+    expect(startsIn(log).map(parseFloat)).toEqual(starts);
   });
 
   it("does not hide a limit of the simulation", async () => {

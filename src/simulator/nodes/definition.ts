@@ -69,7 +69,7 @@ export interface NodeDefinition<View = unknown> {
   readonly env?: ForEachNode<Readonly<Record<string, string | number | undefined>>>;
   /** Project files and folders to copy to each node, relative to the nearest package.json. Use string literals. */
   readonly files?: readonly string[];
-  /** Restart the node this long after `process.exit` or an uncaught error. Numbers are in seconds. */
+  /** Restart the node this long after it exits or has an uncaught error. Numbers are in seconds. */
   readonly restartAfter?: number | string;
   /** Invariants, which must hold at all times. */
   readonly always?: NodeLaws<View>;

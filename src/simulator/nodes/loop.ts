@@ -120,6 +120,11 @@ export class Loop {
     return this.world !== this.#ownWorld;
   }
 
+  /** True when no callback is queued, and no timer keeps the process alive. */
+  get isIdle(): boolean {
+    return !this.#hasWork() && !this.timers.hasRef();
+  }
+
   /** Runs `event` as this node. If the node dies, `failure` is set. */
   turn(event: Callback): void {
     enter(this);

@@ -14,6 +14,7 @@ import { Loop, running } from "./loop.js";
 import { requireModule, ownProcess } from "./modules.js";
 import {
   hasConnection,
+  hasStreamSockets,
   receiveSegment,
   remoteConnections,
   takeBackSegment,
@@ -22,7 +23,7 @@ import {
 import { ownConsole, unsetVariables } from "./process.js";
 import { BUNDLE_URL } from "./stack.js";
 import { ownStdio } from "./stdio.js";
-import { hasReceiver, receiveDatagram } from "./udp.js";
+import { bindings, hasReceiver, receiveDatagram } from "./udp.js";
 import { PACKET, type Packet, type World } from "./world.js";
 
 const PARAMETERS = "require, __need, __loaded, globalThis, global, process, console";
@@ -68,6 +69,7 @@ export class NodeProcess {
   view: (() => unknown) | undefined;
   readonly #rumorListeners: (() => unknown)[] = [];
   #hasRumor = false;
+  #isServing = false;
 
   constructor(bundle: NodeBundle, id: number, world: World) {
     this.bundle = bundle;
@@ -152,6 +154,27 @@ export class NodeProcess {
     return typeof delay === "string" ? checkTime("restartAfter", delay) : 1000 * delay;
   }
 
+  /**
+   * Ends a supervised process whose event loop is empty, as Node does. A node without a supervisor stays up, because it
+   * may be only one part of an application.
+   */
+  exitIfIdle(): void {
+    const { loop } = this;
+    if (this.definition?.restartAfter === undefined || !this.#isIdle()) return;
+    const code = (): number => loop.events?.exitCode ?? 0;
+    loop.turn(() => loop.events?.emit("beforeExit", code()));
+    if (!this.#isIdle()) return;
+    const error = new Error("the process exited because it had no timer or socket left");
+    loop.turn(() => loop.exit(error, code()));
+  }
+
+  #isIdle(): boolean {
+    const isRunning = this.view !== undefined && this.loop.failure === undefined;
+    const awaitsHost = this.#isServing || this.#rumorListeners.length > 0;
+    if (!isRunning || awaitsHost || !this.loop.isIdle) return false;
+    return this.#inKernel(() => bindings().size === 0 && !hasStreamSockets());
+  }
+
   /** Runs simulated kernel work in this node's context, without running any of its code. */
   #inKernel<T>(work: () => T): T {
     return this.loop.observe(this.loop.world, work);
@@ -196,7 +219,10 @@ export class NodeProcess {
         up: (node) => loop.world.reportMember(node, true),
         down: (node) => loop.world.reportMember(node, false),
       },
-      serve: (server) => loop.world.serve?.(server),
+      serve: (server) => {
+        this.#isServing = true;
+        loop.world.serve?.(server);
+      },
       onRumor: (listener) => {
         this.#rumorListeners.push(listener);
         if (this.#hasRumor) loop.onImmediate(listener);

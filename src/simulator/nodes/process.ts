@@ -87,7 +87,7 @@ const SHARED = {
   emitWarning,
   exit,
   abort: () => exit(134),
-  kill: refused("process.kill", "use --crash"),
+  kill: refused("process.kill", "call process.exit(), or use --kill"),
   chdir: refused("process.chdir", "use absolute paths"),
   binding: refused("process.binding", INSTEAD.none),
   dlopen: refused("a native add-on", "use a JavaScript or WebAssembly package"),

@@ -5,6 +5,7 @@ export interface Scheduled {
   order: number;
   /** The index in the heap, or -1 if not scheduled. */
   index: number;
+  hasRef(): boolean;
   run(): void;
 }
 
@@ -17,6 +18,11 @@ export class Schedule {
 
   get first(): Scheduled | undefined {
     return this.#heap[0];
+  }
+
+  /** Whether any timer keeps its process alive. */
+  hasRef(): boolean {
+    return this.#heap.some((entry) => entry.hasRef());
   }
 
   /** Schedules the entry, or reschedules it if it is already in the heap. */

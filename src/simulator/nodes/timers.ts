@@ -1,4 +1,4 @@
-/** node:timers and node:timers/promises in simulated time. A node never exits by itself, so `unref` only sets a flag. */
+/** node:timers and node:timers/promises in simulated time. */
 import { promisify } from "node:util";
 import { abortError, checkFunction, checkInteger } from "./errors.js";
 import { guarded, inContext, perNode, running, type Callback, type Loop } from "./loop.js";

@@ -111,6 +111,7 @@ describe("the event loop", () => {
       dueMs: 0,
       order: 0,
       index: -1,
+      hasRef: () => true,
       run() {},
     }));
     for (const [index, entry] of entries.entries()) schedule.add(entry, (index * 37) % 23);

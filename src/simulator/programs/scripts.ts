@@ -291,6 +291,7 @@ export class ScriptHost implements Runner {
    */
   #finishTurn(nodeProcess: NodeProcess): void {
     const { loop, bundle } = nodeProcess;
+    nodeProcess.exitIfIdle();
     const endMs = realMs();
     this.inspector.invalidateViews();
     if (endMs - this.#checkedMs > CHECK_MS) this.#checkMemory(endMs);

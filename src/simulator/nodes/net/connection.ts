@@ -470,6 +470,12 @@ export function hasConnection({ end }: Packet): boolean {
   return tables().connections.get((end ^ 1) >>> 0)?.isClosed === false;
 }
 
+/** Whether the running node has a listening server or an open socket. */
+export function hasStreamSockets(): boolean {
+  const { listeners, connections } = tables();
+  return listeners.size > 0 || connections.values().some(({ isClosed }) => !isClosed);
+}
+
 export function takeBackSegment(packet: Packet, fate: PeerFate): void {
   tables().connections.get(packet.end)?.takeBack(packet, fate);
 }
