@@ -1,0 +1,41 @@
+/** WASM's speed-up over TypeScript, from the wall times of trials with the same seeds. */
+import type { RunRecord } from "../../records/run/record.js";
+import { pairedRatio, type Interval } from "../../shared/statistics/interval.js";
+import { sum } from "../../shared/statistics/sum.js";
+
+/** On an idle machine, a trial waits for a core for a few percent of its time at most. */
+const WAITED_SHARE_MAX = 0.1;
+
+export interface BackendTimes {
+  /** One value per trial, in the order of the seeds. Empty if the backend did not run. */
+  readonly elapsedMs: readonly number[];
+  /** The part of all these trials that was spent waiting for a core. */
+  readonly waitedMs: number;
+}
+
+export function compareTimes(
+  wasm: BackendTimes,
+  ts: BackendTimes,
+  isInLockstep: boolean,
+): RunRecord["comparison"] {
+  const pairs = Math.min(wasm.elapsedMs.length, ts.elapsedMs.length);
+  const paired = pairedRatio(ts.elapsedMs.slice(0, pairs), wasm.elapsedMs.slice(0, pairs));
+  const speedup = paired && { ...paired, ...(isInLockstep && { inLockstep: true as const }) };
+  const waitedShare = Math.max(waitedShareOf(wasm), waitedShareOf(ts));
+  if (waitedShare <= WAITED_SHARE_MAX) return { speedup };
+  return { speedup: speedup && { ...speedup, ci95: widen(speedup.ci95, wasm, ts) }, waitedShare };
+}
+
+function waitedShareOf({ elapsedMs, waitedMs }: BackendTimes): number {
+  return waitedMs === 0 ? 0 : waitedMs / sum(elapsedMs);
+}
+
+/**
+ * Longer trials are interrupted more often, so waiting biases the ratio instead of only adding noise. It cannot
+ * simply be subtracted, because threads also wait for each other. So the interval grows to include the ratio without it.
+ */
+function widen([low, high]: Interval, wasm: BackendTimes, ts: BackendTimes): Interval {
+  if (low === null || high === null) return [low, high];
+  const wasmRunningShare = 1 - waitedShareOf(wasm);
+  return [low * (1 - waitedShareOf(ts)), wasmRunningShare > 0 ? high / wasmRunningShare : null];
+}
