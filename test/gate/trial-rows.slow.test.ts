@@ -5,8 +5,22 @@ import { listTargets } from "../../src/cli/gate/sides.js";
 import { VariantProcess } from "../../src/gate/processes/variant-process.js";
 import { packageRoot } from "../../src/shared/artifacts.js";
 import { runScenario } from "../../src/simulator/run/run-protocol.js";
+import { TrialExecutor } from "../../src/simulator/run/trials.js";
+import { scenarioOf } from "../../src/simulator/scenario/resolve.js";
+import { WorkerPool } from "../../src/simulator/workers/pool.js";
 
 const side = { root: packageRoot, variant: null, commit: "HEAD" };
+
+it("covers every path of the engine", async () => {
+  const paths: string[] = [];
+  for (const { scenario } of millionNodeBenches) {
+    const small = await scenarioOf({ ...scenario, nodes: 2000, observe: false });
+    const pool = new WorkerPool(1);
+    onTestFinished(() => pool.close());
+    paths.push(`${small.clock.kind} ${new TrialExecutor(small, pool, { workers: 1 }).plan.path}`);
+  }
+  expect(paths).toEqual(["round mailbox", "round bits", "event mailbox", "event contacts"]);
+});
 
 it.each(millionNodeBenches)("$id gives the result of `run`, one round at a time", async (bench) => {
   const targets = await listTargets({ base: side, head: side }, { only: bench.id, floor: 2 }, null);
