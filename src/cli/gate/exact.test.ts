@@ -74,6 +74,6 @@ it("times the messages of a program that a commit changed, on the side that has 
   expect(await listTargets({ base, head: base }, flags, null)).toHaveLength(2);
 });
 
-it("a build without benchmarks or protocols gives no rows, and is not an input error", async () => {
-  expect(await asked({ suite: [], only: "protocol/" })).toEqual([]);
+it("advises --suite when a build has neither benchmarks nor protocols", async () => {
+  await expect(asked({ suite: [], only: "protocol/" })).rejects.toThrow("with --suite FILE");
 });
