@@ -9,10 +9,11 @@ import {
   type VariantTimes,
 } from "../../src/records/bench/variant.js";
 import { sum } from "../../src/shared/statistics/sum.js";
+import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
 import { runOrMiss } from "./absent.js";
 import type { KernelVariant, KernelBench } from "./bench.js";
 import type { NativeVersions, NativeTime } from "./native.js";
-import { KernelSampler, processCpuMs } from "./sampler.js";
+import { KernelSampler } from "./sampler.js";
 
 export interface MeasureOptions {
   /** 0: only compare the results. */

@@ -1,15 +1,11 @@
 /** Collects the samples of one variant with tinybench, on the clock that the gate uses. */
 import { Bench } from "tinybench";
 import { runningMs } from "../../src/gate/timing/waiting.js";
+import { processCpuMs } from "../../src/simulator/run/cpu-time.js";
 
 /** A block of 2 ms has at most this many samples, so that reading the clock costs about 1 % of each. */
 const SAMPLES_MAX = 10;
 const NS_PER_MS = 1e6;
-
-export function processCpuMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1e3;
-}
 
 export class KernelSampler {
   /** The samples of each finished round, in nanoseconds per call. */

@@ -1,7 +1,7 @@
 /** CPU time of trials. */
 
 /** CPU time of all threads of this process. */
-function cpuMs(): number {
+export function processCpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
@@ -13,10 +13,10 @@ function cpuMs(): number {
  * @param threads the number of threads known to share the CPU time
  */
 export function workClock(threads: number): () => number {
-  let last = { cpu: cpuMs(), real: performance.now() };
+  let last = { cpu: processCpuMs(), real: performance.now() };
   let worked = 0;
   return () => {
-    const now = { cpu: cpuMs(), real: performance.now() };
+    const now = { cpu: processCpuMs(), real: performance.now() };
     worked += Math.min((now.cpu - last.cpu) / threads, now.real - last.real);
     last = now;
     return worked;
