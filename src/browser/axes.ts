@@ -47,16 +47,18 @@ export function valueAxis(
       font: { family: theme.font, size: 11 },
       padding: { top: 2 },
     },
-    ...ownTicks(axis),
+    ...customTicks(axis),
   };
 }
 
 /** Custom ticks, where the chart library's decimal steps would be hard to read. */
-function ownTicks({ scale, format, gutter, min, max }: Axis): object {
+function customTicks({ scale, format, gutter, min, max }: Axis): object {
   if (gutter !== undefined) {
     // An extra position near the lower end of a log axis stands for "none", otherwise for "never".
+    // On a log axis, the middle is the geometric mean of min and max.
     const isLow =
       scale === "log" && min !== undefined && max !== undefined && gutter.at ** 2 < min * max;
+    // Drop the ticks whose labels would touch the gutter's.
     return {
       afterBuildTicks: (axis: Scale) =>
         void (axis.ticks = [

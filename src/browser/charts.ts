@@ -221,11 +221,11 @@ function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: (
     if (move === undefined) return;
     event.preventDefault();
     move();
-    const own = current().data.datasets[place.datasetIndex]?.data.length ?? 0;
+    const newLength = current().data.datasets[place.datasetIndex]?.data.length ?? 0;
     if (key === "ArrowUp" || key === "ArrowDown") {
-      place.index = Math.max(0, Math.min(place.index, own - 1));
+      place.index = Math.max(0, Math.min(place.index, newLength - 1));
     }
-    show(place.index < 0 || own === 0 ? [] : [{ ...place }]);
+    show(place.index < 0 || newLength === 0 ? [] : [{ ...place }]);
   });
   canvas.addEventListener("blur", () => show([]));
 }

@@ -16,7 +16,7 @@ export function make<Tag extends keyof HTMLElementTagNameMap>(
   const [tag, ...classes] = spec.split(".");
   const element = document.createElement(tag as Tag);
   for (const name of classes) if (name !== "") element.classList.add(name);
-  return filled(element, attributes, children);
+  return fillElement(element, attributes, children);
 }
 
 export function svg(
@@ -24,7 +24,11 @@ export function svg(
   attributes: Readonly<Record<string, string | number>>,
   ...children: readonly Child[]
 ): SVGElement {
-  return filled(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+  return fillElement(
+    document.createElementNS("http://www.w3.org/2000/svg", tag),
+    attributes,
+    children,
+  );
 }
 
 export function button(spec: string, label: string, onClick: () => void): HTMLButtonElement {
@@ -33,7 +37,7 @@ export function button(spec: string, label: string, onClick: () => void): HTMLBu
   return element;
 }
 
-function filled<Made extends Element>(
+function fillElement<Made extends Element>(
   element: Made,
   attributes: Readonly<Record<string, string | number>>,
   children: readonly Child[],
@@ -43,6 +47,6 @@ function filled<Made extends Element>(
   return element;
 }
 
-export function prefersStillness(): boolean {
+export function prefersReducedMotion(): boolean {
   return matchMedia("(prefers-reduced-motion: reduce)").matches;
 }

@@ -7,9 +7,9 @@ import { roundLog } from "../report/chart-axes.js";
 import { FOREST_LOOKS, type ForestModel, type ForestRow } from "../report/chart.js";
 import { formatValue } from "../report/format.js";
 import { rowAxis, valueAxis } from "./axes.js";
-import { fitted } from "./labels.js";
+import { truncateToWidth } from "./labels.js";
 import { errorBars } from "./marks.js";
-import { colourOf, faded, type Theme } from "./theme.js";
+import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { textTooltip } from "./tooltip.js";
 
 /** Width of the name column: a fraction of the chart's width, capped at NAME_MAX pixels. */
@@ -21,7 +21,7 @@ const FIGURE_WIDTH = 64;
 
 export function forestConfig(model: ForestModel, theme: Theme): ChartConfiguration {
   const { rows, x } = model;
-  const held = (value: number): number => Math.min(x.max, Math.max(x.min, value));
+  const clamp = (value: number): number => Math.min(x.max, Math.max(x.min, value));
   const look = ({ state }: ForestRow) => FOREST_LOOKS[state] ?? FOREST_LOOKS["inconclusive"]!;
   const colours = rows.map((row) => colourOf(look(row), theme));
   return {
@@ -31,10 +31,10 @@ export function forestConfig(model: ForestModel, theme: Theme): ChartConfigurati
         {
           label: "",
           data: rows.map(({ value, low, high, words }, row) => ({
-            x: held(value),
+            x: clamp(value),
             y: row,
-            xMin: held(low),
-            xMax: held(high),
+            xMin: clamp(low),
+            xMax: clamp(high),
             words,
           })),
           pointStyle: rows.map((row) => look(row).marker),
@@ -56,7 +56,7 @@ export function forestConfig(model: ForestModel, theme: Theme): ChartConfigurati
       scales: { x: changeAxis(x, theme), y: rowAxis(rows.length) },
       plugins: { tooltip: textTooltip(theme, () => true) },
     },
-    plugins: [bands(model, theme), names(model, theme)],
+    plugins: [floorBandsPlugin(model, theme), rowTextPlugin(model, theme)],
   };
 }
 
@@ -89,14 +89,14 @@ function nameWidth({ width }: Chart): number {
 }
 
 /** Draws the floor as a band behind each row. Each row may have its own floor. */
-function bands({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
+function floorBandsPlugin({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
   return {
     id: "bands",
     beforeDatasetsDraw({ ctx, scales }) {
       const { x, y } = scales;
       if (x === undefined || y === undefined) return;
       ctx.save();
-      ctx.fillStyle = faded(theme.accent, 0.13);
+      ctx.fillStyle = withOpacity(theme.accent, 0.13);
       rows.forEach(({ band }, row) => {
         const [left, right] = band.map((end) =>
           x.getPixelForValue(Math.min(max, Math.max(min, end))),
@@ -115,8 +115,9 @@ function bands({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
   };
 }
 
-function names({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
-  const shown = withoutSameEnd(rows.map(({ name }) => name));
+/** Draws each row's name left of the plot, and its value right of it. */
+function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
+  const shown = withoutSharedSuffix(rows.map(({ name }) => name));
   return {
     id: "names",
     afterDatasetsDraw(chart) {
@@ -131,7 +132,11 @@ function names({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
         ctx.fillStyle = theme.ink;
         ctx.textAlign = "left";
         // Truncate at the start, because related names differ at the end.
-        ctx.fillText(fitted(ctx, shown[row]!, nameWidth(chart) - NAME_GAP, "start"), 0, at);
+        ctx.fillText(
+          truncateToWidth(ctx, shown[row]!, nameWidth(chart) - NAME_GAP, "start"),
+          0,
+          at,
+        );
         const isBeyond = value > axis.max || value < axis.min;
         ctx.fillStyle = isBeyond ? theme.ink : theme.muted;
         ctx.textAlign = "right";
@@ -143,7 +148,7 @@ function names({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
 }
 
 /** Removes a suffix that all names share, such as "/wasm-over-ts". */
-function withoutSameEnd(names: readonly string[]): readonly string[] {
+function withoutSharedSuffix(names: readonly string[]): readonly string[] {
   const end = /[^/]\/[^/]+$/.exec(names[0] ?? "")?.[0].slice(1);
   if (names.length < 2 || end === undefined) return names;
   return names.every((name) => name.endsWith(end) && name.length > end.length)

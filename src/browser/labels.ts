@@ -43,7 +43,7 @@ export function axisTitle(text: string, theme: Theme): Plugin {
       ctx.font = `11px ${theme.font}`;
       ctx.fillStyle = theme.muted;
       ctx.textBaseline = "top";
-      ctx.fillText(fitted(ctx, text, width - 4), 0, 2);
+      ctx.fillText(truncateToWidth(ctx, text, width - 4), 0, 2);
       ctx.restore();
     },
   };
@@ -114,7 +114,7 @@ function placeLabels(
     const line = lines[index]!;
     for (const [at, point] of line.entries()) {
       // Prefer the end of the line, where a reader looks for its name.
-      const early = 2 * (1 - at / line.length);
+      const earlinessCost = 2 * (1 - at / line.length);
       for (const box of boxesBeside(point, width)) {
         const inside =
           box.left >= chartArea.left &&
@@ -122,7 +122,7 @@ function placeLabels(
           box.top >= chartArea.top - 2 &&
           box.bottom <= chartArea.bottom;
         if (!inside || [...placed, ...taken].some((other) => overlaps(box, other))) continue;
-        const cost = costOf(box, index, lines) + early;
+        const cost = costOf(box, index, lines) + earlinessCost;
         if (cost < bestCost) [best, bestCost] = [box, cost];
       }
     }
@@ -169,7 +169,7 @@ function boxesBeside({ x, y }: Point, width: number): Box[] {
  * The cost of a label's position. Each covered point of a line adds to it, and so does being near a
  * line other than the label's own.
  */
-function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): number {
+function costOf(box: Box, ownLineIndex: number, lines: readonly (readonly Point[])[]): number {
   let cost = 0;
   lines.forEach((line, index) => {
     let nearest = Infinity;
@@ -178,7 +178,7 @@ function costOf(box: Box, own: number, lines: readonly (readonly Point[])[]): nu
       if (away < 2) cost += 10;
       nearest = Math.min(nearest, away);
     }
-    if (index !== own) cost += 40 / (1 + nearest);
+    if (index !== ownLineIndex) cost += 40 / (1 + nearest);
   });
   return cost;
 }
@@ -246,7 +246,7 @@ export function rowLabels(
         const y = axis.getPixelForValue(index) - rise;
         const figure = figures[index] ?? "";
         ctx.textAlign = "left";
-        const lines = linesOf(ctx, name, roomOf(figure), isBeside && !isDense ? 2 : 1);
+        const lines = wrapToLines(ctx, name, roomOf(figure), isBeside && !isDense ? 2 : 1);
         lines.forEach((line, at) => {
           write(line, left, y + (at - (lines.length - 1) / 2) * LABEL_HEIGHT, theme.ink);
         });
@@ -286,13 +286,13 @@ export function rowRules(rows: number, theme: Theme): Plugin {
 export function barTotals(model: BarsModel, theme: Theme): Plugin {
   const totals = model.rows.map((_, row) => sum(model.parts, ({ values }) => values[row] ?? 0));
   // Shares of a whole always add up to 100 %.
-  const isWhole =
+  const allRowsSumToOne =
     model.x.format === "percent" && totals.every((total) => Math.abs(total - 1) < 1e-6);
   return {
     id: "barTotals",
     afterDatasetsDraw({ ctx, scales }) {
       const { x, y } = scales;
-      if (x === undefined || y === undefined || isWhole) return;
+      if (x === undefined || y === undefined || allRowsSumToOne) return;
       ctx.save();
       ctx.font = `600 12px ${theme.font}`;
       ctx.fillStyle = theme.ink;
@@ -324,7 +324,7 @@ function withoutSharedStart(names: readonly string[]): readonly string[] {
 }
 
 /** Wraps words into at most `most` lines of `width` pixels; the last one is cut. */
-function linesOf(
+function wrapToLines(
   ctx: CanvasRenderingContext2D,
   text: string,
   width: number,
@@ -337,11 +337,11 @@ function linesOf(
     if (isFull && lines.length < most) lines.push(word);
     else lines[lines.length - 1] = longer;
   }
-  return lines.map((line) => fitted(ctx, line, width));
+  return lines.map((line) => truncateToWidth(ctx, line, width));
 }
 
 /** Text cut with an ellipsis to `width` pixels. */
-export function fitted(
+export function truncateToWidth(
   ctx: CanvasRenderingContext2D,
   text: string,
   width: number,

@@ -5,7 +5,7 @@ import { dashOf, MARKERS, type LineSeries, type LinesModel } from "../report/cha
 import { valueAxis } from "./axes.js";
 import { axisTitle, lineLabels } from "./labels.js";
 import { faultMarks, faultNames, type Edge } from "./shades.js";
-import { colourOf, faded, type Theme } from "./theme.js";
+import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { tooltip } from "./tooltip.js";
 
 /** Markers along a line: enough to distinguish lines without colour. */
@@ -65,8 +65,9 @@ export function linesConfig(
 function freeEdge({ series, y, shades = [] }: LinesModel): Edge {
   const points = series[0]?.points ?? [];
   const heights = points.map(([, value]) => (y.scale === "log" ? Math.log(value) : value));
-  const then = heights[points.findIndex(([x]) => x >= (shades[0]?.from ?? 0))] ?? 0;
-  return 2 * then > Math.min(...heights) + Math.max(...heights) ? "end" : "start";
+  const heightAtFault = heights[points.findIndex(([x]) => x >= (shades[0]?.from ?? 0))] ?? 0;
+  const middle = (Math.min(...heights) + Math.max(...heights)) / 2;
+  return heightAtFault > middle ? "end" : "start";
 }
 
 function lineOf(series: LineSeries, order: number, theme: Theme): ChartDataset<"line"> {
@@ -102,7 +103,7 @@ function faintLine(
     label,
     order,
     data: points.map(([x, y]) => ({ x, y })),
-    borderColor: faded(theme.muted, 0.45),
+    borderColor: withOpacity(theme.muted, 0.45),
     backgroundColor: theme.muted,
     borderWidth: 1,
     borderJoinStyle: "round",
@@ -131,7 +132,7 @@ function bandOf(
       label: "",
       data: band.map(([x, , high]) => ({ x, y: high })),
       fill: "-1",
-      backgroundColor: faded(colour, 0.16),
+      backgroundColor: withOpacity(colour, 0.16),
     },
   ];
 }

@@ -32,8 +32,8 @@ const WAITING: Rgb = [72, 80, 98];
 /** Builds the map layout for a raster, given the locations of its nodes. */
 export async function loadMap(places: Places, { steps, order }: Raster): Promise<CellLayout> {
   const nodes = steps.length;
-  const share = Math.max(1, Math.ceil(nodes / CELLS_FILLED_MAX));
-  const wanted = Math.round(Math.sqrt(nodes / share) * COLUMNS_PER_ROOT);
+  const nodesPerCell = Math.max(1, Math.ceil(nodes / CELLS_FILLED_MAX));
+  const wanted = Math.round(Math.sqrt(nodes / nodesPerCell) * COLUMNS_PER_ROOT);
   const width = Math.min(COLUMNS_MAX, Math.max(COLUMNS_MIN, wanted));
   const height = Math.round(width / ASPECT);
   return {
@@ -41,7 +41,7 @@ export async function loadMap(places: Places, { steps, order }: Raster): Promise
     height,
     order,
     waiting: WAITING,
-    cells: fillCells(places, nodes, share, { width, height }),
+    cells: fillCells(places, nodes, nodesPerCell, { width, height }),
     background: drawBackground({ width, height }, await coastLines()),
   };
 }
@@ -51,7 +51,7 @@ export interface Size {
   readonly height: number;
 }
 
-function fillCells(places: Places, nodes: number, share: number, size: Size): Uint32Array {
+function fillCells(places: Places, nodes: number, nodesPerCell: number, size: Size): Uint32Array {
   const { width, height } = size;
   const cells = new Uint32Array(nodes);
   const taken = new Uint8Array(width * height);
@@ -70,7 +70,7 @@ function fillCells(places: Places, nodes: number, share: number, size: Size): Ui
       const cell = atY * width + atX;
       if (taken[cell] === 1 && at < offsets.length) continue;
       taken[cell] = 1;
-      const last = at < offsets.length ? Math.min(end, node + share) : end;
+      const last = at < offsets.length ? Math.min(end, node + nodesPerCell) : end;
       cells.fill(cell, node, last);
       node = last;
     }
@@ -99,15 +99,16 @@ function nearestFirst(radius: number): Int16Array {
   return offsets;
 }
 
+// The polynomial coefficients of the Equal Earth projection, named as in the paper.
 const A1 = 1.340264;
 const A2 = -0.081106;
 const A3 = 0.000893;
 const A4 = 0.003796;
 const HALF_ROOT = Math.sqrt(3) / 2;
 const X_MAX = Math.PI / (HALF_ROOT * A1);
-const Y_MAX = rise(Math.PI / 3);
+const Y_MAX = unscaledY(Math.PI / 3);
 
-function rise(theta: number): number {
+function unscaledY(theta: number): number {
   const square = theta * theta;
   return theta * (A1 + A2 * square + square ** 3 * (A3 + A4 * square));
 }
@@ -118,7 +119,7 @@ export function project(lat: number, lon: number): readonly [x: number, y: numbe
   const square = theta * theta;
   const slope = A1 + 3 * A2 * square + square ** 3 * (7 * A3 + 9 * A4 * square);
   const x = ((lon * Math.PI) / 180) * (Math.cos(theta) / (HALF_ROOT * slope));
-  return [x / X_MAX, rise(theta) / Y_MAX];
+  return [x / X_MAX, unscaledY(theta) / Y_MAX];
 }
 
 /** Points in degrees. */

@@ -29,18 +29,18 @@ async function mountRows(): Promise<void> {
   if (choice === null) return;
   const places = byId("row-charts");
   const note = byId("row-note");
-  let shown = 0;
-  let remove: (() => void)[] = [];
+  let latestRequest = 0;
+  let chartRemovers: (() => void)[] = [];
   const show = async (): Promise<void> => {
-    const turn = ++shown;
+    const request = ++latestRequest;
     const source = packed.rows[Number(choice.value)]!;
     const row = await unpack(source);
     // Another row was chosen meanwhile.
-    if (turn !== shown || row === null) return;
-    for (const each of remove) each();
+    if (request !== latestRequest || row === null) return;
+    for (const removeChart of chartRemovers) removeChart();
     places.replaceChildren();
-    remove = [distributionChart(row), differencesChart(row), timeLineChart(row)].map((chart) =>
-      showChart(places.appendChild(make("div")), chart),
+    chartRemovers = [distributionChart(row), differencesChart(row), timeLineChart(row)].map(
+      (chart) => showChart(places.appendChild(make("div")), chart),
     );
     note.textContent =
       source.warmUps === null
@@ -61,12 +61,12 @@ async function mountRows(): Promise<void> {
 /** Decompresses one benchmark's timings. Returns null if its raw samples (`quads`) are not embedded in the page. */
 async function unpack({ quads, warmUps }: PackedRow): Promise<TimingRow | null> {
   if (quads === null) return null;
-  const slim = (await parsed(quads)) as SlimRow;
-  const times = warmUps === null ? null : ((await parsed(warmUps)) as WarmUpTimes);
+  const slim = (await inflateJson(quads)) as SlimRow;
+  const times = warmUps === null ? null : ((await inflateJson(warmUps)) as WarmUpTimes);
   return wholeRow(slim, times, packed.isExact ? 0 : slim.row.blockCalls);
 }
 
-async function parsed(text: string): Promise<unknown> {
+async function inflateJson(text: string): Promise<unknown> {
   return JSON.parse(new TextDecoder().decode(await inflate(text)));
 }
 
@@ -74,11 +74,15 @@ async function parsed(text: string): Promise<unknown> {
 async function jsonLines(): Promise<string> {
   const lines: string[] = [];
   for (const [index, header] of packed.headers.entries()) {
-    const own = packed.rows.filter(({ record }) => record === index);
+    const recordRows = packed.rows.filter(({ record }) => record === index);
     const rows = [];
-    for (const row of own.sort((a, b) => a.place - b.place)) rows.push(await unpack(row));
-    const held = rows.filter((row) => row !== null);
-    lines.push(...[{ ...header, rows: held.length }, ...held].map((line) => JSON.stringify(line)));
+    for (const row of recordRows.sort((a, b) => a.place - b.place)) rows.push(await unpack(row));
+    const embeddedRows = rows.filter((row) => row !== null);
+    lines.push(
+      ...[{ ...header, rows: embeddedRows.length }, ...embeddedRows].map((line) =>
+        JSON.stringify(line),
+      ),
+    );
   }
   return lines.map((line) => `${line}\n`).join("");
 }

@@ -4,7 +4,7 @@ import { formatCount } from "../shared/units.js";
 import { formatValue } from "../report/format.js";
 import { faultsOf } from "../report/documents/run/lines/events.js";
 import { stepLength, stepText } from "../report/documents/run/picture/picture-steps.js";
-import { byId, make, prefersStillness } from "./dom.js";
+import { byId, make, prefersReducedMotion } from "./dom.js";
 import { saveCanvas } from "./download.js";
 import { faultBands } from "./fault-bands.js";
 import { loadMap } from "./map.js";
@@ -39,10 +39,10 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
     showStep(shown, step);
     second.show(shown.layout, step);
   };
-  const range = () => (shown === undefined ? { from: 1, to: 1 } : finishedRange(shown.raster));
+  const range = () => (shown === undefined ? { from: 1, to: 1 } : playbackRange(shown.raster));
   const stop = mountPlayer(slider, range, show);
   /** Changes the layout, and keeps the current moment. */
-  const place = async (): Promise<void> => {
+  const applyLayout = async (): Promise<void> => {
     const index = Number(select.value);
     const wanted = layouts.value;
     if (shown === undefined) return;
@@ -58,7 +58,7 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
     show(Number(slider.value));
   };
   /** Shows the final state of the selected run. */
-  const choose = async (): Promise<void> => {
+  const showSelectedRun = async (): Promise<void> => {
     const index = Number(select.value);
     const record = records[index];
     if (record?.observed?.picture === undefined) return;
@@ -73,16 +73,16 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
     layouts.parentElement!.hidden = picture.places === undefined;
     showRun(shown, index);
     show(picture.steps);
-    await place();
+    await applyLayout();
   };
-  select.addEventListener("change", () => void choose());
-  layouts.addEventListener("change", () => void place());
+  select.addEventListener("change", () => void showSelectedRun());
+  layouts.addEventListener("change", () => void applyLayout());
   byId("picture-save").addEventListener("click", () =>
     saveCanvas(byId("picture-canvas"), nameOf(shown?.record)),
   );
-  await choose();
+  await showSelectedRun();
   // Autoplay. If the URL specifies a step, choices.ts stops the playback again.
-  if (panel.hasAttribute("data-plays") && !prefersStillness()) byId("picture-play").click();
+  if (panel.hasAttribute("data-plays") && !prefersReducedMotion()) byId("picture-play").click();
 }
 
 /** File name for saving, without the extension. */
@@ -146,7 +146,7 @@ function mountPlayer(
 const SEEN_SHARE = 0.001;
 
 /** Steps that are worth animating. */
-function finishedRange({ picture, counts }: Raster): {
+function playbackRange({ picture, counts }: Raster): {
   readonly from: number;
   readonly to: number;
 } {

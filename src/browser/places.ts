@@ -21,7 +21,7 @@ export interface Places {
 export async function loadPlaces(packed: string): Promise<Places> {
   const { buffer, length } = await inflate(packed);
   const count = Math.floor(length / PLACE_BYTES);
-  return joined({
+  return mergeNearbyTowns({
     nodes: new Uint32Array(buffer, 0, count),
     lat: new Int16Array(buffer, 4 * count, count),
     lon: new Int16Array(buffer, 6 * count, count),
@@ -29,14 +29,17 @@ export async function loadPlaces(packed: string): Promise<Places> {
 }
 
 /** Merges consecutive nearby towns (towns in one region have adjacent ids) at the location of the largest. */
-export function joined({ nodes, lat, lon }: Places): Places {
+export function mergeNearbyTowns({ nodes, lat, lon }: Places): Places {
   const groups: { nodes: number; largest: number }[] = [];
   let first = 0;
   for (let place = 0; place < nodes.length; place++) {
     const group = groups.at(-1);
-    const width = Math.cos((lat[place]! * Math.PI) / 18_000);
-    const away = Math.hypot(lat[place]! - lat[first]!, width * (lon[place]! - lon[first]!));
-    if (group === undefined || away > TOWN_DISTANCE) {
+    const longitudeScale = Math.cos((lat[place]! * Math.PI) / 18_000);
+    const distance = Math.hypot(
+      lat[place]! - lat[first]!,
+      longitudeScale * (lon[place]! - lon[first]!),
+    );
+    if (group === undefined || distance > TOWN_DISTANCE) {
       first = place;
       groups.push({ nodes: nodes[place]!, largest: place });
     } else {
@@ -58,16 +61,17 @@ export function joined({ nodes, lat, lon }: Places): Places {
  */
 export function byArrival({ nodes }: Places, steps: Uint8Array): Uint32Array {
   const order = new Uint32Array(steps.length);
+  // Subtract 1 modulo 256, so that step 0 (never) sorts last.
+  const sortKey = (node: number): number => (steps[node]! + 255) & 255;
   const next = new Uint32Array(257);
   let first = 0;
   for (const count of nodes) {
     const end = Math.min(steps.length, first + count);
     next.fill(0);
-    // Subtract 1 modulo 256, so that step 0 (never) sorts last.
-    for (let node = first; node < end; node++) next[((steps[node]! + 255) & 255) + 1]!++;
+    for (let node = first; node < end; node++) next[sortKey(node) + 1]!++;
     for (let step = 1; step < next.length; step++) next[step]! += next[step - 1]!;
     for (let node = first; node < end; node++) {
-      order[first + next[(steps[node]! + 255) & 255]!++] = node;
+      order[first + next[sortKey(node)]!++] = node;
     }
     first = end;
   }

@@ -1,7 +1,7 @@
 /** Tests the colours and positions in the picture of a finished run. */
 import { fc, test } from "@fast-check/vitest";
 import { describe, expect, it } from "vitest";
-import { byArrival, joined } from "./places.js";
+import { byArrival, mergeNearbyTowns } from "./places.js";
 import { BACKGROUND, RAMP, rasterOf, stepColour, type Rgb } from "./raster.js";
 
 /** Relative luminance, WCAG 2. */
@@ -50,7 +50,7 @@ describe("nodes of a place", () => {
       lat: Int16Array.of(1460, 1468, 1032),
       lon: Int16Array.of(12098, 12104, 12390),
     };
-    expect(joined(places)).toEqual({
+    expect(mergeNearbyTowns(places)).toEqual({
       nodes: Uint32Array.of(13, 3),
       lat: Int16Array.of(1468, 1032),
       lon: Int16Array.of(12104, 12390),

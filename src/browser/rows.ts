@@ -5,7 +5,7 @@ import { formatValue } from "../report/format.js";
 import { rowAxis, valueAxis } from "./axes.js";
 import { barTotals, rowLabelPadding, rowLabels, rowRules } from "./labels.js";
 import { errorBars, labelledLine } from "./marks.js";
-import { colourOf, faded, type Theme } from "./theme.js";
+import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { tooltip } from "./tooltip.js";
 
 /** Space for the figure after the longest bar. */
@@ -16,7 +16,7 @@ const REFERENCE_ROOM = 0.6;
 const MARKER_STEP = 0.2;
 
 export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
-  const looks = [theme.accent, theme.tint, hatched(theme)];
+  const looks = [theme.accent, theme.tint, hatchPattern(theme)];
   const datasets: object[] = model.parts.map(
     ({ label, values }, part) =>
       ({
@@ -116,11 +116,11 @@ function referenceLine({ at, label }: { at: number; label: string }, theme: Them
 }
 
 /** A hatch pattern for the third segment of a stacked bar, recognisable without colour. */
-function hatched(theme: Theme): CanvasPattern | string {
+function hatchPattern(theme: Theme): CanvasPattern | string {
   const tile = document.createElement("canvas");
   tile.width = tile.height = 6;
   const ctx = tile.getContext("2d");
-  if (ctx === null) return faded(theme.accent, 0.3);
+  if (ctx === null) return withOpacity(theme.accent, 0.3);
   ctx.strokeStyle = theme.accent;
   ctx.lineWidth = 1;
   ctx.beginPath();
@@ -129,5 +129,5 @@ function hatched(theme: Theme): CanvasPattern | string {
     ctx.lineTo(shift + 6, 0);
   }
   ctx.stroke();
-  return ctx.createPattern(tile, "repeat") ?? faded(theme.accent, 0.3);
+  return ctx.createPattern(tile, "repeat") ?? withOpacity(theme.accent, 0.3);
 }

@@ -13,7 +13,7 @@ import { errorBars } from "./marks.js";
 import { shadedBoxes } from "./shades.js";
 import { axisTitle, lineLabels } from "./labels.js";
 import { pointNames } from "./names.js";
-import { colourOf, faded, type Theme } from "./theme.js";
+import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { textTooltip } from "./tooltip.js";
 
 const RADIUS = 5;
@@ -22,7 +22,7 @@ const FINE_RADIUS = 1.75;
 /** The extra radius of a ring of size 1. */
 const RING_GROWTH = 8;
 
-export interface Hidden {
+export interface LabelCallbacks {
   /** These report whether all lines, or all points, got a label in the plot. */
   lines(complete: boolean): void;
   points(complete: boolean): void;
@@ -31,13 +31,13 @@ export interface Hidden {
 export function scatterConfig(
   model: ScatterModel,
   theme: Theme,
-  named: Hidden,
+  onLabelled: LabelCallbacks,
 ): ChartConfiguration {
-  const first = model.series.length;
+  const firstLineIndex = model.series.length;
   // Chart.js draws later datasets underneath, so the lines come after the points.
   const datasets = [
     ...model.series.map((series, index) => pointsOf(series, index, theme, model.isFine === true)),
-    ...model.lines.map((line, index) => pathOf(line, first + index, theme)),
+    ...model.lines.map((line, index) => pathOf(line, firstLineIndex + index, theme)),
   ];
   const isNamed = model.series.some(({ points }) => points.some(({ name }) => name !== undefined));
   const labelled = model.lines.map(({ label, style, isReference }) => {
@@ -56,7 +56,7 @@ export function scatterConfig(
       interaction: { mode: "nearest", axis: "xy", intersect: false },
       scales: { x: valueAxis(model.x, "x", theme), y: valueAxis(model.y, "y", theme) },
       plugins: {
-        tooltip: textTooltip(theme, (index) => index < first),
+        tooltip: textTooltip(theme, (index) => index < firstLineIndex),
         ...(model.x.gutter === undefined ? {} : gutterLine(model, theme)),
         ...(model.shades === undefined ? {} : shadedBoxes(model.shades, theme)),
       },
@@ -64,8 +64,13 @@ export function scatterConfig(
     plugins: [
       axisTitle(axisTitleOf(model.y), theme),
       isNamed
-        ? pointNames(model, theme, (complete) => named.points(complete))
-        : lineLabels(labelled, theme, (complete) => named.lines(complete && !needsKey), first),
+        ? pointNames(model, theme, (complete) => onLabelled.points(complete))
+        : lineLabels(
+            labelled,
+            theme,
+            (complete) => onLabelled.lines(complete && !needsKey),
+            firstLineIndex,
+          ),
     ],
   };
 }
@@ -95,7 +100,9 @@ function pointsOf(
     hoverRadius: radii.map((radius) => radius + 2),
     borderWidth: isSmall ? 0.5 : 2,
     borderColor: colour,
-    backgroundColor: points.map(({ ring }) => (ring === undefined ? colour : faded(colour, 0.12))),
+    backgroundColor: points.map(({ ring }) =>
+      ring === undefined ? colour : withOpacity(colour, 0.12),
+    ),
     ...errorBars(colour),
     clip: 14,
   };

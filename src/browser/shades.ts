@@ -2,7 +2,7 @@
 import type { Chart, Plugin } from "chart.js";
 import type { Shade } from "../report/chart.js";
 import type { Box } from "./labels.js";
-import { faded, type Theme } from "./theme.js";
+import { withOpacity, type Theme } from "./theme.js";
 
 const PADDING = 4;
 const LINE_HEIGHT = 15;
@@ -51,9 +51,9 @@ export function faultMarks(shades: readonly Shade[], edge: Edge, theme: Theme): 
       const { ctx, chartArea } = chart;
       ctx.save();
       for (const { left, right = left } of spansOf(chart, shades)) {
-        ctx.fillStyle = faded(theme.wrong, 0.08);
+        ctx.fillStyle = withOpacity(theme.wrong, 0.08);
         ctx.fillRect(left, chartArea.top, right - left, chartArea.height);
-        ctx.fillStyle = faded(theme.wrong, 0.7);
+        ctx.fillStyle = withOpacity(theme.wrong, 0.7);
         ctx.fillRect(left, chartArea.top, 1, chartArea.height);
       }
       ctx.restore();
@@ -86,7 +86,7 @@ export function shadedBoxes(shades: readonly Shade[], theme: Theme): object {
       adjustScaleRange: false,
       borderWidth: 0,
       drawTime: "beforeDatasetsDraw",
-      backgroundColor: faded(theme.muted, 0.16),
+      backgroundColor: withOpacity(theme.muted, 0.16),
     },
   ]);
   return { annotation: { annotations: Object.fromEntries(boxes) as object } };

@@ -49,7 +49,7 @@ export function onThemeChange(callback: () => void): void {
 }
 
 /** Adds an alpha channel to a `#rrggbb` colour. */
-export function faded(colour: string, opacity: number): string {
+export function withOpacity(colour: string, opacity: number): string {
   const byte = Math.round(opacity * 255);
   return `${colour}${byte.toString(16).padStart(2, "0")}`;
 }

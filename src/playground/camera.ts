@@ -8,7 +8,7 @@ import type { Prepared } from "../simulator/engine/plan/prepare.js";
 import { Knowledge } from "../simulator/engine/memory/knowledge.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
 import { dotsOf, type Dots } from "./dots.js";
-import { byOrder } from "./rumor-film.js";
+import { coloursByRank } from "./rumor-film.js";
 
 const DOTS_MAX = 2000;
 /** Reading a node takes up to 10 µs, so this many reads take about half a second. */
@@ -103,9 +103,9 @@ export class Camera {
     }
     this.#next = tick + this.#stride;
     const { ids } = this.#dots;
-    const { read, noted = [] } = (this.#focus ??= this.#choose());
+    const { read, noted = [] } = (this.#focus ??= this.#chooseFocus());
     const paused = outagesAt(environment, "pause", tick);
-    const hits = this.#hits();
+    const hits = this.#outageHits();
     const before = this.#moments.at(-1)?.values;
     const isSame = !this.#knowledge.hasChanged() && before !== undefined;
     this.#moments.push({
@@ -127,7 +127,7 @@ export class Camera {
     const moments = this.#moments;
     const timeOf = (tick: number): number => (isEvent ? tick * clock.tickMs : tick / roundTicks);
     const times = moments.map(({ tick }) => timeOf(tick));
-    const { states, ...key } = coloured(moments.map(({ values }) => values));
+    const { states, ...key } = assignColours(moments.map(({ values }) => values));
     for (const [at, { fates }] of moments.entries()) {
       states[at] = states[at]!.map((state, dot) => fates[dot]! || state);
     }
@@ -178,25 +178,25 @@ export class Camera {
   }
 
   /** u32[nodes]: a bitmask of the outages that affect each node. */
-  #hits(): Uint32Array {
+  #outageHits(): Uint32Array {
     const { plan, memory } = this.#trial;
     const { at = 0, count = 0 } = plan.fields["outageHits"] ?? {};
     return new Uint32Array(memory.buffer, at, count);
   }
 
   /** Chooses what to display. Integer keys in a node's state are peer ids, which indicate a failure detector. */
-  #choose(): Focus {
+  #chooseFocus(): Focus {
     const names = Object.keys({ ...this.#knowledge.of(0), ...this.#knowledge.of(1) });
-    const others = names.filter((name) => /^\d+$/.test(name)).map(Number);
-    if (others.length === 0) {
+    const peerIds = names.filter((name) => /^\d+$/.test(name)).map(Number);
+    if (peerIds.length === 0) {
       const [name, ...more] = names;
       if (name === undefined) return { caption: "Which nodes are up", read: () => "up" };
       const noted = this.#dots.ids.length <= NOTES.dots ? more.slice(0, NOTES.values) : [];
       return { caption: `“${name}” of each node`, read: (known) => known[name], noted };
     }
-    const hits = this.#hits();
+    const hits = this.#outageHits();
     // Focus on the node affected by the last-listed outage.
-    const [hit] = others.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
+    const [hit] = peerIds.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
     if (hit !== undefined) {
       return {
         caption: `What each node believes about node ${hit}`,
@@ -246,46 +246,52 @@ type Coloured = Pick<Film, "legend" | "ramp"> & {
 };
 
 /** Maps values to display states: one colour per word, or a colour ramp for numbers and lists of numbers. */
-function coloured(moments: readonly (readonly Value[])[]): Coloured {
+function assignColours(moments: readonly (readonly Value[])[]): Coloured {
   const distinct = new Set<Value>();
   for (const values of new Set(moments)) for (const value of values) distinct.add(value);
   distinct.delete(undefined);
-  const all = [...distinct];
+  const distinctValues = [...distinct];
   const paint = (state: (value: Value, dot: number) => number): Uint8Array[] =>
     moments.map((values) => Uint8Array.from(values, state));
-  if (all.some((value) => typeof value === "string" && /[a-z]/i.test(value))) {
-    let other = 0;
-    const own = (): number => STATE.other + (other++ % (STATE.paused - STATE.other));
-    const looks = new Map(all.map((value) => [value, LOOKS[String(value)] ?? own()]));
+  // Words, such as "leader" or "suspected": one colour each.
+  if (distinctValues.some((value) => typeof value === "string" && /[a-z]/i.test(value))) {
+    let spareCount = 0;
+    const nextSpareState = (): number =>
+      STATE.other + (spareCount++ % (STATE.paused - STATE.other));
+    const looks = new Map(
+      distinctValues.map((value) => [value, LOOKS[String(value)] ?? nextSpareState()]),
+    );
     const legend = [...looks].map(([value, look]) => {
       return [look, value === "down" ? "believed down" : String(value)] as const;
     });
     legend.sort(([one], [two]) => one - two);
     return { states: paint((value) => looks.get(value) ?? STATE.waiting), legend };
   }
-  const sizes = new Map(all.map((value) => [value, sizeOf(value)]));
-  const sorted = [...new Set(sizes.values())].sort((a, b) => a - b);
-  if (sorted.length < 2) {
+  const sizes = new Map(distinctValues.map((value) => [value, sizeOf(value)]));
+  const sortedSizes = [...new Set(sizes.values())].sort((a, b) => a - b);
+  if (sortedSizes.length < 2) {
     return { states: paint(() => STATE.waiting), legend: [[STATE.waiting, "no change"]] };
   }
-  if (sorted.length === 2 && sorted[0] === 0) {
-    const has = (value: Value): boolean => (sizes.get(value) ?? 0) > 0;
+  // A flag that goes from 0 to one other value: colour each node by when it did.
+  if (sortedSizes.length === 2 && sortedSizes[0] === 0) {
+    const isPositive = (value: Value): boolean => (sizes.get(value) ?? 0) > 0;
     const since = Uint32Array.from(moments[0]!, (_, dot) => {
-      return moments.findIndex((values) => has(values[dot])) + 1;
+      return moments.findIndex((values) => isPositive(values[dot])) + 1;
     });
-    const colours = byOrder(since);
-    const states = paint((value, dot) => (has(value) ? colours[dot]! : STATE.waiting));
+    const colours = coloursByRank(since);
+    const states = paint((value, dot) => (isPositive(value) ? colours[dot]! : STATE.waiting));
     const caption = "When the news reaches each node";
     return { states, caption, legend: [[STATE.waiting, "not yet"]], ramp: ["early", "late"] };
   }
-  const ranks = new Map(sorted.map((size, rank) => [size, rank / (sorted.length - 1)]));
+  // Any other numbers: colour by rank.
+  const ranks = new Map(sortedSizes.map((size, rank) => [size, rank / (sortedSizes.length - 1)]));
   const states = paint((value) => {
     const rank = ranks.get(sizes.get(value)!);
     return rank === undefined ? STATE.waiting : RAMP_FIRST + Math.round(rank * (RAMP_STEPS - 1));
   });
-  const isList = typeof all[0] === "string";
-  const least = sorted[0] ?? 0;
-  const most = sorted.at(-1) ?? least;
+  const isList = typeof distinctValues[0] === "string";
+  const least = sortedSizes[0] ?? 0;
+  const most = sortedSizes.at(-1) ?? least;
   return { states, legend: [], ramp: isList ? ["less", "more"] : [trimmed(least), trimmed(most)] };
 }
 

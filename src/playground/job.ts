@@ -27,7 +27,8 @@ type Send = (reply: Reply) => void;
 export async function runJob({ command, wants, isAllowed }: Job, send: Send): Promise<void> {
   const read = await readCommand(command);
   const { nodes } = read.resolved;
-  if (!isAllowed && nodes > NODES_UNASKED) askForMemory(await guessBytes(command, nodes), nodes);
+  if (!isAllowed && nodes > NODES_UNASKED)
+    requireConfirmationIfLarge(await guessBytes(command, nodes), nodes);
   const built = await read.resolved.build();
   // TypeScript runs only if the URL asks for it, because it gives the same results.
   const backends = valuesOf(command, "backend").length > 0 ? built.backends : (["wasm"] as const);
@@ -35,7 +36,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   send({ kind: "described", description: describe(read, scenario) });
   const bytes = bytesOf(scenario);
   checkRecordSize(scenario);
-  if (!isAllowed) askForMemory(bytes, nodes);
+  if (!isAllowed) requireConfirmationIfLarge(bytes, nodes);
 
   const trials = new Trials(scenario);
   const session = new Session(scenario, {});
@@ -57,7 +58,7 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   }
   // Warm up each backend, so that JIT compilation is not timed.
   if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
-  for (let spentMs = 0, sentAt = 0, toldAt = 0; done < scenario.trials; done++) {
+  for (let spentMs = 0, recordSentAt = 0, progressSentAt = 0; done < scenario.trials; done++) {
     const start = performance.now();
     // The order alternates, as on the command line.
     for (const backend of done % 2 === 0 ? backends : backends.toReversed()) {
@@ -67,18 +68,18 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
     spentMs += end - start;
     const isLast = done === scenario.trials - 1;
     // The record grows with every trial, so send it less often as the run progresses.
-    if (isLast || end - sentAt > Math.max(3 * PROGRESS_MS, spentMs / 4)) {
+    if (isLast || end - recordSentAt > Math.max(3 * PROGRESS_MS, spentMs / 4)) {
       send({ kind: "record", record: session.record(trials) });
-      sentAt = end;
-    } else if (end - toldAt > PROGRESS_MS) {
+      recordSentAt = end;
+    } else if (end - progressSentAt > PROGRESS_MS) {
       send({ kind: "progress", trials: done + 1 });
-      toldAt = end;
+      progressSentAt = end;
     }
   }
 }
 
 /** @throws Waiting if the run is large, or its size is not known */
-function askForMemory(bytes: number | undefined, nodes: number): void {
+function requireConfirmationIfLarge(bytes: number | undefined, nodes: number): void {
   if (bytes === undefined) {
     throw new Waiting(`This run has ${formatCount(nodes)} nodes and may need a lot of memory.`);
   }

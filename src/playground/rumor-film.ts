@@ -21,7 +21,7 @@ export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: n
   // The round or tick at which a node was informed, plus one; 0 = never.
   const since = read("since");
   const hits = read("outageHits");
-  const colours = byOrder(since);
+  const colours = coloursByRank(since);
   const isEvent = plan.clock.kind === "event";
   const count = Math.min(MOMENTS_MAX, Math.max(1, end));
   const moments = Array.from({ length: count + 1 }, (_, at) => Math.round((at * end) / count));
@@ -54,7 +54,7 @@ export function rumorFilm(scenario: Scenario, { plan, memory }: Prepared, end: n
  * Assigns ramp colours by rank rather than value, because most nodes are informed within a few rounds and would
  * otherwise look alike.
  */
-export function byOrder(values: Uint32Array): Uint8Array {
+export function coloursByRank(values: Uint32Array): Uint8Array {
   const sorted = values.filter((value) => value !== 0).sort();
   const colours = new Map<number, number>();
   for (let first = 0, end = 0; first < sorted.length; first = end) {

@@ -63,19 +63,20 @@ export class Trials {
       const camera = isRumor ? undefined : new Camera(settings, prepared, plain.kernels);
       const progress = new Float64Array(memory.buffer, plan.fields.control!.at, 4);
       let context = 0;
-      let last = 0;
-      let work = 0;
-      const backend = watched(plain, prepared, (c, tick) => {
-        [context, last] = [c, tick];
+      let lastTick = 0;
+      let nodeTicks = 0;
+      const backend = withTickHook(plain, prepared, (c, tick) => {
+        [context, lastTick] = [c, tick];
         camera?.capture(c, tick);
-        if ((work += nodes + 100) < NODE_TICKS_PER_REPORT) return;
-        work = 0;
+        // The 100 stands for the fixed cost of a tick.
+        if ((nodeTicks += nodes + 100) < NODE_TICKS_PER_REPORT) return;
+        nodeTicks = 0;
         // The informed count grows exponentially, so its logarithm gives roughly linear progress.
         if (plan.endless) onProgress(tick / (stop.maxRounds * clock.periodTicks));
         else onProgress(Math.log1p(progress[PROGRESS_INFORMED]!) / Math.log(2 * nodes));
       });
       const result = runInline({ ...prepared, backend }, seed, { now });
-      camera?.capture(context, last, true);
+      camera?.capture(context, lastTick, true);
       const film = camera?.film() ?? rumorFilm(settings, prepared, result.series.time.at(-1) ?? 0);
       return { result, film };
     }, this.#capacity);
@@ -96,7 +97,7 @@ export class Trials {
 }
 
 /** Wraps a backend to call `onTick` at the end of each tick, after the last shard has acted. */
-function watched(
+function withTickHook(
   backend: Backend,
   { plan, memory }: Prepared,
   onTick: (context: number, tick: number) => void,

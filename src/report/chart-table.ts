@@ -24,10 +24,10 @@ type Tabled = LinesModel | BarsModel | DotsModel;
 export function withTable<T extends Tabled>(model: T, first = "Run") {
   const { label } = model.kind === "lines" ? model.y : model.x;
   const table = { caption: `${model.title}: ${label}`, ...cellsOf(model, first) };
-  return { model: shortened(model) as T, table };
+  return { model: limitRows(model) as T, table };
 }
 
-function shortened(model: Tabled): Tabled {
+function limitRows(model: Tabled): Tabled {
   if (model.kind === "lines" || model.rows.length <= CHART_ROWS_MAX) return model;
   const top = <T>(all: readonly T[]): T[] => all.slice(0, CHART_ROWS_MAX);
   const summary = `${model.summary} The chart shows the first ${CHART_ROWS_MAX} rows.`.trim();
@@ -71,14 +71,14 @@ function cellsOf(model: Tabled, first: string): Omit<Table, "caption"> {
 function lineCells({ x, y, series }: LinesModel): Omit<Table, "caption"> {
   const grid = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
   grid.sort((a, b) => a - b);
-  const isWhole = grid.length <= WHOLE_ROWS_MAX;
+  const showsEveryPoint = grid.length <= WHOLE_ROWS_MAX;
   // With an event clock, each series is sampled at different times, so values must be interpolated.
-  const isExact = isWhole && x.format !== "duration";
-  const evenly = (_: unknown, row: number): number =>
+  const isExact = showsEveryPoint && x.format !== "duration";
+  const sampleEvenly = (_: unknown, row: number): number =>
     grid[Math.round((row * (grid.length - 1)) / (TABLE_ROWS - 1))]!;
   return {
     columns: figureColumns(capitalised(x.label), ...series.map(({ label }) => label)),
-    rows: (isWhole ? grid : Array.from({ length: TABLE_ROWS }, evenly)).map((at) => [
+    rows: (showsEveryPoint ? grid : Array.from({ length: TABLE_ROWS }, sampleEvenly)).map((at) => [
       formatValue(at, x.format),
       ...series.map(({ points }) => formatValue(readAt(points, at, isExact), y.format)),
     ]),

@@ -128,8 +128,8 @@ function verdictText({ verdict, value, before, unit, ratio, goal, isLeast }: Fac
       ? value / before.value
       : undefined;
   // Omit the relative change for shares, where it is ambiguous, and for lower bounds, where it is unknown.
-  const isOpen = unit === "share" || unit === "change" || isLeast || before?.isLeast;
-  const factor = ratio ?? (isOpen ? undefined : quotient);
+  const omitsQuotient = unit === "share" || unit === "change" || isLeast || before?.isLeast;
+  const factor = ratio ?? (omitsQuotient ? undefined : quotient);
   const isChange = verdict === "better" || verdict === "worse" || verdict === "changed";
   let words: string = isChange && factor !== undefined ? changeWords(factor) : verdict;
   if (verdict === "undecided" && before !== undefined) words = "may be chance";
@@ -137,7 +137,7 @@ function verdictText({ verdict, value, before, unit, ratio, goal, isLeast }: Fac
   return [SIGNS[verdict], words].filter(Boolean).join(" ");
 }
 
-const joined = (parts: readonly (string | undefined)[], between: string): string =>
+const joinNonEmpty = (parts: readonly (string | undefined)[], between: string): string =>
   parts.filter(Boolean).join(between);
 
 /** "in 2 of 5 trials not within 1 min". */
@@ -149,7 +149,7 @@ function notWithinText([having, all]: NonNullable<Reading["trials"]>, end: strin
 function limitText({ value, trials, cutShortAt, isLeast }: Reading): string {
   if (isLeast && trials && cutShortAt) return notWithinText(trials, cutShortAt);
   const cut = cutShortAt && `${value === null ? "within" : "cut short at"} ${cutShortAt}`;
-  return joined([trials && `in ${trials[0]} of ${trials[1]} trials`, cut], ", ");
+  return joinNonEmpty([trials && `in ${trials[0]} of ${trials[1]} trials`, cut], ", ");
 }
 
 /** Formats the earlier value and the caveat on the current one. A caveat that applies to both is written once. */
@@ -158,35 +158,35 @@ function sidesOf(fact: Fact): { readonly was: string; readonly limit: string } {
   const limit = limitText(fact);
   if (before === undefined) return { was: "", limit };
   const text = readingText(unit, before);
-  const own = limitText(before);
-  if (own !== limit) return { was: `${joined([text, own], " ")} →`, limit };
+  const limitBefore = limitText(before);
+  if (limitBefore !== limit) return { was: `${joinNonEmpty([text, limitBefore], " ")} →`, limit };
   const isAlike = fact.value === null && text === readingText(unit, fact);
   return isAlike
-    ? { was: "", limit: joined([limit, "in both"], " ") }
+    ? { was: "", limit: joinNonEmpty([limit, "in both"], " ") }
     : { was: `${text} →`, limit: limit && `both ${limit}` };
 }
 
 /** What follows the name in a line: "12.4 s → 7.9 s ± 0.8", then "✓ 36 % less". A line may break between them. */
 export function factParts(fact: Fact): string[] {
   const { was, limit } = sidesOf(fact);
-  const values = joined([was, readingText(fact.unit, fact), intervalText(fact)], " ");
-  const limited = joined([values, limit], fact.value === null ? " " : ", ");
-  return [limited, joined([verdictText(fact), fact.note], "; ")].filter(Boolean);
+  const values = joinNonEmpty([was, readingText(fact.unit, fact), intervalText(fact)], " ");
+  const limited = joinNonEmpty([values, limit], fact.value === null ? " " : ", ");
+  return [limited, joinNonEmpty([verdictText(fact), fact.note], "; ")].filter(Boolean);
 }
 
 export const factText = (fact: Fact): string => factParts(fact).join("  ");
 
 /** If all facts show the same measure for different runs, titles each one with its run instead. */
 export function withOwnNames(facts: readonly Fact[]): readonly Fact[] {
-  const isOne = facts.every(({ name, of }) => name === facts[0]!.name && of !== undefined);
-  return isOne && facts.length > 1
+  const isOneMeasure = facts.every(({ name, of }) => name === facts[0]!.name && of !== undefined);
+  return isOneMeasure && facts.length > 1
     ? facts.map((fact) => ({ ...fact, name: fact.of!, of: fact.name }))
     : facts;
 }
 
 /** The runs that a fact's values belong to: "fanout 1 → fanout 3". */
 export function ownersText({ before, of }: Fact): string {
-  return joined([before?.of, of], " → ");
+  return joinNonEmpty([before?.of, of], " → ");
 }
 
 /** The run labels that all facts share, so that they can be printed once. Empty if they differ. */
@@ -218,10 +218,10 @@ function tile(fact: Fact, owners: string): string {
     ),
     part("span", "interval", intervalText(fact)),
   ];
-  const kinds = joined(["fact", verdict, value === null ? "unreached" : ""], " ");
-  return `<li class="${kinds}">${part("p", "name", name)}<p class="figures">${joined(figures, " ")}</p>${[
+  const kinds = joinNonEmpty(["fact", verdict, value === null ? "unreached" : ""], " ");
+  return `<li class="${kinds}">${part("p", "name", name)}<p class="figures">${joinNonEmpty(figures, " ")}</p>${[
     part("p", "limit", limit),
     part("p", "verdict", unbroken(verdictText(fact))),
-    part("p", "detail", joined([owners, note], "; ")),
+    part("p", "detail", joinNonEmpty([owners, note], "; ")),
   ].join("")}</li>`;
 }

@@ -105,15 +105,17 @@ export function formatRounded(
   const ratio = Number(found[1]!.replaceAll(",", "")) / mean;
   const factor = FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
   if (factor === undefined) return [text, formatValue(half, format)];
-  const reach = half * factor;
-  const power = Math.floor(Math.log10(reach));
-  const digits = Math.max(0, (reach / 10 ** power < 1.95 ? 1 : 0) - power);
+  const scaledHalf = half * factor;
+  const power = Math.floor(Math.log10(scaledHalf));
+  // A leading digit of 1 gets a second digit; from 1.95 on it would round to 2.
+  const digits = Math.max(0, (scaledHalf / 10 ** power < 1.95 ? 1 : 0) - power);
   const round = (value: number): string =>
     digits === 0 ? formatCount(value) : value.toFixed(Math.min(digits, 12));
   const rounded = round(mean * factor);
   // Only exactly 1 is shown as 100 %, and only exactly 0 as 0.
-  const isFalse = (format === "percent" && mean < 1 && Number(rounded) >= 100) || +rounded === 0;
-  return [isFalse ? text : `${rounded}${found[2]}`, round(reach)];
+  const isMisleading =
+    (format === "percent" && mean < 1 && Number(rounded) >= 100) || +rounded === 0;
+  return [isMisleading ? text : `${rounded}${found[2]}`, round(scaledHalf)];
 }
 
 const UNITS = /(\d) (%|×|[µmn]?s|min|h|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;

@@ -38,11 +38,11 @@ export function factOfGoal({ text, state, value }: Goal, facts: readonly Fact[])
 export function goalText(goal: Goal, fact?: Fact): string {
   const { state, text, trials, trialsMissed, at = "" } = goal;
   const place = at === "" ? "" : ` (${at})`;
-  const lone =
+  const missesNote =
     state === "met" && trialsMissed > 0 ? `; ${trialsMissed} of ${trials} trials miss it` : "";
   const advice = state === "undecided" ? `; ${whyUndecided(goal)}` : "";
   const value = fact === undefined ? valueOf(goal) + rangeOf(goal) : readingText(fact.unit, fact);
-  return `${SIGNS[state]} ${text}${place}: ${state}${goal.nodeDied ? " because a node died" : ""}, ${value}${lone}${advice}`;
+  return `${SIGNS[state]} ${text}${place}: ${state}${goal.nodeDied ? " because a node died" : ""}, ${value}${missesNote}${advice}`;
 }
 
 /** What would decide a goal, or why nothing can. */
@@ -74,13 +74,13 @@ export function goalItems(goals: readonly Goal[]): string {
     .map((goal) => {
       const { state, text, trials, trialsMissed, at = "" } = goal;
       const place = at === "" ? "" : ` <span class="at">${escape(at)}</span>`;
-      const lone =
+      const missesNote =
         state === "met" && trialsMissed > 0
           ? ` <span>${trialsMissed} of ${trials} trials miss it</span>`
           : "";
       const advice = goal.trialsNeeded === undefined ? "" : ` <span>${whyUndecided(goal)}</span>`;
       const death = goal.nodeDied ? " <span>a node died</span>" : "";
-      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${lone}${advice}${death}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
+      return `<li class="${state}"><b aria-hidden="true">${SIGNS[state]}</b> <span>${escape(text)}${place}${missesNote}${advice}${death}</span> <em>${escape(valueOf(goal) + rangeOf(goal))}<span${state === "undecided" ? "" : ' class="unseen"'}>, ${state}</span></em></li>`;
     })
     .join("");
 }

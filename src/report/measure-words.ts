@@ -49,33 +49,40 @@ export function meanWords(
 ): readonly [value: string, half: string] {
   const half = low === null || high === null ? null : (high - low) / 2;
   const format = formatOf(measure);
-  const plain = formatValue(mean ?? 0, format);
+  const threeDigits = formatValue(mean ?? 0, format);
   if (format === "duration" && Math.abs(mean ?? 0) >= 60_000) {
     return [
-      plain,
+      threeDigits,
       half === null || half < 500 ? "" : formatValue(Math.round(half / 1000) * 1000, format),
     ];
   }
-  const [rough, reach] = formatRounded(mean ?? 0, half, format);
-  const digitsOf = (text: string): number => text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
+  const [intervalRounded, halfText] = formatRounded(mean ?? 0, half, format);
+  const significantDigits = (text: string): number =>
+    text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
   // Rounding 9.66 to 10 gives two digits, but only one is significant.
-  const isCarried = parseFloat(plain) < 10 && parseFloat(rough) === 10;
+  const isCarried = parseFloat(threeDigits) < 10 && parseFloat(intervalRounded) === 10;
   // However wide the interval is, one digit is too coarse to compare two means.
-  const exact =
-    (digitsOf(rough) > 1 && !isCarried) || half === null
-      ? rough
+  // A half-width of a twelfth of the mean makes formatRounded keep a second digit.
+  const meanText =
+    (significantDigits(intervalRounded) > 1 && !isCarried) || half === null
+      ? intervalRounded
       : formatRounded(mean ?? 0, Math.abs(mean ?? 0) / 12, format)[0];
   const decimals = (text: string): number => /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
-  const digits = digitsOf(exact);
-  if (digits <= 3 || decimals(exact) === 0) {
-    // Without zeros at the end.
-    return [withSuffix(measure, plain.length < exact.length ? plain : exact), reach];
+  const digits = significantDigits(meanText);
+  if (digits <= 3 || decimals(meanText) === 0) {
+    // Prefer the shorter text, which has no trailing zeros.
+    return [
+      withSuffix(measure, threeDigits.length < meanText.length ? threeDigits : meanText),
+      halfText,
+    ];
   }
   // A narrow interval is rounded up to the last digit that is shown.
-  const shown =
-    format === "percent" ? decimals(plain) : Math.max(0, decimals(exact) - (digits - 3));
-  const rounded = (Math.ceil(Number(reach) * 10 ** shown) / 10 ** shown).toFixed(shown);
-  return [withSuffix(measure, plain), Number(reach) > 0 ? rounded : reach];
+  const shownDecimals =
+    format === "percent" ? decimals(threeDigits) : Math.max(0, decimals(meanText) - (digits - 3));
+  const rounded = (Math.ceil(Number(halfText) * 10 ** shownDecimals) / 10 ** shownDecimals).toFixed(
+    shownDecimals,
+  );
+  return [withSuffix(measure, threeDigits), Number(halfText) > 0 ? rounded : halfText];
 }
 
 /** "time until all know of a crash". */

@@ -18,17 +18,17 @@ export const KERNEL_NAMES = {
 } as const;
 
 /** Two digits; more would claim a precision that timings do not have. */
-function short(ratio: number): string {
+function twoDigits(ratio: number): string {
   return ratio >= 10 ? ratio.toFixed(0) : ratio.toPrecision(2);
 }
 
 /** "2.4 to 3.1"; "–" without an interval. */
 export function intervalText({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): string {
-  return low === null || high === null ? "–" : `${short(low)} to ${short(high)}`;
+  return low === null || high === null ? "–" : `${twoDigits(low)} to ${twoDigits(high)}`;
 }
 
 export function speedupText({ ratio }: Pick<NamedRatio, "ratio">): string {
-  return `${short(ratio)}×`;
+  return `${twoDigits(ratio)}×`;
 }
 
 /** @param method describes what was timed */

@@ -140,7 +140,7 @@ export class SvgContext {
     // Draw two halves, because an SVG arc that ends where it begins is empty.
     for (const share of [0.5, 1]) {
       const end = this.#at(...at(from + sign * turn * share));
-      this.#path += `A${short(radius)} ${short(radius)} 0 0 ${isBack ? 0 : 1} ${end}`;
+      this.#path += `A${twoDecimals(radius)} ${twoDecimals(radius)} 0 0 ${isBack ? 0 : 1} ${end}`;
     }
   }
 
@@ -202,8 +202,8 @@ export class SvgContext {
     const anchor = { center: "middle", right: "end", end: "end" }[this.textAlign] ?? "start";
     const isTurned = this.#matrix[1] !== 0;
     const place = isTurned
-      ? `x="${short(x)}" y="${short(baseline)}" transform="matrix(${this.#matrix.map(short).join(" ")})"`
-      : `x="${short(x + this.#matrix[4])}" y="${short(baseline + this.#matrix[5])}"`;
+      ? `x="${twoDecimals(x)}" y="${twoDecimals(baseline)}" transform="matrix(${this.#matrix.map(twoDecimals).join(" ")})"`
+      : `x="${twoDecimals(x + this.#matrix[4])}" y="${twoDecimals(baseline + this.#matrix[5])}"`;
     const element = `<text ${place} text-anchor="${anchor}" ${fontOf(this.font)} ${paint}>${escape(text)}</text>`;
     this.#add(this.#clip === 0 ? element : `<g${this.#clipping()}>${element}</g>`);
   }
@@ -212,11 +212,12 @@ export class SvgContext {
     const dash = this.#dash.length === 0 ? "" : ` stroke-dasharray="${this.#dash.join(" ")}"`;
     const ends = `stroke-linecap="${this.lineCap}" stroke-linejoin="${this.lineJoin}"`;
     const paint = this.#paint("stroke", this.strokeStyle);
-    return `${paint} stroke-width="${short(this.lineWidth)}" ${ends}${dash}`;
+    return `${paint} stroke-width="${twoDecimals(this.lineWidth)}" ${ends}${dash}`;
   }
 
   #paint(what: "fill" | "stroke", style: unknown): string {
-    const opacity = this.globalAlpha === 1 ? "" : ` ${what}-opacity="${short(this.globalAlpha)}"`;
+    const opacity =
+      this.globalAlpha === 1 ? "" : ` ${what}-opacity="${twoDecimals(this.globalAlpha)}"`;
     if (typeof style === "string") return `${what}="${escape(style)}"${opacity}`;
     const pattern = `<pattern id="hatching" width="6" height="6" patternUnits="userSpaceOnUse"><path d="M-3 3L3 -3M0 6L6 0M3 9L9 3" stroke="${escape(this.#hatching)}"/></pattern>`;
     if (!this.#definitions.includes(pattern)) this.#definitions.push(pattern);
@@ -233,11 +234,11 @@ export class SvgContext {
 
   #at(x: number, y: number): string {
     const [a, b, c, d, e, f] = this.#matrix;
-    return `${short(a * x + c * y + e)} ${short(b * x + d * y + f)}`;
+    return `${twoDecimals(a * x + c * y + e)} ${twoDecimals(b * x + d * y + f)}`;
   }
 }
 
-function short(value: number): string {
+function twoDecimals(value: number): string {
   return String(Math.round(value * 100) / 100);
 }
 

@@ -30,11 +30,11 @@ export interface MarkedText {
   readonly verdict?: "better" | "worse" | undefined;
 }
 
-export const marked = (cell: CellText): MarkedText =>
+export const asMarkedText = (cell: CellText): MarkedText =>
   typeof cell === "string" ? { text: cell } : cell;
 
 export function wholeText(cell: CellText): string {
-  const { text, detail = "" } = marked(cell);
+  const { text, detail = "" } = asMarkedText(cell);
   return text + detail;
 }
 
@@ -130,9 +130,13 @@ function withoutShared(table: Table): readonly [table: Table, shared: readonly s
     index > 0 &&
     columns[index]!.short === undefined &&
     rows.every((row) => wholeText(row[index]!) === first[index]);
-  const own = columns.filter((_, index) => !isShared(index));
+  const varying = columns.filter((_, index) => !isShared(index));
   return [
-    { caption, columns: own, rows: rows.map((row) => row.filter((_, index) => !isShared(index))) },
+    {
+      caption,
+      columns: varying,
+      rows: rows.map((row) => row.filter((_, index) => !isShared(index))),
+    },
     columns.flatMap(({ title }, index) => (isShared(index) ? [`${title}: ${first[index]}`] : [])),
   ];
 }

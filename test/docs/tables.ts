@@ -8,7 +8,11 @@
  */
 import { findProtocol } from "../../src/protocols/registry.js";
 import type { TaggedRecord } from "../../src/cli/records/kinds.js";
-import { labelOf, resultsOf, separating } from "../../src/report/documents/paper/results.js";
+import {
+  labelOf,
+  resultsOf,
+  distinguishingSettings,
+} from "../../src/report/documents/paper/results.js";
 import { someTrials, valueOf, valueText } from "../../src/report/documents/run/values.js";
 import type { Result } from "../../src/report/documents/paper/results.js";
 import { rangeTitle } from "../../src/simulator/scenario/ranges.js";
@@ -69,7 +73,7 @@ function formatRows(
   const swept = results.settings.slice(0, sweeps[0]?.settings.length);
   const label = (row: Result): string =>
     sweeps.length > 0
-      ? labelOf(separating(results, swept), row)
+      ? labelOf(distinguishingSettings(results, swept), row)
       : (row.record.scenario.title ?? row.label);
   return rows
     .map((row) => `| ${[label(row), ...measures.map((name) => cell(row, name))].join(" | ")} |`)

@@ -12,7 +12,7 @@ import { linesConfig } from "../../src/browser/lines.js";
 import { barsConfig, dotsConfig } from "../../src/browser/rows.js";
 import { scatterConfig } from "../../src/browser/scatter.js";
 import { chartSvg } from "../../src/browser/svg.js";
-import { faded } from "../../src/browser/theme.js";
+import { withOpacity } from "../../src/browser/theme.js";
 import { readPoint } from "../../src/browser/tooltip.js";
 import { randomChart, MAKERS, THEME } from "./random-charts.js";
 import { Outputs } from "./outputs.js";
@@ -158,7 +158,7 @@ it("has a class of heights for each number of rows", () => {
 });
 
 it("fades a colour", () => {
-  expect([0, 0.02, 0.5, 1].map((opacity) => faded("#102030", opacity))).toEqual(
+  expect([0, 0.02, 0.5, 1].map((opacity) => withOpacity("#102030", opacity))).toEqual(
     ["00", "05", "80", "ff"].map((byte) => `#102030${byte}`),
   );
 });

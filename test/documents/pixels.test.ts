@@ -10,7 +10,7 @@ import {
   FATES,
 } from "../../src/browser/fates.js";
 import { loadMap } from "../../src/browser/map.js";
-import { byArrival, joined, loadPlaces, type Places } from "../../src/browser/places.js";
+import { byArrival, mergeNearbyTowns, loadPlaces, type Places } from "../../src/browser/places.js";
 import {
   BACKGROUND,
   paint,
@@ -162,10 +162,10 @@ describe("fates", () => {
 describe("places", () => {
   it("are merged within 0.75 degrees of the first, at the location of the largest", () => {
     const near = placesOf([1, 100, 0], [3, 175, 0], [3, 101, 0], [2, 176, 0]);
-    expect(joined(near)).toEqual(placesOf([7, 175, 0], [2, 176, 0]));
+    expect(mergeNearbyTowns(near)).toEqual(placesOf([7, 175, 0], [2, 176, 0]));
     // At 60 degrees a degree of longitude is half as long.
     const north = placesOf([2, 6000, 1000], [1, 6000, 1149], [1, 6000, 1151]);
-    expect(joined(north)).toEqual(placesOf([3, 6000, 1000], [1, 6000, 1151]));
+    expect(mergeNearbyTowns(north)).toEqual(placesOf([3, 6000, 1000], [1, 6000, 1151]));
   });
 
   it("are read from a record", async () => {

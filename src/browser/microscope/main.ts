@@ -1,6 +1,11 @@
 /** Browser entry point for the microscope, a viewer that steps through a recorded trial event by event. */
 import type { Recording } from "../../records/microscope/record.js";
-import { causesOf, traceOf, Knowing, type Trace } from "../../report/documents/microscope/trace.js";
+import {
+  causesOf,
+  traceOf,
+  NodeStates,
+  type Trace,
+} from "../../report/documents/microscope/trace.js";
 import type { Shown } from "../../report/documents/microscope/drawing.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
 import { stepText, timeText } from "../../report/documents/microscope/words.js";
@@ -17,7 +22,7 @@ const STEP_MS = 350;
 class Microscope {
   readonly #trace: Trace;
   readonly #timeline: Timeline;
-  readonly #knowing: Knowing;
+  readonly #knowing: NodeStates;
   readonly #table: KnownTable;
   readonly #kinds: boolean[];
   #node: number | undefined;
@@ -27,7 +32,7 @@ class Microscope {
   constructor(trace: Trace) {
     this.#trace = trace;
     this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), trace);
-    this.#knowing = new Knowing(trace);
+    this.#knowing = new NodeStates(trace);
     this.#table = new KnownTable(byId("known"), trace);
     this.#kinds = trace.kinds.map(() => true);
     this.#step = this.#firstStep();
@@ -73,7 +78,7 @@ class Microscope {
       this.#timeline.draw(this.#shown);
       this.#showLog();
     };
-    addEventListener("keydown", (event) => this.#press(event));
+    addEventListener("keydown", (event) => this.#handleKey(event));
     this.#timeline.onPick = (time) => {
       this.#go(this.#nearest(time));
     };
@@ -98,7 +103,7 @@ class Microscope {
     }, STEP_MS);
   }
 
-  #press(event: KeyboardEvent): void {
+  #handleKey(event: KeyboardEvent): void {
     const target = event.target as HTMLElement;
     if (
       event.altKey ||
@@ -133,24 +138,24 @@ class Microscope {
     };
   }
 
-  #move(by: 1 | -1, isChange = false): void {
-    this.#go(this.#next(by, isChange) ?? this.#step);
+  #move(by: 1 | -1, changesOnly = false): void {
+    this.#go(this.#next(by, changesOnly) ?? this.#step);
   }
 
   /**
    * The next visible step, if there is one.
-   * @param isChange whether to skip messages and log lines
+   * @param changesOnly whether to skip messages and log lines
    */
-  #next(by: 1 | -1, isChange = false): number | undefined {
+  #next(by: 1 | -1, changesOnly = false): number | undefined {
     const { steps, kinds } = this.#trace;
     let next = this.#step + by;
     for (; next in steps; next += by) {
       const step = steps[next]!;
-      if ("log" in step && (isChange || (this.#node ?? step.node) !== step.node)) continue;
+      if ("log" in step && (changesOnly || (this.#node ?? step.node) !== step.node)) continue;
       if (!("message" in step)) break;
-      const isAside =
+      const isFilteredOut =
         this.#node !== undefined && step.from !== this.#node && step.to !== this.#node;
-      if (!isChange && this.#kinds[kinds.indexOf(step.kind)] === true && !isAside) break;
+      if (!changesOnly && this.#kinds[kinds.indexOf(step.kind)] === true && !isFilteredOut) break;
     }
     return next in steps ? next : undefined;
   }

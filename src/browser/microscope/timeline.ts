@@ -27,7 +27,7 @@ const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Fraction of the viewport shown before the current step. */
 const BEFORE = 0.35;
-/** With this many nodes or more, the window is taller. */
+/** With more nodes than this, the window is taller. */
 const CROWDED_NODES = 40;
 
 export class Timeline {
@@ -97,28 +97,29 @@ export class Timeline {
   /** Sets the initial zoom: close enough for arrows to slant visibly, but wide enough to include several messages. */
   open(time: number): void {
     const { lines, steps, heading } = this.#trace;
-    const lead = lines.at(-IN_SIGHT_LAST)?.seen.at;
+    const leadUpStart = lines.at(-IN_SIGHT_LAST)?.seen.at;
     const hasFailed = steps.some(
       (step) => step.at === time && ("broken" in step || "cause" in step),
     );
-    if (hasFailed && lead !== undefined && lead < time) {
-      this.zoom(heading.until / (heading.until - lead) / this.#zoom, time);
+    if (hasFailed && leadUpStart !== undefined && leadUpStart < time) {
+      this.zoom(heading.until / (heading.until - leadUpStart) / this.#zoom, time);
       return;
     }
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
-    const delay = delays[delays.length >> 1] ?? 0;
-    const slanted = delay > 0 ? SLANT_PIXELS / (delay * this.#scale) : 1;
-    const distances = lines
+    const medianDelay = delays[delays.length >> 1] ?? 0;
+    const zoomToSlant = medianDelay > 0 ? SLANT_PIXELS / (medianDelay * this.#scale) : 1;
+    // For each message, the time span that the viewport needs in order to show it.
+    const spansToShow = lines
       .map(({ seen }) =>
         seen.at < time ? (time - seen.at) / BEFORE : (seen.at - time) / (1 - BEFORE),
       )
       .sort((a, b) => a - b);
     // The viewport also reaches the first messages that follow.
     const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
-    const ahead = ((following.at(-1)?.end ?? time) - time) / (1 - BEFORE);
-    const span = 1.2 * Math.max(ahead, distances[IN_SIGHT_MIN] ?? Infinity);
-    const widest = (this.#trace.heading.until || 1) / span;
-    this.zoom(Math.min(Math.max(this.#zoom, slanted), widest) / this.#zoom, time);
+    const spanAhead = ((following.at(-1)?.end ?? time) - time) / (1 - BEFORE);
+    const span = 1.2 * Math.max(spanAhead, spansToShow[IN_SIGHT_MIN] ?? Infinity);
+    const zoomMax = (this.#trace.heading.until || 1) / span;
+    this.zoom(Math.min(Math.max(this.#zoom, zoomToSlant), zoomMax) / this.#zoom, time);
   }
 
   resize(): void {

@@ -29,15 +29,18 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
   }
   if (pinned === undefined) return answerOf([run!]);
   // Drop the baseline that a built-in scenario may name: here the pinned run is the baseline.
-  const alone = (each: RunRecord): RunRecord => {
+  const withoutBaseline = (each: RunRecord): RunRecord => {
     const { against: _, ...scenario } = each.scenario;
     return { ...each, scenario };
   };
-  const both = prepareRuns([alone(pinned), alone(record)]);
+  const both = prepareRuns([withoutBaseline(pinned), withoutBaseline(record)]);
   if (pairsAnswer(both) !== undefined) return answerOf(both);
   // The runs are not comparable, so summarise only the current one.
-  const own = answerOf([run!]);
-  return { ...own, notes: ["The pinned run has no measure to compare with.", ...own.notes] };
+  const current = answerOf([run!]);
+  return {
+    ...current,
+    notes: ["The pinned run has no measure to compare with.", ...current.notes],
+  };
 }
 
 /** Maximum trials per curve. More would slow the page without visibly changing the curve. */
@@ -56,7 +59,11 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
   const { clock } = record.scenario;
   const isComparable = pinned?.scenario.clock.kind === clock.kind;
   const [run] = prepareRuns([record]);
-  const of = (title: string, isShare: boolean, curve: (each: RunRecord) => Curve): Curves => ({
+  const makeCurves = (
+    title: string,
+    isShare: boolean,
+    curve: (each: RunRecord) => Curve,
+  ): Curves => ({
     title,
     isShare,
     own: curve(record),
@@ -64,21 +71,24 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
     faults: faultsOf(record.scenario),
   });
   const trials = ({ arms: variants }: RunRecord) => variants[0]!.trials.slice(0, CURVE_TRIALS_MAX);
-  const aware = of("Nodes that know of the crash", true, (each) =>
+  const aware = makeCurves("Nodes that know of the crash", true, (each) =>
     seriesCurve(trials(each), "awareShare"),
   );
   if (aware.own.points.some(([, share]) => share > 0) && answerNames(run!).includes("allKnow")) {
     return aware;
   }
-  if (!spreadsNothing(run!)) return of("Nodes informed", true, (each) => seriesCurve(trials(each)));
+  if (!spreadsNothing(run!))
+    return makeCurves("Nodes informed", true, (each) => seriesCurve(trials(each)));
   const perSecond = clock.kind === "event";
-  const traffic = of(`Messages per node per ${perSecond ? "second" : "round"}`, false, (each) =>
-    trafficCurve(trials(each), { nodes: each.scenario.nodes, perSecond }),
+  const traffic = makeCurves(
+    `Messages per node per ${perSecond ? "second" : "round"}`,
+    false,
+    (each) => trafficCurve(trials(each), { nodes: each.scenario.nodes, perSecond }),
   );
   if (traffic.own.points.some(([, sent]) => sent > 0)) return traffic;
   const gauges = Object.keys(trials(record)[0]?.series.measures ?? {}).map((name) => {
     const title = Object.hasOwn(record.measures ?? {}, name) ? headOf(textOf(record, name)) : name;
-    return of(title, false, (each) => seriesCurve(trials(each), name));
+    return makeCurves(title, false, (each) => seriesCurve(trials(each), name));
   });
   return gauges.find(({ own }) => new Set(own.points.map(([, y]) => y)).size > 1) ?? traffic;
 }

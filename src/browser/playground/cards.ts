@@ -3,7 +3,7 @@
  * opens.
  */
 import { parseAddress } from "../../report/playground/address.js";
-import { make, prefersStillness } from "../dom.js";
+import { make, prefersReducedMotion } from "../dom.js";
 import type { Reply } from "./jobs.js";
 import { Painter } from "./painter.js";
 import { openRace } from "./race.js";
@@ -108,7 +108,7 @@ function animate(link: HTMLElement, painter: Painter): void {
   let frame = 0;
   let time = end;
   const replay = (): void => {
-    if (frame !== 0 || prefersStillness()) return;
+    if (frame !== 0 || prefersReducedMotion()) return;
     let start: number | undefined;
     const advance = (now: number): void => {
       time = end - (end - from) * Math.max(0, 1 - (now - (start ??= now)) / REPLAY_MS);

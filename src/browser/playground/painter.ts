@@ -20,6 +20,8 @@ const DOWN_AREA: Rgb = [112, 48, 48];
 export const TIMER_COLOUR = "#d5dbe3";
 const KINDS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff", "#d5dbe3"];
 
+/** Up to this many crashed nodes are drawn as large white crosses. */
+const FEW_DOWN_MAX = 8;
 /** Above this count, dots are drawn as raw pixels, because circles would take longer than a frame. */
 const CIRCLES_MAX = 6000;
 const MESSAGES_IN_SIGHT_MAX = 1500;
@@ -50,7 +52,7 @@ export class Painter {
   readonly #canvas: HTMLCanvasElement;
   readonly #ctx: CanvasRenderingContext2D;
   #coast: readonly Line[] = [];
-  #fitted: { key: string; positions: Positions; background: ImageData } | undefined;
+  #layoutCache: { key: string; positions: Positions; background: ImageData } | undefined;
   #time = 0;
 
   constructor(canvas: HTMLCanvasElement, film: Film) {
@@ -60,7 +62,7 @@ export class Painter {
     if (film.layout.kind !== "map") return;
     void (coast ??= coastLines()).then((lines) => {
       this.#coast = lines;
-      if (this.#fitted !== undefined) this.paint(this.#time);
+      if (this.#layoutCache !== undefined) this.paint(this.#time);
     });
   }
 
@@ -95,7 +97,7 @@ export class Painter {
 
   /** The dot nearest to (x, y), if it is within touch distance. */
   dotAt(x: number, y: number): number | undefined {
-    const { xy, radius } = this.#fit().positions;
+    const { xy, radius } = this.#layOut().positions;
     let found = undefined as number | undefined;
     let least = (radius + 16) ** 2;
     for (let dot = 0; 2 * dot < xy.length; dot++) {
@@ -108,7 +110,7 @@ export class Painter {
   paint(time: number): void {
     this.#time = time;
     if (this.#canvas.clientWidth === 0) return;
-    const { positions, background } = this.#fit();
+    const { positions, background } = this.#layOut();
     const { xy, radius, labels } = positions;
     const ctx = this.#ctx;
     const states = this.statesAt(time);
@@ -161,9 +163,10 @@ export class Painter {
       const x = xy[2 * dot]!;
       const y = xy[2 * dot + 1]!;
       const lines = note.split("\n");
-      const reach = radius + 14 + Math.max(...lines.map((line) => ctx.measureText(line).width));
+      const widthNeeded =
+        radius + 14 + Math.max(...lines.map((line) => ctx.measureText(line).width));
       // On a narrow screen only the inner side has room.
-      const isRight = x >= width / 2 - 1 ? x + reach < width : x - reach < 0;
+      const isRight = x >= width / 2 - 1 ? x + widthNeeded < width : x - widthNeeded < 0;
       ctx.textAlign = isRight ? "left" : "right";
       for (const [row, line] of lines.entries()) {
         ctx.fillText(
@@ -176,11 +179,11 @@ export class Painter {
   }
 
   /** Positions and background for the size that the canvas has now. */
-  #fit(): { positions: Positions; background: ImageData } {
+  #layOut(): { positions: Positions; background: ImageData } {
     const { clientWidth: width, clientHeight: height } = this.#canvas;
     const scale = Math.min(2, devicePixelRatio);
     const key = [width, height, scale, this.#coast.length].join();
-    if (this.#fitted?.key === key) return this.#fitted;
+    if (this.#layoutCache?.key === key) return this.#layoutCache;
     this.#canvas.width = Math.round(width * scale);
     this.#canvas.height = Math.round(height * scale);
     this.#ctx.scale(scale, scale);
@@ -198,8 +201,8 @@ export class Painter {
     land.strokeStyle = "#252d3d";
     land.stroke(chordsOf(this.film, positions));
     const background = land.getImageData(0, 0, this.#canvas.width, this.#canvas.height);
-    this.#fitted = { key, background, positions };
-    return this.#fitted;
+    this.#layoutCache = { key, background, positions };
+    return this.#layoutCache;
   }
 
   #withPixels(background: ImageData, { xy, radius }: Positions, states: Uint8Array): ImageData {
@@ -231,23 +234,18 @@ export class Painter {
     const isNumbered = radius >= 9 && states.length <= 100;
     const byState = Map.groupBy(states.keys(), (dot) => states[dot]!);
     for (const [state, dots] of [...byState].sort(([one], [other]) => one - other)) {
+      const isFewDown = state === STATE.down && dots.length <= FEW_DOWN_MAX;
       const shapes = new Path2D();
       const glows = new Path2D();
       for (const dot of dots) {
         const x = xy[2 * dot]!;
         const y = xy[2 * dot + 1]!;
-        addShape(
-          shapes,
-          state,
-          x,
-          y,
-          state === STATE.down && dots.length < 9 ? Math.max(5, radius) : radius,
-        );
+        addShape(shapes, state, x, y, isFewDown ? Math.max(5, radius) : radius);
         if (before[dot] !== state)
           addShape(glows, STATE.good, x, y, radius + Math.min(9, radius * 0.6));
       }
       ctx.fillStyle = ctx.strokeStyle = state === STATE.down ? "#fff" : colourOf(state);
-      if (state === STATE.down && dots.length >= 9) ctx.strokeStyle = cssColour(DOWN_AREA);
+      if (state === STATE.down && !isFewDown) ctx.strokeStyle = cssColour(DOWN_AREA);
       ctx.globalAlpha = 0.22;
       ctx.fill(glows);
       ctx.globalAlpha = 1;
@@ -266,18 +264,19 @@ export class Painter {
   /** Draws each message as a streak from sender to receiver. A lost message stops partway, at a cross. */
   #paintMessages(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
-    const least = FLIGHT * this.#span;
-    const inSight = (this.messages?.sent ?? [])
+    const flightMin = FLIGHT * this.#span;
+    const visible = (this.messages?.sent ?? [])
       .filter(
-        ({ at, arrives }) => at <= time && time <= Math.max(arrives, at + least) + FADE * least,
+        ({ at, arrives }) =>
+          at <= time && time <= Math.max(arrives, at + flightMin) + FADE * flightMin,
       )
       .slice(-MESSAGES_IN_SIGHT_MAX);
-    const head = Math.min(3.5, Math.max(1.4, radius / 4));
-    const strength = Math.min(1, Math.max(0.3, 8 / Math.sqrt(inSight.length)));
-    for (const { at, arrives, from, to, kind, isLost } of inSight) {
-      const flight = Math.max(arrives - at, least);
+    const tipRadius = Math.min(3.5, Math.max(1.4, radius / 4));
+    const opacity = Math.min(1, Math.max(0.3, 8 / Math.sqrt(visible.length)));
+    for (const { at, arrives, from, to, kind, isLost } of visible) {
+      const flight = Math.max(arrives - at, flightMin);
       const share = Math.min(1, (time - at) / flight) * (isLost ? 0.7 : 1);
-      const fading = 1 - Math.max(0, time - at - flight) / (FADE * least);
+      const fading = 1 - Math.max(0, time - at - flight) / (FADE * flightMin);
       const point = (part: number): [number, number] => [
         xy[2 * from]! + part * (xy[2 * to]! - xy[2 * from]!),
         xy[2 * from + 1]! + part * (xy[2 * to + 1]! - xy[2 * from + 1]!),
@@ -286,12 +285,17 @@ export class Painter {
       const tip = new Path2D();
       line.moveTo(...point(0));
       line.lineTo(...point(share));
-      addShape(tip, isLost ? STATE.down : STATE.good, ...point(share), head * (isLost ? 1.5 : 1));
+      addShape(
+        tip,
+        isLost ? STATE.down : STATE.good,
+        ...point(share),
+        tipRadius * (isLost ? 1.5 : 1),
+      );
       ctx.fillStyle = ctx.strokeStyle = isLost ? colourOf(STATE.down) : kindColour(kind);
-      ctx.lineWidth = head / 2;
-      ctx.globalAlpha = 0.55 * strength * fading;
+      ctx.lineWidth = tipRadius / 2;
+      ctx.globalAlpha = 0.55 * opacity * fading;
       ctx.stroke(line);
-      ctx.globalAlpha = strength * fading;
+      ctx.globalAlpha = opacity * fading;
       if (isLost) ctx.stroke(tip);
       else if (share < 1) ctx.fill(tip);
     }
@@ -319,14 +323,14 @@ function addShape(path: Path2D, state: number, x: number, y: number, radius: num
       path.lineTo(x + arm, y + side);
     }
   } else if (state === STATE.bad) {
-    const reach = radius * 1.2;
-    path.moveTo(x, y - reach);
-    path.lineTo(x + reach, y);
-    path.lineTo(x, y + reach);
-    path.lineTo(x - reach, y);
+    const extent = radius * 1.2;
+    path.moveTo(x, y - extent);
+    path.lineTo(x + extent, y);
+    path.lineTo(x, y + extent);
+    path.lineTo(x - extent, y);
   } else {
-    const reach = state === STATE.doubt ? radius * 0.85 : radius;
-    path.moveTo(x + reach, y);
-    path.arc(x, y, reach, 0, 2 * Math.PI);
+    const extent = state === STATE.doubt ? radius * 0.85 : radius;
+    path.moveTo(x + extent, y);
+    path.arc(x, y, extent, 0, 2 * Math.PI);
   }
 }

@@ -14,7 +14,7 @@ import {
   type Command,
 } from "../../report/playground/address.js";
 import { formatCount, quantityIn } from "../../shared/units.js";
-import { button, make, prefersStillness } from "../dom.js";
+import { button, make, prefersReducedMotion } from "../dom.js";
 import { answerFor, curvesFor } from "./answer.js";
 import { Controls } from "./controls.js";
 import type { Description, End, Film, Reply } from "./jobs.js";
@@ -78,7 +78,7 @@ export class Playground {
   );
   readonly #controls = new Controls((key, text) => this.#set(key, text === "" ? [] : [text]));
   readonly #receipt = new Receipt((command) => this.change(command));
-  readonly #own: Side = { runner: new Runner(), key: "" };
+  readonly #current: Side = { runner: new Runner(), key: "" };
   readonly #pinned: Side = { runner: new Runner(), key: "" };
   #address: Address = { name: "", flags: [] };
   #description: Description | undefined;
@@ -109,7 +109,7 @@ export class Playground {
    * The address of the current view, with the data that another reader needs to check the result.
    */
   get link(): Address {
-    const { record } = this.#own;
+    const { record } = this.#current;
     return { ...this.#address, version: this.#host.version, digest: record && digestOf(record) };
   }
 
@@ -147,14 +147,14 @@ export class Playground {
     this.close();
     this.#controls.clear();
     this.#ask.textContent = "";
-    Object.assign(this.#own, { record: undefined, end: { kind: "failed", text } });
+    Object.assign(this.#current, { record: undefined, end: { kind: "failed", text } });
     this.#show(this.#address);
   }
 
   #halt(): void {
     clearTimeout(this.#timer);
     this.#timeline.pause();
-    for (const side of [this.#own, this.#pinned]) {
+    for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
       side.key = "";
     }
@@ -192,12 +192,12 @@ export class Playground {
 
   #togglePin(): void {
     const { name, flags, pinned } = this.#address;
-    const own = this.#own;
+    const current = this.#current;
     const side = this.#pinned;
     side.runner.stop();
-    const isKept = pinned === undefined && own.end?.kind === "done";
-    [side.key, side.record, side.end] = isKept
-      ? [own.key, own.record, own.end]
+    const reusesResult = pinned === undefined && current.end?.kind === "done";
+    [side.key, side.record, side.end] = reusesResult
+      ? [current.key, current.record, current.end]
       : ["", undefined, undefined];
     this.#address = {
       ...this.#address,
@@ -216,9 +216,9 @@ export class Playground {
   /** Renders the parts that depend only on the address. */
   #show(address: Address): void {
     this.#address = address;
-    if (keyOf(address) !== this.#own.key) {
-      this.#own.runner.stop();
-      Object.assign(this.#own, { key: "", record: undefined, end: undefined });
+    if (keyOf(address) !== this.#current.key) {
+      this.#current.runner.stop();
+      Object.assign(this.#current, { key: "", record: undefined, end: undefined });
       this.#progress = 0;
       this.#receipt.show(address);
     }
@@ -238,7 +238,7 @@ export class Playground {
   /** Starts the runs that have no result yet. */
   #start(isAllowed: boolean): void {
     const sides = [
-      [this.#own, this.#address, "all"],
+      [this.#current, this.#address, "all"],
       [this.#pinned, this.#address.pinned, "record"],
     ] as const;
     for (const [side, command, wants] of sides) {
@@ -246,7 +246,7 @@ export class Playground {
       if (side.key === keyOf(command) && command !== undefined && !isWaiting) continue;
       side.runner.stop();
       Object.assign(side, { key: keyOf(command), record: undefined, end: undefined });
-      if (side === this.#own) this.#progress = 0;
+      if (side === this.#current) this.#progress = 0;
       if (command === undefined) continue;
       side.runner.start({ command, wants, isAllowed }, (reply) => this.#receive(side, reply));
     }
@@ -255,8 +255,8 @@ export class Playground {
 
   #stop(): void {
     clearTimeout(this.#timer);
-    this.#own.key = keyOf(this.#address);
-    for (const side of [this.#own, this.#pinned]) {
+    this.#current.key = keyOf(this.#address);
+    for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
       if (side.key !== "") side.end ??= { kind: "waiting", text: "The run was stopped." };
     }
@@ -266,7 +266,7 @@ export class Playground {
   #receive(side: Side, reply: Reply): void {
     if (reply.kind === "record") side.record = reply.record;
     else if (isEnd(reply)) side.end = reply;
-    else if (side !== this.#own) return;
+    else if (side !== this.#current) return;
     else if (reply.kind === "progress") {
       this.#progress = reply.trials;
       return this.#showProgress();
@@ -287,7 +287,7 @@ export class Playground {
   #showFilm(film: Film): void {
     const { at } = this.#address;
     const moment = at === undefined ? undefined : (quantityIn("ms", at) ?? Number(at));
-    const isStill = Number.isFinite(moment) || prefersStillness();
+    const isStill = Number.isFinite(moment) || prefersReducedMotion();
     this.#network.show(film);
     this.#timeline.pause();
     this.#timeline.show(film);
@@ -297,7 +297,7 @@ export class Playground {
   }
 
   #render(): void {
-    const { record, end } = this.#own;
+    const { record, end } = this.#current;
     const isPinned = this.#address.pinned !== undefined;
     const isRunning = end === undefined || (isPinned && this.#pinned.end === undefined);
     const done = record?.arms[0]!.trials.length ?? 0;
@@ -347,33 +347,35 @@ export class Playground {
   #statusOf(done: number): (string | Node)[] {
     if (done === 0) return [];
     const counted = `${plural(done, "trial")} in this browser. `;
-    const other = this.#pinned.end;
-    const open = [this.#own.end, other].find((end) => end !== undefined && end.kind !== "done");
-    if (open === undefined) {
-      const isAlike = this.#own.key === this.#pinned.key;
+    const pinnedEnd = this.#pinned.end;
+    const unfinished = [this.#current.end, pinnedEnd].find(
+      (end) => end !== undefined && end.kind !== "done",
+    );
+    if (unfinished === undefined) {
+      const isAlike = this.#current.key === this.#pinned.key;
       return [counted, isAlike ? "Pinned: now change a setting." : ""];
     }
-    const text = `${counted}${open === other ? "The pinned run: " : ""}${open.text} `;
-    return open.kind === "failed"
+    const text = `${counted}${unfinished === pinnedEnd ? "The pinned run: " : ""}${unfinished.text} `;
+    return unfinished.kind === "failed"
       ? [text]
       : [text, button("pg-quiet", "Run all", () => this.#start(true))];
   }
 
   #showResult(record: RunRecord, isRunning: boolean): void {
-    const pinned = this.#own.key === this.#pinned.key ? undefined : this.#pinned.record;
+    const pinned = this.#current.key === this.#pinned.key ? undefined : this.#pinned.record;
     const { sentence, facts, notes, ratios } = answerFor(record, pinned);
     const digest = digestOf(record);
     const verdict = verdictOf(digest, this.#address, this.#host.version);
-    const isSplit = record.agreement.digestsEqual === false;
-    const text = isSplit ? "hearsay: the backends disagree: digests differ" : sentence;
+    const backendsDisagree = record.agreement.digestsEqual === false;
+    const text = backendsDisagree ? "hearsay: the backends disagree: digests differ" : sentence;
     if (this.#sentence.textContent !== text) this.#sentence.textContent = text;
     this.#sentence.classList.toggle("pg-long", text.length > LONG_SENTENCE);
-    this.#facts.innerHTML = factTiles(isSplit ? [] : facts);
+    this.#facts.innerHTML = factTiles(backendsDisagree ? [] : facts);
     this.#receipt.showDigest(digest, verdict);
     if (verdict.state === "wrong" && !isRunning)
       this.#status.prepend(make("b.pg-wrong", {}, `${verdict.text} `));
-    const all = [...(isRunning ? [] : notes), ...this.#description!.notes];
-    this.#notes.replaceChildren(...all.map((note) => make("li", {}, note)));
+    const allNotes = [...(isRunning ? [] : notes), ...this.#description!.notes];
+    this.#notes.replaceChildren(...allNotes.map((note) => make("li", {}, note)));
     if (ratios === undefined) return this.#timeline.draw(curvesFor(record, pinned));
     this.#timeline.hide();
     this.#network.cover("Speed on this device: a longer bar is faster", raceOf(ratios));

@@ -28,30 +28,33 @@ function onRing(dots: number, { width, height }: Size): Positions {
   const xy = new Float32Array(2 * dots);
   const half = Math.min(width, height) / 2;
   const radius = Math.min(half / 8, (2.1 * half) / dots);
-  const rise = height / 2 - radius - MARGIN;
-  const reach = Math.min(width / 2 - radius - MARGIN, rise * (dots > 12 ? 1.5 : 1.25));
+  const radiusY = height / 2 - radius - MARGIN;
+  const radiusX = Math.min(width / 2 - radius - MARGIN, radiusY * (dots > 12 ? 1.5 : 1.25));
   for (let dot = 0; dot < dots; dot++) {
     const angle = (2 * Math.PI * dot) / dots;
-    xy.set([width / 2 + reach * Math.sin(angle), height / 2 - rise * Math.cos(angle)], 2 * dot);
+    xy.set(
+      [width / 2 + radiusX * Math.sin(angle), height / 2 - radiusY * Math.cos(angle)],
+      2 * dot,
+    );
   }
   return { xy, radius, labels: [] };
 }
 
-/** A grid with `given` columns, or by default a honeycomb that fills the canvas. */
-function inRows(dots: number, size: Size, given?: number): Positions {
+/** A grid with `fixedColumns` columns, or by default a honeycomb that fills the canvas. */
+function inRows(dots: number, size: Size, fixedColumns?: number): Positions {
   const width = size.width - 2 * MARGIN;
   const height = size.height - MARGIN;
-  const [shift, rise] = given === undefined ? [0.5, Math.sqrt(3) / 2] : [0, 1];
-  const columns = given ?? Math.ceil(Math.sqrt((dots * rise * width) / height));
+  const [oddRowShift, rowSpacing] = fixedColumns === undefined ? [0.5, Math.sqrt(3) / 2] : [0, 1];
+  const columns = fixedColumns ?? Math.ceil(Math.sqrt((dots * rowSpacing * width) / height));
   const rows = Math.ceil(dots / columns);
-  const step = Math.min(width / (columns + shift), height / (rows * rise));
-  const left = (size.width - step * (columns - 1 + shift)) / 2;
-  const top = (size.height - step * rise * (rows - 1)) / 2;
+  const step = Math.min(width / (columns + oddRowShift), height / (rows * rowSpacing));
+  const left = (size.width - step * (columns - 1 + oddRowShift)) / 2;
+  const top = (size.height - step * rowSpacing * (rows - 1)) / 2;
   const xy = new Float32Array(2 * dots);
   for (let dot = 0; dot < dots; dot++) {
     const row = Math.floor(dot / columns);
-    xy[2 * dot] = left + step * ((dot % columns) + shift * (row % 2));
-    xy[2 * dot + 1] = top + step * rise * row;
+    xy[2 * dot] = left + step * ((dot % columns) + oddRowShift * (row % 2));
+    xy[2 * dot + 1] = top + step * rowSpacing * row;
   }
   return { xy, radius: step * (step < 4 ? 0.45 : 0.3), labels: [] };
 }
@@ -59,10 +62,11 @@ function inRows(dots: number, size: Size, given?: number): Positions {
 /** One disc per data centre. The number of rows is chosen to maximise the disc size. */
 function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Size): Positions {
   const zones = Math.ceil(nodes / zoneNodes);
-  const cellOf = (rows: number): number => Math.min(width / Math.ceil(zones / rows), height / rows);
+  const cellSizeFor = (rows: number): number =>
+    Math.min(width / Math.ceil(zones / rows), height / rows);
   let rows = 1;
-  for (let more = 2; more <= zones; more++) if (cellOf(more) > cellOf(rows)) rows = more;
-  const cell = cellOf(rows);
+  for (let more = 2; more <= zones; more++) if (cellSizeFor(more) > cellSizeFor(rows)) rows = more;
+  const cell = cellSizeFor(rows);
   const columns = Math.ceil(zones / rows);
   const pitch = Math.min(width / columns, cell * 1.2);
   const centres = Array.from({ length: zones }, (_, zone) => {
@@ -71,8 +75,8 @@ function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Siz
     const x = width / 2 + pitch * ((zone % columns) - (inRow - 1) / 2);
     return [x, height / 2 + cell * (row - (rows - 1) / 2)] as const;
   });
-  const reach = cell * 0.43;
-  const step = reach / Math.sqrt(Math.ceil(ids.length / zones) + 0.5);
+  const discRadius = cell * 0.43;
+  const step = discRadius / Math.sqrt(Math.ceil(ids.length / zones) + 0.5);
   const xy = new Float32Array(2 * ids.length);
   const counts = new Uint32Array(zones);
   for (const [dot, id] of ids.entries()) {
@@ -80,22 +84,22 @@ function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Siz
     xy.set(onSpiral(centres[zone]!, counts[zone]!++ + 0.5, step), 2 * dot);
   }
   const labels = centres.map(([x, y], zone) => {
-    return { text: `dc ${zone}`, x: x - reach * 0.9, y: y - reach * 0.9 };
+    return { text: `dc ${zone}`, x: x - discRadius * 0.9, y: y - discRadius * 0.9 };
   });
   return { xy, radius: Math.min(12, step * 0.62), labels: cell > 110 ? labels : [] };
 }
 
 /** Each city's nodes fill a disc around it, sorted by their final colour. */
 function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positions {
-  const fair = mapWidth(size) / Math.sqrt(ids.length);
-  const radius = Math.min(6, Math.max(0.6, fair / 11));
-  const step = Math.min(radius * 1.2, fair / 8);
+  const evenSpacing = mapWidth(size) / Math.sqrt(ids.length);
+  const radius = Math.min(6, Math.max(0.6, evenSpacing / 11));
+  const step = Math.min(radius * 1.2, evenSpacing / 8);
   const last = states.at(-1)!;
   const xy = new Float32Array(2 * ids.length);
-  const isSame = (one: number, other: number): boolean =>
+  const isSameCity = (one: number, other: number): boolean =>
     places[2 * one] === places[2 * other] && places[2 * one + 1] === places[2 * other + 1];
   for (let first = 0, end = 0; first < ids.length; first = end) {
-    while (end < ids.length && isSame(first, end)) end++;
+    while (end < ids.length && isSameCity(first, end)) end++;
     const centre = mapPoint(places[2 * first]!, places[2 * first + 1]!, size);
     const dots = Array.from({ length: end - first }, (_, index) => first + index);
     for (const [index, dot] of dots.sort((a, b) => last[a]! - last[b]!).entries()) {
@@ -120,7 +124,7 @@ export function mapPoint(lat: number, lon: number, size: Size): readonly [number
 
 /** Vogel's spiral, which fills a disc evenly. */
 function onSpiral([x, y]: readonly [number, number], index: number, step: number): number[] {
-  const reach = step * Math.sqrt(index);
+  const distance = step * Math.sqrt(index);
   const angle = index * GOLDEN_ANGLE;
-  return [x + reach * Math.cos(angle), y + reach * Math.sin(angle)];
+  return [x + distance * Math.cos(angle), y + distance * Math.sin(angle)];
 }

@@ -15,7 +15,9 @@ const SIZE = 1000;
 
 export class Timeline {
   time = 0;
-  readonly #toggle = button("play", "", () => (this.#frame === 0 ? this.play() : this.#rest()));
+  readonly #toggle = button("play", "", () =>
+    this.#frame === 0 ? this.play() : this.#pauseByUser(),
+  );
   readonly #slider = make("input", { type: "range", max: STEPS, value: 0, "aria-label": "Time" });
   readonly #plot = svg("svg", { viewBox: `0 0 ${SIZE} ${SIZE}`, preserveAspectRatio: "none" });
   readonly #faults = make("div.faults");
@@ -83,10 +85,10 @@ export class Timeline {
   }
 
   draw({ title, isShare, own, pinned, faults }: Curves): void {
-    const settled = (isShare ? pinned?.points : undefined)?.find(
+    const pinnedSettlesAt = (isShare ? pinned?.points : undefined)?.find(
       ([, y], _, all) => y === all.at(-1)![1],
     );
-    const end = (this.#end = Math.max(this.#film.until, settled?.[0] ?? 0) || 1);
+    const end = (this.#end = Math.max(this.#film.until, pinnedSettlesAt?.[0] ?? 0) || 1);
     const shown = [...own.points, ...(pinned?.points ?? [])].filter(([x]) => x <= end);
     const most = Math.max(0, ...shown.map(([, y]) => y));
     const top = isShare || most === 0 ? 1 : most;
@@ -95,14 +97,14 @@ export class Timeline {
         .map(([x, y], at) => `${at ? "L" : "M"}${this.#placeOf(x) * SIZE} ${(1 - y / top) * SIZE}`)
         .join("");
     const band = own.band ?? [];
-    const around = [
+    const bandOutline = [
       band.map(([x, low]) => [x, low]),
       band.map(([x, , high]) => [x, high]).reverse(),
     ];
-    const floor = own.points.length === 0 ? "" : `${path(own.points)}V${SIZE}H0Z`;
+    const areaPath = own.points.length === 0 ? "" : `${path(own.points)}V${SIZE}H0Z`;
     this.#plot.replaceChildren(
-      svg("path", { class: "pg-area", d: floor }),
-      svg("path", { class: "pg-band", d: path(around.flat() as Curve["points"]) }),
+      svg("path", { class: "pg-area", d: areaPath }),
+      svg("path", { class: "pg-band", d: path(bandOutline.flat() as Curve["points"]) }),
       svg("path", { class: "pg-pinned", d: path(pinned?.points ?? []) }),
       svg("path", { class: "pg-line", d: path(own.points) }),
     );
@@ -153,7 +155,7 @@ export class Timeline {
     return (time - this.#film.from) / (this.#end - this.#film.from);
   }
 
-  #rest(): void {
+  #pauseByUser(): void {
     this.pause();
     this.#onRest();
   }

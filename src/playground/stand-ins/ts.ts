@@ -18,16 +18,19 @@ export function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<B
   if (hearsayTs === undefined || built !== undefined) {
     throw new InputError("--backend must be wasm in a report; use hearsay playground for ts");
   }
-  return Promise.resolve(bound(hearsayTs, memory));
+  return Promise.resolve(bindBackend(hearsayTs, memory));
 }
 
 export function watchedBackend(
   memory: WebAssembly.Memory,
 ): Promise<{ readonly backend: Backend; readonly bundle: WatchedBundle }> {
-  return Promise.resolve({ backend: bound(hearsayWatched!, memory), bundle: hearsayWatched! });
+  return Promise.resolve({
+    backend: bindBackend(hearsayWatched!, memory),
+    bundle: hearsayWatched!,
+  });
 }
 
-function bound(bundle: Bundle, memory: WebAssembly.Memory): Backend {
+function bindBackend(bundle: Bundle, memory: WebAssembly.Memory): Backend {
   bundle.bindMemory(memory.buffer);
   return {
     name: "ts",

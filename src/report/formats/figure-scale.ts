@@ -31,8 +31,8 @@ export function scaleOf(
   const isWide = least > 0 && most / least > LINEAR_FACTOR_MAX;
   // Sizes such as 2, 4, … 256 lie between the usual ticks of a log scale.
   const isBinary = values.every((value) => Number.isInteger(Math.log2(value)));
-  const hasOwnTicks = !isWide || (isBinary && new Set(values).size <= OWN_TICKS_MAX);
-  if (!hasZero && hasOwnTicks && scale !== "linear" && isDoubling(values)) {
+  const canTickEachValue = !isWide || (isBinary && new Set(values).size <= OWN_TICKS_MAX);
+  if (!hasZero && canTickEachValue && scale !== "linear" && isDoubling(values)) {
     const share = (value: number): number => Math.log(value / least) / Math.log(most / least);
     return { isLog: true, share, ticks: [...new Set(values)].sort((a, b) => a - b), minor: [] };
   }
@@ -45,23 +45,25 @@ function extremes(values: readonly number[]): [number, number] {
   return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))];
 }
 
-const exact = (value: number): number => Number(value.toPrecision(12));
+const withoutFloatNoise = (value: number): number => Number(value.toPrecision(12));
 
-function linearScale(values: readonly number[], isWhole: boolean): Scale {
+function linearScale(values: readonly number[], isInteger: boolean): Scale {
   const [least, most] = extremes(values);
   const span = most - least || Math.abs(most) || 1;
-  const raw = Math.max(span / (TICKS_MAX - 1), Number(isWhole));
+  const raw = Math.max(span / (TICKS_MAX - 1), Number(isInteger));
   const power = 10 ** Math.floor(Math.log10(raw));
   const step = power * [1, 2, 5, 10].find((each) => each * power >= raw * 0.999)!;
-  const first = Math.floor(exact(least / step));
-  const count = Math.max(1, Math.ceil(exact(most / step)) - first);
-  const ticks = Array.from({ length: count + 1 }, (_, index) => exact((first + index) * step));
+  const first = Math.floor(withoutFloatNoise(least / step));
+  const count = Math.max(1, Math.ceil(withoutFloatNoise(most / step)) - first);
+  const ticks = Array.from({ length: count + 1 }, (_, index) =>
+    withoutFloatNoise((first + index) * step),
+  );
   return { isLog: false, share: (value) => (value / step - first) / count, ticks, minor: [] };
 }
 
 function logScale(least: number, most: number): Scale {
-  const min = roundLog(exact(least), "down");
-  const max = roundLog(exact(Math.max(most, 2 * min)), "up");
+  const min = roundLog(withoutFloatNoise(least), "down");
+  const max = roundLog(withoutFloatNoise(Math.max(most, 2 * min)), "up");
   const first = Math.floor(Math.log10(min));
   const powers = Array.from(
     { length: Math.ceil(Math.log10(max)) - first + 1 },
@@ -69,7 +71,7 @@ function logScale(least: number, most: number): Scale {
   );
   const within = (factors: readonly number[]): number[] =>
     powers
-      .flatMap((power) => factors.map((factor) => exact(factor * 10 ** power)))
+      .flatMap((power) => factors.map((factor) => withoutFloatNoise(factor * 10 ** power)))
       .filter((tick) => tick >= min && tick <= max);
   const decades = within([1]);
   const stride = Math.ceil(decades.length / (TICKS_MAX + 1));

@@ -117,13 +117,13 @@ function segment(x0: number, y0: number, x1: number, y1: number, attributes: str
 }
 
 /** Lines that fit into a width. A longer word is cut into pieces. */
-function wrapped(content: string, width: number): string[] {
+function wrapToWidth(content: string, width: number): string[] {
   const most = Math.floor(width / CHARACTER);
   return content.match(new RegExp(`\\S.{0,${most - 1}}(?=\\s|$)|\\S{${most}}`, "gu")) ?? [];
 }
 
 function paragraph(content: string, x: number, top: number, width: number, attributes = ""): Part {
-  const lines = wrapped(content, width);
+  const lines = wrapToWidth(content, width);
   const svg = lines.map((line, at) => text(escape(line), x, top + (at + 1) * LINE, attributes));
   return [svg.join("\n"), top + lines.length * LINE];
 }
@@ -198,7 +198,7 @@ function bottomAxis(axis: FigureAxis, scale: Scale, left: number, y: number) {
 function linePlot(figure: Figure, along: FigureAxis, scale: Scale, top: number): Part {
   const { value, series } = figure;
   const ticks = scale.ticks.map((tick) => tickText(value, scale, tick));
-  const label = wrapped(value.label, PLOT_HEIGHT + 20);
+  const label = wrapToWidth(value.label, PLOT_HEIGHT + 20);
   const widest = Math.max(...ticks.map((tick) => tick.replace(/<.*?>/g, "").length));
   const left = label.length * LINE + widest * 4.6 + 8;
   const base = top + PLOT_HEIGHT;
@@ -239,21 +239,26 @@ function rowPlot(
   top: number,
 ): Part {
   let y = top;
-  const placed = rows.map((row, index) => {
+  const rowLayouts = rows.map((row, index) => {
     const [label, end] = paragraph(row, 4, y, WIDTH - 8);
-    const own = series.filter(({ points }) => points.some(({ at }) => at === index));
-    y = end + 3 + Math.max(1, own.length) * 6;
+    const seriesInRow = series.filter(({ points }) => points.some(({ at }) => at === index));
+    y = end + 3 + Math.max(1, seriesInRow.length) * 6;
     const rule = segment(4, y + 1, RIGHT, y + 1, GRID);
-    return { label: label + rule, first: end + 5, own };
+    return { label: label + rule, first: end + 5, seriesInRow };
   });
   const base = y + 1;
   const { svg, bottom, xOf } = bottomAxis(value, scale, 8, base);
   const place: ToPosition = (at, amount, style) => {
-    const { first, own } = placed[at]!;
-    return [xOf(amount), first + own.indexOf(series[style]!) * 6];
+    const { first, seriesInRow } = rowLayouts[at]!;
+    return [xOf(amount), first + seriesInRow.indexOf(series[style]!) * 6];
   };
   const grid = scale.ticks.map((at) => segment(xOf(at), top + 2, xOf(at), base, GRID));
-  const parts = [...grid, ...placed.map(({ label }) => label), svg, ...marks(series, place, true)];
+  const parts = [
+    ...grid,
+    ...rowLayouts.map(({ label }) => label),
+    svg,
+    ...marks(series, place, true),
+  ];
   return [parts.join("\n"), bottom];
 }
 

@@ -9,7 +9,7 @@ import { printable } from "../escape.js";
 import { factParts, ownersText, sharedOwners, withOwnNames, type Fact } from "../facts.js";
 import { unbroken } from "../format.js";
 import { factOfGoal, goalText } from "../goals.js";
-import { marked, withoutEmpty, type Column, type MarkedText, type Table } from "../table.js";
+import { asMarkedText, withoutEmpty, type Column, type MarkedText, type Table } from "../table.js";
 import { alignedLines, GAP, TERMINAL_COLUMNS, widest, wrapLines, wrapped } from "./text-table.js";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -134,7 +134,7 @@ function shortTable(table: Table): ShortTable {
   const isMarked = table.columns.some(({ short }) => short !== undefined);
   const { columns, rows } = withoutEmpty(table);
   const cellOf = (row: Table["rows"][number], index: number): string =>
-    printable(marked(row[index] ?? "").text).replaceAll("\u00a0", " ");
+    printable(asMarkedText(row[index] ?? "").text).replaceAll("\u00a0", " ");
   const heading = columns.findIndex(({ short }) => short?.isHeading === true);
   const kept = [...columns.keys()].filter(
     (index) => index !== heading && (!isMarked || columns[index]!.short !== undefined),
@@ -145,7 +145,7 @@ function shortTable(table: Table): ShortTable {
       return { ...column, title: printable(column.short?.title ?? column.title) };
     }),
     rows: rows.map((row) => kept.map((index) => cellOf(row, index))),
-    coloured: rows.map((row) => row.map(marked).find(({ verdict }) => verdict !== undefined)),
+    coloured: rows.map((row) => row.map(asMarkedText).find(({ verdict }) => verdict !== undefined)),
     headings: rows.map((row) => cellOf(row, heading)),
   };
 }
@@ -174,19 +174,19 @@ function terminalTable(table: Table, screen: Screen): string {
   const isRemark = (row: readonly string[]): boolean =>
     indent !== "" && row.slice(1).every((cell) => cell === "–");
   const figures = rows.filter((row) => !isRemark(row));
-  const isFolded = table.columns.every(({ short }) => short === undefined);
-  const heads = isFolded
-    ? foldedHeads(columns, figures, width)
+  const wrapsTitles = table.columns.every(({ short }) => short === undefined);
+  const heads = wrapsTitles
+    ? wrapTitles(columns, figures, width)
     : [columns.map(({ title }) => title)];
   const parts = splitColumns(columns, [...heads, ...figures], width).map((indexes) => {
-    const own = heads.filter((line) => indexes.some((index) => line[index] !== ""));
-    const cells = [...own, ...figures].map((row) => indexes.map((index) => row[index]!));
+    const headLines = heads.filter((line) => indexes.some((index) => line[index] !== ""));
+    const cells = [...headLines, ...figures].map((row) => indexes.map((index) => row[index]!));
     const aligned = alignedLines(
       indexes.map((index) => columns[index]!),
       cells,
       isTerminal ? width : Infinity,
     );
-    let next = own.length;
+    let next = headLines.length;
     const body = rows.flatMap((row, at) => [
       ...(headings[at] === (headings[at - 1] ?? "") ? [] : [wrapped(headings[at]!)]),
       ...(isRemark(row)
@@ -197,7 +197,7 @@ function terminalTable(table: Table, screen: Screen): string {
       figures.length === 0
         ? []
         : aligned
-            .slice(0, own.length)
+            .slice(0, headLines.length)
             .map((titles) => styleText("bold", indent + titles, { stream: screen }));
     return [...head, ...body].join("\n");
   });
@@ -208,7 +208,7 @@ function terminalTable(table: Table, screen: Screen): string {
 const TITLE_MIN = 13;
 
 /** The titles as one line where the table fits, or else wrapped into several. */
-function foldedHeads(columns: readonly Column[], rows: Rows, width: number): string[][] {
+function wrapTitles(columns: readonly Column[], rows: Rows, width: number): string[][] {
   const titles = columns.map(({ title }) => title);
   const widths = columns.map((_, index) => widest(rows.map((row) => row[index]!)));
   const needed = sum(

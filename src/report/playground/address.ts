@@ -28,7 +28,7 @@ export interface Address extends Command {
 /** Selects one run of a built-in scenario that has several. The command line runs all of them. */
 export const PART = "scenario";
 /** Flags of `run` that change no result, and whether each takes a value. An address leaves them out. */
-const OF_TERMINAL: Readonly<Record<string, boolean>> = {
+const TERMINAL_ONLY_FLAGS: Readonly<Record<string, boolean>> = {
   out: true,
   link: true,
   workers: true,
@@ -52,22 +52,32 @@ export function lengthError({ length }: string): string | undefined {
 
 /** @param text what follows the #; see lengthError */
 export function parseAddress(text: string): Address {
-  const [name = "", ...parts] = text.split("&").map(decoded);
-  const all = parts.filter((part) => part !== "").map(split);
-  const own = (key: string): string | undefined => all.findLast(([each]) => each === key)?.[1];
-  const flags = all.filter(([key]) => !["vs", "at", "v", "digest"].includes(key));
-  const changes = all.filter(([key]) => key === "vs").map(([, change]) => change);
-  const pinned = changes.length === 0 ? undefined : changed({ name, flags }, changes);
-  return { name, flags, pinned, at: own("at"), version: own("v"), digest: own("digest") };
+  const [name = "", ...parts] = text.split("&").map(decodePart);
+  const pairs = parts.filter((part) => part !== "").map(splitFlag);
+  const lastValue = (key: string): string | undefined =>
+    pairs.findLast(([each]) => each === key)?.[1];
+  const flags = pairs.filter(([key]) => !["vs", "at", "v", "digest"].includes(key));
+  const changes = pairs.filter(([key]) => key === "vs").map(([, change]) => change);
+  const pinned = changes.length === 0 ? undefined : applyChanges({ name, flags }, changes);
+  return {
+    name,
+    flags,
+    pinned,
+    at: lastValue("at"),
+    version: lastValue("v"),
+    digest: lastValue("digest"),
+  };
 }
 
 export function addressText(address: Address): string {
   const { name, flags, pinned, at, version, digest } = address;
-  const own = Object.entries({ at, v: version, digest }).filter(([, value]) => value !== undefined);
+  const linkFields = Object.entries({ at, v: version, digest }).filter(
+    ([, value]) => value !== undefined,
+  );
   const changes = pinned === undefined ? [] : changesTo(address, pinned);
-  return [name, ...flags.map(joined), ...changes.map((change) => `vs=${change}`)]
-    .concat(own.map(([key, value]) => `${key}=${value}`))
-    .map(encoded)
+  return [name, ...flags.map(joinFlag), ...changes.map((change) => `vs=${change}`)]
+    .concat(linkFields.map(([key, value]) => `${key}=${value}`))
+    .map(encodePart)
     .join("&");
 }
 
@@ -79,10 +89,11 @@ export function commandOf(args: readonly string[]): Command {
     const word = args[at]!.replace(/^-o(.*)/, (_, rest) => (rest ? `--out=${rest}` : "--out"));
     if (!word.startsWith("--")) name ||= word;
     if (!word.startsWith("--") || word === "--") continue;
-    const [key, value] = split(word.slice(2));
-    const takesNext = !word.includes("=") && (OF_TERMINAL[key] ?? !args[at + 1]?.startsWith("--"));
+    const [key, value] = splitFlag(word.slice(2));
+    const takesNext =
+      !word.includes("=") && (TERMINAL_ONLY_FLAGS[key] ?? !args[at + 1]?.startsWith("--"));
     const flag = [key, takesNext ? (args[++at] ?? "") : value] as const;
-    if (!Object.hasOwn(OF_TERMINAL, key)) flags.push(flag);
+    if (!Object.hasOwn(TERMINAL_ONLY_FLAGS, key)) flags.push(flag);
   }
   return { name, flags };
 }
@@ -97,21 +108,21 @@ export function commandLine({ name, flags }: Command): string {
 
 /** What a flag sets: "nodes", or "set=fanout" for a parameter. */
 function keyOf([name, value]: Flag): string {
-  return name === "set" ? `set=${split(value)[0]}` : name;
+  return name === "set" ? `set=${splitFlag(value)[0]}` : name;
 }
 
 /** @param key "nodes", "set=fanout" */
 export function valuesOf({ flags }: Command, key: string): string[] {
   return flags
     .filter((flag) => keyOf(flag) === key)
-    .map(([name, value]) => (name === "set" ? split(value)[1] : value));
+    .map(([name, value]) => (name === "set" ? splitFlag(value)[1] : value));
 }
 
 /** A copy of the command with one key's values replaced. An empty list restores the default. */
 export function withValues(command: Command, key: string, values: readonly string[]): Command {
   const place = command.flags.findIndex((flag) => keyOf(flag) === key);
   const others = command.flags.filter((flag) => keyOf(flag) !== key);
-  const added = values.map((value) => split(`${key}=${value}`));
+  const added = values.map((value) => splitFlag(`${key}=${value}`));
   const flags = others.toSpliced(place < 0 ? others.length : place, 0, ...added);
   return { name: command.name, flags };
 }
@@ -127,9 +138,9 @@ function changesTo(command: Command, pinned: Command): string[] {
   return pinned.name === command.name && changes.length > 0 ? changes : [pinned.name, ...changes];
 }
 
-function changed(command: Command, changes: readonly string[]): Command {
+function applyChanges(command: Command, changes: readonly string[]): Command {
   const name = changes.findLast((change) => /^[^=]+$/.test(change)) ?? command.name;
-  const given = { name, flags: changes.filter((change) => change.includes("=")).map(split) };
+  const given = { name, flags: changes.filter((change) => change.includes("=")).map(splitFlag) };
   let result: Command = { name, flags: command.flags };
   for (const key of new Set(given.flags.map(keyOf))) {
     const values = valuesOf(given, key).filter((value) => value !== "");
@@ -138,22 +149,22 @@ function changed(command: Command, changes: readonly string[]): Command {
   return result;
 }
 
-function split(text: string): Flag {
+function splitFlag(text: string): Flag {
   const at = text.indexOf("=");
   return at < 0 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
 }
 
-function joined([name, value]: Flag): string {
+function joinFlag([name, value]: Flag): string {
   return value === "" ? name : `${name}=${value}`;
 }
 
 /** Characters that are allowed in a URL fragment are not escaped. */
-function encoded(text: string): string {
+function encodePart(text: string): string {
   return encodeURIComponent(text).replace(/%(40|3A|3D|2C|2F)/g, decodeURIComponent);
 }
 
 /** People type `crash=10%@5s`, so a % that begins no escape stands for itself. */
-function decoded(text: string): string {
+function decodePart(text: string): string {
   return text.replace(/(%[\da-f]{2})+/gi, (escapes) => {
     try {
       return decodeURIComponent(escapes);

@@ -13,13 +13,13 @@ export interface OwnModule {
 }
 
 /** src/browser/playground/runner.ts reads these elements. A worker runs the scripts in their order. */
-function packed(attribute: string, content: Uint8Array | string): string {
+function packedElement(attribute: string, content: Uint8Array | string): string {
   const text = deflateRawSync(content).toString("base64");
   return `<script type="application/octet-stream" ${attribute}>${text}</script>`;
 }
 
 function packedScript(name: string): string {
-  return packed("data-worker", readFileSync(artifact("report", `${name}.js`)));
+  return packedElement("data-worker", readFileSync(artifact("report", `${name}.js`)));
 }
 
 /** Cached, because compressing the engine takes longer than rendering the rest of a page. */
@@ -29,11 +29,11 @@ let engine: string | undefined;
 export function packedEngine(own: readonly OwnModule[] = []): string {
   engine ??= [
     packedScript("worker"),
-    packed('data-module=""', readFileSync(artifact("hearsay.browser.wasm"))),
+    packedElement('data-module=""', readFileSync(artifact("hearsay.browser.wasm"))),
   ].join("\n");
   const added = own.flatMap(({ id, declaration, wasm }) => [
-    packed("data-worker", declaration),
-    packed(`data-module="${escape(id)}"`, wasm),
+    packedElement("data-worker", declaration),
+    packedElement(`data-module="${escape(id)}"`, wasm),
   ]);
   return [...added, engine].join("\n");
 }

@@ -19,17 +19,17 @@ const REMARKS = { value: "keep the rest of the line", variable: "change this whe
 /** Whole-line hunks come first. Manual edits follow without a file header, so `patch` and `git apply` skip them. */
 export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
   const nameAt = (file: number): string => nameOf(file) ?? `file ${file}`;
-  const whole = joined(hunks.filter(({ kind }) => kind === "lines"));
+  const lineHunks = mergeAdjacent(hunks.filter(({ kind }) => kind === "lines"));
   let shift = 0;
-  const applied = whole.flatMap((hunk, index) => {
-    const isNew = hunk.file !== whole[index - 1]?.file;
-    if (isNew) shift = 0;
+  const patchLines = lineHunks.flatMap((hunk, index) => {
+    const startsFile = hunk.file !== lineHunks[index - 1]?.file;
+    if (startsFile) shift = 0;
     const lines = hunkLines(hunk, shift);
     shift += hunk.added.length - hunk.removed.length;
     const name = nameAt(hunk.file!);
-    return isNew ? [`--- ${name}`, `+++ ${name}`, ...lines] : lines;
+    return startsFile ? [`--- ${name}`, `+++ ${name}`, ...lines] : lines;
   });
-  const edited = hunks.flatMap(({ kind, file, line, removed, added, target }) => {
+  const manualEdits = hunks.flatMap(({ kind, file, line, removed, added, target }) => {
     if (kind === "lines") return [];
     if (kind === "command") return added;
     const head =
@@ -38,16 +38,16 @@ export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
         : kind === "variable"
           ? REMARKS.variable
           : `add to ${target ?? "the configuration"}`;
-    return [`@@ ${head} @@`, ...signed("-", removed), ...signed("+", added)];
+    return [`@@ ${head} @@`, ...prefixLines("-", removed), ...prefixLines("+", added)];
   });
-  return [...applied, ...edited];
+  return [...patchLines, ...manualEdits];
 }
 
-const signed = (sign: string, lines: readonly string[]): string[] =>
+const prefixLines = (sign: string, lines: readonly string[]): string[] =>
   lines.map((line) => sign + line);
 
 /** Merges adjacent hunks, which would otherwise overlap in their context line. */
-function joined(hunks: readonly Hunk[]): Hunk[] {
+function mergeAdjacent(hunks: readonly Hunk[]): Hunk[] {
   const all: Hunk[] = [];
   for (const hunk of hunks) {
     const last = all.at(-1);
@@ -65,17 +65,19 @@ function hunkLines({ line, removed, added, context, ends }: Hunk, shift: number)
   const after = context === undefined ? [] : [context];
   const range = (start: number, count: number): string =>
     count === 1 ? String(start) : `${count === 0 ? start - 1 : start},${count}`;
-  const [old, fresh] = [removed, added].map(({ length }) => length + after.length);
-  const part = (sign: string, lines: readonly string[], isLast: boolean): string[] => {
-    const ended = signed(sign, lines).map((each) => (ends?.crlf === true ? `${each}\r` : each));
+  const [oldCount, newCount] = [removed, added].map(({ length }) => length + after.length);
+  const formatLines = (sign: string, lines: readonly string[], isLast: boolean): string[] => {
+    const ended = prefixLines(sign, lines).map((each) =>
+      ends?.crlf === true ? `${each}\r` : each,
+    );
     if (!isLast || lines.length === 0 || ends?.open !== true) return ended;
     return [...ended.slice(0, -1), sign + lines.at(-1)!, NO_NEWLINE];
   };
   return [
-    `@@ -${range(line!, old!)} +${range(line! + shift, fresh!)} @@`,
-    ...part("-", removed, after.length === 0),
-    ...part("+", added, after.length === 0),
-    ...part(" ", after, true),
+    `@@ -${range(line!, oldCount!)} +${range(line! + shift, newCount!)} @@`,
+    ...formatLines("-", removed, after.length === 0),
+    ...formatLines("+", added, after.length === 0),
+    ...formatLines(" ", after, true),
   ];
 }
 

@@ -4,7 +4,7 @@ import { capitalised } from "../../../shared/capital.js";
 import { FACTS_MAX, type Fact, type Reading } from "../../facts.js";
 import { plural } from "../../format.js";
 import type { Goal } from "../../goals.js";
-import { clearPoint, riskText, rough } from "./risk.js";
+import { clearPoint, riskText, twoDigits } from "./risk.js";
 import { lostText, meanOf } from "./words.js";
 
 type Head = Pick<Fact, "name" | "unit" | "measure" | "note">;
@@ -27,8 +27,8 @@ export function factsOf(record: AdviceRecord): Fact[] {
       "lower",
       ({ needless }) =>
         needless && {
-          value: rough(needless.perWeek),
-          ci95: [rough(needless.low), rough(needless.high)],
+          value: twoDigits(needless.perWeek),
+          ci95: [twoDigits(needless.low), twoDigits(needless.high)],
         },
     ),
     ...fact({ name: `Crash: ${label}`, unit: "ms", measure }, "lower", (side) => {

@@ -14,23 +14,23 @@ import { tableOf, type Table } from "../../table.js";
 import { sidesOf, timeText, victimText } from "./words.js";
 
 /** Two significant digits. */
-export const rough = (value: number): number => Number(value.toPrecision(2));
+export const twoDigits = (value: number): number => Number(value.toPrecision(2));
 /** A share is never rounded to 100 %. */
 const percent = (share: number): string =>
-  `${share > 0.99 && share < 1 ? Math.floor(1000 * share) / 10 : rough(100 * share)} %`;
+  `${share > 0.99 && share < 1 ? Math.floor(1000 * share) / 10 : twoDigits(100 * share)} %`;
 /** An upper bound is rounded up. */
-const atMost = (share: number): string => {
+const upperBoundText = (share: number): string => {
   const unit = 10 ** (Math.floor(Math.log10(share)) - 1);
   return percent(Math.min(1, Math.ceil(share / unit - 1e-9) * unit));
 };
 const weekText = (count: number): string =>
-  count >= 100 ? formatCount(rough(count)) : String(rough(count));
+  count >= 100 ? formatCount(twoDigits(count)) : String(twoDigits(count));
 
 /** "below 1 %", "4 % (2.3 to 6.4 %)". */
 export function riskText({ alarms, trials, low, high }: PausePoint): string {
-  if (alarms === 0) return `below ${atMost(high)}`;
+  if (alarms === 0) return `below ${upperBoundText(high)}`;
   if (alarms === trials) return `above ${percent(low)}`;
-  return `${percent(alarms / trials)} (${rough(100 * low)} to ${atMost(high)})`;
+  return `${percent(alarms / trials)} (${twoDigits(100 * low)} to ${upperBoundText(high)})`;
 }
 
 /** "41 (25 to 60)". */
@@ -81,10 +81,10 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
     ];
   });
   if (series.length === 0) return undefined;
-  const asked = record.answers.goals.find(({ measure }) => measure === "longestPause")?.limit;
+  const goalPauseMs = record.answers.goals.find(({ measure }) => measure === "longestPause")?.limit;
   const lengths = [
     ...series.flatMap(({ points }) => points.map(([ms]) => ms)),
-    ...(asked ? [asked] : []),
+    ...(goalPauseMs ? [goalPauseMs] : []),
   ];
   return {
     model: {
@@ -96,7 +96,7 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
       x: { ...zeroAxis("pause length", "duration"), max: 1.08 * Math.max(...lengths) },
       y: shareAxis("pauses with an alarm"),
       series,
-      ...(asked && { goals: [{ axis: "x", at: asked, label: "your pause" }] }),
+      ...(goalPauseMs && { goals: [{ axis: "x", at: goalPauseMs, label: "your pause" }] }),
     },
     table: pauseTable(record),
   };

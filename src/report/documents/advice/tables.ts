@@ -46,7 +46,7 @@ export function answersTable(record: AdviceRecord): Table {
     [`Crash: ${label}`, (each) => crashCell(each, index, "mean")],
     ["… in the slowest trial", (each) => crashCell(each, index, "max")],
   ]);
-  const isTelling = sidesOf(record).some(([, side]) =>
+  const hasAlarmEvidence = sidesOf(record).some(([, side]) =>
     side.alarms.some(
       ({ perHour, hours, nodeHours = hours }) => perHour > 0 || nodeHours >= CALM_HOURS_MIN,
     ),
@@ -59,7 +59,7 @@ export function answersTable(record: AdviceRecord): Table {
     ...crash,
     ...lossRows(answers),
     ...pauseRows(record),
-    ...(isTelling ? alarms : []),
+    ...(hasAlarmEvidence ? alarms : []),
     ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
   ];
   return sidesTable(`Times are means from the crash of one ${words.victim}`, rows, record);

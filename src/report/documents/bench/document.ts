@@ -143,25 +143,30 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
 
 /** The headline gives the median speed-up, and the tiles give the highest and the lowest. */
 function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "facts"> {
-  const all = tsRatios(rows).sort((a, b) => a.ratio - b.ratio);
-  if (all.length === 0) {
+  const ratios = tsRatios(rows).sort((a, b) => a.ratio - b.ratio);
+  if (ratios.length === 0) {
     return rows.some(({ arms }) => arms.some(isUnsettled))
       ? { answer: "Cannot tell whether WASM or TypeScript is faster." }
       : { answer: "WASM was not compared with TypeScript." };
   }
-  if (all.length === 1) return kernelsAnswer(all, "");
-  const sure = all.filter(isSure).length;
+  if (ratios.length === 1) return kernelsAnswer(ratios, "");
+  const clearCount = ratios.filter(isSure).length;
   // Include undecided ratios: they are close to 1, so dropping them would inflate the median.
-  const ratio = Math.exp(median(all.map((each) => Math.log(each.ratio))));
+  const ratio = Math.exp(median(ratios.map((each) => Math.log(each.ratio))));
   return {
     answer:
-      sure === 0
-        ? `Too few rounds to decide whether WASM is faster in ${all.length} benchmarks.`
-        : `${winnerText({ ratio })} (median of ${all.length} benchmarks).`,
+      clearCount === 0
+        ? `Too few rounds to decide whether WASM is faster in ${ratios.length} benchmarks.`
+        : `${winnerText({ ratio })} (median of ${ratios.length} benchmarks).`,
     facts: [
-      ratioFact("Highest WASM speed-up", all.at(-1)!, all.at(-1)!.name),
-      ratioFact("Lowest WASM speed-up", all[0]!, all[0]!.name),
-      { name: "Benchmarks with a clear result", unit: "count", value: sure, total: all.length },
+      ratioFact("Highest WASM speed-up", ratios.at(-1)!, ratios.at(-1)!.name),
+      ratioFact("Lowest WASM speed-up", ratios[0]!, ratios[0]!.name),
+      {
+        name: "Benchmarks with a clear result",
+        unit: "count",
+        value: clearCount,
+        total: ratios.length,
+      },
     ],
   };
 }
@@ -183,26 +188,29 @@ function kernelSections(
   if (rows.length === 0) return [];
   const families = Map.groupBy(rows, ({ id }) => id.split("/")[0]!);
   const curve = reconciliationChart(records.flatMap(({ reconciliation }) => reconciliation));
-  const closed = (title: string, blocks: Block[]): Block[] =>
+  const foldIfByFamily = (title: string, blocks: Block[]): Block[] =>
     byFamily ? [folded(title, blocks)] : blocks;
   return [
     ...section(
       "overview",
       "Overview",
-      closed("All benchmarks", [...table(overviewTable(rows)), ...table(baselineTable(rows))]),
+      foldIfByFamily("All benchmarks", [
+        ...table(overviewTable(rows)),
+        ...table(baselineTable(rows)),
+      ]),
     ),
     ...section(
       "sets",
       ["Set reconciliation", "Finding the difference of two sets"],
       charts("wide", [curve]),
     ),
-    ...[...families].flatMap(([family, own]) => {
-      const ids = [...new Set(own.map(({ id }) => id))];
-      const plotted = ids.map((id) => kernelSizeChart(id, own));
+    ...[...families].flatMap(([family, familyRows]) => {
+      const ids = [...new Set(familyRows.map(({ id }) => id))];
+      const plotted = ids.map((id) => kernelSizeChart(id, familyRows));
       return section(family, family, [
-        ...(byFamily ? charts("wide", [kernelRatioChart(own, `ratios-${family}`)]) : []),
+        ...(byFamily ? charts("wide", [kernelRatioChart(familyRows, `ratios-${family}`)]) : []),
         ...charts(plotted.length === 1 ? "wide" : "narrow", plotted),
-        ...closed(`Times for ${family}`, table(benchTable(family, own))),
+        ...foldIfByFamily(`Times for ${family}`, table(benchTable(family, familyRows))),
       ]);
     }),
   ];

@@ -2,7 +2,7 @@
 import type { BenchRow } from "../../../records/bench/record.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
-import { named, variantLabel } from "./tables.js";
+import { findVariant, variantLabel } from "./tables.js";
 import type { ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { DECIDED_BY, dotOf, isSure, ratioDots, type NamedRatio } from "../../ratio-words.js";
@@ -47,7 +47,7 @@ export function kernelRatioChart(
     .map((name) => ({
       label: variantLabel(name),
       style: styleOf(name, 2),
-      values: judged.map((row) => dotOf(named(row, name)?.overWasm)),
+      values: judged.map((row) => dotOf(findVariant(row, name)?.overWasm)),
     }))
     .filter(({ values }) => values.some((value) => value !== null));
   if (series.length === 0) return undefined;
@@ -65,7 +65,7 @@ export function kernelRatioChart(
 /** The ratio of TypeScript to WASM in each bench, at its headline size. */
 export function tsRatios(rows: readonly BenchRow[]): NamedRatio[] {
   return headlineRows(rows).flatMap((row) => {
-    const over = named(row, "ts")?.overWasm;
+    const over = findVariant(row, "ts")?.overWasm;
     return over ? [{ name: row.id, ...over }] : [];
   });
 }
@@ -81,7 +81,7 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
       label: variantLabel(name),
       style: styleOf(name, place),
       points: own.flatMap((row): [number, number][] => {
-        const summary = named(row, name)?.summary;
+        const summary = findVariant(row, name)?.summary;
         return summary ? [[row.size, summary.p50]] : [];
       }),
     }))

@@ -28,7 +28,7 @@ export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is w
 
 const OWN_VARIANTS = ["wasm", "ts", "c"];
 
-export function named({ arms: variants }: BenchRow, name: string): BenchVariant | undefined {
+export function findVariant({ arms: variants }: BenchRow, name: string): BenchVariant | undefined {
   return variants.find((variant) => variant.name === name);
 }
 
@@ -40,7 +40,9 @@ function bestPackage({ arms: variants }: BenchRow): BenchVariant | undefined {
 
 /** The variants whose ratios the overview shows. */
 export function overviewVariants(row: BenchRow): BenchVariant[] {
-  return [named(row, "ts"), named(row, "c"), bestPackage(row)].filter((one) => one !== undefined);
+  return [findVariant(row, "ts"), findVariant(row, "c"), bestPackage(row)].filter(
+    (one) => one !== undefined,
+  );
 }
 
 export function isChance({ status, overWasm }: BenchVariant): boolean {
@@ -55,14 +57,14 @@ export function overviewTable(rows: readonly BenchRow[]): Table {
     ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
     ["WASM", wasmTime, "figure", "WASM"],
-    ["TypeScript ÷ WASM", (row) => ratioText(named(row, "ts")), "figure", "TS/WASM"],
-    ["C ÷ WASM", (row) => ratioText(named(row, "c")), "figure", "C/WASM"],
+    ["TypeScript ÷ WASM", (row) => ratioText(findVariant(row, "ts")), "figure", "TS/WASM"],
+    ["C ÷ WASM", (row) => ratioText(findVariant(row, "c")), "figure", "C/WASM"],
   ]);
 }
 
 /** "12 ns/key". */
 function wasmTime(row: BenchRow): string {
-  const ns = named(row, "wasm")?.summary?.p50;
+  const ns = findVariant(row, "wasm")?.summary?.p50;
   const unit = row.operation.split(" ").at(-1)!;
   return ns === undefined ? "–" : `${formatValue(ns, "nanoseconds")}/${unit}`;
 }

@@ -8,10 +8,10 @@ import { formatValue, plural, unbroken } from "../../format.js";
 import { ratioCells } from "../../ratio-words.js";
 import { BACKEND_LOOKS, SPEEDUP_AXIS } from "../../speedups.js";
 import { tableOf, type Table } from "../../table.js";
-import { named } from "./tables.js";
+import { findVariant } from "./tables.js";
 import { rateText } from "./throughput.js";
 
-const roundNs = (row: BenchRow, backend: string) => named(row, backend)?.summary?.p50;
+const roundNs = (row: BenchRow, backend: string) => findVariant(row, backend)?.summary?.p50;
 const roundText = (row: BenchRow, backend: string) =>
   formatValue(roundNs(row, backend), "nanoseconds");
 
@@ -24,7 +24,7 @@ export function wholeRounds(rows: readonly BenchRow[]): BenchRow[] {
 
 /** The headline, if the round was timed on both backends. */
 export function roundAnswer(row: BenchRow | undefined): { answer?: string } {
-  if (row === undefined || !named(row, "ts")?.overWasm) return {};
+  if (row === undefined || !findVariant(row, "ts")?.overWasm) return {};
   return {
     answer: unbroken(
       `A round of ${formatCount(row.size)} nodes takes ${roundText(row, "wasm")} on WASM and ${roundText(row, "ts")} on TypeScript.`,
@@ -44,7 +44,7 @@ export function roundsTable(rounds: readonly BenchRow[]): Table {
     ["TypeScript", (row) => roundText(row, "ts"), "figure", "TypeScript"],
     ...ratioCells(
       "Speed-up",
-      (row: BenchRow) => named(row, "ts")?.overWasm,
+      (row: BenchRow) => findVariant(row, "ts")?.overWasm,
       "speed-up",
       "95 % interval",
     ),
@@ -54,7 +54,7 @@ export function roundsTable(rounds: readonly BenchRow[]): Table {
 }
 
 export function roundsCharts(rounds: readonly BenchRow[]): ChartWithTable[] {
-  const timed = rounds.filter((row) => named(row, "ts")?.overWasm && roundNs(row, "wasm"));
+  const timed = rounds.filter((row) => findVariant(row, "ts")?.overWasm && roundNs(row, "wasm"));
   const sizes = [...Map.groupBy(timed, ({ size }) => size).values()];
   const byNodes = sizes.map((rows) => rows.at(-1)!);
   const byWorkers = sizes.findLast((rows) => rows.length > 1) ?? [];
@@ -68,7 +68,7 @@ function chartsBy(axis: "nodes" | "workers", rows: readonly BenchRow[]): ChartWi
   const xOf = (row: BenchRow): number => (axis === "nodes" ? row.size : row.workers!);
   const points = (yOf: (row: BenchRow) => number) =>
     rows.map((row) => [xOf(row), yOf(row)] as const);
-  const speedup = (row: BenchRow) => named(row, "ts")!.overWasm!;
+  const speedup = (row: BenchRow) => findVariant(row, "ts")!.overWasm!;
   const band = rows.map((row) => {
     const { ratio, ci95 } = speedup(row);
     return [xOf(row), ci95[0] ?? ratio, ci95[1] ?? ratio] as const;

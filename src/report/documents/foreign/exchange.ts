@@ -33,7 +33,7 @@ interface Figure {
 }
 
 export function renderBencher(record: TimingRecord): Exported {
-  const { figures, ...left } = figuresOf(record);
+  const { figures, ...counts } = figuresOf(record);
   const benchmarks = new Map<string, Record<string, object>>();
   for (const { row, value, ci95 } of figures) {
     // Times go to the measure that Bencher has built in, in nanoseconds.
@@ -46,11 +46,11 @@ export function renderBencher(record: TimingRecord): Exported {
     const bounds = ci95 === null ? {} : { lower_value: ci95[0], upper_value: ci95[1] };
     benchmarks.set(row.id, { ...benchmarks.get(row.id), [measure]: { value, ...bounds } });
   }
-  return { text: json(Object.fromEntries(benchmarks)), ...left };
+  return { text: json(Object.fromEntries(benchmarks)), ...counts };
 }
 
 export function renderGithubAction(record: TimingRecord): Exported {
-  const { figures, ...left } = figuresOf(record);
+  const { figures, ...counts } = figuresOf(record);
   const { commits } = record.header;
   const entries = figures.map(({ row, value, ci95 }) => ({
     name: row.metric === "wall" ? row.id : `${row.id} ${row.metric}`,
@@ -59,7 +59,7 @@ export function renderGithubAction(record: TimingRecord): Exported {
     ...(ci95 === null ? {} : { range: `± ${((ci95[1] - ci95[0]) / 2).toPrecision(3)}` }),
     extra: `${row.verdict.state} against ${commits.base ?? "the base"}, ${row.verdict.rounds} rounds`,
   }));
-  return { text: json(entries), ...left };
+  return { text: json(entries), ...counts };
 }
 
 function figuresOf({ rows }: TimingRecord): Omit<Exported, "text"> & { figures: Figure[] } {
@@ -94,12 +94,12 @@ function figureOf(row: TimingRow): Figure | null {
   const ci95 =
     medians.length < 2
       ? null
-      : bcaInterval(medians, median, { level: 0.95, resamples: RESAMPLES, random: fixedSamples() });
+      : bcaInterval(medians, median, { level: 0.95, resamples: RESAMPLES, random: seededRandom() });
   return { row, value: median(medians), ci95 };
 }
 
 /** A fixed seed, so that a record always gives the same file. The generator is from Numerical Recipes. */
-function fixedSamples(): () => number {
+function seededRandom(): () => number {
   let state = 1;
   return () => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;

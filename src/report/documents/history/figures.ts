@@ -38,32 +38,32 @@ export function figureTrends(
   orderOf: OrderOf,
 ): readonly FigureSeries[] {
   // Section and function sizes are recorded only when they change, so they cannot form a series.
-  const whole = figures.filter((figure) => !isPartOfFile(figure));
-  const byKey = Map.groupBy(whole, ({ key }) => key);
-  const found = new Map<string, SeriesDraft>();
+  const wholeFigures = figures.filter((figure) => !isPartOfFile(figure));
+  const byKey = Map.groupBy(wholeFigures, ({ key }) => key);
+  const drafts = new Map<string, SeriesDraft>();
   for (const entry of entries) {
     for (const figure of byKey.get(entry.key) ?? []) {
       const { unit } = figure;
       const row = rowName(figure);
       // Values with different units, such as two kinds of digest, form different series.
-      const series = JSON.stringify([row, unit]);
-      const growing: SeriesDraft = found.get(series) ?? { row, unit, points: new Map() };
-      found.set(series, growing);
+      const seriesKey = JSON.stringify([row, unit]);
+      const draft: SeriesDraft = drafts.get(seriesKey) ?? { row, unit, points: new Map() };
+      drafts.set(seriesKey, draft);
       // A new Node version or an edited benchmark changes the reference's count. Rescale to keep the series comparable.
-      const first = unit === WORK_UNIT ? growing.points.get(entry.base!)?.value : undefined;
-      const scale = first === undefined || figure.base === 0 ? 1 : first / figure.base;
-      keep(growing.points, entry.base!, entry.createdAt, first ?? figure.base);
-      const head = figure.head === figure.base ? (first ?? figure.head) : scale * figure.head;
-      keep(growing.points, entry.head!, entry.createdAt, head);
+      const earlierBase = unit === WORK_UNIT ? draft.points.get(entry.base!)?.value : undefined;
+      const scale = earlierBase === undefined || figure.base === 0 ? 1 : earlierBase / figure.base;
+      storePoint(draft.points, entry.base!, entry.createdAt, earlierBase ?? figure.base);
+      const head = figure.head === figure.base ? (earlierBase ?? figure.head) : scale * figure.head;
+      storePoint(draft.points, entry.head!, entry.createdAt, head);
     }
   }
-  return [...found.values()]
+  return [...drafts.values()]
     .map(({ row, unit, points }) => ({ row, unit, ...changesOf([...points.values()], orderOf) }))
     .sort((a, b) => a.row.localeCompare(b.row));
 }
 
 /** Stores a commit's value. A later measurement, which differs only after a package or Node update, wins. */
-function keep(
+function storePoint(
   points: Map<string, FigurePoint>,
   commit: string,
   createdAt: string,

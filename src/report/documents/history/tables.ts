@@ -35,18 +35,20 @@ export function rowsTable(named: readonly NamedSeries[]): Table {
  * The table of sizes and protocol behaviour: the value before the last change, and the current one.
  */
 export function figuresTable(figures: readonly FigureSeries[]): Table {
-  const pointAt = ({ points, changes }: FigureSeries, before: number) =>
-    changes.length === 0 ? undefined : points[changes.at(-1)! - before];
+  const lastChange = ({ points, changes }: FigureSeries) => {
+    const index = changes.at(-1);
+    return index === undefined ? undefined : { before: points[index - 1], after: points[index] };
+  };
   return tableOf("All figures, changed ones first", figures, [
     ["Exact figure", ({ row }) => row],
     [
       "Before",
       (series) => {
-        const point = pointAt(series, 1);
+        const point = lastChange(series)?.before;
         return point === undefined ? "" : figureText(series, point);
       },
     ],
     ["Now", (series) => figureText(series, series.points.at(-1)!)],
-    ["Last changed in", (series) => shortCommit(pointAt(series, 0)?.commit ?? "")],
+    ["Last changed in", (series) => shortCommit(lastChange(series)?.after?.commit ?? "")],
   ]);
 }

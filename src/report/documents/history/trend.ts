@@ -123,7 +123,7 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
   }
   const series = [...found.values()]
     .flat()
-    .map((one) => finished(one, orderOf))
+    .map((one) => finishSeries(one, orderOf))
     .sort((a, b) => a.row.localeCompare(b.row) || a.class.localeCompare(b.class));
   return {
     references,
@@ -155,12 +155,12 @@ function addPoint(
   if (base === null || head === null) return;
   const name = JSON.stringify([point.row, environmentClass]);
   const earlier = found.get(name) ?? [];
-  let growing = earlier.findLast(({ offsets }) => offsets.has(base));
-  if (growing === undefined) {
+  let draft = earlier.findLast(({ offsets }) => offsets.has(base));
+  if (draft === undefined) {
     // This reference is not linked to an existing series. Start a new series if it is newer; otherwise drop the point.
     const newer = pinned.slice(pinned.lastIndexOf(base));
     if (earlier.some(({ offsets }) => newer.some((commit) => offsets.has(commit)))) return;
-    growing = {
+    draft = {
       row: point.row,
       class: environmentClass,
       ...(earlier.length > 0 && { restartsAt: base }),
@@ -168,20 +168,20 @@ function addPoint(
       offsets: new Map([[base, 0]]),
       floor: 0,
     };
-    found.set(name, [...earlier, growing]);
+    found.set(name, [...earlier, draft]);
   }
-  const offset = growing.offsets.get(base)!;
+  const offset = draft.offsets.get(base)!;
   const [value, low, high] = [point.delta, point.low, point.high].map((each) => each + offset) as [
     number,
     number,
     number,
   ];
-  if (purpose === "anchor") growing.offsets.set(head, value);
-  growing.points.push({ commit: head, createdAt, key, value, low, high });
-  growing.floor = Math.max(growing.floor, Math.log1p(point.floor));
+  if (purpose === "anchor") draft.offsets.set(head, value);
+  draft.points.push({ commit: head, createdAt, key, value, low, high });
+  draft.floor = Math.max(draft.floor, Math.log1p(point.floor));
 }
 
-function finished(
+function finishSeries(
   { points, floor, offsets: _, ...identity }: SeriesDraft,
   orderOf: OrderOf,
 ): TrendSeries {
@@ -209,5 +209,6 @@ function noiseOf(values: readonly number[]): number {
     .map((value, index) => Math.abs(value - values[index]!))
     .sort((a, b) => a - b);
   const middle = steps[(steps.length - 1) >> 1]!;
+  // 1.4826 turns a median absolute deviation into a standard deviation. A difference of two points has √2 times the noise.
   return (1.4826 * middle) / Math.SQRT2;
 }

@@ -32,48 +32,53 @@ export interface ShortTiming {
 export type TimingOf = (row: string, commit: string) => ShortTiming | undefined;
 
 /** Two short timings of equal code seldom differ by this much. */
-const TIME_STEP = Math.log(1.2);
+const TIME_CHANGE_MIN = Math.log(1.2);
 
 export function isWork({ unit }: FigureSeries): boolean {
   return unit === WORK_UNIT;
 }
 
 /** The commits that changed the step count or just the time, largest increase first. */
-function stepsOf(all: readonly FigureSeries[], timingOf: TimingOf = () => undefined): WorkChange[] {
-  const steps = all.flatMap((series) =>
+function workChanges(
+  all: readonly FigureSeries[],
+  timingOf: TimingOf = () => undefined,
+): WorkChange[] {
+  const changes = all.flatMap((series) =>
     series.points.flatMap((after, index): WorkChange[] => {
       const before = series.points[index - 1];
       if (before === undefined) return [];
       const [from, to] = [before, after].map(({ commit }) => timingOf(series.row, commit));
       const time = from && to ? to.change - from.change : null;
-      const isOfTime = (from?.disagrees || to?.disagrees) && Math.abs(time ?? 0) > TIME_STEP;
-      if (!series.changes.includes(index) && !isOfTime) return [];
+      const hasTimeChanged =
+        (from?.disagrees || to?.disagrees) && Math.abs(time ?? 0) > TIME_CHANGE_MIN;
+      if (!series.changes.includes(index) && !hasTimeChanged) return [];
       const size = Math.log((after.value || 1) / (before.value || 1));
       return [{ name: series.row.slice(0, -WORK_METRIC.length - 1), series, index, size, time }];
     }),
   );
-  return steps.sort((a, b) => growthOf(b) - growthOf(a));
+  return changes.sort((a, b) => growthOf(b) - growthOf(a));
 }
 
 /** Whether time and step count disagree: one changed substantially and the other did not follow. */
 function isUnexplained({ size, time }: WorkChange): boolean {
   if (time === null) return false;
-  if (Math.abs(time) > TIME_STEP) return Math.sign(time) * size < Math.abs(time) / 4;
-  return Math.abs(size) > 2 * TIME_STEP && Math.sign(size) * time < TIME_STEP / 2;
+  if (Math.abs(time) > TIME_CHANGE_MIN) return Math.sign(time) * size < Math.abs(time) / 4;
+  return Math.abs(size) > 2 * TIME_CHANGE_MIN && Math.sign(size) * time < TIME_CHANGE_MIN / 2;
 }
 
-function growthOf(step: WorkChange): number {
-  return isUnexplained(step) ? step.time! : step.size;
+function growthOf(change: WorkChange): number {
+  return isUnexplained(change) ? change.time! : change.size;
 }
 
 export function workAnswer(
   all: readonly FigureSeries[],
   timingOf?: TimingOf,
 ): Pick<PageContent, "answer" | "facts" | "notes"> {
-  const steps = stepsOf(all, timingOf);
-  const largest = steps[0] !== undefined && growthOf(steps[0]) > 0 ? steps : steps.toReversed();
-  const facts = largest.slice(0, FACTS_MAX - 1).map((step): Fact => {
-    const { name, series, index, size, time } = step;
+  const changes = workChanges(all, timingOf);
+  const largest =
+    changes[0] !== undefined && growthOf(changes[0]) > 0 ? changes : changes.toReversed();
+  const facts = largest.slice(0, FACTS_MAX - 1).map((change): Fact => {
+    const { name, series, index, size, time } = change;
     const [before, after] = [index - 1, index].map((at) => {
       const { value, commit } = series.points[at]!;
       return { value, of: shortCommit(commit) };
@@ -83,13 +88,13 @@ export function workAnswer(
       unit: "count",
       ...after!,
       before,
-      ...(isUnexplained(step)
+      ...(isUnexplained(change)
         ? { verdict: size === 0 ? "same" : "changed", note: `time ${changeText(time)}` }
         : { verdict: size > 0 ? "worse" : "better" }),
     };
   });
   const commits = Math.max(...all.map(({ points }) => points.length));
-  const count: Fact = { name: "Changes in counted work", unit: "count", value: steps.length };
+  const count: Fact = { name: "Changes in counted work", unit: "count", value: changes.length };
   const [first] = largest;
   if (first === undefined) {
     const answer = `The counted work of ${plural(all.length, "benchmark")} has not changed in ${plural(commits, "commit")}.`;
@@ -102,7 +107,7 @@ export function workAnswer(
   const amount = (size: number): string => changeWords(Math.exp(size));
   const since = `since ${facts[0]!.of}`;
   const answer = isUnexplained(first)
-    ? Math.abs(first.time!) > TIME_STEP
+    ? Math.abs(first.time!) > TIME_CHANGE_MIN
       ? `${first.name} takes ${amount(first.time!)} time ${since}, which its counted work does not explain.`
       : `${first.name} does ${amount(first.size)} work ${since}, in about the same time.`
     : `${first.name} does ${amount(first.size)} work ${since}.`;
@@ -110,9 +115,9 @@ export function workAnswer(
 }
 
 export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Table {
-  const steps = stepsOf(all, timingOf);
-  const isTimed = steps.some(({ time }) => time !== null);
-  return tableOf("Changes in counted work, largest increase first", steps, [
+  const changes = workChanges(all, timingOf);
+  const isTimed = changes.some(({ time }) => time !== null);
+  return tableOf("Changes in counted work, largest increase first", changes, [
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Steps before", ({ series, index }) => formatValue(series.points[index - 1]!.value, "count")],
     [
@@ -129,7 +134,7 @@ export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Ta
 
 /** Rows that changed come first. */
 export function workCharts(all: readonly FigureSeries[]): readonly ChartWithTable[] {
-  return [...new Set([...stepsOf(all).map(({ series }) => series), ...all])]
+  return [...new Set([...workChanges(all).map(({ series }) => series), ...all])]
     .filter(({ points }) => points.length > 1)
     .slice(0, CHART_ROWS_MAX)
     .map((series, index) => figureChart(series, `work-${index + 1}`));

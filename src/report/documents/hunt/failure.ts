@@ -8,7 +8,7 @@ import { sequenceMarkup } from "../microscope/sequence.js";
 import { traceOf } from "../microscope/trace.js";
 import { logLine } from "../microscope/words.js";
 import { faultMarks } from "./fault-marks.js";
-import { brokeLines, doneLines, foundLines, timeText, stateTexts } from "./words.js";
+import { violationLines, doneLines, foundLines, timeText, stateTexts } from "./words.js";
 
 /** A failure's microscope page (the interactive message viewer), or the reason why there is none. */
 export type Closeup =
@@ -25,7 +25,7 @@ const LOG_LINES = 40;
 export function failureMarkup(failure: Failure, closeup: Closeup): string {
   const { at, message } = failure;
   const { unit } = failure.case;
-  const [broke = message, ...details] = brokeLines(failure);
+  const [broke = message, ...details] = violationLines(failure);
   const when = at === undefined ? "" : ` at ${timeText(at, unit)}`;
   const story = [...doneLines(failure), broke].map((line) => `<li>${escape(line)}</li>`);
   const trace = "recording" in closeup ? traceOf(closeup.recording) : undefined;

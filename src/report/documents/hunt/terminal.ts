@@ -4,7 +4,7 @@ import { commandText } from "../../command-text.js";
 import { printable } from "../../escape.js";
 import { TERMINAL_COLUMNS, wrapLines } from "../../formats/text-table.js";
 import {
-  brokeLines,
+  violationLines,
   caveatLines,
   doneLines,
   doubtLines,
@@ -52,7 +52,7 @@ function nextLines({ failures, keptIn }: HuntResult): string[] {
 function failureLines(failure: Failure, index: number): string[] {
   const indented = (lines: readonly string[]): string[] =>
     lines.flatMap((line) => wrap(line, INDENT));
-  const [broke = [], ...details] = brokeLines(failure);
+  const [broke = [], ...details] = violationLines(failure);
   return [
     ...wrap(failureTitle(failure), `${index + 1}. `),
     ...indented(doneLines(failure).concat(broke)),

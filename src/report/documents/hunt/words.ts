@@ -75,35 +75,35 @@ export function faultText(
 ): string {
   const who = groupText({ first, count });
   const peers = others && groupText(others);
-  const by = (one: string, many: string): string => (count === 1 ? one : many);
+  const byCount = (one: string, many: string): string => (count === 1 ? one : many);
   const end = until === undefined ? "" : timeText(until, unit);
-  const restarts = `${who} ${by("crashes. It restarts", "crash. They restart")} at ${end}`;
+  const restarts = `${who} ${byCount("crashes. It restarts", "crash. They restart")} at ${end}`;
   const size = timeText(Math.abs(amount), "ms");
   const texts: Record<FaultKind, string> = {
     crash: restarts,
-    wipe: `${restarts} with ${by("an empty disk", "empty disks")}`,
-    stop: `${who} ${by("crashes", "crash")} permanently`,
-    partition: `${who} ${by("is", "are")} cut off from the others until ${end}`,
+    wipe: `${restarts} with ${byCount("an empty disk", "empty disks")}`,
+    stop: `${who} ${byCount("crashes", "crash")} permanently`,
+    partition: `${who} ${byCount("is", "are")} cut off from the others until ${end}`,
     cut:
       direction === "out"
         ? `${who} can receive, but not send to the others, until ${end}`
         : `${who} can send, but not receive from the others, until ${end}`,
-    pause: `${who} ${by("is", "are")} paused until ${end}`,
+    pause: `${who} ${byCount("is", "are")} paused until ${end}`,
     slow: `messages to and from ${who} take ${size} longer, until ${end}`,
     loss: `the network loses ${amount}\u00a0% of the packets, until ${end}`,
     duplicates: `${amount}\u00a0% of the datagrams arrive twice, until ${end}`,
     skew: `the clock of ${who} jumps ${size} ${amount > 0 ? "ahead" : "back"}. It is corrected at ${end}`,
-    partial: `${who} ${by("is", "are")} cut off from ${peers} until ${end}. The other nodes reach both sides`,
-    kill: `the ${by("process", "processes")} of ${who} ${by("is killed. It restarts", "are killed. They restart")} at ${end}`,
+    partial: `${who} ${byCount("is", "are")} cut off from ${peers} until ${end}. The other nodes reach both sides`,
+    kill: `the ${byCount("process", "processes")} of ${who} ${byCount("is killed. It restarts", "are killed. They restart")} at ${end}`,
     reset: `the connections of ${who}${peers === undefined ? "" : ` to ${peers}`} are reset`,
-    split: `${who} ${by("reads its", "read their")} streams in pieces of any size, until ${end}`,
+    split: `${who} ${byCount("reads its", "read their")} streams in pieces of any size, until ${end}`,
     slowdisk: `each file operation on ${who} takes ${size} longer, until ${end}`,
   };
   return texts[kind];
 }
 
 /** A sentence on what failed and when, followed by the assertion message or stack trace. */
-export function brokeLines(failure: Failure): string[] {
+export function violationLines(failure: Failure): string[] {
   const assertion = (failure.assertion ?? []).map(
     (line) => `  ${withNodeNames(line, failure.case.nodes)}`,
   );

@@ -68,6 +68,9 @@ const LABELLED = 150;
 /** The size of a label in pixels: its height, and the width of a letter. */
 const LABEL = { height: 12, letter: 7 } as const;
 
+/** An end angle above 2π, so that an arc closes despite rounding. */
+const FULL_CIRCLE = 7;
+
 type Point = readonly [x: number, y: number];
 
 export class Drawing {
@@ -92,21 +95,21 @@ export class Drawing {
 
   /** @returns the number of visible messages */
   draw(shown: Shown): number {
-    const lines = this.#inSight(shown);
+    const lines = this.#visibleLines(shown);
     this.#isDetailed = lines.length < DETAILED;
-    this.#times();
-    this.#cuts();
-    this.#nodes();
-    this.#messages(lines);
-    this.#changes();
-    this.#labels(lines);
-    this.#fates();
-    this.#current(shown);
-    this.#names();
+    this.#drawTimeAxis();
+    this.#drawPartitions();
+    this.#drawNodeLines();
+    this.#drawMessages(lines);
+    this.#drawChanges();
+    this.#drawLabels(lines);
+    this.#drawFailures();
+    this.#drawCurrentStep(shown);
+    this.#drawNodeNumbers();
     return lines.length;
   }
 
-  #inSight({ kinds, node }: Shown): Line[] {
+  #visibleLines({ kinds, node }: Shown): Line[] {
     const { lines, slowest } = this.#trace;
     const first = firstFrom(lines, this.#from - slowest, ({ seen }) => seen.at);
     const end = firstFrom(lines, this.#until, ({ seen }) => seen.at, true);
@@ -154,7 +157,7 @@ export class Drawing {
     this.#pen.lineTo(...to);
   }
 
-  #times(): void {
+  #drawTimeAxis(): void {
     const { isTall, scale, width } = this.#viewport;
     const { unit, nodes } = this.#trace.heading;
     const room = isTall ? 40 : 68;
@@ -176,7 +179,7 @@ export class Drawing {
   }
 
   /** Shades the nodes on one side of each partition. */
-  #cuts(): void {
+  #drawPartitions(): void {
     const { marks, heading } = this.#trace;
     const cuts = marks.filter((mark) => "apart" in mark);
     for (const [index, { at, apart }] of cuts.entries()) {
@@ -191,7 +194,7 @@ export class Drawing {
   }
 
   /** Draws each node's line, coloured by its state and interrupted while the node is down. */
-  #nodes(): void {
+  #drawNodeLines(): void {
     for (const { node, from, until, tone, fate } of this.#trace.spans) {
       if (fate === "down" || until < this.#from || from > this.#until) continue;
       const first = this.#at(Math.max(from, this.#from), node);
@@ -210,7 +213,7 @@ export class Drawing {
   }
 
   /** One path for each colour. */
-  #messages(lines: readonly Line[]): void {
+  #drawMessages(lines: readonly Line[]): void {
     const { bad } = this.#colours;
     const ordinary = lines.filter(({ news }) => news === undefined);
     this.#arrows(ordinary, this.#colours.muted, [1, lines.length > DETAILED ? 0.3 : 0.5]);
@@ -240,11 +243,11 @@ export class Drawing {
     this.#pen.beginPath();
     for (const { seen, end, target } of lines) {
       if (seen.lost === undefined)
-        this.#head(this.#at(seen.at, seen.from), this.#at(end, target), head);
+        this.#arrowhead(this.#at(seen.at, seen.from), this.#at(end, target), head);
     }
     this.#pen.fill();
   }
-  #head([x0, y0]: Point, [x, y]: Point, size: number): void {
+  #arrowhead([x0, y0]: Point, [x, y]: Point, size: number): void {
     const angle = Math.atan2(y - y0, x - x0);
     const corner = (turn: number): Point => [
       x - 1.4 * size * Math.cos(angle + turn),
@@ -260,7 +263,7 @@ export class Drawing {
   }
 
   /** Draws a dot per state change. If the change concerns a particular node, the dot shows that node's ID. */
-  #changes(): void {
+  #drawChanges(): void {
     const { changes } = this.#trace;
     const pen = this.#pen;
     const margin = 10 / this.#viewport.scale;
@@ -273,7 +276,7 @@ export class Drawing {
       const isNumbered = about !== undefined && this.#isDetailed && large > 6;
       const [x, y] = this.#at(step.at, step.node);
       this.#begin(this.#colours[tone], 1);
-      pen.arc(x, y, isNumbered ? large : Math.min(3.5, large), 0, 7);
+      pen.arc(x, y, isNumbered ? large : Math.min(3.5, large), 0, FULL_CIRCLE);
       pen.fill();
       if (!isNumbered) continue;
       this.#text(about, [x, y + 4], {
@@ -292,7 +295,7 @@ export class Drawing {
   }
 
   /** Labels each packet's arrow where there is room. Later packets take priority. */
-  #labels(lines: readonly Line[]): void {
+  #drawLabels(lines: readonly Line[]): void {
     if (lines.length > LABELLED) return;
     const taken: (readonly [x: number, y: number, width: number])[] = [];
     for (const { seen, end, target } of lines.toReversed()) {
@@ -321,7 +324,7 @@ export class Drawing {
   }
 
   /** Draws crashes and invariant violations. */
-  #fates(): void {
+  #drawFailures(): void {
     const colour = this.#colours.bad;
     for (const step of this.#trace.marks) {
       const isBad = "broken" in step || ("is" in step && step.is === "down");
@@ -341,7 +344,7 @@ export class Drawing {
   }
 
   /** Draws the current step and its causes. */
-  #current({ step: index, causes }: Shown): void {
+  #drawCurrentStep({ step: index, causes }: Shown): void {
     const { steps, lines, heading } = this.#trace;
     const step = index === undefined ? undefined : steps[index];
     if (step === undefined) return;
@@ -351,19 +354,19 @@ export class Drawing {
     this.#begin(now, 1.5, 0.7);
     this.#line(this.#at(step.at, -0.5), this.#at(step.at, heading.nodes - 0.5));
     this.#pen.stroke();
-    this.#ring(step, now);
+    this.#highlightStep(step, now);
   }
-  #ring(step: SeenEvent, colour: string): void {
+  #highlightStep(step: SeenEvent, colour: string): void {
     if ("message" in step)
       this.#arrows([this.#trace.lines[step.message - 1]!], colour, [3.5, 1], 8);
     if (!("node" in step) || step.node === undefined) return;
     this.#begin(colour, 2.5);
-    this.#pen.arc(...this.#at(step.at, step.node), 11, 0, 7);
+    this.#pen.arc(...this.#at(step.at, step.node), 11, 0, FULL_CIRCLE);
     this.#pen.stroke();
   }
 
   /** Draws the nodes' numbers, which do not scroll. */
-  #names(): void {
+  #drawNodeNumbers(): void {
     const { width, height, isTall } = this.#viewport;
     const { nodes } = this.#trace.heading;
     this.#begin(this.#colours.paper, 1);

@@ -45,11 +45,11 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
   const { nodes, unit } = trace.heading;
   const { placed, arrivals, end } = layoutOf(eventsOf(trace, marks));
   const top = placed.find(({ y }) => y > end - HEIGHT_MAX)?.y ?? 0;
-  const down = (y: number): number => y - top + ROW.labelled / 2;
-  const across = (node: number): string =>
+  const screenY = (y: number): number => y - top + ROW.labelled / 2;
+  const screenX = (node: number): string =>
     `${(LINES.first + ((LINES.last - LINES.first) * node) / Math.max(1, nodes - 1)).toFixed(2)}%`;
   const line = (look: string, from: number, y1: number, to: number, y2: number): string =>
-    `<line class="${look}" x1="${across(from)}" y1="${down(y1)}" x2="${across(to)}" y2="${down(y2)}"/>`;
+    `<line class="${look}" x1="${screenX(from)}" y1="${screenY(y1)}" x2="${screenX(to)}" y2="${screenY(y2)}"/>`;
   const arrows: string[] = [];
   const words: string[] = [];
   let lastTime = "";
@@ -58,18 +58,19 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
       arrows.push(arrowOf(step, y, arrivals.get(step.message)));
     if (y < top || !isLabelled) continue;
     const time = timeText(step.at, unit);
-    if (time !== lastTime) words.push(`<text class="time" x="0" y="${down(y) + 4}">${time}</text>`);
+    if (time !== lastTime)
+      words.push(`<text class="time" x="0" y="${screenY(y) + 4}">${time}</text>`);
     lastTime = time;
     words.push(labelOf(step, y));
   }
 
   function arrowOf(step: SeenMessage, y: number, arrival: number | undefined): string {
     const { from, to, lost } = step;
-    const isShort = arrival === undefined;
-    const [target, last] = isShort
+    const neverArrives = arrival === undefined;
+    const [target, last] = neverArrives
       ? [to + 0.35 * Math.sign(from - to), y + ROW.labelled / 2]
       : [to, arrival];
-    const look = lost !== undefined ? "lost" : isShort ? "late" : "arrow";
+    const look = lost !== undefined ? "lost" : neverArrives ? "late" : "arrow";
     return `<g><title>${escape(stepText(trace, step))}</title>${line(look, from, y, target, last)}</g>`;
   }
 
@@ -79,21 +80,21 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
     const [look, name, rest = ""] = wordsOf(step);
     const whole = rest === "" ? name : `${name} ${withNodeNames(rest, nodes)}`;
     const cut = whole.length > LABEL_CHARS_MAX ? `${whole.slice(0, LABEL_CHARS_MAX - 1)}…` : whole;
-    const place = `x="${across(node ?? 0)}" y="${down(y) + 4}" dx="${isLeft ? -8 : 8}"${isLeft ? ' text-anchor="end"' : ""}`;
+    const place = `x="${screenX(node ?? 0)}" y="${screenY(y) + 4}" dx="${isLeft ? -8 : 8}"${isLeft ? ' text-anchor="end"' : ""}`;
     const dot =
       node === undefined
         ? line("bad", -0.1, y - 9, nodes - 0.9, y - 9)
-        : `<circle class="${look}" cx="${across(node)}" cy="${down(y)}" r="${"message" in step ? 2 : 4}"/>`;
+        : `<circle class="${look}" cx="${screenX(node)}" cy="${screenY(y)}" r="${"message" in step ? 2 : 4}"/>`;
     const title = "label" in step ? step.sentence : stepText(trace, step);
     return `<g><title>${escape(title)}</title>${dot}<text class="${look}" ${place}>${escape(cut.slice(0, name.length))}<tspan>${escape(cut.slice(name.length))}</tspan></text></g>`;
   }
 
-  const all = Array.from({ length: nodes }, (_, node) => node);
-  const every = Math.ceil(nodes / 12);
-  const names = all
-    .filter((node) => node % every === 0)
-    .map((node) => `<text x="${across(node)}" y="14" text-anchor="middle">${node}</text>`);
-  const lanes = all.map((node) => line("lane", node, top - ROW.labelled, node, end));
+  const nodeIds = Array.from({ length: nodes }, (_, node) => node);
+  const labelStride = Math.ceil(nodes / 12);
+  const names = nodeIds
+    .filter((node) => node % labelStride === 0)
+    .map((node) => `<text x="${screenX(node)}" y="14" text-anchor="middle">${node}</text>`);
+  const lanes = nodeIds.map((node) => line("lane", node, top - ROW.labelled, node, end));
   const faults = faultSpans(placed, nodes, end)
     .filter(({ until }) => until > top)
     .map(({ look, node, from, until }) =>
@@ -101,7 +102,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
     );
   return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
 <svg class="names" width="100%" height="20" aria-hidden="true"><text class="time" x="0" y="14">node</text>${names.join("")}</svg>
-<svg width="100%" height="${down(end)}">${[...lanes, ...faults, ...arrows, ...words].join("")}</svg>
+<svg width="100%" height="${screenY(end)}">${[...lanes, ...faults, ...arrows, ...words].join("")}</svg>
 </div></div>`;
 }
 
@@ -129,22 +130,22 @@ function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[
 function layoutOf(steps: readonly Step[]): Layout {
   const placed: Placed[] = [];
   const arrivals = new Map<number, number>();
-  let underWay: SeenMessage[] = [];
+  let inFlight: SeenMessage[] = [];
   let y = 0;
   for (const step of steps) {
     const cause = "after" in step ? step.after : undefined;
     // Among messages that arrive at the same instant as the step, only its cause is known to precede it.
-    const isThere = ({ arrives, message }: SeenMessage): boolean =>
+    const hasArrived = ({ arrives, message }: SeenMessage): boolean =>
       arrives! < step.at || (arrives === step.at && (cause ?? message) === message);
-    const arrived = underWay.filter(isThere).sort((a, b) => a.arrives! - b.arrives!);
-    if (arrived.length > 0) underWay = underWay.filter((each) => !isThere(each));
+    const arrived = inFlight.filter(hasArrived).sort((a, b) => a.arrives! - b.arrives!);
+    if (arrived.length > 0) inFlight = inFlight.filter((each) => !hasArrived(each));
     for (const { message } of arrived)
       if (message !== cause) arrivals.set(message, (y += ROW.bare));
     const isLabelled = arrived.length > 0 || !isSameSend(placed.at(-1)?.step, step);
     if (isLabelled) y += ROW.labelled;
     if (cause !== undefined && !arrivals.has(cause)) arrivals.set(cause, y);
     placed.push({ step, y, isLabelled });
-    if ("message" in step && step.arrives !== undefined) underWay.push(step);
+    if ("message" in step && step.arrives !== undefined) inFlight.push(step);
   }
   return { placed, arrivals, end: y + ROW.labelled / 2 };
 }

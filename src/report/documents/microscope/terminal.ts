@@ -4,6 +4,9 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import type { Trace } from "./trace.js";
 import { contentText, knownText, stepText, timeText } from "./words.js";
 
+/** The order of lines that have the same time. */
+const ORDER = { fault: 0, arrival: 1, step: 2, instantArrival: 3 } as const;
+
 /** @param faults descriptions of the injected faults, some of which leave no event in a recording */
 export function traceLines(
   trace: Trace,
@@ -25,14 +28,14 @@ export function traceLines(
     // An arrival sorts before simultaneous events, unless the message was also sent at that instant.
     return (twice ? ["", " (duplicate)"] : [""]).map((copy) => ({
       at: arrives,
-      order: arrives > at ? 0 : 2,
+      order: arrives > at ? ORDER.arrival : ORDER.instantArrival,
       text: `node ${to} gets from ${from}${connectionText(seen)}${copy}: ${says(seen)}`,
     }));
   });
   return [
-    ...faults.filter(({ at }) => at <= until).map((fault) => ({ ...fault, order: -1 })),
+    ...faults.filter(({ at }) => at <= until).map((fault) => ({ ...fault, order: ORDER.fault })),
     ...arrivals,
-    ...trace.steps.map((step) => ({ at: step.at, order: 1, text: textOf(step) })),
+    ...trace.steps.map((step) => ({ at: step.at, order: ORDER.step, text: textOf(step) })),
   ]
     .sort((one, other) => one.at - other.at || one.order - other.order)
     .map(({ at, text }) => `${timeText(at, unit).replace("\u202f", " ")}  ${text}`);

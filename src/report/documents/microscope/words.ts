@@ -4,7 +4,7 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
-import { rangesOf, isNode, Knowing, type Line, type Trace } from "./trace.js";
+import { rangesOf, isNode, NodeStates, type Line, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
 
@@ -135,17 +135,17 @@ export interface Story {
 export function storyOf(trace: Trace): Story {
   const { heading, lines } = trace;
   const { title, nodes, isWhole, until, unit, from, notes = [] } = heading;
-  const onWay = lines.filter(({ seen }) => seen.lost === "on its way").length;
-  const there = lines.filter(({ seen }) => seen.lost === "at its receiver").length;
-  const closed = lines.filter(({ seen }) => seen.lost === "at a closed port").length;
+  const lostInTransit = lines.filter(({ seen }) => seen.lost === "on its way").length;
+  const lostAtReceiver = lines.filter(({ seen }) => seen.lost === "at its receiver").length;
+  const lostAtClosedPort = lines.filter(({ seen }) => seen.lost === "at a closed port").length;
   const news = lines.filter((line) => line.news !== undefined).length;
   const end = shortTime(until, unit);
   const span = from === undefined ? `in ${end}` : `from ${shortTime(from, unit)} to ${end}`;
   const sent = isWhole ? { name: `Messages ${span}` } : { name: "Messages", cutShortAt: end };
   const lost = Object.entries({
-    "Lost in transit": onWay,
-    "Lost at a down or full node": there,
-    "Lost at a closed port": closed,
+    "Lost in transit": lostInTransit,
+    "Lost at a down or full node": lostAtReceiver,
+    "Lost at a closed port": lostAtClosedPort,
   });
   const facts: Fact[] = [
     { ...sent, unit: "count", value: lines.length },
@@ -196,18 +196,20 @@ function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefin
   const crash = steps.find((step) => "is" in step && step.is === "down");
   if (crash === undefined || !("is" in crash)) return undefined;
   const name = String(crash.node);
-  const fell = `node ${name} goes down`;
+  const crashWords = `node ${name} goes down`;
   const since = (at: number): string =>
-    at === crash.at ? `as soon as ${fell}` : `${shortTime(at - crash.at, unit)} after ${fell}`;
-  const knowing = new Map<number, number>();
+    at === crash.at
+      ? `as soon as ${crashWords}`
+      : `${shortTime(at - crash.at, unit)} after ${crashWords}`;
+  const learnedAt = new Map<number, number>();
   for (const step of steps) {
     if (step.at < crash.at || !("knows" in step) || !(name in step.knows)) continue;
     const isGone = ["dead", "down"].includes(String(step.knows[name]));
-    if (isGone) knowing.set(step.node, step.at);
-    else knowing.delete(step.node);
+    if (isGone) learnedAt.set(step.node, step.at);
+    else learnedAt.delete(step.node);
   }
-  const isKnown = steps.some((step) => "knows" in step && name in step.knows);
-  if (!isKnown) {
+  const isTracked = steps.some((step) => "knows" in step && name in step.knows);
+  if (!isTracked) {
     const next = steps
       .slice(steps.indexOf(crash))
       .find((step) => "knows" in step && step.knows.role === "leader");
@@ -218,17 +220,17 @@ function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefin
   const down = new Set(
     steps.flatMap((step) => ("is" in step && step.is === "down" ? [step.node] : [])),
   );
-  if (knowing.size === 0) return `No node declares node ${name} dead before the recording ends.`;
-  if (knowing.size >= nodes - down.size)
-    return `All nodes know of the crash ${since(Math.max(...knowing.values()))}.`;
-  return `Only ${knowing.size} of ${nodes - down.size} nodes know that node ${name} is down when the recording ends.`;
+  if (learnedAt.size === 0) return `No node declares node ${name} dead before the recording ends.`;
+  if (learnedAt.size >= nodes - down.size)
+    return `All nodes know of the crash ${since(Math.max(...learnedAt.values()))}.`;
+  return `Only ${learnedAt.size} of ${nodes - down.size} nodes know that node ${name} is down when the recording ends.`;
 }
 
 /** Describes the spread of a rumor, or of decided entries. */
 function spreadText(trace: Trace): string | undefined {
   const { steps, heading } = trace;
   const { nodes, unit } = heading;
-  const end = new Knowing(trace);
+  const end = new NodeStates(trace);
   end.goTo(steps.length - 1);
   const lastTime = (name: string, value: unknown): string => {
     const last = steps.findLast((step) => "knows" in step && step.knows[name] === value);

@@ -14,7 +14,7 @@ import {
   chosenMeasures,
   findSetting,
   labelOf,
-  separating,
+  distinguishingSettings,
   type Result,
   type Results,
 } from "./results.js";
@@ -46,7 +46,7 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   const x =
     choice.x === undefined ? mainSetting(results, by) : findSetting(results, "--x", choice.x);
   if (by.includes(x)) throw new InputError(`--x and --by must differ, got ${x.name} for both`);
-  const chosen = separating(results, [x, ...by]);
+  const chosen = distinguishingSettings(results, [x, ...by]);
   const isNumeric = all.every((each) => typeof each.settings.get(x.field) === "number");
   const lineSettings = isNumeric ? chosen.slice(1) : by;
   const rowSettings = chosen.filter((each) => !lineSettings.includes(each));
@@ -95,7 +95,7 @@ function measureOf(results: Results, asked: readonly string[] = []): string {
 function mainSetting(results: Results, by: readonly Setting[]): Setting {
   const valuesOf = ({ field }: Setting) => results.all.map(({ settings }) => settings.get(field));
   const count = (setting: Setting): number => new Set(valuesOf(setting)).size;
-  const free = separating(results, by).slice(by.length);
+  const free = distinguishingSettings(results, by).slice(by.length);
   const [numeric] = free
     .filter((each) => each.field !== "seed")
     .filter((each) => valuesOf(each).every((value) => typeof value === "number"))

@@ -28,7 +28,7 @@ export function withLook(given: Figure, look: Look): { figure: Figure; notes: st
     "rows" in along
       ? { ...given, value: { ...value, ...x, ...y } }
       : { ...given, along: { ...along, ...x }, value: { ...value, ...y } };
-  return withinLog(renamed(figure, look.legend ?? []));
+  return dropPointsOffLogScale(applyLegend(figure, look.legend ?? []));
 }
 
 function axisLook(
@@ -43,7 +43,7 @@ function axisLook(
 }
 
 /** Applies --legend OLD=NEW. OLD matches a whole line or row label, or one of its comma-separated parts. */
-function renamed(figure: Figure, legend: readonly string[]): Figure {
+function applyLegend(figure: Figure, legend: readonly string[]): Figure {
   if (legend.length === 0) return figure;
   const { along, series } = figure;
   const labels = [...series.map(({ label }) => label), ...("rows" in along ? along.rows : [])];
@@ -75,7 +75,7 @@ function renamed(figure: Figure, legend: readonly string[]): Figure {
   };
 }
 
-function withinLog(figure: Figure): { figure: Figure; notes: string[] } {
+function dropPointsOffLogScale(figure: Figure): { figure: Figure; notes: string[] } {
   const { along, value } = figure;
   const fits = (at: number, amount: number): boolean =>
     ("rows" in along || along.scale !== "log" || at > 0) && (value.scale !== "log" || amount > 0);

@@ -21,7 +21,13 @@ import {
 } from "../run/questions/over-time.js";
 import { answerNames, textOf } from "../run/values.js";
 import { checkCount, LINES_MAX, type Choice } from "./figure.js";
-import { findSetting, labelOf, separating, type Result, type Results } from "./results.js";
+import {
+  findSetting,
+  labelOf,
+  distinguishingSettings,
+  type Result,
+  type Results,
+} from "./results.js";
 import { measureShown, settingShown } from "./units.js";
 
 /** Enough resolution for a journal column, which is 238 pt wide. */
@@ -79,7 +85,7 @@ function defaultName(results: Results): string {
 
 function settingsOf(results: Results, { by = [] }: Choice) {
   const given = by.map((each) => findSetting(results, "--by", each));
-  const chosen = separating(results, given);
+  const chosen = distinguishingSettings(results, given);
   return chosen.length > 0 ? chosen : [findSetting(results, "--by", "scenario")];
 }
 

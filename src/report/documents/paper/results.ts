@@ -99,16 +99,19 @@ export function findSetting({ settings }: Results, flag: string, name: string): 
 }
 
 /** The given settings, and as few others as are needed to distinguish all results. So no two results are ever merged. */
-export function separating({ settings, all }: Results, given: readonly Setting[]): Setting[] {
-  const groups = (chosen: readonly Setting[]): number => groupedBy(chosen, all).length;
+export function distinguishingSettings(
+  { settings, all }: Results,
+  given: readonly Setting[],
+): Setting[] {
+  const groupCount = (chosen: readonly Setting[]): number => groupedBy(chosen, all).length;
   // Prefer scenario names as labels, unless all are unique and the axis is numeric: a line's points must share a label.
-  const names = new Set(all.map(({ record }) => record.scenario.name)).size;
-  const isAlong = given.some(({ field }) => typeof all[0]!.settings.get(field) === "number");
-  const isFirst = ({ field }: Setting): number =>
-    Number(field === "scenario" && !(isAlong && names === all.length));
+  const nameCount = new Set(all.map(({ record }) => record.scenario.name)).size;
+  const hasNumericAxis = given.some(({ field }) => typeof all[0]!.settings.get(field) === "number");
+  const priority = ({ field }: Setting): number =>
+    Number(field === "scenario" && !(hasNumericAxis && nameCount === all.length));
   const chosen = [...given];
-  for (const setting of settings.toSorted((a, b) => isFirst(b) - isFirst(a))) {
-    if (groups([...chosen, setting]) > groups(chosen)) chosen.push(setting);
+  for (const setting of settings.toSorted((a, b) => priority(b) - priority(a))) {
+    if (groupCount([...chosen, setting]) > groupCount(chosen)) chosen.push(setting);
   }
   return chosen;
 }

@@ -13,7 +13,7 @@ import {
   chosenMeasures,
   findSetting,
   labelOf,
-  separating,
+  distinguishingSettings,
   settingText,
   type Result,
   type Results,
@@ -34,7 +34,7 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
   const measures = chosenMeasures(results, choice.measure).flatMap((name) => columnsOf(all, name));
   const counts = new Set(all.map(({ trials }) => trials.length));
   const caption = meansCaption(counts.size === 1 ? all[0]!.trials.length : undefined);
-  const chosen = separating(results, x === undefined ? by : [x, ...by]).filter(
+  const chosen = distinguishingSettings(results, x === undefined ? by : [x, ...by]).filter(
     (each) => each !== x,
   );
   const settings = chosen.length > 0 ? chosen : [findSetting(results, "--by", "scenario")];
@@ -81,10 +81,10 @@ function rowsOf(all: readonly Result[], settings: readonly Setting[]): Result[][
 /** A measure's columns. There are several if runs define it with different units or descriptions. */
 function columnsOf(all: readonly Result[], name: string): MeasureColumn[] {
   const having = all.filter((each) => valueOf(each, name) !== undefined);
-  return [...Map.groupBy(having, (each) => measureKey(each, name)).values()].map((own) => {
-    const means = own.flatMap((each) => valueOf(each, name)!.mean ?? []);
-    const { title, size } = measureShown(textOf(own[0]!.record, name), means);
-    const members = new Set(own);
+  return [...Map.groupBy(having, (each) => measureKey(each, name)).values()].map((group) => {
+    const means = group.flatMap((each) => valueOf(each, name)!.mean ?? []);
+    const { title, size } = measureShown(textOf(group[0]!.record, name), means);
+    const members = new Set(group);
     const largest = means.reduce((most, mean) => Math.max(most, Math.abs(mean)), 0) / size;
     return {
       title,
@@ -100,7 +100,7 @@ function decimalsFor(value: number, digits: number): number {
 }
 
 /** Formats a cell as "10.8 ± 1.0", using the column's decimals, or more if needed for two significant digits. */
-function cellOf(result: Result, name: string, size: number, ofColumn: number): string {
+function cellOf(result: Result, name: string, size: number, columnDecimals: number): string {
   const summary = valueOf(result, name)!;
   if (summary.mean === null) return missingText(result, name);
   if (summary.count === result.trials.length && atOnceText(result, name) !== "")
@@ -108,18 +108,21 @@ function cellOf(result: Result, name: string, size: number, ofColumn: number): s
   const isShare = textOf(result.record, name).unit === "share";
   const mean = summary.mean / size;
   // For a share close to 100 %, the distance from 100 % decides the digits.
-  const decimals = Math.max(ofColumn, decimalsFor(isShare && mean > 99 ? 100 - mean : mean, 2));
-  const written = (value: number): string => (value / size).toFixed(decimals);
+  const decimals = Math.max(
+    columnDecimals,
+    decimalsFor(isShare && mean > 99 ? 100 - mean : mean, 2),
+  );
+  const format = (value: number): string => (value / size).toFixed(decimals);
   const [low, high] = summary.ci95;
   const [from, to] = possibleInterval(summary, isShare);
   const { length } = result.trials;
-  const part = summary.count < length ? ` (${summary.count} of ${length})` : "";
-  if (isLeast(result, name)) return `at least ${written(summary.mean)}${part}`;
-  const some = `${part}${isCutShort(result, name) ? ", cut short" : ""}`;
-  if (low === null || high === null || low === high) return `${written(summary.mean)}${some}`;
+  const trialsNote = summary.count < length ? ` (${summary.count} of ${length})` : "";
+  if (isLeast(result, name)) return `at least ${format(summary.mean)}${trialsNote}`;
+  const suffix = `${trialsNote}${isCutShort(result, name) ? ", cut short" : ""}`;
+  if (low === null || high === null || low === high) return `${format(summary.mean)}${suffix}`;
   if (from !== low || to !== high || !isCentred(summary.mean, summary.ci95))
-    return `${written(summary.mean)} (${written(from!)} to ${written(to!)})${some}`;
+    return `${format(summary.mean)} (${format(from!)} to ${format(to!)})${suffix}`;
   // A narrow interval is rounded up: 0 would claim certainty.
   const half = Math.max((high - low) / 2, size * 10 ** -decimals);
-  return `${written(summary.mean)} ± ${written(half)}${some}`;
+  return `${format(summary.mean)} ± ${format(half)}${suffix}`;
 }

@@ -36,8 +36,8 @@ const PARTS: readonly Part[] = [
 ];
 const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
 
-/** The geometric mean, so that dividing two times in a table gives the speed-up shown next to them. */
-function typical(times: readonly number[]): number {
+/** With geometric means, dividing two times in a table gives the speed-up shown next to them. */
+function geometricMean(times: readonly number[]): number {
   return Math.exp(mean(times.map(Math.log)));
 }
 
@@ -102,7 +102,7 @@ export function kernelNote(run: Run): string {
 /** The size of the run, the time of a round on each backend, nodes per second, and memory. */
 export function roundNote(run: Run): string {
   const roundMs = (backend: RunVariant["backend"]): number =>
-    typical(trialsOf(run, backend).map(({ elapsedMs, rounds }) => elapsedMs / rounds));
+    geometricMean(trialsOf(run, backend).map(({ elapsedMs, rounds }) => elapsedMs / rounds));
   const nodesPerSecond = (1000 * run.record.scenario.nodes) / roundMs("wasm");
   const wasm = `${formatDuration(roundMs("wasm"))} on WASM (${trimmed(nodesPerSecond / 1e6)} million nodes per second)`;
   const size = `${formatCount(run.record.scenario.nodes)} nodes and ${plural(run.variant!.workers, "worker thread")}`;
@@ -134,7 +134,7 @@ export function kernelTable(run: Run): Table {
       const compared = ratio === undefined ? ["–", "–"] : [speedupText(ratio), intervalText(ratio)];
       return [
         part === WHOLE ? "All rounds" : capitalised(part[0]),
-        ...variants.map(({ trials }) => formatDuration(typical(trials.map(part[1])))),
+        ...variants.map(({ trials }) => formatDuration(geometricMean(trials.map(part[1])))),
         ...(isCompared ? compared : []),
       ];
     }),
@@ -173,9 +173,9 @@ export function threadsChart(run: Run, alone: Run | undefined): ChartWithTable |
   if (alone === undefined) return undefined;
   const sides = [alone, run].map((each) => trialsOf(each, "wasm"));
   const rows = [alone, run].map(({ variant }) => plural(variant!.workers, "worker thread"));
-  const total = (trials: readonly TrialRecord[]): number => typical(trials.map(WHOLE[1]));
+  const total = (trials: readonly TrialRecord[]): number => geometricMean(trials.map(WHOLE[1]));
   const inKernels = (trials: readonly TrialRecord[]): number =>
-    typical(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
+    geometricMean(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
   const parts = [
     { label: "kernels", values: sides.map(inKernels) },
     { label: REST, values: sides.map((trials) => total(trials) - inKernels(trials)) },

@@ -82,7 +82,7 @@ export function speedupOf({ record }: Run): RunRecord["comparison"]["speedup"] {
 }
 
 /** A rumor that reached few nodes must not count as cheap. */
-const WHOLE_COVERAGE = 0.99;
+const COVERAGE_MIN = 0.99;
 
 /**
  * Selects the runs whose costs can be ranked: those that informed 99 % of the nodes, or all if none did. `lead`
@@ -92,7 +92,7 @@ export function comparableCosts<T extends { readonly run: Run }>(
   rows: readonly T[],
 ): { readonly ranked: readonly T[]; readonly lead: string } {
   const whole = rows.filter(
-    ({ run }) => spreadsNothing(run) || (meanOf(run, "coverage") ?? 1) >= WHOLE_COVERAGE,
+    ({ run }) => spreadsNothing(run) || (meanOf(run, "coverage") ?? 1) >= COVERAGE_MIN,
   );
   return whole.length === 0 || whole.length === rows.length
     ? { ranked: rows, lead: "" }
@@ -145,7 +145,7 @@ function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
       .filter(([field, value]) => differs(field, value))
       .map(([field, value]) => settingText(field, value))
       .join(", ");
-    return shortened(
+    return truncateLabel(
       printable(detail === "" ? titleOf(scenario) : `${titleOf(scenario)}, ${detail}`),
     );
   });
@@ -194,7 +194,7 @@ export function settingsOf(scenario: ScenarioRecord): Map<string, Value> {
   ]);
 }
 
-function shortened(text: string): string {
+function truncateLabel(text: string): string {
   const characters = [...text];
   return characters.length <= LABEL_MAX
     ? text

@@ -7,7 +7,7 @@ import { escape } from "../../escape.js";
 import { addressText, commandOf, PART, type Address, type Flag } from "../../playground/address.js";
 import { packedEngine, type OwnModule } from "../../playground/parts.js";
 
-const OTHERWISE: Address = { name: "push", flags: [["nodes", "100000"]] };
+const DEFAULT_ADDRESS: Address = { name: "push", flags: [["nodes", "100000"]] };
 
 /** @param gone users' protocols in the page whose compiled steps could not be found */
 export function trySection(
@@ -15,7 +15,7 @@ export function trySection(
   own: readonly OwnModule[],
   gone: readonly string[],
 ): Section[] {
-  const [start = OTHERWISE] = runs
+  const [start = DEFAULT_ADDRESS] = runs
     .filter(({ record }) => !gone.includes(record.scenario.protocol))
     .flatMap(({ record }) => addressOf(record) ?? []);
   const html = `<p class="lead">This page contains the simulator. Move sliders and crash nodes in this browser: nothing is fetched and nothing is sent.</p>
@@ -48,9 +48,9 @@ function addressOf(record: RunRecord): Address | undefined {
   const typed = commandOf(args);
   // A bare name refers to a built-in scenario. Exclude demo, whose sizes depend on the machine.
   const isShipped = /^[\w-]+(\.\d+)?$/.test(typed.name) && typed.name !== "demo";
-  const isTyped = steps === undefined ? isShipped : basename(typed.name) === protocol;
+  const canReuseCommand = steps === undefined ? isShipped : basename(typed.name) === protocol;
   const hasFile = network["topology"] === "file" || typed.flags.some(([flag]) => flag === "mix");
-  if (verb === "run" && isTyped && !hasFile) {
+  if (verb === "run" && canReuseCommand && !hasFile) {
     const flags = typed.flags.filter(([flag]) => flag !== "backend");
     if (steps !== undefined) return { name, flags, digest };
     const part: Flag[] = typed.name === scenario.name ? [] : [[PART, scenario.name]];

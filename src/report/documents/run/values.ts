@@ -235,21 +235,22 @@ export function cellText(run: Measured, name: string): string {
   if (value === undefined) return "–";
   if (value.mean === null) return missingText(run, name);
   const measure = textOf(run.record, name);
-  const [text, reach] = meanWords(measure, value);
-  const some = value.count < run.trials.length ? ` (${value.count} of ${run.trials.length})` : "";
-  if (atOnceText(run, name) !== "") return `${atOnceText(run, name)}${some}`;
-  if (isLeast(run, name)) return `${valueText(run, name)}${some}`;
+  const [text, halfWidth] = meanWords(measure, value);
+  const trialsNote =
+    value.count < run.trials.length ? ` (${value.count} of ${run.trials.length})` : "";
+  if (atOnceText(run, name) !== "") return `${atOnceText(run, name)}${trialsNote}`;
+  if (isLeast(run, name)) return `${valueText(run, name)}${trialsNote}`;
   const [low, high] = value.ci95;
   const [from, to] = possibleInterval(value, measure.unit === "share");
   if (from === low && to === high && isCentred(value.mean, value.ci95))
-    return `${text}${reach === "" ? "" : ` ± ${reach}`}${some}`;
+    return `${text}${halfWidth === "" ? "" : ` ± ${halfWidth}`}${trialsNote}`;
   const format = formatOf(measure);
   const [least, most] = [from, to].map((end) =>
     end === 0 || end === 1
       ? formatValue(end, format)
       : formatRounded(end ?? 0, (high! - low!) / 2, format)[0],
   );
-  return `${text} (${least} to ${most})${some}`;
+  return `${text} (${least} to ${most})${trialsNote}`;
 }
 
 /** "all nodes know of a crash after 7.9 s". */
@@ -272,8 +273,8 @@ function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly
   const { name, unit, one, condition } = measure;
   const mean = meanOf(run, name);
   const text = valueText(run, name);
-  const labelled = `${labelOf(measure)}: #`;
-  const words = (isFirst ? measure.leads : undefined) ?? measure.says ?? labelled;
+  const fallback = `${labelOf(measure)}: #`;
+  const words = (isFirst ? measure.leads : undefined) ?? measure.says ?? fallback;
   const { measures = {} } = run.record;
   // "100 % do not know" and "0 % do not know" are hard to read.
   const hasOpposite = Object.hasOwn(measures, "residue") === Object.hasOwn(measures, "coverage");
@@ -281,7 +282,7 @@ function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly
   if (name === "residue" && opposite !== undefined && (mean === 0 || mean === 1))
     return [opposite, mean === 0 ? "all" : "none"];
   if (condition !== undefined || (unit !== "number" && unit !== "per hour")) return [words, text];
-  return [Number(text) === 1 ? (one ?? labelled) : words, text];
+  return [Number(text) === 1 ? (one ?? fallback) : words, text];
 }
 
 export function missingPhrase(run: Measured, measure: Measure): string {

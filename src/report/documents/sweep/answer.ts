@@ -53,12 +53,12 @@ export function answerOf(
   const found = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
     : (workersAnswer(timed) ?? effectAnswer(ranged, all, names));
-  const limits = limitNotes(all, (each) => ownNames(each, names), nameOf, found.lacking);
+  const limits = limitNotes(all, (each) => availableNames(each, names), nameOf, found.lacking);
   const late = all.filter(({ isLate }) => isLate);
   const where = late.length === all.length ? "" : `with ${nameOf(late)}, `;
-  const early = late.length === 0 ? [] : [where + LATE];
-  const isOnce = all.every(({ run }) => run.trials === 1);
-  const lone = isOnce
+  const lateFaultNotes = late.length === 0 ? [] : [where + LATE];
+  const isSingleTrial = all.every(({ run }) => run.trials === 1);
+  const singleTrialNotes = isSingleTrial
     ? ["One trial gives no confidence interval, so any difference may be chance"]
     : [];
   return {
@@ -66,16 +66,16 @@ export function answerOf(
     notes: [
       ...found.notes,
       ...speedupNotes(timed),
-      ...early,
+      ...lateFaultNotes,
       ...limits,
       ...questionNotes(all),
-      ...lone,
+      ...singleTrialNotes,
       ...oneGraph,
     ],
   };
 }
 
-const ownNames = (each: Combination, names: readonly string[]): string[] =>
+const availableNames = (each: Combination, names: readonly string[]): string[] =>
   names.filter((name) => valueOf(each, name) !== undefined);
 
 /** The headline describes the main effect. Notes cover the last condition and the other settings. */
@@ -86,19 +86,19 @@ function effectAnswer(
 ): SweepAnswer {
   const along = mainSetting(ranged);
   const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
-  const rankings = ends(contests).map((contest) => rankingOf(contest, names));
-  const [lines = [], ...across] = [
+  const rankings = firstAndLast(contests).map((contest) => rankingOf(contest, names));
+  const [mainEffects = [], ...otherEffects] = [
     along,
     ...ranged.filter((each) => each !== along && each.isNumeric),
   ].map((setting) => (setting === undefined ? [] : lineAnswers(setting, ranged, all, names)));
   const isRanked = along?.isChoice !== true && contests.length > 0;
   const hasChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
-  const [first = listAnswer(all, (each) => ownNames(each, names)), ...others] = isRanked
-    ? [...rankings, ...lines]
+  const [first = listAnswer(all, (each) => availableNames(each, names)), ...others] = isRanked
+    ? [...rankings, ...mainEffects]
     : [
-        ...lines,
+        ...mainEffects,
         ...(hasChoices ? rankings.slice(0, 1) : []),
-        ...across.flatMap((each) => each.slice(0, 1)),
+        ...otherEffects.flatMap((each) => each.slice(0, 1)),
       ];
   // If every combination was too short, there is no need to name them.
   if (all.every((each) => meanOf(each, names[0]!) === null && isTooShort(each, names[0]!))) {
@@ -113,17 +113,17 @@ function effectAnswer(
     .map(({ sentence }) => sentence);
   const total = isRanked ? [] : totalNote(all, names);
   // Differing conditions, such as cluster size, are never ranked against each other, so they need no note.
-  const given = ranged.filter(({ isChoice }) => !isChoice);
-  const [alike = []] = groupedBy(given, all);
-  const notes = [...first.notes, ...more, ...total, ...apartNote(alike, "Combinations")];
+  const conditions = ranged.filter(({ isChoice }) => !isChoice);
+  const [sameConditions = []] = groupedBy(conditions, all);
+  const notes = [...first.notes, ...more, ...total, ...apartNote(sameConditions, "Combinations")];
   return { ...first, notes, chosen: [] };
 }
 
-const ends = <T>(items: readonly T[]): T[] =>
+const firstAndLast = <T>(items: readonly T[]): T[] =>
   items.length <= 2 ? [...items] : [items[0]!, items.at(-1)!];
 
 function rankingOf({ condition, group }: Contest, names: readonly string[]): SweepAnswer {
-  const found = bestOf(group, ownNames(group[0]!, names), "setting");
+  const found = bestOf(group, availableNames(group[0]!, names), "setting");
   return { ...found, sentence: `${condition && `with ${condition}, `}${found.sentence}` };
 }
 
@@ -135,35 +135,39 @@ function lineAnswers(
   names: readonly string[],
 ): SweepAnswer[] {
   const others = ranged.filter((setting) => setting !== along);
-  const shared = (line: readonly Combination[]): string[] =>
+  const sharedNames = (line: readonly Combination[]): string[] =>
     names.filter((name) =>
       line.every(
         (each) => valueOf(each, name) !== undefined && isSameMeasure(each, line[0]!, name),
       ),
     );
-  const lines = groupedBy(others, all).filter((line) => line.length > 1 && shared(line).length > 0);
+  const lines = groupedBy(others, all).filter(
+    (line) => line.length > 1 && sharedNames(line).length > 0,
+  );
   // A line without any value of the first measure shows no effect.
-  const telling = lines.filter((line) =>
-    line.some((each) => meanOf(each, shared(line)[0]!) !== null),
+  const linesWithValues = lines.filter((line) =>
+    line.some((each) => meanOf(each, sharedNames(line)[0]!) !== null),
   );
   const answerOfLine = (line: readonly Combination[]): SweepAnswer => {
     const runs = inOrder(along, line).map((each) => ({
       ...each,
       label: wordsOf([along], each)[0]!,
     }));
-    const values = ends(runs).map((each) => numberAt(along, each));
+    const values = firstAndLast(runs).map((each) => numberAt(along, each));
     const nameOf = (some: readonly Combination[]): string =>
       firstInWords(spansOf(along, some, runs));
     const conditions = wordsOf(others, line[0]!);
     const cause = `going from ${valueWords(along, ...values)}`;
     const setting = along.field === "nodes" ? "the size" : along.name;
-    return changeAnswer({ runs, cause, setting, nameOf, conditions }, shared(line));
+    return changeAnswer({ runs, cause, setting, nameOf, conditions }, sharedNames(line));
   };
-  const whole =
+  const merged =
     lines.length > 1 && lines.flat().length === all.length
       ? sharedAnswer(lines.map(answerOfLine), listInWords(wordsOf(others, lines[0]![0]!)))
       : undefined;
-  return whole ? [whole] : ends(telling.length > 0 ? telling : lines).map(answerOfLine);
+  return merged
+    ? [merged]
+    : firstAndLast(linesWithValues.length > 0 ? linesWithValues : lines).map(answerOfLine);
 }
 
 /**

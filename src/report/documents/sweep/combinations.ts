@@ -128,18 +128,18 @@ function withOthers([first = "", ...others]: readonly string[]): string {
 export type Contest = ContestOf<Combination>;
 
 export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[]): Contest[] {
-  const given = ranged.filter(({ isChoice }) => !isChoice);
-  return groupedBy(given, all)
+  const conditions = ranged.filter(({ isChoice }) => !isChoice);
+  return groupedBy(conditions, all)
     .flatMap(alternativesOf)
     .map((group) => {
-      const own = ranged.filter((setting) => groupedBy([setting], group).length > 1);
-      const shared = ranged.filter((setting) => !own.includes(setting));
+      const varying = ranged.filter((setting) => groupedBy([setting], group).length > 1);
+      const shared = ranged.filter((setting) => !varying.includes(setting));
       return {
         condition: listInWords(wordsOf(shared, group[0]!)),
         group:
-          own.length === 0
+          varying.length === 0
             ? group
-            : group.map((each) => ({ ...each, label: withOthers(wordsOf(own, each)) })),
+            : group.map((each) => ({ ...each, label: withOthers(wordsOf(varying, each)) })),
       };
     });
 }

@@ -56,7 +56,7 @@ export function sweepContent(
     const at = all.find((each) => each.run === run)!.label;
     return own.map((goal) => ({ ...goal, at }));
   });
-  const left = record.status === "partial";
+  const isPartial = record.status === "partial";
   // The page shows only the chosen combination's goals, but a missed goal in any combination causes exit code 1.
   const missed =
     record.tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
@@ -68,7 +68,7 @@ export function sweepContent(
   const chart = (facts[0]?.measure === "elapsedMs" && ofSpeed.pop()) || moreCharts.shift();
   const repeating = repeatBlocks(record);
   const results = resultsTable(record, all, names);
-  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${left ? ". Interrupted: run the same command to resume" : ""}.`;
+  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${isPartial ? ". Interrupted: run the same command to resume" : ""}.`;
   const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
   const sections = [
     ...section(
@@ -96,7 +96,7 @@ export function sweepContent(
     facts,
     notes: [...busyNotes(timed), ...notes],
     goals,
-    state: left ? "partial" : missed > 0 ? "missed" : "fine",
+    state: isPartial ? "partial" : missed > 0 ? "missed" : "fine",
     status,
     chart: chart && { ...chart, model: { ...chart.model, id: "answer" } },
     terminal: () => [

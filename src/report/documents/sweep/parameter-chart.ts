@@ -38,14 +38,14 @@ export function parameterCharts(
   const having = all.filter((each) => valueOf(each, name) !== undefined);
   const groups = [...Map.groupBy(having, (each) => measureKey(each, name)).values()];
   const units = groups.map(([first]) => textOf(first!.record, name).unit);
-  return groups.flatMap((own, at) => {
-    const made = parameterChart(ranged, along, own, name);
+  return groups.flatMap((group, at) => {
+    const made = parameterChart(ranged, along, group, name);
     if (made === undefined) return [];
     const id = units.indexOf(units[at]!) === at ? made.model.id : `${made.model.id}-${at}`;
     const chart = { ...made, model: { ...made.model, id } };
-    const model = withGoals(chart.model, goalLines(own[0]!, name));
+    const model = withGoals(chart.model, goalLines(group[0]!, name));
     const drawn = new Set(panelsOf(model));
-    const marked = own.filter(({ run }) => chosen.some((each) => each.run === run));
+    const marked = group.filter(({ run }) => chosen.some((each) => each.run === run));
     const points = linesOf(ranged, marked, along, shownFor(name))
       .filter(({ panel }) => panel === undefined || drawn.has(panel))
       .flatMap((line) => line.points);
@@ -88,10 +88,12 @@ function parameterChart(
   // Panels can be compared only on equal axes.
   const hasPanels = panels.length > 1;
   const linear = { min: 0, ...(hasPanels ? { max: Math.max(...positive) * 1.08 } : {}) };
-  const ends = along.values.map(Number).sort((a, b) => a - b);
-  const isWide = (ends[0]! > 0 && ends.at(-1)! / ends[0]! > LINEAR_FACTOR_MAX) || isDoubling(ends);
+  const settingValues = along.values.map(Number).sort((a, b) => a - b);
+  const isWide =
+    (settingValues[0]! > 0 && settingValues.at(-1)! / settingValues[0]! > LINEAR_FACTOR_MAX) ||
+    isDoubling(settingValues);
   const { name: axis, unit } = along;
-  const plain = ends.every(Number.isInteger) ? "count" : "number";
+  const numberFormat = settingValues.every(Number.isInteger) ? "count" : "number";
   return {
     model: {
       id: `by-setting-${name}-${measure.unit.replace(/\W/g, "")}`,
@@ -100,9 +102,9 @@ function parameterChart(
       summary: notes.join(" ").trim(),
       x: {
         label: unit === "" || unit === axis ? axis : `${axis}, ${unit}`,
-        format: along.field === "network.lossRatio" ? "percent" : plain,
+        format: along.field === "network.lossRatio" ? "percent" : numberFormat,
         scale: isWide ? "log" : "linear",
-        ...(hasPanels || isWide ? { min: ends[0]!, max: ends.at(-1)! } : {}),
+        ...(hasPanels || isWide ? { min: settingValues[0]!, max: settingValues.at(-1)! } : {}),
       },
       y: {
         ...axisOf(measure),

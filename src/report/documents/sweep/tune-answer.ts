@@ -3,7 +3,7 @@ import type { SweepRecord } from "../../../records/sweep/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
 import type { Answer } from "../run/answer/certainty.js";
-import { placeOf, poolOf, superlative } from "../run/answer/choice.js";
+import { scoreOf, leastFaultyPool, superlative } from "../run/answer/choice.js";
 import { freeNames, goalWord, noneAnswer } from "../run/answer/goal-answer.js";
 import { factsOf } from "../run/answer/run-facts.js";
 import { exceptionOf } from "../run/answer/statement.js";
@@ -23,31 +23,35 @@ export function tuneAnswer(
       : `${plural(rivals, "other setting")} may be better`;
   const isCut = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
   const remedy = isCut ? "a higher --max-rounds" : "more --trials or a longer --budget";
-  const open = rivals === 0 ? [] : [`${who}: ${remedy} may decide`];
+  const undecidedNotes = rivals === 0 ? [] : [`${who}: ${remedy} may decide`];
   if (rivals > 0 && unseen !== undefined) {
-    open.push(
+    undecidedNotes.push(
       `To confirm the goal ${unseen.goal}, a setting needs ${plural(unseen.trials, "trial")} in which the event never occurs`,
     );
   }
   if (best === undefined) {
     const isSure = rivals === 0 && all.every(({ state }) => state === "missed");
-    return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: open };
+    return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: undecidedNotes };
   }
-  const [most, more] = superlative(best, least);
+  const [bestWord, betterWord] = superlative(best, least);
   const meets =
     best.goals.length > 0
       ? ` ${rivals > 0 ? "known to meet" : "that meets"} ${goalWord(all)}`
       : rivals > 0
         ? " so far"
         : "";
-  const better = all.filter(
-    (each) => placeOf(each, least) < placeOf(best, least) && each.state === "missed",
+  const betterButMissed = all.filter(
+    (each) => scoreOf(each, least) < scoreOf(best, least) && each.state === "missed",
   ).length;
-  const sure = `${plural(better, `${more} setting`)} ${better === 1 ? "misses" : "miss"} a goal`;
+  const missedNote = `${plural(betterButMissed, `${betterWord} setting`)} ${betterButMissed === 1 ? "misses" : "miss"} a goal`;
   return {
-    sentence: `${best.label} is the ${most} setting${meets}${exceptionOf([best], [least, ...names])}`,
+    sentence: `${best.label} is the ${bestWord} setting${meets}${exceptionOf([best], [least, ...names])}`,
     facts: factsOf(best, [...new Set([least, ...names])], best.label),
-    notes: [...faultNote(best, all, names), ...open, ...(rivals > 0 || better === 0 ? [] : [sure])],
+    notes: [
+      ...faultNote(best, all, names),
+      ...undecidedNotes,
+      ...(rivals > 0 || betterButMissed === 0 ? [] : [missedNote]),
+    ],
     judged: [best],
     chosen: [best],
   };
@@ -60,7 +64,7 @@ function faultNote(
   names: readonly string[],
 ): string[] {
   const free = freeNames(best, names);
-  const { pool } = poolOf(all.filter(({ state }) => state === "met").concat(best), free);
+  const { pool } = leastFaultyPool(all.filter(({ state }) => state === "met").concat(best), free);
   const fault = free.find(
     (name) => isFault(best, name) && meanOf(best, name) !== null && !isFlawless(best, name),
   );

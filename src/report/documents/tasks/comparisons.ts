@@ -30,9 +30,9 @@ export function comparisonsOf(
 
 function comparisonOf(best: TimedTask, other: TimedTask): Comparison {
   const ratio = other.time.ns / best.time.ns;
-  const reach = Math.exp(Math.hypot(best.time.ratioReach, other.time.ratioReach));
-  const interval = `${factorText(ratio / reach)} to ${factorText(ratio * reach)}`;
-  const isClear = ratio / reach > 1;
+  const errorFactor = Math.exp(Math.hypot(best.time.ratioReach, other.time.ratioReach));
+  const interval = `${factorText(ratio / errorFactor)} to ${factorText(ratio * errorFactor)}`;
+  const isClear = ratio / errorFactor > 1;
   const claim = `${best.name} is ${factorText(ratio)} times as fast as ${other.name}`;
   return {
     title: other.title,
@@ -45,7 +45,7 @@ function comparisonOf(best: TimedTask, other: TimedTask): Comparison {
       unit: "ratio",
       value: ratio,
       digits: ratio < 2 ? 3 : 2,
-      ci95: Number.isFinite(reach) ? [ratio / reach, ratio * reach] : undefined,
+      ci95: Number.isFinite(errorFactor) ? [ratio / errorFactor, ratio * errorFactor] : undefined,
       verdict: isClear ? undefined : "undecided",
     },
   };

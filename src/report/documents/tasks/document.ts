@@ -122,8 +122,8 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
   }
   const doubted = timed.filter((task) => !isCredible(task));
   if (doubted.length > 0) {
-    const isClock = doubted.every(({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone);
-    const aim = isClock ? "be timed one call at a time" : "have done the work";
+    const isClockTooSlow = doubted.every(({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone);
+    const aim = isClockTooSlow ? "be timed one call at a time" : "have done the work";
     return `${doubted.length} of ${plural(timed.length, "task")} ran too fast to ${aim}.`;
   }
   const times = timed.map(({ time }) => time.ns).sort((a, b) => a - b);
@@ -180,19 +180,21 @@ function statusOf({ header, rows }: TimingRecord): string[] {
 }
 
 function timesTable(tasks: readonly Task[]): Table {
-  const of = (cell: (time: TimedTask["time"]) => string) => (task: Task) =>
+  const timeCell = (cell: (time: TimedTask["time"]) => string) => (task: Task) =>
     task.time === null ? "–" : cell(task.time);
   const rates = rateCells(tasks, (task) => task.time?.ns);
-  const calls = of(({ ns }) => formatValue(Number((1e9 / ns).toPrecision(3)), "count"));
-  const bytes = of(({ allocated }) => formatValue(allocated && Math.round(allocated), "bytes"));
+  const calls = timeCell(({ ns }) => formatValue(Number((1e9 / ns).toPrecision(3)), "count"));
+  const bytes = timeCell(({ allocated }) =>
+    formatValue(allocated && Math.round(allocated), "bytes"),
+  );
   return tableOf(
     "Time per call, its 95 % confidence interval, and bytes allocated per call",
     tasks,
     [
       ["Group", ({ title }) => title, "text", { title: "", isHeading: true }],
       ["Task", ({ name }) => name, "text", "task"],
-      ["Time", of(({ ns }) => timeText(ns)), "figure", "time"],
-      ["Interval", of(({ reach }) => reachText(reach)), "figure", "95 %"],
+      ["Time", timeCell(({ ns }) => timeText(ns)), "figure", "time"],
+      ["Interval", timeCell(({ reach }) => reachText(reach)), "figure", "95 %"],
       // Calls per second and throughput do not both fit in 80 columns.
       ["Calls per second", calls, "figure", rates.length === 0 ? "calls/s" : undefined],
       ...rates,

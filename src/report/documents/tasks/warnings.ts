@@ -26,58 +26,58 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
         ],
   );
   const byTask = [...Map.groupBy(sides, (task) => `${task.file} ${nameOf(task)}`).values()];
-  const named = (has: (task: TaskFacts) => boolean, line: string): string[] =>
+  const warnAbout = (has: (task: TaskFacts) => boolean, line: string): string[] =>
     withNames(
-      byTask.filter((all) => all.some(has)).map(([task]) => nameOf(task!)),
+      byTask.filter((samples) => samples.some(has)).map(([task]) => nameOf(task!)),
       line,
     );
   // The first task of a group is in several rows.
   const flaws = new Map(
     rows
       .flatMap((row) => flawWarnings(row, hasSides))
-      .map((one) => [`${one[0]} ${one[1].split(":")[0]}`, one]),
+      .map(([name, line]) => [`${name} ${line.split(":")[0]}`, [name, line] as const]),
   );
   const isOneFile = new Set(sides.map(({ file }) => file)).size === 1;
   const notes = sides.flatMap(({ file, notes }) =>
     notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
   );
   return [
-    ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, all]) =>
+    ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, samples]) =>
       withNames(
-        all.map(([name]) => name),
+        samples.map(([name]) => name),
         line,
       ),
     ),
-    ...named(
+    ...warnAbout(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone === true,
       "hooks or computed parameters run around each call, so each is timed alone, and reading the clock takes longer than the call. Prepare the inputs beforehand.",
     ),
-    ...named(
+    ...warnAbout(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
       "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.",
     ),
-    ...byTask.flatMap((all) => {
-      const task = all.at(-1)!;
+    ...byTask.flatMap((samples) => {
+      const task = samples.at(-1)!;
       const ns = task.blocks.length === 0 ? Infinity : median(task.blocks.flat());
       return task.isEmpty || !isTooFast(task, ns)
         ? []
         : [`${nameOf(task)}: ${tooFastText(task, ns)}`];
     }),
-    ...named(
+    ...warnAbout(
       ({ counted }) => counted === null,
       "the steps could not be counted, so work removed by the optimiser would go unnoticed.",
     ),
     ...withNames(
       byTask
-        .map((all) => all.at(-1)!)
+        .map((samples) => samples.at(-1)!)
         .filter(mayHaveLostWork)
         .map(nameOf),
       "no result is returned, and the time suggests that the optimiser removed work. Return the result, or in Vitest assign it to a variable outside the task.",
     ),
-    ...byTask.flatMap((all) => {
-      const rare = all.findLast((task) => task.rare !== null)?.rare;
-      const line = rare ? rareText(rare) : unevenText(all.at(-1)!.blocks);
-      return line === null ? [] : [`${nameOf(all[0]!)}: ${line}`];
+    ...byTask.flatMap((samples) => {
+      const rare = samples.findLast((task) => task.rare !== null)?.rare;
+      const line = rare ? rareText(rare) : unevenText(samples.at(-1)!.blocks);
+      return line === null ? [] : [`${nameOf(samples[0]!)}: ${line}`];
     }),
     ...new Set(notes),
   ];

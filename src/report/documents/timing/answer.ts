@@ -38,11 +38,12 @@ export function wordsOf(
   const isTimed = ({ row }: Measured): boolean => row.rounds.length > 0;
   const canaries = headers.flatMap((header) => header.canaries);
   // When steps are counted, noise checks (canaries) run only if a verdict depends on them.
-  const needsNone = ({ row }: Measured): boolean => row.kind === "count" || row.work !== undefined;
+  const isStepCounted = ({ row }: Measured): boolean =>
+    row.kind === "count" || row.work !== undefined;
   const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
   const needsCanaries =
     canaries.length > 0 ||
-    !(isOfClusters || judged.some(needsNone)) ||
+    !(isOfClusters || judged.some(isStepCounted)) ||
     timedRows(all).some(
       (one) =>
         isTimed(one) &&
@@ -100,18 +101,20 @@ function shortTitle(title: string): string {
 function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]): string[] {
   if (all.length === 0) return ["nothing was measured"];
   const rows = all.map(({ row }) => row);
-  const code = all.filter(({ row }) => row.kind !== "cluster");
+  const codeRows = all.filter(({ row }) => row.kind !== "cluster");
   const judged = judgedRows(all);
   const inState = (state: RowState) => judged.filter(({ row }) => stateOf(row) === state);
   const slower = inState("regressed");
   const faster = inState("improved").toReversed();
   const clusters = [clusterWords(rows) ?? []].flat();
   const isClusterFirst = failedClusters(rows).length > 0;
-  const wrong = code.filter(({ row }) => stateOf(row) === "wrong");
+  const wrong = codeRows.filter(({ row }) => stateOf(row) === "wrong");
   const [grown] = grownUsage(rows);
-  const moved = records.flatMap(({ header }) => header.canaries).find(({ stable }) => !stable);
+  const unstableCanary = records
+    .flatMap(({ header }) => header.canaries)
+    .find(({ stable }) => !stable);
   const isUnsteady =
-    moved !== undefined && judged.length > 0 && slower.length + faster.length === 0;
+    unstableCanary !== undefined && judged.length > 0 && slower.length + faster.length === 0;
   const isAccepted = slower.every((each) => each.isAccepted);
   const serious = [
     isClusterFirst && clusters,
@@ -126,14 +129,16 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     grown &&
       `benchmark ${grown.id} needs more ${formatOf(grown) === "bytes" ? "memory" : "time"}: ${usageText(grown)}`,
     isUnsteady &&
-      `this run is too noisy for a verdict: ${moved.id}, which compares identical code, changed by ${changeText(moved.delta)}`,
+      `this run is too noisy for a verdict: ${unstableCanary.id}, which compares identical code, changed by ${changeText(unstableCanary.delta)}`,
     behaviourWords(rows),
   ].flatMap((each) => each || []);
-  const isSound =
-    code.length > 0 && slower.length + wrong.length + suspectsOf(all).length === 0 && !isUnsteady;
+  const hasNoRegression =
+    codeRows.length > 0 &&
+    slower.length + wrong.length + suspectsOf(all).length === 0 &&
+    !isUnsteady;
   return [
     ...serious,
-    ...(isSound ? [noRegressionWords(judged)] : []),
+    ...(hasNoRegression ? [noRegressionWords(judged)] : []),
     ...growthWords(rows, "advisory"),
     ...changeWords(faster, "faster"),
     ...(isClusterFirst ? [] : clusters),

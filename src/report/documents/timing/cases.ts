@@ -21,7 +21,7 @@ export function casesOf(records: readonly TimingRecord[], options: TimingOptions
     const cases = record.rows
       .filter((row) => row.scope !== "canary" && !isPartOfFile(row))
       .map((row) => caseOf(row, options));
-    return [...cases, wholeCase(record, cases, options)].map((each) => ({
+    return [...cases, runCase(record, cases, options)].map((each) => ({
       ...each,
       suite: `${prefix}${each.suite}`,
     }));
@@ -31,7 +31,7 @@ export function casesOf(records: readonly TimingRecord[], options: TimingOptions
 /** "random/raw-words/ts" is the case "ts" of the suite "random/raw-words". */
 function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   const slash = row.id.lastIndexOf("/");
-  const [outcome, message] = judged(row, options);
+  const [outcome, message] = outcomeOf(row, options);
   return {
     suite: slash > 0 ? row.id.slice(0, slash) : "rows",
     name: `${row.id.slice(slash + 1)} (${row.metric})`,
@@ -42,7 +42,7 @@ function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   };
 }
 
-function judged(
+function outcomeOf(
   row: TimingRow,
   { accepted = [], requireAll }: TimingOptions,
 ): readonly [outcome: JunitCase["outcome"], message: string] {
@@ -85,7 +85,7 @@ function judged(
 }
 
 /** Outcomes of the run as a whole. */
-const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
+const RUN_OUTCOMES: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
   interrupted: ["error", "interrupted: benchmarks or rounds are missing"],
   wrong: ["error", "benchmarks are missing, or nothing could be timed"],
   undecided: ["failure", "a benchmark was inconclusive or the noise check failed (--strict)"],
@@ -93,13 +93,13 @@ const WHOLE: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], str
 };
 
 /** A case for the whole run. It fails if the run failed but no individual benchmark did. */
-function wholeCase(
+function runCase(
   record: TimingRecord,
   cases: readonly JunitCase[],
   options: TimingOptions,
 ): JunitCase {
-  const isRed = cases.some(({ outcome }) => outcome === "failure" || outcome === "error");
+  const hasFailedCase = cases.some(({ outcome }) => outcome === "failure" || outcome === "error");
   const ending = endingOf(record, options);
-  const [outcome, message] = (isRed ? undefined : WHOLE[ending]) ?? ["passed", ""];
+  const [outcome, message] = (hasFailedCase ? undefined : RUN_OUTCOMES[ending]) ?? ["passed", ""];
   return { suite: "run", name: record.header.purpose, seconds: 0, outcome, message };
 }

@@ -79,7 +79,7 @@ export function renderTimingComment(
       changes.length === 0 ? `${name}: ${summary}.` : list(`${name}: ${summary}`, changes),
     ),
     ...(accepted.length === 0 ? [] : [list("Accept file", accepted.map(acceptedText))]),
-    [...limited([...machines], "machines", 3), ...notes].map(line).join("  \n"),
+    [...limitList([...machines], "machines", 3), ...notes].map(line).join("  \n"),
     ...commandBlocks(headers.map(({ command }) => printable(command))),
   ];
   const room =
@@ -96,7 +96,7 @@ function endingText(
   const worst = (Object.keys(ENDINGS) as Ending[]).find((ending) => endings.includes(ending));
   const [suspect] = suspectsOf(rows);
   if (suspect !== undefined && (worst === "passed" || worst === "undecided")) {
-    return `? ${line(cut(suspect.name, CELL_CHARS_MAX))} may be slower`;
+    return `? ${line(truncate(suspect.name, CELL_CHARS_MAX))} may be slower`;
   }
   // A run also passes when no row was decided.
   if (worst === "passed" && isUndecided(rows)) return "? Nothing decided";
@@ -131,7 +131,7 @@ function verdictTable(rows: readonly Measured[]): Table {
   );
   const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timed;
   const short = table.rows.map((cells) =>
-    cells.map((cell) => cut(wholeText(cell), CELL_CHARS_MAX)),
+    cells.map((cell) => truncate(wholeText(cell), CELL_CHARS_MAX)),
   );
   return { ...table, rows: short };
 }
@@ -160,7 +160,7 @@ function foldedTable(rows: readonly Measured[], room: number): string[] {
 }
 
 function list(heading: string, entries: readonly string[]): string {
-  const items = limited(entries).map((entry) => `- ${line(entry)}`);
+  const items = limitList(entries).map((entry) => `- ${line(entry)}`);
   return `#### ${heading}\n\n${items.join("\n")}`;
 }
 
@@ -180,16 +180,16 @@ function commandBlocks(all: readonly string[]): string[] {
 }
 
 /** Truncates a list, ending it with "and N more". */
-function limited(texts: readonly string[], nouns = "", max = ENTRIES_MAX): readonly string[] {
+function limitList(texts: readonly string[], nouns = "", max = ENTRIES_MAX): readonly string[] {
   const others = texts.length - max;
   return others <= 0 ? texts : [...texts.slice(0, max), `and ${others} more ${nouns}`.trimEnd()];
 }
 
 /** One line of text within its limit, escaped. */
 function line(text: string): string {
-  return escapeMarkdown(cut(text, LINE_CHARS_MAX));
+  return escapeMarkdown(truncate(text, LINE_CHARS_MAX));
 }
 
-function cut(text: string, max: number): string {
+function truncate(text: string, max: number): string {
   return text.length > max ? `${text.slice(0, max - 1)}…` : text;
 }

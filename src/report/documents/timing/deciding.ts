@@ -13,7 +13,7 @@ const ROUNDS_MIN = 8;
 /** Most benchmarks whose code was not edited pass within this many rounds. */
 const SHORT_ROUNDS = 2;
 /** Beyond this many rounds, a quieter machine is the better advice. */
-const ROUNDS_WORTH = 60;
+const ROUNDS_ADVISED_MAX = 60;
 /** Four rounds for each of the four canaries (noise checks). */
 const CANARY_ROUNDS = 16;
 /** A margin for the session's reserve, and for a machine that is busier next time. */
@@ -25,20 +25,20 @@ export function decidingWords(rows: readonly Measured[]): string[] {
   if (open.length === 0) return [];
   // If there were too few rounds for a first verdict, blame the budget, even on a noisy machine.
   const isHopeless = ({ row, record }: Measured): boolean =>
-    (isUnstable(row, record) && row.verdict.look > 0) || roundsFor(row) > ROUNDS_WORTH;
+    (isUnstable(row, record) && row.verdict.look > 0) || roundsFor(row) > ROUNDS_ADVISED_MAX;
   const noisy = open.filter(isHopeless);
-  const near = open.filter((one) => !isHopeless(one));
+  const decidable = open.filter((one) => !isHopeless(one));
   // Suggest --count only if the step counts differ.
   const counts = noisy.some(({ row: { work } }) => work?.isRepeatable === true && !work.isEqual)
     ? ", --count"
     : "";
-  const sentence = ({ length }: readonly Measured[], way: () => string): string[] =>
-    length === 0 ? [] : [`To decide ${plural(length, "benchmark")}, use ${way()}.`];
+  const sentence = ({ length }: readonly Measured[], remedy: () => string): string[] =>
+    length === 0 ? [] : [`To decide ${plural(length, "benchmark")}, use ${remedy()}.`];
   return [
-    ...sentence(near, () =>
+    ...sentence(decidable, () =>
       flagsFor(
-        near[0]!.record,
-        near.map(({ row }) => row),
+        decidable[0]!.record,
+        decidable.map(({ row }) => row),
       ),
     ),
     ...sentence(noisy, () => `a quieter machine (hearsay doctor)${counts}, or longer benchmarks`),
@@ -84,9 +84,9 @@ function roundsFor(row: TimingRow): number {
 
 /** Estimates --rounds and --budget for a rerun, including the time to rebuild and to repeat the other benchmarks. */
 function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): string {
-  const most = Math.max(ROUNDS_MIN, ...open.map(roundsFor));
+  const roundsNeeded = Math.max(ROUNDS_MIN, ...open.map(roundsFor));
   const hadBudget = flagsOf(argumentsOf(header.command), ["--budget"]).length > 0;
-  const fixesRounds = most > header.looks.at(-1)! || !hadBudget;
+  const setsRoundsFlag = roundsNeeded > header.looks.at(-1)! || !hadBudget;
   const timed = rows.filter(
     (row) =>
       row.metric === "wall" && row.scope !== "canary" && (row.rounds.length > 0 || isOpen(row)),
@@ -99,12 +99,14 @@ function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): s
   const usualMs = meanMs(rows) ?? USUAL_ROUND_MS;
   const rowMs = (row: TimingRow): number => {
     const wanted = open.includes(row) ? roundsFor(row) : ratiosOf(row).length;
-    if (!fixesRounds && wanted <= SHORT_ROUNDS) return wanted * (meanMs([row]) ?? usualMs);
-    const rounds = fixesRounds ? most : (header.looks.find((look) => look >= wanted) ?? wanted);
+    if (!setsRoundsFlag && wanted <= SHORT_ROUNDS) return wanted * (meanMs([row]) ?? usualMs);
+    const rounds = setsRoundsFlag
+      ? roundsNeeded
+      : (header.looks.find((look) => look >= wanted) ?? wanted);
     const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
     return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * (meanMs([row]) ?? usualMs);
   };
   const ms = timed.reduce((sum, row) => sum + rowMs(row), CANARY_ROUNDS * usualMs);
   const minutes = Math.max(1, Math.ceil((MARGIN * ((header.setupMs ?? 0) + ms)) / 60_000));
-  return `${fixesRounds ? `--rounds ${most} ` : ""}--budget ${minutes}m`;
+  return `${setsRoundsFlag ? `--rounds ${roundsNeeded} ` : ""}--budget ${minutes}m`;
 }

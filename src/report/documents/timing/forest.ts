@@ -26,14 +26,14 @@ const NEXT_ROWS = 40;
  * drawn at the edge.
  */
 const AXIS_QUANTILE = 0.95;
-const REACH_MAX = 9;
+const AXIS_LIMIT_MAX = 9;
 
 /** Rows without a change are left out; in each chart the slowest is first. */
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
   const rows = byWeight(all).filter(
     ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",
   );
-  const reach = axisReach(rows);
+  const axisLimit = axisLimitFor(rows);
   const charts: ChartWithTable[] = [];
   for (let from = 0; from < rows.length;) {
     const to = Math.min(rows.length, from + (from === 0 ? FIRST_ROWS : NEXT_ROWS));
@@ -44,7 +44,7 @@ export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[
           ? `The ${to} of ${rows.length} benchmarks that changed most`
           : `Benchmarks ${from + 1} to ${to} of ${rows.length}`;
     const shown = rows.slice(from, to).toSorted((a, b) => rank(b.row) - rank(a.row));
-    charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, reach));
+    charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, axisLimit));
     from = to;
   }
   return charts;
@@ -54,9 +54,11 @@ function forestChart(
   id: string,
   title: string,
   rows: readonly Measured[],
-  reach: number,
+  axisLimit: number,
 ): ChartWithTable {
-  const beyond = rows.filter(({ row }) => Math.abs(changeOf(row.verdict.delta!)) > reach).length;
+  const beyond = rows.filter(
+    ({ row }) => Math.abs(changeOf(row.verdict.delta!)) > axisLimit,
+  ).length;
   return {
     model: {
       id,
@@ -72,8 +74,8 @@ function forestChart(
         format: "change",
         scale: "linear",
         // Nothing can fall by more than 100 %.
-        min: -Math.min(1, reach),
-        max: reach,
+        min: -Math.min(1, axisLimit),
+        max: axisLimit,
       },
       rows: rows.map(forestRow),
     },
@@ -115,7 +117,7 @@ function forestRow(measured: Measured): ForestRow {
 }
 
 /** The symmetric axis limit. It covers most interval bounds and every benchmark's threshold (floor). */
-function axisReach(rows: readonly Measured[]): number {
+function axisLimitFor(rows: readonly Measured[]): number {
   const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] =>
     verdict.ci95 ?? (kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : []);
   const ends = rows.flatMap(endsOf).map(changeOf).map(Math.abs);
@@ -129,6 +131,6 @@ function axisReach(rows: readonly Measured[]): number {
   return Math.max(
     0.01,
     2 * Math.max(0, ...rows.map(({ row }) => row.verdict.floor)),
-    Math.min(REACH_MAX, far * 1.1),
+    Math.min(AXIS_LIMIT_MAX, far * 1.1),
   );
 }

@@ -20,7 +20,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
   const quads = ascending(rounds.flatMap(({ quads: all }) => all.map(quadLogRatio)));
   const medians = ascending(rounds.map(roundLogRatio));
   const slower = quads.filter((change) => change > 0).length / quads.length;
-  const [low, high] = middleOf(quads);
+  const [low, high] = boundsWithMargin(quads);
   // A distant floor is left out, so that the shape stays visible.
   const floors = floorsOf(verdict).filter((at) => at > low && at < high);
   return {
@@ -32,9 +32,9 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       x: changeAxis(low, high),
       y: shareAxis("share of quads at or below"),
       series: [
-        { label: "quads", style: 0, points: steps(quads, low, high) },
-        { label: "round medians", style: 1, points: steps(medians, low, high) },
-        ...floors.map((at) => ({ label: "floor", style: 6, points: vertical(at) })),
+        { label: "quads", style: 0, points: cumulativeSteps(quads, low, high) },
+        { label: "round medians", style: 1, points: cumulativeSteps(medians, low, high) },
+        ...floors.map((at) => ({ label: "floor", style: 6, points: verticalLine(at) })),
       ],
     },
     table: tableOf(
@@ -58,7 +58,7 @@ function changeAxis(min: number, max: number): Axis {
   return { label: "change from base to head", format: "change", scale: "linear", min, max };
 }
 
-function vertical(x: number): [number, number][] {
+function verticalLine(x: number): [number, number][] {
   return [
     [x, 0],
     [x, 1],
@@ -74,7 +74,7 @@ function floorsOf({ floor }: TimingRow["verdict"]): readonly number[] {
 export function differencesChart(row: TimingRow): ChartWithTable {
   const { rounds, verdict } = row;
   const changes = rounds.flatMap(({ quads }) => quads.map(quadLogRatio));
-  const [low, high] = centre(ascending(changes), verdict.floor);
+  const [low, high] = boundsWithFloor(ascending(changes), verdict.floor);
   const pointOf = (x: number, logRatio: number, name: string): ScatterPoint => {
     const change = changeOf(logRatio);
     const y = Math.min(high, Math.max(low, change));
@@ -136,7 +136,7 @@ export function roundsTable({ rounds }: TimingRow, name = "this benchmark"): Tab
 }
 
 /** Steps of an empirical distribution, plotted between `low` and `high`. */
-function steps(values: readonly number[], low: number, high: number): [number, number][] {
+function cumulativeSteps(values: readonly number[], low: number, high: number): [number, number][] {
   const path: [number, number][] = [[low, 0]];
   values.forEach((value, index) => {
     const x = Math.min(high, Math.max(low, changeOf(value)));
@@ -150,14 +150,14 @@ function ascending(values: number[]): number[] {
 }
 
 /** Axis bounds that cover the middle 96 % of the values, with a margin. */
-function middleOf(logs: readonly number[]): [number, number] {
+function boundsWithMargin(logs: readonly number[]): [number, number] {
   const ends = [quantile(logs, 0.02), quantile(logs, 0.98)].map(changeOf) as [number, number];
-  const air = (ends[1] - ends[0]) / 2;
-  return roundEnds(ends[0] - air, ends[1] + air);
+  const margin = (ends[1] - ends[0]) / 2;
+  return roundEnds(ends[0] - margin, ends[1] + margin);
 }
 
 /** Axis bounds that cover the middle 96 % of the values and the floor. Outliers are clamped to the edge. */
-function centre(logs: readonly number[], floor: number): [number, number] {
+function boundsWithFloor(logs: readonly number[], floor: number): [number, number] {
   const low = Math.min(changeOf(quantile(logs, 0.02)), -floor);
   const high = Math.max(changeOf(quantile(logs, 0.98)), floor);
   return roundEnds(low, high);

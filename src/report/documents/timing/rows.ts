@@ -73,7 +73,7 @@ export function measuredRows(
  */
 export function rank(row: TimingRow): number {
   if (stateOf(row) === "wrong") return Infinity;
-  if (row.verdict.state === "behaviour-changed") return 1e300;
+  if (row.verdict.state === "behaviour-changed") return Number.MAX_VALUE;
   const { delta } = estimateOf(row);
   const { floor } = row.verdict;
   return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
@@ -135,6 +135,7 @@ export function byWeight(rows: readonly Measured[]): readonly Measured[] {
   const weight = ({ row }: Measured): number => {
     const moved = Math.abs(rank(row));
     const isChange = ["regressed", "improved"].includes(row.verdict.state);
+    // The cap keeps every confirmed change ahead of every other row.
     return (isChange ? 1e9 : 0) + (Number.isFinite(moved) ? Math.min(moved, 1e8) : 0);
   };
   return [...rows].sort((a, b) => weight(b) - weight(a));

@@ -4,7 +4,7 @@ import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
 import { formatValue } from "../../format.js";
 import {
-  marked,
+  asMarkedText,
   tableOf,
   wholeText,
   type Cell,
@@ -97,7 +97,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
     cellsOf(...titles),
     ([title, cell]) =>
       rows.reduce(
-        (most, row, at) => Math.max(most, marked(cell(row, at)).text.length),
+        (most, row, at) => Math.max(most, asMarkedText(cell(row, at)).text.length),
         title.length,
       ) + 2,
   );

@@ -99,7 +99,7 @@ function warmUpBlocks(
   { warmUp }: MeasuredRound,
   side: Block["side"],
 ): PlottedBlock[] {
-  const shown = thinned(warmUp[side]);
+  const shown = sampleEvenly(warmUp[side]);
   const settledAt = evidence?.tiers[side]?.blocks ?? Infinity;
   const settled = shown.find(({ block }) => block >= settledAt);
   return shown.map((each) => ({
@@ -126,7 +126,7 @@ function timedBlocks({ quads, evidence }: MeasuredRound): PlottedBlock[] {
   );
 }
 
-function thinned({ ns }: WarmUp): { readonly ns: number; readonly block: number }[] {
+function sampleEvenly({ ns }: WarmUp): { readonly ns: number; readonly block: number }[] {
   const stride = Math.max(1, ns.length / WARM_UP_BLOCKS);
   return Array.from({ length: Math.min(ns.length, WARM_UP_BLOCKS) }, (_, index) => {
     const block = Math.floor(index * stride);

@@ -95,17 +95,18 @@ export function causeWords(measured: OfRow): string | undefined {
 }
 
 /** One row per benchmark. Rows for additional metrics would repeat the same counts. */
-function ownRows(all: readonly Measured[]): readonly Measured[] {
+function primaryRows(all: readonly Measured[]): readonly Measured[] {
   return all.filter(({ row }) => row.metric === "wall" || row.kind === "count");
 }
 
 /** Slower rows first. */
 function changedRows(all: readonly Measured[]): readonly Measured[] {
+  // Sorts by regression, then by direction, then by the size of the change.
   const weight = (one: Measured): number =>
     1e6 * Number(one.row.verdict.state === "regressed") +
     1e3 * directionOf(one) +
     Math.abs(changeOfWork(one));
-  return ownRows(all)
+  return primaryRows(all)
     .filter((one) => directionOf(one) !== 0)
     .sort((a, b) => weight(b) - weight(a));
 }
@@ -151,7 +152,7 @@ function namesText(names: readonly string[], count = names.length): string {
 
 /** Caveats on the verdicts. Rows with the same remark share a line. */
 export function workRemarks(all: readonly Measured[]): readonly string[] {
-  const remarks = ownRows(all).flatMap((measured) =>
+  const remarks = primaryRows(all).flatMap((measured) =>
     [...benchRemarks(measured), ...outsideRemarks(measured), ...countRemarks(measured)].map(
       (remark) => ({ measured, remark }),
     ),
@@ -239,7 +240,9 @@ function functionsTable(rows: readonly Measured[]): Table {
 
 export function workSection(all: readonly Measured[]): readonly Section[] {
   const changed = changedRows(all);
-  const others = ownRows(all).filter((one) => one.row.work !== undefined && !changed.includes(one));
+  const others = primaryRows(all).filter(
+    (one) => one.row.work !== undefined && !changed.includes(one),
+  );
   return section(
     "functions",
     ["Functions", "Functions whose work changed"],

@@ -92,7 +92,9 @@ function publishedChart(
 
 /** Describes where the measured and published values differ most. */
 function missSummary(name: string, axis: string, points: readonly Point[]): string {
-  const furthest = points.reduce((most, point) => (miss(point) > miss(most) ? point : most));
+  const furthest = points.reduce((most, point) =>
+    relativeError(point) > relativeError(most) ? point : most,
+  );
   const { at, measured, published } = furthest;
   const [place, ours, theirs] = [at, measured, published].map((value) =>
     formatValue(value, "number"),
@@ -100,7 +102,7 @@ function missSummary(name: string, axis: string, points: readonly Point[]): stri
   return `The measure "${name}" is furthest from its published value when ${axis} = ${place}: ${ours} measured, ${theirs} published.`;
 }
 
-function miss({ published, measured }: Point): number {
+function relativeError({ published, measured }: Point): number {
   return Math.abs(measured - published) / Math.max(Math.abs(published), 1e-12);
 }
 
@@ -154,7 +156,7 @@ export function deviationChart(
     }),
   );
   if (rows.length === 0) return undefined;
-  const far =
+  const axisLimit =
     Math.max(1, ...rows.slice(0, CHART_ROWS_MAX).flatMap(({ low, high }) => [-low, high])) * 1.05;
   const beyond = rows.filter(({ off }) => Math.abs(off) > 1).length;
   const values = rows.map(({ off, low, high }) => [off, low, high] as const);
@@ -163,7 +165,13 @@ export function deviationChart(
     title: `Difference from the ${words.expected.toLowerCase()} figure, as a share of the tolerance`,
     summary: `${beyond === 0 ? "Every difference is" : `${rows.length - beyond} of ${rows.length} differences are`} within the tolerance, between −1 and 1.`,
     kind: "dots",
-    x: { label: "difference ÷ tolerance", format: "number", scale: "linear", min: -far, max: far },
+    x: {
+      label: "difference ÷ tolerance",
+      format: "number",
+      scale: "linear",
+      min: -axisLimit,
+      max: axisLimit,
+    },
     rows: rows.map(({ label }) => label),
     series: [{ label: "difference with its 95 % interval", style: 0, values }],
     reference: { at: 0, label: `as ${words.expected.toLowerCase()}` },

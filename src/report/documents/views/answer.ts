@@ -25,7 +25,7 @@ function healingFact({ label, overlay: { trials } }: LabelledOverlay): Fact {
   return { name: "Time to remove all dead links", unit: "rounds", of: label, ...reading };
 }
 
-function evenFact({ label, overlay: { trials } }: LabelledOverlay): Fact {
+function evennessFact({ label, overlay: { trials } }: LabelledOverlay): Fact {
   const reading = readingOf(trials.map(({ points }) => points.at(-1)!.inDegreeSd));
   return { name: "Standard deviation of in-degrees", unit: "number", of: label, ...reading };
 }
@@ -37,10 +37,10 @@ export function answerOf(
   const hasCrash = overlays.every(({ overlay }) =>
     overlay.trials.every(({ healing }) => healing.length > 0),
   );
-  const place = ({ value }: Fact): number => Number(value ?? Infinity);
+  const score = ({ value }: Fact): number => Number(value ?? Infinity);
   const facts = overlays
-    .map(hasCrash ? healingFact : evenFact)
-    .sort((a, b) => place(a) - place(b) || 0);
+    .map(hasCrash ? healingFact : evennessFact)
+    .sort((a, b) => score(a) - score(b) || 0);
   const [best, ...others] = facts as [Fact, ...Fact[]];
   const isAhead =
     others.length > 0 &&
@@ -48,20 +48,20 @@ export function answerOf(
       ({ value, ci95 }) => value === null || (best.ci95?.[1] ?? Infinity) < (ci95?.[0] ?? 0),
     );
   const value = readingText(best.unit, best);
-  const even = isAhead
+  const evennessText = isAhead
     ? `the in-degrees of ${best.of} are the most even of ${facts.length} overlays`
     : `the in-degrees of ${best.of} have a standard deviation of ${value}`;
-  const healed =
+  const healingText =
     best.value === null
       ? `dead links remain ${best.cutShortAt} after the crash${others.length > 0 ? ", in all overlays" : ""}`
       : `${best.of} removes all dead links ${isAhead ? "first, " : ""}${value} after the crash`;
   const unhealed = best.value === null ? 0 : others.filter((each) => each.value === null).length;
   return {
-    answer: asSentence(`${hasCrash ? healed : even}.`),
-    facts: [...facts, ...(hasCrash && others.length === 0 ? [evenFact(overlays[0]!)] : [])].slice(
-      0,
-      FACTS_MAX,
-    ),
+    answer: asSentence(`${hasCrash ? healingText : evennessText}.`),
+    facts: [
+      ...facts,
+      ...(hasCrash && others.length === 0 ? [evennessFact(overlays[0]!)] : []),
+    ].slice(0, FACTS_MAX),
     notes: unhealed === 0 ? [] : [`Dead links remain in ${unhealed} of ${facts.length} overlays.`],
   };
 }

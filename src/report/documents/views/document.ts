@@ -17,6 +17,9 @@ import { labelledOverlays, overlaysTable, overlayTimesTable } from "./tables.js"
 import { answerOf } from "./answer.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
+/** The number of nodes from which path lengths were measured, if a record does not say. */
+const PATH_SOURCES_DEFAULT = 20;
+
 export function viewsContent(
   records: readonly ViewsRecord[],
   { title }: { readonly title?: string } = {},
@@ -80,7 +83,9 @@ function terminalBlocks(
   overlays: readonly LabelledOverlay[],
 ): Block[] {
   if (overlays.length === 0) return [];
-  const isSampled = records.some(({ pathSources = 20 }) => pathSources < 20);
+  const isSampled = records.some(
+    ({ pathSources = PATH_SOURCES_DEFAULT }) => pathSources < PATH_SOURCES_DEFAULT,
+  );
   return [
     ...table(overlaysTable(overlays)),
     text(
@@ -131,7 +136,7 @@ function methodOf(records: readonly ViewsRecord[]): Block[] {
 }
 
 function sourcesText(records: readonly ViewsRecord[]): string {
-  const counts = records.map(({ pathSources = 20 }) => pathSources);
+  const counts = records.map(({ pathSources = PATH_SOURCES_DEFAULT }) => pathSources);
   return [...new Set(counts)].sort((a, b) => a - b).join(" or ");
 }
 

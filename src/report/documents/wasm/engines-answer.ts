@@ -35,11 +35,11 @@ function labelsOf(rows: readonly { readonly label: string }[]): string {
   return listInWords([...new Set(rows.map(({ label }) => label))]);
 }
 
-function where(verdicts: readonly Verdict[], wanted: Verdict["side"]): string {
+function enginesWith(verdicts: readonly Verdict[], wanted: Verdict["side"]): string {
   return labelsOf(verdicts.filter(({ side }) => side === wanted));
 }
 
-function isSplit(verdicts: readonly Verdict[]): boolean {
+function disagree(verdicts: readonly Verdict[]): boolean {
   return new Set(verdicts.flatMap(({ side }) => side ?? [])).size > 1;
 }
 
@@ -52,11 +52,11 @@ export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
   const timed = rows.filter(({ status }) => status === "timed");
   if (timed.length === 0) return "Nothing was timed in any engine.";
   for (const each of functions) {
-    const size = each.sizes.findLast((one) => isSplit(verdictsAt(each, one)));
+    const size = each.sizes.findLast((one) => disagree(verdictsAt(each, one)));
     if (size === undefined) continue;
     const verdicts = verdictsAt(each, size);
     const topic = `${functions.length > 1 ? `on ${each.name} ` : ""}at ${sizeText(size, each.unit)}`;
-    return `The engines disagree ${topic}: WASM is faster in ${where(verdicts, "WASM")}, TypeScript in ${where(verdicts, "TypeScript")}.`;
+    return `The engines disagree ${topic}: WASM is faster in ${enginesWith(verdicts, "WASM")}, TypeScript in ${enginesWith(verdicts, "TypeScript")}.`;
   }
   return answerWithoutSplit(functions, timed, timed.length === rows.length);
 }
@@ -72,12 +72,12 @@ function answerWithoutSplit(
   const verdicts = functions.flatMap((each) => verdictsAt(each, sizes.at(-1)!));
   const decided = verdicts.filter(({ side }) => side !== null);
   if (decided.length === 0) return `Neither side is clearly faster ${at}; more rounds may decide.`;
-  if (isSplit(verdicts)) return `The faster side ${at} depends on the kernel.`;
+  if (disagree(verdicts)) return `The faster side ${at} depends on the kernel.`;
   const side = decided[0]!.side!;
   if (decided.length < verdicts.length) {
     const cases =
       functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : labelsOf(decided);
-    return `${side} is faster ${at} in ${cases}; undecided in ${where(verdicts, null)}.`;
+    return `${side} is faster ${at} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
   }
   const factors = verdicts.map(({ ratio }) => Math.max(ratio, 1 / ratio));
   const range = [

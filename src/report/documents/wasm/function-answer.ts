@@ -40,7 +40,7 @@ export function breakEvenOf(points: readonly Point[]): number | null {
   const side = points.length === 0 ? null : fasterSide(points.at(-1)!);
   const before = points.findLastIndex((point) => fasterSide(point) !== side);
   if (side === null || before < 0 || fasterSide(points[before]!) === null) return null;
-  return breakEven(points[before]!, points[before + 1]!);
+  return interpolateBreakEven(points[before]!, points[before + 1]!);
 }
 
 /** A tile that gives the size from which the eventual winner is faster. */
@@ -48,10 +48,11 @@ export function rangeFacts(points: readonly Point[], unit: string): Fact[] {
   const side = points.length < 2 ? null : fasterSide(points.at(-1)!);
   if (side === null) return [];
   const before = points.findLastIndex((point) => fasterSide(point) !== side);
-  const lost = points.findLast((point) => ![side, null].includes(fasterSide(point)));
-  const even = breakEvenOf(points);
-  const from = `from ${even === null ? "" : "about "}${sizeText(even ?? points[before + 1]!.bytes, unit)}`;
-  const note = lost && `${fasterSide(lost)} is faster at ${sizeText(lost.bytes, unit)}`;
+  const lastDefeat = points.findLast((point) => ![side, null].includes(fasterSide(point)));
+  const breakEvenSize = breakEvenOf(points);
+  const from = `from ${breakEvenSize === null ? "" : "about "}${sizeText(breakEvenSize ?? points[before + 1]!.bytes, unit)}`;
+  const note =
+    lastDefeat && `${fasterSide(lastDefeat)} is faster at ${sizeText(lastDefeat.bytes, unit)}`;
   const value = before < 0 ? "at every size" : from;
   return [{ name: `${side} is faster`, unit: "count", value, note }];
 }
@@ -91,7 +92,7 @@ export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmF
 }
 
 /** Where the ratio passes 1 between two sizes, to two digits. */
-function breakEven(below: Point, above: Point): number {
+function interpolateBreakEven(below: Point, above: Point): number {
   // The ratio is interpolated on logarithmic axes, where it is nearly straight.
   const [low, high] = [below, above].map(({ tsOverWasm }) => Math.log(tsOverWasm.ratio)) as [
     number,

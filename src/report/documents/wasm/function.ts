@@ -45,8 +45,8 @@ export function functionsContent(
   title: string | undefined,
 ): FunctionContent {
   const record = records.at(-1)!;
-  const own = record.function!;
-  const { name, unit, notes, sizes, loader, why } = own;
+  const fn = record.function!;
+  const { name, unit, notes, sizes, loader, why } = fn;
   const points = record.boundary[0]?.points ?? [];
   const inputs = Math.min(...sizes.map((size) => size.inputs));
   const compared =
@@ -54,7 +54,7 @@ export function functionsContent(
       ? "No results were compared."
       : `Results were equal for ${inputs} inputs at each size.`;
   const rounds = Math.min(...points.map(({ arms: variants }) => variants[0].ns.length));
-  const facts = points.length === 0 ? [] : factsOf(own, points);
+  const facts = points.length === 0 ? [] : factsOf(fn, points);
   const status = [
     record.status === "partial" && "Interrupted: parts are missing.",
     compared,
@@ -62,22 +62,22 @@ export function functionsContent(
       ? []
       : [
           `${rounds} ${rounds === 1 ? "round" : "rounds"} in fresh processes, loaded by ${loader}.`,
-          ...conditionTexts([own.nodeEnv], own.isPinned),
+          ...conditionTexts([fn.nodeEnv], fn.isPinned),
         ]),
-    own.plain &&
+    fn.plain &&
       facts.every(({ name: fact }) => fact !== PLAIN_FACT) &&
-      `The line-by-line port runs at ${ratioText(own.plain.ratio)} the speed of TypeScript.`,
-    own.isResident && "The data stayed in the module, so copying was not timed.",
+      `The line-by-line port runs at ${ratioText(fn.plain.ratio)} the speed of TypeScript.`,
+    fn.isResident && "The data stayed in the module, so copying was not timed.",
   ];
   const last = points.at(-1);
-  const next = last && why === undefined && !wins(last.tsOverWasm) && whyHint(own);
-  const marks = advisedSteps(own).map(({ label, tsOverWasm }) => {
+  const next = last && why === undefined && !wins(last.tsOverWasm) && whyHint(fn);
+  const marks = advisedSteps(fn).map(({ label, tsOverWasm }) => {
     return { label, points: [{ bytes: why!.size, tsOverWasm }] };
   });
   return {
     question: title ?? `Is ${name} faster in WASM or in TypeScript?`,
     answer: last
-      ? (whyAnswer(own) ?? functionAnswer(points, unit))
+      ? (whyAnswer(fn) ?? functionAnswer(points, unit))
       : `${name} was not timed by size.`,
     facts,
     notes: notes.map((line) => `Warning: ${line}`),
@@ -91,8 +91,8 @@ export function functionsContent(
     sections: records.flatMap((each, at) => sectionsOf(each, records.length === 1 ? 0 : at + 1)),
     terminal: () => [
       ...[sizesTable, ratesTable, startsTable, spaceTable].flatMap((of) => table(of(record))),
-      ...profileBlocks(own, null),
-      ...adviceBlocks(own),
+      ...profileBlocks(fn, null),
+      ...adviceBlocks(fn),
     ],
   };
 }
@@ -110,40 +110,40 @@ function whyHint({ path, folder }: WasmFunction): string {
 /** If there is no room for this tile, the ratio moves to the status lines. */
 const PLAIN_FACT = "Speed-up of line-by-line port";
 
-function factsOf(own: WasmFunction, points: Boundary["points"]): Fact[] {
+function factsOf(fn: WasmFunction, points: Boundary["points"]): Fact[] {
   const { bytes, tsOverWasm } = points.at(-1)!;
-  const at = `at ${sizeText(bytes, own.unit)}`;
-  const found = whyFacts(own);
-  const plain = own.plain;
-  const bound = boundFacts(points, own);
+  const at = `at ${sizeText(bytes, fn.unit)}`;
+  const found = whyFacts(fn);
+  const plain = fn.plain;
+  const bound = boundFacts(points, fn);
   const hasRoom = found.length + bound.length < FACTS_MAX - 1;
   return [
-    ratioFact(own.why ? "WASM speed-up as written" : "WASM speed-up", tsOverWasm, at),
+    ratioFact(fn.why ? "WASM speed-up as written" : "WASM speed-up", tsOverWasm, at),
     ...found,
     ...(plain && hasRoom ? [ratioFact(PLAIN_FACT, plain)] : []),
-    ...(found.length === 0 ? rangeFacts(points, own.unit) : []),
+    ...(found.length === 0 ? rangeFacts(points, fn.unit) : []),
     ...bound,
   ];
 }
 
 /** @param number the record's number if a page has several, else 0 */
 function sectionsOf(record: WasmRecord, number: number): Section[] {
-  const own = record.function!;
+  const fn = record.function!;
   const { size } = record;
   const suffix = number === 0 ? "" : `-${number}`;
   const part = (id: string, name: string, blocks: readonly Block[]): Section[] => {
-    const title = number === 0 ? name : `${number}. ${own.folder}: ${name}`;
+    const title = number === 0 ? name : `${number}. ${fn.folder}: ${name}`;
     return section(`function-${id}${suffix}`, title, blocks);
   };
   const points = record.boundary[0]?.points ?? [];
   return [
-    ...part("advice", "What to try", adviceBlocks(own)),
-    ...part("profile", "Where the time goes", profileBlocks(own, suffix)),
+    ...part("advice", "What to try", adviceBlocks(fn)),
+    ...part("profile", "Where the time goes", profileBlocks(fn, suffix)),
     ...part("sizes", "Time by size", [
       ...(number === 0 || points.length === 0
         ? []
-        : [text(functionAnswer(points, own.unit), "lead")]),
-      ...charts("", [timesChart(points, own.unit, suffix), sharesChart(own, suffix)]),
+        : [text(functionAnswer(points, fn.unit), "lead")]),
+      ...charts("", [timesChart(points, fn.unit, suffix), sharesChart(fn, suffix)]),
       ...table(sizesTable(record)),
       ...table(ratesTable(record)),
       text(SHARES),
@@ -164,14 +164,17 @@ const PARTS = ["computing", "copying", "calling"] as const;
 
 const ratioText = (value: number | null): string => formatValue(value, "ratio");
 
-function sizesTable({ boundary, function: own }: WasmRecord): Table {
-  const { sizes, unit } = own!;
+/** Positions in a point's `arms`. */
+const ARM = { wasm: 0, ts: 1 } as const;
+
+function sizesTable({ boundary, function: fn }: WasmRecord): Table {
+  const { sizes, unit } = fn!;
   const rows = sizes.map((size, at) => ({ ...size, point: boundary[0]?.points[at] }));
   type Row = (typeof rows)[number];
   return tableOf(`Time per call by size in ${unit}, with a breakdown of the WASM time`, rows, [
     ["Size", ({ size }) => formatCount(size), "text", "size"],
-    ["TypeScript", ({ point }) => timeText(point?.arms[1].median), "figure", "ts"],
-    ["WASM", ({ point }) => timeText(point?.arms[0].median), "figure", "wasm"],
+    ["TypeScript", ({ point }) => timeText(point?.arms[ARM.ts].median), "figure", "ts"],
+    ["WASM", ({ point }) => timeText(point?.arms[ARM.wasm].median), "figure", "wasm"],
     ...ratioCells<Row>("Speed-up", (row) => row.point?.tsOverWasm, "ts/wasm", "95 % interval"),
     ["Computing", ({ shares }) => percent(shares?.computing), "figure", "compute"],
     ["Copying", ({ shares }) => percent(shares?.copying), "figure", "copy"],
@@ -181,25 +184,25 @@ function sizesTable({ boundary, function: own }: WasmRecord): Table {
 }
 
 /** Only a function that declares items or bytes has this table. */
-function ratesTable({ boundary, function: own }: WasmRecord): Table | undefined {
+function ratesTable({ boundary, function: fn }: WasmRecord): Table | undefined {
   const points = boundary[0]?.points ?? [];
-  const rows = own!.sizes
+  const rows = fn!.sizes
     .slice(0, points.length)
     .map((size, at) => ({ ...size, arms: points[at]!.arms }));
   const sides = [
-    rateCells(rows, ({ arms }) => arms[1].median, ["TypeScript", "ts"]),
-    rateCells(rows, ({ arms }) => arms[0].median, ["WASM", "wasm"]),
+    rateCells(rows, ({ arms }) => arms[ARM.ts].median, ["TypeScript", "ts"]),
+    rateCells(rows, ({ arms }) => arms[ARM.wasm].median, ["WASM", "wasm"]),
   ];
   if (sides[0]!.length === 0) return undefined;
-  return tableOf(`Throughput by size in ${own!.unit}`, rows, [
+  return tableOf(`Throughput by size in ${fn!.unit}`, rows, [
     ["Size", ({ size }) => formatCount(size), "text", "size"],
     ...sides.flat(),
   ]);
 }
 
-function startsTable({ function: own }: WasmRecord): Table {
-  const at = `at ${sizeText(own!.firstCallSize ?? own!.sizes[0]?.size ?? 0, own!.unit)}`;
-  return tableOf("Start-up time: median over fresh processes", own!.starts.toReversed(), [
+function startsTable({ function: fn }: WasmRecord): Table {
+  const at = `at ${sizeText(fn!.firstCallSize ?? fn!.sizes[0]?.size ?? 0, fn!.unit)}`;
+  return tableOf("Start-up time: median over fresh processes", fn!.starts.toReversed(), [
     ["Side", ({ arm: backend }) => BACKEND_LOOKS[backend].label, "text", "start"],
     ["Load", ({ load }) => timeText(load?.median), "figure", "load"],
     [
@@ -211,8 +214,8 @@ function startsTable({ function: own }: WasmRecord): Table {
   ]);
 }
 
-function spaceTable({ function: own, size }: WasmRecord): Table {
-  const { memory, sizes } = own!;
+function spaceTable({ function: fn, size }: WasmRecord): Table {
+  const { memory, sizes } = fn!;
   const largest = sizes.at(-1);
   const at = `at size ${formatCount(largest?.size ?? 0)}`;
   const rows = [

@@ -42,21 +42,21 @@ export function advisedSteps({ why }: WasmFunction): Advised[] {
  * The headline. Prefers the less invasive recommendation if that is enough for WASM to win.
  * @returns null if no change was confirmed
  */
-export function whyAnswer(own: WasmFunction): string | null {
-  const steps = advisedSteps(own);
+export function whyAnswer(fn: WasmFunction): string | null {
+  const steps = advisedSteps(fn);
   const step = steps.find(({ tsOverWasm }) => (tsOverWasm.ci95[0] ?? 0) > 1) ?? steps.at(-1);
   if (step === undefined) return null;
   const { tsOverWasm, tried } = step;
   const changes = tried.length > 2 ? plural(tried.length, "change") : titlesOf(step);
   const result = isSure(tsOverWasm) ? winnerText(tsOverWasm) : "neither side is clearly faster";
   const start = isSure(tsOverWasm) && tsOverWasm.ratio < 1 ? "Even with" : "With";
-  return `${start} ${changes}, ${result} at ${sizeText(own.why!.size, own.unit)}.`;
+  return `${start} ${changes}, ${result} at ${sizeText(fn.why!.size, fn.unit)}.`;
 }
 
-export function whyFacts(own: WasmFunction): Fact[] {
-  const { why } = own;
+export function whyFacts(fn: WasmFunction): Fact[] {
+  const { why } = fn;
   if (why === undefined) return [];
-  const steps = advisedSteps(own).map((step) =>
+  const steps = advisedSteps(fn).map((step) =>
     ratioFact(
       step.isResident ? "Speed-up without copying" : "Speed-up of the best build",
       step.tsOverWasm,
@@ -76,10 +76,10 @@ export function whyFacts(own: WasmFunction): Fact[] {
   ];
 }
 
-export function adviceBlocks(own: WasmFunction): Block[] {
-  const { why, unit, kind } = own;
+export function adviceBlocks(fn: WasmFunction): Block[] {
+  const { why, unit, kind } = fn;
   if (why === undefined) return [];
-  const steps = advisedSteps(own);
+  const steps = advisedSteps(fn);
   const failures = why.tried.flatMap((one) => {
     const failure = one.failure ?? stepOf(why, one)?.failure;
     // A variant's trade-off often explains why it failed.
@@ -169,7 +169,7 @@ const TERMINAL_FUNCTIONS = 3;
 const TERMINAL_NAME_CHARS = 44;
 
 /** Truncates from the start, because the end of a name is its most specific part. */
-const shortened = (name: string): string =>
+const truncateStart = (name: string): string =>
   name.length > TERMINAL_NAME_CHARS ? `…${name.slice(1 - TERMINAL_NAME_CHARS)}` : name;
 export const percent = (share: number | undefined): string =>
   share === undefined ? "–" : `${Math.round(100 * share)} %`;
@@ -198,7 +198,7 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
   const title = "The hottest functions. An inlined function may count as its caller";
   const functions = tableOf(title, hottest, [
     ["Side", ({ label }) => label, "text", { title: "", isHeading: true }],
-    ["Function", ({ name }) => (isPage ? name : shortened(name)), "text", "hottest functions"],
+    ["Function", ({ name }) => (isPage ? name : truncateStart(name)), "text", "hottest functions"],
     ["Share", ({ share }) => percent(share), "figure", "share"],
     ["Work", ({ part }) => PART_NAMES[part], "text"],
     ["Location", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],

@@ -2,7 +2,7 @@
 import { CHART_ROWS_MAX, type ChartWithTable, type DotsModel } from "../../../chart.js";
 import { possibleInterval } from "../../../../simulator/metrics/summary.js";
 import { fittingAxis, shareAxis } from "../../../chart-axes.js";
-import { goalLines, marked } from "./chart-marks.js";
+import { goalLines, withAnswerMarks } from "./chart-marks.js";
 import { coverageChart } from "../charts/coverage.js";
 import { timeChart, untilSettled } from "../charts/over-time.js";
 import { trialsChart } from "../charts/trials.js";
@@ -34,14 +34,15 @@ export function answerChart(
 ): ChartWithTable | undefined {
   const runs = all.filter((run) => run.trials.length > 0 && answerNames(run).length > 0);
   if (runs.length === 0) return undefined;
-  const own = customMeasureChart(runs, curves);
-  if (own !== undefined && runs.every(({ goals }) => goals.length === 0)) return own;
+  const customChart = customMeasureChart(runs, curves);
+  if (customChart !== undefined && runs.every(({ goals }) => goals.length === 0))
+    return customChart;
   const usual = usualChart(runs, best);
   const [goal] = runs.flatMap(({ goals }) => goals);
   // If the user set a goal, the chart must show the goal's measure on an axis.
   const showsGoal = goal === undefined || (usual && goalLines(usual.model, runs).length > 0);
   const chart = showsGoal === true ? usual : (rowsChart(runs, goal?.measure) ?? usual);
-  return chart && marked(chart, runs, best);
+  return chart && withAnswerMarks(chart, runs, best);
 }
 
 /** The curve of the model's own headline measure, if there are few runs and it has a line for each. */
@@ -89,14 +90,14 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const pairs = pairsOf(runs);
   const name = answerNames(pairs[0]?.[1] ?? runs[0]!)[0]!;
   // A pair that is judged by another measure appears only in the text and the table.
-  const own = pairs.filter(
+  const comparable = pairs.filter(
     (pair) =>
       answerNames(pair[1])[0] === name &&
       pair.every((run) => isSameMeasure(run, pairs[0]![1], name)) &&
       pair.some((run) => meanOf(run, name) !== null),
   );
-  if (own.length === 0) return undefined;
-  const shown = own.slice(0, CHART_ROWS_MAX);
+  if (comparable.length === 0) return undefined;
+  const shown = comparable.slice(0, CHART_ROWS_MAX);
   const protocols = [0, 1].map((side) => [
     ...new Set(shown.map((pair) => pair[side]!.record.scenario.protocol)),
   ]);
@@ -113,11 +114,15 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
     const reference = { at: baseMean, label: base.label };
     return dotsChart(name, `The line is ${base.label}.`, [{ runs: changed }], reference);
   }
-  const way = textOf(first.record, name).better === "higher" ? "right" : "left";
-  return dotsChart(name, `Further ${way} is better. The table below explains missing marks.`, [
-    { label: after!, runs: changed },
-    { label: before!, runs: shown.map(([base]) => base) },
-  ]);
+  const betterSide = textOf(first.record, name).better === "higher" ? "right" : "left";
+  return dotsChart(
+    name,
+    `Further ${betterSide} is better. The table below explains missing marks.`,
+    [
+      { label: after!, runs: changed },
+      { label: before!, runs: shown.map(([base]) => base) },
+    ],
+  );
 }
 
 /** For two runs with a rumor, curves show more than single values do. */
@@ -181,22 +186,22 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const clocks = (["round", "event"] as const).map((clock) =>
     runs.filter(({ record }) => record.scenario.clock.kind === clock),
   );
-  const own = clocks.toSorted((a, b) => b.length - a.length)[0]!;
-  const clock = own[0]!.record.scenario.clock.kind;
-  if (own.length > CURVES_MAX) return undefined;
-  const isSpread = own.every((run) => {
+  const sameClock = clocks.toSorted((a, b) => b.length - a.length)[0]!;
+  const clock = sameClock[0]!.record.scenario.clock.kind;
+  if (sameClock.length > CURVES_MAX) return undefined;
+  const isSpread = sameClock.every((run) => {
     const [name = ""] = answerNames(run);
     return name.startsWith("timeTo") && textOf(run.record, name).condition === undefined;
   });
-  if (isSpread) return coverageChart(own, clock);
-  if (!own.some((run) => answerNames(run)[0] === "allKnow")) return undefined;
-  const series = own.flatMap((run) => {
+  if (isSpread) return coverageChart(sameClock, clock);
+  if (!sameClock.some((run) => answerNames(run)[0] === "allKnow")) return undefined;
+  const series = sameClock.flatMap((run) => {
     const curve = seriesCurve(run.trials, "awareShare");
     const isSeen = curve.points.some(([, share]) => share > 0);
     return isSeen ? [{ label: run.label, style: run.index, ...curve }] : [];
   });
   if (series.length === 0) return undefined;
-  return timeChart(own, clock, untilSettled(series, own), {
+  return timeChart(sameClock, clock, untilSettled(series, sameClock), {
     id: "answer",
     title: "Nodes that know of a crash, over time",
     summary: "After a crash the share rises from none to all nodes.",

@@ -34,17 +34,17 @@ export interface Effect {
 type Known = Summary & { readonly mean: number };
 
 /** The summary of a measure that has a value. */
-export const known = (run: Measured, name: string): Known => valueOf(run, name) as Known;
+export const knownSummary = (run: Measured, name: string): Known => valueOf(run, name) as Known;
 
 /** Whether two runs differ significantly in a measure. A run with a value always differs from one without. */
 export function areApart(a: Measured, b: Measured, name: string): boolean {
   const one = meanOf(a, name);
   const other = meanOf(b, name);
   if (one === null || other === null) return one !== other;
-  const both = [known(a, name), known(b, name)] as const;
+  const both = [knownSummary(a, name), knownSummary(b, name)] as const;
   return both.every(isConstantInteger) && textOf(a.record, name).unit !== "share"
-    ? Math.abs(one - other) > wholeReach(both[0].count, both[1].count)
-    : isApart(...both);
+    ? Math.abs(one - other) > integerChanceMargin(both[0].count, both[1].count)
+    : meansDiffer(...both);
 }
 
 /** Whether every trial gave the same integer. The interval then has zero width, although another trial might differ by 1. */
@@ -53,15 +53,15 @@ function isConstantInteger({ mean, stddev }: Known): boolean {
 }
 
 /** The maximum standard deviation of a variable that takes two consecutive integer values. */
-const WHOLE_STDDEV = 0.5;
+const INTEGER_STDDEV_MAX = 0.5;
 
 /** The largest chance difference between two constant-integer runs. A difference of 1 is significant from four trials each. */
-function wholeReach(trials: number, others: number): number {
+function integerChanceMargin(trials: number, others: number): number {
   const t = studentTQuantile(0.975, trials + others - 2);
-  return t * WHOLE_STDDEV * Math.sqrt(1 / trials + 1 / others);
+  return t * INTEGER_STDDEV_MAX * Math.sqrt(1 / trials + 1 / others);
 }
 
-function isApart(a: Known, b: Known): boolean {
+function meansDiffer(a: Known, b: Known): boolean {
   if (a.mean === b.mean) return false;
   if (a.mean > 0 && b.mean > 0) return isSure(ratioOfMeans(b, a));
   const [zero, other] = a.mean === 0 ? [a, b] : [b, a];
@@ -95,10 +95,10 @@ const TRIALS_MAX = 1000;
 export function moreTrials(a: Known, b: Known): string {
   const half = ({ ci95: [low, high] }: Summary): number =>
     low === null || high === null ? NaN : (high - low) / 2;
-  const reach = [a, b].every(isConstantInteger)
-    ? wholeReach(a.count, b.count)
+  const margin = [a, b].every(isConstantInteger)
+    ? integerChanceMargin(a.count, b.count)
     : Math.hypot(half(a), half(b));
-  const trials = Math.ceil(a.count * (reach / Math.abs(a.mean - b.mean)) ** 2);
+  const trials = Math.ceil(a.count * (margin / Math.abs(a.mean - b.mean)) ** 2);
   // Means that are close by chance do not show that the true difference is small.
   if (!(trials <= TRIALS_MAX)) return "more trials would narrow the intervals";
   return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would decide`;

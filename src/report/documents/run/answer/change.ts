@@ -4,7 +4,7 @@ import { trimmed } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
 import { labelOf } from "../../../measure-words.js";
 import { isCost, isFault, lacks, meanOf, textOf, valueText, type Measured } from "../values.js";
-import { known, moreTrials, type Answer, type Effect } from "./certainty.js";
+import { knownSummary, moreTrials, type Answer, type Effect } from "./certainty.js";
 import { comparedFacts, isCutShort, tileNames, unseenRate, verdictOf } from "./run-facts.js";
 import { exceptionOf, hidesResidue, isTooShort, lackText, LATE, statementOf } from "./statement.js";
 
@@ -36,33 +36,35 @@ export function changeAnswer<T extends Measured>(
   const main = names[0]!;
   const facts = comparedFacts(first, last, names);
   const proven = tileNames([last, first], names).filter((name) => isProven(first, last, name));
-  const without = runs.filter((run) => meanOf(run, main) === null);
-  const ended = without.filter((run) => lacks(run, main) && !isTooShort(run, main));
+  const valueless = runs.filter((run) => meanOf(run, main) === null);
+  const unreachable = valueless.filter((run) => lacks(run, main) && !isTooShort(run, main));
   // If no run reached the target, compare the shares of unreached nodes (the residue) instead.
-  const isByResidue = ended.length === runs.length && proven.includes("residue");
-  if (!isByResidue && runs.some((run) => without.includes(run) || lacks(run, main))) {
+  const isByResidue = unreachable.length === runs.length && proven.includes("residue");
+  if (!isByResidue && runs.some((run) => valueless.includes(run) || lacks(run, main))) {
+    const namedRuns = runsToName(runs, main, { without: valueless, ended: unreachable });
     // Describe the run with the shortest round limit, so that the headline holds for every run it names.
-    const lacking = runs.filter((run) => lacks(run, main));
-    const alike = [ended, lacking.filter((run) => without.includes(run)), lacking.slice(0, 1)];
-    const some =
-      alike.find(({ length }) => length > 0) ?? (without.length === runs.length ? runs : [last]);
     const end = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
-    const told = some.reduce((a, b) => (end(b) < end(a) ? b : a));
-    const where = listInWords([change.nameOf(some), ...conditions].filter(Boolean));
-    const text = some.length === 1 ? statementOf(told, names) : lackText(told, main);
-    return { sentence: `${where && `with ${where}: `}${text}`, facts, notes: [], lacking: some };
+    const described = namedRuns.reduce((a, b) => (end(b) < end(a) ? b : a));
+    const where = listInWords([change.nameOf(namedRuns), ...conditions].filter(Boolean));
+    const text = namedRuns.length === 1 ? statementOf(described, names) : lackText(described, main);
+    return {
+      sentence: `${where && `with ${where}: `}${text}`,
+      facts,
+      notes: [],
+      lacking: namedRuns,
+    };
   }
-  const isHidden = isByResidue || [first, last].some((run) => hidesResidue(run, names));
+  const isResidueHidden = isByResidue || [first, last].some((run) => hidesResidue(run, names));
   const turn = isByResidue ? undefined : turningPoint(runs, main);
   // Another measure is the headline only if the first one is known to change little.
-  const isSettled =
+  const isMainDecided =
     verdictOf(first, last, main) !== "undecided" ||
-    largestPlausibleChange(first, last, main) <= CLOSE;
+    largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
   // A gain in speed must not hide more faults.
   const name =
-    proven.find((each) => each === "residue" && isHidden) ??
+    proven.find((each) => each === "residue" && isResidueHidden) ??
     proven.find((each) => isFault(last, each) && verdictOf(first, last, each) === "worse") ??
-    (turn === undefined && isSettled ? proven[0] : undefined) ??
+    (turn === undefined && isMainDecided ? proven[0] : undefined) ??
     main;
   // If the fault never began, the effect was measured without it, so it is only a note.
   const isLate = runs.every((run) => run.isLate === true);
@@ -80,6 +82,26 @@ export function changeAnswer<T extends Measured>(
   };
 }
 
+/**
+ * The runs to name when some have no value for the main measure: the most serious cases that exist.
+ * `valueless` have no value in any trial. `unreachable` are those of them that a higher round limit would not help.
+ */
+function runsToName<T extends Measured>(
+  runs: readonly T[],
+  main: string,
+  {
+    without: valueless,
+    ended: unreachable,
+  }: { readonly without: readonly T[]; readonly ended: readonly T[] },
+): readonly T[] {
+  if (unreachable.length > 0) return unreachable;
+  const lacking = runs.filter((run) => lacks(run, main));
+  const lackingInAllTrials = lacking.filter((run) => valueless.includes(run));
+  if (lackingInAllTrials.length > 0) return lackingInAllTrials;
+  if (lacking.length > 0) return lacking.slice(0, 1);
+  return valueless.length === runs.length ? runs : runs.slice(-1);
+}
+
 /** A run in the middle that is clearly above or below both ends. */
 function turningPoint<T extends Measured>(runs: readonly T[], name: string): T | undefined {
   const byMean = runs.toSorted((a, b) => meanOf(a, name)! - meanOf(b, name)!);
@@ -89,7 +111,7 @@ function turningPoint<T extends Measured>(runs: readonly T[], name: string): T |
 }
 
 /** A difference below this does not matter. */
-const CLOSE = 0.15;
+const NEGLIGIBLE_CHANGE = 0.15;
 
 /**
  * The headline for one measure, followed by its notes.
@@ -105,10 +127,10 @@ function effectOf<T extends Measured>(
   const first = runs[0]!;
   const last = runs.at(-1)!;
   const label = `the ${labelOf(textOf(last.record, name))}`;
-  const a = known(first, name);
-  const b = known(last, name);
-  const isOnce = runs.some((run) => known(run, name).count < 2);
-  const lead = isOnce ? "in one trial, " : "";
+  const a = knownSummary(first, name);
+  const b = knownSummary(last, name);
+  const isSingleTrial = runs.some((run) => knownSummary(run, name).count < 2);
+  const lead = isSingleTrial ? "in one trial, " : "";
   const claim = (verb: string, rest = ""): string =>
     `${lead}${cause} ${verb} ${label}${rest}${exception}`;
   if (turn !== undefined) {
@@ -116,7 +138,7 @@ function effectOf<T extends Measured>(
     const note = `The ${isLow ? "lowest" : "highest"} mean is ${valueText(turn, name)}, with ${nameOf([turn])}`;
     return [claim(isLow ? "first lowers, then raises" : "first raises, then lowers"), note];
   }
-  if (a.mean !== b.mean && (isOnce || isProven(first, last, name))) {
+  if (a.mean !== b.mean && (isSingleTrial || isProven(first, last, name))) {
     const effect = ratioOf(change, name);
     if (effect !== undefined) return [lead + effectText([effect]) + exception];
     // Observing no events does not prove that the rate is 0.
@@ -131,14 +153,14 @@ function effectOf<T extends Measured>(
   if (runs.every((run) => verdictOf(first, run, name) === "same"))
     return [claim("leaves", ` at ${valueText(last, name)}`)];
   const most = Math.max(...runs.slice(1).map((run) => largestPlausibleChange(first, run, name)));
-  if (most > CLOSE) return [`the trials cannot tell ${question}`, moreTrials(a, b)];
+  if (most > NEGLIGIBLE_CHANGE) return [`the trials cannot tell ${question}`, moreTrials(a, b)];
   return [claim("changes", ` by at most ${Math.max(1, Math.ceil(100 * most))} %`)];
 }
 
 /** The largest relative change within the ratio's confidence interval, or Infinity if that is unbounded. */
 function largestPlausibleChange(base: Measured, run: Measured, name: string): number {
-  const a = known(base, name);
-  const b = known(run, name);
+  const a = knownSummary(base, name);
+  const b = knownSummary(run, name);
   if (!(a.mean > 0 && b.mean > 0)) return Infinity;
   const [low, high] = ratioOfMeans(b, a).ci95;
   return low === null || high === null || low <= 0 ? Infinity : Math.max(high, 1 / low) - 1;

@@ -13,7 +13,7 @@ import { textOf } from "../values.js";
 /** A coverage curve is circled where it reaches this share of the nodes. */
 const NEARLY_ALL = 0.99;
 
-export function marked(
+export function withAnswerMarks(
   chart: ChartWithTable,
   runs: readonly Run[],
   best: Run | undefined,

@@ -17,7 +17,14 @@ import {
   valueText,
   type Measured,
 } from "../values.js";
-import { allOf, areApart, firstInWords, known, moreTrials, type Answer } from "./certainty.js";
+import {
+  allOf,
+  areApart,
+  firstInWords,
+  knownSummary,
+  moreTrials,
+  type Answer,
+} from "./certainty.js";
 import { FACTS_MAX } from "../../../facts.js";
 import { quoted } from "../runs.js";
 import { comparedFacts, factOf, factsOf } from "./run-facts.js";
@@ -27,7 +34,7 @@ import { exceptionOf, isTooShort, lackText, statementOf } from "./statement.js";
  * A run's score: lower is better. It is Infinity if a trial has no value, because the mean of the
  * others would look too good.
  */
-export function placeOf(run: Measured, name: string): number {
+export function scoreOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
   const { better } = textOf(run.record, name);
   if (value === undefined || lacks(run, name)) return Infinity;
@@ -38,8 +45,8 @@ export function placeOf(run: Measured, name: string): number {
 /** The runs that have a score for one measure, the best first. */
 function rankedBy<T extends Measured>(runs: readonly T[], name: string): T[] {
   return runs
-    .map((run) => ({ run, place: placeOf(run, name) }))
-    .filter(({ place }) => place < Infinity)
+    .map((run) => ({ run, place: scoreOf(run, name) }))
+    .filter(({ place: score }) => score < Infinity)
     .sort((a, b) => a.place - b.place)
     .map(({ run }) => run);
 }
@@ -48,9 +55,9 @@ function rankedBy<T extends Measured>(runs: readonly T[], name: string): T[] {
  * Whether a run has more faults of one kind than another. A difference that may be chance does not
  * count.
  */
-function loses(run: Measured, other: Measured, fault: string): boolean {
-  if (placeOf(run, fault) <= placeOf(other, fault)) return false;
-  if (isFlawless(other, fault) || placeOf(run, fault) === Infinity || run.trials.length < 2)
+function hasMoreFaults(run: Measured, other: Measured, fault: string): boolean {
+  if (scoreOf(run, fault) <= scoreOf(other, fault)) return false;
+  if (isFlawless(other, fault) || scoreOf(run, fault) === Infinity || run.trials.length < 2)
     return true;
   return areApart(run, other, fault);
 }
@@ -66,12 +73,15 @@ interface Pool<T> {
   readonly rest: readonly string[];
 }
 
-export function poolOf<T extends Measured>(runs: readonly T[], names: readonly string[]): Pool<T> {
+export function leastFaultyPool<T extends Measured>(
+  runs: readonly T[],
+  names: readonly string[],
+): Pool<T> {
   const first = runs[0]!;
   const faults = names.filter((name) => isFault(first, name));
   const fewest = faults.map((fault) => rankedBy(runs, fault)[0]);
   const pool = runs.filter((run) =>
-    faults.every((fault, at) => !loses(run, fewest[at] ?? run, fault)),
+    faults.every((fault, at) => !hasMoreFaults(run, fewest[at] ?? run, fault)),
   );
   const clean = faults.filter(
     (fault) => pool.length > 0 && pool.every((run) => isFlawless(run, fault)),
@@ -96,10 +106,10 @@ export function bestOf<T extends Measured>(
   names: readonly string[],
   noun = "run",
 ): Answer<T> {
-  const { pool, words, isClean, rest } = poolOf(runs, names);
+  const { pool, words: qualifier, isClean, rest } = leastFaultyPool(runs, names);
   // A measure that is equal in all runs decides nothing.
   const decides = (name: string): boolean =>
-    new Set(pool.map((run) => placeOf(run, name))).size > 1;
+    new Set(pool.map((run) => scoreOf(run, name))).size > 1;
   const main = rankedBy(pool, rest[0]!).length === 0 ? rest[0]! : (rest.find(decides) ?? rest[0]!);
   const [best, ...others] = rankedBy(pool, main);
   if (best === undefined) return noBest(runs, names, noun);
@@ -110,19 +120,19 @@ export function bestOf<T extends Measured>(
   }
   const rivals = others.filter((other) => !areApart(best, other, main));
   const losers = runs.filter((run) => !pool.includes(run));
-  const next = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
-  const [most, more] = superlative(best, main);
-  const field = most === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
-  const first = `the ${most} of ${words && "the "}${plural(pool.length, noun)}${words || field}`;
-  const [own, other] = [best, next].map((run) => labelIn(run, noun));
-  let claim = `${own} is ${rivals.length > 0 ? "among " : ""}${first}`;
-  if (pool.length === 1) claim = `${own} is the ${isClean ? "only " : ""}${noun}${words}`;
-  else if (rivals.length === pool.length - 1) claim = `the trials cannot tell which is ${first}`;
+  const runnerUp = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
+  const [bestWord, betterWord] = superlative(best, main);
+  const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
+  const rankText = `the ${bestWord} of ${qualifier && "the "}${plural(pool.length, noun)}${qualifier || onMeasure}`;
+  const [bestLabel, other] = [best, runnerUp].map((run) => labelIn(run, noun));
+  let claim = `${bestLabel} is ${rivals.length > 0 ? "among " : ""}${rankText}`;
+  if (pool.length === 1) claim = `${bestLabel} is the ${isClean ? "only " : ""}${noun}${qualifier}`;
+  else if (rivals.length === pool.length - 1) claim = `the trials cannot tell which is ${rankText}`;
   else if (runs.length === 2 && others.length === 1)
-    claim = `${own} is ${more} than ${other}${field}`;
+    claim = `${bestLabel} is ${betterWord} than ${other}${onMeasure}`;
   return {
     sentence: `${claim}${exceptionOf([best], shown)}`,
-    facts: comparedFacts(next, best, shown),
+    facts: comparedFacts(runnerUp, best, shown),
     notes: [
       ...rivalNote(best, rivals, main),
       ...cheaperNote(best, others, shown),
@@ -185,10 +195,12 @@ export function superlative(run: Measured, name: string): readonly [most: string
 function rivalNote(best: Measured, rivals: readonly Measured[], name: string): string[] {
   if (rivals.length === 0) return [];
   const names = firstInWords([best, ...rivals].map(({ label }) => label));
-  const open = rivals.find((run) => meanOf(run, name) !== meanOf(best, name));
-  return open === undefined
+  const differing = rivals.find((run) => meanOf(run, name) !== meanOf(best, name));
+  return differing === undefined
     ? [`${names} have the same ${labelOf(textOf(best.record, name))}`]
-    : [`${names} may differ by chance: ${moreTrials(known(best, name), known(open, name))}`];
+    : [
+        `${names} may differ by chance: ${moreTrials(knownSummary(best, name), knownSummary(differing, name))}`,
+      ];
 }
 
 /** A note on the cheapest other run, if it costs half or less. */
@@ -199,7 +211,7 @@ function cheaperNote(
 ): string[] {
   const cost = costName(best, names);
   const [other] = cost === names[0] ? [] : rankedBy(others, cost);
-  if (other === undefined || placeOf(other, cost) * 2 > placeOf(best, cost)) return [];
+  if (other === undefined || scoreOf(other, cost) * 2 > scoreOf(best, cost)) return [];
   const values = `${phraseOf(other, cost)} instead of ${valueText(best, cost)}`;
   return areApart(other, best, cost) ? [`${other.label} is cheaper: ${values}`] : [];
 }
@@ -212,15 +224,15 @@ function faultyNote(
 ): string[] {
   const main = names[0]!;
   const ahead = losers.filter(
-    (run) => placeOf(run, main) < placeOf(best, main) && areApart(run, best, main),
+    (run) => scoreOf(run, main) < scoreOf(best, main) && areApart(run, best, main),
   );
   const fault = names.find(
-    (name) => isFault(best, name) && ahead.some((run) => loses(run, best, name)),
+    (name) => isFault(best, name) && ahead.some((run) => hasMoreFaults(run, best, name)),
   );
   if (fault === undefined) return [];
   const label = labelOf(textOf(best.record, fault));
   return rankedBy(
-    ahead.filter((run) => loses(run, best, fault)),
+    ahead.filter((run) => hasMoreFaults(run, best, fault)),
     fault,
   )
     .slice(0, 1)

@@ -7,10 +7,16 @@ import { measureKey } from "../questions/wording.js";
 import { answerNames, meanOf, textOf, valueOf, type Measured } from "../values.js";
 
 /** Settings of the network that are conditions, not design choices. */
-const GIVEN = ["lossRatio", "duplicateRatio", "partitions", "outages", "churn"] as const;
+const CONDITION_SETTINGS = [
+  "lossRatio",
+  "duplicateRatio",
+  "partitions",
+  "outages",
+  "churn",
+] as const;
 
 /** Why two runs are not comparable, as a noun; undefined if they are. */
-function obstacleOf(a: Measured, b: Measured): string | undefined {
+function whyIncomparable(a: Measured, b: Measured): string | undefined {
   const one = a.record.scenario;
   const other = b.record.scenario;
   if (one.clock.kind !== other.clock.kind) return "clock";
@@ -18,7 +24,7 @@ function obstacleOf(a: Measured, b: Measured): string | undefined {
     return "question";
   if (one.nodes !== other.nodes) return "number of nodes";
   if (!isSameWork(a, b)) return "workload";
-  const isSame = GIVEN.every(
+  const isSame = CONDITION_SETTINGS.every(
     (name) => String(one.network[name] ?? 0) === String(other.network[name] ?? 0),
   );
   return isSame ? undefined : "faults";
@@ -26,7 +32,7 @@ function obstacleOf(a: Measured, b: Measured): string | undefined {
 
 /** Explains why some runs are not ranked against the first. */
 export function apartNote(runs: readonly Measured[], nouns: string): string[] {
-  const why = [...new Set(runs.flatMap((run) => obstacleOf(runs[0]!, run) ?? []))];
+  const why = [...new Set(runs.flatMap((run) => whyIncomparable(runs[0]!, run) ?? []))];
   return why.length === 0 ? [] : [`${nouns} that differ in ${listInWords(why)} are not compared`];
 }
 
@@ -57,19 +63,21 @@ function groupsOf<T>(items: readonly T[], isAlike: (a: T, b: T) => boolean): T[]
 
 /** Groups of comparable runs, the largest first. */
 export function alternativesOf<T extends Measured>(runs: readonly T[]): T[][] {
-  return groupsOf(runs, (a, b) => obstacleOf(a, b) === undefined).sort(
+  return groupsOf(runs, (a, b) => whyIncomparable(a, b) === undefined).sort(
     (a, b) => b.length - a.length,
   );
 }
 
 /** Whether two runs differ, and only in conditions: size, loss, or what fails. */
 export function isOtherCondition([base, run]: readonly [Measured, Measured]): boolean {
-  const chosen = ({ record: { scenario } }: Measured): string => {
+  const designOf = ({ record: { scenario } }: Measured): string => {
     const { protocol, parameters, network } = scenario;
-    const own = Object.entries(network).filter(([name]) => !GIVEN.some((each) => each === name));
-    return JSON.stringify([protocol, parameters, own]);
+    const designSettings = Object.entries(network).filter(
+      ([name]) => !CONDITION_SETTINGS.some((each) => each === name),
+    );
+    return JSON.stringify([protocol, parameters, designSettings]);
   };
-  return chosen(base) === chosen(run) && obstacleOf(base, run) !== undefined;
+  return designOf(base) === designOf(run) && whyIncomparable(base, run) !== undefined;
 }
 
 /** Whether these are fixed-duration runs of different lengths, in which case totals are not comparable. */

@@ -6,7 +6,7 @@ import { FACTS_MAX, type Fact } from "../../../facts.js";
 import { plural } from "../../../format.js";
 import type { Measured } from "../values.js";
 import { allOf, areApart, type Answer } from "./certainty.js";
-import { labelIn, placeOf, poolOf, superlative } from "./choice.js";
+import { labelIn, scoreOf, leastFaultyPool, superlative } from "./choice.js";
 import { factsOf } from "./run-facts.js";
 import { exceptionOf } from "./statement.js";
 
@@ -43,25 +43,26 @@ function cheapestOf<T extends Measured>(
   { condition, group }: Contest<T>,
   { names, cost, noun }: Judging<T>,
 ) {
-  const by = (name: string) => (a: T, b: T) => placeOf(a, name) - placeOf(b, name) || 0;
+  const by = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
   // Among equal costs the first measure decides, not the order of the records.
   const order = group.toSorted(by(names[0]!)).sort(by(cost));
   const met = order.filter((run) => stateOf(run) === "met");
-  const sound = met.length === 0 ? undefined : poolOf(met, freeNames(met[0]!, names));
-  const [best, ...others] = sound?.pool.length ? sound.pool : met;
-  const ahead = best === undefined ? order : order.slice(0, order.indexOf(best));
-  const open = ahead.filter((run) => stateOf(run) === "undecided");
-  const isShared = others.some((run) => !areApart(run, best!, cost));
+  const leastFaulty =
+    met.length === 0 ? undefined : leastFaultyPool(met, freeNames(met[0]!, names));
+  const [best, ...others] = leastFaulty?.pool.length ? leastFaulty.pool : met;
+  const cheaper = best === undefined ? order : order.slice(0, order.indexOf(best));
+  const open = cheaper.filter((run) => stateOf(run) === "undecided");
+  const isTied = others.some((run) => !areApart(run, best!, cost));
   const isOnly = met.length === 1;
-  const isSure = (isOnly ? order : ahead).every((run) => stateOf(run) !== "undecided");
-  const isFirst = best === met[0];
-  const place = isOnly ? "only" : isFirst ? superlative(order[0]!, cost)[0] : "best";
-  const verb = !isSure ? "known to meet" : isShared ? "that meet" : "that meets";
-  const rank = isShared ? `among the ${place} ${noun}s` : `the ${place} ${noun}`;
+  const isSure = (isOnly ? order : cheaper).every((run) => stateOf(run) !== "undecided");
+  const isCheapest = best === met[0];
+  const adjective = isOnly ? "only" : isCheapest ? superlative(order[0]!, cost)[0] : "best";
+  const verb = !isSure ? "known to meet" : isTied ? "that meet" : "that meets";
+  const rank = isTied ? `among the ${adjective} ${noun}s` : `the ${adjective} ${noun}`;
   const claim =
     best &&
     `${labelIn(best, noun)} is ${rank} ${verb} ${goalWord(group)}${exceptionOf([best], [cost, ...names])}`;
-  const notes = isFirst
+  const notes = isCheapest
     ? []
     : [`${met[0]!.label} is ${superlative(met[0]!, cost)[1]}, but has more faults`];
   return { condition, group, best, open, claim, notes };
@@ -80,24 +81,25 @@ export function goalAnswer<T extends Measured>(
   judging: Judging<T>,
 ): Answer<T> {
   const { all, names, cost, noun, nameOf } = judging;
-  const having = (state: string): T[] => all.filter((run) => stateOf(run) === state);
-  const met = having("met");
-  const missed = having("missed");
-  const undecided = having("undecided");
-  const found = contests.map((contest) => cheapestOf(contest, judging));
-  const isCounted = found.every(({ group }) => group.length === 1);
-  const open = (isCounted ? undecided : found.flatMap((each) => each.open)).filter(
+  const inState = (state: string): T[] => all.filter((run) => stateOf(run) === state);
+  const met = inState("met");
+  const missed = inState("missed");
+  const undecided = inState("undecided");
+  const results = contests.map((contest) => cheapestOf(contest, judging));
+  const isPartlyMissed = missed.length > 0 && missed.length < all.length;
+  const hasNoRivals = results.every(({ group }) => group.length === 1);
+  const decidable = (hasNoRivals ? undecided : results.flatMap((each) => each.open)).filter(
     ({ goals }) => !goals.some(isBeyondTrials),
   );
   const notes = [
-    ...(missed.length % all.length === 0 ? [] : [`A goal is missed with ${nameOf(missed)}`]),
-    ...(open.length === 0
+    ...(isPartlyMissed ? [`A goal is missed with ${nameOf(missed)}`] : []),
+    ...(decidable.length === 0
       ? []
-      : [`${trialsToDecide(open)} (--trials) would decide ${nameOf(open)}`]),
+      : [`${trialsToDecide(decidable)} (--trials) would decide ${nameOf(decidable)}`]),
   ];
   if (met.length === 0) return { ...noneAnswer(judging), notes };
-  const judged = found.map(({ best, group }) => best ?? closestOf(group, names));
-  if (isCounted) {
+  const judged = results.map(({ best, group }) => best ?? closestOf(group, names));
+  if (hasNoRivals) {
     const total = `of ${plural(all.length, noun)}`;
     const who = met.length === all.length ? allOf(met.length, noun) : `${met.length} ${total}`;
     const facts = Object.entries({ met, missed, undecided }).map(([state, { length }]): Fact => ({
@@ -111,23 +113,22 @@ export function goalAnswer<T extends Measured>(
     return { sentence, facts, notes, judged };
   }
   // Lead with a condition under which no run meets the goals, or else with the last, which is usually the hardest.
-  const featured = found.find(({ best }) => best === undefined) ?? found.at(-1)!;
+  const featured = results.find(({ best }) => best === undefined) ?? results.at(-1)!;
   const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
   const rest = {
     notes: [...notes, ...featured.notes],
     judged,
-    chosen: found.flatMap(({ best }) => best ?? []),
+    chosen: results.flatMap(({ best }) => best ?? []),
   };
-  if (found.length === 1)
+  if (results.length === 1)
     return {
       sentence: claim,
       facts: factsOf(featured.best!, names, featured.best!.label),
       ...rest,
     };
-  const shown = found.filter(
-    (each, at) =>
-      each === featured || at < FACTS_MAX - Number(found.indexOf(featured) >= FACTS_MAX),
-  );
+  // The featured condition always gets a tile, if need be the last one.
+  const leadingCount = results.indexOf(featured) < FACTS_MAX ? FACTS_MAX : FACTS_MAX - 1;
+  const shown = results.filter((each, at) => each === featured || at < leadingCount);
   const facts = shown.map(({ condition, best }): Fact => ({
     name: `Choice with ${condition}`,
     unit: "number",
@@ -172,8 +173,8 @@ function closestOf<T extends Measured>(group: readonly T[], names: readonly stri
     const order =
       missed(run).length - missed(closest).length ||
       distance(run) - distance(closest) ||
-      placeOf(run, names[0]!) - placeOf(closest, names[0]!) ||
-      placeOf(run, "residue") - placeOf(closest, "residue");
+      scoreOf(run, names[0]!) - scoreOf(closest, names[0]!) ||
+      scoreOf(run, "residue") - scoreOf(closest, "residue");
     return order < 0 ? run : closest;
   });
 }

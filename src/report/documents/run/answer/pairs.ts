@@ -35,15 +35,15 @@ function namesOf(pair: Pair): string[] {
     pair.every((run) => valueOf(run, name) !== undefined) &&
     !pair.some((run) => isMeaningless(run, name)) &&
     pair.some((run) => meanOf(run, name) !== null || lacks(run, name));
-  const [asked = ""] = answerNames(pair[0]);
+  const [baselineMain = ""] = answerNames(pair[0]);
   const names = answerNames(pair[1]);
   // If the second run's main measure is not shared, fall back to the baseline's.
-  const first = isShared(names[0] ?? "") || names.includes(asked) ? [] : [asked];
-  return comparedNames(pair, [...first, ...names]).filter(isShared);
+  const fallback = isShared(names[0] ?? "") || names.includes(baselineMain) ? [] : [baselineMain];
+  return comparedNames(pair, [...fallback, ...names]).filter(isShared);
 }
 
 /** The factor by which a pair differs in its main measure, or 0 if the difference is not significant. */
-function sizeOf(pair: Pair): number {
+function effectFactor(pair: Pair): number {
   const name = namesOf(pair)[0]!;
   if (!["better", "worse", "changed"].includes(verdictOf(...pair, name) ?? "")) return 0;
   const [a, b] = pair.map((run) => meanOf(run, name) ?? 0) as [number, number];
@@ -56,7 +56,7 @@ function headlinePair(pairs: readonly Pair[]): Pair {
   const chosen = pairs.filter((pair) => !isOtherCondition(pair));
   const gain = (pair: Pair): number => Number(verdictOf(...pair, namesOf(pair)[0]!) === "better");
   return (chosen.length > 0 ? chosen : pairs).reduce((best, pair) =>
-    (gain(pair) - gain(best) || sizeOf(pair) - sizeOf(best)) > 0 ? pair : best,
+    (gain(pair) - gain(best) || effectFactor(pair) - effectFactor(best)) > 0 ? pair : best,
   );
 }
 
@@ -66,7 +66,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
   const [first, ...others] = [...alike.values()]
     .map(headlinePair)
     // A change with an effect is more informative than one without.
-    .sort((a, b) => Number(sizeOf(b) > 0) - Number(sizeOf(a) > 0))
+    .sort((a, b) => Number(effectFactor(b) > 0) - Number(effectFactor(a) > 0))
     .map((pair) => pairAnswer(pair, runs.length === 2));
   const notes = others.slice(0, NOTES_MAX).map(({ sentence }) => sentence);
   return first && { ...first, notes: [...first.notes, ...notes] };
@@ -114,11 +114,11 @@ function sidesOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
   const changed = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
   // Two protocols have different parameters anyway.
-  const own = changed.filter(
+  const relevant = changed.filter(
     (name) =>
       a["protocol"] === b["protocol"] || CONDITIONS.includes(name) || (name in a && name in b),
   );
-  const [name, ...more] = own;
+  const [name, ...more] = relevant;
   if (name === undefined)
     return pair[0].record.scenario.title === pair[1].record.scenario.title
       ? ["the first run", "the second"]

@@ -20,18 +20,18 @@ export function lateText({ record, trials }: Run): string {
 
 /**
  * Notes on runs that were cut short by the round limit, or have no value for their main measure.
- * @param told the runs that the headline already covers
+ * @param inHeadline the runs that the headline already covers
  */
 export function limitNotes<T extends Measured>(
   runs: readonly T[],
   measuresOf: (run: T) => readonly string[],
   nameOf: (some: readonly T[]) => string,
-  told: readonly T[] = [],
+  inHeadline: readonly T[] = [],
 ): string[] {
   const cut = runs.filter((run) => isCut(run, measuresOf(run)));
-  const isTold = (run: T): boolean =>
-    cut.includes(run) || told.some(({ variant }) => variant === run.variant);
-  const lacking = runs.filter((run) => !isTold(run) && lacks(run, measuresOf(run)[0] ?? ""));
+  const isReported = (run: T): boolean =>
+    cut.includes(run) || inHeadline.some(({ variant }) => variant === run.variant);
+  const lacking = runs.filter((run) => !isReported(run) && lacks(run, measuresOf(run)[0] ?? ""));
   const notes: string[] = [];
   if (cut.length > 0) {
     const [end, ...others] = new Set(cut.map(({ limit }) => limit!.end));

@@ -36,6 +36,7 @@ export function hoursOf(run: Measured): number {
 /** The 95 % upper bound on the hourly rate of an event that never occurred (the rule of three). */
 export function unseenRate(run: Measured, name: string): number | undefined {
   const isUnseen = textOf(run.record, name).unit === "per hour" && meanOf(run, name) === 0;
+  // When three events are expected, the chance to see none is 5 %.
   return isUnseen && hoursOf(run) > 0 ? 3 / hoursOf(run) : undefined;
 }
 
@@ -95,15 +96,15 @@ export function factOf(run: Measured, name: string): Fact {
 /** The verdict on a change of a measure. Undefined where neither run has a result for it. */
 export function verdictOf(base: Measured, run: Measured, name: string): Verdict | undefined {
   const { better } = textOf(run.record, name);
-  const was = meanOf(base, name);
-  const is = meanOf(run, name);
-  if (was === null || is === null) {
-    const [without, other] = is === null ? [run, base] : [base, run];
-    if (was === is || !lacks(without, name)) return undefined;
+  const baseMean = meanOf(base, name);
+  const runMean = meanOf(run, name);
+  if (baseMean === null || runMean === null) {
+    const [valueless, other] = runMean === null ? [run, base] : [base, run];
+    if (baseMean === runMean || !lacks(valueless, name)) return undefined;
     // A missing value counts against a run only if it had at least as much time as the other.
-    const isFair = (without.limit?.at ?? Infinity) >= (other.limit?.at ?? (was ?? is)!);
-    const isSure = isFair && !lacks(other, name) && without.trials.length > 1;
-    return !isSure ? "undecided" : without === run ? "worse" : "better";
+    const isFair = (valueless.limit?.at ?? Infinity) >= (other.limit?.at ?? (baseMean ?? runMean)!);
+    const isSure = isFair && !lacks(other, name) && valueless.trials.length > 1;
+    return !isSure ? "undecided" : valueless === run ? "worse" : "better";
   }
   const baseBound = unseenRate(base, name);
   const runBound = unseenRate(run, name);
@@ -111,20 +112,23 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   // Averaging only the trials that produced a value would be too optimistic.
   if (lacks(base, name) || lacks(run, name)) return "undecided";
   // A lower bound can prove that a run is slower, but not that it is faster.
-  if ((was <= is && isUnprobed(base, name)) || (is <= was && isUnprobed(run, name)))
+  if (
+    (baseMean <= runMean && isUnprobed(base, name)) ||
+    (runMean <= baseMean && isUnprobed(run, name))
+  )
     return "undecided";
   // The cost of an unfinished trial does not tell which run is cheaper.
   if (!isFault(run, name) && [base, run].some((each) => isCutShort(each, name))) return undefined;
-  if (was === is)
+  if (baseMean === runMean)
     return valueOf(run, name)!.stddev || valueOf(base, name)!.stddev ? "undecided" : "same";
   // If one run saw no events, the other's interval must lie above that run's upper bound.
   const lowerEnd = valueOf(baseBound === undefined ? base : run, name)!.ci95[0] ?? 0;
   if (!areApart(base, run, name) || lowerEnd <= (baseBound ?? runBound ?? -Infinity))
     return "undecided";
   // The shorter time may be shorter only because the slow work never finished.
-  const isFlattered = unfinishedText(is < was ? run : base, name) !== undefined;
+  const isFlattered = unfinishedText(runMean < baseMean ? run : base, name) !== undefined;
   if (better === undefined || isFlattered) return "changed";
-  const hasImproved = better === "higher" ? is > was : is < was;
+  const hasImproved = better === "higher" ? runMean > baseMean : runMean < baseMean;
   return hasImproved ? "better" : "worse";
 }
 
@@ -139,12 +143,12 @@ export function residueOf(run: Measured): number {
 }
 
 /** Chooses the measures for the tiles. The headline measure has priority, then faults that occurred. */
-export function tileNames(runs: readonly Measured[], asked: readonly string[]): string[] {
+export function tileNames(runs: readonly Measured[], requested: readonly string[]): string[] {
   const has = (name: string): boolean =>
     runs.some((run) => meanOf(run, name) !== null || lacks(run, name));
-  const isMissed =
-    !asked.includes("coverage") && runs.some((run) => residueOf(run) >= RESIDUE_SHOWN);
-  const names = [...new Set([...asked, ...(isMissed ? ["residue"] : [])])].filter(
+  const missesNodes =
+    !requested.includes("coverage") && runs.some((run) => residueOf(run) >= RESIDUE_SHOWN);
+  const names = [...new Set([...requested, ...(missesNodes ? ["residue"] : [])])].filter(
     (name, at) => at === 0 || has(name),
   );
   const traffic = runs[0]!.record.scenario.endless === true ? ["bytesPerNodeSecond"] : [];

@@ -13,7 +13,7 @@ import {
   valueOf,
   type Measured,
 } from "../values.js";
-import { lossText } from "../questions/holding.js";
+import { stopsHoldingText } from "../questions/holding.js";
 import { hoursOf, isCutShort, RESIDUE_SHOWN, residueOf, unseenRate } from "./run-facts.js";
 
 const CUT_SHORT = ", but the round limit cut the trials short";
@@ -28,9 +28,9 @@ export function isTooShort(run: Measured, name: string): boolean {
 /** Whether the value of a measure would hide that nodes were not reached. "99 % know after 9 rounds" does not. */
 export function hidesResidue(run: Measured, names: readonly string[]): boolean {
   const [main = ""] = names;
-  const namesReach = main.startsWith("timeTo") ? !lacks(run, main) : main === "coverage";
+  const statesCoverage = main.startsWith("timeTo") ? !lacks(run, main) : main === "coverage";
   const residue = residueOf(run);
-  return !namesReach && residue > 0 && (names.includes("residue") || residue >= RESIDUE_SHOWN);
+  return !statesCoverage && residue > 0 && (names.includes("residue") || residue >= RESIDUE_SHOWN);
 }
 
 /** Why some or all trials lack a measure: "not all nodes learn of a crash within 1 min". */
@@ -61,18 +61,18 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   if (isTooShort(run, main)) return lackText(run, main);
   // A condition that the user asked about always stays in the headline.
   const isAnswered = textOf(run.record, main).condition !== undefined && !lacks(run, main);
-  if (isAnswered && lossText(run, main) === "" && meanOf(run, main) !== null)
+  if (isAnswered && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
     return phraseOf(run, main, true) + exceptionOf([run], names);
   // "No new leader is elected" tells more than the share of nodes without all entries.
   const why = meanOf(run, main) === null ? absenceOf(run, main) : undefined;
-  const isOwn =
+  const mainExplainsItself =
     why === "interrupted" || (why !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
   // A failover that fails matters more than the time in which the crash was noticed.
   const failed = names.find((each) => meanOf(run, each) === null && isFailure(run, each));
-  const name = isOwn ? main : hidesResidue(run, names) ? "residue" : (failed ?? main);
+  const name = mainExplainsItself ? main : hidesResidue(run, names) ? "residue" : (failed ?? main);
   if (meanOf(run, name) === null || someTrials(run, name) !== "") return lackText(run, name);
   const phrase = valuePhrase(run, name);
-  if (lossText(run, name) !== "") return phrase + lossText(run, name);
+  if (stopsHoldingText(run, name) !== "") return phrase + stopsHoldingText(run, name);
   if (!isCut(run, names)) return phrase;
   return name === "residue" ? `${phrase} after ${run.limit!.end}` : phrase + CUT_SHORT;
 }
@@ -100,7 +100,7 @@ export function isCut(run: Measured, names: readonly string[]): boolean {
 export function exceptionOf(runs: readonly Measured[], names: readonly string[]): string {
   if (runs.some((run) => isCut(run, names))) return CUT_SHORT;
   if (runs[0]!.isLate === true) return `, but ${LATE}`;
-  const [loss] = runs.flatMap((run) => lossText(run, names[0] ?? "", false) || []);
+  const [loss] = runs.flatMap((run) => stopsHoldingText(run, names[0] ?? "", false) || []);
   if (loss !== undefined) return loss;
   const isHidden = names[0] !== "residue" && hidesResidue(runs[0]!, names);
   const hidden = isHidden

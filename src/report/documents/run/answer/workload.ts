@@ -20,15 +20,16 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   const runs = all.filter(hasWorkload);
   if (runs.length === 0) return { sentence: "", notes: [], state: undefined };
   const undecided = runs.flatMap(({ label, trials }) => {
-    const open = trials.filter(({ verdict }) => verdict!.undecided !== undefined);
-    const share = trials.length === 1 ? "" : ` in ${open.length} of ${trials.length} trials`;
-    const note = `${quoted(label)} has no verdict${share}: ${open[0]?.verdict!.undecided}.`;
-    return open.length === 0 ? [] : note;
+    const undecidedTrials = trials.filter(({ verdict }) => verdict!.undecided !== undefined);
+    const share =
+      trials.length === 1 ? "" : ` in ${undecidedTrials.length} of ${trials.length} trials`;
+    const note = `${quoted(label)} has no verdict${share}: ${undecidedTrials[0]?.verdict!.undecided}.`;
+    return undecidedTrials.length === 0 ? [] : note;
   });
   const names = new Set(runs.map(({ trials }) => trials[0]!.verdict!.workload));
   const under = `under ${listInWords([...names].map((name) => (name === "own" ? "your workload" : name)))}`;
   const total = runs.length + invalid.length;
-  const some = (count: number, word: string): string =>
+  const countSentence = (count: number, word: string): string =>
     total === 1
       ? `${word[0]!.toUpperCase()}${word.slice(1)} ${under}.`
       : `${count < total ? `${count} of ${total}` : total === 2 ? "Both" : `All ${total}`} ${count === 1 ? "is" : "are"} ${word} ${under}.`;
@@ -37,10 +38,14 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
     ...undecided,
   ];
   if (invalid.length > 0)
-    return { sentence: some(invalid.length, "invalid"), notes, state: "wrong" as const };
+    return { sentence: countSentence(invalid.length, "invalid"), notes, state: "wrong" as const };
   if (undecided.length > 0)
-    return { sentence: some(undecided.length, "undecided"), notes, state: "partial" as const };
-  return { sentence: some(total, "valid"), notes, state: undefined };
+    return {
+      sentence: countSentence(undecided.length, "undecided"),
+      notes,
+      state: "partial" as const,
+    };
+  return { sentence: countSentence(total, "valid"), notes, state: undefined };
 }
 
 /** For several runs, plots traffic against latency. For one run, plots maximum latency over time, with faults marked. */

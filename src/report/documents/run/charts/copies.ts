@@ -19,14 +19,22 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
     // At most one message per node is useful. The rest were still in flight, or informed a node that had forgotten.
     const useful = Math.min(rest, meanOf(run, "coverage") ?? 1);
     return [
-      { run, label: run.label, useful, redundant, lost: lostPerNode, open: rest - useful, total },
+      {
+        run,
+        label: run.label,
+        useful,
+        redundant,
+        lost: lostPerNode,
+        inFlight: rest - useful,
+        total,
+      },
     ];
   });
   if (rows.length === 0) return undefined;
 
-  const isOpen = rows.some(({ open }) => open > 0.005);
-  const anyLost = isOpen || rows.some(({ lost }) => lost > 0);
-  const lostWords = isOpen ? "lost, or in flight at the end" : "lost";
+  const anyInFlight = rows.some(({ inFlight }) => inFlight > 0.005);
+  const anyLost = anyInFlight || rows.some(({ lost }) => lost > 0);
+  const lostWords = anyInFlight ? "lost, or in flight at the end" : "lost";
   const { ranked, lead } = comparableCosts(rows);
   const least = ranked.reduce((best, row) => (row.total < best.total ? row : best));
   const most = ranked.reduce((worst, row) => (row.total > worst.total ? row : worst));
@@ -45,7 +53,9 @@ export function copiesChart(runs: readonly Run[]): ChartWithTable | undefined {
     parts: [
       { label: "informed a node", values: rows.map(({ useful }) => useful) },
       { label: "redundant", values: rows.map(({ redundant }) => redundant) },
-      ...(anyLost ? [{ label: lostWords, values: rows.map(({ lost, open }) => lost + open) }] : []),
+      ...(anyLost
+        ? [{ label: lostWords, values: rows.map(({ lost, inFlight }) => lost + inFlight) }]
+        : []),
     ],
   });
 }

@@ -3,7 +3,7 @@ import { formatCount } from "../../../../shared/units.js";
 import { spanAxis, zeroAxis } from "../../../chart-axes.js";
 import type { ChartWithTable, ScatterLine } from "../../../chart.js";
 import { formatRange, formatValue, plural } from "../../../format.js";
-import { decimals, slopeText, type Growth, type GrowthPoint } from "../lines/growth.js";
+import { formatSlope, slopeText, type Growth, type GrowthPoint } from "../lines/growth.js";
 import { tableOf, type Table } from "../../../table.js";
 
 /** The number of points at which a formula's curve is plotted. */
@@ -49,7 +49,7 @@ export function growthChart(growths: readonly Growth[]): ChartWithTable | undefi
 function growthSummary(growths: readonly Growth[]): string {
   const slopes = growths.map((growth) => `${growth.label} takes ${slopeText(growth)}`);
   const known = growths.flatMap(({ label, known: rule }) =>
-    rule === undefined ? [] : [`${label} ${rule.slopeText} = ${decimals(rule.slope)}`],
+    rule === undefined ? [] : [`${label} ${rule.slopeText} = ${formatSlope(rule.slope)}`],
   );
   const theory =
     known.length === 0
@@ -61,7 +61,7 @@ function growthSummary(growths: readonly Growth[]): string {
 function fittedLine({ label, style, points, line }: Growth): ScatterLine {
   const sizes = points.map(({ nodes }) => nodes);
   return {
-    label: `${label}: +${decimals(line.slope)} per doubling`,
+    label: `${label}: +${formatSlope(line.slope)} per doubling`,
     style,
     points: [Math.min(...sizes), Math.max(...sizes)].map((nodes) => [
       nodes,
@@ -93,8 +93,8 @@ function pointWords({ clock }: Growth, { mean, low, high, trials }: GrowthPoint)
   const format = clock === "round" ? "number" : "duration";
   const unit = clock === "round" ? " rounds" : "";
   const interval = `95 % interval ${formatValue(low, format)} to ${formatValue(high, format)}`;
-  const words = [`${formatValue(mean, format)}${unit}`, plural(trials, "trial")];
-  return high > low ? [words[0]!, interval, words[1]!] : words;
+  const meanText = `${formatValue(mean, format)}${unit}`;
+  return [meanText, ...(high > low ? [interval] : []), plural(trials, "trial")];
 }
 
 function pointsTable(growths: readonly Growth[]): Table {
@@ -122,7 +122,7 @@ export function slopeTable(growths: readonly Growth[]): Table | undefined {
   const first = growths[0];
   if (first === undefined) return undefined;
   const caption = `${first.clock === "round" ? "Rounds" : "Milliseconds"} per doubling of the nodes, until ${first.percent} % are informed: least squares over all trials against log₂ n`;
-  const text = (value: number | null): string => (value === null ? "–" : decimals(value));
+  const text = (value: number | null): string => (value === null ? "–" : formatSlope(value));
   return tableOf(caption, growths, [
     ["Runs", ({ label }) => label],
     ["Per doubling", ({ line }) => text(line.slope)],
@@ -133,7 +133,7 @@ export function slopeTable(growths: readonly Growth[]): Table | undefined {
       ({ known }) => (known ? `${known.slopeText} = ${text(known.slope)}` : "–"),
     ],
     [
-      "Line through the published formula",
+      "Slope fitted to the published formula",
       ({ known }) => (known ? `${text(known.line.slope)} (${known.formula})` : "–"),
     ],
     ["Spread around the line", ({ line }) => text(line.residualStddev)],

@@ -4,8 +4,8 @@ import { trimmed } from "../../../../shared/units.js";
 import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { ChartWithTable, LineSeries } from "../../../chart.js";
-import { short } from "../lines/curves.js";
-import { focused } from "../lines/focus.js";
+import { roundForPlot } from "../lines/curves.js";
+import { highlightFewLines } from "../lines/focus.js";
 import { quoted, type Run } from "../runs.js";
 
 interface Distribution {
@@ -70,7 +70,9 @@ function chartOf(
   // The chart ends one step after the largest value.
   const end = Math.max(...own.map(({ shares }) => shares.findLastIndex(Boolean))) + 2;
   const series = own.map(({ run, shares }): LineSeries => {
-    const points = shares.slice(0, end).map((share, value) => [value, short(share)] as const);
+    const points = shares
+      .slice(0, end)
+      .map((share, value) => [value, roundForPlot(share)] as const);
     return { label: run.label, style: run.index, points };
   });
   const sorted = own.toSorted((a, b) => a.mean - b.mean);
@@ -81,5 +83,7 @@ function chartOf(
   const summary = `The mean number of ${x} is ${amount}.`;
   const axes = { x: zeroAxis(x, "count"), y: zeroAxis(y, "percent") };
   const shown = own.map(({ run }) => run);
-  return withTable(focused({ id, title, summary, kind: "lines", ...axes, series }, shown));
+  return withTable(
+    highlightFewLines({ id, title, summary, kind: "lines", ...axes, series }, shown),
+  );
 }

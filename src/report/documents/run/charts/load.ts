@@ -1,6 +1,6 @@
 /** Charts how evenly the load (messages sent and received) is spread over the nodes. */
 import type { ChartWithTable, LineSeries, LinesModel } from "../../../chart.js";
-import { focused } from "../lines/focus.js";
+import { highlightFewLines } from "../lines/focus.js";
 import { formatValue } from "../../../format.js";
 import type { Run } from "../runs.js";
 import { figureColumns } from "../../../table.js";
@@ -43,7 +43,7 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
   };
   const shown = own.map(({ run }) => run);
   return {
-    model: focused(model, shown),
+    model: highlightFewLines(model, shown),
     table: {
       caption: "Messages sent and received per node over one traced trial",
       columns: figureColumns("Run", "Mean", "p50", "p99", "Max"),

@@ -17,7 +17,7 @@ const CHARTS = [
 ] as const;
 
 /** null unless every trial has a value. */
-const wholeMean = (run: Run, name: string): number | null =>
+const meanOfAllTrials = (run: Run, name: string): number | null =>
   lacks(run, name) ? null : meanOf(run, name);
 
 export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTable[] {
@@ -27,7 +27,7 @@ export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTab
   );
   return CHARTS.flatMap(([id, name, title]) => {
     const series = found.flatMap(({ field, label, runs }, style) => {
-      const points = pointsAlong({ field }, runs, (run) => wholeMean(run, name));
+      const points = pointsAlong({ field }, runs, (run) => meanOfAllTrials(run, name));
       // There is nothing to plot if the value is 0 at every rate.
       return points.every(([, value]) => value === 0) ? [] : [{ label, style, points }];
     });
@@ -42,7 +42,9 @@ export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTab
 /** Compares the largest loss rate of each line with its smallest, which is 0 if the suite has such a run. */
 function lossSummary(found: readonly Sweep[], name: string): string {
   const texts = found.flatMap(({ label, runs }) => {
-    const [from = null, to = null] = [runs[0]!, runs.at(-1)!].map((run) => wholeMean(run, name));
+    const [from = null, to = null] = [runs[0]!, runs.at(-1)!].map((run) =>
+      meanOfAllTrials(run, name),
+    );
     if (name === "residue") return to ? `${label} ${formatValue(to, "percent")}` : [];
     return from ? `${label} ${to === null ? "misses nodes" : formatValue(to / from, "ratio")}` : [];
   });

@@ -6,7 +6,7 @@ import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
 import type { Axis, ChartWithTable, LineSeries } from "../../../chart.js";
 import { eventsIn } from "../lines/events.js";
-import { focused } from "../lines/focus.js";
+import { highlightFewLines } from "../lines/focus.js";
 import type { Run } from "../runs.js";
 import type { Measured } from "../values.js";
 
@@ -36,7 +36,10 @@ export function timeChart(
   const x =
     clock === "round" ? zeroAxis("round", "number") : zeroAxis("simulated time", "duration");
   return withTable(
-    focused({ ...texts, summary: summary + text, kind: "lines", x, series, ...shades }, runs),
+    highlightFewLines(
+      { ...texts, summary: summary + text, kind: "lines", x, series, ...shades },
+      runs,
+    ),
   );
 }
 

@@ -4,7 +4,7 @@ import { fittingAxis, logAxis } from "../../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../../chart.js";
 import { axisOf, headOf, labelOf } from "../../../measure-words.js";
 import { tableOf, type Cell } from "../../../table.js";
-import { placeOf } from "../answer/choice.js";
+import { scoreOf } from "../answer/choice.js";
 import { isSameMeasure } from "../answer/conditions.js";
 import {
   cellText,
@@ -54,43 +54,48 @@ export function costChart(runs: readonly Measured[], plane: Plane): ChartWithTab
 
 export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTable | undefined {
   const { id, names, condition = "", chosen = [] } = plane;
-  const [along, up] = names as [string, string];
+  const [xName, yName] = names as [string, string];
   const runs = all.filter(
-    (run) => isSameMeasure(run, all[0]!, along) && valueOf(run, along) && meanOf(run, up) !== null,
+    (run) =>
+      isSameMeasure(run, all[0]!, xName) && valueOf(run, xName) && meanOf(run, yName) !== null,
   );
   const [sample] = runs;
-  if (sample === undefined || runs.every((run) => meanOf(run, along) === null)) return undefined;
+  if (sample === undefined || runs.every((run) => meanOf(run, xName) === null)) return undefined;
   const measure = (name: string): Measure => textOf(sample.record, name);
-  const first = measure(along);
-  const second = measure(up);
-  const x = alongAxis(runs, first);
-  const y = upAxis(runs, second);
-  const at = (run: Measured) =>
-    [meanOf(run, along) ?? x.gutter?.at ?? 0, meanOf(run, up) || (y.gutter?.at ?? 0)] as const;
+  const xMeasure = measure(xName);
+  const yMeasure = measure(yName);
+  const x = xAxis(runs, xMeasure);
+  const y = yAxis(runs, yMeasure);
+  const positionOf = (run: Measured) =>
+    [meanOf(run, xName) ?? x.gutter?.at ?? 0, meanOf(run, yName) || (y.gutter?.at ?? 0)] as const;
   const fault = names.slice(2).find((name) => isFault(sample, name));
   const rings = ringsOf(runs, fault);
   const isFine = runs.length > NAMED_MAX;
   const points = runs.map((run, index): ScatterPoint => ({
-    x: at(run)[0],
-    y: at(run)[1],
+    x: positionOf(run)[0],
+    y: positionOf(run)[1],
     ...(isFine ? {} : { name: run.label }),
     ...(rings[index] ? { ring: rings[index] } : {}),
     words: [run.label, ...names.map((name) => phraseOf(run, name))],
   }));
-  const front = frontOf(runs, along, up);
+  const front = frontOf(runs, xName, yName);
   const line = {
     label: "Pareto front",
     style: FRONT_STYLE,
-    points: stairs(front.map(at)),
+    points: staircase(front.map(positionOf)),
   };
   const answers = runs
     .filter((run) => chosen.some(({ variant }) => variant === run.variant))
-    .map(at);
-  const key =
+    .map(positionOf);
+  const ringNote =
     fault && rings.some(Boolean) && `Rings mark runs that are worse on ${labelOf(measure(fault))}.`;
-  const way = `Further ${first.better === "higher" ? "right" : "left"} and further down is better.`;
-  const title = `${headOf(first)} against ${labelOf(second)}${condition && `, ${condition}`}`;
-  const summary = [way, key, answers.length > 0 ? "The circle marks the answer." : ""]
+  const directionNote = `Further ${xMeasure.better === "higher" ? "right" : "left"} and further down is better.`;
+  const title = `${headOf(xMeasure)} against ${labelOf(yMeasure)}${condition && `, ${condition}`}`;
+  const summary = [
+    directionNote,
+    ringNote,
+    answers.length > 0 ? "The circle marks the answer." : "",
+  ]
     .filter(Boolean)
     .join(" ");
   const series = [{ label: "", style: 0, points }];
@@ -109,7 +114,7 @@ const meansOf = (runs: readonly Measured[], { name }: Measure): number[] =>
   runs.flatMap((run) => meanOf(run, name) ?? []);
 
 /** Runs without a value are drawn beyond the end of the scale. */
-function alongAxis(runs: readonly Measured[], measure: Measure): Axis {
+function xAxis(runs: readonly Measured[], measure: Measure): Axis {
   const values = meansOf(runs, measure);
   const { label, format } = axisOf(measure);
   const axis = fittingAxis(label, format, values);
@@ -120,12 +125,12 @@ function alongAxis(runs: readonly Measured[], measure: Measure): Axis {
 }
 
 /** The y axis. Fault rates span orders of magnitude, so they use a log scale with zeros drawn below it. */
-function upAxis(runs: readonly Measured[], measure: Measure): Axis {
+function yAxis(runs: readonly Measured[], measure: Measure): Axis {
   const values = meansOf(runs, measure);
   const { label, format } = axisOf(measure);
   const positive = values.filter((value) => value > 0);
-  if (measure.none === undefined || [0, values.length].includes(positive.length))
-    return fittingAxis(label, format, values);
+  const mixesZerosAndRates = positive.length > 0 && positive.length < values.length;
+  if (measure.none === undefined || !mixesZerosAndRates) return fittingAxis(label, format, values);
   const axis = logAxis(label, format, positive);
   const gutter = { at: axis.min / BELOW_SCALE.at, label: "none" };
   return { ...axis, min: axis.min / BELOW_SCALE.min, gutter };
@@ -142,21 +147,22 @@ function ringsOf(runs: readonly Measured[], fault: string | undefined): number[]
   return amounts.map((amount) => amount && RING_MIN + (1 - RING_MIN) * (amount / most));
 }
 
-/** The Pareto front, ordered from the best value of `along`. Excludes runs in which any trial lacks that measure. */
-function frontOf(runs: readonly Measured[], along: string, up: string): Measured[] {
+/** The Pareto front, ordered from the best value of `xName`. Excludes runs in which any trial lacks that measure. */
+function frontOf(runs: readonly Measured[], xName: string, yName: string): Measured[] {
   const by = (name: string) => (a: Measured, b: Measured) =>
-    placeOf(a, name) - placeOf(b, name) || 0;
+    scoreOf(a, name) - scoreOf(b, name) || 0;
   const front: Measured[] = [];
-  for (const run of runs.toSorted(by(up)).sort(by(along))) {
+  for (const run of runs.toSorted(by(yName)).sort(by(xName))) {
     const last = front.at(-1);
-    const isLower = !last || by(up)(run, last) < 0 || (!by(up)(run, last) && !by(along)(run, last));
-    if (isLower && placeOf(run, along) < Infinity && meanOf(run, along) !== null) front.push(run);
+    const isTied = last !== undefined && by(yName)(run, last) === 0 && by(xName)(run, last) === 0;
+    const isOnFront = last === undefined || by(yName)(run, last) < 0 || isTied;
+    if (isOnFront && scoreOf(run, xName) < Infinity && meanOf(run, xName) !== null) front.push(run);
   }
   return front;
 }
 
 /** The front is a staircase, because there are no results between two of its runs. */
-function stairs(points: readonly (readonly [number, number])[]): (readonly [number, number])[] {
+function staircase(points: readonly (readonly [number, number])[]): (readonly [number, number])[] {
   return points.flatMap(([x, y], at) =>
     at === 0 ? [[x, y] as const] : [[x, points[at - 1]![1]] as const, [x, y] as const],
   );

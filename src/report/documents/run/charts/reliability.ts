@@ -21,24 +21,24 @@ interface Reliability {
   readonly style: number;
   /** The parameter's name, such as "fanout". */
   readonly parameter: string;
-  readonly points: readonly Measured[];
+  readonly points: readonly ReliabilityPoint[];
   /** Its slope is the messages per node for each 9; null if too few runs missed any node. */
   readonly line: Line | null;
 }
 
-interface Measured {
+interface ReliabilityPoint {
   readonly value: number;
   readonly run: Run;
   readonly copies: number;
   readonly residue: number;
   /** The number of trials that informed all nodes. */
-  readonly whole: number;
+  readonly completeTrials: number;
 }
 
 export function reliabilitiesOf(sweeps: readonly Sweep[]): Reliability[] {
   return sweeps
     .filter(({ field }) => field.startsWith("parameters."))
-    .flatMap((sweep, style) => reliability(sweep, style) ?? []);
+    .flatMap((sweep, style) => fitReliability(sweep, style) ?? []);
 }
 
 export function reliabilityChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
@@ -49,19 +49,19 @@ export function reliabilityChart(sweeps: readonly Sweep[]): ChartWithTable | und
       id: "reliability",
       title: "What each 9 of reliability costs",
       summary: reliabilitySummary(found),
-      ...picture(found),
+      ...scatterParts(found),
     },
     table: reliabilityTable(found),
   };
 }
 
-function reliability(sweep: Sweep, style: number): Reliability | undefined {
-  const points = sweep.runs.flatMap((run): Measured[] => {
+function fitReliability(sweep: Sweep, style: number): Reliability | undefined {
+  const points = sweep.runs.flatMap((run): ReliabilityPoint[] => {
     const copies = meanOf(run, "messagesPerNode");
     const residue = meanOf(run, "residue");
     if (copies === null || residue === null) return [];
-    const whole = run.trials.filter(({ metrics }) => metrics["residue"] === 0).length;
-    return [{ value: numberAt(sweep, run), run, copies, residue, whole }];
+    const completeTrials = run.trials.filter(({ metrics }) => metrics["residue"] === 0).length;
+    return [{ value: numberAt(sweep, run), run, copies, residue, completeTrials }];
   });
   const missed = points.filter(({ residue }) => residue > 0);
   if (missed.length < POINTS_MIN) return undefined;
@@ -73,7 +73,7 @@ function reliability(sweep: Sweep, style: number): Reliability | undefined {
   return { label: sweep.label, style, parameter, points, line };
 }
 
-function picture(
+function scatterParts(
   found: readonly Reliability[],
 ): Pick<ScatterModel, "kind" | "x" | "y" | "series" | "lines"> {
   const plotted = found.map((each) => ({
@@ -92,14 +92,14 @@ function picture(
     series: plotted.map(({ label, style, parameter, points }) => ({
       label,
       style,
-      points: points.map(({ value, copies, residue, whole, run }) => ({
+      points: points.map(({ value, copies, residue, completeTrials, run }) => ({
         x: copies,
         y: residue,
         words: [
           `${label}, ${parameter} ${value}`,
           `${formatValue(copies, "number")} rumor messages per node`,
           `${formatValue(residue, "percent")} missed`,
-          `nobody missed in ${whole} of ${plural(run.trials.length, "trial")}`,
+          `nobody missed in ${completeTrials} of ${plural(run.trials.length, "trial")}`,
         ],
       })),
     })),
@@ -130,7 +130,7 @@ function reliabilityTable(found: readonly Reliability[]): Table {
     ["Rumor messages per node", ({ copies }) => trimmed(copies)],
     ["Informed", ({ residue }) => formatValue(1 - residue, "percent")],
     ["Never informed", ({ residue }) => formatValue(residue, "percent")],
-    ["Trials that informed all", ({ whole }) => formatCount(whole)],
+    ["Trials that informed all", ({ completeTrials }) => formatCount(completeTrials)],
     ["Trials", ({ run }) => formatCount(run.trials.length)],
   ]);
 }

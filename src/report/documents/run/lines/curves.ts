@@ -16,10 +16,13 @@ export const POINTS_MAX = 240;
 export function curveLine(curve: TimeCurve, line: TimeCurve["median"], hasBand: boolean): Curve {
   const { time, low, high } = curve;
   const points = line.flatMap((y, at): Curve["points"] =>
-    y === null ? [] : [[time[at]!, short(y)]],
+    y === null ? [] : [[time[at]!, roundForPlot(y)]],
   );
   if (!hasBand) return { points };
-  return { points, band: time.map((x, at) => [x, short(low[at]!), short(high[at]!)]) };
+  return {
+    points,
+    band: time.map((x, at) => [x, roundForPlot(low[at]!), roundForPlot(high[at]!)]),
+  };
 }
 
 /** The curve of a named series, by default the share of informed nodes. Empty if the trials did not record it. */
@@ -53,6 +56,6 @@ export function trafficCurve(
 }
 
 /** Rounds to six significant digits: finer than a pixel, and a third of the bytes. */
-export function short(value: number): number {
+export function roundForPlot(value: number): number {
   return Number(value.toPrecision(6));
 }

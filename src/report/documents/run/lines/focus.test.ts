@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { manyRecords } from "../../../../../test/report/fixture.js";
 import { coverageChart } from "../charts/coverage.js";
-import { focused } from "./focus.js";
+import { highlightFewLines } from "./focus.js";
 import type { LinesModel } from "../../../chart.js";
 import { prepareRuns } from "../runs.js";
 import { meanOf } from "../values.js";
@@ -16,7 +16,7 @@ function chartOf(own: typeof runs): LinesModel {
 
 describe("a crowded chart", () => {
   it("keeps the fastest, the slowest and some between in colour, each with its own look", () => {
-    const plotted = focused(chartOf(runs), runs).series;
+    const plotted = highlightFewLines(chartOf(runs), runs).series;
     const focus = new Set(plotted.filter(({ isFaint }) => !isFaint).map(({ label }) => label));
     const times = runs.map((run) => meanOf(run, "roundsTo99") ?? Infinity);
     const own = runs.filter(({ label }) => focus.has(label));
@@ -41,7 +41,7 @@ describe("a crowded chart", () => {
   it("is unchanged with few runs", () => {
     const few = runs.slice(0, 8);
     const model = chartOf(few);
-    expect(focused(model, few)).toBe(model);
+    expect(highlightFewLines(model, few)).toBe(model);
   });
 });
 

@@ -12,7 +12,7 @@ const FOCUS = 6;
  * Puts the highlighted lines first, greys out the others, and notes this in the summary.
  * @param runs the runs that the lines represent
  */
-export function focused(model: LinesModel, runs: readonly Measured[]): LinesModel {
+export function highlightFewLines(model: LinesModel, runs: readonly Measured[]): LinesModel {
   if (runs.length <= CROWD) return model;
   const { series, summary } = model;
   const focus = focusOf(runs);

@@ -41,17 +41,17 @@ export function growthOf(sweeps: readonly Sweep[], clock: "round" | "event"): Gr
     ({ field, runs }) => field === "nodes" && runs[0]!.record.scenario.clock.kind === clock,
   );
   const found = PERCENTS.map((percent) =>
-    own.flatMap((sweep, style) => growth(sweep, { style, clock, percent }) ?? []),
+    own.flatMap((sweep, style) => fitGrowth(sweep, { style, clock, percent }) ?? []),
   );
   const most = Math.max(...found.map(({ length }) => length));
   return found.find(({ length }) => length === most) ?? [];
 }
 
-function growth(
+function fitGrowth(
   sweep: Sweep,
-  printed: Pick<Growth, "style" | "clock" | "percent">,
+  display: Pick<Growth, "style" | "clock" | "percent">,
 ): Growth | undefined {
-  const name = timeToName(printed.clock, printed.percent);
+  const name = timeToName(display.clock, display.percent);
   const means: { nodes: number; mean: number; trials: number }[] = [];
   const xs: number[] = [];
   const ys: number[] = [];
@@ -67,12 +67,12 @@ function growth(
   }
   const line = leastSquares(xs, ys);
   if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
-  const rule = printed.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
+  const rule = display.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
   const published = rule && xs.map((x) => rule.rounds(2 ** x));
   // This fit cannot fail, because the same x values were just fitted above.
   const known = published && { known: { ...rule, line: leastSquares(xs, published)! } };
   const points = means.map((each) => ({ ...each, ...intervalOf(each, line) }));
-  return { label: sweep.label, ...printed, points, line, ...known };
+  return { label: sweep.label, ...display, points, line, ...known };
 }
 
 function intervalOf(
@@ -80,8 +80,8 @@ function intervalOf(
   { residualStddev, points }: Line,
 ): Pick<GrowthPoint, "low" | "high"> {
   const spread = residualStddev ?? 0;
-  const reach = (studentTQuantile(0.975, Math.max(1, points - 2)) * spread) / Math.sqrt(trials);
-  return { low: mean - reach, high: mean + reach };
+  const halfWidth = (studentTQuantile(0.975, Math.max(1, points - 2)) * spread) / Math.sqrt(trials);
+  return { low: mean - halfWidth, high: mean + halfWidth };
 }
 
 /**
@@ -92,10 +92,12 @@ export function slopeText({ line, clock }: Growth): string {
   const unit = clock === "round" ? "rounds" : "ms";
   const [low, high] = line.ci95;
   const interval =
-    low === null || high === null ? "" : ` (95 % interval ${decimals(low)} to ${decimals(high)})`;
-  return `${decimals(line.slope)} ${unit} per doubling${interval}`;
+    low === null || high === null
+      ? ""
+      : ` (95 % interval ${formatSlope(low)} to ${formatSlope(high)})`;
+  return `${formatSlope(line.slope)} ${unit} per doubling${interval}`;
 }
 
-export function decimals(value: number): string {
+export function formatSlope(value: number): string {
   return Math.abs(value) >= 100 ? value.toFixed(0) : value.toFixed(3);
 }

@@ -5,7 +5,7 @@ import { finishedRuns, type Clock } from "../charts/over-time.js";
 import type { Run } from "../runs.js";
 
 /** The maximum ratio between the longest and the shortest run in a chart. */
-const LONGEST = 10;
+const LENGTH_RATIO_MAX = 10;
 
 /** Groups the runs that use this clock, shortest group first. Runs keep their order within a group. */
 export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[] {
@@ -15,7 +15,7 @@ export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[]
   let shortest = 0;
   for (const run of own.toSorted((a, b) => ends.get(a)! - ends.get(b)!)) {
     const end = ends.get(run)!;
-    if (groups.length === 0 || end > LONGEST * shortest) {
+    if (groups.length === 0 || end > LENGTH_RATIO_MAX * shortest) {
       groups.push([]);
       shortest = end;
     }
@@ -29,7 +29,7 @@ function endOf({ trials }: Run): number {
 }
 
 /** Gives a group's chart a unique ID, and adds the group's longest duration to its title. */
-export function ofGroup(
+export function withGroupTitle(
   chart: ChartWithTable | undefined,
   runs: readonly Run[],
   index: number,

@@ -28,10 +28,10 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
       .filter((line) => groupedBy([along], line).length >= valuesMin)
       .map((line) => ({ ...along, runs: inOrder(along, line) }));
   });
-  return labelled(sweeps);
+  return addLabels(sweeps);
 }
 
-function labelled(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
+function addLabels(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
   const seen = new Map<string, number>();
   const names = sweeps.map(({ field, runs }) => {
     const scenarios = runs.map(({ record }) => record.scenario);

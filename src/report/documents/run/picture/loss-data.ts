@@ -63,17 +63,18 @@ function countDown(
   if (packed !== undefined) {
     const bytes = unpack(field, packed, CHANGE_BYTES_MAX * nodes);
     let node = 0;
-    let index = 0;
+    let changeIndex = 0;
+    // A 0 ends a node's list. Within a list, even entries take the node down, and odd ones bring it back.
     for (const step of bytes) {
       if (step > steps) {
         throw new InputError(`${field} must contain steps from 0 to ${steps}, got ${step}`);
       }
       if (step === 0) node++;
-      else gained[step]! += index % 2 === 0 ? 1 : -1;
-      if (index === 0 && step !== 0) everDown++;
-      index = step === 0 ? 0 : index + 1;
+      else gained[step]! += changeIndex % 2 === 0 ? 1 : -1;
+      if (changeIndex === 0 && step !== 0) everDown++;
+      changeIndex = step === 0 ? 0 : changeIndex + 1;
     }
-    if (node !== nodes || index !== 0) {
+    if (node !== nodes || changeIndex !== 0) {
       throw new InputError(`${field} must contain the changes of ${nodes} nodes, got ${node}`);
     }
   }

@@ -7,22 +7,22 @@ import { wordingNotes } from "./wording.js";
 
 type Condition = NonNullable<Measure["condition"]>;
 
-/** `gone` counts trials in which a condition held but is false at the end. `isLost`: it stopped holding in some trial. */
+/** `falseAtEnd` counts trials in which a condition held but is false at the end. `isLost`: it stopped holding in some trial. */
 function courseOf(run: Measured, { name }: Condition) {
   const { lasting, lost } = conditionNames(name);
   const reached = valueOf(run, name)?.count ?? 0;
-  const gone = reached - (valueOf(run, lasting)?.count ?? 0);
-  return { gone, isLost: (valueOf(run, lost)?.max ?? 0) > 0, lasting };
+  const falseAtEnd = reached - (valueOf(run, lasting)?.count ?? 0);
+  return { falseAtEnd, isLost: (valueOf(run, lost)?.max ?? 0) > 0, lasting };
 }
 
 /** A caveat to the time at which a condition first holds, such as ", but this does not last", or "". */
-export function lossText(run: Measured, name: string, isNamed = true): string {
+export function stopsHoldingText(run: Measured, name: string, isNamed = true): string {
   const { condition } = textOf(run.record, name);
   if (condition?.part !== "first") return "";
-  const { gone, isLost } = courseOf(run, condition);
+  const { falseAtEnd, isLost } = courseOf(run, condition);
   const named = isNamed ? "this" : `“${condition.meaning}”`;
-  if (gone === 0) return isLost ? `, but ${named} temporarily stops holding` : "";
-  return `, but ${named} does not ${gone < run.trials.length ? "always " : ""}last`;
+  if (falseAtEnd === 0) return isLost ? `, but ${named} temporarily stops holding` : "";
+  return `, but ${named} does not ${falseAtEnd < run.trials.length ? "always " : ""}last`;
 }
 
 /** Whether a condition's measure is redundant. For example, if it never stopped holding, the first time says it all. */
@@ -40,14 +40,15 @@ export function isRepetition(run: Measured, name: string): boolean {
 /** @param isAlone whether this is the report's only run */
 function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[] {
   const words = `“${condition.meaning}”`;
-  const { gone, isLost, lasting } = courseOf(run, condition);
+  const { falseAtEnd, isLost, lasting } = courseOf(run, condition);
   const { min, max } = valueOf(run, condition.name) ?? {};
   const isHeadline = isAlone && max === 0 && answerNames(run)[0] === condition.name;
-  const some = gone < run.trials.length ? `${gone} of ${plural(run.trials.length, "trial")}` : "";
+  const some =
+    falseAtEnd < run.trials.length ? `${falseAtEnd} of ${plural(run.trials.length, "trial")}` : "";
   const end =
-    gone === 0
+    falseAtEnd === 0
       ? `it holds from ${valueText(run, lasting)} to the end of the trial`
-      : `it does not hold at the end of ${some || (gone === 1 ? "the trial" : "any trial")}`;
+      : `it does not hold at the end of ${some || (falseAtEnd === 1 ? "the trial" : "any trial")}`;
   return [
     ...(min === 0 && !isHeadline
       ? [`${words} holds from the start${max === 0 ? "" : " in some trials"}`]

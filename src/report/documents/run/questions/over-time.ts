@@ -38,7 +38,7 @@ function curveIn(run: Measured, name: string, pointsMax: number): TimeCurve | un
   return run.curves !== undefined && Object.hasOwn(run.curves, name) ? run.curves[name] : undefined;
 }
 
-function valuesOf(measure: Measure): Measure {
+function plottedMeasure(measure: Measure): Measure {
   const { name, condition, total } = measure;
   if (condition === undefined)
     return total === true ? { ...measure, label: `${labelOf(measure)}, cumulative` } : measure;
@@ -68,18 +68,18 @@ export function coursesOf<T extends Measured>(
   name: string,
   pointsMax = POINTS_MAX,
 ): Course<T>[] {
-  const own = runs.map((run): Course<T> | undefined => {
-    const isMeant = name !== COVERAGE || run.record.scenario.omitted?.includes(name) !== true;
-    const curve = isMeant ? curveIn(run, name, pointsMax) : undefined;
+  const recorded = runs.map((run): Course<T> | undefined => {
+    const applies = name !== COVERAGE || run.record.scenario.omitted?.includes(name) !== true;
+    const curve = applies ? curveIn(run, name, pointsMax) : undefined;
     const measure = textOf(run.record, name);
     if (curve === undefined || (name === COVERAGE && valueOf(run, name) === undefined))
       return undefined;
     const isOfTrials = measure.condition !== undefined && measure.condition.share === undefined;
-    return { run, curve, measure: valuesOf(measure), isOfTrials };
+    return { run, curve, measure: plottedMeasure(measure), isOfTrials };
   });
-  const first = own.find((course) => course !== undefined);
+  const first = recorded.find((course) => course !== undefined);
   return runs.flatMap((run, index) => {
-    if (own[index] !== undefined || first === undefined) return own[index] ?? [];
+    if (recorded[index] !== undefined || first === undefined) return recorded[index] ?? [];
     const curve = standsIn(run, name, runs) ? curveIn(run, COVERAGE, pointsMax) : undefined;
     return curve === undefined ? [] : { ...first, run, curve };
   });
@@ -175,14 +175,14 @@ function chartOf(
   });
   const hasZero = isLog && lines.some(({ points }) => points.some(([, y]) => y === 0));
   const clock = courses[0]!.run.record.scenario.clock.kind;
-  const goal = textOf(courses[0]!.run.record, measure.name).condition?.meaning;
+  const conditionText = textOf(courses[0]!.run.record, measure.name).condition?.meaning;
   const summary = [
-    goal !== undefined && !isOfTrials ? `The condition is that ${goal}.` : "",
+    conditionText !== undefined && !isOfTrials ? `The condition is that ${conditionText}.` : "",
     hasZero ? "The log scale cannot show 0, so a line ends before it." : "",
   ];
   const { label, format } = axisOf(measure);
-  const isPart = measure.unit === "share" && values.every((value) => value <= 1);
-  const linear = { ...(values.every((y) => y >= 0) && { min: 0 }), ...(isPart && { max: 1 }) };
+  const isFraction = measure.unit === "share" && values.every((value) => value <= 1);
+  const linear = { ...(values.every((y) => y >= 0) && { min: 0 }), ...(isFraction && { max: 1 }) };
   const runs = courses.map(({ run }) => run);
   const chart = timeChart(runs, clock, series, {
     id,

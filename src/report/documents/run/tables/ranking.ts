@@ -4,7 +4,7 @@ import { stateOf } from "../answer/goal-answer.js";
 import type { Run } from "../runs.js";
 import { headOf } from "../../../measure-words.js";
 import { answerOf } from "../answer/answer.js";
-import { placeOf } from "../answer/choice.js";
+import { scoreOf } from "../answer/choice.js";
 import { figureColumns, tableOf, type Cell, type Table } from "../../../table.js";
 import { committeeCells } from "./committee.js";
 import { alternativesOf, comparedNames } from "../answer/conditions.js";
@@ -46,18 +46,18 @@ export function rankingTable(
   if (names.length === 0) return undefined;
   if (runs.length === 1)
     return meansTable(meansCaption(runs[0]!.trials.length), "Measure", runs[0]!, names);
-  const isSized = new Set(runs.map(({ record }) => record.scenario.nodes)).size > 1;
+  const sizesDiffer = new Set(runs.map(({ record }) => record.scenario.nodes)).size > 1;
   const measures = measureColumns(runs, names);
 
   const counts = new Set(runs.map(({ trials }) => trials.length));
   const [count] = counts.size === 1 ? counts : [];
-  const isNamed = runs.some(({ goals }) => goals.length > 0);
-  return tableOf(meansCaption(count), ordered(runs), [
+  const hasGoals = runs.some(({ goals }) => goals.length > 0);
+  return tableOf(meansCaption(count), rankRuns(runs), [
     ["Run", ({ label }) => label],
     ...measures.map(measureCell),
-    isNamed && ["Goals", goalsText, "text"],
+    hasGoals && ["Goals", goalsText, "text"],
     ...committeeCells(runs),
-    isSized && ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
+    sizesDiffer && ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
     count === undefined && ["Trials", ({ trials }) => String(trials.length)],
   ]);
 }
@@ -91,7 +91,7 @@ export function isOrdered(runs: readonly Run[]): boolean {
  * Orders the runs, with comparable runs together: first the answer's run, then by goals, faults and
  * the first measure. Pairs stay neighbours.
  */
-function ordered(runs: readonly Run[]): readonly Run[] {
+function rankRuns(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
   const [best] = answerOf(runs).chosen ?? [];
   const standing = (run: Run): number =>
@@ -102,7 +102,7 @@ function ordered(runs: readonly Run[]): readonly Run[] {
       (a, b) =>
         standing(a) - standing(b) ||
         Number(hasFault(a)) - Number(hasFault(b)) ||
-        placeOf(a, main) - placeOf(b, main) ||
+        scoreOf(a, main) - scoreOf(b, main) ||
         0,
     );
   });

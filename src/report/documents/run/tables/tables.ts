@@ -99,9 +99,9 @@ const SOCKET_COSTS: readonly Cost[] = [
   metricCost("Writes per node", "writesPerNode"),
 ];
 
-function allMessages(run: Run, per: number): number | null {
+function allMessages(run: Run, divisor: number): number | null {
   const copies = meanOf(run, "messages");
-  return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / per;
+  return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / divisor;
 }
 
 /** @param shown measures to omit because another table shows them */
@@ -177,7 +177,7 @@ function agreementText(digestsEqual: boolean | null): string {
 }
 
 /** The standard measures that are listed alongside a model's own. */
-const OF_ALL = [
+const STANDARD_DETAILS = [
   "timeTo99",
   "timeTo100",
   "bytesPerNode",
@@ -195,26 +195,26 @@ export function detailNames(run: Run): string[] {
   const first = firstNames([run]);
   const own = shownNames(run).filter(
     (name) =>
-      (OF_ALL.includes(name) ||
-        (Object.hasOwn(measures, name) && (!isCommon(name) || isUsers(run, name)))) &&
+      (STANDARD_DETAILS.includes(name) ||
+        (Object.hasOwn(measures, name) && (!isCommon(name) || isUserDeclared(run, name)))) &&
       !first.includes(name),
   );
   const isShown = (name: string): boolean =>
-    isUsers(run, name)
+    isUserDeclared(run, name)
       ? !isRepetition(run, name)
       : valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
   return own.filter(isShown);
 }
 
 /** Whether the user declared this measure. Such measures are shown even when they are 0. */
-function isUsers({ record }: Run, name: string): boolean {
+function isUserDeclared({ record }: Run, name: string): boolean {
   const { isDeclared, condition } = textOf(record, name);
   return isDeclared === true || condition !== undefined;
 }
 
 export function detailTable(run: Run): Table {
   const names = detailNames(run);
-  const zeros = names.some((name) => isUsers(run, name)) ? "" : ", excluding zeros";
+  const zeros = names.some((name) => isUserDeclared(run, name)) ? "" : ", excluding zeros";
   return meansTable(`Other measures of this run${zeros}`, "Other measures", run, names);
 }
 
