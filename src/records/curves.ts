@@ -27,44 +27,54 @@ export function timeCurve(
   name: string,
   pointsMax = Infinity,
 ): TimeCurve | undefined {
-  const all = trials.map((trial) => ({ ...trial.series, values: seriesIn(trial, name) ?? [] }));
-  if (all.length === 0 || all.some(({ values }) => values.length === 0)) return undefined;
-  const ends = all.map(({ time }) => time.at(-1)!);
+  const trialSeries = trials.map((trial) => ({
+    ...trial.series,
+    values: seriesIn(trial, name) ?? [],
+  }));
+  if (trialSeries.length === 0 || trialSeries.some(({ values }) => values.length === 0))
+    return undefined;
+  const ends = trialSeries.map(({ time }) => time.at(-1)!);
   // Nothing is known after the end of a trial that was stopped.
-  const stops = ends.filter((_, at) => !["coverage", "quiescent"].includes(trials[at]!.stopped));
-  const sorted = ends.toSorted((a, b) => a - b);
-  const last = stops.reduce((least, end) => Math.min(least, end), sorted.at(-1)!);
-  const half = name === COVERAGE ? last : Math.min(last, sorted[sorted.length >> 1]!);
-  const times = new Set(all.flatMap(({ time }) => time.filter((each) => each <= last)));
-  const steps = all.map(() => 0);
+  const cutOffEnds = ends.filter(
+    (_, at) => !["coverage", "quiescent"].includes(trials[at]!.stopped),
+  );
+  const sortedEnds = ends.toSorted((a, b) => a - b);
+  const curveEnd = cutOffEnds.reduce((least, end) => Math.min(least, end), sortedEnds.at(-1)!);
+  const halfEndedAt = sortedEnds[Math.floor(sortedEnds.length / 2)]!;
+  const medianEnd = name === COVERAGE ? curveEnd : Math.min(curveEnd, halfEndedAt);
+  const times = new Set(trialSeries.flatMap(({ time }) => time.filter((each) => each <= curveEnd)));
+  // For each trial, the index of its latest point at or before the current time.
+  const cursors = trialSeries.map(() => 0);
   const curve: TimeCurve = { time: [], median: [], mean: [], low: [], high: [], running: [] };
-  for (const time of thinned(times, half, pointsMax)) {
-    const values = all.flatMap((trial, at) => {
-      while ((trial.time[steps[at]! + 1] ?? Infinity) <= time) steps[at]!++;
-      return trial.values[steps[at]!] ?? [];
+  for (const time of thinTimes(times, medianEnd, pointsMax)) {
+    const values = trialSeries.flatMap((trial, at) => {
+      while ((trial.time[cursors[at]! + 1] ?? Infinity) <= time) cursors[at]!++;
+      return trial.values[cursors[at]!] ?? [];
     });
     // A value such as Infinity is stored as null. The other trials alone would give a wrong median.
-    if (values.length < all.length) {
+    if (values.length < trialSeries.length) {
       curve.hasGaps = true;
       continue;
     }
     values.sort((a, b) => a - b);
     curve.time.push(time);
-    curve.median.push(time <= half ? exact(quantile(values, 0.5)) : null);
-    curve.mean.push(exact(sum(values) / values.length));
-    curve.low.push(exact(quantile(values, 0.1)));
-    curve.high.push(exact(quantile(values, 0.9)));
+    curve.median.push(time <= medianEnd ? roundOffNoise(quantile(values, 0.5)) : null);
+    curve.mean.push(roundOffNoise(sum(values) / values.length));
+    curve.low.push(roundOffNoise(quantile(values, 0.1)));
+    curve.high.push(roundOffNoise(quantile(values, 0.9)));
     curve.running.push(ends.filter((end) => end >= time).length);
   }
   return curve;
 }
 
 /** Removes floating-point noise: 5.200000000000001 becomes 5.2. */
-const exact = (value: number): number => Number(value.toPrecision(15));
+const roundOffNoise = (value: number): number => Number(value.toPrecision(15));
 
 /** Picks evenly spaced times in ascending order, always including the first, the last and `kept`. */
-function thinned(times: ReadonlySet<number>, kept: number, most: number): number[] {
-  const all = [...times].sort((a, b) => a - b);
-  const stride = Math.ceil(all.length / most) || 1;
-  return all.filter((time, at) => at % stride === 0 || at === all.length - 1 || time === kept);
+function thinTimes(times: ReadonlySet<number>, kept: number, countMax: number): number[] {
+  const ascending = [...times].sort((a, b) => a - b);
+  const stride = Math.ceil(ascending.length / countMax) || 1;
+  return ascending.filter(
+    (time, at) => at % stride === 0 || at === ascending.length - 1 || time === kept,
+  );
 }

@@ -27,30 +27,28 @@ export function parseJson(place: string, text: string): unknown {
   } catch (error) {
     throw new InputError(`${place} is not valid JSON${errorLine(text, error as Error)}`);
   }
-  const { depth, names } = shapeOf(text);
+  const { depth, keyCount } = scanStructure(text);
   if (depth > DEPTH_MAX) {
     throw new InputError(`${place} is nested ${depth} levels deep; the limit is ${DEPTH_MAX}`);
   }
-  if (namesIn(value) !== names) throw new InputError(`${place} contains a duplicate key`);
+  if (countKeys(value) !== keyCount) throw new InputError(`${place} contains a duplicate key`);
   return value;
 }
 
-/**
- * Finds the line of a syntax error in multi-line text. V8 gives either a position, or only the
- * characters around it.
- */
+/** " in line N" for a syntax error in multi-line text, or "" if the line is unknown. */
 function errorLine(text: string, { message }: Error): string {
+  const at = errorOffset(text, message);
+  if (at === null || !text.trim().includes("\n")) return "";
+  return ` in line ${text.slice(0, at).split("\n").length}`;
+}
+
+/** V8 gives either a position, or only the characters around it. */
+function errorOffset(text: string, message: string): number | null {
   const [, position] = /at position (\d+)/.exec(message) ?? [];
-  const [, isCut, around] = /', (\.\.\.)?"(.*)"(?:\.\.\.)? is not valid JSON$/s.exec(message) ?? [];
-  const at =
-    position !== undefined
-      ? Number(position)
-      : isCut === undefined
-        ? -1
-        : text.indexOf(around!) + V8_CONTEXT_CHARS;
-  return at < 0 || !text.trim().includes("\n")
-    ? ""
-    : ` in line ${text.slice(0, at).split("\n").length}`;
+  if (position !== undefined) return Number(position);
+  const [, ellipsis, around] =
+    /', (\.\.\.)?"(.*)"(?:\.\.\.)? is not valid JSON$/s.exec(message) ?? [];
+  return ellipsis === undefined ? null : text.indexOf(around!) + V8_CONTEXT_CHARS;
 }
 
 /** A string, or a number that JSON does not have: NaN and Infinity of Python and C++, -nan(ind) of MSVC. */
@@ -71,18 +69,18 @@ export function parseToolJson(place: string, text: string): unknown {
 }
 
 /** The depth of a valid JSON text, and the number of keys in the text. */
-function shapeOf(text: string): { readonly depth: number; readonly names: number } {
+function scanStructure(text: string): { readonly depth: number; readonly keyCount: number } {
   let depth = 0;
-  let names = 0;
+  let keyCount = 0;
   let deepest = 0;
   for (let at = 0; at < text.length; at++) {
-    const sign = text[at];
-    if (sign === '"') at = endOfString(text, at);
-    else if (sign === ":") names++;
-    else if (sign === "[" || sign === "{") deepest = Math.max(deepest, ++depth);
-    else if (sign === "]" || sign === "}") depth--;
+    const char = text[at];
+    if (char === '"') at = endOfString(text, at);
+    else if (char === ":") keyCount++;
+    else if (char === "[" || char === "{") deepest = Math.max(deepest, ++depth);
+    else if (char === "]" || char === "}") depth--;
   }
-  return { depth: deepest, names };
+  return { depth: deepest, keyCount };
 }
 
 /**
@@ -96,11 +94,11 @@ function endOfString(text: string, start: number): number {
 }
 
 /** Number of keys after parsing, which drops the first of two equal keys. Called when the depth is known to be small. */
-function namesIn(value: unknown): number {
+function countKeys(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
-  if (Array.isArray(value)) return value.reduce((sum: number, each) => sum + namesIn(each), 0);
+  if (Array.isArray(value)) return value.reduce((sum: number, each) => sum + countKeys(each), 0);
   const entries = Object.values(value);
-  return entries.reduce((sum: number, each) => sum + namesIn(each), entries.length);
+  return entries.reduce((sum: number, each) => sum + countKeys(each), entries.length);
 }
 
 /**

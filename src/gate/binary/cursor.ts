@@ -13,6 +13,9 @@ export class MalformedModule extends Error {
 
 /** A number of 64 bits takes at most this many bytes. */
 const NUMBER_BYTES_MAX = 10;
+/** The first bytes of the types `(ref null T)` and `(ref T)`. The heap type T follows. */
+const NULLABLE_REFERENCE = 0x63;
+const REFERENCE = 0x64;
 const TEXT = new TextDecoder();
 
 /** A read position within a byte range. Reading past the end of the range throws MalformedModule. */
@@ -45,6 +48,7 @@ export class Cursor {
     );
   }
 
+  /** Skips `count` numbers. */
   numbers(count: number): void {
     for (let left = count; left > 0; left--) this.number();
   }
@@ -71,10 +75,10 @@ export class Cursor {
     return TEXT.decode(this.part("a name").rest());
   }
 
-  /** The type of a value or of a block. References have a second part. */
+  /** Skips the type of a value or of a block. */
   type(): void {
     const first = this.#bytes[this.at];
-    this.numbers(first === 0x63 || first === 0x64 ? 2 : 1);
+    this.numbers(first === NULLABLE_REFERENCE || first === REFERENCE ? 2 : 1);
   }
 
   /** Calls `read` for each element of a vector. */

@@ -15,7 +15,7 @@ const CALLBACKS: Readonly<Record<string, string>> = {
   Timeout: "timers",
 };
 /** Pending resources per call that count as accumulating. It is below 1, because the earliest may have finished. */
-const PILED_SHARE = 0.75;
+const ACCUMULATED_SHARE = 0.75;
 /** Late callbacks are reported once their steps exceed this share of the calls' own steps. */
 const STEPS_SHARE_MIN = 0.2;
 /** How long to wait for a callback: on an idle process, and while its threads work. */
@@ -31,14 +31,14 @@ export async function openWork(
   takeSteps: () => number,
 ): Promise<string | null> {
   const open = new Map<number, string>();
-  const late: string[] = [];
+  const calledBackLate: string[] = [];
   let phase: "calls" | "microtasks" | "waiting" = "calls";
   const hook = createHook({
     // A dropped promise may start its request after an await.
     init: (id, type) => void (phase !== "waiting" && open.set(id, type)),
     before(id) {
       if (phase === "calls") open.delete(id);
-      else if (open.has(id)) late.push(open.get(id)!);
+      else if (open.has(id)) calledBackLate.push(open.get(id)!);
     },
   });
   // A timer of earlier calls may be due, and its steps must not count.
@@ -52,18 +52,19 @@ export async function openWork(
     phase = "microtasks";
     await nextTurn();
     phase = "waiting";
-    const piled = [...Map.groupBy(open.values(), (type) => type)]
-      .filter(([, { length }]) => length >= PILED_SHARE * calls)
+    const accumulated = [...Map.groupBy(open.values(), (type) => type)]
+      .filter(([, { length }]) => length >= ACCUMULATED_SHARE * calls)
       .map(([type]) => type);
     // pbkdf2Sync makes a request too, and a debounce sets a timer in each call. But these never call back.
     const hasCalledBack = (type: string): boolean =>
-      late.filter((each) => each === type).length >= (type in CALLBACKS ? PILED_SHARE * calls : 1);
-    await waitFor(() => piled.every((type) => type === "PROMISE" || hasCalledBack(type)));
-    const found = piled.filter(hasCalledBack);
+      calledBackLate.filter((each) => each === type).length >=
+      (type in CALLBACKS ? ACCUMULATED_SHARE * calls : 1);
+    await waitFor(() => accumulated.every((type) => type === "PROMISE" || hasCalledBack(type)));
+    const found = accumulated.filter(hasCalledBack);
     const request = found.find((type) => !(type in CALLBACKS));
     if (request !== undefined) return `requests (${request})`;
-    const isMuch = takeSteps() > STEPS_SHARE_MIN * steps;
-    return found.length > 0 && isMuch ? CALLBACKS[found.at(-1)!]! : null;
+    const isSignificant = takeSteps() > STEPS_SHARE_MIN * steps;
+    return found.length > 0 && isSignificant ? CALLBACKS[found.at(-1)!]! : null;
   } finally {
     hook.disable();
   }

@@ -8,7 +8,9 @@ import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { git, gitList } from "./git.js";
 
-const PARTS = ["objects", "config", "info", "shallow"];
+/** The parts of `.git` that are copied. The objects and the configuration are only referred to. */
+const COPIED_PARTS = ["info", "shallow"];
+const PARTS = ["objects", "config", ...COPIED_PARTS];
 
 /** @param target a folder that is empty or does not exist yet */
 export async function checkOut(repository: string, target: string, commit: string): Promise<void> {
@@ -28,22 +30,22 @@ export async function borrowRepository(
   target: string,
   commit: string,
 ): Promise<string> {
-  const asked = [commit, "--show-object-format", ...PARTS.flatMap((name) => ["--git-path", name])];
-  const [hash = "", format, ...paths] = await gitList(repository, ["rev-parse", ...asked]);
+  const args = [commit, "--show-object-format", ...PARTS.flatMap((name) => ["--git-path", name])];
+  const [hash = "", format, ...paths] = await gitList(repository, ["rev-parse", ...args]);
   const [objects = "", config = "", ...copied] = paths.map((path) => resolve(repository, path));
-  const own = join(target, ".git");
-  await mkdir(join(own, "hooks"), { recursive: true });
+  const gitFolder = join(target, ".git");
+  await mkdir(join(gitFolder, "hooks"), { recursive: true });
   const formats = { GIT_DEFAULT_HASH: format, GIT_DEFAULT_REF_FORMAT: "files" };
   await git(target, ["init", "--quiet", "--template="], formats);
   await git(target, ["config", "include.path", config]);
   // A build may take its version from `git describe`.
   const refs = await git(repository, ["for-each-ref", "--format=%(objectname) %(refname)"]);
-  await writeFile(join(own, "packed-refs"), refs);
-  await writeFile(join(own, "objects", "info", "alternates"), `${objects}\n`);
-  await writeFile(join(own, "HEAD"), `${hash}\n`);
+  await writeFile(join(gitFolder, "packed-refs"), refs);
+  await writeFile(join(gitFolder, "objects", "info", "alternates"), `${objects}\n`);
+  await writeFile(join(gitFolder, "HEAD"), `${hash}\n`);
   for (const [at, path] of copied.entries()) {
     if (existsSync(path))
-      await cp(path, join(own, PARTS[at + 2]!), { recursive: true, dereference: true });
+      await cp(path, join(gitFolder, COPIED_PARTS[at]!), { recursive: true, dereference: true });
   }
   return hash;
 }

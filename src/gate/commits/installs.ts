@@ -61,7 +61,7 @@ const YARN_2 = "yarn install --immutable --mode=skip-build";
  * Install commands for packages that the user has already installed. Install scripts stay enabled, because they may
  * build add-ons.
  */
-const REPEATED: Readonly<Record<string, string>> = {
+const REINSTALL_COMMANDS: Readonly<Record<string, string>> = {
   [YARN_2]: "yarn install --immutable",
   "pnpm install --frozen-lockfile --ignore-scripts": "pnpm install --frozen-lockfile",
 };
@@ -84,26 +84,26 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const advice = isUsed ? plugAndPlayAdvice(join(repository, folder)) : null;
     if (advice !== null) throw new InputError(advice);
     const isInstalled = existsSync(join(repository, folder, PACKAGES));
-    const names = members.flatMap((one) =>
+    const dependencies = members.flatMap((one) =>
       Object.keys(dependenciesOf(manifestIn(join(root, one)))),
     );
     const locks = LOCKFILES.filter(([file]) => existsSync(join(root, folder, file)));
-    if ((!isUsed && !isInstalled) || names.length + locks.length === 0) continue;
+    if ((!isUsed && !isInstalled) || dependencies.length + locks.length === 0) continue;
     const project = { repository, folder, members, locks };
     let cause: string | undefined;
     for (const [at, commit] of plan.commits.entries()) {
       cause ??= await changedLock(project, commit);
-      if (names.length > 0) cause ??= await changedInput(project, commit, changed[at]!);
+      if (dependencies.length > 0) cause ??= await changedInput(project, commit, changed[at]!);
     }
     // An install in the top folder leaves out benchmarks with a package.json of their own.
     const isLeftOut = !isInstalled && folder !== "." && !buildInstalls;
-    if (isLeftOut && names.some((name) => !isFound(repository, folder, name))) {
+    if (isLeftOut && dependencies.some((name) => !isFound(repository, folder, name))) {
       cause ??= posix.join(folder, "package.json");
     }
     const line = await installLine(join(root, folder), locks);
     if (cause === undefined) {
-      const repeated = isUsed && isInstalled ? REPEATED[line] : undefined;
-      if (repeated) installs.push({ folder, line: repeated, scripts: [], cause: null, isUsed });
+      const reinstall = isUsed && isInstalled ? REINSTALL_COMMANDS[line] : undefined;
+      if (reinstall) installs.push({ folder, line: reinstall, scripts: [], cause: null, isUsed });
       continue;
     }
     const scripts = members.flatMap((member) =>
@@ -133,10 +133,10 @@ async function changedLock(
 ): Promise<string | undefined> {
   for (const [name] of locks) {
     const file = posix.join(folder, name);
-    const own = await textAt(repository, commit, file);
-    if (own === null) continue;
+    const committed = await textAt(repository, commit, file);
+    if (committed === null) continue;
     const installed = await textAt(repository, WORKING_TREE, file);
-    if (installed === null || lockOf(file, own) !== lockOf(file, installed)) return file;
+    if (installed === null || lockOf(file, committed) !== lockOf(file, installed)) return file;
   }
   return undefined;
 }
@@ -159,12 +159,14 @@ async function changedInput(
       ? await inputsAt(commit)
       : inputsOf(manifestIn(join(repository, member)), hasLock);
     if (changed.includes(file) && inputs !== (await inputsAt("HEAD"))) return file;
-    const words = await pathsNamedIn(inputs, repository, member);
+    const namedPaths = await pathsNamedIn(inputs, repository, member);
     const found = changed.find((path) => {
       const parent = posix.dirname(path);
       if (parent === folder && SETTINGS.test(posix.basename(path))) return true;
-      const isOfPatches = contains(member, path) && /patch(es)?$/.test(parent);
-      return words.has(path) || (PATCH.test(path) && (isOfPatches || words.has(parent)));
+      const isInPatchFolder = contains(member, path) && /patch(es)?$/.test(parent);
+      return (
+        namedPaths.has(path) || (PATCH.test(path) && (isInPatchFolder || namedPaths.has(parent)))
+      );
     });
     if (found !== undefined) return found;
   }

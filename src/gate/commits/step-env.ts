@@ -19,16 +19,13 @@ export function stepEnv(folders: Folders, given = process.env): StepEnv {
   const env = isolatedEnv(given, join(dirname(root), "hooks"));
   const emptied = new Set<string>();
   // As in CFLAGS="-I/checkout/include --out=/checkout/a".
-  const inText = new RegExp(
-    `(?<=[\\s="',]|(?:^|\\s)-\\w)${repository.replace(/\W/g, (char) => (char === "/" ? "[\\\\/]" : `\\${char}`))}[^\\s"',]*`,
-    "g",
-  );
+  const embeddedPath = embeddedPathPattern(repository);
   for (const [name, value = ""] of Object.entries(env)) {
-    const moved = (path: string): string => standIn(path, folders, () => emptied.add(name));
+    const redirect = (path: string): string => redirectPath(path, folders, () => emptied.add(name));
     // The commit's commands come first. The package manager itself may be only in the checkout.
     const paths = /^PATH$/i.test(name)
-      ? [...new Set(value.split(delimiter).flatMap((path) => [inCommit(path, folders), path]))]
-      : value.split(delimiter).map((part) => moved(part).replace(inText, moved));
+      ? [...new Set(value.split(delimiter).flatMap((path) => [pathInCommit(path, folders), path]))]
+      : value.split(delimiter).map((part) => redirect(part).replace(embeddedPath, redirect));
     env[name] = paths.join(delimiter);
   }
   // Copy, because hard links would share files with the user's node_modules. pnpm 11 ignores "clone-or-copy" here.
@@ -45,8 +42,15 @@ export function stepEnv(folders: Folders, given = process.env): StepEnv {
   return { env: { ...env, YARN_NM_MODE: "classic" }, emptied: [...emptied] };
 }
 
+/** Matches each path into `folder` that follows a separator or a short flag such as `-I`. */
+function embeddedPathPattern(folder: string): RegExp {
+  const afterSeparatorOrFlag = `(?<=[\\s="',]|(?:^|\\s)-\\w)`;
+  const escaped = folder.replace(/\W/g, (char) => (char === "/" ? "[\\\\/]" : `\\${char}`));
+  return new RegExp(`${afterSeparatorOrFlag}${escaped}[^\\s"',]*`, "g");
+}
+
 /** @returns the text itself if it is not a path into the checkout */
-function inCommit(text: string, { repository, root }: Folders): string {
+function pathInCommit(text: string, { repository, root }: Folders): string {
   // "//host" is the rest of a URL. The folder for temporary files may lie in the checkout.
   if (!isAbsolute(text) || /^\/\/[^/]/.test(text) || below(dirname(root), text) !== null)
     return text;
@@ -63,8 +67,8 @@ function withoutLinks(path: string): string {
  * Redirects a path into the commit's folder. A missing file, such as a certificate, is copied there, and a missing folder
  * is created empty. Missing executables keep their original path.
  */
-function standIn(text: string, folders: Folders, onEmptied: () => void): string {
-  const path = inCommit(text, folders);
+function redirectPath(text: string, folders: Folders, onEmptied: () => void): string {
+  const path = pathInCommit(text, folders);
   if (path === text || !existsSync(text) || existsSync(path)) return path;
   const stats = fs.statSync(text);
   const isInstalled = below(folders.root, path)!.split(sep).includes(PACKAGES);
@@ -72,8 +76,11 @@ function standIn(text: string, folders: Folders, onEmptied: () => void): string 
     if (isInstalled) return path;
     fs.mkdirSync(path, { recursive: true });
     onEmptied();
-  } else if (isInstalled || !stats.isFile() || (stats.mode & 0o100) !== 0) return text;
-  else fs.cpSync(text, path, { dereference: true });
+    return path;
+  }
+  const isExecutable = (stats.mode & 0o100) !== 0;
+  if (isInstalled || !stats.isFile() || isExecutable) return text;
+  fs.cpSync(text, path, { dereference: true });
   return path;
 }
 

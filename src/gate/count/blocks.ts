@@ -19,15 +19,17 @@ interface Token {
 
 /** Formatters add and remove these, and they run no code. */
 const WEIGHTLESS = new Set(["(", ")", "{", "}", "]", ";", ","]);
+/** Replaces the count of a token that belongs to a nested function. */
+const IN_INNER_FUNCTION = -1;
 
 /** The tokens of one function. */
 export class FunctionText {
   readonly #tokens: readonly Token[];
-  readonly #heads: readonly (readonly [from: number, body: number])[];
+  readonly #loopHeads: readonly (readonly [from: number, body: number])[];
 
   constructor(source: string, span: Span) {
     this.#tokens = tokensOf(source, span);
-    this.#heads = loopHeads(this.#tokens);
+    this.#loopHeads = loopHeads(this.#tokens);
   }
 
   /**
@@ -43,14 +45,14 @@ export class FunctionText {
       counts.fill(count, this.#indexAt(startOffset), this.#indexAt(endOffset));
     for (const range of ranges) fill(range.count, range);
     // V8 counts a loop's condition with the enclosing code, so give it the count of the loop body.
-    for (const [from, body] of this.#heads) counts.fill(counts[body] ?? 0, from, body);
-    for (const span of inner) fill(-1, span);
+    for (const [from, body] of this.#loopHeads) counts.fill(counts[body] ?? 0, from, body);
+    for (const span of inner) fill(IN_INNER_FUNCTION, span);
     let steps = 0;
     let skipped = 0;
     let code = "";
     for (const [index, { text }] of this.#tokens.entries()) {
       const count = counts[index]!;
-      if (count < 0 || WEIGHTLESS.has(text)) continue;
+      if (count === IN_INNER_FUNCTION || WEIGHTLESS.has(text)) continue;
       steps += count;
       skipped += Number(count === 0);
       code += `${text} `;
@@ -74,13 +76,8 @@ function tokensOf(source: string, { startOffset, endOffset }: Span): Token[] {
   let read = 0;
   try {
     for (const { type, start, end } of tokenizer(code, { ecmaVersion: "latest" })) {
-      const isProperty = [".", "?."].includes(tokens.at(-1)?.text ?? "");
-      const word = code.slice(start, end);
-      const isVariable = (type.label === "name" && !isProperty) || /^(const|var)$/.test(word);
-      const text = isVariable ? "" : isProperty ? `.${word}` : word;
-      const isText = type.label === "string" || type.label === "template";
-      const inner = type.label === "string" ? word.slice(1, -1) : word;
-      tokens.push({ at: startOffset + start, text: isText ? `"${inner}` : text });
+      const text = normalizeToken(type.label, code.slice(start, end), tokens.at(-1));
+      tokens.push({ at: startOffset + start, text });
       read = end;
     }
   } catch {
@@ -90,6 +87,16 @@ function tokensOf(source: string, { startOffset, endOffset }: Span): Token[] {
     }
   }
   return tokens;
+}
+
+/** Drops variable names and the style of quotes. Strings and properties get a prefix, so that they never look like keywords. */
+function normalizeToken(label: string, word: string, previous: Token | undefined): string {
+  if (label === "string") return `"${word.slice(1, -1)}`;
+  if (label === "template") return `"${word}`;
+  if (word === "const" || word === "var") return "";
+  const isProperty = previous?.text === "." || previous?.text === "?.";
+  if (isProperty) return `.${word}`;
+  return label === "name" ? "" : word;
 }
 
 /** For each `while` and `for (;;)`: the first token that runs in every pass, and the first token of the body. */

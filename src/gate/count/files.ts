@@ -20,7 +20,7 @@ const READERS = {
   size: ["stat", "lstat"],
   presence: ["exists", "access"],
 } as const;
-type Learned = keyof typeof READERS;
+type ReadKind = keyof typeof READERS;
 /** These read files without a call of node:fs that names each of them. */
 const BULK_READERS = ["cp", "glob"];
 const NATIVE_READERS = ["node:sqlite", "node:wasi", "node:ffi"];
@@ -52,29 +52,29 @@ export class FileLog {
 
   /** Replaces the functions of Node that read files or start processes. */
   watch(): void {
-    const inAllForms = (name: string, note: (path: unknown) => void): void => {
+    const interceptFs = (name: string, note: (path: unknown) => void): void => {
       for (const owner of [fs, fs.promises]) {
-        for (const form of [name, `${name}Sync`]) beforeCall(owner, form, note);
+        for (const form of [name, `${name}Sync`]) interceptCalls(owner, form, note);
       }
     };
     for (const [what, names] of Object.entries(READERS)) {
-      for (const name of names) inAllForms(name, (path) => this.note(path, what as Learned));
+      for (const name of names) interceptFs(name, (path) => this.note(path, what as ReadKind));
     }
-    beforeCall(process, "loadEnvFile", (path = ".env") => this.note(path));
+    interceptCalls(process, "loadEnvFile", (path = ".env") => this.note(path));
     this.#watchFunctionTexts();
-    for (const name of BULK_READERS) inAllForms(name, () => this.hide(`calls fs.${name}`));
-    const started = (): void => {
+    for (const name of BULK_READERS) interceptFs(name, () => this.hide(`calls fs.${name}`));
+    const noteProcessStart = (): void => {
       if (!this.#isPaused) this.miss("starts another process");
     };
-    beforeCall(childProcess.ChildProcess.prototype, "spawn", started);
+    interceptCalls(childProcess.ChildProcess.prototype, "spawn", noteProcessStart);
     for (const name of ["spawnSync", "execSync", "execFileSync"]) {
-      beforeCall(childProcess, name, started);
+      interceptCalls(childProcess, name, noteProcessStart);
     }
-    beforeCall(process, "dlopen", (_, file) => {
+    interceptCalls(process, "dlopen", (_, file) => {
       this.note(file);
       this.hide("loads a native add-on");
     });
-    beforeCall(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
+    interceptCalls(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
     syncBuiltinESMExports();
     registerHooks({
       resolve: (specifier, context, next) => {
@@ -91,7 +91,7 @@ export class FileLog {
   }
 
   /** @param path what a program gave to node:fs; descriptors were recorded when they were opened */
-  note(path: unknown, what: Learned = "content"): void {
+  note(path: unknown, what: ReadKind = "content"): void {
     if (this.#isPaused) return;
     const isText = typeof path === "string" || Buffer.isBuffer(path);
     const isUrl = path instanceof URL && path.protocol === "file:";
@@ -189,7 +189,7 @@ export class FileLog {
 }
 
 /** @returns null if the file cannot be read, or can be read only once */
-function digestOf(file: string, what: Learned): string | null {
+function digestOf(file: string, what: ReadKind): string | null {
   try {
     const stats = fs.statSync(file);
     if (what === "size" && stats.isFile()) return `${PRESENT}, ${stats.size} bytes`;
@@ -215,7 +215,7 @@ function namesIn(folder: string): string[] {
 }
 
 /** Calls `note` before each call of a method, where the method exists. */
-function beforeCall(owner: object, name: string, note: (...args: unknown[]) => void): void {
+function interceptCalls(owner: object, name: string, note: (...args: unknown[]) => void): void {
   const methods = owner as Record<string, (...args: unknown[]) => unknown>;
   if (typeof methods[name] !== "function") return;
   methods[name] = new Proxy(methods[name], {

@@ -47,7 +47,10 @@ export interface CountRequest {
   };
 }
 
-/** try: runs the variant once, to learn whether the side has it and whether it works there. check, results: see ../checks. */
+/**
+ * "try" runs the variant once, to learn whether the side has it and whether it works there. For "check" and "results",
+ * see ../checks.
+ */
 export type VariantRequest =
   | CountRequest
   | UsageRequest
@@ -95,7 +98,7 @@ export function functionKey({ file, line, offset, name, code }: FunctionCount): 
 }
 
 /** Adds the counts of several threads or periods. */
-export function added(parts: readonly Counts[]): Counts {
+export function sumCounts(parts: readonly Counts[]): Counts {
   const functions = new Map<string, FunctionCount>();
   for (const one of parts.flatMap((part) => part.functions)) {
     const { steps, skipped } = functions.get(functionKey(one)) ?? { steps: 0, skipped: Infinity };

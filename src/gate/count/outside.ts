@@ -1,7 +1,7 @@
 /** Finds changed work that steady-state timing misses: work in the first calls, and deferred work. */
 import type { OutsideWork } from "../../records/timing/work.js";
 import {
-  added,
+  sumCounts,
   functionKey,
   type Counts,
   type FunctionCount,
@@ -23,33 +23,33 @@ const CALLS_MIN = 16;
 const NAMED_MAX = 5;
 
 export function outsideOf({ early, late, after }: Phases, calls: number): Outside {
-  const inCalls = new Map(late.functions.map((one) => [functionKey(one), one.steps]));
-  const deferred = added(after).functions;
-  const isLater = new Set([...inCalls.keys(), ...deferred.map(functionKey)]);
-  const first = added(early).functions.filter((one) => !isLater.has(functionKey(one)));
+  const steadySteps = new Map(late.functions.map((one) => [functionKey(one), one.steps]));
+  const deferred = sumCounts(after).functions;
+  const laterKeys = new Set([...steadySteps.keys(), ...deferred.map(functionKey)]);
+  const first = sumCounts(early).functions.filter((one) => !laterKeys.has(functionKey(one)));
   return {
     first: calls < CALLS_MIN ? [] : first,
-    after: deferred.filter((one) => one.steps > (inCalls.get(functionKey(one)) ?? 0)),
+    after: deferred.filter((one) => one.steps > (steadySteps.get(functionKey(one)) ?? 0)),
   };
 }
 
 /** The head's new or edited functions that run outside its steady-state calls. */
 export function changedOutside(base: RowCounts, head: RowCounts): OutsideWork[] {
   const { first = [], after = [] } = base.outside ?? {};
-  const all = [...base.functions, ...first, ...after];
-  const codes = new Set(all.map(({ code }) => code));
-  const names = new Set(all.map(({ file, name }) => `${file} ${name}`));
+  const baseFunctions = [...base.functions, ...first, ...after];
+  const baseCodes = new Set(baseFunctions.map(({ code }) => code));
+  const baseNames = new Set(baseFunctions.map(({ file, name }) => `${file} ${name}`));
   const wasDeferred = new Set(after.map(({ code }) => code));
   const isEdited = ({ code, file, name }: FunctionCount): boolean =>
-    !codes.has(code) && name !== "" && names.has(`${file} ${name}`);
+    !baseCodes.has(code) && name !== "" && baseNames.has(`${file} ${name}`);
   // An unrelated timer may fire on one side only, but its work does not grow with the number of calls.
-  const isOfCalls = ({ steps }: FunctionCount): boolean => steps >= head.calls / 2;
+  const growsWithCalls = ({ steps }: FunctionCount): boolean => steps >= head.calls / 2;
   const found = {
     after: (head.outside?.after ?? []).filter(
-      (one) => !wasDeferred.has(one.code) && (isEdited(one) || isOfCalls(one)),
+      (one) => !wasDeferred.has(one.code) && (isEdited(one) || growsWithCalls(one)),
     ),
     first: (head.outside?.first ?? []).filter(
-      ({ code, file }) => !codes.has(code) && !file.includes("node_modules/"),
+      ({ code, file }) => !baseCodes.has(code) && !file.includes("node_modules/"),
     ),
   };
   return (["after", "first"] as const).flatMap((when) =>

@@ -4,7 +4,7 @@ import { artifact } from "../../shared/artifacts.js";
 import { inspection } from "../processes/inspection.js";
 import { isPromise } from "../suites/task.js";
 import {
-  added,
+  sumCounts,
   COUNT_FLAGS,
   functionKey,
   stepsOf,
@@ -58,8 +58,8 @@ export async function countRow(
     const timers = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
-    const { calls, middle, last } = await furtherCalls(call, extent, stepsOf(first.all));
-    const deferred = await deferredWork(timers);
+    const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
+    const deferred = await countDeferredWork(timers);
     // Timers make deferred work unrepeatable. So only its files count.
     const parts = [
       first.all,
@@ -68,8 +68,8 @@ export async function countRow(
       { ...deferred, functions: [] },
     ];
     const { empty } = variant;
-    const hooks = empty === null ? null : await hooksAlone(() => loop(empty, calls));
-    const counts = hooks === null ? added(parts) : without(added(parts), hooks);
+    const hooks = empty === null ? null : await countHooksAlone(() => loop(empty, calls));
+    const counts = hooks === null ? sumCounts(parts) : subtractCounts(sumCounts(parts), hooks);
     const { late, after } = last ?? first;
     const phases = { early: [loading, first.all, ...middle], late, after: [...after, deferred] };
     const outside = outsideOf(phases, calls);
@@ -82,7 +82,7 @@ export async function countRow(
 /** The counts of all threads since the last call. */
 async function take(wanted?: "own"): Promise<Counts> {
   const others = await counters!.workers.take();
-  return added([counters!.thread.take(wanted), others]);
+  return sumCounts([counters!.thread.take(wanted), others]);
 }
 
 interface Observed {
@@ -95,14 +95,14 @@ interface Observed {
 async function countCalls(call: () => unknown): Promise<Observed> {
   const { thread, workers } = counters!;
   const returned = call();
-  const direct = isPromise(returned) ? null : thread.take();
+  const beforeAwait = isPromise(returned) ? null : thread.take();
   await returned;
   const others = await workers.take();
   const rest = thread.take();
-  const late = added([direct ?? rest, others]);
-  return direct === null
+  const late = sumCounts([beforeAwait ?? rest, others]);
+  return beforeAwait === null
     ? { all: late, late, after: [] }
-    : { all: added([late, rest]), late, after: [rest] };
+    : { all: sumCounts([late, rest]), late, after: [rest] };
 }
 
 function timerCount(): number {
@@ -113,7 +113,7 @@ function timerCount(): number {
  * Runs and counts what the calls have left to the event loop.
  * @param timers their number before the calls
  */
-async function deferredWork(timers: number): Promise<Counts> {
+async function countDeferredWork(timers: number): Promise<Counts> {
   const end = performance.now() + TIMERS_MS.most;
   await nextTurn();
   while (timerCount() > timers && performance.now() < end) await sleep(TIMERS_MS.step);
@@ -148,7 +148,7 @@ function callsFor(steps: number, stepsOfCall: number): number {
  * Keeps doubling the number of calls after the first. The last half is counted separately.
  * @returns the total number of calls, and the step counts of all but the first
  */
-async function furtherCalls(
+async function countFurtherCalls(
   call: (count: number) => unknown,
   extent: CountRequest["extent"],
   stepsOfCall: number,
@@ -162,6 +162,7 @@ async function furtherCalls(
   for (; 2 * calls < goal; calls *= 2) {
     const { user, system } = process.cpuUsage(used);
     const ms = Math.max((user + system) / 1e3, (performance.now() - start) / WAITING_FACTOR);
+    // This batch and the last half would each double the time so far.
     if (4 * ms > msMax) break;
     await call(calls);
   }
@@ -173,7 +174,7 @@ async function furtherCalls(
  * Counts the hooks around an empty function.
  * @returns null if they fail without the real call, in which case their work is not subtracted
  */
-async function hooksAlone(run: () => unknown): Promise<Counts | null> {
+async function countHooksAlone(run: () => unknown): Promise<Counts | null> {
   counters!.thread.reseed();
   try {
     await run();
@@ -183,10 +184,10 @@ async function hooksAlone(run: () => unknown): Promise<Counts | null> {
   return take();
 }
 
-function without(all: Counts, part: Counts): Counts {
-  const less = new Map(part.functions.map((one) => [functionKey(one), one.steps]));
+function subtractCounts(all: Counts, part: Counts): Counts {
+  const partSteps = new Map(part.functions.map((one) => [functionKey(one), one.steps]));
   const functions = all.functions
-    .map((one) => ({ ...one, steps: one.steps - (less.get(functionKey(one)) ?? 0) }))
+    .map((one) => ({ ...one, steps: one.steps - (partSteps.get(functionKey(one)) ?? 0) }))
     .filter(({ steps }) => steps > 0);
   return { ...all, functions };
 }

@@ -3,10 +3,10 @@ import { expect, it } from "vitest";
 import { artifact } from "../../shared/artifacts.js";
 import { runsOf } from "../binary/instructions.js";
 import { WasmModule } from "../binary/module.js";
-import { COUNTER_PREFIX, metered as withCounters } from "./wasm-meter.js";
+import { COUNTER_PREFIX, addStepCounters as withCounters } from "./wasm-meter.js";
 
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(/\s|\|/g, ""), "hex");
-const metered = (bytes: Uint8Array) =>
+const addStepCounters = (bytes: Uint8Array) =>
   withCounters(new WasmModule(bytes), () => ["note", ""]) as BufferSource;
 
 it("counts each instruction of a loop and of the branch that is taken", () => {
@@ -21,7 +21,7 @@ it("counts each instruction of a loop and of the branch that is taken", () => {
     [9, 9, 5 * 1000 + 2 + 1],
     [0, 3, 5 * 1000 + 2 + 3],
   ] as const) {
-    const module = new WebAssembly.Module(metered(bytes));
+    const module = new WebAssembly.Module(addStepCounters(bytes));
     const { exports } = new WebAssembly.Instance(module, { e: { g, h: () => 0 } });
     expect((exports["f"] as (n: number) => number)(1000)).toBe(result);
     expect((exports[`${COUNTER_PREFIX}0`] as WebAssembly.Global).value).toBe(BigInt(steps));
@@ -57,8 +57,8 @@ it("begins a run after each instruction that may jump, and refuses one that it d
 });
 
 it("keeps the module of this package valid, with SIMD and atomics, and also an empty one", () => {
-  expect(WebAssembly.validate(metered(readFileSync(artifact("hearsay.wasm"))))).toBe(true);
-  expect(WebAssembly.validate(metered(hex("0061736d01000000")))).toBe(true);
+  expect(WebAssembly.validate(addStepCounters(readFileSync(artifact("hearsay.wasm"))))).toBe(true);
+  expect(WebAssembly.validate(addStepCounters(hex("0061736d01000000")))).toBe(true);
 });
 
 it.each([

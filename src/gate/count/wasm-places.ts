@@ -27,7 +27,11 @@ export function wasmPlaces(
   const names = module.names(
     existsSync(namedFile) ? new WasmModule(readFileSync(namedFile)) : undefined,
   );
-  const mapped = sourceFinder(folder, module.custom("sourceMappingURL")?.text() ?? "", path ?? "");
+  const findInSourceMap = sourceFinder(
+    folder,
+    module.custom("sourceMappingURL")?.text() ?? "",
+    path ?? "",
+  );
   const sources = new Map<string, string | null>();
   const sourceOf = (name: string): string | null => {
     const source = join(folder.top, name);
@@ -37,18 +41,19 @@ export function wasmPlaces(
     return sources.get(name)!;
   };
   const compiledIn = inspection.sourceFolder;
-  const starts = compiledIn === null ? [folder.top] : [compiledIn, folder.top];
-  const find = (path: string): Source | undefined =>
-    starts
+  const searchFolders = compiledIn === null ? [folder.top] : [compiledIn, folder.top];
+  const findSource = (path: string): Source | undefined =>
+    searchFolders
       .flatMap((start) => folder.nameOf(join(start, path)) ?? [])
       .map((file) => ({ file, text: sourceOf(file) }))
       .find((source): source is Source => source.text !== null);
   return module.functions.map(({ body }, place) => {
     const name = names[place]!;
-    const declared = declaration(name.replace(/^export:/, ""), find);
+    const declared = findDeclaration(name.replace(/^export:/, ""), findSource);
     if (declared !== null) return declared;
     // In a WASM source map the column is a byte offset. Use the body's last byte, which is never inlined code.
-    const found = mapped?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
+    const found =
+      findInSourceMap?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
     return found === null ? { name, file, line: null } : { ...found, name };
   });
 }
@@ -57,15 +62,15 @@ export function wasmPlaces(
  * AssemblyScript names a function by its file and its name: "assembly/hash/mix",
  * "assembly/list/List#add".
  */
-function declaration(
+function findDeclaration(
   name: string,
-  find: (path: string) => Source | undefined,
+  findSource: (path: string) => Source | undefined,
 ): SourceLocation | null {
-  const [, path, short, word] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
-  const source = path === undefined ? undefined : find(`${path}.ts`);
+  const [, path, qualifiedName, bareName] = /^([^<]+)\/((?:[^/<]*[#.:])?([\w$]+))/.exec(name) ?? [];
+  const source = path === undefined ? undefined : findSource(`${path}.ts`);
   if (source === undefined) return null;
-  const escaped = word!.replaceAll("$", "\\$");
+  const escaped = bareName!.replaceAll("$", "\\$");
   const pattern = new RegExp(`function\\s+${escaped}\\b|^[\\w\\s]*\\b${escaped}[(<].*\\{\\s*$`);
   const line = source.text.split("\n").findIndex((text) => pattern.test(text));
-  return { name: short!, file: source.file, line: line < 0 ? null : line + 1 };
+  return { name: qualifiedName!, file: source.file, line: line < 0 ? null : line + 1 };
 }

@@ -6,14 +6,14 @@ import { syncBuiltinESMExports } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getCallSites } from "node:util";
 import threads, { type MessagePort, type WorkerOptions } from "node:worker_threads";
-import { added, stepsOf, type Counts } from "./messages.js";
+import { sumCounts, stepsOf, type Counts } from "./messages.js";
 import { isHarness, post } from "./scripts.js";
 import { ThreadCounter } from "./thread.js";
 
 const NAME = "hearsay.count";
-const QUESTION = `globalThis[Symbol.for("${NAME}")]?.()\n//# sourceURL=hearsay:question`;
+const POLL_SCRIPT = `globalThis[Symbol.for("${NAME}")]?.()\n//# sourceURL=hearsay:question`;
 /** A worker may still be running after it has replied, so it is polled until it is idle, at most this many times. */
-const QUESTIONS_MAX = 20;
+const POLLS_MAX = 20;
 const ANSWER_MS_MAX = 20_000;
 
 interface Report {
@@ -77,16 +77,16 @@ export class WorkerCounts {
   readonly #sessions = new Map<number, string>();
   readonly #exited = new Set<number>();
   /** Workers whose last counts have not arrived. */
-  readonly #open = new Set<number>();
-  /** Workers that have not answered the current question. */
+  readonly #running = new Set<number>();
+  /** Workers that have not answered the current poll. */
   #waiting = new Set<number>();
   #counts: Counts[] = [];
-  #hasLost = false;
-  #turn: Promise<void> = Promise.resolve();
+  #hasLostWorker = false;
+  #lastCollection: Promise<void> = Promise.resolve();
 
   constructor(counter: ThreadCounter, root: string, entry: string) {
     this.#counter = counter;
-    this.#channel.onmessage = ({ data }) => this.#note(data as Report);
+    this.#channel.onmessage = ({ data }) => this.#handleReport(data as Report);
     const { session } = counter;
     session.on("NodeWorker.attachedToWorker", ({ params: { sessionId, workerInfo } }) => {
       this.#sessions.set(Number(workerInfo.workerId), sessionId);
@@ -103,48 +103,49 @@ export class WorkerCounts {
   async take(): Promise<Counts> {
     await this.#collect();
     // A worker that does not answer may run at any time.
-    if (this.#hasLost) this.#counter.files.miss("has a worker thread that reported no counts");
-    const counts = added(this.#counts);
+    if (this.#hasLostWorker)
+      this.#counter.files.miss("has a worker thread that reported no counts");
+    const counts = sumCounts(this.#counts);
     this.#counts = [{ ...counts, functions: [], uncounted: null }];
     return counts;
   }
 
   #collect(): Promise<void> {
-    return (this.#turn = this.#turn.then(async () => {
+    return (this.#lastCollection = this.#lastCollection.then(async () => {
       this.#receive();
-      for (let asked = 0; asked < QUESTIONS_MAX && this.#open.size > 0; asked++) {
+      for (let polls = 0; polls < POLLS_MAX && this.#running.size > 0; polls++) {
         const known = this.#counts.length;
-        await this.#askAll();
-        if (asked > 0 && this.#counts.slice(known).every((counts) => stepsOf(counts) === 0)) return;
+        await this.#pollAll();
+        if (polls > 0 && this.#counts.slice(known).every((counts) => stepsOf(counts) === 0)) return;
       }
     }));
   }
 
-  async #askAll(): Promise<void> {
-    const waiting = (this.#waiting = new Set(this.#open));
+  async #pollAll(): Promise<void> {
+    const waiting = (this.#waiting = new Set(this.#running));
     const start = performance.now();
-    // A worker that is still starting does not know the question yet, so it is repeated.
+    // A worker that is still starting cannot answer yet, so the poll is repeated.
     for (let pause = 1; waiting.size > 0; pause = Math.min(2 * pause, 50)) {
-      for (const id of waiting) this.#ask(id);
+      for (const id of waiting) this.#poll(id);
       await sleep(pause);
       const isLate = performance.now() - start > ANSWER_MS_MAX;
       this.#receive();
       for (const id of waiting) {
         if (!isLate && !this.#exited.has(id)) continue;
-        this.#hasLost = true;
+        this.#hasLostWorker = true;
         waiting.delete(id);
-        this.#open.delete(id);
+        this.#running.delete(id);
       }
     }
   }
 
-  #ask(threadId: number): void {
+  #poll(threadId: number): void {
     const sessionId = this.#sessions.get(threadId);
     if (sessionId === undefined || this.#exited.has(threadId)) return;
     const message = JSON.stringify({
       id: 1,
       method: "Runtime.evaluate",
-      params: { expression: QUESTION },
+      params: { expression: POLL_SCRIPT },
     });
     post(this.#counter.session, "NodeWorker.sendMessageToWorker", { sessionId, message });
   }
@@ -153,14 +154,15 @@ export class WorkerCounts {
   #receive(): void {
     const port = this.#channel as unknown as MessagePort;
     for (let next; (next = threads.receiveMessageOnPort(port)) !== undefined;) {
-      this.#note(next.message as Report);
+      this.#handleReport(next.message as Report);
     }
   }
 
-  #note({ threadId, counts, isLast }: Report): void {
+  #handleReport({ threadId, counts, isLast }: Report): void {
+    const announcesWorker = counts === null && !isLast;
+    if (announcesWorker) this.#running.add(threadId);
+    else this.#waiting.delete(threadId);
     if (counts !== null) this.#counts.push(counts);
-    if (isLast) this.#open.delete(threadId);
-    if (isLast || counts !== null) this.#waiting.delete(threadId);
-    else this.#open.add(threadId);
+    if (isLast) this.#running.delete(threadId);
   }
 }

@@ -7,6 +7,8 @@ import type { Observed } from "./doctor.js";
 
 const WATCH_MS = 500;
 const CLOCK_READINGS = 1024;
+/** Positions in the result of `jiffiesOf`. */
+const JIFFIES = { idle: 3, iowait: 4, steal: 7 };
 
 /** @param root the package's folder. The call takes half a second. */
 export async function observe(
@@ -18,19 +20,22 @@ export async function observe(
   const before = jiffiesOf(read);
   await new Promise((settle) => setTimeout(settle, WATCH_MS));
   const spent = jiffiesOf(read)?.map((count, index) => count - (before?.[index] ?? 0));
-  const all = spent?.reduce((sum, count) => sum + count, 0) ?? 0;
+  const totalJiffies = spent?.reduce((sum, count) => sum + count, 0) ?? 0;
   const cores = system.count();
   const machineCores = read("/proc/cpuinfo")?.match(/^processor\s*:/gm)?.length ?? cores;
   return {
     machine: readMachine(root, read),
     cores,
     freeCores:
-      spent === undefined || all <= 0
+      spent === undefined || totalJiffies <= 0
         ? null
-        : Math.min(cores, (machineCores * (spent[3]! + spent[4]!)) / all),
+        : Math.min(
+            cores,
+            (machineCores * (spent[JIFFIES.idle]! + spent[JIFFIES.iowait]!)) / totalJiffies,
+          ),
     quotaCores: quotaOf(read),
     throttledMs: readDisturbance(read).throttledMs,
-    steal: spent === undefined || all <= 0 ? null : spent[7]! / all,
+    steal: spent === undefined || totalJiffies <= 0 ? null : spent[JIFFIES.steal]! / totalJiffies,
     clock: clockOf(now),
     flags: [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(/\s+/)].filter(
       (flag) => flag !== "",
@@ -56,8 +61,9 @@ function quotaOf(read: Read): number | null {
 function clockOf(now: () => number): Observed["clock"] {
   const readings = Float64Array.from({ length: CLOCK_READINGS + 1 }, () => now());
   const steps = Array.from({ length: CLOCK_READINGS }, (_, i) => readings[i + 1]! - readings[i]!);
-  const moved = steps.filter((step) => step > 0);
-  const stepMs = moved.length === 0 ? readings.at(-1)! - readings[0]! : Math.min(...moved);
+  const positiveSteps = steps.filter((step) => step > 0);
+  const stepMs =
+    positiveSteps.length === 0 ? readings.at(-1)! - readings[0]! : Math.min(...positiveSteps);
   const spanMs = readings.at(-1)! - readings[0]!;
   const costMs = Math.min(median(steps) || Infinity, spanMs / CLOCK_READINGS);
   return { stepNs: stepMs * 1e6, costNs: costMs * 1e6 };

@@ -29,7 +29,7 @@ const OUTPUT_BYTES_MAX = 2 ** 28;
  * The trial includes packet loss and faults, because some changes show only then. A tenth of the nodes goes down briefly,
  * and early because rumors spread fast. A temporary partition overlaps that outage.
  */
-const WORLD = {
+const FAULTS = {
   network: { lossRatio: 0.05 },
   environment: {
     outages: [{ from: 2, until: 6, share: 0.1 }],
@@ -37,7 +37,7 @@ const WORLD = {
   },
 } as const;
 /** The same for programs, with a later crash that a failure detector has to notice. */
-const PROGRAM_WORLD = { ...WORLD, crash: ["17@30s"], stop: { maxRounds: 90 } } as const;
+const PROGRAM_FAULTS = { ...FAULTS, crash: ["17@30s"], stop: { maxRounds: 90 } } as const;
 /**
  * One seed shows whether a protocol changed. Estimating the mean change takes SEEDS seeds and about two CPU seconds per
  * protocol and side, so it is done for at most AVERAGED_MAX changed protocols.
@@ -98,7 +98,7 @@ interface RunOutput {
 }
 
 /** Protocols that a built folder lists by its own command line, or those of a user's repository. */
-type Whose = "ours" | "a user's";
+type Owner = "ours" | "a user's";
 
 /**
  * Runs a command line of hearsay.
@@ -139,25 +139,25 @@ export async function behaviourRows(
   base: string,
   head: string,
   part: string,
-  whose: Whose = "ours",
+  owner: Owner = "ours",
   ask: Ask = runCommand,
 ): Promise<readonly TimingRow[]> {
-  const isMeant = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
-  const ofPart = (root: string): Promise<Side> =>
-    runBehaviours({ root, whose, ask }, 1, async (main) =>
-      (whose === "ours" ? await listProtocols(main, ask) : ownProtocols(root)).filter(isMeant),
+  const isSelected = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
+  const runOneSeed = (root: string): Promise<Side> =>
+    runBehaviours({ root, owner, ask }, 1, async (main) =>
+      (owner === "ours" ? await listProtocols(main, ask) : ownProtocols(root)).filter(isSelected),
     );
-  const [old, newer] = await Promise.all([ofPart(base), ofPart(head)]);
+  const [old, newer] = await Promise.all([runOneSeed(base), runOneSeed(head)]);
   const names = new Set([...old.found.keys(), ...newer.found.keys()]);
   const changed = [...names].filter((name) => {
     const [before, after] = [old, newer].map(({ found }) => found.get(name)?.[0]);
     return before && after && hasChanged(before, after);
   });
-  const ofChanged = (root: string): Promise<Side> =>
-    runBehaviours({ root, whose, ask }, SEEDS, () =>
+  const runAllSeeds = (root: string): Promise<Side> =>
+    runBehaviours({ root, owner, ask }, SEEDS, () =>
       Promise.resolve(changed.slice(0, AVERAGED_MAX)),
     );
-  const [baseSeeds, headSeeds] = await Promise.all([ofChanged(base), ofChanged(head)]);
+  const [baseSeeds, headSeeds] = await Promise.all([runAllSeeds(base), runAllSeeds(head)]);
   // A head whose command line fails must not look like an unchanged head.
   if (newer.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
@@ -167,11 +167,11 @@ export async function behaviourRows(
 }
 
 async function runBehaviours(
-  { root, whose, ask }: { readonly root: string; readonly whose: Whose; readonly ask: Ask },
+  { root, owner, ask }: { readonly root: string; readonly owner: Owner; readonly ask: Ask },
   trials: number,
   choose: (main: string) => Promise<readonly string[]>,
 ): Promise<Side> {
-  const main = join(whose === "ours" ? root : packageRoot, "dist", "cli", "main.js");
+  const main = join(owner === "ours" ? root : packageRoot, "dist", "cli", "main.js");
   if (!existsSync(main)) return { found: new Map(), failure: null };
   const folder = await mkdtemp(join(tmpdir(), "hearsay-behaviour-"));
   try {
@@ -179,9 +179,9 @@ async function runBehaviours(
     if (names.length === 0) return { found: new Map(), failure: null };
     const suite = join(folder, "behaviour.json");
     // A path cannot be the name of a scenario.
-    const idOf = (index: number): string => (whose === "ours" ? names[index]! : `own-${index}`);
+    const idOf = (index: number): string => (owner === "ours" ? names[index]! : `own-${index}`);
     const scenarios = names.map((name, index) =>
-      scenarioOf(idOf(index), whose === "ours" ? name : join(root, name), trials),
+      scenarioOf(idOf(index), owner === "ours" ? name : join(root, name), trials),
     );
     await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
     const flags = ["--json", "--quiet", "--no-report", "--out", folder];
@@ -221,7 +221,7 @@ function scenarioOf(name: string, protocol: string, trials: number): object {
     backend: "wasm",
     workers: 1,
     observe: false,
-    ...(isProgram(protocol) ? PROGRAM_WORLD : { stop: { maxRounds: ROUNDS_MAX }, ...WORLD }),
+    ...(isProgram(protocol) ? PROGRAM_FAULTS : { stop: { maxRounds: ROUNDS_MAX }, ...FAULTS }),
   };
 }
 
@@ -240,21 +240,23 @@ function behavioursIn(
 ): Behaviour[] {
   return (variants[0]?.trials ?? []).map(({ digest, rounds, metrics }) => {
     const { messages = 0, bytes = 0 } = metrics;
-    const first = Number.parseInt(digest.slice(0, 8), 16);
-    const { latencyMsTo99 = null, firstKnows = null, allKnow = null } = metrics;
-    const alarms = metrics["falseAlarmsPerNodeHour"];
-    const detections = !isOfProgram
-      ? {}
-      : alarms === undefined
-        ? { latencyMsTo99 }
-        : // A rate is not a whole number, so only four digits are compared.
-          { firstKnows, allKnow, falseAlarmsPerNodeHour: alarms && Number(alarms.toPrecision(4)) };
+    const digestPrefix = Number.parseInt(digest.slice(0, 8), 16);
+    const extraValues = isOfProgram ? programValues(metrics) : {};
     return {
       digest,
       digestKind,
-      values: { rounds, messages, bytes, digest: first, ...detections },
+      values: { rounds, messages, bytes, digest: digestPrefix, ...extraValues },
     };
   });
+}
+
+function programValues(metrics: Behaviour["values"]): Behaviour["values"] {
+  const { latencyMsTo99 = null, firstKnows = null, allKnow = null } = metrics;
+  const alarms = metrics["falseAlarmsPerNodeHour"];
+  const isFailureDetector = alarms !== undefined;
+  if (!isFailureDetector) return { latencyMsTo99 };
+  // A rate is not a whole number, so only four digits are compared.
+  return { firstKnows, allKnow, falseAlarmsPerNodeHour: alarms && Number(alarms.toPrecision(4)) };
 }
 
 function hasChanged(before: Behaviour, after: Behaviour): boolean {
@@ -272,15 +274,15 @@ function rowsOf(
 ): readonly TimingRow[] {
   const before = old.get(name)?.[0];
   const head = newer.found.get(name)?.[0];
-  const isOneKind = !before || !head || before.digestKind === head.digestKind;
+  const hasSameDigestKind = !before || !head || before.digestKind === head.digestKind;
   const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
     // When the digests of base and head cover different data, they are not compared.
-    const base = isDigest && !isOneKind ? undefined : before;
+    const base = isDigest && !hasSameDigestKind ? undefined : before;
     const status = statusOf(base, head, newer.failure);
-    const was = base?.values[metric] ?? null;
-    const is = head?.values[metric] ?? null;
+    const baseValue = base?.values[metric] ?? null;
+    const headValue = head?.values[metric] ?? null;
     const bare = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
       metric,
@@ -288,15 +290,19 @@ function rowsOf(
       status,
       unit: isDigest ? digestUnit(head ?? base) : ALL_UNITS[metric]!,
       note:
-        status === "failed" ? newer.failure : status === "measured" ? unreachedNote(was, is) : null,
+        status === "failed"
+          ? newer.failure
+          : status === "measured"
+            ? unreachedNote(baseValue, headValue)
+            : null,
       scope: "end-to-end" as const,
       kind: "exact" as const,
-      digests: { base: (isOneKind && before?.digest) || null, head: head?.digest ?? null },
+      digests: { base: (hasSameDigestKind && before?.digest) || null, head: head?.digest ?? null },
       blockCalls: 0,
       overhead: null,
       halving: null,
       rounds: isDigest ? [] : pairsOf(baseSeeds, headSeeds, metric),
-      exact: was === null || is === null ? null : { base: was, head: is },
+      exact: baseValue === null || headValue === null ? null : { base: baseValue, head: headValue },
     };
     const verdict = { floor: 0 } as TimingRow["verdict"];
     return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
@@ -317,8 +323,8 @@ function statusOf(
 /** Reason why two sides cannot be compared although both were run. */
 function unreachedNote(base: number | null, head: number | null): string | null {
   if (base !== null && head !== null) return null;
-  const side = base !== null ? "head" : head !== null ? "base" : "trial of either side";
-  return `never reached in the ${side}`;
+  if (base === null && head === null) return "never reached in the trial of either side";
+  return `never reached in the ${base === null ? "base" : "head"}`;
 }
 
 /** Digests that cover different data have different units, so that no trend compares them. */

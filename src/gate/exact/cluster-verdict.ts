@@ -19,38 +19,38 @@ export interface Compared {
 
 /** @param floor the smallest change that counts: 0.05 is 5 % */
 export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
-  const whole = pairs.filter((pair): pair is [number, number] => !pair.includes(null));
-  const count = (side: 0 | 1): number => pairs.filter((pair) => pair[side] === null).length;
-  const ofBase = count(0);
-  const ofHead = count(1);
+  const complete = pairs.filter((pair): pair is [number, number] => !pair.includes(null));
+  const countMisses = (side: 0 | 1): number => pairs.filter((pair) => pair[side] === null).length;
+  const baseMisses = countMisses(0);
+  const headMisses = countMisses(1);
   const note =
-    ofBase + ofHead === 0
+    baseMisses + headMisses === 0
       ? null
-      : `never reached with ${ofHead} of ${pairs.length} seeds in the head, and ${ofBase} in the base`;
-  const base = mean(whole, (pair) => pair[0]);
-  const head = mean(whole, (pair) => pair[1]);
-  const exact = whole.length === 0 ? null : { base, head };
+      : `never reached with ${headMisses} of ${pairs.length} seeds in the head, and ${baseMisses} in the base`;
+  const base = mean(complete, (pair) => pair[0]);
+  const head = mean(complete, (pair) => pair[1]);
+  const exact = complete.length === 0 ? null : { base, head };
   const bare = { note, delta: null, ci95: null, rounds: pairs.length };
   const byEvents = stateOfEvents(pairs);
   if (byEvents !== undefined) return { exact, verdict: { ...bare, state: byEvents } };
-  if (whole.length < 2) return { exact, verdict: { ...bare, state: "inconclusive" } };
+  if (complete.length < 2) return { exact, verdict: { ...bare, state: "inconclusive" } };
   if (pairs.every(([before, after]) => before === after))
     return { exact, verdict: { ...bare, delta: 0, state: "same" } };
   const change = head - base;
-  const variance = sum(whole, ([a, b]) => (b - a - change) ** 2) / (whole.length - 1);
-  const within = (level: number): [number, number] => {
+  const variance = sum(complete, ([a, b]) => (b - a - change) ** 2) / (complete.length - 1);
+  const intervalAt = (level: number): [number, number] => {
     const margin =
-      studentTQuantile(1 - level, whole.length - 1) * Math.sqrt(variance / whole.length);
+      studentTQuantile(1 - level, complete.length - 1) * Math.sqrt(variance / complete.length);
     return [change - margin, change + margin];
   };
-  const state = stateOfChange(within(LEVEL), floor * base);
-  const [delta = null, low = null, high = null] = [change, ...within(0.025)].map((each) =>
+  const state = stateOfChange(intervalAt(LEVEL), floor * base);
+  const [delta = null, low = null, high = null] = [change, ...intervalAt(0.025)].map((each) =>
     base > 0 && each > -base ? Math.log1p(each / base) : null,
   );
   // The means exclude seeds that never reach the event, so a head with more such seeds cannot pass.
-  const isOpen = ofHead > ofBase && state !== "regressed";
+  const cannotPass = headMisses > baseMisses && state !== "regressed";
   const ci95: [number, number] | null = low === null || high === null ? null : [low, high];
-  return { exact, verdict: { ...bare, delta, ci95, state: isOpen ? "inconclusive" : state } };
+  return { exact, verdict: { ...bare, delta, ci95, state: cannotPass ? "inconclusive" : state } };
 }
 
 function stateOfChange([low, high]: readonly [number, number], floor: number): Verdict["state"] {
@@ -63,13 +63,17 @@ function stateOfChange([low, high]: readonly [number, number], floor: number): V
 function stateOfEvents(pairs: readonly Pair[]): "regressed" | "improved" | undefined {
   const worse = pairs.filter(([base, head]) => base !== null && head === null).length;
   const better = pairs.filter(([base, head]) => base === null && head !== null).length;
-  const all = worse + better;
-  let ways = 1;
-  let chance = 0;
-  for (let few = 0; few <= Math.min(worse, better); few++) {
-    chance += ways / 2 ** all;
-    ways *= (all - few) / (few + 1);
-  }
-  if (chance > LEVEL) return undefined;
+  if (fairCoinTail(Math.min(worse, better), worse + better) > LEVEL) return undefined;
   return worse > better ? "regressed" : "improved";
+}
+
+/** The probability of at most `headsMax` heads in `tosses` tosses of a fair coin. */
+function fairCoinTail(headsMax: number, tosses: number): number {
+  let combinations = 1;
+  let probability = 0;
+  for (let heads = 0; heads <= headsMax; heads++) {
+    probability += combinations / 2 ** tosses;
+    combinations *= (tosses - heads) / (heads + 1);
+  }
+  return probability;
 }

@@ -25,8 +25,9 @@ const LOOKS = [8, 24] as const;
 const FLOOR_MIN = 0.05;
 const OUTPUT_BYTES_MAX = 2 ** 28;
 /** Some changes show only with losses and a failure. Node 0 is often the one that all others join, so it stays up. */
-const NETWORK = ["--latency", "uniform:5:50", "--loss", "0.01"];
-const CRASH = { ofMembers: "1@20s", ofOthers: "1@10s..15s" } as const;
+const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
+const LOSS = ["--loss", "0.01"];
+const LATENCY = ["--latency", "uniform:5:50"];
 /** The cost measures to compare. Time measures come from the scenario's `answer`. */
 const COSTS = [
   "messagesPerNode",
@@ -35,7 +36,7 @@ const COSTS = [
   "writesPerNode",
   "workPerNode",
 ];
-const OF_WORKLOAD = ["messagesPerOperation", "bytesPerOperation"];
+const WORKLOAD_COSTS = ["messagesPerOperation", "bytesPerOperation"];
 /** The exit code of a run whose workload has no verdict. It prints its record, unless hearsay reached a limit. */
 const UNDECIDED = 3;
 const WITHOUT_PROBES = "only a lower bound on the spread time: probe reads were not possible";
@@ -117,20 +118,25 @@ async function compareSides(
   onLook: (rows: TimingRow[]) => void,
 ): Promise<TimingRow[]> {
   const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
-  const crash = "falseAlarmsPerNodeHour" in measures ? CRASH.ofMembers : CRASH.ofOthers;
+  const crash = "falseAlarmsPerNodeHour" in measures ? CRASH.withDetector : CRASH.withoutDetector;
   // Few workload programs survive a crash, and many cannot handle packet loss. Faults are left to `hearsay hunt`.
-  const world = OF_WORKLOAD[0]! in measures ? NETWORK.slice(0, 2) : [...NETWORK, "--crash", crash];
+  const faults = runsWorkload(measures) ? [] : [...LOSS, "--crash", crash];
   const runs: Record<keyof Roots, RunRecord[]> = { base: [], head: [] };
   let rows: TimingRow[] = [];
   for (const [look, seeds] of LOOKS.entries()) {
-    const done = LOOKS[look - 1] ?? 0;
-    const trials = ["--seed", String((plan.seed + done) >>> 0), "--trials", String(seeds - done)];
-    const flags = [...world, "--count", ...trials];
+    const seedsDone = LOOKS[look - 1] ?? 0;
+    const trials = [
+      "--seed",
+      String((plan.seed + seedsDone) >>> 0),
+      "--trials",
+      String(seeds - seedsDone),
+    ];
+    const flags = [...LATENCY, ...faults, "--count", ...trials];
     const head = await run("head", flags);
-    const died = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
-    if (died > 0)
+    const seedsWithDeaths = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
+    if (seedsWithDeaths > 0)
       throw new Error(
-        `nodes crash on their own errors with ${died} seeds: ${repeatCommand(plan, flags)}`,
+        `nodes crash on their own errors with ${seedsWithDeaths} seeds: ${repeatCommand(plan, flags)}`,
       );
     const undecided = head.arms[0]!.trials.find(({ verdict }) => verdict?.undecided)?.verdict;
     if (undecided) throw new Error(`${undecided.undecided}: ${repeatCommand(plan, flags)}`);
@@ -146,29 +152,35 @@ async function compareSides(
     runs.base.push(base);
     rows = rowsOf(runs, plan);
     onLook(rows);
-    const has = (state: string): boolean =>
+    const hasVerdict = (state: string): boolean =>
       rows.some(({ status, verdict }) => status === "measured" && verdict.state === state);
-    if (has("regressed") || !has("inconclusive")) break;
+    if (hasVerdict("regressed") || !hasVerdict("inconclusive")) break;
   }
   return rows;
 }
 
 /** The command that repeats a run, without the counting. */
-function repeatCommand({ file, flags: own = [] }: ClusterPlan, flags: readonly string[]): string {
-  return ["hearsay run", `./${file}`, ...own, ...flags.filter((flag) => flag !== "--count")].join(
-    " ",
-  );
+function repeatCommand(
+  { file, flags: planFlags = [] }: ClusterPlan,
+  flags: readonly string[],
+): string {
+  return [
+    "hearsay run",
+    `./${file}`,
+    ...planFlags,
+    ...flags.filter((flag) => flag !== "--count"),
+  ].join(" ");
 }
 
 async function runFile(
   root: string,
-  { file, signal, flags: own = [] }: ClusterPlan,
+  { file, signal, flags: planFlags = [] }: ClusterPlan,
   flags: readonly string[],
 ): Promise<RunRecord> {
   const args = [
     "run",
     `./${file}`,
-    ...own,
+    ...planFlags,
     ...flags,
     "--json",
     "--quiet",
@@ -194,13 +206,17 @@ function valuesOf(records: readonly RunRecord[], name: string): (number | null |
   return records.flatMap(({ arms }) => arms[0]!.trials.map(({ metrics }) => metrics[name]));
 }
 
+function runsWorkload(measures: object): boolean {
+  return "messagesPerOperation" in measures;
+}
+
 /** The names of the costs and times of a run. */
 function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): string[] {
   const isTime = (name: string): boolean =>
     name.startsWith("timeTo") || measures[name]?.unit === "time";
-  if (!(OF_WORKLOAD[0]! in measures)) return [...COSTS, ...answer.filter(isTime)];
+  if (!runsWorkload(measures)) return [...COSTS, ...answer.filter(isTime)];
   const times = answer.filter((name) => isTime(name) || measures[name]?.unit === "ms");
-  return [...OF_WORKLOAD, "workPerNode", ...times];
+  return [...WORKLOAD_COSTS, "workPerNode", ...times];
 }
 
 function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterPlan): TimingRow[] {
@@ -208,21 +224,21 @@ function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterP
   const lacksProbes = valuesOf([...base, ...head], "withoutProbes").includes(1);
   const namesIn = (record: RunRecord): string[] =>
     measuresIn(record).map((name) => (lacksProbes ? name.replace(/^spreadMs/, "stableMs") : name));
-  const old = namesIn(base[0]!);
-  const newer = namesIn(head[0]!);
-  return [...new Set([...newer, ...old])].map((metric) => {
+  const baseMeasures = namesIn(base[0]!);
+  const headMeasures = namesIn(head[0]!);
+  return [...new Set([...headMeasures, ...baseMeasures])].map((metric) => {
     const before = valuesOf(base, metric);
     const after = valuesOf(head, metric);
-    const own = { metric, unit: UNITS[metric] ?? "ms", size: head[0]!.scenario.nodes };
+    const fields = { metric, unit: UNITS[metric] ?? "ms", size: head[0]!.scenario.nodes };
     if (after.includes(undefined))
-      return { ...emptyClusterRow(plan, "missing-head", "only the base has it"), ...own };
+      return { ...emptyClusterRow(plan, "missing-head", "only the base has it"), ...fields };
     if (before.includes(undefined))
-      return { ...emptyClusterRow(plan, "missing-base", "only the head has it"), ...own };
+      return { ...emptyClusterRow(plan, "missing-base", "only the head has it"), ...fields };
     const pairs = before.map((value, seed): Pair => [value ?? null, after[seed] ?? null]);
     const isBound = lacksProbes && metric.startsWith("stableMs");
     const row = emptyClusterRow(plan, "measured", isBound ? WITHOUT_PROBES : null);
     const { exact, verdict } = compareSeeds(pairs, row.verdict.floor);
-    return { ...row, ...own, exact, verdict: { ...row.verdict, ...verdict } };
+    return { ...row, ...fields, exact, verdict: { ...row.verdict, ...verdict } };
   });
 }
 

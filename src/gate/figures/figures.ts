@@ -16,7 +16,7 @@ interface Metric {
   /** Changes up to this ratio are ignored. If null, the floor for times applies. */
   readonly floor: number | null;
   /** Reason why there is no value. */
-  readonly lack: string;
+  readonly missingNote: string;
 }
 
 /** Data of a round that figures need. */
@@ -47,21 +47,24 @@ const ABOVE_MIN = 20;
 /** A fitted exponent counts as changed when it grew by 0.05 (a factor of 2^0.05 for each doubling of the size). */
 const EXPONENT_MAX = 0.05;
 
-const few = "too few messages in a round to estimate it";
+const TOO_FEW_MESSAGES = "too few messages in a round to estimate it";
 
 export type FigureName = "usage" | "tails" | "growth";
 
 export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
   usage: {
     metrics: [
-      { metric: "cpu", unit: "ns/call", floor: null, lack: "no CPU time was recorded" },
-      { metric: "heap", unit: "bytes/call", floor: 0.01, lack: "" },
+      { metric: "cpu", unit: "ns/call", floor: null, missingNote: "no CPU time was recorded" },
+      { metric: "heap", unit: "bytes/call", floor: 0.01, missingNote: "" },
     ],
     request: ({ calls }) => ({ figure: "usage", calls }),
     values: (replies, { calls }) => {
-      const of = (name: "cpuNs" | "heapBytes"): number =>
+      const meanUsage = (name: "cpuNs" | "heapBytes"): number =>
         mean(replies, ({ usage }) => usage![name]);
-      return [of("cpuNs") || null, Math.max(of("heapBytes"), HEAP_SEEN_BYTES / calls)];
+      return [
+        meanUsage("cpuNs") || null,
+        Math.max(meanUsage("heapBytes"), HEAP_SEEN_BYTES / calls),
+      ];
     },
   },
   tails: {
@@ -69,7 +72,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
       metric,
       unit: "ns",
       floor: null,
-      lack: few,
+      missingNote: TOO_FEW_MESSAGES,
     })),
     request: ({ callNs }) => ({ figure: "tails", stream: streamOf(callNs) }),
     values: (replies) => {
@@ -85,7 +88,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
         metric: "growth",
         unit: "x per doubling",
         floor: 2 ** EXPONENT_MAX - 1,
-        lack: "the benchmark's sizes span less than a factor of 16",
+        missingNote: "the benchmark's sizes span less than a factor of 16",
       },
     ],
     request: () => ({ figure: "growth" }),
@@ -191,11 +194,11 @@ export function figureOfRow(
 export function figureRows(
   row: TimingRow,
   names: readonly FigureName[],
-  floorOf: (name: string, least: number) => number,
+  floorOf: (name: string, floorMin: number) => number,
 ): readonly TimingRow[] {
   return names.flatMap((name) =>
-    FIGURES[name].metrics.map(({ metric, unit, floor: least }) => {
-      const floor = floorOf(metric, least ?? row.verdict.floor);
+    FIGURES[name].metrics.map(({ metric, unit, floor: floorMin }) => {
+      const floor = floorOf(metric, floorMin ?? row.verdict.floor);
       const bare = { ...row, metric, unit, verdict: { ...row.verdict, floor } };
       return { ...bare, verdict: plainVerdict(bare) };
     }),
@@ -213,14 +216,14 @@ export function withFigures(
     const value = values[row.metric];
     const known = { ...row, status, size, blockCalls, digests, note };
     if (round === undefined || status !== "measured") return known;
-    if (value === undefined) return { ...known, note: lackOf(row.metric) };
+    if (value === undefined) return { ...known, note: missingValueNote(row.metric) };
     return { ...known, rounds: [...row.rounds, valueRound(round, value)] };
   });
 }
 
-function lackOf(metric: string): string {
+function missingValueNote(metric: string): string {
   const metrics = Object.values(FIGURES).flatMap((kind) => kind.metrics);
-  return metrics.find((one) => one.metric === metric)!.lack;
+  return metrics.find((one) => one.metric === metric)!.missingNote;
 }
 
 /** A round with one value for each side, stored as a quad that contains each value twice. */

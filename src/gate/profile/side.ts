@@ -29,6 +29,8 @@ const BLOCK_MS = 5;
 
 /** V8's names for samples in which no function ran. */
 const IDLE = new Set(["(root)", "(idle)"]);
+/** The functions that `taskLoop` in ../suites/task.ts generates. They have no URL. */
+const GENERATED_LOOP_NAMES = /^(loop\d+|keep|flatten)$/;
 export const HARNESS: SourceLocation = { name: "(harness)", file: "", line: null };
 
 export interface ProfileSide {
@@ -49,7 +51,8 @@ export async function profileVariant(
   post(session, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
   const loop = variant.newLoop();
   const block = { calls: 1 };
-  const run = async (ms: number): Promise<number> => {
+  /** Calls the variant for `ms` of running time, and returns the nanoseconds per call. */
+  const runFor = async (ms: number): Promise<number> => {
     const start = moment();
     let calls = 0;
     let end = start;
@@ -67,10 +70,10 @@ export async function profileVariant(
   };
   // Only code that V8 optimises while it samples reveals which of its inlined functions ran.
   post(session, "Profiler.start");
-  await run(WARM_UP_MS);
+  await runFor(WARM_UP_MS);
   post(session, "Profiler.stop");
   post(session, "Profiler.start");
-  const callNs = await run(SAMPLED_MS);
+  const callNs = await runFor(SAMPLED_MS);
   const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
   // The debugger would slow WebAssembly, so it starts only now.
   const scripts = new Scripts(
@@ -85,19 +88,20 @@ export async function profileVariant(
   );
   session.disconnect();
   const top = new SideFolder(repository).top;
-  const nodes = profile.nodes.map((node, at) => inSource(node, places[at]!, top));
+  const nodes = profile.nodes.map((node, at) => withSourceLocation(node, places[at]!, top));
   const frames = profile.nodes.map(({ callFrame }, at) => ({
     ...places[at]!,
     isWasm: callFrame.url.startsWith("wasm:"),
   }));
-  return { profile: { ...profile, nodes }, frames, functions: ownTimes(profile, places, callNs) };
+  return { profile: { ...profile, nodes }, frames, functions: selfTimes(profile, places, callNs) };
 }
 
 function placeOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
-  if (url === "" ? /^(loop\d+|keep|flatten)$/.test(name) : script === null) return HARNESS;
+  const isHarnessFrame = url === "" ? GENERATED_LOOP_NAMES.test(name) : script === null;
+  if (isHarnessFrame) return HARNESS;
   if (script === null) return { name, file: "", line: null };
   return script.placeAt(script.offsetOf(lineNumber, Math.max(0, columnNumber)), name);
 }
@@ -133,7 +137,7 @@ function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) 
   };
 }
 
-function inSource(
+function withSourceLocation(
   node: Profiler.ProfileNode,
   place: SourceLocation,
   top: string,
@@ -160,7 +164,7 @@ function inSource(
 }
 
 /** Computes self times from sample counts, not intervals, so that time spent waiting for a CPU is excluded. */
-function ownTimes(
+function selfTimes(
   { nodes }: Profiler.Profile,
   places: readonly SourceLocation[],
   callNs: number,

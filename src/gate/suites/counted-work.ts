@@ -17,6 +17,12 @@ const keyOf = (file: string, group: readonly string[], name: string): string =>
   JSON.stringify([file, group, name]);
 const keyOfTask = ({ file, group, name }: TaskFacts): string => keyOf(file, group, name);
 
+/** The largest power of two that fits the limits of COUNTED. */
+function callsToCount(callNs: number): number {
+  const exponent = Math.max(0, Math.floor(Math.log2(COUNTED.ns / callNs)));
+  return Math.min(COUNTED.callsMax, 2 ** exponent);
+}
+
 /** @returns the rows with their flaws. Their tasks have `counted`, unless they are slow. */
 export async function withCountedWork(
   rows: readonly TimingRow[],
@@ -34,53 +40,56 @@ export async function withCountedWork(
     batches.flat().flatMap((variant) => {
       const key = keyOf(suite, path, variant);
       const ns = times.get(key) ?? Infinity;
-      const calls = Math.min(
-        COUNTED.callsMax,
-        2 ** Math.max(0, Math.floor(Math.log2(COUNTED.ns / ns))),
-      );
       const source = { root, suite, bench: id, variant, smallest: false, nodeFlags };
-      return ns > COUNTED.callNsMax ? [] : [{ key, source, calls }];
+      return ns > COUNTED.callNsMax ? [] : [{ key, source, calls: callsToCount(ns) }];
     }),
   );
   if (signal.aborted) return [...rows];
   plan.onStep("counting steps", 0, 1);
-  const found = new Map<string, TaskFacts["counted"]>();
-  const flawed = new Map<string, CallFlaw | false | null>();
-  for (const ofFile of Map.groupBy(tasks, ({ source }) => source.suite).values()) {
+  const workByTask = new Map<string, TaskFacts["counted"]>();
+  const flawByTask = new Map<string, CallFlaw | false | null>();
+  for (const fileTasks of Map.groupBy(tasks, ({ source }) => source.suite).values()) {
     // Two runs of a file at the same time might both open a port or write a file.
     const counts = await Promise.all(
       inOneProcess<RowCounts>(
-        ofFile.map(({ source, calls }) => ({ ask: "count", source, extent: { calls } })),
+        fileTasks.map(({ source, calls }) => ({ ask: "count", source, extent: { calls } })),
         signal,
       ),
     );
     const builtIns = await Promise.all(
       inOneProcess<number | false>(
-        ofFile.map(({ source, calls }) => ({ ask: "built-ins", source, calls })),
+        fileTasks.map(({ source, calls }) => ({ ask: "built-ins", source, calls })),
         signal,
       ),
     );
-    const flaws = await callFlaws(ofFile.map(({ source }) => source).filter(isUsersTask), signal);
-    for (const [at, { key }] of signal.aborted ? [] : ofFile.entries()) {
-      const own = counts[at]!;
-      const called = builtIns[at]!;
-      flawed.set(key, flaws[at] ?? null);
-      if (own.status !== "done" || called.status !== "done") found.set(key, null);
-      else if (called.value !== false) {
-        found.set(key, { steps: stepsOf(own.value) / own.value.calls, builtIns: called.value });
+    const flaws = await callFlaws(
+      fileTasks.map(({ source }) => source).filter(isUsersTask),
+      signal,
+    );
+    if (signal.aborted) continue;
+    for (const [at, { key }] of fileTasks.entries()) {
+      const stepCounts = counts[at]!;
+      const builtInCalls = builtIns[at]!;
+      flawByTask.set(key, flaws[at] ?? null);
+      if (stepCounts.status !== "done" || builtInCalls.status !== "done") workByTask.set(key, null);
+      else if (builtInCalls.value !== false) {
+        workByTask.set(key, {
+          steps: stepsOf(stepCounts.value) / stepCounts.value.calls,
+          builtIns: builtInCalls.value,
+        });
       }
     }
   }
-  const counted = (task: TaskFacts): TaskFacts =>
-    found.has(keyOfTask(task)) ? { ...task, counted: found.get(keyOfTask(task)) } : task;
+  const withWork = (task: TaskFacts): TaskFacts =>
+    workByTask.has(keyOfTask(task)) ? { ...task, counted: workByTask.get(keyOfTask(task)) } : task;
   return rows.map((row) => {
     const { base, head } = row.tasks!;
     const checked = (["base", "head"] as const).flatMap((side) => {
-      const flaw = flawed.get(keyOfTask(row.tasks![side]));
+      const flaw = flawByTask.get(keyOfTask(row.tasks![side]));
       return flaw ? [{ ...flaw, side }] : [];
     });
     const flaws = [...checked, ...(row.flaws ?? [])];
-    const tasks = { base: counted(base), head: counted(head) };
+    const tasks = { base: withWork(base), head: withWork(head) };
     return { ...row, tasks, ...(flaws.length > 0 && { flaws }) };
   });
 }

@@ -81,9 +81,9 @@ export async function findDifference(
 ): Promise<ResultDifference | null> {
   const pairs = base.digests
     .slice(0, head.digests.length)
-    .map((own, at) => [own, head.digests[at]!]);
-  const inputs = pairs.slice(0, periodOf(pairs.map((pair) => pair.join())));
-  const first = inputs.findIndex(([a, b]) => a !== b);
+    .map((digest, at) => [digest, head.digests[at]!]);
+  const onePeriod = pairs.slice(0, periodOf(pairs.map((pair) => pair.join())));
+  const first = onePeriod.findIndex(([a, b]) => a !== b);
   if (first < 0) return null;
   const digests = { base: base.digests[first]!, head: head.digests[first]! };
   const shown = [await base.show(first), await head.show(first)];
@@ -91,16 +91,27 @@ export async function findDifference(
     shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape),
   );
   const found = a === null || b === null ? null : firstDifference(a, b);
-  const [was, is] = found?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
+  const [baseText, headText] =
+    found?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
   const input = shown[0]!.input ?? shown[1]!.input;
-  const count = inputs.filter(([a, b]) => a !== b).length;
-  const unit = inputs.length < pairs.length || input !== null ? "inputs" : "calls";
-  const many = inputs.length === 1 ? "" : ` for ${count} of ${inputs.length} ${unit}`;
-  const call = input ?? (inputs.length === 1 ? null : `call ${first + 1}`);
-  const place = `${call ? `, first in ${call}` : ""}${found?.path ? `${call ? "," : ""} at result${found.path}` : ""}`;
-  const values = `${base.name} gives ${was}, ${head.name} gives ${is}`;
-  const usual = a === null || b === null ? null : usualDifference(a!, b!);
-  return { digests, note: `results differ${many}${place}: ${values}${usual ? `. ${usual}` : ""}` };
+  const differingCount = onePeriod.filter(([a, b]) => a !== b).length;
+  const unit = onePeriod.length < pairs.length || input !== null ? "inputs" : "calls";
+  const extent =
+    onePeriod.length === 1 ? "" : ` for ${differingCount} of ${onePeriod.length} ${unit}`;
+  const call = input ?? (onePeriod.length === 1 ? null : `call ${first + 1}`);
+  const place = placeText(call, found?.path);
+  const values = `${base.name} gives ${baseText}, ${head.name} gives ${headText}`;
+  const diagnosis = a === null || b === null ? null : usualDifference(a!, b!);
+  return {
+    digests,
+    note: `results differ${extent}${place}: ${values}${diagnosis ? `. ${diagnosis}` : ""}`,
+  };
+}
+
+/** Such as ", first in call 3, at result.rows[2]". */
+function placeText(call: string | null, path: string | undefined): string {
+  if (!call) return path ? ` at result${path}` : "";
+  return path ? `, first in ${call}, at result${path}` : `, first in ${call}`;
 }
 
 /**

@@ -15,7 +15,7 @@ import { ERROR_MAX, QUADS_MIN } from "../timing/quads.js";
 import { USUAL_WARM_UP } from "../../shared/statistics/steady.js";
 import type { SideResults } from "./difference.js";
 import type { OneProcessPlan } from "./plan.js";
-import { hasTurns, prepareTask, type SuiteTask, type TaskVariant } from "./task.js";
+import { needsOwnTurn, prepareTask, type SuiteTask, type TaskVariant } from "./task.js";
 import type { TimedTask, Placed } from "./timed.js";
 
 interface Timer {
@@ -67,32 +67,32 @@ export async function timeInOneProcess(
       failures.set(task, error instanceof Error ? error : new Error(String(error)));
     }
   };
-  const prepared = (task: SuiteTask) => async (): Promise<void> => {
+  const preparationOf = (task: SuiteTask) => async (): Promise<void> => {
     variants.set(task, await prepareTask(task, true, clock.now));
     timers.set(task, await warmTimer(variants.get(task)!, clock));
   };
   const order = shuffled(tasks, random);
-  if (tasks.some(hasTurns)) {
+  if (tasks.some(needsOwnTurn)) {
     const msMax = plan.msMax / (2 * tasks.length);
-    const turn = async (task: SuiteTask, place: number): Promise<void> => {
+    const takeTurn = async (task: SuiteTask, place: number): Promise<void> => {
       const timer = timers.get(task)!;
-      await blocksOfTurn(timer, place, { ...plan, msMax });
+      await timeTurn(timer, place, { ...plan, msMax });
       await timer.variant.dispose();
     };
     for (const [place, task] of order.entries()) {
-      await attempt(task, prepared(task));
-      if (timers.has(task)) await attempt(task, () => turn(task, place));
+      await attempt(task, preparationOf(task));
+      if (timers.has(task)) await attempt(task, () => takeTurn(task, place));
     }
     for (const [place, task] of order.toReversed().entries()) {
       await attempt(task, async () => {
         await timers.get(task)?.variant.begin();
-        if (timers.has(task)) await turn(task, order.length + place);
+        if (timers.has(task)) await takeTurn(task, order.length + place);
       });
     }
   } else {
-    for (const task of order) await attempt(task, prepared(task));
+    for (const task of order) await attempt(task, preparationOf(task));
     const ready = tasks.flatMap((task) => timers.get(task) ?? []);
-    if (ready.length > 0) await blocksInPasses(ready, plan, random);
+    if (ready.length > 0) await timePasses(ready, plan, random);
   }
   return tasks.map(
     (task) =>
@@ -101,49 +101,49 @@ export async function timeInOneProcess(
 }
 
 /** Times the blocks of a task's first turn, or their counterparts in the reverse pass. */
-async function blocksOfTurn(
-  timer: Timer,
-  place: number,
-  { quads, msMax, clock }: Plan,
-): Promise<void> {
+async function timeTurn(timer: Timer, place: number, { quads, msMax, clock }: Plan): Promise<void> {
   const start = clock.now();
   const { blocks } = timer;
-  const there = blocks.length;
-  for (let pass = 0; pass < (there || quads); pass++) {
-    if (there === 0 && pass >= QUADS_MIN && clock.now() - start > msMax) break;
+  const isFirstTurn = blocks.length === 0;
+  const passes = isFirstTurn ? quads : blocks.length;
+  for (let pass = 0; pass < passes; pass++) {
+    if (isFirstTurn && pass >= QUADS_MIN && clock.now() - start > msMax) break;
     const block = { place, ns: await timer.block() };
-    blocks[pass] = [blocks[pass]?.[0] ?? block, block];
+    // The first turn's block stands in for its counterpart until the reverse pass.
+    const forward = isFirstTurn ? block : blocks[pass]![0];
+    blocks[pass] = [forward, block];
   }
 }
 
-async function blocksInPasses(
+async function timePasses(
   timers: readonly Timer[],
   { quads, msMax, clock }: Plan,
   random: () => number,
 ): Promise<void> {
   const start = clock.now();
   const first = timers[0]!;
-  const isKnown = (): boolean =>
+  const isPreciseEnough = (): boolean =>
     timers.every((timer) => {
       if (timer === first && timers.length > 1) return true;
-      const values = timer === first ? ownLogs(first) : quadsOf(first, timer).map(quadLogRatio);
+      const values =
+        timer === first ? meanLogTimes(first) : quadsOf(first, timer).map(quadLogRatio);
       return medianError(values) < ERROR_MAX;
     });
   for (let pass = 0; pass < quads; pass++) {
-    const isOver = clock.now() - start > msMax;
-    if (pass >= QUADS_MIN && (isOver || isKnown())) break;
-    const there = new Map<Timer, Placed>();
+    const isOutOfTime = clock.now() - start > msMax;
+    if (pass >= QUADS_MIN && (isOutOfTime || isPreciseEnough())) break;
+    const forwardBlocks = new Map<Timer, Placed>();
     for (const [place, timer] of mirrored(timers, random).entries()) {
       const block = { place, ns: await timer.block() };
-      if (there.has(timer)) timer.blocks.push([there.get(timer)!, block]);
-      else there.set(timer, block);
+      if (forwardBlocks.has(timer)) timer.blocks.push([forwardBlocks.get(timer)!, block]);
+      else forwardBlocks.set(timer, block);
     }
   }
   for (const { variant } of timers) await variant.dispose();
 }
 
-function ownLogs({ blocks }: Pick<TimedTask, "blocks">): number[] {
-  return blocks.map(([there, back]) => Math.log(there.ns * back.ns) / 2);
+function meanLogTimes({ blocks }: Pick<TimedTask, "blocks">): number[] {
+  return blocks.map(([forward, reverse]) => Math.log(forward.ns * reverse.ns) / 2);
 }
 
 /** Combines the two tasks' blocks from each pass into an ABBA or BAAB quad. Blocks without a partner are dropped. */

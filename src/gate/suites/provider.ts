@@ -89,28 +89,29 @@ export function providerOn(
   host: ProviderHost,
   { out, rounds = ROUNDS, seed = 1 }: ProviderOptions,
 ): ReturnType<typeof benchmarkProvider> {
-  const kept: TimingRow[] = [];
+  const savedRows: TimingRow[] = [];
   const id = randomUUID().slice(0, 8);
-  const keep = (rows: readonly TimingRow[]): void => {
+  const saveRows = (rows: readonly TimingRow[]): void => {
     if (out === undefined || rows.length === 0) return;
-    kept.push(...rows);
+    savedRows.push(...rows);
     const command = "vitest bench";
     const look = Math.max(2, rounds);
     const options = { id, command, name: command, seed, quads: QUADS, look };
-    const record = recordOfRows(kept, options);
+    const record = recordOfRows(savedRows, options);
     replaceWhole(join(out, `vitest-${id}.jsonl`), renderTimingRecord(record));
   };
   return {
     async run(group) {
       const { registrations } = group;
-      const apart = registrations.length > 1 && rounds > 0;
-      const rows = (apart ? await inCopies(group, rounds, seed, host) : null) ?? [];
+      const wantsIsolation = registrations.length > 1 && rounds > 0;
+      const rows =
+        (wantsIsolation ? await timeInWorkingCopies(group, rounds, seed, host) : null) ?? [];
       if (rows.length === 0) {
-        const { alone, pairs } = await inThisOne(group, seed, host.clock);
+        const { alone, pairs } = await timeInVitestProcess(group, seed, host.clock);
         if (alone !== null) return [alone];
         rows.push(...pairs);
       }
-      keep(rows);
+      saveRows(rows);
       const wrong = rows.find(({ status }) => status === "incorrect");
       if (wrong !== undefined) throw new Error(`${wrong.id}: ${wrong.note}`);
       return resultsOf(
@@ -121,7 +122,7 @@ export function providerOn(
   };
 }
 
-function inCopies(
+function timeInWorkingCopies(
   group: Group,
   rounds: number,
   seed: number,
@@ -131,7 +132,7 @@ function inCopies(
   const suite = relative(cwd, group.test.file.filepath).replaceAll("\\", "/");
   return host
     .withWorkingCopies([cwd, cwd], [suite], ([root, headRoot]) =>
-      inProcesses(group, { root: root!, headRoot, suite }, rounds, seed, host),
+      timeInFreshProcesses(group, { root: root!, headRoot, suite }, rounds, seed, host),
     )
     .catch((error: Error) => warnNotIsolated(suite, error.message));
 }
@@ -139,7 +140,7 @@ function inCopies(
 /**
  * Compares each task with the first. Returns null if Node cannot run the file by itself, or finds other tasks in it.
  */
-async function inProcesses(
+async function timeInFreshProcesses(
   { test, registrations }: Group,
   { root, headRoot, suite }: SuiteFile,
   rounds: number,
@@ -187,7 +188,7 @@ function pathOf(test: Group["test"]): string[] {
   return path;
 }
 
-async function inThisOne(
+async function timeInVitestProcess(
   { test, registrations, options = {} }: Group,
   seed: number,
   clock: Clock,
@@ -227,17 +228,17 @@ function resultsOf(names: readonly string[], rows: readonly TimingRow[]): Paired
   const [first, ...others] = names;
   const firstMs = msOf(rows[0]!, "A");
   const centre = median(firstMs);
-  const beside = others.map((name, index): PairedResult => {
+  const otherResults = others.map((name, index): PairedResult => {
     const row = rows[index]!;
     const { ratio, ci95 } = pairEstimate(row)!;
     const rounds = row.rounds.length;
     const interval = ci95 === null ? "" : ` (${ci95.map((end) => end.toFixed(3)).join(" to ")})`;
-    const how = rounds === 1 ? "one round: no verdict" : `${rounds} rounds of fresh processes`;
-    console.log(`hearsay: ${name} takes ${ratio.toFixed(3)} of ${first}${interval}, ${how}`);
+    const basis = rounds === 1 ? "one round: no verdict" : `${rounds} rounds of fresh processes`;
+    console.log(`hearsay: ${name} takes ${ratio.toFixed(3)} of ${first}${interval}, ${basis}`);
     const paired = { over: first!, ratio, ci95, rounds };
     return { ...resultOf(name, msOf(row, "B"), centre * ratio), paired };
   });
-  return [{ ...resultOf(first!, firstMs, centre), paired: null }, ...beside];
+  return [{ ...resultOf(first!, firstMs, centre), paired: null }, ...otherResults];
 }
 
 /** All blocks of one side, milliseconds of one call. */

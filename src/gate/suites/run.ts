@@ -43,7 +43,7 @@ export async function timeBenches(
   for (const bench of benches) {
     if (signal.aborted) break;
     const plan = { ...given, step };
-    rows.push(...(await inRounds(bench, plan)));
+    rows.push(...(await timeInRounds(bench, plan)));
   }
   return rows;
 }
@@ -61,7 +61,7 @@ function factsOf({ root }: Plan, bench: ListedBench, name: string): TaskFacts {
   };
 }
 
-function failed(
+function failedRow(
   plan: Plan,
   bench: ListedBench,
   names: readonly [string, string],
@@ -73,7 +73,7 @@ function failed(
 
 const reasonOf = (error: unknown): string => (error as Error).message.split("\n")[0]!;
 
-async function inRounds(
+async function timeInRounds(
   bench: ListedBench,
   plan: Plan,
   names: readonly string[] = bench.batches.flat(),
@@ -87,11 +87,15 @@ async function inRounds(
       const next = await nextRound(bench, pair, row, plan);
       if (next !== undefined) rows[at] = next;
     }
-    if (round > 0 || names.length === 1 || rows.some(({ status }) => status !== "failed")) continue;
+    const allFailedAtOnce = round === 0 && rows.every(({ status }) => status === "failed");
+    if (!allFailedAtOnce || names.length === 1) continue;
     // Either the first task fails, or all others do.
-    const alone = await inRounds(bench, plan, [names[0]!]);
-    const works = alone.every(({ status }) => status !== "failed");
-    return [...alone, ...(works ? rows : await inRounds(bench, plan, names.slice(1)))];
+    const firstAlone = await timeInRounds(bench, plan, [names[0]!]);
+    const firstWorks = firstAlone.every(({ status }) => status !== "failed");
+    return [
+      ...firstAlone,
+      ...(firstWorks ? rows : await timeInRounds(bench, plan, names.slice(1))),
+    ];
   }
   return rows;
 }
@@ -110,16 +114,16 @@ async function nextRound(
     const before = row ?? emptyTaskRow(id);
     const next = { seed: plan.seed, quads: QUADS, machine: plan.machine };
     const added = await addRound(before, next, (round) => measureRound(pair, round));
-    if (added.found.tasks === undefined) throw new Error(GONE);
-    const noted = (task: TaskFacts): TaskFacts => {
+    if (added.found.tasks === undefined) throw new Error(TASKS_VARY);
+    const withFileNotes = (task: TaskFacts): TaskFacts => {
       return { ...task, notes: [...new Set([...bench.notes, ...task.notes])] };
     };
     const { base, head } = added.row.tasks!;
-    return { ...added.row, tasks: { base: noted(base), head: noted(head) } };
+    return { ...added.row, tasks: { base: withFileNotes(base), head: withFileNotes(head) } };
   } catch (error) {
     // A process that has just started still belongs to the terminal's group, so Ctrl-C ends it.
-    return plan.signal.aborted ? row : failed(plan, bench, names, reasonOf(error));
+    return plan.signal.aborted ? row : failedRow(plan, bench, names, reasonOf(error));
   }
 }
 
-const GONE = "the file declares different tasks on each run";
+const TASKS_VARY = "the file declares different tasks on each run";

@@ -17,70 +17,75 @@ interface Container {
 }
 
 /** @throws Error for a value whose content is hidden, such as a function or an object with only private fields */
-export function shapeOf(value: unknown, outer: readonly unknown[] = []): Shape {
-  if (typeof value === "number") return Number.isNaN(value) ? NaN : value + 0;
+export function shapeOf(value: unknown, ancestors: readonly unknown[] = []): Shape {
+  if (typeof value === "number") return canonicalNumber(value);
   if (typeof value === "bigint") {
     return Number.isSafeInteger(Number(value)) ? Number(value) : `${value}n`;
   }
   if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value === "function") throw hidden("a function");
+  if (typeof value === "function") throw notComparableError("a function");
   if (typeof value !== "object" || value === null) return String(value);
-  if (outer.includes(value)) return `(cycle ${outer.length - outer.indexOf(value)})`;
-  const path = [...outer, value];
-  return shapeOfObject(value, (inner) => shapeOf(inner, path));
+  if (ancestors.includes(value)) return `(cycle ${ancestors.length - ancestors.indexOf(value)})`;
+  const path = [...ancestors, value];
+  return shapeOfObject(value, (shapeOfPart) => shapeOf(shapeOfPart, path));
 }
 
-function shapeOfObject(value: object, inner: (value: unknown) => Shape): Shape {
-  if (types.isAnyArrayBuffer(value)) return inner(new Uint8Array(value));
+function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): Shape {
+  if (types.isAnyArrayBuffer(value)) return shapeOfPart(new Uint8Array(value));
   if (types.isDataView(value)) {
-    return inner(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+    return shapeOfPart(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
   }
   if (types.isTypedArray(value) && typeof value[0] === "number") {
     const items = new Float64Array(value as Float64Array);
-    for (let at = 0; at < items.length; at++)
-      items[at] = Number.isNaN(items[at]) ? NaN : items[at]! + 0;
+    for (let at = 0; at < items.length; at++) items[at] = canonicalNumber(items[at]!);
     return { kind: "list", keys: [], items };
   }
   const keyOf = (key: unknown): string => {
-    const shape = inner(key);
+    const shape = shapeOfPart(key);
     return typeof shape === "object" ? `${preview(shape)} #${digestOf(shape)}` : String(shape);
   };
   if (types.isMap(value))
-    return keyed(
+    return sortedContainer(
       "Map",
-      [...value].map(([k, v]) => [keyOf(k), inner(v)]),
+      [...value].map(([k, v]) => [keyOf(k), shapeOfPart(v)]),
     );
   if (types.isSet(value))
-    return keyed(
+    return sortedContainer(
       "Set",
       [...value].map((key) => [keyOf(key), "it"]),
     );
   if (types.isRegExp(value) || value instanceof Error) return String(value);
-  if (types.isBoxedPrimitive(value)) return inner(value.valueOf());
+  if (types.isBoxedPrimitive(value)) return shapeOfPart(value.valueOf());
   const { toJSON } = value as { toJSON?: unknown };
-  if (typeof toJSON === "function" && !types.isTypedArray(value)) return inner(toJSON.call(value));
+  if (typeof toJSON === "function" && !types.isTypedArray(value))
+    return shapeOfPart(toJSON.call(value));
   if (Symbol.iterator in value) {
-    const items = Array.from(value as Iterable<unknown>, (item) => inner(item));
+    const items = Array.from(value as Iterable<unknown>, (item) => shapeOfPart(item));
     const isNumeric = items.every((item) => typeof item === "number");
     return { kind: "list", keys: [], items: isNumeric ? Float64Array.from(items) : items };
   }
   const entries = Object.entries(value).filter(([, item]) => typeof item !== "function");
   const name = (value.constructor as { name?: string } | undefined)?.name ?? "Object";
   if (entries.length === 0 && (name !== "Object" || Object.keys(value).length > 0)) {
-    throw hidden(`a ${name} without visible data`);
+    throw notComparableError(`a ${name} without visible data`);
   }
   const defined = entries.filter(([, item]) => item !== undefined);
-  return keyed(
+  return sortedContainer(
     "object",
-    defined.map(([key, item]) => [key, inner(item)]),
+    defined.map(([key, item]) => [key, shapeOfPart(item)]),
   );
 }
 
-function hidden(what: string): Error {
+/** Gives every NaN the same bits, and turns -0 into 0. */
+function canonicalNumber(value: number): number {
+  return Number.isNaN(value) ? NaN : value + 0;
+}
+
+function notComparableError(what: string): Error {
   return new Error(`${what} cannot be compared: digest must return data`);
 }
 
-function keyed(kind: Container["kind"], entries: [string, Shape][]): Container {
+function sortedContainer(kind: Container["kind"], entries: [string, Shape][]): Container {
   entries.sort(([a], [b]) => Number(a > b) - Number(a < b));
   return { kind, keys: entries.map(([key]) => key), items: entries.map(([, item]) => item) };
 }
@@ -88,16 +93,16 @@ function keyed(kind: Container["kind"], entries: [string, Shape][]): Container {
 /** 16 hex digits. */
 export function digestOf(shape: Shape): string {
   const hash = createHash("sha256");
-  feed(hash, shape);
+  hashShape(hash, shape);
   return hash.digest("hex").slice(0, 16);
 }
 
-function feed(hash: Hash, shape: Shape): void {
+function hashShape(hash: Hash, shape: Shape): void {
   if (typeof shape !== "object") return void hash.update(`${shape};`);
   const { kind, keys, items } = shape;
   hash.update(`${kind}${items.length}${JSON.stringify(keys)}`);
   if (items instanceof Float64Array) hash.update(items);
-  else for (const item of items) feed(hash, item);
+  else for (const item of items) hashShape(hash, item);
 }
 
 /** The approximate size of a shape in bytes. */
@@ -109,14 +114,16 @@ export function weightOf(shape: Shape): number {
 }
 
 const PREVIEW_CHARS = 40;
+/** How many equal characters are shown before a difference. */
+const CONTEXT_CHARS = 8;
 
 /** A short text: `[3, 1, 4, … 200 items]`. */
 export function preview(shape: Shape, depth = 0): string {
-  if (typeof shape !== "object") return cut(String(shape));
+  if (typeof shape !== "object") return truncate(String(shape));
   const { kind, keys, items } = shape;
   const parts: string[] = [];
   while (depth < 3 && parts.length < items.length && parts.join(", ").length < PREVIEW_CHARS / 2) {
-    const key = cut(keys[parts.length] ?? "");
+    const key = truncate(keys[parts.length] ?? "");
     const item = preview(items[parts.length]!, depth + 1);
     parts.push({ list: item, Set: key, Map: `${key} => ${item}`, object: `${key}: ${item}` }[kind]);
   }
@@ -125,7 +132,7 @@ export function preview(shape: Shape, depth = 0): string {
   return `${kind === "object" ? "" : `${kind} `}{${parts.join(", ")}}`;
 }
 
-function cut(text: string): string {
+function truncate(text: string): string {
   return text.length > PREVIEW_CHARS ? `${text.slice(0, PREVIEW_CHARS - 1)}…` : text;
 }
 
@@ -145,19 +152,23 @@ export function firstDifference(a: Shape | undefined, b: Shape | undefined): Dif
     return { path: "", values: [shown(a), shown(b)] };
   }
   for (let at = 0; at < Math.max(a.items.length, b.items.length); at++) {
+    // Keys are sorted, so if they differ, the other side lacks the smaller one. Lists use the index.
     const [key = String(at)] = [a.keys[at], b.keys[at]].sort();
-    const itemOf = (of: Container): Shape | undefined =>
-      of.kind === "list" || of.keys[at] === key ? of.items[at] : undefined;
+    const itemOf = (container: Container): Shape | undefined =>
+      container.kind === "list" || container.keys[at] === key ? container.items[at] : undefined;
     const found = firstDifference(itemOf(a), itemOf(b));
     if (found === null) continue;
-    const steps = {
+    const accessors = {
       list: `[${key}]`,
-      object: `.${cut(key)}`,
-      Map: `.get(${cut(key)})`,
-      Set: `.has(${cut(key)})`,
+      object: `.${truncate(key)}`,
+      Map: `.get(${truncate(key)})`,
+      Set: `.has(${truncate(key)})`,
     };
-    if (a.kind !== "Set") return { ...found, path: steps[a.kind] + found.path };
-    return { path: steps.Set, values: [String(a.keys[at] === key), String(b.keys[at] === key)] };
+    if (a.kind !== "Set") return { ...found, path: accessors[a.kind] + found.path };
+    return {
+      path: accessors.Set,
+      values: [String(a.keys[at] === key), String(b.keys[at] === key)],
+    };
   }
   return null;
 }
@@ -167,6 +178,6 @@ function textDifference(a: string, b: string): Difference {
   let at = 0;
   while (a[at] === b[at]) at++;
   const rest = (text: string): string =>
-    cut(at < PREVIEW_CHARS - 8 ? text : `…${text.slice(at - 8)}`);
+    truncate(at < PREVIEW_CHARS - CONTEXT_CHARS ? text : `…${text.slice(at - CONTEXT_CHARS)}`);
   return { path: "", values: [rest(a), rest(b)] };
 }

@@ -3,30 +3,30 @@ import type { Shape } from "./shape.js";
 
 type Pair = readonly [number | bigint, number | bigint];
 
-interface Kind {
+interface Diagnosis {
   readonly text: string;
   fits(a: number | bigint, b: number | bigint): boolean;
 }
 
-const isWhole = (value: number | bigint): boolean =>
+const isInteger = (value: number | bigint): boolean =>
   typeof value === "bigint" || Number.isInteger(value);
 const isF32 = (value: number): boolean => Math.fround(value) === value;
 const isNear = (a: number, b: number, share: number): boolean =>
   Math.abs(a - b) / Math.max(Math.abs(a), Math.abs(b)) <= share;
 
-function ofIntegers(text: string, fits: (a: bigint, b: bigint) => boolean): Kind {
-  return { text, fits: (a, b) => isWhole(a) && isWhole(b) && fits(BigInt(a), BigInt(b)) };
+function integerDiagnosis(text: string, fits: (a: bigint, b: bigint) => boolean): Diagnosis {
+  return { text, fits: (a, b) => isInteger(a) && isInteger(b) && fits(BigInt(a), BigInt(b)) };
 }
 
-function ofFloats(text: string, fits: (a: number, b: number) => boolean): Kind {
+function floatDiagnosis(text: string, fits: (a: number, b: number) => boolean): Diagnosis {
   return { text, fits: (a, b) => typeof a === "number" && typeof b === "number" && fits(a, b) };
 }
 
 /** true if the value is a signed or an unsigned number of this width. */
-const hasBits = (bits: number, value: bigint): boolean =>
+const fitsInBits = (bits: number, value: bigint): boolean =>
   BigInt.asIntN(bits, value) === value || BigInt.asUintN(bits, value) === value;
 
-function swapped(bits: number, value: bigint): bigint {
+function swapBytes(bits: number, value: bigint): bigint {
   const hex = BigInt.asUintN(bits, value)
     .toString(16)
     .padStart(bits / 4, "0");
@@ -41,25 +41,27 @@ const BYTE_ORDER =
   "The byte order differs: WebAssembly is little-endian, and a DataView is big-endian by default";
 
 /** The first matching diagnosis is reported. */
-const KINDS: readonly Kind[] = [
+const DIAGNOSES: readonly Diagnosis[] = [
   ...[32, 64, 8, 16].map((bits) =>
-    ofIntegers(
+    integerDiagnosis(
       `The ${bits} bits are equal, but one side treats them as signed${SIGN_ADVICE[bits] ?? ""}`,
-      (a, b) => hasBits(bits, a) && hasBits(bits, b) && BigInt.asUintN(bits, a - b) === 0n,
+      (a, b) => fitsInBits(bits, a) && fitsInBits(bits, b) && BigInt.asUintN(bits, a - b) === 0n,
     ),
   ),
-  ofIntegers(
+  integerDiagnosis(
     "The low 32 bits are equal: one side overflows at 32 bits, and the other does not",
-    (a, b) => hasBits(32, a) !== hasBits(32, b) && BigInt.asUintN(32, a - b) === 0n,
+    (a, b) => fitsInBits(32, a) !== fitsInBits(32, b) && BigInt.asUintN(32, a - b) === 0n,
   ),
   ...[32, 64, 16].map((bits) =>
-    ofIntegers(
+    integerDiagnosis(
       BYTE_ORDER,
       (a, b) =>
-        hasBits(bits, a) && hasBits(bits, b) && swapped(bits, a) === BigInt.asUintN(bits, b),
+        fitsInBits(bits, a) &&
+        fitsInBits(bits, b) &&
+        swapBytes(bits, a) === BigInt.asUintN(bits, b),
     ),
   ),
-  ofFloats(
+  floatDiagnosis(
     "One side computes with f32, and the other with f64: use the same type (in JavaScript, Math.fround), or round the result in digest()",
     // Small integers are exact in f32 too, so closeness proves nothing for them.
     (a, b) =>
@@ -67,11 +69,11 @@ const KINDS: readonly Kind[] = [
       Math.fround(b) === a ||
       ([a, b].some((value) => isF32(value) && !Number.isInteger(value)) && isNear(a, b, 1e-4)),
   ),
-  ofFloats(
+  floatDiagnosis(
     "Only the last digits differ, as with a different operation order or Math.sin implementation: round the result in digest()",
     (a, b) => !(Number.isSafeInteger(a) && Number.isSafeInteger(b)) && isNear(a, b, 1e-11),
   ),
-  ofFloats(
+  floatDiagnosis(
     "One side drops the fraction, as in integer division",
     (a, b) => Math.trunc(a) === b || Math.trunc(b) === a,
   ),
@@ -84,12 +86,16 @@ const PAIRS_MAX = 256;
 export function usualDifference(a: Shape, b: Shape): string | null {
   const pairs: Pair[] = [];
   let hasReversedBytes = true;
-  const collect = (one: Shape, other: Shape, isInList: boolean): boolean => {
+  /** Adds the differing numbers to `pairs`. Returns false if anything else differs. */
+  const collect = (one: Shape, other: Shape, isInReversedList: boolean): boolean => {
     if (Object.is(one, other) || pairs.length >= PAIRS_MAX) return true;
     if (typeof one !== "object" || typeof other !== "object") {
-      const pair = [numberOf(one), numberOf(other)] as const;
-      hasReversedBytes &&= isInList;
-      return !pair.includes(null) && pairs.push(pair as Pair) > 0;
+      const oneNumber = numberOf(one);
+      const otherNumber = numberOf(other);
+      if (oneNumber === null || otherNumber === null) return false;
+      hasReversedBytes &&= isInReversedList;
+      pairs.push([oneNumber, otherNumber]);
+      return true;
     }
     if (one.items.length !== other.items.length || String(one.keys) !== String(other.keys)) {
       return false;
@@ -102,7 +108,9 @@ export function usualDifference(a: Shape, b: Shape): string | null {
   };
   if (!collect(a, b, false) || pairs.length === 0) return null;
   if (hasReversedBytes) return BYTE_ORDER;
-  return KINDS.find((kind) => pairs.every((pair) => kind.fits(...pair)))?.text ?? null;
+  return (
+    DIAGNOSES.find((diagnosis) => pairs.every((pair) => diagnosis.fits(...pair)))?.text ?? null
+  );
 }
 
 /** A shape holds a large bigint as its digits and "n". */
@@ -115,6 +123,7 @@ function numberOf(shape: Shape): number | bigint | null {
 function areReversedBytes(a: ArrayLike<Shape>, b: ArrayLike<Shape>): boolean {
   if (!(a instanceof Float64Array) || a.length < 4) return false;
   const isByte = (value: number): boolean => (value & 255) === value;
+  // `at ^ (width - 1)` is the mirrored position within the same word.
   return [4, 8, 2].some(
     (width) =>
       a.length % width === 0 &&

@@ -17,6 +17,7 @@ const PARTS = 16;
 const LONG_FACTOR = 3;
 /** Long calls matter when they take at least this share of all time. */
 const SHARE_MIN = 0.15;
+/** An event is a run of consecutive long parts. The search ends once it has seen this many. */
 const EVENTS_WANTED = 12;
 /**
  * The target and maximum duration of an enlarged block. If long calls come at irregular intervals, a block needs
@@ -25,7 +26,8 @@ const EVENTS_WANTED = 12;
 const BLOCK_NS_WANTED = 1e7;
 const BLOCK_NS_MAX = 3e8;
 const UNEVEN_EVENTS = 8;
-const UNEVEN_FROM = 0.2;
+/** Gaps are even if `share` of them lie within `tolerance` of the median gap, as a ratio. */
+const EVEN_GAPS = { share: 0.7, tolerance: 0.2 };
 
 interface LongCall {
   /** The index of the part. */
@@ -44,38 +46,41 @@ export async function withRareCalls(
   calls: number,
   now: () => number,
 ): Promise<{ readonly calls: number; readonly rare?: RareCalls }> {
-  const step = Math.ceil(calls / PARTS);
+  const partCalls = Math.ceil(calls / PARTS);
   const start = now();
   const ns: number[] = [];
   let found = summarize(ns);
   for (let ms = FIRST_MS; ms <= LONGEST_MS; ms += FIRST_MS) {
-    while (now() - start < ms) ns.push(await block(step));
+    while (now() - start < ms) ns.push(await block(partCalls));
     found = summarize(ns);
     if (!(found.share >= SHARE_MIN)) return { calls };
     if (found.places.length >= EVENTS_WANTED) break;
   }
   const { places, meanNs, medianNs } = found;
-  const gaps = places.slice(1).map((at, index) => (at - places[index]!) * step);
+  const gaps = places.slice(1).map((at, index) => (at - places[index]!) * partCalls);
   if (gaps.length < 2) {
     return { calls, rare: { everyCalls: null, meanNs, medianNs, isIncluded: false } };
   }
-  const everyCalls = evenGap(gaps, step) ?? mean(gaps);
-  const least = evenGap(gaps, step) === null ? UNEVEN_EVENTS : 1;
+  const regularGap = evenGap(gaps, partCalls);
+  const everyCalls = regularGap ?? mean(gaps);
+  const eventsMin = regularGap === null ? UNEVEN_EVENTS : 1;
   // Each block already contains many long calls.
   if (everyCalls * UNEVEN_EVENTS <= calls) return { calls };
   // A task's own hooks and clocks make a call last longer than its measured time.
-  const callNs = Math.max(meanNs, ((now() - start) * 1e6) / (ns.length * step));
-  const events = Math.max(least, Math.round(BLOCK_NS_WANTED / (everyCalls * callNs)));
+  const callNs = Math.max(meanNs, ((now() - start) * 1e6) / (ns.length * partCalls));
+  const events = Math.max(eventsMin, Math.round(BLOCK_NS_WANTED / (everyCalls * callNs)));
   const isIncluded = events * everyCalls * callNs <= BLOCK_NS_MAX;
   const rare = { everyCalls, meanNs, medianNs, isIncluded };
   return { calls: isIncluded ? Math.round(events * everyCalls) : calls, rare };
 }
 
 /** The most common distance between long calls. Other programs may add an occasional long part. */
-function evenGap(gaps: readonly number[], step: number): number | null {
+function evenGap(gaps: readonly number[], partCalls: number): number | null {
   const middle = median(gaps);
-  const near = gaps.filter((gap) => Math.abs(gap - middle) <= Math.max(step, UNEVEN_FROM * middle));
-  return near.length < 0.7 * gaps.length ? null : mean(near);
+  const near = gaps.filter(
+    (gap) => Math.abs(gap - middle) <= Math.max(partCalls, EVEN_GAPS.tolerance * middle),
+  );
+  return near.length < EVEN_GAPS.share * gaps.length ? null : mean(near);
 }
 
 function summarize(ns: readonly number[]) {
@@ -89,13 +94,18 @@ function summarize(ns: readonly number[]) {
     events.at(-1)!.excess += value - medianNs;
   }
   const excess = sum(events, (event) => event.excess);
-  // The typical event is the median weighted by excess time. Much smaller events are noise.
-  let rest = excess / 2;
-  const typical = events
-    .toSorted((a, b) => b.excess - a.excess)
-    .find((one) => (rest -= one.excess) <= 0);
-  const places = events
-    .filter((one) => one.excess >= (typical?.excess ?? 0) / 3)
-    .map(({ at }) => at);
+  // Events that are much smaller than the typical one are noise.
+  const excessMin = typicalExcess(events, excess) / 3;
+  const places = events.filter((one) => one.excess >= excessMin).map(({ at }) => at);
   return { places, medianNs, meanNs: total / ns.length, share: excess / total };
+}
+
+/** The median excess, with each event weighted by its excess. */
+function typicalExcess(events: readonly LongCall[], totalExcess: number): number {
+  let remaining = totalExcess / 2;
+  for (const { excess } of events.toSorted((a, b) => b.excess - a.excess)) {
+    remaining -= excess;
+    if (remaining <= 0) return excess;
+  }
+  return 0;
 }

@@ -155,7 +155,7 @@ async function runRound(
   plan: RoundPlan & { readonly start: number },
   random: () => number,
 ): Promise<RoundResult> {
-  const { base: a, head: b, machine } = sides;
+  const { base, head, machine } = sides;
   const comparesBackends = pair.head.suite === undefined && pair.base.variant !== pair.head.variant;
   const { start, effort = comparesBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
   const before = machine.readDisturbance();
@@ -165,33 +165,33 @@ async function runRound(
     const nothing = { blockCalls: 0, ...inspectionOf(), round: null };
     return { ...mismatch, digests, size, ...nothing, ...withFindings(tasks) };
   }
-  const sized = isFirst ? await calibrateBoth(sides, effort) : undefined;
-  const calls = plan.calls ?? chooseCalls(sized!, pair.base.variant === pair.head.variant);
+  const calibrations = isFirst ? await calibrateBoth(sides, effort) : undefined;
+  const calls = plan.calls ?? chooseCalls(calibrations!, pair.base.variant === pair.head.variant);
   const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
   const inspected = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
-  const found = inspectionOf(...inspected);
+  const findings = inspectionOf(...inspected);
   // From here on times are compared, so only one side runs at a time.
-  const isPinned = await machine.shareCore([a.pid, b.pid], random());
+  const isPinned = await machine.shareCore([base.pid, head.pid], random());
   const log: Block[] = [];
   // A forced collection deoptimises code that refers to short-lived objects. That would unfairly slow the JavaScript of a
   // user's task. hearsay's own kernels have no such objects.
   const collects = tasks === undefined;
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
   const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, log);
-  const gcA = await a.ask({ ask: "collections" });
-  const gcB = await b.ask({ ask: "collections" });
+  const baseGc = await base.ask({ ask: "collections" });
+  const headGc = await head.ask({ ask: "collections" });
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
-  const dead = deadReason(found);
-  const mayResize = sized?.every(({ rare }) => rare === undefined) === true;
+  const deadCodeNote = deadReason(findings);
+  const mayResize = calibrations?.every(({ rare }) => rare === undefined) === true;
   return {
-    status: dead === null ? "measured" : "dead-code",
-    note: dead,
+    status: deadCodeNote === null ? "measured" : "dead-code",
+    note: deadCodeNote,
     digests,
     size,
     ...storedCalls(mayResize ? callsAfterRound(calls, median(quads.map(quadLogRatio))) : calls),
-    ...found,
-    ...withFindings(tasks, sized, inspected),
+    ...findings,
+    ...withFindings(tasks, calibrations, inspected),
     figures,
     round: {
       seed: plan.seed,
@@ -201,7 +201,7 @@ async function runRound(
       costMs,
       evidence: {
         order: { blocks: log.length, overlaps: overlapsOf(log) },
-        collections: { base: gcA.collections!, head: gcB.collections! },
+        collections: { base: baseGc.collections!, head: headGc.collections! },
         isPinned,
         waited: mean(log, ({ waited }) => waited),
         ...disturbedShares(before, machine.readDisturbance(), costMs),
@@ -218,25 +218,25 @@ const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
     random,
     now,
   });
-  const found = { digests, size: pair.head.scenario!.nodes, blockCalls: 1, ...inspectionOf() };
+  const fields = { digests, size: pair.head.scenario!.nodes, blockCalls: 1, ...inspectionOf() };
   if (digests.base !== digests.head) {
     const note = `results differ: ${digests.base} and ${digests.head}`;
-    return { ...found, status: "incorrect", note, round: null };
+    return { ...fields, status: "incorrect", note, round: null };
   }
   const round = { seed: plan.seed, confirms: plan.confirms, ...timed, costMs: now() - plan.start };
-  return { ...found, status: "measured", note: null, round };
+  return { ...fields, status: "measured", note: null, round };
 };
 
 /** Adds what sizing and inspection have found to the facts of users' tasks. */
 function withFindings(
   tasks: RoundResult["tasks"],
-  sized: readonly Reply[] = [],
+  calibrations: readonly Reply[] = [],
   inspected: readonly Inspected[] = [],
 ): Pick<RoundResult, "tasks"> {
   if (tasks === undefined) return {};
   const annotated = (task: TaskFacts, at: number): TaskFacts => {
     const isEmpty = deadReason(inspected[at] ?? inspectionOf()) !== null;
-    return { ...task, isEmpty, rare: sized[at]?.rare ?? null };
+    return { ...task, isEmpty, rare: calibrations[at]?.rare ?? null };
   };
   return { tasks: { base: annotated(tasks.base, 0), head: annotated(tasks.head, 1) } };
 }
@@ -247,14 +247,20 @@ function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Rep
 
 /** @param isSame both sides have the same task */
 function chooseCalls([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
-  const found = { base: base.calls!, head: head.calls! };
+  const calibrated = { base: base.calls!, head: head.calls! };
   // Calibration may catch an occasional slow call on only one side, so compare the sides by their typical calls.
-  const usual = ({ calls, rare }: Reply): number => (rare ? callsOfTime(rare.medianNs) : calls!);
-  const wanted = callsOfSides(found, isSame ? { base: usual(base), head: usual(head) } : found);
+  const typicalCalls = ({ calls, rare }: Reply): number =>
+    rare ? callsOfTime(rare.medianNs) : calls!;
+  const wanted = callsOfSides(
+    calibrated,
+    isSame ? { base: typicalCalls(base), head: typicalCalls(head) } : calibrated,
+  );
   // Round to a multiple of the calibrated size, so that every block contains equally many slow calls.
-  const rounded = (calls: number, own: Reply): number =>
-    own.rare === undefined ? calls : Math.round(calls / own.calls!) * own.calls!;
-  return { base: rounded(wanted.base, base), head: rounded(wanted.head, head) };
+  const roundToCalibrated = (calls: number, calibration: Reply): number =>
+    calibration.rare === undefined
+      ? calls
+      : Math.round(calls / calibration.calls!) * calibration.calls!;
+  return { base: roundToCalibrated(wanted.base, base), head: roundToCalibrated(wanted.head, head) };
 }
 
 async function warmBoth(
@@ -266,9 +272,9 @@ async function warmBoth(
   const probed = Math.ceil(PROBE_MARGIN * probedBlocks);
   const blocksMin = Math.min(WARM_UP_BLOCKS_MAX, Math.max(USUAL_WARM_UP.blocksMin, probed));
   const { warmUpMs, holdMs } = effort;
-  const least: WarmUpPlan = { msMin: warmUpMs, blocksMin, ...(holdMs !== undefined && { holdMs }) };
+  const plan: WarmUpPlan = { msMin: warmUpMs, blocksMin, ...(holdMs !== undefined && { holdMs }) };
   const [base, head] = await onBoth(sides, (child, side) =>
-    child.ask({ ask: "warm-up", calls: calls[side], ...least }),
+    child.ask({ ask: "warm-up", calls: calls[side], ...plan }),
   );
   return { base: base.warmUp!, head: head.warmUp! };
 }

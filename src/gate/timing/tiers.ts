@@ -20,10 +20,10 @@ const PROBE_MS_MAX = 1500;
  * Number of steps without a change after which the probe's own code counts as compiled, and the maximum number of
  * steps.
  */
-const OWN_STEPS_STILL = 4000;
+const OWN_STEPS_QUIET = 4000;
 const OWN_STEPS_MAX = 40_000;
 
-const seen: WebAssembly.Instance[] = [];
+const instances: WebAssembly.Instance[] = [];
 
 /** Stores every WASM instance that is created from now on, so a benchmark need not provide its exports. */
 export function watchInstances(): void {
@@ -31,7 +31,7 @@ export function watchInstances(): void {
   WebAssembly.Instance = new Proxy(Instance, {
     construct(target, args: [WebAssembly.Module, WebAssembly.Imports?]) {
       const made = new target(...args);
-      seen.push(made);
+      instances.push(made);
       return made;
     },
   });
@@ -39,13 +39,13 @@ export function watchInstances(): void {
   WebAssembly.instantiate = (async (...args: unknown[]) => {
     const made = await instantiate(...args);
     const isPair = !(made instanceof Instance);
-    seen.push(isPair ? (made as WebAssembly.WebAssemblyInstantiatedSource).instance : made);
+    instances.push(isPair ? (made as WebAssembly.WebAssemblyInstantiatedSource).instance : made);
     return made;
   }) as typeof WebAssembly.instantiate;
 }
 
 function exportedFunctions(): unknown[] {
-  return seen
+  return instances
     .flatMap((instance) => Object.values(instance.exports))
     .filter((value) => typeof value === "function");
 }
@@ -70,25 +70,25 @@ interface TopBits {
 /** Finds the status bits that are set only at the top tier. */
 function learnBits(status: Status): TopBits {
   try {
-    const run = native<(of: unknown) => void>;
-    const at = (optimise: string | null): { code: number; frame: number } => {
+    const intrinsic = native<(of: unknown) => void>;
+    const statusAfter = (optimise: string | null): { code: number; frame: number } => {
       // The text is different each time, because closures with the same text share their optimised code.
-      const text = `return function f(x, ask) { if (x > 8) ask(f); return (x + ${learnt++}) | 0; }`;
+      const text = `return function f(x, ask) { if (x > 8) ask(f); return (x + ${testFunctionCount++}) | 0; }`;
       // oxlint-disable-next-line typescript/no-implied-eval -- as above
       const f = (new Function(text) as () => (x: number, ask: (of: unknown) => void) => number)();
       let frame = 0;
       const ask = (of: unknown): void => {
         frame = status(of);
       };
-      run("PrepareFunctionForOptimization")!(f);
+      intrinsic("PrepareFunctionForOptimization")!(f);
       for (const x of [1, 9]) f(x, ask);
-      if (optimise !== null) run(optimise)!(f);
+      if (optimise !== null) intrinsic(optimise)!(f);
       f(9, ask);
       return { code: status(f), frame };
     };
-    const top = at("OptimizeFunctionOnNextCall");
-    const middle = at("OptimizeMaglevOnNextCall");
-    const low = at(null);
+    const top = statusAfter("OptimizeFunctionOnNextCall");
+    const middle = statusAfter("OptimizeMaglevOnNextCall");
+    const low = statusAfter(null);
     const code = top.code & ~middle.code & ~low.code;
     return { code, frame: top.frame & ~middle.frame & ~low.frame & ~code };
   } catch {
@@ -96,11 +96,13 @@ function learnBits(status: Status): TopBits {
   }
 }
 
-let learnt = 1;
+let testFunctionCount = 1;
 
 interface Reading {
+  /** Whether the variant's function, and its loop, are at the top tier. Null if unknown. */
   readonly run: boolean | null;
   readonly loop: boolean | null;
+  /** The number of WASM exports at the top tier, and of all that are compiled. */
   readonly top: number;
   readonly all: number;
 }
@@ -118,11 +120,11 @@ function isQuiet(blocks: number, callsPerBlock: number, ms: number): boolean {
 /** Waits until V8 has compiled the probe's own code. After that its log is only about the variant. */
 async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): Promise<void> {
   let bytes = logBytes();
-  let still = 0;
-  for (let i = 0; i < OWN_STEPS_MAX && still < OWN_STEPS_STILL; i++) {
+  let quietSteps = 0;
+  for (let i = 0; i < OWN_STEPS_MAX && quietSteps < OWN_STEPS_QUIET; i++) {
     await step();
     const next = logBytes();
-    still = next === bytes ? still + 1 : 0;
+    quietSteps = next === bytes ? quietSteps + 1 : 0;
     bytes = next;
   }
 }
@@ -135,7 +137,7 @@ export async function probeTiers(
   variant: { readonly run: () => unknown },
   loop: unknown,
   calls: number,
-  block: (run: () => unknown) => Promise<unknown>,
+  block: (intrinsic: () => unknown) => Promise<unknown>,
   emptyBlock: () => Promise<unknown>,
   watch = { now: (): number => performance.now(), logBytes: compileLogBytes },
 ): Promise<VariantTiers | null> {
@@ -150,7 +152,7 @@ export async function probeTiers(
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
   let call = 0;
   let frame = 0;
-  const asking = (): unknown => {
+  const runAndReadFrame = (): unknown => {
     const result = variant.run();
     // After on-stack replacement, only the loop's active frame shows which tier is running.
     if (++call === calls) frame = status(loop);
@@ -172,13 +174,13 @@ export async function probeTiers(
   let last = read();
   let deopts = 0;
   let blocks = 0;
-  let changed = 0;
+  let changeBlock = 0;
   let logBytes = watch.logBytes();
   const start = watch.now();
-  let changedMs = start;
+  let changeMs = start;
   for (;;) {
     call = 0;
-    await block(asking);
+    await block(runAndReadFrame);
     blocks++;
     const next = read();
     const now = watch.now();
@@ -186,18 +188,18 @@ export async function probeTiers(
     const nextBytes = watch.logBytes();
     const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
     if (!isSame) {
-      changed = blocks;
-      changedMs = now;
+      changeBlock = blocks;
+      changeMs = now;
     }
     last = next;
     logBytes = nextBytes;
-    if (isQuiet(blocks - changed, calls, now - changedMs) || now - start >= PROBE_MS_MAX) break;
+    if (isQuiet(blocks - changeBlock, calls, now - changeMs) || now - start >= PROBE_MS_MAX) break;
   }
   return {
     run: last.run ?? "unknown",
     loop: last.loop ?? "unknown",
     exports: exports.length === 0 || isTop === null ? null : { top: last.top, all: last.all },
     deopts,
-    blocks: changed,
+    blocks: changeBlock,
   };
 }

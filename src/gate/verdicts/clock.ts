@@ -38,27 +38,28 @@ export function needsClock({ kind, status, work }: TimingRow): boolean {
  */
 export function checkedByClock(row: TimingRow, counted: Verdict, level: number): Checked {
   const rounds = row.rounds.map(roundLogRatio);
-  const range = agreeingTimes(counted);
-  const untimed = (note: string): Verdict =>
+  const range = consistentTimeRange(counted);
+  const untimedVerdict = (note: string): Verdict =>
     range === null ? counted : { ...counted, state: "inconclusive", note };
-  if (rounds.length === 0) return { verdict: untimed(row.note ?? "not timed"), isOpen: true };
+  if (rounds.length === 0)
+    return { verdict: untimedVerdict(row.note ?? "not timed"), isOpen: true };
   const isLast = rounds.length >= CLEAR_ROUNDS_MAX;
-  const middle = median(rounds);
+  const medianChange = median(rounds);
   // The counts already report a regression of roughly this size.
-  const isExplained = counted.state === "regressed" && counted.delta! >= middle / 2;
+  const isExplained = counted.state === "regressed" && counted.delta! >= medianChange / 2;
   const clear = clearChange(rounds, { floor: counted.floor, level });
   if (!isExplained && clear?.state === "regressed" && clear.estimate.mean >= DOUBLING) {
-    const note = `${changes(counted, clear.estimate.mean)}: a confirmed doubling`;
-    return { verdict: byClock(counted, "regressed", note, clear.estimate), isOpen: false };
+    const note = `${describeChanges(counted, clear.estimate.mean)}: a confirmed doubling`;
+    return { verdict: clockVerdict(counted, "regressed", note, clear.estimate), isOpen: false };
   }
-  const mayDouble = !isExplained && !isLast && middle >= NEAR_DOUBLING;
+  const mayDouble = !isExplained && !isLast && medianChange >= NEAR_DOUBLING;
   if (range === null) return { verdict: counted, isOpen: mayDouble };
-  const finding = agreement(row, range, counted);
+  const finding = compareWithClock(row, range, counted);
   if (finding === "agrees") return { verdict: counted, isOpen: mayDouble };
-  const estimate = rounds.length > 1 ? trimmedEstimate(rounds) : middle;
+  const estimate = rounds.length > 1 ? trimmedEstimate(rounds) : medianChange;
   const why = finding === "open" ? "too few rounds" : "the counts do not explain the time";
-  const note = `${changes(counted, typeof estimate === "number" ? estimate : estimate.mean)}: ${why}`;
-  const verdict = byClock(counted, "inconclusive", note, estimate);
+  const note = `${describeChanges(counted, typeof estimate === "number" ? estimate : estimate.mean)}: ${why}`;
+  const verdict = clockVerdict(counted, "inconclusive", note, estimate);
   return { verdict, isOpen: finding === "open" || mayDouble };
 }
 
@@ -71,50 +72,50 @@ export function passesShortTiming(row: TimingRow): boolean {
   // The tolerance is for noise, not for a change that every round shows.
   if (Math.min(...rounds) > margin || Math.max(...rounds) < -margin) return false;
   const equal: Verdict = { ...row.verdict, state: "equivalent" };
-  return agreement(row, agreeingTimes(equal)!, equal, Infinity) === "agrees";
+  return compareWithClock(row, consistentTimeRange(equal)!, equal, Infinity) === "agrees";
 }
 
 /** The range of log time ratios consistent with a count verdict, or null if the counts were inconclusive. */
-function agreeingTimes({ state, delta, floor }: Verdict): Range | null {
-  const least = Math.min(Math.abs(delta ?? 0) / 2, SHOWN_MAX) - CLOCK_TOLERANCE;
-  if (state === "regressed") return [least, Infinity];
-  if (state === "improved") return [-Infinity, -least];
-  const most = Math.log1p(floor) + CLOCK_TOLERANCE;
-  return state === "equivalent" ? [-most, most] : null;
+function consistentTimeRange({ state, delta, floor }: Verdict): Range | null {
+  const changeMin = Math.min(Math.abs(delta ?? 0) / 2, SHOWN_MAX) - CLOCK_TOLERANCE;
+  if (state === "regressed") return [changeMin, Infinity];
+  if (state === "improved") return [-Infinity, -changeMin];
+  const changeMax = Math.log1p(floor) + CLOCK_TOLERANCE;
+  return state === "equivalent" ? [-changeMax, changeMax] : null;
 }
 
 /** @param roundsMax after this many rounds, the counts stand unless the clock contradicts them */
-function agreement(
+function compareWithClock(
   row: TimingRow,
   [low, high]: Range,
   { state, floor }: Verdict,
   roundsMax = CLEAR_ROUNDS_MAX,
 ): "agrees" | "disagrees" | "open" {
   const rounds = row.rounds.map(roundLogRatio);
-  const isInside = (value: number, reach = 0): boolean =>
-    low <= value - reach && value + reach <= high;
+  const isInside = (value: number, halfWidth = 0): boolean =>
+    low <= value - halfWidth && value + halfWidth <= high;
   if (rounds.length === 1) {
     // One steady round can confirm equivalence. A change requires a second pair of processes.
-    const reach = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));
-    return state === "equivalent" && isInside(rounds[0]!, reach) ? "agrees" : "open";
+    const halfWidth = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));
+    return state === "equivalent" && isInside(rounds[0]!, halfWidth) ? "agrees" : "open";
   }
   if (rounds.every((value) => isInside(value))) return "agrees";
   if (rounds.length < 3) return "open";
   const { mean, standardError, count } = trimmedEstimate(rounds);
-  const reachAt = (level: number): number => studentTQuantile(level, count - 1) * standardError;
+  const halfWidthAt = (level: number): number => studentTQuantile(level, count - 1) * standardError;
   // The clock proves the counted direction by itself, although with a smaller size.
   const sign = state === "regressed" ? 1 : state === "improved" ? -1 : 0;
-  if (isInside(mean, reachAt(0.95)) || sign * mean - reachAt(0.95) > Math.log1p(floor)) {
+  if (isInside(mean, halfWidthAt(0.95)) || sign * mean - halfWidthAt(0.95) > Math.log1p(floor)) {
     return "agrees";
   }
-  const outside = Math.max(low - mean, mean - high);
-  if (outside > reachAt(EARLY_LEVEL)) return "disagrees";
+  const distanceOutside = Math.max(low - mean, mean - high);
+  if (distanceOutside > halfWidthAt(EARLY_LEVEL)) return "disagrees";
   if (rounds.length < roundsMax) return "open";
-  return outside > standardError ? "disagrees" : "agrees";
+  return distanceOutside > standardError ? "disagrees" : "agrees";
 }
 
 /** @param time an estimate, or the change in the only round */
-function byClock(
+function clockVerdict(
   counted: Verdict,
   state: Verdict["state"],
   note: string,
@@ -128,7 +129,7 @@ function byClock(
 }
 
 /** "-99.6 % steps, but +810 % time". */
-function changes({ delta }: Verdict, time: number): string {
+function describeChanges({ delta }: Verdict, time: number): string {
   return `${delta === null ? "" : `${shortPercent(delta)} steps, but `}${shortPercent(time)} time`;
 }
 

@@ -42,13 +42,13 @@ export function explainLines(
         `round ${index + 1}${round.confirms ? " (confirms)" : ""}: ` +
         (isTime
           ? `${round.quads.length} quads, `
-          : `${valuesOf(round).map(digits).join(" and ")}, `) +
-        `D = ${digits(roundLogRatio(round))} = ${percent(roundLogRatio(round))}` +
+          : `${valuesOf(round).map(fourDigits).join(" and ")}, `) +
+        `D = ${fourDigits(roundLogRatio(round))} = ${percent(roundLogRatio(round))}` +
         (isTime ? `; warm-up ${round.warmUp.base.state}, ${round.warmUp.head.state}` : ""),
     ),
     ...(isTime ? [...workLines(row), ...evidenceLines(row), ...noiseLines(row, rule.seed)] : []),
     ...(row.metric === "growth" ? growthLines(row) : []),
-    `floor ${percent(Math.log1p(floor))}: ln(1 + floor) = ${digits(Math.log1p(floor))}`,
+    `floor ${percent(Math.log1p(floor))}: ln(1 + floor) = ${fourDigits(Math.log1p(floor))}`,
   ];
   if (judgement.isShort) {
     const tolerance = percent(Math.log1p(floor) + CLOCK_TOLERANCE);
@@ -70,9 +70,9 @@ function clearLines(
   const [word, p] = state === "regressed" ? ["slow", pRegressed] : ["fast", pImproved];
   return [
     `clear after ${count} rounds: in each, the head is at least ${CLEAR_FACTORS.get(count)} times as ${word}`,
-    `Delta = ${digits(mean)}, their mean; SE = ${digits(standardError)}, df = ${count - 1}`,
+    `Delta = ${fourDigits(mean)}, their mean; SE = ${fourDigits(standardError)}, df = ${count - 1}`,
     `95 % interval ${intervalOf(estimate!).map(percent).join(" to ")}`,
-    `p ${state} = ${digits(p!)}, needs at most ${digits(rule.clearLevel!)}`,
+    `p ${state} = ${fourDigits(p!)}, needs at most ${fourDigits(rule.clearLevel!)}`,
   ];
 }
 
@@ -85,32 +85,32 @@ function lookLines(
 ): string[] {
   const { rounds, confirmRounds } = ratiosOf(row);
   const { floor } = row.verdict;
-  const judging = judgingLooks(rule);
-  const first =
+  const decidingLooks = judgingLooks(rule);
+  const judgedRounds =
     judgement.estimate === null ? null : rounds.slice(0, rule.looks[judgement.look - 1]);
-  if (first === null) return [`${rounds.length} rounds, ${judging[0]} needed`];
-  const estimate = trimmedEstimate(first);
+  if (judgedRounds === null) return [`${rounds.length} rounds, ${decidingLooks[0]} needed`];
+  const estimate = trimmedEstimate(judgedRounds);
   const { mean, standardError: error, count } = estimate;
-  const isJudged = judging.includes(first.length);
+  const isJudged = decidingLooks.includes(judgedRounds.length);
   const [low, high] = isJudged ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
   const lines = [
-    `look ${judgement.look} of ${rule.looks.length}: K = ${first.length}, Delta = ${digits(mean)}, the mean of ` +
-      `the middle ${count}; SE = ${digits(error)}, df = ${count - 1}`,
+    `look ${judgement.look} of ${rule.looks.length}: K = ${judgedRounds.length}, Delta = ${fourDigits(mean)}, the mean of ` +
+      `the middle ${count}; SE = ${fourDigits(error)}, df = ${count - 1}`,
     `95 % interval ${percent(low)} to ${percent(high)}; ` +
       `detects a change of ${(100 * (detectable(judgement.estimate, floor) ?? NaN)).toFixed(2)} % with 80 % power`,
-    `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${digits(judgement.pRegressed!)}; ` +
-      `p improved = ${digits(judgement.pImproved!)}; p equivalent = ${digits(judgement.pEquivalent!)}`,
+    `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${fourDigits(judgement.pRegressed!)}; ` +
+      `p improved = ${fourDigits(judgement.pImproved!)}; p equivalent = ${fourDigits(judgement.pEquivalent!)}`,
     isJudged
-      ? `Benjamini-Hochberg over ${family} rows at ${Number(rateOfLooks(rule).toFixed(4))} / ${judging.length} looks`
+      ? `Benjamini-Hochberg over ${family} rows at ${Number(rateOfLooks(rule).toFixed(4))} / ${decidingLooks.length} looks`
       : `an early look can only declare a benchmark equivalent, at p <= ${SETTLED_P}`,
     `Hodges-Lehmann ${percent(judgement.hodgesLehmann ?? 0)}, ` +
-      `signed ranks p = ${judgement.signFlip === null ? "not computed" : digits(judgement.signFlip)}`,
+      `signed ranks p = ${judgement.signFlip === null ? "not computed" : fourDigits(judgement.signFlip)}`,
   ];
   if (confirmRounds.length > 1) {
-    const again = trimmedEstimate(confirmRounds);
+    const confirmation = trimmedEstimate(confirmRounds);
     lines.push(
-      `confirmation: Delta = ${digits(again.mean)}, needs ${digits(Math.log1p(floor) / 2)}; ` +
-        `95 % lower bound ${digits(confirmLow(again))}, needs more than 0`,
+      `confirmation: Delta = ${fourDigits(confirmation.mean)}, needs ${fourDigits(Math.log1p(floor) / 2)}; ` +
+        `95 % lower bound ${fourDigits(confirmLow(confirmation))}, needs more than 0`,
     );
   }
   return lines;
@@ -155,7 +155,7 @@ function workLines({ work }: TimingRow): string[] {
   ];
 }
 
-function digits(value: number): string {
+function fourDigits(value: number): string {
   return value.toPrecision(4);
 }
 
@@ -185,7 +185,7 @@ function evidenceLines(row: TimingRow): string[] {
   }
   if (row.halving !== null && row.overhead !== null) {
     lines.push(
-      `half a block takes ${digits(row.halving)} times as long as a full one; ` +
+      `half a block takes ${fourDigits(row.halving)} times as long as a full one; ` +
         `an empty loop takes ${(100 * row.overhead).toFixed(3)} % as long`,
     );
   }
@@ -210,7 +210,7 @@ function noiseLines(row: TimingRow, seed: number): string[] {
   if (rounds.length < 2) return [];
   const time = (side: "A" | "B"): string => {
     const { ns, ci95 } = variantTime(row, side, seed);
-    return `${digits(ns)} ns${ci95 === null ? "" : ` (${digits(ci95[0])} to ${digits(ci95[1])})`}`;
+    return `${fourDigits(ns)} ns${ci95 === null ? "" : ` (${fourDigits(ci95[0])} to ${fourDigits(ci95[1])})`}`;
   };
   const { within, between, bestQuads } = varianceSplit(rounds, callsOfRow(row));
   const sd = (variance: number): string => `${(100 * Math.sqrt(variance)).toFixed(2)} %`;

@@ -30,6 +30,7 @@ export interface Noise {
   readonly biasSd: number;
 }
 
+/** Shares of runs. "Red" means that a row was called slower, and "falseRed" that an unchanged row was. */
 export interface SimulationCell {
   readonly falseRed: number;
   readonly falseRedNaive: number;
@@ -59,9 +60,9 @@ export function simulate(
     });
     const red = judge(evidence, ruleOf(rows, seed)).map(({ state }) => state === "regressed");
     const naive = evidence.map(({ rounds }) => isRedNaively(rounds));
-    const first = change > 0 ? 1 : 0;
-    if (red.slice(first).some(Boolean)) counts.falseRed++;
-    if (naive.slice(first).some(Boolean)) counts.falseRedNaive++;
+    const firstUnchanged = change > 0 ? 1 : 0;
+    if (red.slice(firstUnchanged).some(Boolean)) counts.falseRed++;
+    if (naive.slice(firstUnchanged).some(Boolean)) counts.falseRedNaive++;
     if (red[0]) counts.found++;
   }
   const share = (count: number): number => count / runs;
@@ -136,21 +137,30 @@ export function simulateRuns(
   recorded: readonly RecordedRounds[],
   { runs, rows, seed }: Record<"runs" | "rows" | "seed", number>,
 ): SimulatedShares {
-  const pools = [false, true].map((isChanged) => {
-    const matching = recorded.filter(({ change }) => change > 0 === isChanged);
+  const poolOf = (matching: readonly RecordedRounds[]) => {
     return [...Map.groupBy(matching, ({ task }) => task).values()].map((parts) => {
       const rounds = parts.flatMap((part) => part.rounds.map(roundLogRatio));
       return { rounds, truth: Math.log1p(parts[0]!.change) };
     });
-  });
-  const counts = { falseRed: 0, found: 0, covered: [0, 0], estimated: [0, 0] };
+  };
+  const pools = {
+    equal: poolOf(recorded.filter(({ change }) => change <= 0)),
+    slower: poolOf(recorded.filter(({ change }) => change > 0)),
+  };
+  const kindOf = (row: number): keyof typeof pools => (row === 0 ? "slower" : "equal");
+  const counts = {
+    falseRed: 0,
+    found: 0,
+    covered: { equal: 0, slower: 0 },
+    estimated: { equal: 0, slower: 0 },
+  };
   for (let run = 0; run < runs; run++) {
     const random = uniform(childSeed(seed, `drawn ${run}`));
-    const one = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
+    const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
     const simulated = Array.from({ length: rows }, (_, row) => {
-      const { rounds, truth } = one(pools[row === 0 ? 1 : 0]!);
+      const { rounds, truth } = pick(pools[kindOf(row)]);
       const sign = (): number => (truth === 0 && random() < 0.5 ? -1 : 1);
-      const sample = (length: number) => Array.from({ length }, () => sign() * one(rounds));
+      const sample = (length: number) => Array.from({ length }, () => sign() * pick(rounds));
       const evidence = { rounds: sample(LOOKS.at(-1)!), confirmRounds: sample(CONFIRM_ROUNDS) };
       return { id: `row ${row}`, ...evidence, floor: FLOOR, truth };
     });
@@ -160,16 +170,17 @@ export function simulateRuns(
     for (const [row, { interval }] of judged.entries()) {
       if (interval === null) continue;
       const [low, high] = interval;
-      const kind = row === 0 ? 1 : 0;
-      counts.estimated[kind]!++;
-      if (low <= simulated[row]!.truth && simulated[row]!.truth <= high) counts.covered[kind]!++;
+      const kind = kindOf(row);
+      counts.estimated[kind]++;
+      if (low <= simulated[row]!.truth && simulated[row]!.truth <= high) counts.covered[kind]++;
     }
   }
-  const covered = (kind: 0 | 1): number => counts.covered[kind]! / counts.estimated[kind]!;
+  const covered = (kind: keyof typeof pools): number =>
+    counts.covered[kind] / counts.estimated[kind];
   return {
     falseRed: counts.falseRed / runs,
     found: counts.found / runs,
-    covered: [covered(0), covered(1)],
-    off: meanEstimate(pools[0]!.flatMap(({ rounds }) => rounds)),
+    covered: [covered("equal"), covered("slower")],
+    off: meanEstimate(pools.equal.flatMap(({ rounds }) => rounds)),
   };
 }

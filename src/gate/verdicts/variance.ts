@@ -26,16 +26,16 @@ const RESAMPLES = 2000;
 
 /** Computed from the judged rounds, at least two. */
 export function varianceSplit(rounds: readonly MeasuredRound[], calls: SideCalls): VarianceSplit {
-  const spreads = rounds.map(({ quads }) => varianceOf(quads.map(quadLogRatio)));
+  const quadVariances = rounds.map(({ quads }) => varianceOf(quads.map(quadLogRatio)));
   const quadsMean = mean(rounds, ({ quads }) => quads.length);
   const within = mean(
-    rounds.map(({ quads }, index) => (MEDIAN_COST * spreads[index]!) / quads.length),
+    rounds.map(({ quads }, index) => (MEDIAN_COST * quadVariances[index]!) / quads.length),
   );
   const between = Math.max(0, varianceOf(rounds.map(roundLogRatio)) - within);
   // Kalibera and Jones 2013: compares the time of a round without its quads with the time of one more quad.
   const quadMs = mean(rounds.flatMap(({ quads }) => quads.map((quad) => msOf(quad, calls))));
   const startMs = mean(rounds, ({ costMs }) => costMs) - quadMs * quadsMean;
-  const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * mean(spreads)) / between));
+  const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * mean(quadVariances)) / between));
   const isKnown = between > 0 && Number.isFinite(best);
   const bestQuads = isKnown ? Math.round(Math.min(QUADS.max, Math.max(QUADS.min, best))) : null;
   return { within, between, bestQuads };
@@ -54,20 +54,24 @@ export interface VariantTime {
 export function variantTime(row: TimingRow, side: "A" | "B", seed: number): VariantTime {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
   const times = rounds.map(({ quads }) => quads.map((quad) => sideNs(quad, side)));
-  const centres = times.map(median);
-  const ns = median(centres);
+  const roundMedians = times.map(median);
+  const ns = median(roundMedians);
   if (rounds.length < 2) return { ns, ci95: null };
   const random = uniform(childSeed(seed, `${row.id} ${side}`));
   const indexes = times.map((_, index) => index);
-  const seen = new Set(indexes);
-  const sampled = (index: number): number => {
+  const resampledMedian = (index: number): number => {
     const values = times[index]!;
     return median(values.map(() => values[Math.floor(random() * values.length)]!));
   };
   // The original sample and the jackknife samples contain each round at most once. These are not resampled.
   const statistic = (sample: readonly number[]): number => {
-    const isOwn = new Set(sample).size === sample.length && sample.length >= seen.size - 1;
-    return median(sample.map((index) => (isOwn ? centres[index]! : sampled(index))));
+    const isOriginalOrJackknife =
+      new Set(sample).size === sample.length && sample.length >= indexes.length - 1;
+    return median(
+      sample.map((index) =>
+        isOriginalOrJackknife ? roundMedians[index]! : resampledMedian(index),
+      ),
+    );
   };
   const ci95 = bcaInterval(indexes, statistic, { level: 0.95, resamples: RESAMPLES, random });
   return { ns, ci95 };

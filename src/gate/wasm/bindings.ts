@@ -41,16 +41,19 @@ export async function hookedBindings(
   const parameters = parameterTypes(types, name);
   let hook: Hook | null = null;
   const { instantiate } = WebAssembly;
-  const hooking = async (...args: [WebAssembly.Module, WebAssembly.Imports]): Promise<object> => {
+  const instantiateWithHook = async (
+    ...args: [WebAssembly.Module, WebAssembly.Imports]
+  ): Promise<object> => {
     const { exports } = await instantiate(...args);
     const raw = exports[name] as Work;
-    const own: Hook = (hook = { exports, raw, parameters, types, instead: null });
+    const created: Hook = (hook = { exports, raw, parameters, types, instead: null });
     const call: Work = (...passed) =>
-      own.instead === null ? raw(...passed) : own.instead(...passed);
+      created.instead === null ? raw(...passed) : created.instead(...passed);
     return { exports: Object.freeze({ ...exports, [name]: call }) };
   };
   // The bindings instantiate the module before their first await.
-  if (parameters.some(isReference)) Object.assign(WebAssembly, { instantiate: hooking });
+  if (parameters.some(isReference))
+    Object.assign(WebAssembly, { instantiate: instantiateWithHook });
   const pending = glue.instantiate(compiled, imports);
   Object.assign(WebAssembly, { instantiate });
   return { exports: await pending, hook };
@@ -59,12 +62,12 @@ export async function hookedBindings(
 /** @param work the function of the bindings */
 export function withBindings(work: Work, hook: Hook): Glue {
   const { raw, exports, parameters } = hook;
-  const places = [...parameters.keys()].filter((at) => isReference(parameters[at]!));
-  const changed: number[] = [];
-  let made: readonly Reader[] | undefined;
+  const referenceIndexes = [...parameters.keys()].filter((at) => isReference(parameters[at]!));
+  const changedIndexes: number[] = [];
+  let cachedReaders: readonly Reader[] | undefined;
   const readers = (): readonly Reader[] =>
-    (made ??= readersOf(hook.types, parameters, exports["memory"] as WebAssembly.Memory));
-  const through = (instead: Work, args: readonly unknown[]): unknown => {
+    (cachedReaders ??= readersOf(hook.types, parameters, exports["memory"] as WebAssembly.Memory));
+  const callIntercepted = (instead: Work, args: readonly unknown[]): unknown => {
     hook.instead = instead;
     try {
       return work(...args);
@@ -73,46 +76,49 @@ export function withBindings(work: Work, hook: Hook): Glue {
     }
   };
   // Compare the module's copy before and after the call, because copying in may already round a number.
-  const checking =
+  const detectChanges =
     (args: readonly unknown[]): Work =>
     (...passed) => {
       const read = (at: number, into?: unknown): unknown => readers()[at]!(passed[at], into);
-      const given = places.filter((at) => at < args.length);
+      const given = referenceIndexes.filter((at) => at < args.length);
       const before = given.map((at) => read(at));
       const result = raw(...passed);
       for (const [index, at] of given.entries()) {
         if (isDeepStrictEqual(before[index], read(at))) continue;
-        if (!changed.includes(at)) changed.push(at);
+        if (!changedIndexes.includes(at)) changedIndexes.push(at);
         read(at, args[at]);
       }
       return result;
     };
-  const copyingBack = (): Work => {
+  const makeCopyBackCall = (): Work => {
     const all = readers();
     let current: readonly unknown[] = [];
     const instead: Work = (...passed) => {
       const result = raw(...passed);
-      for (const at of changed) all[at]!(passed[at], current[at]);
+      for (const at of changedIndexes) all[at]!(passed[at], current[at]);
       return result;
     };
-    return (...args) => through(instead, (current = args));
+    return (...args) => callIntercepted(instead, (current = args));
   };
   return {
-    checked: (...args) => through(checking(args), args),
-    timed: () => (changed.length === 0 ? work : copyingBack()),
-    addsCopyBack: () => changed.length > 0,
+    checked: (...args) => callIntercepted(detectChanges(args), args),
+    timed: () => (changedIndexes.length === 0 ? work : makeCopyBackCall()),
+    addsCopyBack: () => changedIndexes.length > 0,
     resident: ({ length }) => ({
-      call: withCount(hook, length),
+      call: withArgumentCount(hook, length),
       place(args, old = []) {
-        const each = (name: string, passed: readonly unknown[]): void => {
-          for (const at of places) if (passed[at]) (exports[name] as Work)(passed[at]);
+        const forEachReference = (name: string, passed: readonly unknown[]): void => {
+          for (const at of referenceIndexes) if (passed[at]) (exports[name] as Work)(passed[at]);
         };
         let placed: unknown[] = [];
-        each("__unpin", old);
+        forEachReference("__unpin", old);
         // Pin after the call, since the bindings pin arguments during it and pinning twice is an error. The dummy result
         // `false` converts to a number, a bigint or null, so it suits any return type.
-        through((...passed) => ((placed = passed), false), args);
-        each("__pin", placed);
+        callIntercepted((...passed) => {
+          placed = passed;
+          return false;
+        }, args);
+        forEachReference("__pin", placed);
         return placed;
       },
     }),
@@ -120,7 +126,11 @@ export function withBindings(work: Work, hook: Hook): Glue {
 }
 
 /** A function with optional parameters must be told how many it gets. */
-function withCount({ raw, exports }: Hook, count: number): Work {
-  const tell = exports["__setArgumentsLength"] as Work | undefined;
-  return tell === undefined ? raw : (...passed) => (tell(count), raw(...passed));
+function withArgumentCount({ raw, exports }: Hook, count: number): Work {
+  const setArgumentsLength = exports["__setArgumentsLength"] as Work | undefined;
+  if (setArgumentsLength === undefined) return raw;
+  return (...passed) => {
+    setArgumentsLength(count);
+    return raw(...passed);
+  };
 }

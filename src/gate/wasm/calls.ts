@@ -19,30 +19,36 @@ const INPUTS = 64;
 const COMPARED = { least: 4, msMax: 10_000 };
 /** Large inputs use a shorter cycle, so that main memory access does not dominate the time. */
 const CYCLE = { least: 2, bytesMax: 2 ** 22 };
+/** The time for the calls that show whether a function writes to its arguments. */
+const PROBE_MS_MAX = 100;
 
 /**
  * The seed of an input, counted from 1. Seeds lie far apart below 2^31: simple generators begin with nearly the same
  * values for the seeds 1, 2, 3.
  */
-function seedOf(count: number): number {
-  return Math.imul(count, 0x9e3779b1) >>> 1;
+function seedOf(inputNumber: number): number {
+  return Math.imul(inputNumber, 0x9e3779b1) >>> 1;
 }
 
 /**
  * Makes the same arguments twice.
  * @throws Error when `input` is not deterministic
  */
-export function twice(inputs: WasmInputs, size: number, count: number): [unknown[], unknown[]] {
-  const args = argumentsOf(inputs, size, count);
-  const again = argumentsOf(inputs, size, count);
+export function argumentsTwice(
+  inputs: WasmInputs,
+  size: number,
+  inputNumber: number,
+): [unknown[], unknown[]] {
+  const args = argumentsOf(inputs, size, inputNumber);
+  const again = argumentsOf(inputs, size, inputNumber);
   if (isDeepStrictEqual(args, again)) return [args, again];
   throw new Error(
-    `input(${size}, ${seedOf(count)}) returns different values each time: derive them from the seed`,
+    `input(${size}, ${seedOf(inputNumber)}) returns different values each time: derive them from the seed`,
   );
 }
 
-export function argumentsOf({ input }: WasmInputs, size: number, count: number): unknown[] {
-  const seed = seedOf(count);
+export function argumentsOf({ input }: WasmInputs, size: number, inputNumber: number): unknown[] {
+  const seed = seedOf(inputNumber);
   let args: unknown;
   try {
     args = input(size, seed);
@@ -62,46 +68,46 @@ export interface Subject {
 }
 
 /** "count([3, 1, … 64 items]) with input(64, 2)". */
-export function callText({ inputs, backend, size }: Subject, count: number): string {
-  const args = argumentsOf(inputs, size, count).map(previewOf).join(", ");
-  return `${nameOf(inputs, backend)}(${args}) from input(${size}, ${seedOf(count)})`;
+export function callText({ inputs, backend, size }: Subject, inputNumber: number): string {
+  const args = argumentsOf(inputs, size, inputNumber).map(previewOf).join(", ");
+  return `${nameOf(inputs, backend)}(${args}) from input(${size}, ${seedOf(inputNumber)})`;
 }
 
-function failure(subject: Subject, count: number, error: unknown): Error {
+function callError(subject: Subject, inputNumber: number, error: unknown): Error {
   const verb = error instanceof WebAssembly.RuntimeError ? "traps" : "fails";
   const reason = String((error as Error | null)?.message ?? error);
-  return new Error(`${subject.backend} ${verb} in ${callText(subject, count)}: ${reason}`, {
+  return new Error(`${subject.backend} ${verb} in ${callText(subject, inputNumber)}: ${reason}`, {
     cause: error,
   });
 }
 
 /** Calls the function with a new input. `changed` has the arguments that it wrote to, and null for the others. */
-async function callWith(subject: Subject, count: number) {
+async function callWith(subject: Subject, inputNumber: number) {
   const { inputs, size, side } = subject;
-  const [args, before] = twice(inputs, size, count);
+  const [args, before] = argumentsTwice(inputs, size, inputNumber);
   try {
     const result: unknown = await side.checked(...args);
     side.after?.();
     const changed = args.map((arg, at) => (isDeepStrictEqual(arg, before[at]) ? null : arg));
     return { result, args, before, changed, changes: changed.some((arg) => arg !== null) };
   } catch (error) {
-    throw failure(subject, count, error);
+    throw callError(subject, inputNumber, error);
   }
 }
 
 /** The numbers of the inputs whose results are compared, counted from 1. */
-export function* comparedInputs(isMany: boolean): Generator<number> {
+export function* comparedInputs(comparesMany: boolean): Generator<number> {
   const start = performance.now();
-  for (let count = 1; count <= (isMany ? INPUTS : 1); count++) {
-    if (count > COMPARED.least && performance.now() - start > COMPARED.msMax) return;
-    yield count;
+  for (let inputNumber = 1; inputNumber <= (comparesMany ? INPUTS : 1); inputNumber++) {
+    if (inputNumber > COMPARED.least && performance.now() - start > COMPARED.msMax) return;
+    yield inputNumber;
   }
 }
 
 /** Makes one call, and returns the part of its outcome that both sides must share. */
-export async function resultOf(subject: Subject, count: number): Promise<unknown> {
+export async function resultOf(subject: Subject, inputNumber: number): Promise<unknown> {
   const { digest } = subject.inputs;
-  const { result, args, changed, changes } = await callWith(subject, count);
+  const { result, args, changed, changes } = await callWith(subject, inputNumber);
   if (digest !== undefined) return digest(result, args);
   // WebAssembly has no booleans. A function without a result, or with a count, puts its output into its arguments.
   const value = typeof result === "boolean" ? Number(result) : (result ?? null);
@@ -120,14 +126,16 @@ export async function prepareCalls(subject: Subject): Promise<PreparedCalls> {
   let changes = false;
   const begin = performance.now();
   while (cycle.length < CYCLE.least || (cycle.length < INPUTS && bytes < CYCLE.bytesMax)) {
-    const count = cycle.length + 1;
+    const inputNumber = cycle.length + 1;
     // These calls show whether the function writes to its arguments. A slow function gets only
     // the first call. Calls also change the module's heap, so counts are repeatable only after a
     // fixed number of them.
-    const hasTime = inspection.isOn ? count <= CYCLE.least : performance.now() - begin < 100;
-    const called = hasTime || count === 1 ? await callWith(subject, count) : null;
+    const hasTime = inspection.isOn
+      ? inputNumber <= CYCLE.least
+      : performance.now() - begin < PROBE_MS_MAX;
+    const called = hasTime || inputNumber === 1 ? await callWith(subject, inputNumber) : null;
     changes ||= called?.changes ?? false;
-    cycle.push(called?.before ?? argumentsOf(inputs, size, count));
+    cycle.push(called?.before ?? argumentsOf(inputs, size, inputNumber));
     for (const arg of cycle.at(-1)!) bytes += bytesOf(arg);
   }
   return { ...callsOf(subject, cycle), changes };
@@ -142,29 +150,29 @@ function bytesOf(value: unknown): number {
   }
 }
 
-let runs = 0;
+let generatedRunCount = 0;
 
 /** Generates a function that passes the next input on each call, with explicit arguments as in hand-written code. */
-export function inTurn(
+export function cycleThroughInputs(
   subject: Subject,
   { work, calls, restore, changes }: PreparedCalls,
 ): Pick<SuiteTask, "run" | "options" | "keepsResult" | "explain"> {
   const { after } = subject.side;
   const { length } = calls[0]!;
-  const isEven = calls.every((args) => args.length === length);
-  const list = isEven ? Array.from({ length }, (_, at) => `args[${at}]`).join() : "...args";
+  const hasFixedArity = calls.every((args) => args.length === length);
+  const list = hasFixedArity ? Array.from({ length }, (_, at) => `args[${at}]`).join() : "...args";
   const next = `cycle[(at = at === ${calls.length - 1} ? 0 : at + 1)]`;
   // The call has no try block, because V8 makes slower code for a function that it inlines into one.
   const text =
     `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${next}); }, ` +
-    `run: function run${runs++}() { const args = ${changes ? "copied" : next}; ` +
+    `run: function run${generatedRunCount++}() { const args = ${changes ? "copied" : next}; ` +
     `const result = work(${list}); ${after ? "after(); " : ""}return result; } };`;
   // oxlint-disable-next-line typescript/no-implied-eval -- V8 keeps feedback for each source text
   const make = new Function("work", "after", "cycle", "restore", text) as (
     ...parts: unknown[]
   ) => Record<"run" | "beforeEach" | "last", () => unknown>;
   const { run, beforeEach, last } = make(work, after, calls, restore);
-  const explain = (error: unknown): Error => failure(subject, Number(last()) + 1, error);
+  const explain = (error: unknown): Error => callError(subject, Number(last()) + 1, error);
   return { run, explain, options: changes ? { beforeEach } : {}, keepsResult: changes };
 }
 
@@ -183,13 +191,15 @@ interface PreparedCalls extends Calls {
 
 function callsOf({ inputs, backend, side }: Subject, cycle: readonly unknown[][]): Calls {
   if (backend === "ts" || inputs.resident !== true) {
-    return { work: side.timed(cycle[0]!), calls: cycle, restore: restorer() };
+    return { work: side.timed(cycle[0]!), calls: cycle, restore: makeArgumentCopier() };
   }
   const resident = residentOf(side, cycle[0]!);
   const calls = cycle.map((args) => resident.place(args));
-  const sources = new Map<readonly unknown[], unknown[]>(calls.map((own, at) => [own, cycle[at]!]));
-  const restore: Calls["restore"] = (own) =>
-    Object.assign(own, resident.place(sources.get(own)!, own));
+  const sources = new Map<readonly unknown[], unknown[]>(
+    calls.map((placed, at) => [placed, cycle[at]!]),
+  );
+  const restore: Calls["restore"] = (placed) =>
+    Object.assign(placed, resident.place(sources.get(placed)!, placed));
   return { work: resident.call, calls, restore };
 }
 
@@ -197,18 +207,18 @@ function callsOf({ inputs, backend, side }: Subject, cycle: readonly unknown[][]
  * Returns a function that copies arguments. Typed arrays are reused, so that copying makes no
  * garbage.
  */
-function restorer(): (args: readonly unknown[]) => unknown[] {
+function makeArgumentCopier(): (args: readonly unknown[]) => unknown[] {
   const copies = new Map<readonly unknown[], unknown[]>();
   return (args) => {
     if (!copies.has(args)) copies.set(args, []);
-    const own = copies.get(args)!;
+    const copiedArgs = copies.get(args)!;
     for (let at = 0; at < args.length; at++) {
       const arg = args[at];
-      const copy = own[at];
+      const copy = copiedArgs[at];
       if (types.isTypedArray(copy)) copy.set(arg as never);
-      else if (globalThis.Buffer?.isBuffer(arg)) own[at] = Buffer.from(arg);
-      else own[at] = typeof arg === "object" ? structuredClone(arg) : arg;
+      else if (globalThis.Buffer?.isBuffer(arg)) copiedArgs[at] = Buffer.from(arg);
+      else copiedArgs[at] = typeof arg === "object" ? structuredClone(arg) : arg;
     }
-    return own;
+    return copiedArgs;
   };
 }

@@ -52,10 +52,15 @@ export async function measureFunction(
   const { sizes, amounts, hasPlain, ...declared } = declaration!;
   const isTimed = parts.includes("boundary");
   const isSurveyed = asksWhy || parts.some((part) => SURVEYED.includes(part));
-  const starts = parts.includes("phases") ? samples : 0;
-  const timings = isTimed ? (sizes.length + Number(hasPlain)) * rounds : 0;
+  const startSamples = parts.includes("phases") ? samples : 0;
+  const timingSteps = isTimed ? (sizes.length + Number(hasPlain)) * rounds : 0;
   const steps =
-    1 + sizes.length + timings + Number(isSurveyed) + starts + (asksWhy ? whySteps(given) : 0);
+    1 +
+    sizes.length +
+    timingSteps +
+    Number(isSurveyed) +
+    startSamples +
+    (asksWhy ? whySteps(given) : 0);
   let done = 1;
   const onStep = (step: string): void => given.onStep(step, done++, Math.max(steps, done));
   const plan = { ...given, onStep };
@@ -64,9 +69,9 @@ export async function measureFunction(
     if (!signal.aborted) await untilStopped(signal, async () => void (found = await work()));
     return found;
   };
-  const compared: number[] = [];
+  const comparedInputCounts: number[] = [];
   for (const size of sizes) {
-    await unlessStopped(async () => compared.push(await compareSize(file, size, plan)));
+    await unlessStopped(async () => comparedInputCounts.push(await compareSize(file, size, plan)));
   }
   if (isSurveyed) onStep("shares, memory and module");
   const crossed = isSurveyed
@@ -75,9 +80,10 @@ export async function measureFunction(
   const { boundary, rows } = isTimed
     ? await timeSizes(file, declaration!, crossed, plan)
     : { boundary: null, rows: [] };
-  const plain = isTimed && hasPlain && (await unlessStopped(() => timePlain(file, sizes, plan)));
-  const started = await measureStarts(file, starts, plan);
-  const why = asksWhy && (await unlessStopped(() => explain(file, sizes, crossed, plan)));
+  const plain =
+    isTimed && hasPlain ? await unlessStopped(() => timePlain(file, sizes, plan)) : undefined;
+  const started = await measureStarts(file, startSamples, plan);
+  const why = asksWhy && (await unlessStopped(() => explainRatio(file, sizes, crossed, plan)));
   return {
     boundary,
     rows,
@@ -88,7 +94,7 @@ export async function measureFunction(
       loader: viteProjectOf(file.root, file.suite) === null ? "node" : "vite",
       nodeEnv: rows[0]?.tasks?.head.nodeEnv,
       isPinned: isPinned(rows),
-      sizes: compared.map((inputs, at) => {
+      sizes: comparedInputCounts.map((inputs, at) => {
         const bytes = rows[at]?.evidence?.allocated;
         const allocated = bytes ? { wasm: bytes.base, ts: bytes.head } : null;
         const shares = crossed?.shares[at] ?? null;
@@ -97,9 +103,9 @@ export async function measureFunction(
       starts: started,
       firstCallSize: sizes.at(-1)!,
       memory: crossed?.memory ?? null,
-      ...(plain && plain.ratio && { plain: plain.ratio }),
+      ...(plain?.ratio && { plain: plain.ratio }),
       ...(why && { why }),
-      notes: [...notesOf(crossed), ...((plain && plain.notes) || [])],
+      notes: [...notesOf(crossed), ...(plain?.notes ?? [])],
     },
   };
 }
@@ -155,7 +161,7 @@ async function timePlain(
   return { ratio, notes: failure === null ? [] : [`the plain port was not timed: ${failure}`] };
 }
 
-async function explain(
+async function explainRatio(
   file: SuiteFile,
   sizes: readonly number[],
   crossed: SurveyReply["crossed"],

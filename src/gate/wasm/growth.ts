@@ -1,12 +1,16 @@
 /** Finds linear memory that grows with the number of calls. */
 
-/** The calls double until both minimums are reached, or one of the maximums. */
-const EXTENT = { callsMin: 64, msMin: 200, msMax: 3000, bytesMax: 2 ** 27 };
+/** Fewer calls prove nothing, unless memory has grown by more than `ENOUGH.bytes`. */
+const CALLS_MIN = 64;
+/** After CALLS_MIN calls, the calls stop doubling at this time or growth. */
+const ENOUGH = { ms: 200, bytes: 2 ** 27 };
+/** Before CALLS_MIN calls, they stop only at these limits. */
+const LIMIT = { ms: 3000, bytes: 2 ** 30 };
 /**
  * An allocator may double the memory, so a leak shows about once each time the calls double. A leak is reported if
  * memory grew in `growing` of the last `doublings`, and these account for `share` of all growth.
  */
-const SIGN = { doublings: 3, growing: 2, share: 0.5 };
+const LEAK = { doublings: 3, growing: 2, share: 0.5 };
 
 /**
  * @param call makes the given number of calls
@@ -27,12 +31,15 @@ export async function growthOf(
     sizes.push(memoryBytes());
     const ms = now() - start;
     const grown = sizes.at(-1)! - sizes[0]!;
-    const isEnough = ms >= EXTENT.msMin || grown > EXTENT.bytesMax;
-    isOver = calls >= EXTENT.callsMin ? isEnough : ms > EXTENT.msMax || grown > 8 * EXTENT.bytesMax;
+    const isEnough = ms >= ENOUGH.ms || grown > ENOUGH.bytes;
+    const isAtLimit = ms > LIMIT.ms || grown > LIMIT.bytes;
+    isOver = calls >= CALLS_MIN ? isEnough : isAtLimit;
   }
-  const last = sizes.slice(-SIGN.doublings - 1);
-  const growing = last.filter((bytes, at) => at > 0 && bytes > last[at - 1]!).length;
-  const [grown, lately] = [sizes, last].map((some) => some.at(-1)! - some[0]!) as [number, number];
-  if (calls < EXTENT.callsMin && grown <= EXTENT.bytesMax) return null;
-  return growing >= SIGN.growing && lately >= SIGN.share * grown ? grown / calls : 0;
+  const recentSizes = sizes.slice(-LEAK.doublings - 1);
+  const growing = recentSizes.filter((bytes, at) => at > 0 && bytes > recentSizes[at - 1]!).length;
+  const totalGrowth = sizes.at(-1)! - sizes[0]!;
+  const recentGrowth = recentSizes.at(-1)! - recentSizes[0]!;
+  if (calls < CALLS_MIN && totalGrowth <= ENOUGH.bytes) return null;
+  const isLeak = growing >= LEAK.growing && recentGrowth >= LEAK.share * totalGrowth;
+  return isLeak ? totalGrowth / calls : 0;
 }

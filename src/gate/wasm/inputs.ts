@@ -4,7 +4,14 @@
  */
 import type { Batch } from "../suites/collector.js";
 import type { SuiteTask } from "../suites/task.js";
-import { callText, comparedInputs, inTurn, prepareCalls, resultOf, type Subject } from "./calls.js";
+import {
+  callText,
+  comparedInputs,
+  cycleThroughInputs,
+  prepareCalls,
+  resultOf,
+  type Subject,
+} from "./calls.js";
 import type { TimedBackend, WasmInputs } from "./declaration.js";
 import { findSide } from "./side.js";
 import { checkSettings, inputsOfVariant } from "./why/changes.js";
@@ -81,7 +88,7 @@ export function taskOf(inputs: WasmInputs, backend: TimedBackend, size: number):
   };
   const start: SuiteTask["start"] = async () => {
     const subject = await load();
-    return inTurn(subject, await prepareCalls(subject));
+    return cycleThroughInputs(subject, await prepareCalls(subject));
   };
   return { name: backend, run: () => undefined, options: {}, compare, start };
 }

@@ -88,8 +88,10 @@ async function open(
     variant,
     files,
   );
-  const plain = exports[`_${name}`];
-  if (!(name in exports) && typeof plain === "function") return byAddress(exports, plain as Work);
+  // Emscripten exports a C function with a leading underscore.
+  const cFunction = exports[`_${name}`];
+  if (!(name in exports) && typeof cFunction === "function")
+    return byAddress(exports, cFunction as Work);
   return { exports, glue: withoutGlue(pick(exports)) };
 }
 
@@ -117,32 +119,40 @@ async function initialiseGlue(
   variant: TimedBackend,
   files: SideFiles,
 ): Promise<Exports> {
-  const main = module["default"] as Exports | Work | undefined;
+  const defaultExport = module["default"] as Exports | Work | undefined;
   // wasm-pack --target web
-  if (typeof module["initSync"] === "function" || (typeof main === "function" && isInit(main))) {
-    await withFileFetch(main as Work, files);
+  if (
+    typeof module["initSync"] === "function" ||
+    (typeof defaultExport === "function" && isWasmPackInit(defaultExport))
+  ) {
+    await withFileFetch(defaultExport as Work, files);
   }
   if (name in module) return module;
-  if (typeof main === "function" && !(name in main) && variant === "wasm") {
+  if (typeof defaultExport === "function" && !(name in defaultExport) && variant === "wasm") {
     // Emscripten with MODULARIZE, and packages that export a factory.
-    return { ...module, ...((await withFileFetch(main, files)) as object) };
+    return { ...module, ...((await withFileFetch(defaultExport, files)) as object) };
   }
-  const inner = Object(main) as Record<string, unknown>;
+  const members = Object(defaultExport) as Record<string, unknown>;
   // Emscripten without MODULARIZE adds its functions when the module has loaded.
-  if (variant === "wasm" && !(name in inner) && inner["calledRun"] !== true && main !== undefined) {
+  if (
+    variant === "wasm" &&
+    !(name in members) &&
+    members["calledRun"] !== true &&
+    defaultExport !== undefined
+  ) {
     await new Promise((ready) => {
-      inner["onRuntimeInitialized"] = ready;
+      members["onRuntimeInitialized"] = ready;
       setTimeout(ready, RUNTIME_MS_MAX).unref?.();
     });
   }
-  return name in inner || `_${name}` in inner ? inner : { ...inner, ...module };
+  return name in members || `_${name}` in members ? members : { ...members, ...module };
 }
 
 const RUNTIME_MS_MAX = 3000;
 
 /** Older versions of wasm-pack have no initSync. */
-function isInit(main: Work): boolean {
-  return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(main));
+function isWasmPackInit(defaultExport: Work): boolean {
+  return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(defaultExport));
 }
 
 /** Glue for browsers fetches the module from beside itself. Node's fetch cannot read files. */
@@ -184,10 +194,10 @@ async function instantiate(
           : ": point the wasm export at its glue code, or add an imports export";
       throw new Error(`it called the import ${from}.${name}${advice}`);
     };
-    const own =
+    const provided =
       given[from]?.[name] ?? (kind === "memory" ? new WebAssembly.Memory(PAGES) : missing);
-    (imports[from] ??= {})[name] = own;
-    if (kind === "memory") memory = own;
+    (imports[from] ??= {})[name] = provided;
+    if (kind === "memory") memory = provided;
   }
   const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
     throw new Error(`${label} needs its glue code, or an imports export: ${error.message}`);
@@ -196,9 +206,13 @@ async function instantiate(
   return { memory, ...exports };
 }
 
+const PAGE_BYTES = 2 ** 16;
+const ALIGNMENT_BYTES = 8;
+const ARRAY_BUFFER_CLASS_ID = 1;
+
 /** The module's own allocator, where it exports one. Otherwise new pages, which nothing else uses. */
 function linearMemoryOf(exports: Exports): LinearMemory {
-  const memory = Object.values({ own: exports["memory"], ...exports }).find(
+  const memory = [exports["memory"], ...Object.values(exports)].find(
     (value) => value instanceof WebAssembly.Memory,
   );
   const heap = (): ArrayBufferLike | undefined =>
@@ -213,11 +227,11 @@ function linearMemoryOf(exports: Exports): LinearMemory {
     buffer: () => memory?.buffer ?? heap()!,
     allocate(bytes) {
       if (malloc !== undefined) return call(malloc, bytes);
-      if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, 8);
+      if ("__wbindgen_malloc" in exports) return call("__wbindgen_malloc", bytes, ALIGNMENT_BYTES);
       // Allocate an AssemblyScript ArrayBuffer, pinned so that it is not garbage collected.
-      if ("__pin" in exports) return call("__pin", call("__new", bytes, 1));
+      if ("__pin" in exports) return call("__pin", call("__new", bytes, ARRAY_BUFFER_CLASS_ID));
       try {
-        return memory!.grow(Math.ceil(bytes / 2 ** 16)) * 2 ** 16;
+        return memory!.grow(Math.ceil(bytes / PAGE_BYTES)) * PAGE_BYTES;
       } catch {
         throw new Error("it exports no malloc, and its memory cannot grow");
       }

@@ -12,6 +12,9 @@ export interface LinearMemory {
   allocate(bytes: number): number;
 }
 
+/** Copied arguments begin at multiples of this many bytes, as in the generated glue. */
+const ALIGNMENT = 16;
+
 interface Generated {
   readonly call: Work;
   watch(isOn: boolean): void;
@@ -19,12 +22,12 @@ interface Generated {
 
 /** The glue is generated for the argument types of the first call, so it is as fast as hand-written glue. */
 export function withPointers(work: Work, name: string, memoryOf: () => LinearMemory): Glue {
-  let made: Generated | undefined;
-  const generated = (args: readonly unknown[]): Generated =>
-    (made ??= generate(work, name, args, memoryOf));
+  let cachedGlue: Generated | undefined;
+  const glueFor = (args: readonly unknown[]): Generated =>
+    (cachedGlue ??= generateGlue(work, name, args, memoryOf));
   return {
     checked(...args) {
-      const glue = generated(args);
+      const glue = glueFor(args);
       glue.watch(true);
       try {
         return glue.call(...args);
@@ -32,10 +35,10 @@ export function withPointers(work: Work, name: string, memoryOf: () => LinearMem
         glue.watch(false);
       }
     },
-    timed: (sample) => generated(sample).call,
+    timed: (sample) => glueFor(sample).call,
     resident: () => ({
       call: work,
-      place: (args, old) => placed(args, hasLengths(work, args), memoryOf(), old),
+      place: (args, old) => copyIntoMemory(args, hasLengths(work, args), memoryOf(), old),
     }),
   };
 }
@@ -45,7 +48,7 @@ function hasLengths(work: Work, args: readonly unknown[]): boolean {
   return work.length !== args.length;
 }
 
-function placed(
+function copyIntoMemory(
   args: readonly unknown[],
   withLengths: boolean,
   memory: LinearMemory,
@@ -61,84 +64,92 @@ function placed(
     const { buffer, byteOffset, byteLength, length } = isText
       ? new TextEncoder().encode(`${arg}\0`)
       : (arg as Uint8Array);
+    // `old` has the same layout as `passed`, so it holds this argument's previous address.
+    const oldAddress = old[passed.length] as number | undefined;
     const address =
-      (old[passed.length] as number | undefined) ??
-      Math.ceil(memory.allocate(byteLength + 16) / 16) * 16;
+      oldAddress ?? Math.ceil(memory.allocate(byteLength + ALIGNMENT) / ALIGNMENT) * ALIGNMENT;
     new Uint8Array(memory.buffer()).set(new Uint8Array(buffer, byteOffset, byteLength), address);
-    passed.push(address, ...(withLengths ? [length - Number(isText)] : []));
+    passed.push(address);
+    // A string's length excludes its final zero.
+    if (withLengths) passed.push(isText ? length - 1 : length);
   }
   return passed;
 }
 
-function generate(
+function generateGlue(
   work: Work,
   name: string,
   args: readonly unknown[],
   memoryOf: () => LinearMemory,
 ): Generated {
-  const places = [...args.keys()].filter((at) => needsCopy(args[at]));
-  const other = places.find((at) => typeof args[at] !== "string" && !types.isTypedArray(args[at]));
-  if (other !== undefined) {
-    throw new Error(`argument ${other + 1} must be a number, a string or a typed array`);
+  const copiedIndexes = [...args.keys()].filter((at) => needsCopy(args[at]));
+  const unsupportedIndex = copiedIndexes.find(
+    (at) => typeof args[at] !== "string" && !types.isTypedArray(args[at]),
+  );
+  if (unsupportedIndex !== undefined) {
+    throw new Error(`argument ${unsupportedIndex + 1} must be a number, a string or a typed array`);
   }
   const withLengths = hasLengths(work, args);
-  const expected = args.length + (withLengths ? places.length : 0);
+  const expected = args.length + (withLengths ? copiedIndexes.length : 0);
   if (work.length !== 0 && work.length !== expected) {
     throw new Error(
-      `${name} takes ${work.length} numbers, but these arguments expand to ${args.length + places.length}: an array or string is passed as an address and a length`,
+      `${name} takes ${work.length} numbers, but these arguments expand to ${args.length + copiedIndexes.length}: an array or string is passed as an address and a length`,
     );
   }
-  if (places.length === 0) return { call: work, watch: () => undefined };
+  if (copiedIndexes.length === 0) return { call: work, watch: () => undefined };
   const kinds = args.map((arg) => (types.isTypedArray(arg) ? arg[Symbol.toStringTag] : typeof arg));
   // oxlint-disable-next-line typescript/no-implied-eval -- see withPointers
-  const make = new Function("work", "memory", "encoder", glueText(kinds, places, withLengths)) as (
-    ...parts: unknown[]
-  ) => Generated;
+  const make = new Function(
+    "work",
+    "memory",
+    "encoder",
+    glueText(kinds, copiedIndexes, withLengths),
+  ) as (...parts: unknown[]) => Generated;
   return make(work, memoryOf(), new TextEncoder());
 }
 
 /** aN is an argument, pN its address, nN its length, vN a view of the memory, and wN means that the function writes to it. */
 function glueText(
   kinds: readonly string[],
-  places: readonly number[],
+  copiedIndexes: readonly number[],
   withLengths: boolean,
 ): string {
-  const each = (line: (at: number, isText: boolean) => string, glue = "\n"): string =>
-    places.map((at) => line(at, kinds[at] === "string")).join(glue);
+  const perCopiedArg = (line: (at: number, isText: boolean) => string, separator = "\n"): string =>
+    copiedIndexes.map((at) => line(at, kinds[at] === "string")).join(separator);
   // A string has at most three bytes for each UTF-16 unit, and a zero at its end. Addresses are multiples of 16.
-  const room = (at: number, isText: boolean): string =>
+  const paddedBytes = (at: number, isText: boolean): string =>
     `((${isText ? `a${at}.length * 3 + 1` : `a${at}.byteLength`} + 15) & ~15)`;
   const index = (at: number): string => `p${at} / ${kinds[at]}.BYTES_PER_ELEMENT`;
   const passed = kinds.map((_, at) => {
-    if (!places.includes(at)) return `a${at}`;
+    if (!copiedIndexes.includes(at)) return `a${at}`;
     return withLengths ? `p${at}, n${at}` : `p${at}`;
   });
   return `"use strict";
-let start = 0, reserved = -1, isWatched = false, ${each((at) => `v${at}, w${at} = false`, ", ")};
+let start = 0, reserved = -1, isWatched = false, ${perCopiedArg((at) => `v${at}, w${at} = false`, ", ")};
 function view() {
-  ${each((at, isText) => `v${at} = new ${isText ? "Uint8Array" : kinds[at]}(memory.buffer());`)}
+  ${perCopiedArg((at, isText) => `v${at} = new ${isText ? "Uint8Array" : kinds[at]}(memory.buffer());`)}
 }
 const call = (${kinds.map((_, at) => `a${at}`).join()}) => {
-  const bytes = ${each(room, " + ")};
+  const bytes = ${perCopiedArg(paddedBytes, " + ")};
   if (bytes > reserved) {
     start = Math.ceil(memory.allocate((reserved = bytes) + 16) / 16) * 16;
     view();
   }
   // Other calls may have grown the memory.
-  if (v${places[0]}.length === 0) view();
+  if (v${copiedIndexes[0]}.length === 0) view();
   let free = start;
-  ${each((at, isText) => `const p${at} = free; free += ${room(at, isText)};`)}
-  ${each((at, isText) =>
+  ${perCopiedArg((at, isText) => `const p${at} = free; free += ${paddedBytes(at, isText)};`)}
+  ${perCopiedArg((at, isText) =>
     isText
       ? `const n${at} = encoder.encodeInto(a${at}, v${at}.subarray(p${at})).written; v${at}[p${at} + n${at}] = 0;`
       : `const n${at} = a${at}.length; v${at}.set(a${at}, ${index(at)});`,
   )}
   const result = work(${passed.join()});
-  if (v${places[0]}.length === 0) view();
+  if (v${copiedIndexes[0]}.length === 0) view();
   if (isWatched) {
-    ${each((at, isText) => (isText ? "" : `for (let i = 0, at = ${index(at)}; i < n${at} && !w${at}; i++) w${at} = !Object.is(a${at}[i], v${at}[at + i]);`))}
+    ${perCopiedArg((at, isText) => (isText ? "" : `for (let i = 0, at = ${index(at)}; i < n${at} && !w${at}; i++) w${at} = !Object.is(a${at}[i], v${at}[at + i]);`))}
   }
-  ${each((at, isText) => (isText ? "" : `if (w${at}) a${at}.set(v${at}.subarray(${index(at)}, ${index(at)} + n${at}));`))}
+  ${perCopiedArg((at, isText) => (isText ? "" : `if (w${at}) a${at}.set(v${at}.subarray(${index(at)}, ${index(at)} + n${at}));`))}
   return result;
 };
 return { call, watch(isOn) { isWatched = isOn; } };`;

@@ -12,7 +12,7 @@ import type { SuiteLoader } from "../processes/messages.js";
 import { startLoader } from "../suites/file.js";
 import { amountsOf, prepareTask, type SuiteTask } from "../suites/task.js";
 import { crossings, watchCrossings, wrapExport } from "./crossings.js";
-import { argumentsOf, twice } from "./calls.js";
+import { argumentsOf, argumentsTwice } from "./calls.js";
 import { readInputs, taskOf } from "./inputs.js";
 import type { TimedBackend } from "./declaration.js";
 import { enterSide } from "../copies/writes.js";
@@ -36,7 +36,7 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const side = findSide(inputs, "wasm");
   const glue = await side.load();
   const { sizes, unit, items, bytes, resident } = inputs;
-  const [args] = twice(inputs, sizes.at(-1)!, 1);
+  const [args] = argumentsTwice(inputs, sizes.at(-1)!, 1);
   if (resident === true) residentOf(glue, args);
   return {
     declaration: {
@@ -76,7 +76,7 @@ async function startOf(
 /** (module (func (export "f") (param i32 i32) (result i32) block end local.get 0)): V8 does not inline a block. */
 const EMPTY_MODULE =
   "0061736d0100000001070160027f7f017f03020100070501016600000a0901070002400b20000b";
-const LENGTH = { blockNs: 1e6, settledNs: 3e7 };
+const BLOCK_LENGTH = { blockNs: 1e6, settledNs: 3e7 };
 const BLOCKS = 15;
 
 /** Nanoseconds and counts of one call. */
@@ -88,9 +88,9 @@ interface Sample {
 }
 
 /** @returns a function that times one more block, after a warm-up */
-async function sampler(task: SuiteTask): Promise<() => Promise<Sample>> {
+async function makeSampler(task: SuiteTask): Promise<() => Promise<Sample>> {
   const timer = new BlockTimer(await prepareTask(task));
-  const { calls } = await timer.calibrate(LENGTH);
+  const { calls } = await timer.calibrate(BLOCK_LENGTH);
   await timer.warmUp(calls, { msMin: 60, blocksMin: 16 });
   return async () => {
     Object.assign(crossings, { calls: 0, timedCalls: 0, insideMs: 0 });
@@ -109,8 +109,12 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
   const { exports } = new RealInstance(new WebAssembly.Module(Buffer.from(EMPTY_MODULE, "hex")));
   const empty = exports["f"] as (...args: unknown[]) => unknown;
   const wrapped = wrapExport(empty, false, { calls: 0 });
-  const bare = await sampler({ name: "bare", run: () => empty(1, 2), options: {} });
-  const watched = await sampler({ name: "watched", run: () => wrapped(1, 2), options: {} });
+  const sampleBare = await makeSampler({ name: "bare", run: () => empty(1, 2), options: {} });
+  const sampleWatched = await makeSampler({
+    name: "watched",
+    run: () => wrapped(1, 2),
+    options: {},
+  });
   const shares: (Shares | null)[] = [];
   // This comes first: memory that other calls have reserved would hide a leak.
   const memoryBytes = (): number =>
@@ -120,22 +124,28 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
   const growthBytes = await growthOf((calls) => loop(largest.run, calls), memoryBytes);
   const used = new Set<(typeof crossings.instances)[number]>();
   for (const size of inputs.sizes) {
-    const own = await sampler(taskOf(inputs, "wasm", size));
+    const sampleCall = await makeSampler(taskOf(inputs, "wasm", size));
     // Node itself uses WebAssembly while it loads files.
     for (const instance of crossings.instances) instance.calls = 0;
     const found: (Shares | null)[] = [];
     for (let block = 0; block < BLOCKS; block++) {
-      found.push(sharesOf(await own(), await bare(), await watched()));
+      found.push(sharesOf(await sampleCall(), await sampleBare(), await sampleWatched()));
     }
     for (const instance of crossings.instances) if (instance.calls > 0) used.add(instance);
     shares.push(found.includes(null) ? null : medianShares(found as Shares[]));
   }
-  const [main] = [...used].sort((a, b) => (b.bytes?.length ?? 0) - (a.bytes?.length ?? 0));
+  const [largestInstance] = [...used].sort(
+    (a, b) => (b.bytes?.length ?? 0) - (a.bytes?.length ?? 0),
+  );
   return {
     shares,
-    module: main?.bytes ? Buffer.from(main.bytes).toString("base64") : null,
-    memory: main?.memory
-      ? { startBytes: main.startBytes, endBytes: main.memory.buffer.byteLength, growthBytes }
+    module: largestInstance?.bytes ? Buffer.from(largestInstance.bytes).toString("base64") : null,
+    memory: largestInstance?.memory
+      ? {
+          startBytes: largestInstance.startBytes,
+          endBytes: largestInstance.memory.buffer.byteLength,
+          growthBytes,
+        }
       : null,
     addsCopyBack: (await findSide(inputs, "wasm").load()).addsCopyBack?.() ?? false,
   };
@@ -150,20 +160,24 @@ const RealInstance = WebAssembly.Instance;
  * @param watched the same call with instrumentation
  * @returns null if the function called no export
  */
-export function sharesOf(own: Sample, bare: Pick<Sample, "ns">, watched: Sample): Shares | null {
-  if (own.calls === 0) return null;
-  const calling = own.calls * bare.ns;
-  const computing = Math.max(0, own.insideNs - own.timedCalls * watched.insideNs);
-  const copying = Math.max(0, own.ns - own.calls * watched.ns - computing);
-  return scaled({ computing, copying, calling });
+export function sharesOf(call: Sample, bare: Pick<Sample, "ns">, watched: Sample): Shares | null {
+  if (call.calls === 0) return null;
+  const calling = call.calls * bare.ns;
+  const computing = Math.max(0, call.insideNs - call.timedCalls * watched.insideNs);
+  const copying = Math.max(0, call.ns - call.calls * watched.ns - computing);
+  return normalizeShares({ computing, copying, calling });
 }
 
 function medianShares(all: readonly Shares[]): Shares {
-  const of = (part: keyof Shares): number => median(all.map((shares) => shares[part]));
-  return scaled({ computing: of("computing"), copying: of("copying"), calling: of("calling") });
+  const medianOf = (part: keyof Shares): number => median(all.map((shares) => shares[part]));
+  return normalizeShares({
+    computing: medianOf("computing"),
+    copying: medianOf("copying"),
+    calling: medianOf("calling"),
+  });
 }
 
-function scaled({ computing, copying, calling }: Shares): Shares {
+function normalizeShares({ computing, copying, calling }: Shares): Shares {
   const total = computing + copying + calling;
   return { computing: computing / total, copying: copying / total, calling: calling / total };
 }

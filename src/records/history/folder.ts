@@ -52,7 +52,8 @@ export function folderStorage(folder: string): HistoryStorage {
 export async function setDamagedIndexAside(folder: string): Promise<void> {
   const file = join(folder, INDEX);
   if (!existsSync(file) || !(await isDamaged(file))) return;
-  if ((await folderArchive(join(folder, "records")).keys()).length === 0) throw notOurs(file);
+  if ((await folderArchive(join(folder, "records")).keys()).length === 0)
+    throw foreignFileError(file);
   const aside = ownName(`${file}.damaged`);
   for (const end of ["-wal", "-shm", ""])
     if (existsSync(file + end)) writing(file, () => renameSync(file + end, aside + end));
@@ -82,8 +83,8 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
     if (!(await ownTables(database)).includes("versions")) return [];
     const index = new IndexTables(database);
     version = await index.version();
-    const isOurs = version === INDEX_VERSION && (await isIndex(database));
-    const all = isOurs ? await index.all() : [];
+    const isCurrentIndex = version === INDEX_VERSION && (await isIndex(database));
+    const all = isCurrentIndex ? await index.all() : [];
     // A writer may have changed the file meanwhile.
     if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
   } catch (error) {
@@ -99,12 +100,12 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
 async function createIndex(name: string, file: string, database: Database): Promise<IndexTables> {
   const index = new IndexTables(database);
   if ((await ownTables(database)).includes("versions")) checkVersion(name, await index.version());
-  if (!(await isIndex(database))) throw notOurs(file);
-  await useLog(database);
+  if (!(await isIndex(database))) throw foreignFileError(file);
+  await enableWriteAheadLog(database);
   await database.transaction(async () => {
-    const there = await ownTables(database);
+    const existing = await ownTables(database);
     for (const [table, statement] of STATEMENTS) {
-      if (!there.includes(table)) await database.run(statement);
+      if (!existing.includes(table)) await database.run(statement);
     }
     await index.upgrade();
   });
@@ -112,7 +113,7 @@ async function createIndex(name: string, file: string, database: Database): Prom
 }
 
 /** Switches to write-ahead logging. It retries, because SQLite does not wait for other processes during this switch. */
-async function useLog(database: Database): Promise<void> {
+async function enableWriteAheadLog(database: Database): Promise<void> {
   const stepMs = 50;
   for (let waitedMs = 0; ; waitedMs += stepMs) {
     try {
@@ -144,11 +145,13 @@ async function ownTables(database: Database): Promise<string[]> {
 async function isIndex(database: Database): Promise<boolean> {
   const tables = await listTables(database);
   const others = tables.filter(({ isOwn }) => !isOwn);
-  const isWhole = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));
-  return others.length === 0 || (isWhole && !others.some(({ table }) => STATEMENTS.has(table)));
+  const hasCoreTables = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));
+  return (
+    others.length === 0 || (hasCoreTables && !others.some(({ table }) => STATEMENTS.has(table)))
+  );
 }
 
-function notOurs(file: string): InputError {
+function foreignFileError(file: string): InputError {
   return new InputError(
     `${pathLabel(file)} is not a hearsay index: choose another folder for --store`,
   );

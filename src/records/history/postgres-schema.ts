@@ -45,7 +45,7 @@ interface Table {
 interface Schema {
   readonly name: string;
   /** The prefix of a table's name. */
-  readonly at: string;
+  readonly prefix: string;
   /** The tables that have one of hearsay's names. */
   readonly tables: ReadonlyMap<string, Table>;
 }
@@ -73,65 +73,71 @@ export async function findLayout(database: Database): Promise<Layout> {
 }
 
 async function readLayout(database: Database): Promise<Layout> {
-  const { own, old } = await find(database);
-  const stores = [own, old].filter((schema): schema is Schema => has(schema, "archive"));
+  const { own, old } = await findSchemas(database);
+  const stores = [own, old].filter((schema): schema is Schema => hasOwnTable(schema, "archive"));
   const [first] = stores;
   const isReadable = (table: string): boolean =>
-    has(first, table) && first!.tables.get(table)!.mayRead;
+    hasOwnTable(first, table) && first!.tables.get(table)!.mayRead;
   const isCurrent =
     Object.keys(INDEX_TABLES).every(isReadable) &&
-    (await new IndexTables(database, first!.at).version()) === INDEX_VERSION;
-  return { archives: stores.map(({ at }) => at), index: isCurrent ? first!.at : undefined };
+    (await new IndexTables(database, first!.prefix).version()) === INDEX_VERSION;
+  return {
+    archives: stores.map(({ prefix }) => prefix),
+    index: isCurrent ? first!.prefix : undefined,
+  };
 }
 
 /**
  * Creates the store, or moves an old one, in one transaction. A user who may not move an old store writes to it in place.
- * @returns the place of all tables
+ * @returns the prefix of all table names
  */
 export async function prepareLayout(database: Database): Promise<string> {
-  let at = "";
+  let prefix = "";
   await database.transaction(async () => {
     // Two first writers would both create the tables.
     await database.all("SELECT pg_advisory_xact_lock(hashtext(?))", [SCHEMA]);
-    const found = await find(database);
-    const { name, at: place } = has(found.own, "archive")
+    const found = await findSchemas(database);
+    const schema = hasOwnTable(found.own, "archive")
       ? found.own
-      : await settle(database, found);
-    at = place;
-    await createMissing(database, name);
+      : await chooseSchema(database, found);
+    prefix = schema.prefix;
+    await createMissingTables(database, schema.name);
     // Records that an earlier version has added since the move, or those of a store that could not be moved.
-    const { old } = await find(database);
-    if (old !== undefined && old.at !== at) {
+    const { old } = await findSchemas(database);
+    if (old !== undefined && old.prefix !== prefix) {
       await database.run(
-        `INSERT INTO ${at}archive SELECT * FROM ${old.at}archive ` +
-          `WHERE key NOT IN (SELECT key FROM ${at}archive) ON CONFLICT DO NOTHING`,
+        `INSERT INTO ${prefix}archive SELECT * FROM ${old.prefix}archive ` +
+          `WHERE key NOT IN (SELECT key FROM ${prefix}archive) ON CONFLICT DO NOTHING`,
       );
     }
-    await new IndexTables(database, at).upgrade();
+    await new IndexTables(database, prefix).upgrade();
   });
-  return at;
+  return prefix;
 }
 
 /**
  * Prepares the first write.
  * @returns the schema of the store from now on
  */
-async function settle(database: Database, { own, old, current }: ExistingSchemas): Promise<Schema> {
+async function chooseSchema(
+  database: Database,
+  { own, old, current }: ExistingSchemas,
+): Promise<Schema> {
   const rights = await rightsIn(database, own.name);
   const tables = [...(old?.tables.values() ?? [])];
   const mayMove = rights.mayCreate && tables.every((table) => !table.isOwn || table.mayMove);
   if (old !== undefined && !mayMove && tables.every(({ isOwn }) => isOwn)) return old;
   await createSchema(database, own.name, current, rights);
-  if (old !== undefined && mayMove) await move(database, old, own);
+  if (old !== undefined && mayMove) await moveTables(database, old, own);
   return own;
 }
 
-async function find(database: Database): Promise<ExistingSchemas> {
+async function findSchemas(database: Database): Promise<ExistingSchemas> {
   const [row] = await database.all("SELECT coalesce(current_schema(), 'public') AS name");
   const current = String(row!["name"]);
-  const own = await inspect(database, ownName(current));
-  if (has(own, "versions") && own.tables.get("versions")!.mayRead) {
-    checkVersion(STORE_NAME, await new IndexTables(database, own.at).version());
+  const own = await inspectSchema(database, historySchemaName(current));
+  if (hasOwnTable(own, "versions") && own.tables.get("versions")!.mayRead) {
+    checkVersion(STORE_NAME, await new IndexTables(database, own.prefix).version());
   }
   const other = [...own.tables].find(([, { isOwn }]) => !isOwn);
   if (other !== undefined) {
@@ -140,12 +146,14 @@ async function find(database: Database): Promise<ExistingSchemas> {
     );
   }
   const old =
-    own.name === current ? undefined : await oldStore(database, await inspect(database, current));
+    own.name === current
+      ? undefined
+      : await findOldStore(database, await inspectSchema(database, current));
   return { own, old, current };
 }
 
 /** Each search path has its own history, as it had when the tables were in the current schema. */
-function ownName(current: string): string {
+function historySchemaName(current: string): string {
   if (current === "public") return SCHEMA;
   if (current.startsWith(SCHEMA)) return current;
   const name = `${SCHEMA}_${current}`;
@@ -153,12 +161,12 @@ function ownName(current: string): string {
 }
 
 /** @returns undefined unless an earlier version has made the archive in this schema */
-async function oldStore(database: Database, schema: Schema): Promise<Schema | undefined> {
-  if (!has(schema, "archive")) return undefined;
-  const hasIndex = FIRST_TABLES.every((table) => has(schema, table));
+async function findOldStore(database: Database, schema: Schema): Promise<Schema | undefined> {
+  if (!hasOwnTable(schema, "archive")) return undefined;
+  const hasIndex = FIRST_TABLES.every((table) => hasOwnTable(schema, table));
   if (!hasIndex && !schema.tables.get("archive")!.mayRead) return undefined;
   // Checks a few records, because one may be damaged.
-  const rows = await database.all(`SELECT key, text FROM ${schema.at}archive LIMIT 3`);
+  const rows = await database.all(`SELECT key, text FROM ${schema.prefix}archive LIMIT 3`);
   const isOurs =
     rows.length === 0 ? hasIndex : rows.some(({ key, text }) => keyOf(String(text)) === key);
   if (!isOurs) return undefined;
@@ -166,7 +174,7 @@ async function oldStore(database: Database, schema: Schema): Promise<Schema | un
   if (versions?.isOwn !== true || !versions.mayRead) return schema;
   // A table with one column of numbers proves little. Earlier versions wrote only 1 and 2 into it.
   const others = await database.all(
-    `SELECT 1 FROM ${schema.at}versions WHERE version NOT IN (1, 2)`,
+    `SELECT 1 FROM ${schema.prefix}versions WHERE version NOT IN (1, 2)`,
   );
   const tables = new Map(schema.tables).set("versions", {
     ...versions,
@@ -187,7 +195,7 @@ const RELATIONS = `
     LEFT JOIN pg_constraint k ON k.conrelid = c.oid AND k.contype = 'p'
   WHERE n.nspname = ? AND c.relname = ANY (string_to_array(?, ','))`;
 
-async function inspect(database: Database, name: string): Promise<Schema> {
+async function inspectSchema(database: Database, name: string): Promise<Schema> {
   const rows = await database.all(RELATIONS, [name, [...TABLES.keys()].join()]);
   const tables = rows.map((row): [string, Table] => {
     const table = String(row["name"]);
@@ -195,7 +203,7 @@ async function inspect(database: Database, name: string): Promise<Schema> {
     const isOwn = Boolean(row["hasKey"]) && row["columns"] === columns;
     return [table, { isOwn, mayRead: Boolean(row["mayRead"]), mayMove: Boolean(row["mayMove"]) }];
   });
-  return { name, at: `${quoted(name)}.`, tables: new Map(tables) };
+  return { name, prefix: `${quoted(name)}.`, tables: new Map(tables) };
 }
 
 interface Rights {
@@ -232,36 +240,36 @@ async function createSchema(
   if (!rights.exists) await database.run(`CREATE SCHEMA ${quoted(name)}`);
   const acl =
     "SELECT coalesce(nspacl, acldefault('n', nspowner)) FROM pg_namespace WHERE nspname = ?";
-  for (const { right, role } of await grants(database, acl, current)) {
+  for (const { right, role } of await listGrants(database, acl, current)) {
     if (right === "USAGE") await database.run(`GRANT USAGE ON SCHEMA ${quoted(name)} TO ${role}`);
   }
 }
 
 /** Moves the tables to the new schema. Each keeps its rows, its privileges and the views on it. */
-async function move(database: Database, old: Schema, own: Schema): Promise<void> {
+async function moveTables(database: Database, old: Schema, own: Schema): Promise<void> {
   for (const [table, { isOwn }] of old.tables) {
     if (isOwn && !own.tables.has(table)) {
-      await database.run(`ALTER TABLE ${old.at}${table} SET SCHEMA ${quoted(own.name)}`);
+      await database.run(`ALTER TABLE ${old.prefix}${table} SET SCHEMA ${quoted(own.name)}`);
     }
   }
 }
 
 /** Creates the missing tables, with the same privileges that users have on the archive. */
-async function createMissing(database: Database, schema: string): Promise<void> {
-  const { at, tables } = await inspect(database, schema);
+async function createMissingTables(database: Database, schema: string): Promise<void> {
+  const { prefix, tables } = await inspectSchema(database, schema);
   const acl =
     "SELECT coalesce(relacl, acldefault('r', relowner)) FROM pg_class WHERE oid = ?::regclass";
   for (const [table, columns] of TABLES) {
     if (tables.has(table)) continue;
-    await database.run(`CREATE TABLE ${at}${table} (${columns})`);
-    for (const { right, role } of await grants(database, acl, `${at}archive`)) {
-      await database.run(`GRANT ${right} ON ${at}${table} TO ${role}`);
+    await database.run(`CREATE TABLE ${prefix}${table} (${columns})`);
+    for (const { right, role } of await listGrants(database, acl, `${prefix}archive`)) {
+      await database.run(`GRANT ${right} ON ${prefix}${table} TO ${role}`);
     }
   }
 }
 
 /** @param acl a query for a list of rights, with one value */
-async function grants(
+async function listGrants(
   database: Database,
   acl: string,
   value: string,
@@ -274,7 +282,7 @@ async function grants(
   return rows.map((row) => ({ right: String(row["privilege_type"]), role: String(row["role"]) }));
 }
 
-function has(schema: Schema | undefined, table: string): boolean {
+function hasOwnTable(schema: Schema | undefined, table: string): boolean {
   return schema?.tables.get(table)?.isOwn === true;
 }
 

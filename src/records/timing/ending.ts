@@ -25,26 +25,26 @@ export function endingOf(
   { accepted = [], strict, requireAll }: TimingOptions = {},
 ): Ending {
   const judged = rows.filter(({ scope }) => scope !== "canary");
-  const has = (test: (row: TimingRow) => boolean): boolean => rows.some(test);
-  if (has(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
+  const someRow = (test: (row: TimingRow) => boolean): boolean => rows.some(test);
+  if (someRow(({ status }) => status === "incorrect" || status === "failed")) return "wrong";
   if (header.status === "partial") return "interrupted";
   // Fewer rows than were planned, or none: the harness failed, whatever the other verdicts are.
   if (rows.length !== header.rows || judged.length === 0) return "wrong";
   const excused = new Set(
     accepted.filter(({ outcome }) => outcome === "accepted").map(({ row }) => row),
   );
-  if (has((row) => row.verdict.state === "regressed" && !excused.has(row))) return "regressed";
-  if (requireAll === true && has(({ status }) => status === "missing-head")) {
+  if (someRow((row) => row.verdict.state === "regressed" && !excused.has(row))) return "regressed";
+  if (requireAll === true && someRow(({ status }) => status === "missing-head")) {
     return "missing";
   }
-  // No benchmark of both sides was timed, or the timed code does nothing.
-  const walls = judged.filter(({ kind }) => kind === "wall" || kind === "count");
-  const timed = walls.filter(({ status }) => status === "measured");
-  const isNew = walls.every(({ status }) => status === "missing-base");
-  if (timed.length === 0 && !isNew) return "wrong";
-  const isOpen = judged.some(
+  // Timing nothing is an error, unless every benchmark is new in the head.
+  const benchmarks = judged.filter(({ kind }) => kind === "wall" || kind === "count");
+  const timed = benchmarks.filter(({ status }) => status === "measured");
+  const areAllNew = benchmarks.every(({ status }) => status === "missing-base");
+  if (timed.length === 0 && !areAllNew) return "wrong";
+  const hasInconclusive = judged.some(
     ({ status, verdict }) => verdict.state === "inconclusive" && status !== "missing-base",
   );
   const isStable = header.canaries.every(({ stable }) => stable);
-  return strict === true && (isOpen || !isStable) ? "undecided" : "passed";
+  return strict === true && (hasInconclusive || !isStable) ? "undecided" : "passed";
 }

@@ -9,6 +9,8 @@ import { median } from "../../shared/statistics/quantile.js";
 /** Fewer values are not enough to estimate a spread. */
 const FLOOR_VALUES_MIN = 10;
 const FLOOR_VALUES_MAX = 1000;
+/** Converts a median absolute deviation to the standard deviation of a normal distribution. */
+const MAD_TO_SD = 1.4826;
 
 const schema = z.strictObject({
   /** Environment class: other machines have other floors. */
@@ -33,7 +35,7 @@ export function floorOf(floors: Floors | null, id: string, least: number): numbe
   if (past.length < FLOOR_VALUES_MIN) return least;
   const centre = median(past);
   const deviation = median(past.map((value) => Math.abs(value - centre)));
-  return Math.max(least, Math.expm1(3 * 1.4826 * deviation));
+  return Math.max(least, Math.expm1(3 * MAD_TO_SD * deviation));
 }
 
 /** Returns the floors with one more A/A run. The oldest values are dropped. */

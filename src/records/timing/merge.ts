@@ -22,22 +22,22 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
   const first = ordered[0]!.record.header;
   const plan = first.plan ?? [];
   const shards = ordered.map((part) => withOwnCanaries(part, ordered[0]!));
-  const rows = inOrder(plan, shards);
+  const rows = sortByPlan(plan, shards);
   const { plan: _, ...rest } = first;
   const header: TimingHeader = {
     ...rest,
-    id: commonOr(ordered, ({ id }) => id) ?? joinedId(ordered),
+    id: commonValue(ordered, ({ id }) => id) ?? joinedId(ordered),
     createdAt: ordered.map(({ record }) => record.header.createdAt).toSorted()[0]!,
-    command: commonOr(ordered, ({ command }) => command) ?? withoutShard(first.command),
+    command: commonValue(ordered, ({ command }) => command) ?? withoutShard(first.command),
     shard: { index: 1, count: 1 },
     rows: rows.length,
   };
-  if (commonOr(ordered, ({ id }) => id) !== null) return { header, rows };
-  const apart = shards.map(({ part, rows: shardRows }) => {
+  if (commonValue(ordered, ({ id }) => id) !== null) return { header, rows };
+  const shardHeaders = shards.map(({ part, rows: shardRows }) => {
     const { id, createdAt, environment } = part.record.header;
     return { id, createdAt, environment, rows: shardRows.map((row) => row.id) };
   });
-  return { header: { ...header, parts: apart }, rows };
+  return { header: { ...header, parts: shardHeaders }, rows };
 }
 
 /** Splits a record into parts that can be merged again. Each part has all canaries. */
@@ -48,7 +48,7 @@ export function splitRecord({ header, rows }: TimingRecord, count: number): Timi
   }
   const shardOf = new Map(ids.map((id, index) => [id, index % count]));
   return Array.from({ length: count }, (_, index) => {
-    const shardRows = rows.filter((row) => (shardOf.get(row.id) ?? index) === index);
+    const shardRows = rows.filter(({ id }) => !shardOf.has(id) || shardOf.get(id) === index);
     const shard = { index: index + 1, count };
     const plan = rows.map(({ id }) => id);
     return { header: { ...header, shard, rows: shardRows.length, plan }, rows: shardRows };
@@ -56,7 +56,10 @@ export function splitRecord({ header, rows }: TimingRecord, count: number): Timi
 }
 
 /** The fields that must be equal in all parts. */
-const SAME: readonly (readonly [what: string, of: (header: TimingHeader) => unknown])[] = [
+const MATCHING_FIELDS: readonly (readonly [
+  what: string,
+  read: (header: TimingHeader) => unknown,
+])[] = [
   ["purpose", ({ purpose }) => purpose],
   ["commits", ({ commits }) => commits],
   ["config hash", ({ configHash }) => configHash],
@@ -74,8 +77,8 @@ function checkedParts(parts: readonly Part[]): Part[] {
   for (const { name, record } of parts) {
     if (record.header.status === "partial")
       throw new InputError(`${name} is partial: run it again`);
-    for (const [what, of] of SAME) {
-      if (JSON.stringify(of(record.header)) !== JSON.stringify(of(first.record.header))) {
+    for (const [what, read] of MATCHING_FIELDS) {
+      if (JSON.stringify(read(record.header)) !== JSON.stringify(read(first.record.header))) {
         throw new InputError(
           `${name} and ${first.name} differ in their ${what}: they are not parts of one run`,
         );
@@ -114,41 +117,42 @@ function withOwnCanaries(part: Part, first: Part): Shard {
   const known = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
   const { index } = part.record.header.shard;
   const rows = part.record.rows.map((row) => {
-    const isOther = part !== first && known.get(rowKey(row)) !== JSON.stringify(row);
-    return row.scope === "canary" && isOther ? { ...row, id: `${row.id}@${index}` } : row;
+    const differsFromFirst = part !== first && known.get(rowKey(row)) !== JSON.stringify(row);
+    return row.scope === "canary" && differsFromFirst ? { ...row, id: `${row.id}@${index}` } : row;
   });
   return { part, rows };
 }
 
 /** Sorts rows by the plan. Rows with the same id follow each other, unless the plan lists the id once for each. */
-function inOrder(plan: readonly string[], shards: readonly Shard[]): TimingRow[] {
+function sortByPlan(plan: readonly string[], shards: readonly Shard[]): TimingRow[] {
   if (plan.length === 0) return [...shards[0]!.rows];
-  const waiting = new Map<string, TimingRow[]>();
+  const rowsById = new Map<string, TimingRow[]>();
   const owner = new Map<string, Shard>();
   const canaries: TimingRow[] = [];
   const planned = new Set(plan);
   for (const shard of shards) {
     for (const row of shard.rows) {
-      const before = owner.get(row.id);
+      const earlier = owner.get(row.id);
+      const isInEarlierShard = earlier !== undefined && earlier !== shard;
       // Equal canaries are merged. The others were renamed, so no plan lists them.
       const isCanary = row.scope === "canary";
-      if (isCanary && before !== undefined && before !== shard) continue;
+      if (isCanary && isInEarlierShard) continue;
       if (isCanary && !planned.has(row.id)) {
         canaries.push(row);
         continue;
       }
-      if (before !== undefined && before !== shard) {
-        throw new InputError(`${before.part.name} and ${shard.part.name} both have ${row.id}`);
+      if (isInEarlierShard) {
+        throw new InputError(`${earlier.part.name} and ${shard.part.name} both have ${row.id}`);
       }
       if (!planned.has(row.id))
         throw new InputError(`${shard.part.name}: the plan lacks ${row.id}`);
       owner.set(row.id, shard);
-      waiting.set(row.id, [...(waiting.get(row.id) ?? []), row]);
+      rowsById.set(row.id, [...(rowsById.get(row.id) ?? []), row]);
     }
   }
   const lastPlace = new Map(plan.map((id, place) => [id, place]));
   const rows = plan.flatMap((id, place) => {
-    const queue = waiting.get(id) ?? [];
+    const queue = rowsById.get(id) ?? [];
     if (queue.length === 0) throw new InputError(`the row ${id} is missing from all parts`);
     return queue.splice(0, lastPlace.get(id) === place ? queue.length : 1);
   });
@@ -156,8 +160,11 @@ function inOrder(plan: readonly string[], shards: readonly Shard[]): TimingRow[]
 }
 
 /** The value if it is the same in all parts, else null. */
-function commonOr(parts: readonly Part[], of: (header: TimingHeader) => string): string | null {
-  const values = new Set(parts.map(({ record }) => of(record.header)));
+function commonValue(
+  parts: readonly Part[],
+  read: (header: TimingHeader) => string,
+): string | null {
+  const values = new Set(parts.map(({ record }) => read(record.header)));
   return values.size === 1 ? [...values][0]! : null;
 }
 

@@ -37,13 +37,13 @@ const MAIN_FILE = /^file:.*\/node_modules\/benchmark\/benchmark\.js$/;
 /** @returns a function that returns the tasks that the file has added and not run */
 export function collectBenchmarkJs(collector: Collector): () => Batch[] {
   const runs = new Runs(collector);
-  const changed = new Set<string>();
+  const patchedUrls = new Set<string>();
   // The package is CommonJS, so `import` and `require` share the object that is changed here.
   registerHooks({
     resolve(specifier, context, next) {
       const found = next(specifier, context);
-      if (MAIN_FILE.test(found.url) && !changed.has(found.url)) {
-        changed.add(found.url);
+      if (MAIN_FILE.test(found.url) && !patchedUrls.has(found.url)) {
+        patchedUrls.add(found.url);
         runs.replaceIn(createRequire(found.url)(fileURLToPath(found.url)) as Library);
       }
       return found;
@@ -54,10 +54,10 @@ export function collectBenchmarkJs(collector: Collector): () => Batch[] {
 
 class Runs {
   readonly #collector: Collector;
-  readonly #waiting = new Set<Suite>();
-  #nothing: Code | undefined;
+  readonly #unrunSuites = new Set<Suite>();
+  #defaultSetup: Code | undefined;
   /** Suites with `async` would take turns. Here one ends before the next begins. */
-  #turn: Promise<void> = Promise.resolve();
+  #lastAsyncRun: Promise<void> = Promise.resolve();
 
   constructor(collector: Collector) {
     this.#collector = collector;
@@ -66,14 +66,14 @@ class Runs {
   replaceIn({ prototype, Suite }: Library): void {
     const add = Reflect.get(Suite.prototype, "add");
     const run = this.#run.bind(this);
-    const added = (suite: Suite): void => {
-      this.#waiting.add(suite);
+    const noteAdded = (suite: Suite): void => {
+      this.#unrunSuites.add(suite);
       this.#collector.touch();
     };
-    this.#nothing = prototype.setup;
+    this.#defaultSetup = prototype.setup;
     Object.assign(Suite.prototype, {
       add(this: Suite, ...args: unknown[]): unknown {
-        added(this);
+        noteAdded(this);
         return add.apply(this, args);
       },
       run(this: Suite, options?: RunOptions): Suite {
@@ -90,17 +90,17 @@ class Runs {
   }
 
   rest(): Batch[] {
-    return [...this.#waiting].map((suite) => this.#batchOf(suite, Array.from(suite)));
+    return [...this.#unrunSuites].map((suite) => this.#batchOf(suite, Array.from(suite)));
   }
 
   #batchOf(suite: Suite | null, benchmarks: readonly Benchmark[]): Batch {
-    const tasks = benchmarks.map((one) => taskOf(one, one.setup !== this.#nothing));
+    const tasks = benchmarks.map((one) => taskOf(one, one.setup !== this.#defaultSetup));
     return { path: suite?.name ? [String(suite.name)] : [], tasks };
   }
 
   /** Reports the batch, then calls each task once and emits the usual events, because a listener may start the next suite. */
   #run(suite: Suite | null, benchmarks: readonly Benchmark[], options: RunOptions = {}): void {
-    if (suite !== null) this.#waiting.delete(suite);
+    if (suite !== null) this.#unrunSuites.delete(suite);
     const batch = this.#batchOf(suite, benchmarks);
     const begin = (): Promise<void> | undefined => {
       suite?.emit({ type: "start", target: benchmarks[0] ?? suite });
@@ -108,7 +108,7 @@ class Runs {
     };
     const end = (): unknown =>
       suite?.emit({ type: "complete", target: benchmarks.at(-1) ?? suite });
-    const once = (one: Benchmark): unknown => callOnce(one, one.setup !== this.#nothing);
+    const once = (one: Benchmark): unknown => callOnce(one, one.setup !== this.#defaultSetup);
     if (!benchmarks.some((one) => one.defer || (options.async ?? one.async))) {
       // The file cannot wait here, and its next lines may change what the tasks use.
       if (begin() !== undefined) throw new Stop("its tasks are timed");
@@ -118,7 +118,7 @@ class Runs {
       }
       return void end();
     }
-    this.#turn = this.#turn.then(async () => {
+    this.#lastAsyncRun = this.#lastAsyncRun.then(async () => {
       await begin();
       for (const one of benchmarks) {
         await once(one);
@@ -189,25 +189,26 @@ function runOf(benchmark: Benchmark, work: Exclude<Code, string>): () => unknown
  */
 function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
   const { fn, setup, teardown } = benchmark;
-  const bound = (work: Code, after: Code): Prepared => ({
+  const toPrepared = (work: Code, after: Code): Prepared => ({
     run: runOf(benchmark, functionOf(work)),
     teardown: () => functionOf(after).call(benchmark),
   });
-  const [first, work, last] = [setup, fn, teardown].map(bodyOf);
-  if (hasSetup && /\b(var|let|const|function)\b/.test(first ?? "") && work !== undefined) {
+  const [setupBody, taskBody, teardownBody] = [setup, fn, teardown].map(bodyOf);
+  const declaresLocals = hasSetup && /\b(var|let|const|function)\b/.test(setupBody ?? "");
+  if (declaresLocals && taskBody !== undefined) {
     const parameter =
       (typeof fn === "string" ? undefined : /^[^(]*\((\w+)/.exec(textOf(fn))?.[1]) ?? "deferred";
-    const joined = `${first}\n;return [function (${parameter}) {${work}\n}, function () {${last ?? ""}\n}];`;
+    const joined = `${setupBody}\n;return [function (${parameter}) {${taskBody}\n}, function () {${teardownBody ?? ""}\n}];`;
     try {
       const [inner, after] = functionOf(joined).call(benchmark) as [Exclude<Code, string>, Code];
       inner.call(benchmark, { benchmark, resolve: () => undefined });
-      return bound(inner, after);
+      return toPrepared(inner, after);
     } catch {
       // The functions need their closures. Any other error will recur when they are called directly.
     }
   }
   functionOf(setup).call(benchmark);
-  return bound(fn, teardown);
+  return toPrepared(fn, teardown);
 }
 
 /** Fills in the benchmark's statistics from a single call, so that the file's listeners can print and sort them. */

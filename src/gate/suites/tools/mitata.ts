@@ -142,7 +142,7 @@ function taskOf(name: string, work: Work, args: Arguments, collector: Collector)
     };
     return { ...task, start };
   }
-  return work.length === 0 ? task : { ...task, ownLoop: iterated(work, get) };
+  return work.length === 0 ? task : { ...task, ownLoop: adaptStateLoop(work, get) };
 }
 
 function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"> {
@@ -164,21 +164,24 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
 }
 
 /** Adapts mitata's form `(state) => { for (const _ of state) work(); }`. Only the loop is timed. */
-function iterated(work: Work, get: (key: string) => unknown): NonNullable<SuiteTask["ownLoop"]> {
-  const going = { done: false, value: undefined };
+function adaptStateLoop(
+  work: Work,
+  get: (key: string) => unknown,
+): NonNullable<SuiteTask["ownLoop"]> {
+  const notDone = { done: false, value: undefined };
   return async (calls) => {
-    let left = calls;
+    let callsLeft = calls;
     let start = 0;
     let end = 0;
     const next = (): object => {
-      if (left === calls) start = performance.now();
-      if (left-- > 0) return going;
+      if (callsLeft === calls) start = performance.now();
+      if (callsLeft-- > 0) return notDone;
       end = performance.now();
       return { done: true };
     };
     const steps = (): object => ({ next });
     await work({ get, next, [Symbol.iterator]: steps, [Symbol.asyncIterator]: steps });
-    if (left >= 0) throw new Error("its function has a parameter, but does not loop over it");
+    if (callsLeft >= 0) throw new Error("its function has a parameter, but does not loop over it");
     return end - start;
   };
 }

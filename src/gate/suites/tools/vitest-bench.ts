@@ -37,9 +37,9 @@ export function taskOfVitest([name, ...rest]: BenchArguments, collector: Collect
 }
 
 /** A chainable no-op that replaces `expect`, because timing assertions would fail on the results of a single call. */
-export const holds: unknown = new Proxy(() => undefined, {
-  get: (_, key) => (key === "then" ? undefined : holds),
-  apply: () => holds,
+export const passingExpect: unknown = new Proxy(() => undefined, {
+  get: (_, key) => (key === "then" ? undefined : passingExpect),
+  apply: () => passingExpect,
 });
 
 interface Registration {

@@ -33,8 +33,8 @@ export function withoutVitest(): VitestRuntime {
   const top = taskOf("", "run", undefined, true);
   let group = top;
   let runner = undefined as Runner | undefined;
-  const declarer = (isGroup: boolean): object => {
-    const by =
+  const makeDeclareFunction = (isGroup: boolean): object => {
+    const inMode =
       (mode: string) =>
       (name: string, ...rest: unknown[]): void => {
         const body = rest.find((part) => typeof part === "function") as Body | undefined;
@@ -42,34 +42,34 @@ export function withoutVitest(): VitestRuntime {
         group.tasks!.push(task);
         if (!isGroup) runner!.extendTaskContext(Object.assign(task.context, { task }));
       };
-    const run = by("run");
-    const skip = by("skip");
-    const missing = ["each", "for", "extend"].map(
+    const run = inMode("run");
+    const skip = inMode("skip");
+    const unsupported = ["each", "for", "extend"].map(
       (name) => [name, () => needsVitest(`.${name}`)] as const,
     );
-    const skipIf = (isSo: unknown): object => (isSo ? skip : run);
+    const skipIf = (condition: unknown): object => (condition ? skip : run);
     const modes = {
       skip,
       todo: skip,
-      only: by("only"),
+      only: inMode("only"),
       skipIf,
-      runIf: (isSo: unknown) => skipIf(!isSo),
+      runIf: (condition: unknown) => skipIf(!condition),
     };
-    return Object.assign(run, modes, Object.fromEntries(missing));
+    return Object.assign(run, modes, Object.fromEntries(unsupported));
   };
   /** @returns whether the task or a descendant is marked `only` */
   const collect = async (task: Task): Promise<boolean> => {
-    const chosen: Task[] = [];
+    const markedOnly: Task[] = [];
     group = task;
     if (task.tasks !== undefined) await task.body?.();
-    for (const inner of task.tasks ?? []) if (await collect(inner)) chosen.push(inner);
-    for (const inner of chosen.length === 0 ? [] : task.tasks!) {
-      inner.mode = chosen.includes(inner) ? "run" : "skip";
+    for (const inner of task.tasks ?? []) if (await collect(inner)) markedOnly.push(inner);
+    if (markedOnly.length > 0) {
+      for (const inner of task.tasks!) inner.mode = markedOnly.includes(inner) ? "run" : "skip";
     }
-    return task.mode === "only" || (task.mode === "run" && chosen.length > 0);
+    return task.mode === "only" || (task.mode === "run" && markedOnly.length > 0);
   };
-  const describe = declarer(true);
-  const test = declarer(false);
+  const describe = makeDeclareFunction(true);
+  const test = makeDeclareFunction(false);
   const hooks = HOOKS.map((name) => [name, (hook: Body) => group.hooks[name].push(hook)] as const);
   const vi = new Proxy(
     {},
@@ -95,15 +95,17 @@ export function withoutVitest(): VitestRuntime {
 async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
   if (task.mode !== "run") return;
   const { tasks, hooks, context } = task;
-  const around = (name: "beforeEach" | "afterEach"): Body[] =>
+  const groupHooks = (name: "beforeEach" | "afterEach"): Body[] =>
     groups.flatMap((one) => one.hooks[name]);
-  const after = tasks === undefined ? around("afterEach") : [...hooks.afterAll];
+  const isTest = tasks === undefined;
+  const before = isTest ? groupHooks("beforeEach") : hooks.beforeAll;
+  const after = isTest ? groupHooks("afterEach") : [...hooks.afterAll];
   try {
-    for (const hook of tasks === undefined ? around("beforeEach") : hooks.beforeAll) {
+    for (const hook of before) {
       const cleanup = await hook(context);
       if (typeof cleanup === "function") after.unshift(cleanup as Body);
     }
-    if (tasks === undefined) await task.body?.(context);
+    if (isTest) await task.body?.(context);
     for (const inner of tasks ?? []) await runTask(inner, [...groups, task]);
     for (const hook of after.reverse()) await hook(context);
   } catch (error) {

@@ -8,7 +8,7 @@ import { shuffled, uniform } from "../../timing/random.js";
 import {
   callText,
   comparedInputs,
-  inTurn,
+  cycleThroughInputs,
   prepareCalls,
   resultOf,
   type Subject,
@@ -123,7 +123,7 @@ async function timerOf(
   const prepared = await prepareCalls(subject);
   const { changes, calls: originals, restore } = prepared;
   const copies = changes ? originals.map(restore) : originals;
-  const turns = inTurn(subject, { ...prepared, calls: copies, changes: false });
+  const turns = cycleThroughInputs(subject, { ...prepared, calls: copies, changes: false });
   const task = await prepareTask({ name: subject.backend, ...turns });
   const loop = task.loop();
   let unused = changes ? 0 : Infinity;

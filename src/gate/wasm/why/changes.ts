@@ -34,23 +34,23 @@ const EXPORT_RUNTIME = "--exportRuntime";
 const LEVEL_FLAG = /^-O[0-3]?[sz]?$|^--optimize$/;
 
 /** `--flag value` and `--flag=value` become pairs, so that both are found. */
-function split(flags: readonly string[] = []): string[] {
+function splitFlags(flags: readonly string[] = []): string[] {
   return flags.flatMap((flag) => /^(--\w+)=(.*)$/s.exec(flag)?.slice(1) ?? flag);
 }
 
-function valueOf({ ascFlags }: Pick<Settings, "ascFlags">, name: string): string | undefined {
-  const flags = split(ascFlags);
+function flagValue({ ascFlags }: Pick<Settings, "ascFlags">, name: string): string | undefined {
+  const flags = splitFlags(ascFlags);
   return flags.includes(name) ? flags[flags.lastIndexOf(name) + 1] : undefined;
 }
 
 /** @returns the flags without these and their values */
-function without({ ascFlags }: Settings, ...names: readonly string[]): string[] {
-  const flags = split(ascFlags);
+function flagsWithout({ ascFlags }: Settings, ...names: readonly string[]): string[] {
+  const flags = splitFlags(ascFlags);
   return flags.filter((flag, at) => !names.includes(flag) && !names.includes(flags[at - 1] ?? ""));
 }
 
 function withRuntime(settings: Settings, runtime: keyof typeof AFTER_CALL): Settings {
-  const others = without(settings, "--runtime");
+  const others = flagsWithout(settings, "--runtime");
   // hearsay always gives this flag. The user's own build needs it too, or it has no __collect.
   const lacksExports = runtime === "minimal" && !others.includes(EXPORT_RUNTIME);
   return {
@@ -69,20 +69,22 @@ function runtimeChange(id: keyof typeof AFTER_CALL, price: string | null): Chang
   const apply: Change["apply"] = (settings) => {
     const { afterCall, resident } = settings;
     const isSame =
-      (valueOf(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
+      (flagValue(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
     // Never replace a user-defined `afterCall` function.
-    const isFree = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
-    return isSame || !isFree || (id === "stub" && resident) ? null : withRuntime(settings, id);
+    const isBuiltInAfterCall = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
+    return isSame || !isBuiltInAfterCall || (id === "stub" && resident)
+      ? null
+      : withRuntime(settings, id);
   };
   return { id, title: `${id} runtime`, group: "runtime", price, apply };
 }
 
 function levelChange(flag: string): Change {
   const apply: Change["apply"] = (settings) => {
-    const flags = without(settings, "--optimizeLevel", "--shrinkLevel");
-    const hasNumbers = flags.length < split(settings.ascFlags).length;
+    const flags = flagsWithout(settings, "--optimizeLevel", "--shrinkLevel");
+    const hasNumericLevels = flags.length < splitFlags(settings.ascFlags).length;
     const level = flags.findLast((each) => LEVEL_FLAG.test(each)) ?? "-O3";
-    if (level === flag && !hasNumbers) return null;
+    if (level === flag && !hasNumericLevels) return null;
     return { ...settings, ascFlags: [...flags.filter((each) => !LEVEL_FLAG.test(each)), flag] };
   };
   const id = flag.slice(1).toLowerCase();
@@ -96,11 +98,11 @@ function simdChange(isAllowed: boolean): Change {
     group: "simd",
     price: isAllowed ? "The engine must support SIMD." : null,
     apply(settings) {
-      const disabled = valueOf(settings, "--disable")?.split(",") ?? [];
+      const disabled = flagValue(settings, "--disable")?.split(",") ?? [];
       if (disabled.includes("simd") !== isAllowed) return null;
       const rest = isAllowed ? disabled.filter((one) => one !== "simd") : [...disabled, "simd"];
       const flags = rest.length === 0 ? [] : ["--disable", rest.join()];
-      return { ...settings, ascFlags: [...without(settings, "--disable"), ...flags] };
+      return { ...settings, ascFlags: [...flagsWithout(settings, "--disable"), ...flags] };
     },
   };
 }
@@ -111,8 +113,8 @@ export const UNCHECKED: Change = {
   group: "checks",
   price: "An out-of-bounds index silently reads or overwrites other data.",
   apply(settings) {
-    if (valueOf(settings, "--uncheckedBehavior") === "always") return null;
-    const others = without(settings, "--uncheckedBehavior");
+    if (flagValue(settings, "--uncheckedBehavior") === "always") return null;
+    const others = flagsWithout(settings, "--uncheckedBehavior");
     return { ...settings, ascFlags: [...others, "--uncheckedBehavior", "always"] };
   },
 };
@@ -151,7 +153,7 @@ export const CHANGES: readonly Change[] = [
 ];
 
 function resetsHeap(settings: Pick<Settings, "ascFlags" | "afterCall">): boolean {
-  return valueOf(settings, "--runtime") === "stub" && settings.afterCall !== undefined;
+  return flagValue(settings, "--runtime") === "stub" && settings.afterCall !== undefined;
 }
 
 /** @throws Error for exports that cannot be used together */
@@ -201,7 +203,7 @@ export function exportLines(written: Settings, changed: Settings): string[] {
       : (JSON.stringify(value) ?? "undefined");
   return (["ascFlags", "afterCall", "resident"] as const).flatMap((key) => {
     const [before, after] = [written, changed].map((each) =>
-      textOf({ ...each, ascFlags: split(each.ascFlags) }[key]),
+      textOf({ ...each, ascFlags: splitFlags(each.ascFlags) }[key]),
     );
     return before === after ? [] : [`export const ${key} = ${after};`];
   });

@@ -32,16 +32,16 @@ const RESET_LEAD = 1.15;
 const FIRST_ROUNDS = 2;
 /** With fewer rounds an interval is too wide to confirm most gains. */
 const ROUNDS_MIN = 4;
-/** The usual number of changes that are confirmed, for the progress bar. */
-const USUAL = { changes: 6, steps: 3, advised: 2 };
+/** For the progress bar: the usual numbers of changes that are screened, confirmed and compared with TypeScript. */
+const USUAL = { changes: 6, steps: 3, recommended: 2 };
 
 export interface WhyPlan extends RowsPlan {
   readonly profile: typeof profileTask;
 }
 
 export function whySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
-  const { changes, steps, advised } = USUAL;
-  return 3 + changes * FIRST_ROUNDS + (steps + advised) * Math.max(ROUNDS_MIN, rounds);
+  const { changes, steps, recommended } = USUAL;
+  return 3 + changes * FIRST_ROUNDS + (steps + recommended) * Math.max(ROUNDS_MIN, rounds);
 }
 
 /** @returns null if profiling failed */
@@ -86,14 +86,15 @@ export async function findWhy(
   for (const one of built) {
     const change = changeOf(one);
     const { title, price } = change;
-    const first = one.status === "timed" ? await firstLook(subject, change) : { firstGain: null };
+    const first =
+      one.status === "timed" ? await screenChange(subject, change) : { firstGain: null };
     if (plan.signal.aborted) break;
     tried.push({ ...one, title, price, ...first });
   }
-  const steps = await combine(subject, tried);
-  for (const step of advised(steps)) {
+  const steps = await combineChanges(subject, tried);
+  for (const step of recommendedSteps(steps)) {
     const task = taskOfChanges(step.changes.map((id) => changeOf({ id })));
-    const { ratio, failure } = await attempt(() => timed(subject, "against ts", [task, "ts"]));
+    const { ratio, failure } = await attempt(() => timeTasks(subject, "against ts", [task, "ts"]));
     Object.assign(step, { tsOverWasm: ratio, failure, isKept: failure === null });
   }
   return { size, tried, steps, profiles };
@@ -103,7 +104,7 @@ function changeOf({ id }: Pick<Change, "id">): Change {
   return CHANGES.find((change) => change.id === id)!;
 }
 
-function timed(
+function timeTasks(
   { file, sizes, plan }: Subject,
   name: string,
   [base, head]: readonly [string, string],
@@ -129,12 +130,14 @@ export async function attempt(
   }
 }
 
-async function firstLook(
+async function screenChange(
   subject: Subject,
   change: Change,
 ): Promise<Pick<TriedChange, "status" | "failure" | "firstGain">> {
   const tasks = [taskOfChanges([change]), "wasm"] as const;
-  const { ratio, failure } = await attempt(() => timed(subject, "first look", tasks, FIRST_ROUNDS));
+  const { ratio, failure } = await attempt(() =>
+    timeTasks(subject, "first look", tasks, FIRST_ROUNDS),
+  );
   return {
     status: failure === null ? "timed" : "failed",
     failure,
@@ -143,7 +146,7 @@ async function firstLook(
 }
 
 /** Adds the promising changes one by one, best first. Keeping data in the module is the most invasive, so it comes last. */
-async function combine(subject: Subject, tried: readonly TriedChange[]): Promise<WhyStep[]> {
+async function combineChanges(subject: Subject, tried: readonly TriedChange[]): Promise<WhyStep[]> {
   const working = tried.filter(({ firstGain }) => firstGain !== null);
   const rankOf = ({ id, firstGain }: TriedChange): number =>
     firstGain! / (id === RESETTING.id ? RESET_LEAD : 1);
@@ -153,29 +156,29 @@ async function combine(subject: Subject, tried: readonly TriedChange[]): Promise
     .map(changeOf);
   const steps: WhyStep[] = [];
   let kept: readonly Change[] = [];
-  const add = async (change: Change): Promise<void> => {
-    const isOpen = kept.every(({ group }) => group !== change.group);
-    if (!isOpen || !working.some(({ id }) => id === change.id)) return;
+  const tryAdding = async (change: Change): Promise<void> => {
+    const isGroupFree = kept.every(({ group }) => group !== change.group);
+    if (!isGroupFree || !working.some(({ id }) => id === change.id)) return;
     // A reset would free resident data. The next best runtime takes its place.
     const runtime = promising.find((one) => one.group === RESETTING.group && one !== RESETTING);
     const others = kept.flatMap((one) =>
       change === RESIDENT && one === RESETTING ? (runtime ?? []) : one,
     );
     const changes = [...others, change];
-    const step = await confirm(subject, changes, kept);
+    const step = await confirmChanges(subject, changes, kept);
     if (subject.plan.signal.aborted) return;
     steps.push(step);
     if (step.isKept) kept = changes;
   };
-  for (const change of promising) if (change !== RESIDENT) await add(change);
+  for (const change of promising) if (change !== RESIDENT) await tryAdding(change);
   // When one cost is gone, a cost that was hidden by it may matter.
-  if (kept.length > 0 && steps.every(({ id }) => id !== UNCHECKED.id)) await add(UNCHECKED);
-  if (promising.includes(RESIDENT) || kept.length > 0) await add(RESIDENT);
-  if (kept.includes(RESIDENT)) await add(UNCHECKED);
+  if (kept.length > 0 && steps.every(({ id }) => id !== UNCHECKED.id)) await tryAdding(UNCHECKED);
+  if (promising.includes(RESIDENT) || kept.length > 0) await tryAdding(RESIDENT);
+  if (kept.includes(RESIDENT)) await tryAdding(UNCHECKED);
   return steps;
 }
 
-async function confirm(
+async function confirmChanges(
   subject: Subject,
   changes: readonly Change[],
   before: readonly Change[],
@@ -183,11 +186,11 @@ async function confirm(
   const { file, written } = subject;
   const task = taskOfChanges(changes);
   const { ratio: gain, failure } = await attempt(async () => {
-    await compareSmaller(subject, task);
-    return timed(subject, "confirming", [task, taskOfChanges(before)]);
+    await compareSmallerSizes(subject, task);
+    return timeTasks(subject, "confirming", [task, taskOfChanges(before)]);
   });
   const settings = withChanges(written, changes);
-  const from = (path: string): string => relative(file.root, path).replaceAll("\\", "/");
+  const relativeToRoot = (path: string): string => relative(file.root, path).replaceAll("\\", "/");
   const { addedSource, source } = settings;
   return {
     id: changes.at(-1)!.id,
@@ -199,13 +202,13 @@ async function confirm(
     tsOverWasm: null,
     edits: [
       ...exportLines(written, settings).map((line) => ({ file: file.suite, line })),
-      ...(addedSource ? [{ file: from(source!), line: addedSource }] : []),
+      ...(addedSource ? [{ file: relativeToRoot(source!), line: addedSource }] : []),
     ],
   };
 }
 
 /** Compares results at the smaller sizes. The first timing round covers the largest. */
-async function compareSmaller({ file, sizes, plan }: Subject, task: string): Promise<void> {
+async function compareSmallerSizes({ file, sizes, plan }: Subject, task: string): Promise<void> {
   if (sizes.length === 1 || plan.signal.aborted) return;
   await withProcesses(plan, async (both) => {
     for (const size of sizes.slice(0, -1)) {
@@ -218,8 +221,9 @@ async function compareSmaller({ file, sizes, plan }: Subject, task: string): Pro
 }
 
 /** The best step that copies as before, and the best one that leaves the data in the module. */
-function advised(steps: readonly WhyStep[]): WhyStep[] {
+function recommendedSteps(steps: readonly WhyStep[]): WhyStep[] {
   return [false, true].flatMap(
-    (stays) => steps.findLast(({ isKept, isResident }) => isKept && isResident === stays) ?? [],
+    (wantsResident) =>
+      steps.findLast(({ isKept, isResident }) => isKept && isResident === wantsResident) ?? [],
   );
 }
