@@ -1,7 +1,7 @@
 /** The microscope without a browser: words, traces, pages and strokes of generated recordings. See outputs.ts. */
 import { describe, expect, it } from "vitest";
 import { factText } from "../../src/report/facts.js";
-import { causesOf, traceOf, NodeStates } from "../../src/report/documents/microscope/trace.js";
+import { causesOf, traceOf, StateCursor } from "../../src/report/documents/microscope/trace.js";
 import type { Trace } from "../../src/report/documents/microscope/trace.js";
 import { Drawing, firstFrom } from "../../src/report/documents/microscope/drawing.js";
 import type { Colours, Shown, Viewport } from "../../src/report/documents/microscope/drawing.js";
@@ -86,7 +86,7 @@ it("traces, steps and pages", () => {
 it("has the same state at a step, whether it moves there from the start or from the end", () => {
   for (let seed = 0; seed < 30; seed++) {
     const trace = traceOf(randomRecording(seed));
-    const back = new NodeStates(trace);
+    const back = new StateCursor(trace);
     for (let index = trace.steps.length - 1; index >= -1; index--) {
       const now = trace.first.map((knows) => ({ ...knows }));
       const fates = now.map(() => "up");

@@ -13,7 +13,7 @@ import {
 import { recordTrial } from "../../src/simulator/microscope/record-trial.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
 import type { ScenarioSettings } from "../../src/simulator/scenario/schema.js";
-import { traceOf, NodeStates } from "../../src/report/documents/microscope/trace.js";
+import { traceOf, StateCursor } from "../../src/report/documents/microscope/trace.js";
 import { recordingLines } from "../../src/report/documents/microscope/lines.js";
 import { inlineExecutor } from "../../bench/inline-trial.js";
 import { sum } from "../../src/shared/statistics/sum.js";
@@ -64,7 +64,7 @@ it.each(Object.keys(CASES))("counts what the trial counts: %s", async (name) => 
   expect(lost.length).toBeGreaterThanOrEqual(sum(series.lost));
   const { marks } = traceOf(recording);
   expect(marks.length > 0).toBe(scenario.network.environment !== undefined);
-  const end = new NodeStates(traceOf(recording));
+  const end = new StateCursor(traceOf(recording));
   end.goTo(traceOf(recording).steps.length - 1);
   const informed = end.now.filter((known) => known["informed"] === true).length;
   if (scenario.protocol.id !== "raft-gossip") expect(informed).toBe(series.informed.at(-1));

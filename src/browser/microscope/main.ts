@@ -3,7 +3,7 @@ import type { Recording } from "../../records/microscope/record.js";
 import {
   causesOf,
   traceOf,
-  NodeStates,
+  StateCursor,
   type Trace,
 } from "../../report/documents/microscope/trace.js";
 import type { Shown } from "../../report/documents/microscope/drawing.js";
@@ -22,7 +22,7 @@ const STEP_MS = 350;
 class Microscope {
   readonly #trace: Trace;
   readonly #timeline: Timeline;
-  readonly #knowing: NodeStates;
+  readonly #knowing: StateCursor;
   readonly #table: KnownTable;
   readonly #kinds: boolean[];
   #node: number | undefined;
@@ -32,7 +32,7 @@ class Microscope {
   constructor(trace: Trace) {
     this.#trace = trace;
     this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), trace);
-    this.#knowing = new NodeStates(trace);
+    this.#knowing = new StateCursor(trace);
     this.#table = new KnownTable(byId("known"), trace);
     this.#kinds = trace.kinds.map(() => true);
     this.#step = this.#firstStep();

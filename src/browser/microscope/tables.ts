@@ -4,7 +4,7 @@ import {
   isNode,
   toneOf,
   type Trace,
-  type NodeStates,
+  type StateCursor,
 } from "../../report/documents/microscope/trace.js";
 import { contentText, timeText, valueText } from "../../report/documents/microscope/words.js";
 import { make } from "../dom.js";
@@ -38,7 +38,7 @@ export class KnownTable {
     table.replaceChildren(head, make("tbody", {}, ...this.#rows));
   }
 
-  show({ now, fates }: NodeStates, step: SeenEvent): void {
+  show({ now, fates }: StateCursor, step: SeenEvent): void {
     const fresh = "knows" in step ? step : undefined;
     for (const [node, row] of this.#rows.entries()) {
       const fate = fates[node]!;

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { emptyFolder } from "../../../test/cli/hearsay.js";
 import { parseRecording, type Recording } from "../../records/microscope/record.js";
 import { recordingLines } from "../../report/documents/microscope/lines.js";
-import { NodeStates, traceOf } from "../../report/documents/microscope/trace.js";
+import { StateCursor, traceOf } from "../../report/documents/microscope/trace.js";
 import { loadProgram } from "../run/own-program.js";
 import { resolveScenario } from "../scenario/resolve.js";
 import { recordEnd } from "./record-trial.js";
@@ -33,9 +33,9 @@ async function recorded(view: string, periodMs: number, last: number): Promise<R
   return parseRecording("recording", [...recordingLines(recording)].join(""));
 }
 
-function lastKnown(recording: Recording): NodeStates["now"] {
+function lastKnown(recording: Recording): StateCursor["now"] {
   const trace = traceOf(recording);
-  const knowing = new NodeStates(trace);
+  const knowing = new StateCursor(trace);
   knowing.goTo(trace.steps.length - 1);
   return knowing.now;
 }

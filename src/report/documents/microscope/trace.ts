@@ -209,7 +209,7 @@ function learnedFrom(
 }
 
 /** The state of all nodes, which can move step by step in either direction. */
-export class NodeStates {
+export class StateCursor {
   /** The last step that is applied. */
   at = -1;
   readonly now: Known[];

@@ -4,7 +4,7 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
-import { rangesOf, isNode, NodeStates, type Line, type Trace } from "./trace.js";
+import { rangesOf, isNode, StateCursor, type Line, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
 
@@ -230,7 +230,7 @@ function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefin
 function spreadText(trace: Trace): string | undefined {
   const { steps, heading } = trace;
   const { nodes, unit } = heading;
-  const end = new NodeStates(trace);
+  const end = new StateCursor(trace);
   end.goTo(steps.length - 1);
   const lastTime = (name: string, value: unknown): string => {
     const last = steps.findLast((step) => "knows" in step && step.knows[name] === value);
