@@ -68,6 +68,21 @@ describe("judgeGoal", () => {
       expect(judge(`${statistic}(allKnow) <= 5 s`, values)).toBe("missed");
   });
 
+  it("does the same for a lower limit", () => {
+    const values = Array.from({ length: 60 }, (_, trial) =>
+      trial % 4 === 0 ? null : 4000 + trial,
+    );
+    // The 15 trials without the event are the slowest, so the median is between the 30th and 31st of the others.
+    expect(judgeGoal(goal("p50(allKnow) >= 3 s"), { values, hours: 0 })).toMatchObject({
+      state: "met",
+      value: 4040,
+      trialsMissed: 15,
+    });
+    for (const statistic of ["mean", "min"])
+      expect(judge(`${statistic}(allKnow) >= 3 s`, values)).toBe("missed");
+    expect(judge("p50(allKnow) >= 3 s", Array<null>(30).fill(null))).toBe("missed");
+  });
+
   it("decides by the 95 % interval of the mean", () => {
     expect(judge("allKnow <= 20 s", [10_000, 11_000, 12_000])).toBe("met");
     expect(judge("allKnow <= 5 s", [10_000, 11_000, 12_000])).toBe("missed");

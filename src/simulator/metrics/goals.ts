@@ -212,11 +212,15 @@ function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
   if (trials === 0 || values.length < trials) {
     const result = { ...goal, value: null, ci95: [null, null], trials, trialsMissed } as const;
     if (trials === 0) return { ...result, state: "undecided" };
-    if (goal.of === "mean" || !isUpper(goal)) return { ...result, state: "missed" };
-    // When the event never happened, its time is longer than any limit. A quantile allows some such trials.
-    const sorted = sample.values.map((each) => each ?? Infinity).sort((a, b) => a - b);
+    if (goal.of === "mean") return { ...result, state: "missed" };
+    // A trial without a value misses the limit. A quantile allows some such trials.
+    const worst = isUpper(goal) ? Infinity : -Infinity;
+    const filled = (missing: number): number[] => sample.values.map((each) => each ?? missing);
+    const decision = decide(goal, { ...sample, values: filled(worst) }, level);
+    // When the event never happened, its time is longer than any other.
+    const isTime = goal.unit === "ms" || goal.unit === "rounds";
+    const sorted = filled(isTime ? Infinity : worst).sort((a, b) => a - b);
     const value = quantile(sorted, PROBABILITIES[goal.of]);
-    const decision = decide(goal, { ...sample, values: sorted }, level);
     return { ...result, ...(Number.isFinite(value) && { value }), ...decision };
   }
   const observed = { ...sample, values };
