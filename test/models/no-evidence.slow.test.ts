@@ -113,6 +113,16 @@ it.each<[string, Partial<ScenarioSettings>, string]>([
   ],
   ["write <= 1 s", { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"] }, "of the reads fail"],
   [
+    "failedWriteShare <= 1%",
+    { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@10s"], trials: 30 },
+    "of the reads fail",
+  ],
+  [
+    "knownByAll <= 5 s",
+    { protocol: "k8s-endpoint-churn", nodes: 8, partition: ["4..7@25s..70s"], trials: 5 },
+    "Only the first 32 of 64 changes are timed",
+  ],
+  [
     "staleShare <= 1%",
     { protocol: "dynamo-kv", nodes: 3, crash: ["1..2@0s"] },
     "there are no successful reads",
@@ -130,7 +140,7 @@ it.each<[string, Partial<ScenarioSettings>, string]>([
 ])("says why %s is not met", async (goal, settings, reason) => {
   const content = await runOf({ ...settings, goals: [goal] });
   expect(content.goals.map(({ state }) => state === "met")).toEqual([false]);
-  expect(plain(JSON.stringify([content.answer, content.facts]))).toContain(reason);
+  expect(plain(JSON.stringify([content.answer, content.facts, content.notes]))).toContain(reason);
 });
 
 it("does not call a time better that leaves out half of the work", async () => {
