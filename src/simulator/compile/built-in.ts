@@ -62,16 +62,16 @@ export function builtInLowering(
 ): (file: string, checksIndexes?: boolean) => string {
   const folderOf = (file: string): string => file.split("/")[0]!;
   // A model that calls engine functions uses wrapping 32-bit arithmetic, as they do.
-  const isLow = (file: string): boolean =>
+  const importsEngine = (file: string): boolean =>
     /from "[./]+assembly\//.test(readFileSync(join(root, FOLDER, file), "utf8"));
-  const low = new Set(stepFiles(root).filter(isLow).map(folderOf));
+  const wrappingFolders = new Set(stepFiles(root).filter(importsEngine).map(folderOf));
   const lower = lowering({
     read: (path) =>
       existsSync(path)
         ? change(relativePath(join(root, FOLDER), path), readFileSync(path, "utf8"))
         : undefined,
     vocabularyAt: (path) => models.get(path),
-    wraps: (path) => low.has(folderOf(relativePath(join(root, FOLDER), path))),
+    wraps: (path) => wrappingFolders.has(folderOf(relativePath(join(root, FOLDER), path))),
   });
   return (file, checksIndexes = false) => {
     const path = join(root, FOLDER, file);

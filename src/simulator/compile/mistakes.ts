@@ -23,17 +23,18 @@ const WITH_MEMBERS = ["types", "node", "messages", "timers"];
 
 /** @param first the error of the whole declaration */
 export function allErrors(first: Error, declared: unknown, check: Check, folder: string): Error {
-  if (!isMapping(declared) || errorOf(check, smallest(declared)) !== undefined) return first;
-  const { rest, refused } = repaired(declared, check);
-  const ofDeclaration = refused.flatMap((part) => {
+  if (!isMapping(declared) || errorOf(check, minimalDeclaration(declared)) !== undefined)
+    return first;
+  const { valid, refused } = largestValidDeclaration(declared, check);
+  const declarationErrors = refused.flatMap((part) => {
     const text = JSON.stringify(part.value, (_, each: unknown) =>
       typeof each === "function" ? String(each) : each,
     );
     const others = refused.filter((other) => other !== part);
-    return mentions(text ?? "", others) ? [] : (errorOf(check, withPart(rest, part)) ?? []);
+    return mentions(text ?? "", others) ? [] : (errorOf(check, withPart(valid, part)) ?? []);
   });
   const lines = [
-    ...new Set([first.message, ...ofDeclaration, ...stepErrors(folder, check(rest), refused)]),
+    ...new Set([first.message, ...declarationErrors, ...stepErrors(folder, check(valid), refused)]),
   ];
   if (lines.length === 1) return first;
   return inLines(InputError, [`the protocol has ${lines.length} errors:`, ...lines]);
@@ -49,7 +50,7 @@ function errorOf(check: Check, declared: Mapping): string | undefined {
 }
 
 /** A minimal declaration of the same kind, whose placeholders are then replaced by the user's entries. */
-function smallest({ model }: Mapping): Mapping {
+function minimalDeclaration({ model }: Mapping): Mapping {
   if (!isMapping(model)) return { summary: "none" };
   const { measuredAs, messages } = model;
   const [copy = ""] = isMapping(messages) ? Object.keys(messages) : [];
@@ -58,25 +59,28 @@ function smallest({ model }: Mapping): Mapping {
 }
 
 /** @returns the largest declaration that has no error, and the parts that it lacks */
-function repaired(declared: Mapping, check: Check): { rest: Mapping; refused: Part[] } {
-  let rest = smallest(declared);
-  const isAdded = (part: Part): boolean => {
-    const larger = withPart(rest, part);
+function largestValidDeclaration(
+  declared: Mapping,
+  check: Check,
+): { valid: Mapping; refused: Part[] } {
+  let valid = minimalDeclaration(declared);
+  const tryAdd = (part: Part): boolean => {
+    const larger = withPart(valid, part);
     if (errorOf(check, larger) !== undefined) return false;
-    rest = larger;
+    valid = larger;
     return true;
   };
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
     // A part may need a later one, so all are tried again.
-    const left = refused.filter((part) => !isAdded(part));
+    const left = refused.filter((part) => !tryAdd(part));
+    // Once no whole part can be added, the parts are split into their entries.
+    const isStuck = left.length === refused.length;
     const smaller = left.flatMap((part) =>
-      left.length === refused.length && canSplit(part) && isAdded({ ...part, value: EMPTY })
-        ? partsOf(part)
-        : [part],
+      isStuck && canSplit(part) && tryAdd({ ...part, value: EMPTY }) ? partsOf(part) : [part],
     );
     if (smaller.length === refused.length && smaller.every((part, at) => part === refused[at]))
-      return { rest, refused };
+      return { valid, refused };
     refused = smaller;
   }
 }
@@ -84,7 +88,8 @@ function repaired(declared: Mapping, check: Check): { rest: Mapping; refused: Pa
 function canSplit({ path: [top, entry = "", ...within], value }: Part): boolean {
   if (!isMapping(value)) return false;
   if (top === "parameters") return entry === "";
-  return top === "model" && within.length < (WITH_MEMBERS.includes(entry) ? 2 : 1);
+  const depthMax = WITH_MEMBERS.includes(entry) ? 2 : 1;
+  return top === "model" && within.length < depthMax;
 }
 
 function partsOf({ path, value }: Part): Part[] {
@@ -108,8 +113,9 @@ function mentions(text: string, parts: readonly Part[]): boolean {
   const words = new Set(text.toLowerCase().match(/\w+/g));
   return parts
     .flatMap(({ path, value }) => {
-      const isEntry = path.length === (path[0] === "model" ? 2 : 1);
-      return isEntry ? Object.keys(isMapping(value) ? value : {}) : path.slice(-1);
+      // A section, such as `parameters` or `model.messages`, declares its keys. A deeper part declares its own name.
+      const isSection = path.length === (path[0] === "model" ? 2 : 1);
+      return isSection ? Object.keys(isMapping(value) ? value : {}) : path.slice(-1);
     })
     .some((name) => words.has(name.toLowerCase()) || words.has(`on${name.toLowerCase()}`));
 }

@@ -19,7 +19,7 @@ import { nearestFile, projectFiles } from "./node-files.js";
 import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sources.js";
 
 /** esbuild namespaces for the virtual modules that this file generates. */
-const SPACE = { host: "host", native: "native", own: "hearsay" } as const;
+const NAMESPACE = { host: "host", native: "native", own: "hearsay" } as const;
 /** Marks a call of `resolve` by the plugin itself. */
 const INNER = { isInner: true };
 const KEY_LENGTH = 32;
@@ -86,7 +86,7 @@ export async function bundleNode(
   return {
     key,
     code,
-    map: fromHere(textOf(".map"), folder),
+    map: withRelativeSources(textOf(".map"), folder),
     files,
     ...(project && { listedFiles: project.listed }),
     ...(refusals.size > 0 && { refusals: [...refusals] }),
@@ -103,7 +103,7 @@ function existingFile(file: string): string {
 }
 
 /** The source map, with the names of its files relative to the working directory. */
-function fromHere(text: string, folder: string): string {
+function withRelativeSources(text: string, folder: string): string {
   const map = JSON.parse(text) as { sources: string[] };
   const sources = map.sources.map((source) => relativePath("", resolve(folder, source)));
   return JSON.stringify({ ...map, sources });
@@ -132,17 +132,20 @@ function setup(
     if (loader === "ts" && needsDecoratorMetadata(path, source)) refusals.add(NO_METADATA);
     return { contents: preparedSource(path, source, layout, entries.has(path)) ?? source, loader };
   });
-  bundler.onResolve({ filter: /^hearsay\/node$/ }, ({ path }) => ({ path, namespace: SPACE.own }));
-  bundler.onResolve({ filter: /./ }, (asked) =>
-    asked.pluginData === INNER ? undefined : resolveImport(bundler, asked),
+  bundler.onResolve({ filter: /^hearsay\/node$/ }, ({ path }) => ({
+    path,
+    namespace: NAMESPACE.own,
+  }));
+  bundler.onResolve({ filter: /./ }, (request) =>
+    request.pluginData === INNER ? undefined : resolveImport(bundler, request),
   );
-  bundler.onLoad({ filter: /./, namespace: SPACE.own }, () => ({
+  bundler.onLoad({ filter: /./, namespace: NAMESPACE.own }, () => ({
     contents: "export const defineNode = (definition) => definition;",
   }));
-  bundler.onLoad({ filter: /./, namespace: SPACE.host }, ({ path }) => ({
+  bundler.onLoad({ filter: /./, namespace: NAMESPACE.host }, ({ path }) => ({
     contents: `module.exports = __need(${JSON.stringify(path)});`,
   }));
-  bundler.onLoad({ filter: /./, namespace: SPACE.native }, ({ path, pluginData }) => ({
+  bundler.onLoad({ filter: /./, namespace: NAMESPACE.native }, ({ path, pluginData }) => ({
     contents: nativeText(path, pluginData as NativePackage),
     resolveDir: (pluginData as NativePackage).folder,
     pluginData: INNER,
@@ -170,7 +173,7 @@ async function resolveImport(
   bundler: Esbuild.PluginBuild,
   { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
 ): Promise<Esbuild.OnResolveResult | undefined> {
-  if (isBuiltin(path)) return { path, namespace: SPACE.host };
+  if (isBuiltin(path)) return { path, namespace: NAMESPACE.host };
   // esbuild would leave the import in the bundle.
   if (kind === "import-statement" && /^https?:/.test(path))
     return { errors: [{ text: "Node cannot import a URL; programs for Deno do not run" }] };
@@ -181,22 +184,34 @@ async function resolveImport(
   if (found.errors.length > 0) {
     // Code may catch a failed require() or import(), so only the user's own static imports fail the build.
     const isNeeded = kind === "import-statement" && packageFolder(importer) === undefined;
-    return isNeeded ? undefined : { path, namespace: SPACE.host };
+    return isNeeded ? undefined : { path, namespace: NAMESPACE.host };
   }
-  if (found.path.endsWith(".node")) return { path: basename(found.path), namespace: SPACE.host };
-  const own = packageFolder(importer);
-  const other = packageFolder(found.path);
-  if (other === undefined || other === own || !isNative(other)) return undefined;
-  const { name = path } = manifestOf(other);
+  if (found.path.endsWith(".node"))
+    return { path: basename(found.path), namespace: NAMESPACE.host };
+  const importingPackage = packageFolder(importer);
+  const importedPackage = packageFolder(found.path);
+  if (
+    importedPackage === undefined ||
+    importedPackage === importingPackage ||
+    !isNative(importedPackage)
+  )
+    return undefined;
+  const { name = path } = manifestOf(importedPackage);
   // An importer with a fallback must see the optional package fail, so that it uses the fallback.
-  if (own !== undefined && isOptional(own, name)) return undefined;
-  const spare = own === undefined ? undefined : replacementOf(own, name);
-  if (spare !== undefined) {
-    const plain = await bundler.resolve(spare, { kind, importer, resolveDir, pluginData: INNER });
-    if (plain.errors.length === 0) return { path: plain.path };
+  if (importingPackage !== undefined && isOptional(importingPackage, name)) return undefined;
+  const replacement =
+    importingPackage === undefined ? undefined : replacementOf(importingPackage, name);
+  if (replacement !== undefined) {
+    const resolved = await bundler.resolve(replacement, {
+      kind,
+      importer,
+      resolveDir,
+      pluginData: INNER,
+    });
+    if (resolved.errors.length === 0) return { path: resolved.path };
   }
-  const pluginData: NativePackage = { name, folder: resolveDir, missing: spare };
-  return { path, namespace: SPACE.native, pluginData };
+  const pluginData: NativePackage = { name, folder: resolveDir, missing: replacement };
+  return { path, namespace: NAMESPACE.native, pluginData };
 }
 
 /** The folder of the installed package that contains a file; undefined for a file of the user. */

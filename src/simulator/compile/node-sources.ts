@@ -61,16 +61,16 @@ export function preparedSource(
   isMain: boolean,
 ): string | undefined {
   if (!MAY_CHANGE.test(source) && !(isMain && source.includes("require.main"))) return undefined;
-  const answer = (test: string): string => padded(String(!test.includes("!")))(test);
-  const text = (isMain ? source.replace(IS_MAIN, answer) : source)
-    .replace(OWN_REQUIRE, padded("{}"))
-    .replace(REQUIRE_AT_ONCE, padded("require"))
-    .replace(RAW_REQUIRE, padded(""));
+  const mainTestResult = (test: string): string => replacePadded(String(!test.includes("!")))(test);
+  const text = (isMain ? source.replace(IS_MAIN, mainTestResult) : source)
+    .replace(OWN_REQUIRE, replacePadded("{}"))
+    .replace(REQUIRE_AT_ONCE, replacePadded("require"))
+    .replace(RAW_REQUIRE, replacePadded(""));
   // The virtual path does not depend on where the project is checked out.
-  const steps = relative(folder, file).split(/[/\\]/);
+  const segments = relative(folder, file).split(/[/\\]/);
   const place = posix.join(
     isProject ? "/" : "/project",
-    ...steps.map((step) => (step === ".." ? "_" : step)),
+    ...segments.map((segment) => (segment === ".." ? "_" : segment)),
   );
   const names = namedFiles(text).filter((name) => isFile(join(dirname(file), name)));
   for (const name of names) {
@@ -83,7 +83,9 @@ export function preparedSource(
   return text.replace(PROLOGUE, (start) => start + placeText(place, isMain));
 }
 
-const padded = (text: string) => (old: string) => text + old.slice(text.length).replace(/./g, " ");
+/** A replacer that pads `text` to the length of the match, so that lines and columns stay the same. */
+const replacePadded = (text: string) => (old: string) =>
+  text + old.slice(text.length).replace(/./g, " ");
 
 function namedFiles(text: string): string[] {
   const names = [...text.matchAll(DATA_FILE)].flatMap(([, before, name]) => [

@@ -19,6 +19,8 @@ const NAME_CHARS_MAX = 32;
 const SEARCHED_BYTES = 2 ** 16;
 /** The longest binary header, such as a length prefix, that may precede text. The text must be at least this long. */
 const HEAD_BYTES_MAX = 8;
+/** Any control character but a tab or a line break. */
+const CONTROL_CHARACTER = /[^\P{Cc}\t\r\n]/u;
 /** JSON fields that commonly name a message, in order of preference. */
 const NAME_FIELDS = ["type", "kind", "method", "op", "cmd", "command", "action", "event", "t"];
 const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]+)"`);
@@ -27,6 +29,7 @@ const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]
 export function contentOf({ body, port, signal, end }: SentPacket, frames?: Frames): Content {
   const facts = {
     ...(port !== undefined && { port }),
+    // The two ends of a connection are numbered 2k and 2k + 1.
     ...(end !== undefined && { connection: (end >>> 1) + 1 }),
     bytes: body.length,
   };
@@ -41,9 +44,9 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
   const hex = hexOf(binary.slice(0, CONTENT_BYTES_MAX.hex));
   if (start === undefined) return { kind: UNNAMED, ...facts, hex };
   const rest = payload.subarray(start);
-  const kind = nameOf(decoded(rest, SEARCHED_BYTES, false)!);
-  const text = decoded(rest, CONTENT_BYTES_MAX.text, false)!;
-  const json = rest.length <= CONTENT_BYTES_MAX.text ? parsed(text) : undefined;
+  const kind = nameOf(decodeText(rest, SEARCHED_BYTES, false)!);
+  const text = decodeText(rest, CONTENT_BYTES_MAX.text, false)!;
+  const json = rest.length <= CONTENT_BYTES_MAX.text ? parseJson(text) : undefined;
   // Show JSON only if it round-trips, because parsing rounds large numbers and drops duplicate keys.
   const isJson = json !== undefined && JSON.stringify(json) === text.trim();
   return {
@@ -57,36 +60,36 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
 const hexOf = (bytes: readonly number[]): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
-/** @returns undefined for bytes that are not text */
+/** The offset at which text begins, after any binary header; undefined for bytes that are not text. */
 function textStart(body: Uint8Array): number | undefined {
   const textFrom = (start: number): string | undefined => {
-    const text = decoded(body.subarray(start), CONTENT_BYTES_MAX.text, true);
-    return text === undefined || /[^\P{Cc}\t\r\n]/u.test(text) ? undefined : text;
+    const text = decodeText(body.subarray(start), CONTENT_BYTES_MAX.text, true);
+    return text === undefined || CONTROL_CHARACTER.test(text) ? undefined : text;
   };
   const last = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
   const starts = Array.from({ length: last + 1 }, (_, start) => start);
   const first = starts.find((start) => textFrom(start) !== undefined);
   if (first === undefined || first === 0) return first;
   // The last byte of a length prefix may happen to be printable.
-  const isJson = (start: number): boolean => parsed(textFrom(start) ?? "") !== undefined;
+  const isJson = (start: number): boolean => parseJson(textFrom(start) ?? "") !== undefined;
   return [first, first + 1].find(isJson) ?? first;
 }
 
 /**
- * Decodes up to `most` bytes, dropping an incomplete final character.
+ * Decodes up to `bytesMax` bytes, dropping an incomplete final character.
  * @returns undefined for bytes that are not UTF-8, if `fatal`
  */
-function decoded(bytes: Uint8Array, most: number, fatal: boolean): string | undefined {
+function decodeText(bytes: Uint8Array, bytesMax: number, fatal: boolean): string | undefined {
   try {
     const decoder = new TextDecoder("utf-8", { fatal, ignoreBOM: true });
-    return decoder.decode(bytes.slice(0, most), { stream: bytes.length > most });
+    return decoder.decode(bytes.slice(0, bytesMax), { stream: bytes.length > bytesMax });
   } catch {
     return undefined;
   }
 }
 
 /** @returns undefined unless the text is a JSON object or array */
-function parsed(text: string): Content["json"] {
+function parseJson(text: string): Content["json"] {
   return /^\s*[[{]/.test(text) ? (jsonIn(text) as Content["json"]) : undefined;
 }
 
@@ -96,7 +99,7 @@ function nameOf(text: string): string {
   const [, request] = /^([A-Z]+ [^\s?]+)\S* HTTP\/\d/.exec(line) ?? [];
   const [, status] = /^HTTP\/[\d.]+ (\d{3})/.exec(line) ?? [];
   if (request !== undefined || status !== undefined) return request ?? `HTTP ${status}`;
-  const json = parsed(text) ?? parsed(line);
+  const json = parseJson(text) ?? parseJson(line);
   if (json !== undefined) return nameIn(json) ?? UNNAMED;
   return NAME_FIELD.exec(text)?.[1] ?? /^[a-z][\w-]+(?=[\s:,;|]|$)/i.exec(line)?.[0] ?? UNNAMED;
 }

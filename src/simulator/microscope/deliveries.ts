@@ -104,12 +104,12 @@ class DeliveryWatch implements Witness {
   taken(c: number, m: number): void {
     if (m === 0) return;
     const { deliveries } = this;
-    const isSecond = m === this.#words[(c >>> 2) + CONTEXT.SECOND_COPY_AT];
-    if (isSecond) deliveries.duplicates++;
-    const alike = isSecond ? [] : (this.#underWay.get(this.#keyOf(m)) ?? []);
-    if (alike.length === 0) return;
+    const isDuplicate = m === this.#words[(c >>> 2) + CONTEXT.SECOND_COPY_AT];
+    if (isDuplicate) deliveries.duplicates++;
+    const candidates = isDuplicate ? [] : (this.#underWay.get(this.#keyOf(m)) ?? []);
+    if (candidates.length === 0) return;
     const earliest = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
-    const { bytes, tick, neededMs } = alike.sort((a, b) => earliest(b) - earliest(a)).pop()!;
+    const { bytes, tick, neededMs } = candidates.sort((a, b) => earliest(b) - earliest(a)).pop()!;
     const ms = (this.#words[(c >>> 2) + CONTEXT.TICK]! - tick) * this.#tickMs;
     // Times are rounded to ticks.
     if (ms + this.#tickMs < neededMs) deliveries.early = { bytes, ms, neededMs };

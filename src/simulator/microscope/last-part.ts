@@ -14,8 +14,10 @@ export function lastPart(events: readonly SeenEvent[], from: number): SeenEvent[
   const early: SeenEvent[] = [];
   for (const event of events.filter(({ at }) => at < from)) {
     if ("knows" in event) known.set(event.node, { ...known.get(event.node), ...event.knows });
-    else if ("message" in event ? (event.arrives ?? -1) >= from : !("log" in event))
-      early.push(event);
+    else if ("message" in event) {
+      const isInFlight = (event.arrives ?? -1) >= from;
+      if (isInFlight) early.push(event);
+    } else if (!("log" in event)) early.push(event);
   }
   return [
     ...early,
@@ -25,12 +27,12 @@ export function lastPart(events: readonly SeenEvent[], from: number): SeenEvent[
 }
 
 /** Numbers the messages from 1. An event loses its `after` if that message was left out. */
-export function renumbered(events: readonly SeenEvent[]): SeenEvent[] {
+export function renumberMessages(events: readonly SeenEvent[]): SeenEvent[] {
   const numbers = new Map<number | undefined, number>();
   return events.map((event) => {
     if (!("message" in event || "knows" in event)) return event;
-    const { after: before, ...others } = event;
-    const after = numbers.get(before);
+    const { after: oldAfter, ...others } = event;
+    const after = numbers.get(oldAfter);
     const renewed = after === undefined ? others : { ...others, after };
     if (!("message" in event)) return renewed;
     numbers.set(event.message, numbers.size + 1);

@@ -214,7 +214,7 @@ function withInspection(
   backend: Backend,
   look: (c: number, tick: number) => void,
   memory: WebAssembly.Memory,
-  skips: boolean,
+  skipsIdleTicks: boolean,
 ): Backend {
   const words = new Uint32Array(memory.buffer);
   return {
@@ -224,7 +224,7 @@ function withInspection(
       return {
         ...steps,
         // Churn can take a node down in any tick, so each tick is inspected.
-        ...(skips ? {} : { nextWork: () => 0 }),
+        ...(skipsIdleTicks ? {} : { nextWork: () => 0 }),
         act: (c) => {
           steps.act(c);
           look(c, words[(c >>> 2) + CONTEXT.TICK]!);
@@ -236,6 +236,7 @@ function withInspection(
 
 /** Converts ticks to times, and message kinds to names, for the recording. */
 function clockOf({ kinds, messages }: Protocol, { clock, roundTicks }: TrialPlan): Clock {
+  // Declared kinds are numbered from 1.
   const names = kinds === undefined ? messages : { ...["", ...Object.keys(kinds)] };
   return {
     timeOf: (tick) => (clock.kind === "event" ? tick * clock.tickMs : tick / roundTicks),

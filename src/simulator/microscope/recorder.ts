@@ -25,7 +25,7 @@ import {
 import type { WatchedBundle } from "../../shared/kernels/ts.js";
 import type { Witness } from "../../shared/kernels/witness.js";
 import { UNNAMED, type Content } from "./content.js";
-import { lastPart, renumbered } from "./last-part.js";
+import { lastPart, renumberMessages } from "./last-part.js";
 import type { News } from "./node-states.js";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -70,23 +70,23 @@ export class Recorder implements Witness {
   readonly #keepsEnd: boolean;
   readonly #clock: Clock;
   readonly #due = new Map<number, InFlightMessage[]>();
-  readonly #fates: SeenFateName[] = [];
+  readonly #nodeStatuses: NodeStatus[] = [];
   readonly #names = new Set<string>();
-  readonly #ofStreams = new Set<number | undefined>();
+  readonly #streamMessages = new Set<number | undefined>();
   /** For each node: the last packet of a stream that it got in this tick. */
   readonly #unread = new Map<number, number>();
   /** The content of the packet that the engine is about to report. */
   #content: Content | undefined;
-  #cut = "";
+  #cutOffNodes = "";
   #count = 0;
   /** The node that is acting, and the message that it handles. A timer has no message. */
   #taken: { readonly node: number; readonly message?: number } | undefined;
   /** The last message that arrived. */
   #arrival:
-    | { readonly seen: Mutable<SeenMessage> | undefined; readonly isSecond: boolean }
+    | { readonly seen: Mutable<SeenMessage> | undefined; readonly isDuplicate: boolean }
     | undefined;
   /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
-  readonly #pushed = new Set<string>();
+  readonly #pushedKinds = new Set<string>();
 
   /** @param keepsEnd whether a full recording drops its oldest events and continues, instead of stopping */
   constructor(
@@ -104,50 +104,59 @@ export class Recorder implements Witness {
   }
 
   sent(c: number, m: number, ticks: number): void {
-    const word = this.#at(m, MESSAGE_INFO);
+    const word = this.#word(m, MESSAGE_INFO);
     if ((word & COUNTING_FLAGS) === 0) return;
-    const tick = this.#at(c, CONTEXT.TICK);
+    const tick = this.#word(c, CONTEXT.TICK);
     const kind = this.#kindOf(word);
-    const seen = this.#note(tick, kind, this.#at(m, MESSAGE_FROM), this.#at(m, MESSAGE_TO));
+    const seen = this.#recordMessage(
+      tick,
+      kind,
+      this.#word(m, MESSAGE_FROM),
+      this.#word(m, MESSAGE_TO),
+    );
     seen.arrives = this.#clock.timeOf(tick + ticks);
-    if (this.#taken === undefined) this.#pushed.add(kind);
-    this.#wait(tick + ticks, { seen, key: this.#keyOf(m) });
+    if (this.#taken === undefined) this.#pushedKinds.add(kind);
+    this.#addInFlight(tick + ticks, { seen, key: this.#keyOf(m) });
   }
 
   lost(c: number, from: number, to: number, kind: number): void {
-    this.#note(this.#at(c, CONTEXT.TICK), this.#kindOf(kind), from, to).lost = "on its way";
+    this.#recordMessage(this.#word(c, CONTEXT.TICK), this.#kindOf(kind), from, to).lost =
+      "on its way";
   }
 
   pushLost(c: number, node: number, slot: number): void {
-    const to = this.#at(this.#at(c, CONTEXT.PEERS_AT), slot);
-    this.#note(this.#at(c, CONTEXT.TICK), UNKNOWN_KIND, node, to).lost = "on its way";
+    const to = this.#word(this.#word(c, CONTEXT.PEERS_AT), slot);
+    this.#recordMessage(this.#word(c, CONTEXT.TICK), UNKNOWN_KIND, node, to).lost = "on its way";
   }
 
   gone(c: number, m: number): void {
-    const waiting = this.#take(this.#at(c, CONTEXT.TICK), m);
+    const waiting = this.#takeInFlight(this.#word(c, CONTEXT.TICK), m);
     if (waiting !== undefined) waiting.seen.lost = "at its receiver";
   }
 
   waiting(c: number, m: number, ticks: number): void {
-    const tick = this.#at(c, CONTEXT.TICK);
-    const waiting = this.#take(tick, m);
+    const tick = this.#word(c, CONTEXT.TICK);
+    const waiting = this.#takeInFlight(tick, m);
     if (waiting === undefined) return;
     waiting.seen.arrives = this.#clock.timeOf(tick + ticks);
-    this.#wait(tick + ticks, waiting);
+    this.#addInFlight(tick + ticks, waiting);
   }
 
   taken(c: number, m: number): void {
-    if (this.#at(c, CONTEXT.INBOX_PREVIEW) !== 0) return;
-    const tick = this.#at(c, CONTEXT.TICK);
+    if (this.#word(c, CONTEXT.INBOX_PREVIEW) !== 0) return;
+    const tick = this.#word(c, CONTEXT.TICK);
     this.#settle(c, tick);
     if (m === 0) return;
     // A message that the network delivers twice is recorded as the same message again.
-    const isSecond = m === this.#at(c, CONTEXT.SECOND_COPY_AT);
-    const seen = isSecond ? this.#arrival?.seen : this.#take(tick, m)?.seen;
+    const isDuplicate = m === this.#word(c, CONTEXT.SECOND_COPY_AT);
+    const seen = isDuplicate ? this.#arrival?.seen : this.#takeInFlight(tick, m)?.seen;
     const message = seen?.message;
-    this.#arrival = { seen, isSecond };
-    if (this.#ofStreams.delete(message)) this.#unread.set(this.#at(m, MESSAGE_TO), message!);
-    this.#taken = { node: this.#at(m, MESSAGE_TO), ...(message === undefined ? {} : { message }) };
+    this.#arrival = { seen, isDuplicate };
+    if (this.#streamMessages.delete(message)) this.#unread.set(this.#word(m, MESSAGE_TO), message!);
+    this.#taken = {
+      node: this.#word(m, MESSAGE_TO),
+      ...(message === undefined ? {} : { message }),
+    };
   }
 
   /** Inspects all nodes. Called at the start, and when all nodes have acted in a tick. */
@@ -156,7 +165,7 @@ export class Recorder implements Witness {
     this.lastTick = tick;
     this.#due.delete(tick);
     this.#recordFaults(c, tick);
-    this.askAll(this.#at(c, CONTEXT.NODES));
+    this.askAll(this.#word(c, CONTEXT.NODES));
     this.#unread.clear();
     if (this.events.length > EVENTS_MAX && !this.#keepsEnd) throw new RecordingFull();
     if (this.events.length <= 2 * LAST_EVENTS || !this.#keepsEnd) return;
@@ -166,22 +175,23 @@ export class Recorder implements Witness {
 
   askAll(nodes: number): void {
     if (!this.#knowledge.hasChanged()) return;
-    for (let node = 0; node < nodes; node++) this.#ask(this.lastTick, node, this.#unread.get(node));
+    for (let node = 0; node < nodes; node++)
+      this.#recordState(this.lastTick, node, this.#unread.get(node));
   }
 
   /** @param isStream whether this is stream data, which is read only after all of the tick's packets arrive */
   posted(content: Content, isStream: boolean): void {
-    if (isStream) this.#ofStreams.add(this.#count + 1);
+    if (isStream) this.#streamMessages.add(this.#count + 1);
     if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);
     this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
   }
 
   /** Records whether a socket read the last arrival, which the engine does not know. */
   delivered(isRead: boolean): void {
-    const { seen, isSecond } = this.#arrival!;
+    const { seen, isDuplicate } = this.#arrival!;
     if (seen === undefined) return;
-    if (isSecond && isRead && seen.connection === undefined) seen.twice = true;
-    if (!isSecond && !isRead) seen.lost = "at a closed port";
+    if (isDuplicate && isRead && seen.connection === undefined) seen.twice = true;
+    if (!isDuplicate && !isRead) seen.lost = "at a closed port";
   }
 
   printed(at: number, node: number, line: string): void {
@@ -191,30 +201,30 @@ export class Recorder implements Witness {
 
   /** All events in order of time. */
   finish(): readonly SeenEvent[] {
-    const [pushed, ...others] = this.#pushed;
+    const [pushed, ...others] = this.#pushedKinds;
     const kind = others.length === 0 && pushed !== undefined ? pushed : "message";
     for (const event of this.events) {
       if ("message" in event && event.kind === UNKNOWN_KIND)
         (event as Mutable<SeenMessage>).kind = kind;
     }
-    return this.from === undefined ? this.events : renumbered(this.events);
+    return this.from === undefined ? this.events : renumberMessages(this.events);
   }
 
   /** Records the sends and state changes caused by the message that was just handled. */
   #settle(c: number, tick: number): void {
     this.#bundle.sendPosted(c);
-    if (this.#taken !== undefined) this.#ask(tick, this.#taken.node, this.#taken.message);
+    if (this.#taken !== undefined) this.#recordState(tick, this.#taken.node, this.#taken.message);
     this.#taken = undefined;
   }
 
-  #ask(tick: number, node: number, after?: number): void {
+  #recordState(tick: number, node: number, after?: number): void {
     const knows = this.#knowledge.newsOf(node);
     if (knows === undefined) return;
     const change: SeenChange = { at: this.#clock.timeOf(tick), node, knows };
     this.events.push(after === undefined ? change : { ...change, after });
   }
 
-  #note(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
+  #recordMessage(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
     if (this.#count === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
     const after = this.#taken?.node === from ? this.#taken.message : this.#unread.get(from);
     const seen: Mutable<SeenMessage> = {
@@ -231,13 +241,13 @@ export class Recorder implements Witness {
     return seen;
   }
 
-  #wait(due: number, waiting: InFlightMessage): void {
+  #addInFlight(due: number, waiting: InFlightMessage): void {
     const others = this.#due.get(due);
     if (others === undefined) this.#due.set(due, [waiting]);
     else others.push(waiting);
   }
 
-  #take(tick: number, m: number): InFlightMessage | undefined {
+  #takeInFlight(tick: number, m: number): InFlightMessage | undefined {
     const waiting = this.#due.get(tick) ?? [];
     const key = this.#keyOf(m);
     const index = waiting.findIndex((each) => each.key === key);
@@ -245,12 +255,12 @@ export class Recorder implements Witness {
   }
 
   #keyOf(m: number): string {
-    const kind = this.#at(m, MESSAGE_INFO) & KIND_BYTE;
+    const kind = this.#word(m, MESSAGE_INFO) & KIND_BYTE;
     return [
-      this.#at(m, MESSAGE_TO),
-      this.#at(m, MESSAGE_FROM),
+      this.#word(m, MESSAGE_TO),
+      this.#word(m, MESSAGE_FROM),
       kind,
-      this.#at(m, MESSAGE_PAYLOAD),
+      this.#word(m, MESSAGE_PAYLOAD),
     ].join();
   }
 
@@ -263,23 +273,23 @@ export class Recorder implements Witness {
   #recordFaults(c: number, tick: number): void {
     const at = this.#clock.timeOf(tick);
     const canChange =
-      this.#at(c, CONTEXT.MORTAL) !== 0 || this.#at(c, CONTEXT.PAUSING_OUTAGES) !== 0;
-    for (let node = 0; canChange && node < this.#at(c, CONTEXT.NODES); node++) {
+      this.#word(c, CONTEXT.MORTAL) !== 0 || this.#word(c, CONTEXT.PAUSING_OUTAGES) !== 0;
+    for (let node = 0; canChange && node < this.#word(c, CONTEXT.NODES); node++) {
       const isUp = this.#bundle.isUp(c, node) === 1;
       const is = !isUp ? "down" : this.#bundle.isPaused(c, node) === 1 ? "paused" : "up";
-      if (is !== (this.#fates[node] ?? "up")) this.events.push({ at, node, is });
-      this.#fates[node] = is;
+      if (is !== (this.#nodeStatuses[node] ?? "up")) this.events.push({ at, node, is });
+      this.#nodeStatuses[node] = is;
     }
-    const hasCuts = this.#at(c, CONTEXT.CUT_END) + this.#at(c, CONTEXT.FURTHER_CUTS) > 0;
-    const nodes = Array.from({ length: hasCuts ? this.#at(c, CONTEXT.NODES) : 0 }, (_, id) => id);
+    const hasCuts = this.#word(c, CONTEXT.CUT_END) + this.#word(c, CONTEXT.FURTHER_CUTS) > 0;
+    const nodes = Array.from({ length: hasCuts ? this.#word(c, CONTEXT.NODES) : 0 }, (_, id) => id);
     const apart = nodes.filter((node) => this.#bundle.isCutOff(c, node));
-    if (apart.join() === this.#cut) return;
-    this.#cut = apart.join();
+    if (apart.join() === this.#cutOffNodes) return;
+    this.#cutOffNodes = apart.join();
     this.events.push({ at, apart });
   }
 
-  #at(address: number, word: number): number {
+  #word(address: number, word: number): number {
     return this.#words[(address >>> 2) + word]!;
   }
 }
-type SeenFateName = "up" | "down" | "paused";
+type NodeStatus = "up" | "down" | "paused";

@@ -11,8 +11,8 @@ const FULL = 0xffffffff;
 export class AliasRows {
   /** u32[2 * items]: threshold and alias of each column, aliases counted within their row. */
   readonly table: Uint32Array;
-  readonly #open: Uint32Array;
-  readonly #rests: Float64Array;
+  readonly #worklist: Uint32Array;
+  readonly #remainingWeights: Float64Array;
 
   /**
    * @param items the total length of all rows
@@ -20,8 +20,8 @@ export class AliasRows {
    */
   constructor(items: number, longest: number) {
     this.table = new Uint32Array(2 * items);
-    this.#open = new Uint32Array(longest);
-    this.#rests = new Float64Array(longest);
+    this.#worklist = new Uint32Array(longest);
+    this.#remainingWeights = new Float64Array(longest);
   }
 
   /**
@@ -33,7 +33,7 @@ export class AliasRows {
     if (count === 0) return;
     let total = 0;
     for (let place = 0; place < count; place++) {
-      total += this.#rests[place] = weightOf(place);
+      total += this.#remainingWeights[place] = weightOf(place);
     }
     invariant(total > 0 && Number.isFinite(total), "weights of a row do not add up");
     const perWeight = count / total;
@@ -41,24 +41,26 @@ export class AliasRows {
     let lights = 0;
     let heavies = count;
     for (let place = 0; place < count; place++) {
-      this.#rests[place]! *= perWeight;
-      if (this.#rests[place]! < 1) this.#open[lights++] = place;
-      else this.#open[--heavies] = place;
+      this.#remainingWeights[place]! *= perWeight;
+      if (this.#remainingWeights[place]! < 1) this.#worklist[lights++] = place;
+      else this.#worklist[--heavies] = place;
     }
     while (lights > 0 && heavies < count) {
-      const light = this.#open[--lights]!;
-      const heavy = this.#open[heavies]!;
-      this.#set(first + light, Math.floor(this.#rests[light]! * 2 ** 32), heavy);
-      this.#rests[heavy]! -= 1 - this.#rests[light]!;
+      const light = this.#worklist[--lights]!;
+      const heavy = this.#worklist[heavies]!;
+      this.#set(first + light, Math.floor(this.#remainingWeights[light]! * 2 ** 32), heavy);
+      this.#remainingWeights[heavy]! -= 1 - this.#remainingWeights[light]!;
       // The heavy column that has become light takes the free slot of the light column.
-      if (this.#rests[heavy]! < 1) {
+      if (this.#remainingWeights[heavy]! < 1) {
         heavies++;
-        this.#open[lights++] = heavy;
+        this.#worklist[lights++] = heavy;
       }
     }
     // The remaining columns are full except for rounding errors.
-    for (let i = 0; i < lights; i++) this.#set(first + this.#open[i]!, FULL, this.#open[i]!);
-    for (let i = heavies; i < count; i++) this.#set(first + this.#open[i]!, FULL, this.#open[i]!);
+    for (let i = 0; i < lights; i++)
+      this.#set(first + this.#worklist[i]!, FULL, this.#worklist[i]!);
+    for (let i = heavies; i < count; i++)
+      this.#set(first + this.#worklist[i]!, FULL, this.#worklist[i]!);
   }
 
   #set(column: number, threshold: number, alias: number): void {

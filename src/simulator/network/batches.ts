@@ -32,15 +32,15 @@ export function withBatches(
 }
 
 /** One outage for each batch. Each begins when the batch before it ends. */
-function inBatches(whole: Outage): Outage[] {
-  const { batches, ...outage } = whole;
+function inBatches(restart: Outage): Outage[] {
+  const { batches, ...outage } = restart;
   const { until, nodes } = outage;
-  if (batches === undefined || nodes.kind !== "range" || until === null) return [whole];
+  if (batches === undefined || nodes.kind !== "range" || until === null) return [restart];
   return Array.from({ length: batches }, (_, batch) => ({
     ...outage,
     ...spanOfBatch(outage, batch),
     nodes: batchOf(nodes, batches, batch),
-    partOf: whole,
+    partOf: restart,
   }));
 }
 

@@ -110,8 +110,8 @@ async function buildFirst(
   reader.choice("latency");
   reader.refuseUnused();
   const lossRatio = reader.number("lossRatio");
-  const named = spec.graphSeed === undefined ? {} : { graphSeed: reader.number("graphSeed") };
-  const seed = named.graphSeed ?? firstSeed;
+  const fixedSeed = spec.graphSeed === undefined ? {} : { graphSeed: reader.number("graphSeed") };
+  const seed = fixedSeed.graphSeed ?? firstSeed;
   const topologyOf = await topologyBuilder(spec, reader, nodes);
   const topology = topologyOf({ seed, onRound });
   const latency = latencyOf(spec, reader, topology.part);
@@ -126,7 +126,7 @@ async function buildFirst(
     ...(selection === undefined ? {} : { selection: selection.part }),
     description: {
       topology: spec.topology,
-      ...named,
+      ...fixedSeed,
       ...topology.description,
       latency: spec.latency,
       ...latency.description,
@@ -156,7 +156,7 @@ async function topologyBuilder(
   spec: NetworkSpec,
   reader: Reader,
   nodes: number,
-): Promise<(growth: GraphOptions) => Described<Topology>> {
+): Promise<(options: GraphOptions) => Described<Topology>> {
   const { topology } = spec;
   if (topology === "file") {
     const read = await topologyOfFile(spec, reader);
@@ -167,7 +167,7 @@ async function topologyBuilder(
     return () => ({ part: { kind: "complete", nodes }, description: {} });
   if (isOverlay(topology)) return overlayBuilder(spec, topology, reader, nodes);
   return ({ seed }) => {
-    const { part, description } = builtGraph(topology, spec, reader, nodes, seed);
+    const { part, description } = generateGraph(topology, spec, reader, nodes, seed);
     return graphOf(part, { ...description, edges: part.targets.length / 2 }, components(part));
   };
 }
@@ -186,10 +186,10 @@ async function overlayBuilder(
   name: OverlayTopology,
   reader: Reader,
   nodes: number,
-): Promise<(growth: GraphOptions) => Described<Topology>> {
+): Promise<(options: GraphOptions) => Described<Topology>> {
   const { buildOverlay } = await import("../../library/views/overlay.js");
-  const most = name === "hyparview" ? Math.min(ACTIVE_MAX, nodes - 1) : nodes - 1;
-  const degree = name === "scamp" ? undefined : degreeOf(spec, reader, nodes, most);
+  const degreeMax = name === "hyparview" ? Math.min(ACTIVE_MAX, nodes - 1) : nodes - 1;
+  const degree = name === "scamp" ? undefined : degreeOf(spec, reader, nodes, degreeMax);
   return ({ seed, onRound }) =>
     topologyOfOverlay(spec, reader, buildOverlay(name, nodes, seed, degree, onRound), degree);
 }
@@ -248,7 +248,7 @@ function graphOf(
 }
 
 /** Generates a synthetic graph, after checking that it fits in memory. */
-function builtGraph(
+function generateGraph(
   topology: Exclude<TopologyName, "complete" | "file" | OverlayTopology>,
   spec: NetworkSpec,
   reader: Reader,
@@ -267,8 +267,8 @@ function builtGraph(
       return { part: ring(nodes, degree), description: { degree } };
     }
     case "small-world": {
-      const most = Math.floor((nodes - 1) / 2);
-      const degree = degreeOf(spec, reader, nodes, most);
+      const degreeMax = Math.floor((nodes - 1) / 2);
+      const degree = degreeOf(spec, reader, nodes, degreeMax);
       const rewire = reader.number("rewire");
       checkBudget(csrBytes(nodes, 2 * nodes * degree), nodes);
       return { part: smallWorld(nodes, degree, rewire, seed), description: { degree, rewire } };
@@ -298,9 +298,9 @@ function builtGraph(
 }
 
 /** The degree that was set, checked; otherwise the default, or the largest degree that a small network allows. */
-function degreeOf(spec: NetworkSpec, reader: Reader, nodes: number, most: number): number {
+function degreeOf(spec: NetworkSpec, reader: Reader, nodes: number, degreeMax: number): number {
   const widest = NETWORK.degree.range.max;
-  const max = Math.min(widest, most);
+  const max = Math.min(widest, degreeMax);
   if (max < 1) {
     throw new InputError(
       `${reader.field("topology")} ${spec.topology} needs 3 nodes or more, got ${nodes}`,

@@ -6,7 +6,7 @@ import { invariant } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
 import { seededStream } from "../../shared/seeded.js";
 
-/** The random stream that samples source nodes. topology.ts uses 1 .. 3. */
+/** The random stream that samples source nodes. The "reachable" graph of topology.ts uses the same number. */
 const SOURCES_PURPOSE = 4;
 /** Damping of Brin and Page 1998. */
 const DAMPING = 0.85;
@@ -28,22 +28,26 @@ export function degrees({ offsets }: Csr): Float64Array {
  */
 export function coreness({ offsets, targets }: Csr): Float64Array {
   const nodes = offsets.length - 1;
-  const left = Uint32Array.from({ length: nodes }, (_, v) => offsets[v + 1]! - offsets[v]!);
-  const most = left.reduce((max, degree) => Math.max(max, degree), 0);
+  const remainingDegrees = Uint32Array.from(
+    { length: nodes },
+    (_, v) => offsets[v + 1]! - offsets[v]!,
+  );
+  const degreeMax = remainingDegrees.reduce((max, degree) => Math.max(max, degree), 0);
   // `order` sorts nodes by remaining degree, starts[d] is where degree d begins, and `places` inverts `order`.
-  const starts = new Uint32Array(most + 2);
-  for (const degree of left) starts[degree + 1]!++;
-  for (let d = 0; d <= most; d++) starts[d + 1]! += starts[d]!;
+  const starts = new Uint32Array(degreeMax + 2);
+  for (const degree of remainingDegrees) starts[degree + 1]!++;
+  for (let d = 0; d <= degreeMax; d++) starts[d + 1]! += starts[d]!;
   const next = starts.slice();
   const order = new Uint32Array(nodes);
   const places = new Uint32Array(nodes);
-  for (let node = 0; node < nodes; node++) order[(places[node] = next[left[node]!]!++)] = node;
+  for (let node = 0; node < nodes; node++)
+    order[(places[node] = next[remainingDegrees[node]!]!++)] = node;
   for (let place = 0; place < nodes; place++) {
     const node = order[place]!;
     for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
       const peer = targets[edge]!;
-      const degree = left[peer]!;
-      if (degree <= left[node]!) continue;
+      const degree = remainingDegrees[peer]!;
+      if (degree <= remainingDegrees[node]!) continue;
       // Swaps the peer with the first of its bin, which then starts one further on.
       const start = starts[degree]!;
       const other = order[start]!;
@@ -52,10 +56,10 @@ export function coreness({ offsets, targets }: Csr): Float64Array {
       order[start] = peer;
       places[peer] = start;
       starts[degree] = start + 1;
-      left[peer] = degree - 1;
+      remainingDegrees[peer] = degree - 1;
     }
   }
-  return Float64Array.from(left, (core) => Math.max(1, core));
+  return Float64Array.from(remainingDegrees, (core) => Math.max(1, core));
 }
 
 /** PageRank with a mean of 1. A node without neighbours gives its rank to all nodes equally. */
@@ -147,15 +151,15 @@ class ShortestPaths {
     let end = 1;
     for (let head = 0; head < end; head++) {
       const node = this.#order[head]!;
-      const below = this.#levels[node]! + 1;
+      const nextLevel = this.#levels[node]! + 1;
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
         const peer = targets[edge]!;
         if (this.#levels[peer] === 0) {
-          this.#levels[peer] = below;
+          this.#levels[peer] = nextLevel;
           this.#counts[peer] = 0;
           this.#order[end++] = peer;
         }
-        if (this.#levels[peer] === below) this.#counts[peer]! += this.#counts[node]!;
+        if (this.#levels[peer] === nextLevel) this.#counts[peer]! += this.#counts[node]!;
       }
     }
     invariant(end <= this.#order.length, "a search met more nodes than there are");

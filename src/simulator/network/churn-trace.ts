@@ -90,11 +90,12 @@ export function readChurnTrace(file: string): ChurnTrace {
 /** The header is the first row that names all three columns, or the comment above the first row. */
 function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layout {
   const [first = { cells: [], line: 1 }] = rows;
-  const firstNumbers = rows.findIndex(
+  const firstDataRow = rows.findIndex(
     ({ cells }) => cells.filter((cell) => quantityOf(cell)).length > 1,
   );
   const comment = { cells: cellsOf(commentAbove(first) ?? "", ""), line: first.line - 1 };
-  for (const header of [...rows.slice(0, firstNumbers < 0 ? undefined : firstNumbers), comment]) {
+  const rowsAboveData = firstDataRow < 0 ? rows : rows.slice(0, firstDataRow);
+  for (const header of [...rowsAboveData, comment]) {
     const next = rows.find(({ line }) => line > header.line);
     // R writes no header cell for the column of row names.
     const hasRowNames = next?.cells.length === header.cells.length + 1 && next.cells.at(-1) !== "";
@@ -182,8 +183,8 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
     );
   }
   checkOneReading(cell, decimals, () => `${place()}:`);
-  const { number = NaN, unit: own = "" } = quantityOf(cell) ?? {};
-  const unit = own === "" ? column.unit : own;
+  const { number = NaN, unit: cellUnit = "" } = quantityOf(cell) ?? {};
+  const unit = cellUnit === "" ? column.unit : cellUnit;
   if (!Number.isFinite(number)) return NaN;
   if (unit === "") {
     throw new InputError(

@@ -36,7 +36,7 @@ const FITTED_SHARE = 15 / 16;
  */
 export function buildCsr(edges: Edges, options: { readonly symmetric: boolean }): Csr {
   const { nodes, sources, targets } = edges;
-  const offsets = starts(nodes, options.symmetric ? [sources, targets] : [sources]);
+  const offsets = rowOffsets(nodes, options.symmetric ? [sources, targets] : [sources]);
   const entries = offsets[nodes]!;
   const rows: Rows = {
     offsets,
@@ -99,13 +99,13 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
     listed[middle - first] = NO_NODE;
     let last = -1;
     // Picks the smaller id without a branch, because the CPU could not predict it.
-    for (let own = 0, mirrored = middle, left = end - first; left > 0; left--) {
-      const dialled = listed[own]!;
-      const caller = mirrored < end ? targets[mirrored]! | 0 : NO_NODE;
-      const isCaller = (caller - dialled) >>> 31;
-      const peer = dialled ^ ((dialled ^ caller) & -isCaller);
-      mirrored += isCaller;
-      own += isCaller ^ 1;
+    for (let nextListed = 0, nextMirrored = middle, left = end - first; left > 0; left--) {
+      const dialled = listed[nextListed]!;
+      const caller = nextMirrored < end ? targets[nextMirrored]! | 0 : NO_NODE;
+      const isCaller = (caller - dialled) >>> 31; // caller < dialled ? 1 : 0
+      const peer = dialled ^ ((dialled ^ caller) & -isCaller); // isCaller ? caller : dialled
+      nextMirrored += isCaller;
+      nextListed += isCaller ^ 1;
       if (peer === last) {
         if (isCaller === 1 && !dialsFirst(node, peer))
           callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
@@ -120,9 +120,14 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
   return kept;
 }
 
-/** Whether the first of two nodes dialled the second, for an edge that is listed in both directions. */
+/**
+ * Whether `node` dialled `peer`, for an edge that is listed in both directions. The lower id dials if the sum of the ids
+ * is even, so that each node dials about half of such peers.
+ */
 function dialsFirst(node: number, peer: number): boolean {
-  return (((node + peer) & 1) === 0) === node < peer;
+  const lowerIdDials = ((node + peer) & 1) === 0;
+  const hasLowerId = node < peer;
+  return hasLowerId === lowerIdDials;
 }
 
 /** Copies each edge's latency to its CSR entry. Iterates backwards, so that the first of any duplicates wins. */
@@ -137,6 +142,7 @@ function writeLatencies(
     const source = sources[edge]!;
     const target = targets[edge]!;
     if (source === target) continue;
+    // Binary search for the target in the source's row.
     let entry = csr.offsets[source]!;
     for (let count = csr.offsets[source + 1]! - entry; count > 1; count -= count >>> 1) {
       if (csr.targets[entry + (count >>> 1)]! <= target) entry += count >>> 1;
@@ -183,17 +189,17 @@ export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefi
   for (let node = 0; node < nodes; node++) if (offsets[node] !== offsets[node + 1]) kept[node] = 1;
   const ranks = new Uint32Array(nodes);
   let count = 0;
-  const starts = new Uint32Array(nodes + 1);
+  const keptOffsets = new Uint32Array(nodes + 1);
   for (let node = 0; node < nodes; node++) {
     if (kept[node] === 0) continue;
     ranks[node] = count;
-    starts[count++] = offsets[node]!;
+    keptOffsets[count++] = offsets[node]!;
   }
-  starts[count] = targets.length;
+  keptOffsets[count] = targets.length;
   return {
     csr: {
       ...csr,
-      offsets: starts.slice(0, count + 1),
+      offsets: keptOffsets.slice(0, count + 1),
       targets: targets.map((node) => ranks[node]!),
     },
     kept,
@@ -201,7 +207,7 @@ export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefi
 }
 
 /** u32[nodes + 1]: where each node's entries begin when those of `lists` are grouped by node. */
-function starts(nodes: number, lists: readonly Uint32Array[]): Uint32Array {
+function rowOffsets(nodes: number, lists: readonly Uint32Array[]): Uint32Array {
   const result = new Uint32Array(nodes + 1);
   for (const list of lists) {
     for (let entry = 0; entry < list.length; entry++) result[list[entry]! + 1]!++;

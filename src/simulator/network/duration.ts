@@ -41,8 +41,11 @@ export function parseDuration(
 /** The text for a record: "5 rounds", "250 ms". */
 export function durationText(duration: Duration): string {
   if ("rounds" in duration) return `${duration.rounds} rounds`;
-  const unit = Object.entries(UNITS["ms"]!).findLast(([, ms]) => duration.ms >= ms) ?? ["ms", 1];
-  return `${duration.ms / unit[1]} ${unit[0]}`;
+  const [unit, unitMs] = Object.entries(UNITS["ms"]!).findLast(([, ms]) => duration.ms >= ms) ?? [
+    "ms",
+    1,
+  ];
+  return `${duration.ms / unitMs} ${unit}`;
 }
 
 /** The number of a duration, in its own unit. */

@@ -51,25 +51,27 @@ export async function readEdgeList(file: string, options: EdgeListOptions = {}):
     found = await readText(file, label, (text) => readEdges(text, label, options, attempt));
   }
   const { sources, targets, latencyMs } = found;
-  const all = compacted(found);
-  if (all.ids.length < 2) {
+  const compacted = compactIds(found);
+  if (compacted.ids.length < 2) {
     throw new InputError(`${label}: a network needs at least 2 nodes, got 1`);
   }
   const symmetric = options.directed !== true;
   const edges = {
-    nodes: all.ids.length,
-    sources: sources.map(all.ranks),
-    targets: targets.map(all.ranks),
+    nodes: compacted.ids.length,
+    sources: sources.map(compacted.ranks),
+    targets: targets.map(compacted.ranks),
     latencyMs,
   };
   const { csr, kept } = withoutIsolated(buildCsr(edges, { symmetric }));
   const nodes = csr.offsets.length - 1;
   if (nodes === 0) throw new InputError(`${label} has no edge between two nodes`);
   const ids =
-    kept === undefined ? all.ids : all.ids.filter((_: unknown, node: number) => kept[node] === 1);
+    kept === undefined
+      ? compacted.ids
+      : compacted.ids.filter((_: unknown, node: number) => kept[node] === 1);
   const deadEnd = firstDeadEnd(csr);
   if (deadEnd !== undefined) throw deadEndFailure(label, ids[deadEnd]!);
-  const isolated = Math.max(found.nodes ?? 0, all.ids.length) - nodes;
+  const isolated = Math.max(found.nodes ?? 0, compacted.ids.length) - nodes;
   return {
     csr,
     nodes,
@@ -130,24 +132,24 @@ interface Compacted {
 const LOOK_UP_RATIO = 4;
 
 /** Sorts the distinct ids or names, and maps each to its index. */
-function compacted({ sources, targets, names }: FoundEdges): Compacted {
-  if (names !== undefined) return compactedNames(sources, targets, names);
+function compactIds({ sources, targets, names }: FoundEdges): Compacted {
+  if (names !== undefined) return compactNames(sources, targets, names);
   const ends = sources.length + targets.length;
   let largest = 0;
   for (const list of [sources, targets]) {
     for (let edge = 0; edge < list.length; edge++) largest = Math.max(largest, list[edge]!);
   }
   return largest < LOOK_UP_RATIO * ends
-    ? compactedByLookUp(sources, targets, largest)
-    : compactedBySearch(sources, targets);
+    ? compactByLookUp(sources, targets, largest)
+    : compactBySearch(sources, targets);
 }
 
-function compactedNames(
+function compactNames(
   sources: Uint32Array,
   targets: Uint32Array,
   names: readonly string[],
 ): Compacted {
-  const used = compactedByLookUp(sources, targets, names.length - 1);
+  const used = compactByLookUp(sources, targets, names.length - 1);
   const order = [...(used.ids as Uint32Array)].sort((one, other) =>
     names[one]! < names[other]! ? -1 : 1,
   );
@@ -156,7 +158,7 @@ function compactedNames(
   return { ids: order.map((name) => names[name]!), ranks: (name) => ranks[name]! };
 }
 
-function compactedByLookUp(sources: Uint32Array, targets: Uint32Array, largest: number): Compacted {
+function compactByLookUp(sources: Uint32Array, targets: Uint32Array, largest: number): Compacted {
   const ranks = new Uint32Array(largest + 1);
   for (const list of [sources, targets]) {
     for (let edge = 0; edge < list.length; edge++) ranks[list[edge]!] = 1;
@@ -172,7 +174,7 @@ function compactedByLookUp(sources: Uint32Array, targets: Uint32Array, largest: 
   return { ids, ranks: (id) => ranks[id]! };
 }
 
-function compactedBySearch(sources: Uint32Array, targets: Uint32Array): Compacted {
+function compactBySearch(sources: Uint32Array, targets: Uint32Array): Compacted {
   const sorted = new Uint32Array(sources.length + targets.length);
   sorted.set(sources);
   sorted.set(targets, sources.length);
@@ -182,11 +184,11 @@ function compactedBySearch(sources: Uint32Array, targets: Uint32Array): Compacte
     if (index === 0 || sorted[index] !== sorted[nodes - 1]) sorted[nodes++] = sorted[index]!;
   }
   const ids = sorted.slice(0, nodes);
-  return { ids, ranks: (id) => searched(ids, id) };
+  return { ids, ranks: (id) => binarySearch(ids, id) };
 }
 
 /** Index of `value` in an ascending list that holds it. */
-function searched(list: Uint32Array, value: number): number {
+function binarySearch(list: Uint32Array, value: number): number {
   let low = 0;
   let high = list.length - 1;
   while (low < high) {

@@ -79,11 +79,11 @@ function cutOff(
 
 /**
  * The second group of a fault between two groups.
- * @param own the ids of the first group, where they are known
+ * @param firstGroup the ids of the first group, where they are known
  */
 function othersOf(
   { otherFirst, otherCount }: Pick<PartitionSpec, "otherFirst" | "otherCount">,
-  own: Partial<Ids>,
+  firstGroup: Partial<Ids>,
   field: Field,
   place: Surroundings,
 ): { others?: Ids } {
@@ -98,8 +98,8 @@ function othersOf(
     place,
     names,
   );
-  const shared = Math.max(first, own.first ?? 0);
-  if (shared >= Math.min(end, own.end ?? 0)) return { others: { first, end } };
+  const shared = Math.max(first, firstGroup.first ?? 0);
+  if (shared >= Math.min(end, firstGroup.end ?? 0)) return { others: { first, end } };
   throw new InputError(
     `${field("otherFirst")}: the two groups must not overlap, but both contain node ${shared}`,
   );
@@ -279,7 +279,8 @@ function everyOf(
   if (spec.every === undefined) return null;
   const every = parseDuration(field("every"), spec.every, clock);
   const length = until === null ? Infinity : amount(until) - amount(from);
-  if ("ms" in every === "ms" in from && amount(every) > length) return every;
+  const hasSameUnit = "ms" in every === "ms" in from;
+  if (hasSameUnit && amount(every) > length) return every;
   throw new InputError(
     `${field("every")} must be longer than the time between "from" and "until", in the same unit, ` +
       `got ${shown(spec.every)}`,
@@ -319,8 +320,8 @@ function withRole(
     throw new InputError(`${field("role")} is ${shown(name)}, but the protocol declares no roles`);
   }
   const role = checkChoice(field("role"), name, roles);
-  const beside = spec.share === undefined ? [] : (["count"] as const);
-  for (const other of ["dc", "first", "of", ...beside] as const) {
+  const conflictsWithShare = spec.share === undefined ? [] : (["count"] as const);
+  for (const other of ["dc", "first", "of", ...conflictsWithShare] as const) {
     if (spec[other] === undefined) continue;
     const given = other === "count" ? "role and share" : "role";
     throw new InputError(`${field(other)} cannot be used together with ${given}: leave it out`);
@@ -415,16 +416,17 @@ export function effectText(outage: Outage): string {
     : `${word} ${strength}`;
 }
 
-export function outageText(outage: Outage, { names }: Surroundings): string {
-  const { nodes, stateLost, batches = 1 } = outage;
+function affectedText({ effect, nodes }: Outage, { names }: Surroundings): string {
+  if (isOfLinks(effect)) return "all links";
+  if (nodes.kind === "role") return roleText(nodes);
+  if (nodes.kind === "share") return `${nodes.share} of all ${nodes.of}`;
   const nameOf = (node: number): string => String(names?.[node] ?? node);
-  const who = isOfLinks(outage.effect)
-    ? "all links"
-    : nodes.kind === "range"
-      ? `nodes ${nameOf(nodes.first)} to ${nameOf(nodes.end - 1)}`
-      : nodes.kind === "role"
-        ? roleText(nodes)
-        : `${nodes.share} of all ${nodes.of}`;
+  return `nodes ${nameOf(nodes.first)} to ${nameOf(nodes.end - 1)}`;
+}
+
+export function outageText(outage: Outage, place: Surroundings): string {
+  const { stateLost, batches = 1 } = outage;
+  const who = affectedText(outage, place);
   const again = outage.every === null ? "" : `, again every ${durationText(outage.every)}`;
   const kept = outage.diskLost === true ? "wiped" : stateLost ? "lost" : "kept";
   const state = EFFECTS[outage.effect].endsProcess ? `, state ${kept}` : "";

@@ -105,18 +105,18 @@ export function distanceLatency(
 ): Extract<Latency, { kind: "distance" }> {
   const model: DistanceModel = MODELS[preset];
   const delayMsByDot = new Float64Array(DELAY_TABLE_LENGTH);
-  let least = 0;
+  let inflationMin = 0;
   for (let index = 0; index < DELAY_TABLE_LENGTH; index++) {
     const { nearKm, farKm } = distancesAt(index);
     const delayMs = oneWayMs(model, (nearKm + farKm) / 2);
     delayMsByDot[index] = delayMs;
     const floorMs = (farKm + 2 * PLACE_ERROR_KM) / FIBRE_KM_PER_MS;
-    least = Math.max(least, floorMs / delayMs);
+    inflationMin = Math.max(inflationMin, floorMs / delayMs);
   }
   const inflation = new Float64Array(INFLATION_LENGTH);
   for (let step = 0; step < INFLATION_LENGTH; step++) {
     const z = normalQuantile((step + 0.5) / INFLATION_LENGTH);
-    inflation[step] = Math.max(least, Math.exp(model.inflationSigma * z));
+    inflation[step] = Math.max(inflationMin, Math.exp(model.inflationSigma * z));
   }
   return { kind: "distance", places, delayMsByDot, inflation };
 }
@@ -132,9 +132,10 @@ function oneWayMs({ interceptMs, routeFactor }: DistanceModel, km: number): numb
 
 /** Nearest and farthest distance whose exact dot product falls into entry `index`. */
 function distancesAt(index: number): { nearKm: number; farKm: number } {
-  const cosine = index / 8192 - 1;
+  const cosineStep = 2 / (DELAY_TABLE_LENGTH - 1);
+  const cosine = index * cosineStep - 1;
   return {
-    nearKm: EARTH_RADIUS_KM * Math.acos(Math.min(1, cosine + 1 / 8192)),
+    nearKm: EARTH_RADIUS_KM * Math.acos(Math.min(1, cosine + cosineStep)),
     farKm: EARTH_RADIUS_KM * Math.acos(cosine),
   };
 }

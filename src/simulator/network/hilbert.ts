@@ -15,6 +15,7 @@ export function hilbertIndex(order: number, x: number, y: number): number {
   for (let side = 2 ** (order - 1); side >= 1; side /= 2) {
     const right = (column & side) === 0 ? 0 : 1;
     const upper = (row & side) === 0 ? 0 : 1;
+    // The curve visits the quadrants in this order: lower left 0, upper left 1, upper right 2, lower right 3.
     index += side * side * ((3 * right) ^ upper);
     column &= side - 1;
     row &= side - 1;

@@ -28,17 +28,18 @@ export function batchesOf(
       `${field("batchSize")} cannot be used together with "batches": leave it out`,
     );
   }
-  const isKnown = nodes.kind === "range" || (nodes.kind === "role" && name === "batchSize");
-  if (!isKnown || until === null || every !== null) {
+  const canFormBatches = nodes.kind === "range" || (nodes.kind === "role" && name === "batchSize");
+  if (!canFormBatches || until === null || every !== null) {
     const who = `consecutive ids ("first", "count" or "dc")${name === "batches" ? "" : " or a role"}`;
     throw new InputError(
       `${field(name)} requires "until" and ${who}, and cannot be used with "every", got ${shown(given[name])}`,
     );
   }
-  const most = nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, place);
-  const range = name === "batches" ? { min: 2, max: most, integer: true } : OUTAGE.batchSize.range;
+  const affectedMax = nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, place);
+  const range =
+    name === "batches" ? { min: 2, max: affectedMax, integer: true } : OUTAGE.batchSize.range;
   const value = checkNumber(field(name), given[name], range);
-  const batches = name === "batches" ? value : Math.ceil(most / value);
+  const batches = name === "batches" ? value : Math.ceil(affectedMax / value);
   if (batches <= 1) return {};
   return nodes.kind === "role" ? { batches, batchSize: value } : { batches };
 }

@@ -77,7 +77,7 @@ function ruleOf(
     case "degree": {
       const { csr } = graphFor(reader, name, topology);
       const alpha = reader.number("alpha");
-      return { part: weighted(csr, degrees(csr), alpha), description: { alpha } };
+      return { part: weightedRule(csr, degrees(csr), alpha), description: { alpha } };
     }
     case "centrality":
       return byCentrality(reader, graphFor(reader, name, topology).csr, seed);
@@ -127,15 +127,19 @@ function byCentrality(reader: Reader, csr: Csr, seed: number): Described<Selecti
   const alpha = reader.number("alpha");
   if (score !== "betweenness") {
     const scores = score === "coreness" ? coreness(csr) : pagerank(csr);
-    return { part: weighted(csr, scores, alpha), description: { score, alpha } };
+    return { part: weightedRule(csr, scores, alpha), description: { score, alpha } };
   }
   const sources = reader.number("sources");
-  const rule = weighted(csr, betweenness(csr, sources, seed), alpha);
+  const rule = weightedRule(csr, betweenness(csr, sources, seed), alpha);
   return { part: rule, description: { score, sources, alpha } };
 }
 
 /** Alias tables of all rows: a neighbour's weight is its score to the power alpha. */
-function weighted({ offsets, targets }: Csr, scores: Float64Array, alpha: number): SelectionRule {
+function weightedRule(
+  { offsets, targets }: Csr,
+  scores: Float64Array,
+  alpha: number,
+): SelectionRule {
   const nodes = scores.length;
   checkBudget(8 * targets.length, nodes);
   const weights = scores.map((score) => score ** alpha);
@@ -162,7 +166,7 @@ function byZones(
       `${reader.field("selection")} "zones" needs ${reader.field("dcs")} or ${reader.field("racks")} above 1`,
     );
   }
-  const needs = (field: "outsideDc" | "outsideRack", count: number): number => {
+  const shareOutside = (field: "outsideDc" | "outsideRack", count: number): number => {
     if (count > 1) return reader.number(field);
     if (spec[field] !== undefined) {
       const what = field === "outsideDc" ? "data centre" : "rack";
@@ -170,8 +174,8 @@ function byZones(
     }
     return 0;
   };
-  const outsideDc = needs("outsideDc", Math.min(zones.dcs, nodes));
-  const outsideRack = needs("outsideRack", zones.racks);
+  const outsideDc = shareOutside("outsideDc", Math.min(zones.dcs, nodes));
+  const outsideRack = shareOutside("outsideRack", zones.racks);
   const rule = { kind: "zones", outsideDc, outsideRack } as const;
   const description = {
     ...(zones.dcs === 1 ? {} : { outsideDc }),
@@ -183,15 +187,15 @@ function byZones(
 function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Described<SelectionRule> {
   const space = reader.choice("space");
   const rho = reader.number("rho");
-  const rowNodes = space === "ring" ? nodes : rowOf(reader, spec, nodes);
+  const rowNodes = space === "ring" ? nodes : torusWidth(reader, spec, nodes);
   checkBudget(8 * nodes, nodes);
   const rows = new AliasRows(nodes - 1, nodes - 1);
   const weights = weightsByDistance(nodes, rho);
-  const columns = nodes / rowNodes;
+  const rowCount = nodes / rowNodes;
   rows.build(0, nodes - 1, (place) => {
     const right = (place + 1) % rowNodes;
     const down = (place + 1 - right) / rowNodes;
-    return weights[Math.min(right, rowNodes - right) + Math.min(down, columns - down)]!;
+    return weights[Math.min(right, rowNodes - right) + Math.min(down, rowCount - down)]!;
   });
   const rule = { kind: "spatial", table: rows.table, rowNodes } as const;
   return { part: rule, description: { space, rho, ...(space === "ring" ? {} : { rowNodes }) } };
@@ -203,7 +207,7 @@ function weightsByDistance(nodes: number, rho: number): Float64Array {
 }
 
 /** Nodes in a row of the torus: the given width, or the width that makes the torus most nearly a square. */
-function rowOf(reader: Reader, spec: NetworkValues, nodes: number): number {
+function torusWidth(reader: Reader, spec: NetworkValues, nodes: number): number {
   if (spec.rowNodes !== undefined) {
     const rowNodes = reader.number("rowNodes", { max: nodes });
     if (nodes % rowNodes === 0) return rowNodes;

@@ -16,7 +16,7 @@ const GRAPH_BYTES = 1024;
 export function networkBuilder(): BuildNetwork {
   const built = new Map<string, Promise<Network>>();
   let keptBytes = 0;
-  const keeping = (network: Network): Network => {
+  const withGraphCache = (network: Network): Network => {
     const { graphs } = network;
     if (graphs === undefined) return network;
     const kept = new Map<number, Graph>();
@@ -32,7 +32,8 @@ export function networkBuilder(): BuildNetwork {
   return async (spec, nodes, seed, label) => {
     const { lossRatio } = spec;
     const key = JSON.stringify([{ ...spec, lossRatio: 0 }, nodes, seed]);
-    const network = built.get(key) ?? buildRunNetwork(spec, nodes, seed, label).then(keeping);
+    const network =
+      built.get(key) ?? buildRunNetwork(spec, nodes, seed, label).then(withGraphCache);
     built.set(key, network);
     const { description, ...rest } = await network;
     return { ...rest, lossRatio, description: { ...description, lossRatio } };

@@ -29,7 +29,7 @@ export function kOut(nodes: number, degree: number, seed: number): Csr {
       do {
         peer = stream.below(nodes - 1);
         if (peer >= node) peer++;
-      } while (holds(targets, first, edge, peer));
+      } while (includesIn(targets, first, edge, peer));
       sources[edge] = node;
       targets[edge] = peer;
     }
@@ -59,8 +59,8 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
   const degrees = new Uint32Array(nodes).fill(2 * degree);
   // Edge `side` of node v is at v * degree + side: a pair is linked when either lists the other.
   const linked = (one: number, other: number): boolean =>
-    holds(targets, one * degree, (one + 1) * degree, other) ||
-    holds(targets, other * degree, (other + 1) * degree, one);
+    includesIn(targets, one * degree, (one + 1) * degree, other) ||
+    includesIn(targets, other * degree, (other + 1) * degree, one);
   for (let side = 0; side < degree; side++) {
     for (let node = 0; node < nodes; node++) {
       if (stream.unit() >= rewire || degrees[node] === nodes - 1) continue;
@@ -105,13 +105,14 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
     while (edge < first + degree) {
       const missing = first + degree - edge;
       for (let k = 0; k < missing; k++) {
+        // Ends below `first` are sources. The others are targets, which start at `count`; adding that gap needs no branch.
         const end = stream.below(2 * first);
         picked[k] = end + ((count - first) & ((first - 1 - end) >> 31));
       }
       // These loads miss the cache. A separate loop lets the CPU overlap them.
       for (let k = 0; k < missing; k++) picked[k] = ends[picked[k]!]!;
       for (let k = 0; k < missing; k++) {
-        if (holds(targets, first, edge, picked[k]!)) continue;
+        if (includesIn(targets, first, edge, picked[k]!)) continue;
         sources[edge] = node;
         targets[edge++] = picked[k]!;
       }
@@ -138,13 +139,13 @@ export function reachableOverlay(
   for (let node = 0, edge = 0; node < nodes; node++) {
     for (const first = edge; edge < first + degree; edge++) {
       const hasDialled = (peer: number): boolean =>
-        peer < node && holds(targets, peer * degree, (peer + 1) * degree, node);
+        peer < node && includesIn(targets, peer * degree, (peer + 1) * degree, node);
       let peer: number;
       let samples = 0;
       do peer = Math.floor((stream.below(reachable) * nodes) / reachable);
       while (
         peer === node ||
-        holds(targets, first, edge, peer) ||
+        includesIn(targets, first, edge, peer) ||
         (samples++ < ATTEMPTS_MAX * reachable && hasDialled(peer))
       );
       sources[edge] = node;
@@ -199,7 +200,7 @@ function emptyEdges(nodes: number, edges: number): Edges {
 }
 
 /** Whether list[from .. to) holds `value`; at most 64 entries. */
-function holds(list: Uint32Array, from: number, to: number, value: number): boolean {
+function includesIn(list: Uint32Array, from: number, to: number, value: number): boolean {
   for (let index = from; index < to; index++) if (list[index] === value) return true;
   return false;
 }

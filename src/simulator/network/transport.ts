@@ -19,30 +19,37 @@ type Transport = Pick<Environment, "bandwidth" | "connections" | "breakAfter"> &
 
 /** A node's rate class is one byte, and one class is reserved for reachable nodes. */
 const NODE_RATES_MAX = 255;
-const OF_RATES = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
-const OF_QUEUES = ["queueMs", "sharing"] as const;
+const RATE_SETTINGS = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
+const QUEUE_SETTINGS = ["queueMs", "sharing"] as const;
 /** Settings that act only on messages over connections. */
-const OF_CONNECTIONS = ["connections", "handshakeRtts", "windowBytes", "keptConnections"] as const;
+const CONNECTION_SETTINGS = [
+  "connections",
+  "handshakeRtts",
+  "windowBytes",
+  "keptConnections",
+] as const;
 
 /** @throws InputError */
 export function transportOf(spec: TransportSpec, place: Surroundings): Transport {
   const { clock, hasCallers } = place;
   const field = fieldIn("environment", place);
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
-  const named = [...OF_RATES, ...OF_QUEUES, ...OF_CONNECTIONS].find(isSet);
-  if (named !== undefined && clock === "round") {
-    throw new InputError(`${field(named)} requires an event clock: set network.latency`);
+  const firstSet = [...RATE_SETTINGS, ...QUEUE_SETTINGS, ...CONNECTION_SETTINGS].find(isSet);
+  if (firstSet !== undefined && clock === "round") {
+    throw new InputError(`${field(firstSet)} requires an event clock: set network.latency`);
   }
-  const idle = OF_RATES.some(isSet) ? undefined : OF_QUEUES.find(isSet);
-  if (idle !== undefined) {
-    throw new InputError(`${field(idle)} has no effect without uplinkKbps or downlinkKbps`);
+  const withoutEffect = RATE_SETTINGS.some(isSet) ? undefined : QUEUE_SETTINGS.find(isSet);
+  if (withoutEffect !== undefined) {
+    throw new InputError(
+      `${field(withoutEffect)} has no effect without uplinkKbps or downlinkKbps`,
+    );
   }
   if (isSet("reachableKbps") && hasCallers === false) {
     throw new InputError(
       `${field("reachableKbps")} needs a network in which nodes dial others, such as reachable`,
     );
   }
-  const bandwidth = OF_RATES.some(isSet) ? bandwidthOf(spec, place) : undefined;
+  const bandwidth = RATE_SETTINGS.some(isSet) ? bandwidthOf(spec, place) : undefined;
   const connections = connectionsOf(spec, field);
   const breakAfter =
     spec.breakAfter === undefined
@@ -63,7 +70,7 @@ export function transportOf(spec: TransportSpec, place: Surroundings): Transport
 function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   const field = fieldIn("environment", names);
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
-  const usual = ratesOf(spec, field, { uplinkKbps: 0, downlinkKbps: 0 });
+  const defaults = ratesOf(spec, field, { uplinkKbps: 0, downlinkKbps: 0 });
   const { length = 1 } = spec.nodeRates ?? {};
   if (length === 0 || length > NODE_RATES_MAX) {
     throw new InputError(
@@ -71,10 +78,10 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
     );
   }
   const nodeRates = spec.nodeRates?.map((each, index) =>
-    ratesOf(each, fieldIn(`environment.nodeRates[${index}]`, names), usual),
+    ratesOf(each, fieldIn(`environment.nodeRates[${index}]`, names), defaults),
   );
   return {
-    ...usual,
+    ...defaults,
     queueMs: reader.number("queueMs"),
     ...(nodeRates && { nodeRates }),
     ...(spec.reachableKbps === undefined ? {} : { reachableKbps: reader.number("reachableKbps") }),
@@ -82,11 +89,11 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   };
 }
 
-/** @param usual the defaults for rates that `spec` omits */
-function ratesOf(spec: RatesSpec, field: Field, usual: Rates): Rates {
+/** @param defaults the defaults for rates that `spec` omits */
+function ratesOf(spec: RatesSpec, field: Field, defaults: Rates): Rates {
   const reader = new SettingsReader(NODE_RATES, spec, field);
   const rate = (name: keyof Rates): number =>
-    spec[name] === undefined ? usual[name] : reader.number(name);
+    spec[name] === undefined ? defaults[name] : reader.number(name);
   return { uplinkKbps: rate("uplinkKbps"), downlinkKbps: rate("downlinkKbps") };
 }
 

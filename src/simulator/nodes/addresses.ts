@@ -3,7 +3,8 @@ import { isIP } from "node:net";
 import { coded, INSTEAD, refusal } from "./errors.js";
 import { running } from "./loop.js";
 
-const FIRST = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
+/** 198.18.0.1, the address of node 0. */
+const FIRST_ADDRESS = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
 /** The range without its first and last address. */
 export const ADDRESSED_NODES_MAX = 2 ** 17 - 2;
 export const LOOPBACK = "127.0.0.1";
@@ -19,7 +20,7 @@ export function addressOf(node: number): string {
   if (known !== undefined) return known;
   if (!Number.isInteger(node) || node < 0 || node >= ADDRESSED_NODES_MAX)
     throw new RangeError(`addressOf() requires a node id, got ${String(node)}`);
-  const word = FIRST + node;
+  const word = FIRST_ADDRESS + node;
   const address = [24, 16, 8, 0].map((shift) => (word >>> shift) & 255).join(".");
   nodes.set(address, node);
   return (addresses[node] = address);
@@ -32,14 +33,14 @@ export function hostnameOf(node: number): string {
 /** The node that has this address, as the running node sees it. */
 export function nodeOf(address: string): number | undefined {
   const { id, world } = running();
-  const node = nodes.get(address) ?? (isLocal(address) ? id : parse(address));
+  const node = nodes.get(address) ?? (isLocal(address) ? id : nodeIdIn(address));
   return node >= 0 && node < world.nodes ? node : undefined;
 }
 
-function parse(address: string): number {
+function nodeIdIn(address: string): number {
   const plain = address.replace(/^::ffff:/, "");
   if (isIP(plain) !== 4) return -1;
-  return addressWord(plain) - FIRST;
+  return addressWord(plain) - FIRST_ADDRESS;
 }
 
 /** An IPv4 address as an unsigned number. */
@@ -92,7 +93,7 @@ export function noteUnreachable(address: string): void {
   );
 }
 
-export function blocked(address: string): Error {
+export function blockedError(address: string): Error {
   return coded("ERR_IP_BLOCKED", `IP(${address}) is blocked by net.BlockList`);
 }
 

@@ -65,7 +65,8 @@ export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet):
     count < ALARMS_MAX && !nodeProcess.definition && nextMs !== undefined;
     count++
   ) {
-    [nowMs, nextMs] = [nextMs, undefined];
+    nowMs = nextMs;
+    nextMs = undefined;
     nodeProcess.loop.fireTimers(alarm);
   }
   const { failure } = nodeProcess.loop;

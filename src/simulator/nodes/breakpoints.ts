@@ -22,12 +22,12 @@ export function withBreakpoints(bundle: NodeBundle): NodeBundle {
 
 /** Undoes `withBreakpoints` and removes `debugger` statements. Programs without an inline source map are unchanged. */
 export function withoutBreakpoints(program: Program): Program {
-  const plain = <T extends Pick<Program, "module">>(part: T): T => {
+  const strip = <T extends Pick<Program, "module">>(part: T): T => {
     const { module } = part;
     const end = "code" in module ? module.code.lastIndexOf(MAP_COMMENT) : -1;
     if (end < 0) return part;
     const code = (module as NodeBundle).code.slice(0, end).replace(DEBUGGER, ";");
     return { ...part, module: { ...module, code } };
   };
-  return { ...plain(program), ...(program.mixed && { mixed: program.mixed.map(plain) }) };
+  return { ...strip(program), ...(program.mixed && { mixed: program.mixed.map(strip) }) };
 }

@@ -28,11 +28,11 @@ export function replaceBuffers(patches: PatchSet): void {
     pool.used += ALIGNMENT * Math.ceil(size / ALIGNMENT);
     return bytes;
   }
-  const moved = (bytes: Buffer): Buffer => {
+  const copyToOwnPool = (bytes: Buffer): Buffer => {
     if (bytes.length === 0 || bytes.length >= Buffer.poolSize >>> 1) return bytes;
-    const own = allocUnsafe(bytes.length);
-    own.set(bytes);
-    return own;
+    const copy = allocUnsafe(bytes.length);
+    copy.set(bytes);
+    return copy;
   };
   // These must be plain functions, because cbor-x and msgpackr call them with `new`.
   patches.replace(Buffer, {
@@ -42,10 +42,12 @@ export function replaceBuffers(patches: PatchSet): void {
     },
     from: function (value: unknown, second: unknown, third: unknown) {
       const bytes = from(value, second, third);
-      return typeof value !== "string" && types.isAnyArrayBuffer(value) ? bytes : moved(bytes);
+      return typeof value !== "string" && types.isAnyArrayBuffer(value)
+        ? bytes
+        : copyToOwnPool(bytes);
     },
     concat: function (list: readonly Uint8Array[], length?: number) {
-      return moved(concat(list, length));
+      return copyToOwnPool(concat(list, length));
     },
   });
 }

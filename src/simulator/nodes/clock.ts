@@ -51,8 +51,8 @@ function uptimeNs(): number {
 
 export const hrtime = Object.assign(
   ([seconds, ns]: readonly [number, number] = [0, 0]): [number, number] => {
-    const all = uptimeNs() - seconds * NS_PER_S - ns;
-    return [Math.floor(all / NS_PER_S), all % NS_PER_S];
+    const elapsedNs = uptimeNs() - seconds * NS_PER_S - ns;
+    return [Math.floor(elapsedNs / NS_PER_S), elapsedNs % NS_PER_S];
   },
   { bigint: () => BigInt(uptimeNs()) },
 );
@@ -95,7 +95,7 @@ const entries = (name?: string, type?: string): Entry[] =>
   timeline()
     .entries.filter(matching(name, type))
     .sort((a, b) => a.startTime - b.startTime);
-const clearing = (type: string) => (name?: string) => {
+const clearFunction = (type: string) => (name?: string) => {
   timeline().entries = timeline().entries.filter((entry) => !matching(name, type)(entry));
 };
 
@@ -110,8 +110,8 @@ function measure(name: string, given?: string | Span, endMark?: string): Entry {
   const span: Span = typeof given === "string" ? { start: given } : (given ?? {});
   const start = timeAt(span.start);
   const { duration, detail = null } = span;
-  const isSized = start !== undefined && duration !== undefined;
-  const end = timeAt(endMark ?? span.end) ?? (isSized ? start + duration : uptimeMs());
+  const hasStartAndDuration = start !== undefined && duration !== undefined;
+  const end = timeAt(endMark ?? span.end) ?? (hasStartAndDuration ? start + duration : uptimeMs());
   const startTime = start ?? (duration === undefined ? 0 : end - duration);
   return record({ name, entryType: "measure", startTime, duration: end - startTime, detail });
 }
@@ -124,8 +124,8 @@ export const performance = {
   mark: (name: string, { startTime = uptimeMs(), detail = null }: Partial<Entry> = {}) =>
     record({ name, entryType: "mark", startTime, duration: 0, detail }),
   measure,
-  clearMarks: clearing("mark"),
-  clearMeasures: clearing("measure"),
+  clearMarks: clearFunction("mark"),
+  clearMeasures: clearFunction("measure"),
   getEntries: () => entries(),
   getEntriesByName: entries,
   getEntriesByType: (type: string) => entries(undefined, type),

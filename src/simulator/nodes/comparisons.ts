@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Callback } from "./loop.js";
 import { requireModule } from "./modules.js";
 
-const STRICT = new Set<unknown>([
+const STRICT_COMPARISONS = new Set<unknown>([
   assert.deepStrictEqual,
   assert.notDeepStrictEqual,
   isDeepStrictEqual,
@@ -29,7 +29,7 @@ function acrossNodes(module: object): object {
     get(_, key): unknown {
       const member: unknown = Reflect.get(module, key);
       if (member === assert.strict) return acrossNodes(assert.strict);
-      if (!STRICT.has(member)) return member;
+      if (!STRICT_COMPARISONS.has(member)) return member;
       return (...given: unknown[]) => {
         const values = given.splice(0, 2);
         const isEqual = isDeepStrictEqual(values[0], values[1]);
@@ -43,11 +43,11 @@ function acrossNodes(module: object): object {
 function withSameClasses(values: readonly unknown[]): unknown[] {
   const prototypes = new Map<string, object>();
   const copies = new Map<object, object>();
-  const prototypeOf = (value: object): object | null => {
-    const own = Object.getPrototypeOf(value) as object | null;
-    if (own === null || !Object.hasOwn(own, "constructor")) return own;
-    const text = `${own.constructor.name} ${String(own.constructor)}`;
-    return prototypes.get(text) ?? prototypes.set(text, own).get(text)!;
+  const sharedPrototypeOf = (value: object): object | null => {
+    const prototype = Object.getPrototypeOf(value) as object | null;
+    if (prototype === null || !Object.hasOwn(prototype, "constructor")) return prototype;
+    const text = `${prototype.constructor.name} ${String(prototype.constructor)}`;
+    return prototypes.get(text) ?? prototypes.set(text, prototype).get(text)!;
   };
   const copyOf = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;
@@ -61,7 +61,7 @@ function withSameClasses(values: readonly unknown[]): unknown[] {
     const members: Record<PropertyKey, unknown> = { ...value };
     for (const key of Reflect.ownKeys(members))
       Object.defineProperty(copy, key, { value: copyOf(members[key]), enumerable: true });
-    return Object.setPrototypeOf(copy, prototypeOf(value));
+    return Object.setPrototypeOf(copy, sharedPrototypeOf(value));
   };
   return values.map(copyOf);
 }

@@ -7,7 +7,7 @@ import {
   addressWord,
   ANY,
   areApart,
-  blocked,
+  blockedError,
   checkPort,
   freePort,
   isLocal,
@@ -132,27 +132,27 @@ class Socket extends inheritable(EventEmitter) {
     return this;
   }
 
-  #bindTo(host: string, asked: number): Error | undefined {
+  #bindTo(host: string, requestedPort: number): Error | undefined {
     const address = resolveHost(host);
     if (address === undefined) return notFound(host);
-    const port = asked || freePort(bindings());
+    const port = requestedPort || freePort(bindings());
     if (nodeOf(address) !== running().id && !isGroup(address))
-      return systemError("bind", "EADDRNOTAVAIL", { address, port: asked });
+      return systemError("bind", "EADDRNOTAVAIL", { address, port: requestedPort });
     const { reuseAddr = false, reusePort } = this.#options;
     const rival = bindings()
-      .get(asked)
+      .get(requestedPort)
       ?.find((other) => !(reuseAddr && other.reuseAddr));
     if (rival !== undefined && (reusePort || areApart(address, rival.address)))
-      return sharedPort(asked);
+      return sharedPort(requestedPort);
     if (port === undefined || rival !== undefined)
-      return systemError("bind", "EADDRINUSE", { address, port: asked });
-    const hear = inContext((packet: Packet) => this.#hear(packet));
+      return systemError("bind", "EADDRINUSE", { address, port: requestedPort });
+    const hear = inContext((packet: Packet) => this.#receive(packet));
     this.#local = { address, port, reuseAddr, memberships: this.#memberships, hear };
     addBinding(this.#local);
     return undefined;
   }
 
-  #hear({ peer, fromPort: port, body, end }: Packet): void {
+  #receive({ peer, fromPort: port, body, end }: Packet): void {
     const remote = this.#remote;
     if (this.#state === "closed") return;
     if (remote !== undefined && (remote.port !== port || nodeOf(remote.address) !== peer)) return;
@@ -169,11 +169,14 @@ class Socket extends inheritable(EventEmitter) {
 
   send(data: unknown, ...values: unknown[]): void {
     const done = takeCallback(values);
-    const isPart =
+    const hasOffsetAndLength =
       values.length > 2 || (this.#remote !== undefined && typeof values[1] === "number");
     const whole = Array.isArray(data) ? Buffer.concat(data.map(bufferOf)) : bufferOf(data);
-    const body = isPart ? partOf(whole, Number(values.shift()), Number(values.shift())) : whole;
-    if (this.#remote !== undefined && isPart && values.length > 0) throw alreadyConnected();
+    const body = hasOffsetAndLength
+      ? partOf(whole, Number(values.shift()), Number(values.shift()))
+      : whole;
+    if (this.#remote !== undefined && hasOffsetAndLength && values.length > 0)
+      throw alreadyConnected();
     const port = this.#remote?.port ?? checkPort(values[0], 1);
     const host = this.#remote?.address ?? ((values[1] as string | undefined) || LOOPBACK);
     if (typeof host !== "string")
@@ -198,7 +201,7 @@ class Socket extends inheritable(EventEmitter) {
   }
 
   #post(body: Buffer, peer: number | undefined, address: string, port: number): Error | undefined {
-    if (this.#options.sendBlockList?.check(address) === true) return blocked(address);
+    if (this.#options.sendBlockList?.check(address) === true) return blockedError(address);
     if (body.length > BYTES_MAX) return systemError("send", "EMSGSIZE", { address, port });
     const loop = running();
     const packet = {
@@ -210,6 +213,7 @@ class Socket extends inheritable(EventEmitter) {
       number: 0,
       body,
     };
+    // A group address belongs to no node, so `packet.peer` is this node.
     if (packet.peer !== loop.id) loop.send(packet);
     else if (isGroup(address))
       return this.#postToGroup({ ...packet, number: addressWord(address) }, address);
@@ -341,11 +345,11 @@ class Socket extends inheritable(EventEmitter) {
 const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Already connected");
 
 /** A chainable no-op, for `ref` and `unref`. */
-function same(this: Socket): Socket {
+function returnThis(this: Socket): Socket {
   return this;
 }
 /** A socket option that has no effect here. As in Node, setting it fails until the socket is bound. */
-const setter = (name: string) =>
+const ignoredOption = (name: string) =>
   function (this: Socket, value: unknown): void {
     try {
       this.address();
@@ -358,11 +362,11 @@ const setter = (name: string) =>
   };
 const sourceSpecific = refused("source-specific multicast", "use addMembership");
 Object.assign(Socket.prototype, {
-  ref: same,
-  unref: same,
-  setTTL: setter("TTL"),
-  setRecvBufferSize: setter("RecvBufferSize"),
-  setSendBufferSize: setter("SendBufferSize"),
+  ref: returnThis,
+  unref: returnThis,
+  setTTL: ignoredOption("TTL"),
+  setRecvBufferSize: ignoredOption("RecvBufferSize"),
+  setSendBufferSize: ignoredOption("SendBufferSize"),
   getRecvBufferSize: () => BUFFER_BYTES,
   getSendBufferSize: () => BUFFER_BYTES,
   getSendQueueSize: () => 0,

@@ -109,12 +109,12 @@ export function missingFiles(disks: Disks): string[] {
       ADD_ON_FOLDER.test(path) ||
       created.has(path) ||
       isExpected(posix.dirname(path)));
-  const lacked = new Map(
+  const missing = new Map(
     all.flatMap((disk) => [...disk.missing].filter(([path]) => !isExpected(path))),
   );
-  const [first] = lacked;
+  const [first] = missing;
   if (first === undefined) return [];
   const [path, { bundle, stack }] = first;
-  const others = lacked.size > 1 ? ` and ${lacked.size - 1} more` : "";
+  const others = missing.size > 1 ? ` and ${missing.size - 1} more` : "";
   return [withCaller(`reading ${path}${others}, which no node has; ${ADVICE}`, bundle, stack)];
 }

@@ -75,7 +75,7 @@ class LoneChannel extends EventTarget {
   }
 }
 
-const refusedAll = (names: string, instead: string): object =>
+const refuseAll = (names: string, instead: string): object =>
   Object.fromEntries(names.split(" ").map((name) => [name, refused(name, instead)]));
 
 /** A `File` class whose `lastModified` defaults to the simulated time. */
@@ -90,8 +90,8 @@ function datedFile(): typeof File {
 function replaceGlobals(patches: PatchSet): void {
   const { queueMicrotask, console } = globalThis;
   patches.replace(realm, {
-    ...refusedAll("MessageChannel Worker", INSTEAD.threads),
-    ...refusedAll("PerformanceObserver PerformanceMark", "use performance.now()"),
+    ...refuseAll("MessageChannel Worker", INSTEAD.threads),
+    ...refuseAll("PerformanceObserver PerformanceMark", "use performance.now()"),
     Date: SimulatedDate,
     localStorage: undefined,
     sessionStorage: undefined,
@@ -233,16 +233,16 @@ async function instantiateAtOnce(
  * @param allowed collects the real resources that Node itself creates for an error
  * @returns a function that undoes the redirection
  */
-function takeProcess(allowed: string[]): () => void {
+function redirectProcess(allowed: string[]): () => void {
   const events: EventEmitter = process;
   const listeners = FAILURES.map((name) => events.rawListeners(name) as Callback[]);
-  const own = Object.getOwnPropertyDescriptors(process);
+  const originals = Object.getOwnPropertyDescriptors(process);
   const nextTick = process.nextTick.bind(process);
-  const giveBack = (): void => {
+  const undoRedirection = (): void => {
     Object.defineProperties(process, {
-      nextTick: own.nextTick,
-      emitWarning: own.emitWarning,
-      cwd: own.cwd,
+      nextTick: originals.nextTick,
+      emitWarning: originals.emitWarning,
+      cwd: originals.cwd,
     });
     for (const [index, name] of FAILURES.entries()) {
       events.removeAllListeners(name);
@@ -258,7 +258,7 @@ function takeProcess(allowed: string[]): () => void {
   process.on("rejectionHandled", (promise) =>
     runningOrNone()?.events?.emit("rejectionHandled", promise),
   );
-  process.cwd = () => (runningOrNone() ? "/" : own.cwd.value!.call(process));
+  process.cwd = () => (runningOrNone() ? "/" : originals.cwd.value!.call(process));
   // Guard callbacks, including those from streams and EventTarget: a throw would corrupt Node's async id stack.
   process.nextTick = (callback: Callback, ...values: unknown[]) => {
     checkFunction(callback);
@@ -267,7 +267,7 @@ function takeProcess(allowed: string[]): () => void {
   };
   process.emitWarning = (...values: unknown[]) =>
     runningOrNone() && emitWarning(...(values as [string]));
-  return giveBack;
+  return undoRedirection;
 }
 
 const realWork = (): string[] =>
@@ -283,7 +283,7 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
   checkInternals(new PatchSet());
   return outsideMicrotask(() => {
     const before = realWork();
-    const giveBack = takeProcess(before);
+    const undoRedirection = redirectProcess(before);
     try {
       checkQueues();
       process.on("unhandledRejection", (error, promise) =>
@@ -305,7 +305,7 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
     } finally {
       patches.restore();
       resetForwarding();
-      giveBack();
+      undoRedirection();
     }
   });
 }

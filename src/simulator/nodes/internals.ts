@@ -37,13 +37,16 @@ interface ZlibHandle {
   onerror: Method<ZlibHandle>;
 }
 
-const own = process as { _tickCallback?: () => void; binding?: (name: string) => object };
+const privateProcess = process as {
+  _tickCallback?: () => void;
+  binding?: (name: string) => object;
+};
 /** Loads node:http lazily. A static import would load it, and Node's bundled undici, for every command. */
 const http = () =>
   process.getBuiltinModule("node:http") as typeof Http & { _connectionListener: Method<object> };
 
 /** Runs all ticks and promise jobs. It is deprecated as DEP0134, and does nothing inside a microtask. See `checkQueues`. */
-export const tickCallback = own._tickCallback;
+export const tickCallback = privateProcess._tickCallback;
 
 /** Lets a destroyed stream be used again. */
 export function undestroy(stream: Readable): void {
@@ -57,7 +60,9 @@ export function undestroy(stream: Readable): void {
  */
 export function undiciSource(): string | undefined {
   try {
-    const source = String(Reflect.get(own.binding!("natives"), "internal/deps/undici/undici"));
+    const source = String(
+      Reflect.get(privateProcess.binding!("natives"), "internal/deps/undici/undici"),
+    );
     return /\bexports\.fetch = /.test(source) ? source : undefined;
   } catch {
     return undefined;
@@ -73,7 +78,7 @@ export interface Progress {
 }
 
 const progressOf = new WeakMap<object, Progress>();
-let parsers: Parser | undefined;
+let parserPrototype: Parser | undefined;
 
 /** Looks up the socket on each call, because Node reuses parsers and this hook stays attached. */
 function onMessageBegin(this: Parser): void {
@@ -107,7 +112,7 @@ export function serverFields(options: Http.ServerOptions): object {
 }
 
 /** Writes the Date header itself, because Node caches it for a second with a real timer. */
-function dated(storeHeader: Method<Response>, date: () => string): Method<Response> {
+function withDateHeader(storeHeader: Method<Response>, date: () => string): Method<Response> {
   return function (...values) {
     const { sendDate } = this;
     this.sendDate = false;
@@ -124,10 +129,10 @@ function dated(storeHeader: Method<Response>, date: () => string): Method<Respon
  */
 export function replaceHttpInternals(patches: PatchSet, date: () => string): void {
   const responses = http().ServerResponse.prototype as Response;
-  const { initialize } = parsers!;
+  const { initialize } = parserPrototype!;
   const used = new Set<Parser>();
-  patches.replace(responses, { _storeHeader: dated(responses._storeHeader, date) });
-  patches.replace(parsers!, {
+  patches.replace(responses, { _storeHeader: withDateHeader(responses._storeHeader, date) });
+  patches.replace(parserPrototype!, {
     initialize(this: Parser, ...values: unknown[]) {
       used.add(this);
       return initialize.apply(this, values);
@@ -139,7 +144,7 @@ export function replaceHttpInternals(patches: PatchSet, date: () => string): voi
 let zlibHandles: ZlibHandle[] | undefined;
 
 /** The prototypes of the native parts of zlib's streams. */
-function handles(): ZlibHandle[] {
+function zlibHandlePrototypes(): ZlibHandle[] {
   const zlib = process.getBuiltinModule("node:zlib");
   const { createGzip, createBrotliCompress, createBrotliDecompress } = zlib;
   return (zlibHandles ??= [createGzip, createBrotliCompress, createBrotliDecompress]
@@ -153,7 +158,7 @@ function handles(): ZlibHandle[] {
  */
 export function replaceZlibWork(patches: PatchSet, later: (answer: () => void) => void): void {
   const answers = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
-  for (const handle of handles()) {
+  for (const handle of zlibHandlePrototypes()) {
     const { init, writeSync } = handle;
     patches.replace(handle, {
       init(this: ZlibHandle, ...values: unknown[]) {
@@ -180,13 +185,13 @@ function servesHttp(): boolean {
   const progress: Progress = { begin: () => void seen.push("begun"), request: undefined };
   const server = new (process.getBuiltinModule("node:events"))();
   Object.assign(server, serverFields({})).on("request", (_, response: Response) => {
-    response._storeHeader = dated(response._storeHeader, () => "today");
+    response._storeHeader = withDateHeader(response._storeHeader, () => "today");
     seen.push(String(isAnswering(socket)));
     response.end();
   });
   serveHttp(server, socket, progress);
   const parser = socket.parser!;
-  parsers = Object.getPrototypeOf(parser) as Parser;
+  parserPrototype = Object.getPrototypeOf(parser) as Parser;
   socket.emit("data", Buffer.from("GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
   const isKnown =
     isServed(socket) && parser.socket === socket && progress.request?.complete === true;
@@ -194,7 +199,7 @@ function servesHttp(): boolean {
   undestroy(socket);
   return (
     isKnown &&
-    [parsers.initialize, Reflect.get(parsers, "close")].every(
+    [parserPrototype.initialize, Reflect.get(parserPrototype, "close")].every(
       (each) => typeof each === "function",
     ) &&
     seen.join().startsWith("begun,true,HTTP/1.1 200 OK\r\nDate: today\r\n")

@@ -33,9 +33,12 @@ function textsOf(date: Date): string[] {
 
 /** Fills in en-US and UTC as the defaults for the `locales` and `options` arguments. */
 function withDefaults([locales, options]: unknown[], hasZone: boolean): unknown[] {
-  const isOpen = locales === undefined || (Array.isArray(locales) && locales.length === 0);
+  const isLocaleOmitted = locales === undefined || (Array.isArray(locales) && locales.length === 0);
   const { timeZone = "UTC" } = (options ?? {}) as Intl.DateTimeFormatOptions;
-  return [isOpen ? LOCALE : locales, hasZone ? { ...(options as object), timeZone } : options];
+  return [
+    isLocaleOmitted ? LOCALE : locales,
+    hasZone ? { ...(options as object), timeZone } : options,
+  ];
 }
 
 export function replaceLocale(patches: PatchSet): void {
@@ -57,10 +60,12 @@ export function replaceLocale(patches: PatchSet): void {
   wrap(String.prototype, "toLocaleLowerCase toLocaleUpperCase");
   wrap(String.prototype, "localeCompare", 1);
   for (const name of FORMATTERS.split(" ").filter((each) => each in Intl)) {
-    const given = (values: unknown[]): unknown[] => withDefaults(values, name === "DateTimeFormat");
+    const argumentsWithDefaults = (values: unknown[]): unknown[] =>
+      withDefaults(values, name === "DateTimeFormat");
     const formatter = new Proxy(Reflect.get(Intl, name) as Method, {
-      apply: (real, self, values) => real.apply(self, given(values)),
-      construct: (real, values, target) => Reflect.construct(real, given(values), target) as object,
+      apply: (real, self, values) => real.apply(self, argumentsWithDefaults(values)),
+      construct: (real, values, target) =>
+        Reflect.construct(real, argumentsWithDefaults(values), target) as object,
     });
     patches.replace(Intl, { [name]: formatter });
   }
@@ -70,7 +75,7 @@ export function replaceLocale(patches: PatchSet): void {
 function replaceZone(patches: PatchSet): void {
   const local = ["getDay", ...FIELDS.flatMap((field) => [`get${field}`, `set${field}`])];
   for (const name of local) {
-    const inUtc: unknown = Reflect.get(Date.prototype, name.replace(/^.../, "$&UTC"));
+    const inUtc: unknown = Reflect.get(Date.prototype, name.replace(/^[gs]et/, "$&UTC"));
     patches.replace(Date.prototype, { [name]: inUtc });
   }
   patches.replace(Date, { parse: parseDate });

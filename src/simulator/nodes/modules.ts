@@ -98,7 +98,10 @@ class Storage<T> extends AsyncLocalStorage<T> {
   }
 }
 
-function found(host: string, options: unknown): { address: string; family: number }[] | object {
+function lookUpHost(
+  host: string,
+  options: unknown,
+): { address: string; family: number }[] | object {
   const address = resolveHost(host);
   if (address === undefined) throw notFound(host);
   const entry = { address, family: address.includes(":") ? 6 : 4 };
@@ -106,12 +109,12 @@ function found(host: string, options: unknown): { address: string; family: numbe
 }
 
 function promisedLookup(host: string, options?: unknown): Promise<object> {
-  return new Promise((resolve) => resolve(found(host, options)));
+  return new Promise((resolve) => resolve(lookUpHost(host, options)));
 }
 
 function lookup(host: string, ...values: unknown[]): void {
   const done = values.pop() as Callback;
-  withCallback(found)(host, values[0], (error: unknown, entry: Members) => {
+  withCallback(lookUpHost)(host, values[0], (error: unknown, entry: Members) => {
     if (error !== null || Array.isArray(entry)) done(error, entry);
     else done(null, ...Object.values(entry));
   });
@@ -123,23 +126,23 @@ Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: promisedLo
 function ownChannels(): Members {
   const channels = real("diagnostics_channel") as Record<string, Callback>;
   const symbols = new Map<unknown, symbol>();
-  const own = (name: unknown): symbol =>
+  const symbolOf = (name: unknown): symbol =>
     symbols.get(name) ?? symbols.set(name, Symbol(String(name))).get(name)!;
-  const named = ["channel", "subscribe", "unsubscribe", "hasSubscribers"].map((key) => [
+  const functionsByName = ["channel", "subscribe", "unsubscribe", "hasSubscribers"].map((key) => [
     key,
-    (name: unknown, listener: unknown) => channels[key]!(own(name), listener),
+    (name: unknown, listener: unknown) => channels[key]!(symbolOf(name), listener),
   ]);
-  const traced = (name: string): object =>
+  const tracingChannels = (name: string): object =>
     Object.fromEntries(
       ["start", "end", "asyncStart", "asyncEnd", "error"].map((event) => [
         event,
-        channels["channel"]!(own(`tracing:${name}:${event}`)),
+        channels["channel"]!(symbolOf(`tracing:${name}:${event}`)),
       ]),
     );
   return {
-    ...(Object.fromEntries(named) as Members),
+    ...(Object.fromEntries(functionsByName) as Members),
     tracingChannel: (name: unknown) =>
-      channels["tracingChannel"]!(typeof name === "string" ? traced(name) : name),
+      channels["tracingChannel"]!(typeof name === "string" ? tracingChannels(name) : name),
   };
 }
 
@@ -174,7 +177,7 @@ function withWebClasses(module: object): object {
 }
 
 /** A patch that makes readline always treat CR LF as one line break, because `crlfDelay` is measured in real time. */
-function timelessLines(): readonly [object, object] {
+function crlfDelayPatch(): readonly [object, object] {
   const { prototype } = process.getBuiltinModule("node:readline").Interface;
   const members = {
     get crlfDelay() {
@@ -194,7 +197,7 @@ function load(name: string): unknown {
   if (name === "http" || name === "https") replaceHttp(patches, name);
   if (PURE.test(name)) {
     patches.snapshot(real(name), 1);
-    if (name.startsWith("readline")) patches.replace(...timelessLines());
+    if (name.startsWith("readline")) patches.replace(...crlfDelayPatch());
     return real(name);
   }
   const refusals =
@@ -209,13 +212,13 @@ function load(name: string): unknown {
 const loaded = perNode(() => new Map<string, unknown>());
 
 /** The `require` of all nodes. */
-export function requireModule(asked: string): unknown {
-  const name = asked.replace(/^node:/, "");
+export function requireModule(specifier: string): unknown {
+  const name = specifier.replace(/^node:/, "");
   if (name.endsWith(".node"))
-    throw refusal(`the native add-on ${asked}`, "use a JavaScript or WebAssembly package");
+    throw refusal(`the native add-on ${specifier}`, "use a JavaScript or WebAssembly package");
   if (!isBuiltin(`node:${name}`)) {
     const why = "it is not installed, or is not referenced by an import or a static require()";
-    throw coded("MODULE_NOT_FOUND", `Cannot find module '${asked}': ${why}`);
+    throw coded("MODULE_NOT_FOUND", `Cannot find module '${specifier}': ${why}`);
   }
   const modules = loaded();
   if (!modules.has(name)) modules.set(name, load(name));

@@ -48,15 +48,16 @@ function compile({ key, code }: NodeBundle): Evaluate {
 
 /** Sets argv and env. The definition is known only after loading, so statically imported modules do not see them. */
 function setArguments({ argv = [], env = {} }: NodeDefinition, context: NodeContext): void {
-  const given = (value: unknown): unknown =>
+  const evaluate = (value: unknown): unknown =>
     typeof value === "function" ? (value as (context: NodeContext) => unknown)(context) : value;
-  const own = ownProcess() as NodeJS.Process;
-  const missed = new Set(unsetVariables());
-  own.argv.push(...checkedArgv("argv", given(argv)));
-  for (const [name, value] of checkedEnv("env", given(env))) {
-    own.env[name] = value;
+  const process = ownProcess() as NodeJS.Process;
+  const readWhileUnset = new Set(unsetVariables());
+  process.argv.push(...checkedArgv("argv", evaluate(argv)));
+  for (const [name, value] of checkedEnv("env", evaluate(env))) {
+    process.env[name] = value;
     const why = `a module read process.env.${name} before the node's environment was set`;
-    if (missed.has(name)) running().world.noteRefusal(`${why}; load it with import() in start()`);
+    if (readWhileUnset.has(name))
+      running().world.noteRefusal(`${why}; load it with import() in start()`);
   }
 }
 
@@ -191,8 +192,8 @@ export class NodeProcess {
     attachDisk(this.loop.world.diskOf(this.loop.id), this.bundle);
     for (const message of this.bundle.refusals ?? []) this.loop.world.noteRefusal(message);
     const global = ownGlobal();
-    const own = [global, global, ownProcess(), ownConsole()];
-    await compile(this.bundle)(require, require, loaded, ...own);
+    const globals = [global, global, ownProcess(), ownConsole()];
+    await compile(this.bundle)(require, require, loaded, ...globals);
     this.definition = checkDefinition(exported);
   }
 

@@ -13,12 +13,12 @@ const DISPATCHERS: readonly PropertyKey[] = [1, 2].map((version) =>
 export function defineForEachNode(name: string, get: () => unknown): void {
   Object.defineProperty(realm, name, {
     get: () => runningOrNone() && get(),
-    set: (value: unknown) => void Object.defineProperty(ownGlobal(), name, plain(value)),
+    set: (value: unknown) => void Object.defineProperty(ownGlobal(), name, dataDescriptor(value)),
     configurable: true,
   });
 }
 
-const plain = (value: unknown): PropertyDescriptor => ({
+const dataDescriptor = (value: unknown): PropertyDescriptor => ({
   value,
   writable: true,
   enumerable: true,
@@ -40,7 +40,8 @@ function forward(name: PropertyKey): void {
       if (own !== undefined && Object.hasOwn(own, name)) return own[name];
       return before?.get === undefined ? before?.value : before.get.call(realm);
     },
-    set: (value: unknown) => void Object.defineProperty(ownGlobals().values, name, plain(value)),
+    set: (value: unknown) =>
+      void Object.defineProperty(ownGlobals().values, name, dataDescriptor(value)),
   });
 }
 

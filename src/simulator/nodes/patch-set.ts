@@ -6,7 +6,7 @@
 type Descriptors = Map<PropertyKey, PropertyDescriptor>;
 
 /** Global symbols that Node's lazily loaded internals add, and that must not be removed. */
-const NODES_OWN = /^Symbol\((undici|nodejs)\./;
+const NODEJS_SYMBOLS = /^Symbol\((undici|nodejs)\./;
 
 const isObject = (value: unknown): value is object =>
   typeof value === "function" || (typeof value === "object" && value !== null);
@@ -71,7 +71,7 @@ export class PatchSet {
     let frozen: string | undefined;
     for (const [object, descriptors] of this.#objects) {
       for (const key of Reflect.ownKeys(object)) {
-        if (descriptors.has(key) || NODES_OWN.test(String(key))) continue;
+        if (descriptors.has(key) || NODEJS_SYMBOLS.test(String(key))) continue;
         if (!Reflect.deleteProperty(object, key)) frozen ??= propertyName(object, key);
       }
       descriptors.forEach((before, key) => {

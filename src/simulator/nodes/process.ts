@@ -86,7 +86,7 @@ const SHARED = {
   cpuUsage: () => ({ user: 0, system: 0 }),
   emitWarning,
   exit,
-  abort: () => exit(134),
+  abort: () => exit(134), // 128 + SIGABRT
   kill: refused("process.kill", "call process.exit(), or use --kill"),
   chdir: refused("process.chdir", "use absolute paths"),
   binding: refused("process.binding", INSTEAD.none),
@@ -135,43 +135,46 @@ const realConsole = perNode(() => {
   const { stdout, stderr } = ownStdio();
   return new Console({ stdout, stderr, colorMode: false });
 });
-const started = perNode(() => new Map<string, number>());
+const consoleTimers = perNode(() => new Map<string, number>());
 
 function printTime(label = "default"): void {
-  const startMs = started().get(label);
+  const startMs = consoleTimers().get(label);
   if (startMs !== undefined) print(`${label}: ${uptimeMs() - startMs}ms\n`);
 }
 
-const PRINTING =
+const DELEGATED_METHODS =
   "dir dirxml table assert count countReset group groupCollapsed groupEnd clear".split(
     " ",
   ) as "log"[];
-const LINES = { log: 1, info: 1, warn: 2, error: 2, debug: 1 } as const;
+const FD_BY_METHOD = { log: 1, info: 1, warn: 2, error: 2, debug: 1 } as const;
 
 /**
  * Prints a line, bypassing the slow Console until the node has an output stream. Until then, the node cannot have
  * patched `write` or started a console group.
  */
-function printLine(name: keyof typeof LINES, values: unknown[]): void {
+function printLine(name: keyof typeof FD_BY_METHOD, values: unknown[]): void {
   const stdio = ownStdio();
   if (stdio.hasOutputStream) realConsole()[name](...values);
-  else stdio.writeText(LINES[name], `${format(...values).toWellFormed()}\n`);
+  else stdio.writeText(FD_BY_METHOD[name], `${format(...values).toWellFormed()}\n`);
 }
 
 const CONSOLE = {
   ...Object.fromEntries(
-    (Object.keys(LINES) as "log"[]).map((name) => [
+    (Object.keys(FD_BY_METHOD) as "log"[]).map((name) => [
       name,
       (...values: unknown[]) => printLine(name, values),
     ]),
   ),
   ...Object.fromEntries(
-    PRINTING.map((name) => [name, (...values: unknown[]) => realConsole()[name](...values)]),
+    DELEGATED_METHODS.map((name) => [
+      name,
+      (...values: unknown[]) => realConsole()[name](...values),
+    ]),
   ),
   trace: (...values: unknown[]) => realConsole().error(new Error(values.join(" "))),
-  time: (label = "default") => void started().set(label, uptimeMs()),
+  time: (label = "default") => void consoleTimers().set(label, uptimeMs()),
   timeLog: printTime,
-  timeEnd: (label = "default") => (printTime(label), void started().delete(label)),
+  timeEnd: (label = "default") => (printTime(label), void consoleTimers().delete(label)),
   timeStamp: () => undefined,
   Console,
 };

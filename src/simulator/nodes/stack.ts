@@ -6,7 +6,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 /** The file name under which every bundle appears in stack traces, profiles and coverage data. */
 export const BUNDLE_URL = "hearsay-node.js";
 const PLACE = /hearsay-node\.js:(\d+):(\d+)/g;
-const LACKED = "if it is a project file, add it to `files` in the node's definition";
+const MISSING_FILE_ADVICE = "if it is a project file, add it to `files` in the node's definition";
 const FRAME = /^\s+at /;
 /** Modules that the bundler writes itself. */
 const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
@@ -41,11 +41,11 @@ export function withSources(bundle: NodeBundle, text: string): string {
     /(:\d+:\d+|<anonymous>)\)?( \{|,)?$/.test(line) &&
     !line.includes(BUNDLE_URL);
   // Keep the punctuation that util.inspect prints after an error's last frame.
-  const shown = (line: string): string =>
+  const keptText = (line: string): string =>
     isForeign(line) ? (/( \{|,)$/.exec(line)?.[0] ?? "") : `\n${line}`;
   return text
     .split("\n")
-    .map(shown)
+    .map(keptText)
     .join("")
     .replace(/^\n/, "")
     .replace(PLACE, (all, line, column) => placeIn(bundle, Number(line), Number(column)) ?? all);
@@ -90,6 +90,6 @@ export function describeThrown(bundle: NodeBundle, error: unknown): Thrown {
   const place = frame && (/\((.*)\)$/.exec(frame)?.[1] ?? frame.replace(/^async /, ""));
   const text = `${error.name}: ${error.message}`.replace(/\s*\n\s*/g, " ");
   const { code, syscall } = error as { code?: unknown; syscall?: unknown };
-  const hint = code === "ENOENT" && syscall === "open" ? `; ${LACKED}` : "";
+  const hint = code === "ENOENT" && syscall === "open" ? `; ${MISSING_FILE_ADVICE}` : "";
   return { cause: (place === undefined ? text : `${text} at ${place}`) + hint, stack };
 }

@@ -7,35 +7,33 @@ import { perNode, type Callback } from "./loop.js";
 type Members = Record<string, unknown>;
 type Class = new (...values: never[]) => object;
 
-const BASES = Symbol("inheritable");
+const IS_INHERITABLE = Symbol("inheritable");
 /** The object that `Server.call(this)` initialises. */
-let given: object | undefined;
+let pendingThis: object | undefined;
 
 /** A base class whose subclasses, private fields included, also work with `util.inherits`. */
 export function inheritable<Base extends Class>(base: Base): Base {
   function Inheritable(this: object, ...values: unknown[]): object {
-    const self = given ?? this;
-    given = undefined;
+    const self = pendingThis ?? this;
+    pendingThis = undefined;
     Reflect.apply(base, self, values);
     return self;
   }
-  Object.assign(Inheritable, { prototype: base.prototype as object, [BASES]: true });
+  Object.assign(Inheritable, { prototype: base.prototype as object, [IS_INHERITABLE]: true });
   return Object.setPrototypeOf(Inheritable, base) as Base;
 }
 
 function copyOfClass(original: Class): object {
+  // The object literal gives the function the name of the class.
   const { [original.name]: copy } = {
     [original.name]: function (this: unknown, ...values: unknown[]): unknown {
       const target: unknown = new.target;
-      given = target === undefined && this instanceof original ? this : undefined;
+      pendingThis = target === undefined && this instanceof original ? this : undefined;
       try {
-        return Reflect.construct(
-          original,
-          values,
-          (target === copy ? original : (target ?? original)) as Class,
-        );
+        const isSubclass = target !== undefined && target !== copy;
+        return Reflect.construct(original, values, (isSubclass ? target : original) as Class);
       } finally {
-        given = undefined;
+        pendingThis = undefined;
       }
     },
   };
@@ -59,7 +57,8 @@ export function ownCopy(name: string, value: unknown): unknown {
   const known = copies().get(value);
   if (known !== undefined) return known;
   let copy: object | undefined;
-  if (typeof value === "function" && BASES in value) copy = copyOfClass(value as unknown as Class);
+  if (typeof value === "function" && IS_INHERITABLE in value)
+    copy = copyOfClass(value as unknown as Class);
   else if (/^[A-Z]|^constants$/.test(name)) return value;
   else if (typeof value === "function") copy = copyOfFunction(value as Callback);
   else if (value.constructor === Object) copy = withOwnCopies(value);

@@ -131,7 +131,7 @@ interface Options {
 }
 
 /** Resolves with `value` when the timer fires. The signal cancels the timer. */
-function awaited<T>(
+function timerPromise<T>(
   start: (done: () => void) => Timeout | Immediate,
   value: T,
   { signal }: Options = {},
@@ -151,8 +151,9 @@ function awaited<T>(
 }
 
 const wait = <T>(delay?: number, value?: T, options?: Options): Promise<T | undefined> =>
-  awaited(
+  timerPromise(
     (done) => {
+      // The range does not matter: this only throws Node's error for a wrong type.
       if (typeof (delay ?? 0) !== "number") checkInteger(delay, "delay", 0, 0);
       return new Timeout(done, delay, [], false);
     },
@@ -160,7 +161,7 @@ const wait = <T>(delay?: number, value?: T, options?: Options): Promise<T | unde
     options,
   );
 const waitImmediate = <T>(value?: T, options?: Options): Promise<T | undefined> =>
-  awaited((done) => new Immediate(done, []), value, options);
+  timerPromise((done) => new Immediate(done, []), value, options);
 
 /** Periods that pass while the consumer is busy are yielded afterwards, as in Node. */
 async function* every<T>(delay?: number, value?: T, { signal }: Options = {}) {

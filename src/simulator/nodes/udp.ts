@@ -70,16 +70,19 @@ function groupReceivers({ toPort, number: group, end }: Packet): Binding[] {
   return all.filter(({ address }) => address === ANY || addressWord(address) === group);
 }
 
+/** A datagram's `number` is its broadcast or multicast address, or 0. */
+const isUnicast = (packet: Packet): boolean => packet.number === 0;
+
 /** Whether a socket of the running node would get this datagram. */
 export function hasReceiver(packet: Packet): boolean {
-  return packet.number === 0
+  return isUnicast(packet)
     ? unicastReceiver(packet) !== undefined
     : groupReceivers(packet).length > 0;
 }
 
 /** Passes a datagram to the running node. It is lost when no socket takes it. */
 export function receiveDatagram(packet: Packet): void {
-  if (packet.number === 0) return unicastReceiver(packet)?.hear(packet);
+  if (isUnicast(packet)) return unicastReceiver(packet)?.hear(packet);
   for (const binding of groupReceivers(packet)) {
     const body = Buffer.from(new Uint8Array(packet.body).buffer);
     running().onInput(() => binding.hear({ ...packet, body }));

@@ -24,14 +24,15 @@ export class Beliefs {
   /** Records that the running node considers `peer` down or up. */
   note(peer: number, isDown: boolean): void {
     const { kernels, context, self } = this.#engine;
-    const s = kernels.trackedIndex(context, this.#trackedCount, peer);
-    if (s === this.#trackedCount || peer === self) return;
-    const word = WORDS * self + Math.floor(s / WORD_BITS);
-    const bit = 1 << (s % WORD_BITS);
+    const tracked = kernels.trackedIndex(context, this.#trackedCount, peer);
+    const isUntracked = tracked === this.#trackedCount;
+    if (isUntracked || peer === self) return;
+    const word = WORDS * self + Math.floor(tracked / WORD_BITS);
+    const bit = 1 << (tracked % WORD_BITS);
     if (((this.#verdicts[word]! & bit) !== 0) === isDown) return;
     this.#verdicts[word]! ^= bit;
-    if (isDown) kernels.convict(context, this.#trackedCount, self, s);
-    else kernels.acquit(context, this.#trackedCount, s);
+    if (isDown) kernels.convict(context, this.#trackedCount, self, tracked);
+    else kernels.acquit(context, this.#trackedCount, tracked);
   }
 
   /** Clears the beliefs of a node that stopped. */
@@ -46,7 +47,7 @@ export class Beliefs {
     for (let word = WORDS * first; word < WORDS * end; word++) {
       const base = (word % WORDS) * WORD_BITS;
       for (let left = this.#verdicts[word]!; left !== 0; left &= left - 1) {
-        const bit = 31 - Math.clz32(left & -left);
+        const bit = 31 - Math.clz32(left & -left); // The index of the lowest set bit.
         kernels.countBeliever(context, this.#trackedCount, base + bit);
       }
     }

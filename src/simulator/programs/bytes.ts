@@ -8,7 +8,7 @@ export interface Bytes {
 
 export const WORD_BYTES = 4;
 /** Up to this many bytes, a loop is faster than `TypedArray.set` (measured). */
-const COPIED_SINGLY = 128;
+const LOOP_BYTES_MAX = 128;
 
 /** @param buffer its length must be a multiple of 4 */
 export function bytesOf(buffer: ArrayBufferLike): Bytes {
@@ -17,20 +17,21 @@ export function bytesOf(buffer: ArrayBufferLike): Bytes {
 
 /** Copies `length` bytes from offset `start` in `from` to offset `at` in `to`. */
 export function copy(to: Bytes, at: number, from: Bytes, start: number, length: number): void {
-  if (length > COPIED_SINGLY) {
+  if (length > LOOP_BYTES_MAX) {
     to.bytes.set(from.bytes.subarray(start, start + length), at);
     return;
   }
   let done = 0;
   // Shifts, because a division would use doubles.
   if (((at | start) & 3) === 0) {
-    const into = to.words;
-    const out = from.words;
-    const whole = length >>> 2;
-    let place = at >>> 2;
-    let word = start >>> 2;
-    for (const end = word + whole; word < end; word++, place++) into[place] = out[word]!;
-    done = whole << 2;
+    const toWords = to.words;
+    const fromWords = from.words;
+    const wordCount = length >>> 2;
+    let toIndex = at >>> 2;
+    let fromIndex = start >>> 2;
+    for (const end = fromIndex + wordCount; fromIndex < end; fromIndex++, toIndex++)
+      toWords[toIndex] = fromWords[fromIndex]!;
+    done = wordCount << 2;
   }
   for (; done < length; done++) to.bytes[at + done] = from.bytes[start + done]!;
 }

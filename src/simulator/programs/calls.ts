@@ -80,8 +80,8 @@ export class Calls {
 
   readonly imports: WebAssembly.Imports = {
     [HOST_MODULE]: {
-      send: (to: number, at: number, length: number, how: number) => {
-        this.#send(to >>> 0, at >>> 0, length >>> 0, how);
+      send: (to: number, at: number, length: number, mode: number) => {
+        this.#send(to >>> 0, at >>> 0, length >>> 0, mode);
       },
       set_timer: (id: number, after: number) => {
         this.setTimer(id >>> 0, this.#engine.ticksOf(after));
@@ -119,15 +119,15 @@ export class Calls {
     this.#informed[node] = Number(isInformed);
   }
 
-  #send(to: number, at: number, length: number, how: number): void {
+  #send(to: number, at: number, length: number, mode: number): void {
     const { self, plan } = this.#engine;
     if (to >= plan.nodes)
       throw new NodeFault(`send() to node ${to}, but there are only ${plan.nodes} nodes`);
-    if (how !== DATAGRAM && how !== STREAM)
-      throw new NodeFault(`send() mode must be 0 or 1, got ${how}`);
-    const most = how === STREAM ? STREAM_BYTES_MAX : DATAGRAM_BYTES_MAX;
-    if (length > most)
-      throw new NodeFault(`send() of ${length} bytes exceeds the limit of ${most}`);
+    if (mode !== DATAGRAM && mode !== STREAM)
+      throw new NodeFault(`send() mode must be 0 or 1, got ${mode}`);
+    const bytesMax = mode === STREAM ? STREAM_BYTES_MAX : DATAGRAM_BYTES_MAX;
+    if (length > bytesMax)
+      throw new NodeFault(`send() of ${length} bytes exceeds the limit of ${bytesMax}`);
     const memory = this.instances.memoryOf(self);
     if (at + length > memory.bytes.length)
       throw new NodeFault("send() buffer is outside the node's memory");
@@ -135,7 +135,7 @@ export class Calls {
       to,
       this.#parts.payloads.keep(memory, at, length),
       length,
-      how,
+      mode,
       self * plan.nodes + to,
     );
   }
@@ -144,11 +144,11 @@ export class Calls {
    * Sends the payload stored at `place`.
    * @param stream identifies the connection, whose packets stay in order
    */
-  post(to: number, place: number, length: number, how: number, stream: number): void {
+  post(to: number, place: number, length: number, mode: number, stream: number): void {
     const { kernels, context, self, tick } = this.#engine;
     const { payloads } = this.#parts;
     this.onPost?.(place, length);
-    if (how === DATAGRAM) {
+    if (mode === DATAGRAM) {
       this.usesDatagrams = true;
       kernels.sendPacket(context, self, to, place, length);
       return;

@@ -46,6 +46,7 @@ export class EngineState {
   openCall(node: number, kind: number): void {
     const { words } = this;
     const at = this.#callAt;
+    // See CALL_WORDS: node, kind of call, call count, and 1 while the call runs.
     words[at] = node;
     words[at + 1] = kind;
     words[at + 2]!++;

@@ -28,13 +28,13 @@ export class NodeFaults {
       bit: 1 << index,
     }));
     this.#outages = Map.groupBy(marked, ({ effect }) => effect);
-    scripts.streams.splitsReads = (node) => this.#lasting("split", node).length > 0;
+    scripts.streams.splitsReads = (node) => this.#activeOn("split", node).length > 0;
     scripts.diskDelayMs = (node) => this.#diskDelayMs(node);
   }
 
   /** Whether the node's process is down while its machine is still up. */
   isKilled(node: number): boolean {
-    const crashes = this.#lasting("crash", node);
+    const crashes = this.#activeOn("crash", node);
     return crashes.length > 0 && crashes.every(({ isKill }) => isKill);
   }
 
@@ -63,12 +63,12 @@ export class NodeFaults {
 
   /** The total delay of all `slowdisk` faults that are active on a node. */
   #diskDelayMs(node: number): number {
-    const ms = this.#lasting("slowdisk", node).reduce((sum, { amount }) => sum + amount!, 0);
+    const ms = this.#activeOn("slowdisk", node).reduce((sum, { amount }) => sum + amount!, 0);
     if (ms > 0) this.output.waitedForDisk = true;
     return ms;
   }
 
-  #lasting(effect: PlannedOutage["effect"], node: number): MarkedOutage[] {
+  #activeOn(effect: PlannedOutage["effect"], node: number): MarkedOutage[] {
     const outages = this.#outages.get(effect) ?? [];
     return outages.filter(
       (each) => this.#hits(each, node) && ticksLeft(each, this.#engine.tick) > 0,

@@ -43,7 +43,10 @@ class Maker {
 }
 
 /** An error that Go interprets as "not implemented". */
-const absent = (name: string): object => ({ code: "ENOSYS", message: `a node has no ${name}` });
+const notImplemented = (name: string): object => ({
+  code: "ENOSYS",
+  message: `a node has no ${name}`,
+});
 
 /** What a node written in Go needs of its host. */
 interface Host {
@@ -75,19 +78,19 @@ export function goNode(
   { seed, node }: { readonly seed: number; readonly node: number },
 ): { readonly exports: NodeExports; readonly resume: () => void } {
   const runtime = new GoRuntime(host, seed, node);
-  const asked: Record<string, Call> = {};
+  const runtimeImports: Record<string, Call> = {};
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
     if (!GO_MODULES.includes(from)) continue;
     const call = runtime.calls[name];
-    asked[name] = (sp) => {
+    runtimeImports[name] = (sp) => {
       if (call === undefined) throw new NodeFault(`this version of Go needs ${name}`);
       call((sp as number) >>> 0);
     };
   }
   const { exports } = new WebAssembly.Instance(module, {
     ...host.imports,
-    go: asked,
-    gojs: asked,
+    go: runtimeImports,
+    gojs: runtimeImports,
   });
   const go = exports as unknown as GoExports;
   return { exports: runtime.open(go), resume: () => go.resume() };
@@ -107,8 +110,8 @@ class GoRuntime {
   /** The JavaScript values that Go refers to by index. The first seven are predefined. */
   readonly #values: unknown[];
   readonly #ids: Map<unknown, number>;
-  readonly #uses: number[];
-  readonly #free: number[] = [];
+  readonly #referenceCounts: number[];
+  readonly #freeIds: number[] = [];
   /** Handles calls into Go. */
   readonly #go: Record<string, unknown>;
   /** Go's `fs` object. Without a `System`, it can only print. */
@@ -119,7 +122,7 @@ class GoRuntime {
   #panic = "";
   /** The due time of each pending Go timeout, by id. */
   readonly #timeouts = new Map<number, number>();
-  #timeout = 0;
+  #lastTimeoutId = 0;
   /** Time of the next alarm of the host. */
   #alarmUs = Infinity;
 
@@ -154,7 +157,7 @@ class GoRuntime {
     };
     this.#values = [NaN, 0, null, true, false, global, this.#go];
     this.#ids = new Map(this.#values.map((value, id) => [value, id]));
-    this.#uses = this.#values.map(() => Infinity);
+    this.#referenceCounts = this.#values.map(() => Infinity);
   }
 
   /** Returns the node's exports. `_initialize` runs `main` until it blocks. */
@@ -176,7 +179,7 @@ class GoRuntime {
           const place = at;
           const bytes = new TextEncoder().encode(text);
           new Uint8Array(go.mem.buffer).set(bytes, place);
-          at += (bytes.length + 8) & ~7;
+          at += (bytes.length + 8) & ~7; // With its NUL, rounded up to 8 bytes.
           return place;
         };
         const places = [...["go", ...args].map(put), 0, ...env.map(put)];
@@ -222,8 +225,8 @@ class GoRuntime {
       this.#view.setInt32(sp + 16, (now % US_PER_S) * NS_PER_US + (this.#node % NS_PER_US), true);
     },
     "runtime.scheduleTimeoutEvent": (sp) => {
-      this.#timeouts.set(++this.#timeout, this.#now() + this.#int(sp + 8) * US_PER_MS);
-      this.#view.setInt32(sp + 16, this.#timeout, true);
+      this.#timeouts.set(++this.#lastTimeoutId, this.#now() + this.#int(sp + 8) * US_PER_MS);
+      this.#view.setInt32(sp + 16, this.#lastTimeoutId, true);
       this.#setAlarm();
     },
     "runtime.clearTimeoutEvent": (sp) => {
@@ -234,10 +237,10 @@ class GoRuntime {
     },
     "syscall/js.finalizeRef": (sp) => {
       const id = this.#view.getUint32(sp + 8, true);
-      if (--this.#uses[id]! > 0) return;
+      if (--this.#referenceCounts[id]! > 0) return;
       this.#ids.delete(this.#values[id]);
       this.#values[id] = null;
-      this.#free.push(id);
+      this.#freeIds.push(id);
     },
     "syscall/js.stringVal": (sp) => {
       this.#store(sp + 24, this.#text(sp + 8));
@@ -330,7 +333,7 @@ class GoRuntime {
       return (object as Record<string, unknown>)[name];
     }
     if (object !== this.#files) return undefined;
-    return (...args: unknown[]) => (args.at(-1) as Call)(absent(name));
+    return (...args: unknown[]) => (args.at(-1) as Call)(notImplemented(name));
   }
 
   /** Calls a function, and writes its value and a success flag at offset `result` from the stack pointer. */
@@ -339,15 +342,15 @@ class GoRuntime {
     name: string,
     at: { readonly args: number; readonly result: number },
   ): void {
-    const isThere = typeof call === "function";
+    const isCallable = typeof call === "function";
     const from = this.#int(at.args);
     const count = this.#int(at.args + 8);
     const args = Array.from({ length: count }, (_, i) => this.#load(from + 8 * i));
-    const value = isThere ? (call as Call)(...args) : absent(name);
+    const value = isCallable ? (call as Call)(...args) : notImplemented(name);
     // Reload the stack pointer: the call may have re-entered Go and moved its stack.
     const result = (this.#exports.getsp() >>> 0) + at.result;
     this.#store(result, value);
-    this.#view.setUint8(result + 8, Number(isThere));
+    this.#view.setUint8(result + 8, Number(isCallable));
   }
 
   #copy(sp: number, to: unknown, from: unknown): void {
@@ -383,18 +386,20 @@ class GoRuntime {
   }
 
   #store(at: number, value: unknown): void {
-    if (value === undefined || (typeof value === "number" && value !== 0 && value === value)) {
+    // The bits of 0 mean undefined, so 0 and NaN are boxed like objects.
+    const isPlainNumber = typeof value === "number" && value !== 0 && !Number.isNaN(value);
+    if (value === undefined || isPlainNumber) {
       this.#view.setFloat64(at, value ?? 0, true);
       return;
     }
     let id = this.#ids.get(value);
     if (id === undefined) {
-      id = this.#free.pop() ?? this.#values.length;
+      id = this.#freeIds.pop() ?? this.#values.length;
       this.#values[id] = value;
-      this.#uses[id] = 0;
+      this.#referenceCounts[id] = 0;
       this.#ids.set(value, id);
     }
-    this.#uses[id]!++;
+    this.#referenceCounts[id]!++;
     this.#view.setUint32(at, id, true);
     this.#view.setUint32(
       at + 4,

@@ -62,9 +62,9 @@ export function checkMemory(
     free / bytes < instances
       ? `each takes ${formatBytes(bytes)}, and ${formatBytes(free)} are free`
       : `a process can hold only ${instances} instances`;
-  const beside = trials === 1 ? "" : ` for ${trials} trials at once`;
+  const sharing = trials === 1 ? "" : ` for ${trials} trials at once`;
   throw new InputError(
-    `${nodes} nodes of ${file} do not fit: ${why}${beside}; try --nodes ${fitting}`,
+    `${nodes} nodes of ${file} do not fit: ${why}${sharing}; try --nodes ${fitting}`,
   );
 }
 
@@ -129,7 +129,7 @@ export class SharedInstance implements Instances {
   readonly #bytes: number;
   readonly #images: Bytes;
   /** The state before a node starts. */
-  readonly #first: Uint8Array;
+  readonly #initialState: Uint8Array;
   #exports: NodeExports;
   #memory: Bytes;
   #current = -1;
@@ -142,13 +142,13 @@ export class SharedInstance implements Instances {
     this.#bytes = Math.ceil((high - this.#low) / WORD_BYTES) * WORD_BYTES;
     this.#exports = exportsOf(make(0));
     this.#memory = bytesOf(this.#exports.memory.buffer);
-    this.#first = this.#memory.bytes.slice(this.#low, this.#low + this.#bytes);
+    this.#initialState = this.#memory.bytes.slice(this.#low, this.#low + this.#bytes);
     this.#images = bytesOf(new ArrayBuffer(nodes * this.#bytes));
   }
 
   create(node: number): NodeExports {
-    this.#keep();
-    this.memoryOf().bytes.set(this.#first, this.#low);
+    this.#saveCurrent();
+    this.memoryOf().bytes.set(this.#initialState, this.#low);
     this.#current = node;
     return this.#exports;
   }
@@ -163,7 +163,7 @@ export class SharedInstance implements Instances {
 
   exportsOf(node: number): NodeExports {
     if (node === this.#current) return this.#exports;
-    this.#keep();
+    this.#saveCurrent();
     copy(this.memoryOf(), this.#low, this.#images, node * this.#bytes, this.#bytes);
     this.#current = node;
     return this.#exports;
@@ -176,7 +176,7 @@ export class SharedInstance implements Instances {
 
   readonly instanceBytes = 0;
 
-  #keep(): void {
+  #saveCurrent(): void {
     if (this.#current < 0) return;
     copy(this.#images, this.#current * this.#bytes, this.memoryOf(), this.#low, this.#bytes);
   }

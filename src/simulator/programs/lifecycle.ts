@@ -113,8 +113,9 @@ export class NodeLifecycle {
     const { kernels, context, words, tick } = this.#engine;
     this.#follow(node);
     // The churn of a node is not updated while an outage has it down.
-    const life = words[this.#engine.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
-    const ticks = life > tick ? life - tick : 1;
+    // Its word holds the tick of the next change, above a bit for up or down.
+    const nextChange = words[this.#engine.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
+    const ticks = nextChange > tick ? nextChange - tick : 1;
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
   }
 
@@ -126,12 +127,12 @@ export class NodeLifecycle {
     const engine = this.#engine;
     const shard = engine.at(CONTEXT.SHARD);
     const pauses = engine.at(CONTEXT.PAUSES_NOW);
-    const over = this.#pauses[shard]! & ~pauses;
+    const endedPauses = this.#pauses[shard]! & ~pauses;
     this.#pauses[shard] = pauses;
-    if (over === 0) return;
+    if (endedPauses === 0) return;
     const hits = engine.fieldAt("outageHits")!;
     for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
-      const wasPaused = (engine.words[hits + node]! & over) !== 0;
+      const wasPaused = (engine.words[hits + node]! & endedPauses) !== 0;
       if (!wasPaused || engine.kernels.isUp(engine.context, node) === 0) continue;
       this.startIfWaiting(node);
       if (this.isRunning(node) && !this.isPaused(node)) this.#runner.hold?.(node);
@@ -159,17 +160,17 @@ export class NodeLifecycle {
   }
 
   /** Passes a packet to a node whose machine is up. This is the hot path, so it does what `call` does without a closure. */
-  deliver(node: number, from: number, place: number, length: number, how: number): void {
+  deliver(node: number, from: number, place: number, length: number, mode: number): void {
     const state = this.#states[node];
     if (state === STATE.running) {
       this.#openCall(node, CALL.message, from);
       try {
-        this.#runner.message(node, from, place, length, how);
+        this.#runner.message(node, from, place, length, mode);
       } catch (error) {
         this.#handleDeath(node, CALL.message, error);
       }
       this.#closeCall(node);
-    } else if (how === STREAM) {
+    } else if (mode === STREAM) {
       if (state === STATE.dead || state === STATE.restarting)
         this.#runner.refuse?.(node, from, place);
       else this.#runner.early?.(node, from, place, length);

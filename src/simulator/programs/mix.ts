@@ -4,7 +4,7 @@ import type { MixedProgram, Program } from "../../protocols/program.js";
 
 /** The id of the random stream that assigns versions. The previous id is `OWN_STREAM` in calls.ts. */
 const VERSION_STREAM = 0x80000001;
-const WORDS = 2 ** 32;
+const U32_RANGE = 2 ** 32;
 
 /**
  * From `fromMs` on, nodes that start run this program. With `untilMs`, each node restarts once between the two times.
@@ -17,8 +17,8 @@ interface Rollout {
 /** The time from which a node runs the new version. */
 function startMs(part: Rollout, seed: number, node: number): number {
   if (part.untilMs === undefined) return part.fromMs;
-  const word = threefry(seed, VERSION_STREAM, 1, node) / WORDS;
-  return part.fromMs + word * (part.untilMs - part.fromMs);
+  const fraction = threefry(seed, VERSION_STREAM, 1, node) / U32_RANGE;
+  return part.fromMs + fraction * (part.untilMs - part.fromMs);
 }
 
 /** The versions that are rolled out by restarting running nodes. */
@@ -48,16 +48,16 @@ export function moduleOf(
   ms: number,
 ): Program["module"] {
   const { module, mixed = [] } = program;
-  const isLater = (each: MixedProgram): boolean =>
+  const isRolledOut = (each: MixedProgram): boolean =>
     "fromMs" in each && ms >= startMs(each, seed, node);
-  const latest = mixed.findLast(isLater);
+  const latest = mixed.findLast(isRolledOut);
   if (latest !== undefined) return latest.module;
-  const word = threefry(seed, VERSION_STREAM, 0, node) / WORDS;
-  let reach = 0;
+  const fraction = threefry(seed, VERSION_STREAM, 0, node) / U32_RANGE;
+  let cumulativeShare = 0;
   for (const each of mixed) {
     if (!("share" in each)) continue;
-    reach += each.share;
-    if (word < reach) return each.module;
+    cumulativeShare += each.share;
+    if (fraction < cumulativeShare) return each.module;
   }
   return module;
 }

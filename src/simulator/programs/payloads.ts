@@ -26,7 +26,7 @@ export class Payloads {
 
   /** Allocates a block for the caller to fill. */
   reserve(length: number): number {
-    const place = this.#take(this.#headBytes + length);
+    const place = this.#allocate(this.#headBytes + length);
     // Zero the last word, because `hash` reads the padding too.
     this.kept.words[(place + this.#headBytes + length) >>> 2] = 0;
     return place;
@@ -62,7 +62,7 @@ export class Payloads {
     return hash;
   }
 
-  #take(length: number): number {
+  #allocate(length: number): number {
     const shift = shiftOf(length);
     const free = this.#free[shift]!.pop();
     if (free !== undefined) return free;

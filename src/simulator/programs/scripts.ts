@@ -206,11 +206,11 @@ export class ScriptHost implements Runner {
     const packet = loadPacket(payloads, place, 0);
     const { peer } = packet;
     // A peer that has just come back up has no process until later in this tick.
-    const isNew =
+    const hasNewProcess =
       this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
-    const isBack = isNew && engine.kernels.isUp(engine.context, peer) === 1;
+    const hasRestarted = hasNewProcess && engine.kernels.isUp(engine.context, peer) === 1;
     const silence = isEarly ? "down" : "silent";
-    const fate = isBack ? "restarted" : this.#withoutProcess.has(peer) ? "killed" : silence;
+    const fate = hasRestarted ? "restarted" : this.#withoutProcess.has(peer) ? "killed" : silence;
     nodeProcess.takeBack(packet, fate);
     if (!this.held.has(node)) nodeProcess.wake();
     this.#finishTurn(nodeProcess);

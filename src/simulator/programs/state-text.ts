@@ -7,9 +7,9 @@ const STATE_ITEMS_MAX = 200;
 
 /** Formats a view on one line, without running node code such as getters. */
 export function stateText(view: unknown): string {
-  const whole = { depth: STATE_DEPTH, maxArrayLength: STATE_ITEMS_MAX };
+  const limits = { depth: STATE_DEPTH, maxArrayLength: STATE_ITEMS_MAX };
   return inspect(view ?? null, {
-    ...whole,
+    ...limits,
     breakLength: Infinity,
     compact: true,
     customInspect: false,

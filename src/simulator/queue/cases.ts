@@ -27,7 +27,7 @@ export class QueuedCases implements Examiner {
   readonly #pending = new Map<string, Pending>();
   /** Jobs whose results have been read. They are deleted, because no later hunt can reuse them. */
   readonly #done: Queued[] = [];
-  readonly #fresh: Queued[] = [];
+  readonly #unsent: Queued[] = [];
   #polling: Promise<void> | undefined;
   #isClosed = false;
 
@@ -52,7 +52,7 @@ export class QueuedCases implements Examiner {
     };
     return new Promise((resolve, reject) => {
       this.#pending.set(id, { job, resolve, reject });
-      this.#fresh.push(job);
+      this.#unsent.push(job);
       this.#polling ??= this.#poll().catch((error: unknown) => {
         for (const each of this.#pending.values()) each.reject(error);
       });
@@ -70,14 +70,14 @@ export class QueuedCases implements Examiner {
   }
 
   async #poll(): Promise<void> {
-    for (let silent = 0; !this.#isClosed;) {
-      await this.#sender.put(this.#fresh.splice(0));
+    for (let silentPolls = 0; !this.#isClosed;) {
+      await this.#sender.put(this.#unsent.splice(0));
       await this.#sender.withdraw(this.#done.splice(0));
       const finished = await this.#sender.finished([...this.#pending.keys()]);
       for (const each of finished) {
         const { job, resolve } = this.#pending.get(each.id)!;
         if (each.output?.failure === FILES_MISSING) {
-          this.#fresh.push(job);
+          this.#unsent.push(job);
           continue;
         }
         checkFinished(each, this.#title);
@@ -85,8 +85,9 @@ export class QueuedCases implements Examiner {
         this.#pending.delete(each.id);
         this.#done.push(job);
       }
-      silent = finished.length > 0 || this.#pending.size === 0 ? 0 : silent + 1;
-      if (silent > 0 && silent % SILENT_POLLS === 0) await this.#sender.checkStalled(this.#waiting);
+      silentPolls = finished.length > 0 || this.#pending.size === 0 ? 0 : silentPolls + 1;
+      if (silentPolls > 0 && silentPolls % SILENT_POLLS === 0)
+        await this.#sender.checkStalled(this.#waiting);
       await delay(POLL_MS);
     }
   }

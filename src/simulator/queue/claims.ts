@@ -84,6 +84,7 @@ export class Claims {
   }
 }
 
+/** The memory of a claim in MiB, which is the second part of its queue's name; see `queueName`. */
 function sizeOfClaim({ name }: Claim): number {
   return Number(name.split("/")[1]);
 }

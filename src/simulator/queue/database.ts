@@ -77,7 +77,7 @@ export class QueueDatabase implements QueueAccess {
     const { client, config } = await connect("--queue", address);
     try {
       await hasQueue(client);
-      return new QueueDatabase(config, user, await started(config, user));
+      return new QueueDatabase(config, user, await startBoss(config, user));
     } catch (error) {
       throw failureOf(error);
     } finally {
@@ -122,7 +122,7 @@ export class QueueDatabase implements QueueAccess {
   async #installAgain(): Promise<boolean> {
     await this.close();
     try {
-      this.#boss = await started(this.#config, this.#user);
+      this.#boss = await startBoss(this.#config, this.#user);
       this.#isMissing = false;
       return true;
     } catch (error) {
@@ -149,7 +149,7 @@ async function newBoss(options: ConstructorOptions): Promise<PgBoss> {
   return new Boss({ ...options, schema: SCHEMA });
 }
 
-async function started(config: ClientConfig, { name, engine }: QueueUser): Promise<PgBoss> {
+async function startBoss(config: ClientConfig, { name, engine }: QueueUser): Promise<PgBoss> {
   const boss = await newBoss({
     ...(config as ConstructorOptions),
     application_name: "hearsay",

@@ -99,7 +99,11 @@ export function jobId(key: string, trial: number): string {
 
 /** The first 32 hex digits in the form of a UUID. */
 export function uuidOf(hex: string): string {
-  return [0, 8, 12, 16, 20]
-    .map((from, index) => hex.slice(from, [8, 12, 16, 20, 32][index]))
-    .join("-");
+  return [
+    hex.slice(0, 8),
+    hex.slice(8, 12),
+    hex.slice(12, 16),
+    hex.slice(16, 20),
+    hex.slice(20, 32),
+  ].join("-");
 }

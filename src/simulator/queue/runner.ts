@@ -45,21 +45,21 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   const { engine, slots, memoryMib, untilEmpty, signal, onEnd } = options;
   const claims = new Claims(database, engine, memoryMib);
   const stop = new AbortController();
-  const either = AbortSignal.any([signal, stop.signal]);
+  const stopSignal = AbortSignal.any([signal, stop.signal]);
   const slot = async (): Promise<void> => {
     const executor = new JobExecutor(database);
     try {
-      while (!either.aborted) {
+      while (!stopSignal.aborted) {
         const claim = await claims.take();
         if (claim !== undefined) {
-          const outcome = await executor.runTrial(claim, either);
+          const outcome = await executor.runTrial(claim, stopSignal);
           if (outcome === undefined) await claims.giveBack(claim);
           else {
             await claims.end(claim, outcome);
             onEnd(claim.data.title, outcome);
           }
         } else if (untilEmpty) return;
-        else await delay(IDLE_MS, undefined, { signal: either }).catch(() => undefined);
+        else await delay(IDLE_MS, undefined, { signal: stopSignal }).catch(() => undefined);
       }
     } catch (error) {
       stop.abort();
@@ -116,7 +116,7 @@ class JobExecutor {
     { case: one, depth }: NonNullable<TrialJob["hunt"]>,
     signal: AbortSignal,
   ): Promise<TrialOutcome | undefined> {
-    const settings = await this.#placed(job);
+    const settings = await this.#localSettings(job);
     this.#lanes ??= new Lanes(1);
     const examination = {
       protocol: settings.protocol!,
@@ -129,7 +129,7 @@ class JobExecutor {
 
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
     if (job.key !== this.#key) {
-      const scenario = { ...(await scenarioOf(await this.#placed(job))), workers: 1 };
+      const scenario = { ...(await scenarioOf(await this.#localSettings(job))), workers: 1 };
       this.#executor = new TrialExecutor(scenario, this.#pool);
       this.#scenario = scenario;
       this.#key = job.key;
@@ -138,9 +138,9 @@ class JobExecutor {
   }
 
   /** Downloads a job's files and protocol, and returns its settings with local paths. */
-  async #placed({ settings, parcels }: TrialJob): Promise<PlainSettings> {
+  async #localSettings({ settings, parcels }: TrialJob): Promise<PlainSettings> {
     const { network, churn, protocol } = parcels;
-    const placed: PlainSettings = {
+    const local: PlainSettings = {
       ...settings,
       ...(await this.#programOf(parcels)),
       ...(network === undefined
@@ -155,11 +155,11 @@ class JobExecutor {
             },
           }),
     };
-    const own =
+    const custom =
       protocol === undefined ? undefined : await readBuilt(await this.#folderOf(protocol));
     // Register the protocol again, because another sweep may use the same name for a different one.
-    if (own !== undefined) addProtocol(own);
-    return placed;
+    if (custom !== undefined) addProtocol(custom);
+    return local;
   }
 
   /** A program is loaded once for all jobs, because loading runs a small trial. */

@@ -88,15 +88,15 @@ export class Sender {
       for (let from = 0; from < part.length; from += INSERT_MAX) {
         const batch = part.slice(from, from + INSERT_MAX);
         const finished = await this.finished(batch.map(({ id }) => id));
-        const lost = finished.filter(
+        const toRerun = finished.filter(
           ({ state, output }) => state !== "completed" || output?.failure !== undefined,
         );
         await this.#database.use(async (boss) => {
           await this.#putParcels(boss);
-          if (lost.length > 0)
+          if (toRerun.length > 0)
             await boss.deleteJob(
               queue,
-              lost.map(({ id }) => id),
+              toRerun.map(({ id }) => id),
             );
           await boss.insert(
             queue,

@@ -19,8 +19,9 @@ function measuresOfAll(some: readonly Protocol[]): Measure[] {
  */
 export function checkAnswerName(field: string, name: string, protocol: Protocol): void {
   const all = measuresOfAll([protocol, ...addedProtocols(), ...protocols]);
-  const isOfOneFault = ({ name: all, condition }: Measure): boolean =>
-    condition?.part === "afterFault" && name.replace(/\d$/, "") === all;
+  // A trailing digit selects one fault of an "after fault" measure.
+  const isOfOneFault = (measure: Measure): boolean =>
+    measure.condition?.part === "afterFault" && name.replace(/\d$/, "") === measure.name;
   if (all.some((measure) => measure.name === name || isOfOneFault(measure))) return;
   const namesOf = (measures: readonly Measure[]): string[] => measures.map((each) => each.name);
   const hint = meantName(name, namesOf(measuresOfAll([protocol]))) || meantName(name, namesOf(all));
@@ -63,12 +64,14 @@ export function hiddenMeasureNotes(protocol: Protocol): string[] {
  * @throws InputError
  */
 export function checkConditionNames(protocol: Protocol, file: string): void {
-  const firsts = modelMeasures(protocol).filter(({ condition }) => condition?.part === "first");
-  if (firsts.length === 0) return;
+  const firstTimeMeasures = modelMeasures(protocol).filter(
+    ({ condition }) => condition?.part === "first",
+  );
+  if (firstTimeMeasures.length === 0) return;
   const times = measuresOfAll(protocols).flatMap(({ name, unit }) =>
     unit === "time" || unit === "ms" ? name : [],
   );
-  for (const { name, condition } of firsts) {
+  for (const { name, condition } of firstTimeMeasures) {
     const field = `${file}: until.${condition!.name}`;
     const isCommon = COMMON_MEASURES.some((measure) => measure.name === name);
     if (name === condition!.name) {

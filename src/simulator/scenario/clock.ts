@@ -24,11 +24,11 @@ export function resolveClock(
   label: Label,
 ): { readonly clock: ClockSettings; readonly notes: readonly string[] } {
   const { clock = {} } = given.settings;
-  const timed = spec.latency !== "round";
-  const kind = clock.kind ?? (timed ? "event" : protocol.clocks[0]!);
+  const hasLatency = spec.latency !== "round";
+  const kind = clock.kind ?? (hasLatency ? "event" : protocol.clocks[0]!);
   if (!protocol.clocks.includes(kind)) checkChoice(label("clock.kind"), kind, protocol.clocks);
   if (kind === "round") {
-    if (timed) {
+    if (hasLatency) {
       throw new InputError(
         `${label("clock.kind")} must be "event" when latency is ${spec.latency}, got "round"`,
       );
@@ -47,9 +47,9 @@ export function resolveClock(
     );
   }
   const timer = clock.timer ?? CLOCK.timer.default;
-  const scaled = scalingNotes(protocol, given, ownMs, label);
-  const crashes = faultNotes(given.settings, periodMs, label);
-  return { clock: { kind, tickMs, periodTicks, timer }, notes: [...scaled, ...crashes] };
+  const scaling = scalingNotes(protocol, given, ownMs, label);
+  const faultTimes = faultNotes(given.settings, periodMs, label);
+  return { clock: { kind, tickMs, periodTicks, timer }, notes: [...scaling, ...faultTimes] };
 }
 
 /** Older files may have a period without effect, so it is accepted there. A flag without effect is refused. */
@@ -88,10 +88,11 @@ function scalingNotes(
 /** The parameter that sets the period. Where times count in ms, it is the period itself. */
 function periodParameter(protocol: Protocol, parameters: Parameters): string | undefined {
   const { periodMs, timesInMs } = protocol;
-  const now = periodMs?.(parameters);
+  const currentMs = periodMs?.(parameters);
   return Object.keys(parameters).find((name) => {
-    const follows = periodMs?.({ ...parameters, [name]: parameters[name]! + 1 }) !== now;
-    return follows && (timesInMs !== true || parameters[name] === now);
+    const changesPeriod =
+      periodMs?.({ ...parameters, [name]: parameters[name]! + 1 }) !== currentMs;
+    return changesPeriod && (timesInMs !== true || parameters[name] === currentMs);
   });
 }
 

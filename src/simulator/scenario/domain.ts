@@ -31,7 +31,7 @@ function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
   };
   const faults = [...crashes, ...partitions];
   // A crash that repeats can fall into any other fault.
-  const mayMeet = faults.length > 1 && crashes.some(({ every }) => every !== null);
+  const mayOverlap = faults.length > 1 && crashes.some(({ every }) => every !== null);
   const isWithin = (time: number, { from, until }: Pick<Outage, "from" | "until">): boolean =>
     ms(from) < time && (until === null || time < ms(until));
   return {
@@ -40,7 +40,7 @@ function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
     restartMs: longest(crashes.filter(({ until }) => until !== null)),
     restartsInFault: crashes.some(
       ({ until }) =>
-        until !== null && faults.some((other) => mayMeet || isWithin(ms(until), other)),
+        until !== null && faults.some((other) => mayOverlap || isWithin(ms(until), other)),
     ),
     pauseMs: longest(pauses),
     nodesHit: sum([...crashes, ...pauses], sizeOf),

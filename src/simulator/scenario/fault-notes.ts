@@ -25,18 +25,18 @@ export function notesOnFaults(
   const parts = [...Map.groupBy(outages, (outage) => outage.partOf ?? outage).values()];
   const ofOutages = (spec.outages ?? []).flatMap(({ count, first, role }, index) => {
     const name = nameOf(`environment.outages[${index}]`);
-    const isIdle = count !== undefined && (first ?? role) === undefined;
+    const isCountUnused = count !== undefined && (first ?? role) === undefined;
     return [
-      ...(isIdle ? [`${name}.count has no effect without "first": leave it out`] : []),
-      ...roundedOutage(name, parts[index]!, ticks),
+      ...(isCountUnused ? [`${name}.count has no effect without "first": leave it out`] : []),
+      ...roundingNotes(name, parts[index]!, ticks),
     ];
   });
   const ofPartitions = partitions.flatMap((cut, index) =>
     roundedTicks(cut, ticks) === 0
-      ? [emptySpan(nameOf(`environment.partitions[${index}]`), false, ticks)]
+      ? [emptySpanNote(nameOf(`environment.partitions[${index}]`), false, ticks)]
       : [],
   );
-  return [...smallShares(environment, place), ...ofOutages, ...ofPartitions];
+  return [...smallShareNotes(environment, place), ...ofOutages, ...ofPartitions];
 }
 
 function roundedTicks({ from, until }: Span, ticks: Ticks): number {
@@ -44,20 +44,20 @@ function roundedTicks({ from, until }: Span, ticks: Ticks): number {
   return until === null ? Infinity : tickOf(until) - tickOf(from);
 }
 
-function emptySpan(name: string, stateLost: boolean, { tickMs }: Ticks): string {
+function emptySpanNote(name: string, stateLost: boolean, { tickMs }: Ticks): string {
   const result = stateLost ? "its nodes only lose their state" : "it has no effect";
   return `${name} is rounded to 0 ticks of ${tickMs} ms, so ${result}; ${SHORTER_TICK}`;
 }
 
 /** @param parts an outage, or one for each of its batches */
-function roundedOutage(name: string, parts: readonly Outage[], ticks: Ticks): string[] {
+function roundingNotes(name: string, parts: readonly Outage[], ticks: Ticks): string[] {
   const outage = parts[0]!;
   const { from, until, batches, stateLost } = outage;
   if (EFFECTS[outage.effect].isInstant) return [];
   if (batches === undefined) {
     const empty = parts.filter((part) => roundedTicks(part, ticks) === 0).length;
     const what = empty === parts.length ? name : `a batch of ${name}`;
-    return empty === 0 ? [] : [emptySpan(what, stateLost, ticks)];
+    return empty === 0 ? [] : [emptySpanNote(what, stateLost, ticks)];
   }
   // All batches of a long restart have one rounded length. The error may add up to a whole batch.
   const length = inTicks(until!, ticks) - inTicks(from, ticks);
@@ -70,7 +70,7 @@ function roundedOutage(name: string, parts: readonly Outage[], ticks: Ticks): st
 const UNIT_NAMES = { nodes: "nodes", racks: "racks", dcs: "data centres" } as const;
 
 /** Notes on outages whose share is less than half a node, rack or data centre. They hit one, so that something happens. */
-function smallShares({ outages }: Environment, { nodes, zones }: Surroundings): string[] {
+function smallShareNotes({ outages }: Environment, { nodes, zones }: Surroundings): string[] {
   const { dcs = 1, racks = 1 } = zones ?? {};
   return outages.flatMap(({ nodes: who }) => {
     if (who.kind !== "share" || who.share === 0) return [];

@@ -30,28 +30,28 @@ export function looseFields(layers: readonly Layer[]): IsLoose {
 /**
  * @param isBuiltin whether the events come from a built-in scenario, and so may hit nodes other than those they name
  */
-export function fitted(
+export function fitToCluster(
   settings: PlainSettings,
   isLoose: IsLoose,
   isBuiltin = false,
 ): PlainSettings {
   const { nodes, network = {}, environment } = settings;
   if (nodes === undefined || network.topology === "file") return settings;
-  const small = fittedNetwork(network, nodes, isLoose);
+  const smallerNetwork = fittedNetwork(network, nodes, isLoose);
   const { outages, partitions } = environment ?? {};
-  const moved = <Event extends Partition>(event: Event): Event =>
-    isBuiltin ? withinNetwork(event, nodes, small.dcs ?? 1) : event;
+  const moveIntoNetwork = <Event extends Partition>(event: Event): Event =>
+    isBuiltin ? withinNetwork(event, nodes, smallerNetwork.dcs ?? 1) : event;
   const events = {
     ...(outages &&
       isLoose("environment", "outages") && {
-        outages: outages.map((each) => fittedBatches(moved(each), nodes)),
+        outages: outages.map((each) => fittedBatches(moveIntoNetwork(each), nodes)),
       }),
     ...(partitions &&
-      isLoose("environment", "partitions") && { partitions: partitions.map(moved) }),
+      isLoose("environment", "partitions") && { partitions: partitions.map(moveIntoNetwork) }),
   };
   return {
     ...settings,
-    network: small,
+    network: smallerNetwork,
     parameters: fittedParameters(settings, nodes, isLoose),
     ...(environment && { environment: { ...environment, ...events } }),
   };
@@ -69,16 +69,18 @@ export function withoutUnread(
 ): PlainSettings {
   if (variant.network === undefined) return variant;
   const table: Settings = NETWORK;
-  const own: Readonly<Record<string, unknown>> = { ...variant.network };
+  const values: Readonly<Record<string, unknown>> = { ...variant.network };
   const swept: Readonly<Record<string, unknown>> = sweep.network ?? {};
-  const isForOthers = (name: string): boolean =>
+  const isForOtherVariants = (name: string): boolean =>
     Object.entries(table[name]?.of ?? {}).some(([chooser, readers]) => {
       const reads = (choice: unknown): boolean => readers.some((each) => each === choice);
-      return !reads(own[chooser]) && [swept[chooser]].flat().some(reads);
+      return !reads(values[chooser]) && [swept[chooser]].flat().some(reads);
     });
   return {
     ...variant,
-    network: Object.fromEntries(Object.entries(own).filter(([name]) => !isForOthers(name))),
+    network: Object.fromEntries(
+      Object.entries(values).filter(([name]) => !isForOtherVariants(name)),
+    ),
   };
 }
 
@@ -136,10 +138,10 @@ function withinNetwork<Event extends Partition>(event: Event, nodes: number, dcs
 
 /** A batch has at least one node. */
 function fittedBatches(outage: Outage, nodes: number): Outage {
-  const { batches, ...once } = outage;
+  const { batches, ...unbatched } = outage;
   if (batches === undefined || outage.share === undefined) return outage;
   const first = typeof outage.first === "number" ? outage.first : 0;
-  const before = first < 1 ? Math.round(first * nodes) : first;
-  const most = Math.min(nodes - before, Math.round(outage.share * nodes));
-  return most < 2 ? once : { ...once, batches: Math.min(batches, most) };
+  const nodesBefore = first < 1 ? Math.round(first * nodes) : first;
+  const affected = Math.min(nodes - nodesBefore, Math.round(outage.share * nodes));
+  return affected < 2 ? unbatched : { ...unbatched, batches: Math.min(batches, affected) };
 }

@@ -4,7 +4,7 @@ import { hashOf } from "../../../test/outcomes.js";
 import { orRefusal } from "../../../test/made-up.js";
 import { findProtocol } from "../../protocols/registry.js";
 import { parseFault } from "./short-faults.js";
-import { fitted, looseFields } from "./fitting.js";
+import { fitToCluster, looseFields } from "./fitting.js";
 import { jobKey } from "./job.js";
 import { checkShares, parseMix } from "./mix.js";
 import { PRESETS } from "./presets.js";
@@ -121,13 +121,14 @@ it("fits zones of an earlier layer to the nodes of a later layer", () => {
   const layers = [{ network: { dcs: 4 } }, { nodes: 9, network: { racks: 3 } }];
   const isLoose = looseFields(layers.map((settings) => ({ settings })));
   expect([isLoose("network", "dcs"), isLoose("network", "racks")]).toEqual([true, false]);
-  const fit = (nodes: number, network: object) => fitted({ nodes, network }, () => true).network;
+  const fit = (nodes: number, network: object) =>
+    fitToCluster({ nodes, network }, () => true).network;
   expect(fit(11, { dcs: 4, racks: 3 })).toEqual({ dcs: 4, racks: 2 });
   expect(fit(3, { dcs: 4, racks: 3, degree: 8 })).toEqual({ dcs: 3, racks: 1, degree: 2 });
   expect(fit(5, { racks: 9 })).toStrictEqual({ racks: 5 });
   expect(fit(3, { topology: "file", dcs: 4 })).toEqual({ topology: "file", dcs: 4 });
   const network = { dcs: 4, racks: 2 };
-  expect(fitted({ nodes: 3, network }, (_, name) => name === "racks").network).toEqual({
+  expect(fitToCluster({ nodes: 3, network }, (_, name) => name === "racks").network).toEqual({
     dcs: 4,
     racks: 1,
   });

@@ -13,18 +13,20 @@ export function jobKey(settings: PlainSettings, engine: string): string {
     title: _title,
     observe: _observe,
     workers: _workers,
-    ...deciding
+    ...relevant
   } = settings;
   const files = [settings.network?.file, settings.environment?.churn?.file].map((file) =>
     file === undefined ? "" : sha256(readFileSync(file)),
   );
-  return sha256(JSON.stringify([engine, files, sorted(deciding)]), 32);
+  return sha256(JSON.stringify([engine, files, canonicalForm(relevant)]), 32);
 }
 
 /** The same content with its fields in alphabetical order and without undefined fields. */
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
+function canonicalForm(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(canonicalForm);
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).filter(([, inner]) => inner !== undefined);
-  return entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, inner]) => [key, sorted(inner)]);
+  return entries
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([key, inner]) => [key, canonicalForm(inner)]);
 }

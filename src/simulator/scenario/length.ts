@@ -19,7 +19,7 @@ type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | 
 /** The longest time to which a trial without events is extended, to find false alarms. */
 const CALM_MS = 3_600_000;
 /** A trial whose answer still changes gets this many times the usual time. */
-const LONGER_MAX = 10;
+const OVERRUN_FACTOR_MAX = 10;
 /** The shortest default deadline for a liveness property. */
 const WITHIN_ROUNDS = 60;
 /** A step of an event clock: the nodes that an event hits are counted at its end. */
@@ -69,21 +69,21 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
 
 /**
  * Adds work to the parameters if an event would come after all work, because it would then have no effect.
- * @param asked parameters that the user chose; they are not changed
+ * @param chosen parameters that the user chose; they are not changed
  */
-export function withEnoughWork(planned: Planned, asked: object): Planned["parameters"] {
+export function withEnoughWork(planned: Planned, chosen: object): Planned["parameters"] {
   const { protocol, parameters } = planned;
   const { work, settles } = protocol.timing ?? {};
   const events = eventsOf(planned);
   if (events === undefined || work === undefined || settles === undefined) return parameters;
-  const { count, lasts } = work;
+  const { count, lasts: lastWorkRound } = work;
   const run = timedRun(planned, events);
-  if (count in asked || events.lastStart <= lasts(run)) return parameters;
+  if (count in chosen || events.lastStart <= lastWorkRound(run)) return parameters;
   const oneMore = { ...run.parameters, [count]: parameters[count]! + 1 };
-  const each = lasts({ ...run, parameters: oneMore }) - lasts(run);
-  const more = Math.ceil((events.last + settles(run) - lasts(run)) / each);
-  const most = protocol.parameters[count]!.max;
-  return { ...parameters, [count]: Math.min(most, parameters[count]! + more) };
+  const roundsPerItem = lastWorkRound({ ...run, parameters: oneMore }) - lastWorkRound(run);
+  const extraItems = Math.ceil((events.last + settles(run) - lastWorkRound(run)) / roundsPerItem);
+  const countMax = protocol.parameters[count]!.max;
+  return { ...parameters, [count]: Math.min(countMax, parameters[count]! + extraItems) };
 }
 
 /** The times, in rounds, that decide how long a trial must be. */
@@ -203,8 +203,9 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
   const { within, timing, length, model } = protocol;
   // The deadline must not depend on the faults, or shrinking a case would change it.
   const run = { ...timedRun(planned, undefined), hasReturns: true, hasManyDown: true };
-  const own = length?.(parameters) ?? (model?.until === undefined ? 0 : STOP.maxRounds.default);
-  const usual = Math.max(WITHIN_ROUNDS, own, timing?.settles?.(run) ?? 0);
+  const modelLength =
+    length?.(parameters) ?? (model?.until === undefined ? 0 : STOP.maxRounds.default);
+  const usual = Math.max(WITHIN_ROUNDS, modelLength, timing?.settles?.(run) ?? 0);
   const given = typeof within === "function" ? within(run) : (within ?? usual);
   // A round has no length in ms. It counts as the period that the protocol has on an event clock.
   const roundMs =
@@ -231,7 +232,7 @@ function allowedOverrun(
   const hasRecurringFaults = churn !== undefined || outages.some(({ every }) => every !== null);
   if (isEndless && (hasRecurringFaults || protocol.measures?.open === undefined)) return undefined;
   const usual = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
-  const mostRounds = clampRounds(planned, maxRounds + (LONGER_MAX - 1) * usual);
+  const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usual);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;
   return { patienceRounds: isEndless ? usual : usual / 2, mostRounds };
 }

@@ -79,6 +79,7 @@ export function trackingNotes(
   crashes: readonly string[],
   nodes: number,
 ): string[] {
+  // A data centre, zone or host, a percentage, or a role in the plural such as "masters@5s".
   const isGroup = crashes.some((text) => /^(dc:|zone:|host:|.*%|[a-z]+s@)/.test(text));
   if (!isGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
   parameters["subjects"] = subjects.max;
@@ -162,15 +163,15 @@ export function fitRanges(
   parameters: Record<string, number>,
   chosen: readonly string[],
 ): string[] {
-  return (protocol.ranges ?? []).flatMap(([least, most]) => {
-    const isWrong = parameters[least]! > parameters[most]!;
-    if (!isWrong || chosen.includes(least) === chosen.includes(most)) return [];
-    const [given, other] = chosen.includes(least) ? [least, most] : [most, least];
-    const from = protocol.parameters[given]!;
-    const to = protocol.parameters[other]!;
+  return (protocol.ranges ?? []).flatMap(([minName, maxName]) => {
+    const isInverted = parameters[minName]! > parameters[maxName]!;
+    if (!isInverted || chosen.includes(minName) === chosen.includes(maxName)) return [];
+    const [given, other] = chosen.includes(minName) ? [minName, maxName] : [maxName, minName];
+    const givenSpec = protocol.parameters[given]!;
+    const otherSpec = protocol.parameters[other]!;
     const before = parameters[other]!;
-    const wanted = (parameters[given]! * to.default) / from.default;
-    parameters[other] = Math.min(to.max, Math.max(to.min, Math.round(wanted)));
+    const wanted = (parameters[given]! * otherSpec.default) / givenSpec.default;
+    parameters[other] = Math.min(otherSpec.max, Math.max(otherSpec.min, Math.round(wanted)));
     return [
       `${given} ${parameters[given]} conflicts with ${other} ${before}, so ${other} is set to ${parameters[other]}`,
     ];

@@ -59,7 +59,7 @@ export function checkFaultsFit(
 /** A program starts again after an outage, like a process: its memory is lost. */
 export function withRestarts(spec: EnvironmentSpec, names?: FieldNames): EnvironmentSpec {
   const { outages = [], churn } = spec;
-  const restarted = <T extends { readonly state?: unknown }>(each: T, group: string): T => {
+  const withStateLost = <T extends { readonly state?: unknown }>(each: T, group: string): T => {
     if (each.state === "wiped") return each;
     if (each.state !== "kept") return { ...each, state: "lost" };
     throw new InputError(
@@ -71,9 +71,9 @@ export function withRestarts(spec: EnvironmentSpec, names?: FieldNames): Environ
     outages: outages.map((outage, index) =>
       // An effect with a wrong name is refused later.
       EFFECTS[effectOf(outage)]?.endsProcess
-        ? restarted(outage, `environment.outages[${index}]`)
+        ? withStateLost(outage, `environment.outages[${index}]`)
         : outage,
     ),
-    ...(churn === undefined ? {} : { churn: restarted(churn, "environment.churn") }),
+    ...(churn === undefined ? {} : { churn: withStateLost(churn, "environment.churn") }),
   };
 }

@@ -118,9 +118,9 @@ export function valuesText(values: readonly Value[]): string {
       ? formatCount(value)
       : String(value),
   );
-  const isRun =
+  const areConsecutive =
     values.length > 2 && values.every((value, index) => value === Number(values[0]) + index);
-  if (isRun) return `${texts[0]} to ${texts.at(-1)}`;
+  if (areConsecutive) return `${texts[0]} to ${texts.at(-1)}`;
   return listInWords(texts);
 }
 

@@ -52,7 +52,10 @@ export function withShortFaults(
         );
       if (FAULTS[name].adds === "partition")
         cuts.splice(insertionIndex(spec, cuts), 0, { spec, source });
-      else sources.set(`environment.outages[${outages.push(spec) - 1}]`, source);
+      else {
+        sources.set(`environment.outages[${outages.length}]`, source);
+        outages.push(spec);
+      }
     }
   }
   cuts.forEach(({ source }, index) => {
@@ -80,20 +83,20 @@ export function parseFault(
   text: string,
   cluster: Cluster,
 ): (OutageSpec & PartitionSpec) | undefined {
-  const [, whole, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
-  if (whole === undefined || from === undefined) return undefined;
+  const [, target, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
+  if (target === undefined || from === undefined) return undefined;
   const { adds, amount, others } = FAULTS[name];
-  const [, head = whole, second] = (others && /^(.+)\/(.+)$/.exec(whole)) ?? [];
-  const group = second === undefined ? undefined : othersOf(second, cluster);
-  if (group === undefined && (second !== undefined || others === "needed")) return undefined;
+  const [, firstGroup = target, secondGroup] = (others && /^(.+)\/(.+)$/.exec(target)) ?? [];
+  const group = secondGroup === undefined ? undefined : parseOthers(secondGroup, cluster);
+  if (group === undefined && (secondGroup !== undefined || others === "needed")) return undefined;
   const span = {
     from: timeOf(from),
     ...(until === undefined ? {} : { until: timeOf(until) }),
     ...group,
   };
   if (adds === "partition") {
-    const cut = cutOf(head, cluster);
-    return name === "cut" && cut?.direction === undefined ? undefined : withSpan(cut, span);
+    const cut = parseCut(firstGroup, cluster);
+    return name === "cut" && cut?.direction === undefined ? undefined : mergeIfParsed(cut, span);
   }
   const effect = (adds ?? name) as Effect;
   const outage = {
@@ -105,36 +108,41 @@ export function parseFault(
     ...(name === "wipe" && ({ state: "wiped" } as const)),
   };
   if (name === "restart")
-    return until === undefined ? undefined : withSpan(rollingOf(head, cluster), outage);
-  if (amount === undefined) return withSpan(parseNodes(head, cluster), outage);
-  if (isOfLinks(effect)) return withSpan(ratioOf(head), { ...span, effect });
-  const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(head) ?? [];
-  return withSpan(parseNodes(who, cluster), { ...outage, [amount]: time });
+    return until === undefined
+      ? undefined
+      : mergeIfParsed(parseRolling(firstGroup, cluster), outage);
+  if (amount === undefined) return mergeIfParsed(parseNodes(firstGroup, cluster), outage);
+  if (isOfLinks(effect)) return mergeIfParsed(parseRatio(firstGroup), { ...span, effect });
+  const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(firstGroup) ?? [];
+  return mergeIfParsed(parseNodes(who, cluster), { ...outage, [amount]: time });
 }
 
 /**
  * Parses the second group of "A/B". A share selects the last ids here, because in A it selects the
  * first ones.
  */
-function othersOf(
+function parseOthers(
   text: string,
   cluster: Cluster,
 ): Pick<PartitionSpec, "otherFirst" | "otherCount"> | undefined {
   const { nodes, zones = { dcs: 1, racks: 1 } } = cluster;
   const { first, count = 1, share = 0, dc = Infinity } = parseNodes(text, cluster) ?? {};
   if (first !== undefined) return { otherFirst: first, otherCount: count };
-  const last =
-    share > 0 && share < 1 ? [nodes - Math.max(1, Math.round(share * nodes)), nodes] : [];
-  const [start, end] = dc < zones.dcs ? dcRange(nodes, zones, dc) : last;
-  return start === undefined ? undefined : { otherFirst: start, otherCount: end! - start };
+  if (dc < zones.dcs) {
+    const [start, end] = dcRange(nodes, zones, dc);
+    return { otherFirst: start, otherCount: end - start };
+  }
+  if (!(share > 0 && share < 1)) return undefined;
+  const otherCount = Math.max(1, Math.round(share * nodes));
+  return { otherFirst: nodes - otherCount, otherCount };
 }
 
-function ratioOf(text: string): { ratio: number } | undefined {
+function parseRatio(text: string): { ratio: number } | undefined {
   const [, number, percent] = /^(\d*\.?\d+)(%?)$/.exec(text) ?? [];
   return number === undefined ? undefined : { ratio: Number(number) / (percent === "" ? 1 : 100) };
 }
 
-function withSpan<A extends object, const B extends object>(
+function mergeIfParsed<A extends object, const B extends object>(
   who: A | undefined,
   span: B,
 ): (A & B) | undefined {
@@ -186,7 +194,7 @@ function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
 }
 
 /** Parses NODES[:in|:out][:datagrams]. */
-function cutOf(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
+function parseCut(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
   const [, name = "", direction, transport] =
     /^(.+?)(?::(in|out))?(?::(datagrams|udp))?$/.exec(text) ?? [];
   const who = parseNodes(name, cluster);
@@ -199,7 +207,7 @@ function cutOf(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | un
 }
 
 /** Parses NODES[:BATCH_SIZE], where NODES may be "all". A share means the first ids. */
-function rollingOf(text: string, cluster: Cluster): Omit<OutageSpec, "from"> | undefined {
+function parseRolling(text: string, cluster: Cluster): Omit<OutageSpec, "from"> | undefined {
   const [, name = "", size = "1"] = /^((?:dc|zone|host):\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
   // A number is an id here, unless a node has it as its name.
   const isId =

@@ -34,21 +34,21 @@ function keysIn({ settings }: SettingsLayer, { parameters, systems = [] }: Proto
  * @throws InputError when two names give one parameter different values
  */
 export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsLayer {
-  const typed = keysIn(layer, protocol);
-  if (typed.length === 0) return layer;
-  const isKey = (name: string): boolean => typed.some((each) => each.name === name);
+  const keys = keysIn(layer, protocol);
+  if (keys.length === 0) return layer;
+  const isKey = (name: string): boolean => keys.some((each) => each.name === name);
   const given = Object.entries(layer.settings.parameters ?? {});
   const values = new Map(given.filter(([name]) => !isKey(name)));
-  for (const { name, key, value } of typed) {
-    const plain = (each: Value): Value => parameterValue(each, key, protocol);
-    const own = typeof value === "object" ? value.map(plain) : plain(value);
-    if (values.has(key.sets) && String(values.get(key.sets)) !== String(own)) {
+  for (const { name, key, value } of keys) {
+    const convert = (each: Value): Value => parameterValue(each, key, protocol);
+    const converted = typeof value === "object" ? value.map(convert) : convert(value);
+    if (values.has(key.sets) && String(values.get(key.sets)) !== String(converted)) {
       const field = layer.label(`parameters.${name}`);
       throw new InputError(
         `${field} must be ${String(values.get(key.sets))}, because the model has only one ${key.sets}, got ${shown(value)}`,
       );
     }
-    values.set(key.sets, own);
+    values.set(key.sets, converted);
   }
   const { [PERIOD]: periodMs, ...parameters } = Object.fromEntries(values);
   const clock = { ...layer.settings.clock, periodMs: periodMs as OrList<number> };
@@ -56,8 +56,8 @@ export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsL
     ...layer,
     settings: { ...layer.settings, parameters, ...(periodMs === undefined ? {} : { clock }) },
     label(field) {
-      const as = typed.find(({ key }) => [key.sets, `parameters.${key.sets}`].includes(field));
-      return layer.label(as === undefined ? field : `parameters.${as.name}`);
+      const typedKey = keys.find(({ key }) => [key.sets, `parameters.${key.sets}`].includes(field));
+      return layer.label(typedKey === undefined ? field : `parameters.${typedKey.name}`);
     },
   };
 }
@@ -74,14 +74,14 @@ function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Pr
  * Adds the parameters that a system computes from the keys in these layers. A parameter that is set directly is not
  * changed.
  */
-export function implied(
+export function impliedParameters(
   layers: readonly SettingsLayer[],
   protocol: Protocol,
 ): (settings: PlainSettings) => PlainSettings {
   const rules = layers.flatMap((layer) =>
     keysIn(layer, protocol).flatMap(({ key }) => key.implies ?? []),
   );
-  const named = layers.flatMap(({ settings, isShipped }) =>
+  const setDirectly = layers.flatMap(({ settings, isShipped }) =>
     isShipped === true ? [] : Object.keys(settings.parameters ?? {}),
   );
   const defaults = Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]);
@@ -89,10 +89,10 @@ export function implied(
     rules.reduce(({ parameters = {}, ...others }, rule) => {
       const all = { ...Object.fromEntries(defaults), ...parameters } as Record<string, number>;
       // A value that is not a number is refused later, under its own name.
-      const more = Object.entries(rule(all)).filter(
-        ([name, value]) => !named.includes(name) && Number.isFinite(value),
+      const computed = Object.entries(rule(all)).filter(
+        ([name, value]) => !setDirectly.includes(name) && Number.isFinite(value),
       );
-      return { ...others, parameters: { ...parameters, ...Object.fromEntries(more) } };
+      return { ...others, parameters: { ...parameters, ...Object.fromEntries(computed) } };
     }, settings);
 }
 

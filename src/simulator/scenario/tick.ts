@@ -74,11 +74,11 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
 /** The median of at most a thousand evenly spaced values, because a graph may have millions. */
 function medianOf(values: ArrayLike<number>): number {
   const count = Math.min(values.length, 1000);
-  const some = Array.from(
+  const sample = Array.from(
     { length: count },
     (_, at) => values[Math.floor((at * values.length) / count)]!,
   );
-  return some.sort((a, b) => a - b)[count >>> 1] ?? 0;
+  return sample.sort((a, b) => a - b)[count >>> 1] ?? 0;
 }
 
 /**
@@ -106,9 +106,9 @@ export function withFineTick(
 function tickFor(network: Network, periodMs: number, label: Label): number {
   const usable = usableTicks(network, periodMs);
   // Some links of a user's network may take no time at all. No tick is as short as that.
-  const above = network.latency.kind === "constant" ? -1 : 0;
+  const ignoredUpToMs = network.latency.kind === "constant" ? -1 : 0;
   const fitting = usable.find((ms) => {
-    return isOnTick(network, ms) && shareShorter(network, ms, above) <= SHORT_SHARE_MAX;
+    return isOnTick(network, ms) && shareShorter(network, ms, ignoredUpToMs) <= SHORT_SHARE_MAX;
   });
   if (fitting !== undefined) return fitting;
   if (network.latency.kind !== "constant") return usable.at(-1) ?? TICKS_MS[0];
@@ -122,8 +122,8 @@ function tickFor(network: Network, periodMs: number, label: Label): number {
 function usableTicks(network: Network, periodMs: number): number[] {
   const longest = Math.max(0, ...latenciesOf(network).map(largest));
   return TICKS_MS.filter((ms) => {
-    const isPart = ms <= periodMs && isNearlyWhole(periodMs / ms, 1e-9);
-    return isPart && longest <= DELAY_TICKS_MAX * ms;
+    const dividesPeriod = ms <= periodMs && isNearlyWhole(periodMs / ms, 1e-9);
+    return dividesPeriod && longest <= DELAY_TICKS_MAX * ms;
   });
 }
 

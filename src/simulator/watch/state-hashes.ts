@@ -14,22 +14,24 @@ const DEPTH_MAX = 4;
 export class StateHashes {
   readonly #hashes = new Map<string, number>();
   #hash = 0;
-  #left = 0;
+  #valuesLeft = 0;
 
-  /** @param changed gets the name of each field that has changed, or "" for a state without fields */
-  update(state: unknown, changed: (part: string) => void): void {
+  /** @param onChange gets the name of each field that has changed, or "" for a state without fields */
+  update(state: unknown, onChange: (part: string) => void): void {
     const isRecord = typeof state === "object" && state !== null && !(Symbol.iterator in state);
     const parts = isRecord ? Object.keys(state).slice(0, PARTS_MAX) : [""];
     for (const part of parts) {
-      [this.#hash, this.#left] = [0, VALUES_MAX];
+      this.#hash = 0;
+      this.#valuesLeft = VALUES_MAX;
       this.#add(isRecord ? (state as Record<string, unknown>)[part] : state, 0);
-      if (this.#hashes.get(part) !== this.#hash) changed(part);
+      if (this.#hashes.get(part) !== this.#hash) onChange(part);
       this.#hashes.set(part, this.#hash);
     }
   }
 
   #add(value: unknown, depth: number): void {
-    this.#left--;
+    this.#valuesLeft--;
+    // A number is hashed by its integer part and 30 bits of its fraction.
     if (typeof value === "number") this.#mix((value | 0) ^ ((value % 1) * 2 ** 30));
     else if (typeof value === "object" && value !== null) this.#addItems(value, depth);
     else if (typeof value !== "function") {
@@ -50,7 +52,7 @@ export class StateHashes {
     this.#mix(items.length);
     if (depth === DEPTH_MAX) return;
     const first = Math.max(0, items.length - ITEMS_MAX);
-    for (let at = items.length - 1; at >= first && this.#left > 0; at--)
+    for (let at = items.length - 1; at >= first && this.#valuesLeft > 0; at--)
       this.#add(items[at], depth + 1);
   }
 

@@ -24,7 +24,7 @@ const LEFT_OUT = ["kafka", "txn-list-append", "txn-rw-register"];
 
 /** @throws InputError for an unknown name, and for an object that is not a workload */
 export function workloadOf(given: unknown, field = "workload"): BuiltInWorkload {
-  if (typeof given !== "string") return checked(given);
+  if (typeof given !== "string") return checkWorkload(given);
   const names = Object.keys(WORKLOADS);
   if (!LEFT_OUT.includes(given)) return WORKLOADS[checkChoice(field, given, names)]!();
   throw new InputError(
@@ -35,19 +35,21 @@ export function workloadOf(given: unknown, field = "workload"): BuiltInWorkload 
 type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
 
 const isFunction = (value: unknown): boolean => typeof value === "function";
-const each = (value: unknown, fits: Rule[1]): boolean =>
+const everyValue = (value: unknown, fits: Rule[1]): boolean =>
   isMapping(value) && Object.values(value).every(fits);
 const FLAG: Rule = ["true or false", (value) => typeof value === "boolean"];
 const CHECKERS: Rule = [
   'an object such as { "no id comes twice": (history) => … }',
-  (laws) => each(laws, isFunction),
+  (laws) => everyValue(laws, isFunction),
 ];
 
 const RULES: Readonly<Record<keyof Workload, Rule>> = {
   replies: [
     `an object such as { read: { value: "integer" } }, with the types ${FIELD_TYPES.join(", ")}`,
     (replies) =>
-      each(replies, (fields) => each(fields, (type) => FIELD_TYPES.some((one) => one === type))),
+      everyValue(replies, (fields) =>
+        everyValue(fields, (type) => FIELD_TYPES.some((one) => one === type)),
+      ),
   ],
   generator: ["a function", isFunction],
   final: ['a request such as { type: "read" }', (body) => isMapping(body) && "type" in body],
@@ -57,7 +59,7 @@ const RULES: Readonly<Record<keyof Workload, Rule>> = {
   times: [
     "an object such as { stable: { meaning, samples } }, with lowercase names",
     (times) =>
-      each(
+      everyValue(
         times,
         (time) =>
           isMapping(time) && typeof time["meaning"] === "string" && isFunction(time["samples"]),
@@ -67,7 +69,7 @@ const RULES: Readonly<Record<keyof Workload, Rule>> = {
   clientsPerNode: ["a positive integer", (count) => Number.isInteger(count) && Number(count) > 0],
 };
 
-function checked(given: unknown): Workload {
+function checkWorkload(given: unknown): Workload {
   if (!isMapping(given)) {
     throw new InputError(
       `a workload must be an object such as { replies, generator, always }, got ${shown(given)}`,

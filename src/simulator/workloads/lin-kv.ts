@@ -21,7 +21,7 @@ export const linKv: Workload = {
     return (client) => {
       const key = Math.floor(count++ / OPERATIONS_PER_KEY);
       // Half of the clients only read, so reads go on while writes wait for their timeout.
-      const isReader = clients === 1 ? random(2) === 0 : client < clients >> 1;
+      const isReader = clients === 1 ? random(2) === 0 : client < Math.floor(clients / 2);
       if (isReader) return { type: "read", key };
       return random(3) === 0
         ? { type: "write", key, value: random(VALUES) }

@@ -63,16 +63,19 @@ function search<T extends Access>(
     if (open.length === 0) return true;
     const key = `${done.toString(32)} ${value}`;
     const earlier = seen.get(key) ?? [];
+    // Comparing with 16 earlier sets counts as one more step.
     budget.steps -= 1 + (earlier.length >> 4);
     // Prune if this state was already reached using a subset of these unknown accesses.
     if (budget.steps < 0 || earlier.some((other) => (other & used) === other)) return false;
     earlier.push(used);
     seen.set(key, earlier);
-    const first = open.reduce((a, b) => (b.access.end < a.access.end ? b : a)).access;
-    if (stuck === undefined || first.end > stuck.end) stuck = first;
-    const fits = ({ access: { start, needs = value, excludes } }: (typeof entries)[number]) =>
-      start <= first.end && (value === ANY || (needs === value && excludes !== value));
-    const next = open.filter(fits);
+    const earliestEnding = open.reduce((a, b) => (b.access.end < a.access.end ? b : a)).access;
+    if (stuck === undefined || earliestEnding.end > stuck.end) stuck = earliestEnding;
+    const canComeNext = ({
+      access: { start, needs = value, excludes },
+    }: (typeof entries)[number]) =>
+      start <= earliestEnding.end && (value === ANY || (needs === value && excludes !== value));
+    const next = open.filter(canComeNext);
     // A read of the current value changes nothing, so taking it first rules out no order.
     const read = next.find(({ access: { needs = value, sets } }) => !sets && needs === value);
     for (const entry of read === undefined ? next : [read]) {
@@ -87,7 +90,7 @@ function search<T extends Access>(
     for (const entry of unknown) {
       const { needs, sets } = entry.access;
       const kind = needs === undefined ? sets! : `${needs} ${sets}`;
-      if ((used & entry.bit) !== 0n || !fits(entry) || tried.has(kind)) continue;
+      if ((used & entry.bit) !== 0n || !canComeNext(entry) || tried.has(kind)) continue;
       tried.add(kind);
       if (completes(open, done, used | entry.bit, sets!)) return true;
     }

@@ -57,11 +57,11 @@ function sequential(states: number, random: Random): Service {
       return reply;
     }
     const last = versions.at(-1);
-    const now = apply(last, request);
+    const onNewest = apply(last, request);
     seen.set(client, ++newest);
-    if (now.written !== undefined)
-      keys.set(key, [...versions.slice(-states), { stamp: newest, value: now.written }]);
-    return now.reply;
+    if (onNewest.written !== undefined)
+      keys.set(key, [...versions.slice(-states), { stamp: newest, value: onNewest.written }]);
+    return onNewest.reply;
   };
 }
 

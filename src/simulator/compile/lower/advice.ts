@@ -90,6 +90,6 @@ export function forTypes(
   return isEnumeration ? `write \`as ${wanted}\`` : undefined;
 }
 
-export function advised(table: Readonly<Record<string, string>>, key: string): string {
+export function adviceFor(table: Readonly<Record<string, string>>, key: string): string {
   return Object.hasOwn(table, key) ? `; ${table[key]}` : "";
 }

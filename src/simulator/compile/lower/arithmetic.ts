@@ -184,7 +184,7 @@ function comparisonType(frame: Frame, node: Ast, a: Value, b: Value): string {
 }
 
 /** A 32-bit result whose exact value is signed, even if `type` is u32. */
-export function signed(frame: Frame, code: string, type: string, acts: boolean): Value {
+export function signedResult(frame: Frame, code: string, type: string, acts: boolean): Value {
   const exact = `(${bitsOf({ code, type }, "i32")} as f64)`;
   return whole(frame, { code, type, exact, range: limitsOf("i32"), acts });
 }
@@ -201,7 +201,8 @@ function bitwise(frame: Frame, operator: string, a: Value, b: Value): Value {
     const bound = Math.min(...smallRanges.map(([, max]) => max));
     return { code, type, acts, range: [0, Math.floor(bound)] };
   }
-  if (type === "i32" || hasSignedResult(operator, a, b)) return signed(frame, code, type, acts);
+  if (type === "i32" || hasSignedResult(operator, a, b))
+    return signedResult(frame, code, type, acts);
 
   const constantShift = (constantOf(b) ?? 0) & 31;
   const clearsSignBit = operator.startsWith(">>") && constantShift > 0;
@@ -247,7 +248,7 @@ export function unary(frame: Frame, node: Ast): Value {
 function complement(frame: Frame, value: Value): Value {
   const acts = anyActs(value);
   if (value.type === "i32") return { code: `(~${value.code} | 0)`, type: "i32", acts };
-  return signed(frame, `(~${wordOf(value)} >>> 0)`, "u32", acts);
+  return signedResult(frame, `(~${wordOf(value)} >>> 0)`, "u32", acts);
 }
 
 function negate(frame: Frame, value: Value): Value {

@@ -1,12 +1,20 @@
 /** Lowers assignments, `++` and `--`, both as statements and as values. */
 import { compute } from "./arithmetic.js";
-import { checkedOwner, convert, everyOne, indexCode, shapeOf, valueOf, valuesOf } from "./frame.js";
+import {
+  checkedOwner,
+  convert,
+  lowerEach,
+  indexCode,
+  shapeOf,
+  valueOf,
+  valuesOf,
+} from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { fill, memberOf } from "./members.js";
 import { after, hold, sequence } from "./order.js";
 import { contains, type Ast } from "./syntax.js";
-import { assigned } from "./variables.js";
+import { assignmentCode } from "./variables.js";
 import { literal } from "./whole.js";
 
 /** The target of an assignment: a variable or a member. */
@@ -18,21 +26,22 @@ interface AssignmentTarget {
 
 /** The code of an expression whose value is not needed. */
 export function effect(frame: Frame, node: Ast): string {
+  // A call whose result is dropped needs no `>>> 0`.
   if (node.kind === "Call")
     return valueOf(frame, node).code.replace(/^\((\w+\(.*\)) >>> 0\)$/s, "$1");
   if (node.kind === "Sequence")
-    return everyOne(frame, node.values, (each) => effect(frame, each)).join(", ");
-  if (!changes(node)) frame.file.fail(node, "this has no effect");
+    return lowerEach(frame, node.values, (each) => effect(frame, each)).join(", ");
+  if (!isAssignment(node)) frame.file.fail(node, "this has no effect");
   const before: string[] = [];
   if (node.left?.kind === "ArrayLiteral") return swap(frame, node);
   const { code } = assign(frame, node, before, false);
   return sequence(before, code);
 }
 
-const changes = ({ kind }: Ast): boolean => kind === "Assignment" || kind.startsWith("Update");
+const isAssignment = ({ kind }: Ast): boolean => kind === "Assignment" || kind.startsWith("Update");
 /** Whether evaluating the expression may have side effects. */
 export const mayAct = (node: Ast): boolean =>
-  contains(node, (each) => changes(each) || each.kind === "Call");
+  contains(node, (each) => isAssignment(each) || each.kind === "Call");
 
 /** An assignment within an expression. */
 export function assignment(frame: Frame, node: Ast): Value {
@@ -41,35 +50,35 @@ export function assignment(frame: Frame, node: Ast): Value {
   return after([...before, code], value);
 }
 
-function assign(frame: Frame, node: Ast, before: string[], isNeeded: boolean) {
-  const isStep = node.kind !== "Assignment";
+/**
+ * @param before collects the expressions that must run before the returned code
+ * @param isValueUsed whether the assignment is part of a larger expression
+ */
+function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean) {
+  const isUpdate = node.kind !== "Assignment"; // `++` or `--`
   if (/^(&&|\|\||\?\?)=/.test(node.sign))
     frame.file.fail(
       node,
       `${node.sign} must be a statement of its own, with no call on its left side; use \`if\` instead`,
     );
-  const [given, place] = everyOne(frame, [0, 1], (side): Value | AssignmentTarget =>
-    side === 1
-      ? placeOf(
-          frame,
-          isStep ? node.operand : node.left,
-          before,
-          isNeeded || (!isStep && mayAct(node.right)),
-        )
-      : isStep
-        ? literal(1)
-        : valueOf(frame, node.right),
-  ) as [Value, AssignmentTarget];
-  const isOld = isNeeded && node.kind === "UpdateAfter";
-  const old = isOld ? hold(frame, node, place.old, before) : place.old;
-  let value = node.sign === "=" ? given : compute(frame, node, node.sign.slice(0, -1), old, given);
+  const isWriteDelayed = isValueUsed || (!isUpdate && mayAct(node.right));
+  const lowerRight = (): Value => (isUpdate ? literal(1) : valueOf(frame, node.right));
+  const lowerTarget = (): AssignmentTarget =>
+    targetOf(frame, isUpdate ? node.operand : node.left, before, isWriteDelayed);
+  const [right, target] = lowerEach(frame, [lowerRight, lowerTarget], (lower) => lower()) as [
+    Value,
+    AssignmentTarget,
+  ];
+  const yieldsOld = isValueUsed && node.kind === "UpdateAfter";
+  const old = yieldsOld ? hold(frame, node, target.old, before) : target.old;
+  let value = node.sign === "=" ? right : compute(frame, node, node.sign.slice(0, -1), old, right);
   // Incrementing a typed value, such as a Node, keeps its type.
-  if (isStep && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
+  if (isUpdate && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
   const counts = node.sign === "++" && old.exact === undefined;
-  if (isNeeded && !isOld) value = hold(frame, node, value, before);
+  if (isValueUsed && !yieldsOld) value = hold(frame, node, value, before);
   return {
-    code: place.write(node.sign === "=" ? node.right : node, value, counts),
-    value: isOld ? old : value,
+    code: target.write(node.sign === "=" ? node.right : node, value, counts),
+    value: yieldsOld ? old : value,
   };
 }
 
@@ -81,18 +90,23 @@ function swap(frame: Frame, node: Ast): string {
   const before: string[] = [];
   const values = valuesOf(frame, right.values).map((each) => hold(frame, node, each, before));
   for (const [i, target] of left.values.entries()) {
-    const place = placeOf(frame, target, before, false);
+    const place = targetOf(frame, target, before, false);
     before.push(place.write(right.values[i]!, values[i]!));
   }
   return sequence(before.slice(0, -1), before.at(-1)!);
 }
 
-/** @param waits whether other code runs between evaluating the target and writing to it */
-function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): AssignmentTarget {
+/** @param isDelayed whether other code runs between evaluating the target and writing to it */
+function targetOf(
+  frame: Frame,
+  given: Ast,
+  before: string[],
+  isDelayed: boolean,
+): AssignmentTarget {
   const { file } = frame;
   const target = given.kind === "Assertion" && given.toType === null ? given.expression : given;
   if (target.kind.endsWith("Access"))
-    return memberPlace({ ...frame, changed: target }, target, before, waits);
+    return memberTarget({ ...frame, changed: target }, target, before, isDelayed);
   const old = valueOf(frame, target);
   const { local } = old;
   const name = target.kind === "Identifier" ? target.text : file.source(target);
@@ -105,16 +119,16 @@ function placeOf(frame: Frame, given: Ast, before: string[], waits: boolean): As
     old,
     write: (node, value, counts) =>
       guess
-        ? assigned(frame, node, { name, guess }, value, counts)
+        ? assignmentCode(frame, node, { name, guess }, value, counts)
         : `${name} = ${convert(frame, node, value, local.type)}`,
   };
 }
 
-function memberPlace(
+function memberTarget(
   frame: Frame,
   target: Ast,
   before: string[],
-  waits: boolean,
+  isDelayed: boolean,
 ): AssignmentTarget {
   const { file } = frame;
   const owner = checkedOwner(frame, target, valueOf(frame, target.expression));
@@ -132,11 +146,11 @@ function memberPlace(
     },
   );
   // A template may evaluate the owner and index twice or out of order, so they may need temporaries.
-  const holds = waits || [owner, ...indexes].some(({ acts }) => acts);
+  const needsTemporaries = isDelayed || [owner, ...indexes].some(({ acts }) => acts);
   const [self, ...rest] = [owner, ...indexes].map((each) =>
-    holds ? hold(frame, target, each, before) : each,
+    needsTemporaries ? hold(frame, target, each, before) : each,
   );
-  const filled = (template: string): string =>
+  const fillTemplate = (template: string): string =>
     fill(
       frame,
       target,
@@ -146,7 +160,8 @@ function memberPlace(
       member,
     );
   return {
-    old: { code: filled(get), type },
-    write: (node, value) => filled(set).replace("%v", () => convert(frame, node, value, type)),
+    old: { code: fillTemplate(get), type },
+    write: (node, value) =>
+      fillTemplate(set).replace("%v", () => convert(frame, node, value, type)),
   };
 }

@@ -60,7 +60,7 @@ export function placeCode({ file }: Frame, node: Ast, what = ""): string {
  * Passes a value through a check that may warn.
  * @param more extra arguments, passed between the value and the source location
  */
-export function warned(
+export function withWarning(
   frame: Frame,
   node: Ast,
   check: string,
@@ -85,5 +85,5 @@ export function checkedIndex(
 /** Warns of a null that is used as a number. */
 export function checkedNumber(frame: Frame, node: Ast, value: Value): Value {
   if (!frame.checksIndexes || !value.type.endsWith("?")) return value;
-  return { ...value, code: warned(frame, node, "number", value.code, NONE) };
+  return { ...value, code: withWarning(frame, node, "number", value.code, NONE) };
 }

@@ -5,7 +5,7 @@ import {
   checkNullTest,
   commonType,
   convert,
-  everyOne,
+  lowerEach,
   fits,
   isEnumeration,
 } from "./frame.js";
@@ -42,7 +42,7 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
   }
   if (type === "f64" || exact !== undefined)
     return bool(`(Math.abs(${exact ?? code}) > 0.0)`, value);
-  // Neither 0 nor null.
+  // Neither 0 nor null (0xffffffff): subtracting 1 turns those into the two largest u32 values.
   if (type.endsWith("?")) return bool(`(((${code} - 1) >>> 0) < ((${NONE} - 1) >>> 0))`, value);
   return bool(`(${code} != 0)`, value);
 }
@@ -50,7 +50,7 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
 /** Lowers an expression that is only tested for truthiness. */
 export function condition(frame: Frame, node: Ast): Value {
   if (node.kind === "Logical" && node.sign !== "??") {
-    const [a, b] = everyOne(frame, [node.left, node.right], (each) => condition(frame, each));
+    const [a, b] = lowerEach(frame, [node.left, node.right], (each) => condition(frame, each));
     return bool(`(${a!.code} ${node.sign} ${b!.code})`, a!, b!);
   }
   if (node.kind === "Unary" && node.sign === "!") {
@@ -70,7 +70,7 @@ export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
 }
 
 /** Adds a null guard for the `a` in `a?.b`, and returns `a` with a non-null type. */
-export function guarded(frame: Frame, node: Ast, owner: Value): Value {
+export function addNullGuard(frame: Frame, node: Ast, owner: Value): Value {
   checkNullTest(frame, node.expression, owner);
   if (!owner.type.endsWith("?")) return owner;
   const before: string[] = [];
@@ -110,17 +110,17 @@ export function choose(frame: Frame, node: Ast, test: Value, a: Value, b: Value)
 export function logical(frame: Frame, node: Ast): Value {
   const { left, right, sign } = node;
   if (sign === "??") return orElse(frame, node);
-  const [a, b] = everyOne(frame, [left, right], (each) => valueOf(frame, each)) as [Value, Value];
+  const [a, b] = lowerEach(frame, [left, right], (each) => valueOf(frame, each)) as [Value, Value];
   if (a.type === "bool" && b.type === "bool") return bool(`(${a.code} ${sign} ${b.code})`, a, b);
-  const mixed = (): never =>
+  const failMixedTypes = (): never =>
     frame.file.fail(
       node,
       `${frame.file.source(node)} may be either ${shownType(a.type)} or ${shownType(b.type)}; write !!(…) for a bool, or choose with ? :`,
     );
-  if (a.type === "bool" || b.type === "bool") mixed();
+  if (a.type === "bool" || b.type === "bool") failMixedTypes();
   if (isObjectLike(frame, a.type)) checkNullTest(frame, left, a);
   if (sign === "&&" && isObjectLike(frame, a.type)) {
-    if (b.type === "f64" || b.type === "i32") mixed();
+    if (b.type === "f64" || b.type === "i32") failMixedTypes();
     return choose(frame, node, isPresent(frame, a), b, NULL);
   }
   const before: string[] = [];

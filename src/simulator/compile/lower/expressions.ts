@@ -7,16 +7,16 @@ import {
   withoutNull,
   type Member,
 } from "../vocabulary/shapes.js";
-import { FOR_NAMES, ONLY_CONSTANTS, advised } from "./advice.js";
+import { FOR_NAMES, ONLY_CONSTANTS, adviceFor } from "./advice.js";
 import { compute, numberOf, unary } from "./arithmetic.js";
 import { assignment, effect } from "./assignments.js";
-import { warned } from "./checks.js";
-import { choose, condition, guarded, logical, refuseChain } from "./conditions.js";
+import { withWarning } from "./checks.js";
+import { choose, condition, addNullGuard, logical, refuseChain } from "./conditions.js";
 import {
   anyActs,
   checkedOwner,
   convert,
-  everyOne,
+  lowerEach,
   fits,
   indexCode,
   nullOf,
@@ -40,10 +40,10 @@ export function expression(frame: Frame, node: Ast): Value {
   switch (node.kind) {
     case "Identifier":
     case "PropertyAccess":
-      return named(frame, node);
+      return nameOrMember(frame, node);
     case "Call":
-      return named(
-        isChanging(node) ? { ...frame, changed: node.expression } : frame,
+      return nameOrMember(
+        isMutatingCall(node) ? { ...frame, changed: node.expression } : frame,
         node.expression,
         node,
       );
@@ -78,7 +78,7 @@ export function expression(frame: Frame, node: Ast): Value {
       return after(before, expression(frame, node.values.at(-1)!));
     }
     case "Ternary": {
-      const [test, a, b] = everyOne(frame, [node.condition, node.ifThen, node.ifElse], (each, i) =>
+      const [test, a, b] = lowerEach(frame, [node.condition, node.ifThen, node.ifElse], (each, i) =>
         (i === 0 ? condition : expression)(frame, each),
       );
       return choose(frame, node, test!, a!, b!);
@@ -89,20 +89,20 @@ export function expression(frame: Frame, node: Ast): Value {
 }
 
 /** The methods that change their list, set, record or node. */
-const CHANGING =
+const MUTATING_METHODS =
   /^(add|delete|clear|copy|addAll|deleteAll|keepOnly|keepLarger|fill|sort|reverse|push|unshift|insert|pop|shift|remove|removeAt|inform|forget)$/;
-const isChanging = ({ expression: callee }: Ast): boolean =>
-  callee.kind === "PropertyAccess" && CHANGING.test(callee.property.text);
+const isMutatingCall = ({ expression: callee }: Ast): boolean =>
+  callee.kind === "PropertyAccess" && MUTATING_METHODS.test(callee.property.text);
 
 /** The value before a dot or a bracket. */
 function ownerOf(frame: Frame, node: Ast): Value {
   const owner = expression(frame, node.expression);
-  return checkedOwner(frame, node, node.isNullable ? guarded(frame, node, owner) : owner);
+  return checkedOwner(frame, node, node.isNullable ? addNullGuard(frame, node, owner) : owner);
 }
 
 function element(frame: Frame, node: Ast): Value {
   const at = node.elementExpression;
-  const [self, index] = everyOne(frame, [node, at], (each) =>
+  const [self, index] = lowerEach(frame, [node, at], (each) =>
     (each === at ? expression : ownerOf)(frame, each),
   );
   const member = memberOf(frame, node, self!);
@@ -119,28 +119,28 @@ function cast(frame: Frame, node: Ast): Value {
   if (node.toType === null && !value.type.endsWith("?")) return value;
   const type = node.toType === null ? withoutNull(value.type) : frame.file.typeOf(node.toType);
   const acts = anyActs(value);
-  const isWhole =
+  const isInteger =
     (value.type === "i32" || portableType(value.type) === "u32") &&
     value.type !== "null" &&
     !shapeOf(frame, value.type)?.isScope;
-  if (portableType(type) !== "u32" || !isWhole)
+  if (portableType(type) !== "u32" || !isInteger)
     return { code: convert(frame, node.expression, value, type), type, acts };
   // Writing to a null message is allowed, so it needs no warning.
   if (value.type.endsWith("?") && !type.endsWith("?") && !fits(frame, type, "Message")) {
-    const code = warned(frame, node, "number", value.code, nullOf(frame, value.type));
+    const code = withWarning(frame, node, "number", value.code, nullOf(frame, value.type));
     return { code, type, acts, wasNullable: true };
   }
   const code = value.type === "i32" ? wordOf(value) : value.code;
   const isNewNode = type === "Node" && value.type !== "Node" && frame.result !== undefined;
   return {
-    code: isNewNode ? warned(frame, node, "node", code, contextWord("NODES")) : code,
+    code: isNewNode ? withWarning(frame, node, "node", code, contextWord("NODES")) : code,
     type,
     acts,
   };
 }
 
 /** Lowers a name or a member access, or a call to either if `call` is given. */
-function named(frame: Frame, node: Ast, call?: Ast): Value {
+function nameOrMember(frame: Frame, node: Ast, call?: Ast): Value {
   const { file, words, scopes } = frame;
   const isMember = node.kind === "PropertyAccess";
   const head = isMember ? node.expression : node;
@@ -150,9 +150,9 @@ function named(frame: Frame, node: Ast, call?: Ast): Value {
   if (isMember) {
     if (name === "Math" || name === "Number")
       return math(frame, node, `${name}.${node.property.text}`, call);
-    if (found?.node.kind === "EnumDeclaration") return enumerated(frame, node, found);
+    if (found?.node.kind === "EnumDeclaration") return enumMember(frame, node, found);
     const self = ownerOf(frame, node);
-    return use(frame, node, memberOf(frame, node, self), self, call);
+    return useMember(frame, node, memberOf(frame, node, self), self, call);
   }
   if (local?.error !== undefined) throw local.error;
   if (local !== undefined) {
@@ -161,19 +161,20 @@ function named(frame: Frame, node: Ast, call?: Ast): Value {
       : file.fail(node, `${name} is not a function`);
   }
   if (found !== undefined)
-    return call === undefined ? constant(frame, node, found) : called(frame, call, found);
+    return call === undefined ? constant(frame, node, found) : functionCall(frame, call, found);
   if (Object.hasOwn(words.globals, name))
-    return use(frame, node, words.globals[name]!, { code: "", type: "void" }, call);
-  return ofJavaScript(frame, node, call);
+    return useMember(frame, node, words.globals[name]!, { code: "", type: "void" }, call);
+  return javaScriptGlobal(frame, node, call);
 }
 
-function ofJavaScript(frame: Frame, node: Ast, call: Ast | undefined): Value {
+function javaScriptGlobal(frame: Frame, node: Ast, call: Ast | undefined): Value {
   const name = node.text;
-  const only = call?.args.length === 1 ? call.args[0] : undefined;
+  const soleArgument = call?.args.length === 1 ? call.args[0] : undefined;
   if (name === "Infinity" || name === "NaN") return { code: name, type: "f64" };
   if (name === "isNaN" || name === "isFinite") return math(frame, node, `Number.${name}`, call);
-  if (name === "Number" && only) return numberOf(frame, only, expression(frame, only));
-  if (name === "Boolean" && only) return condition(frame, only);
+  if (name === "Number" && soleArgument)
+    return numberOf(frame, soleArgument, expression(frame, soleArgument));
+  if (name === "Boolean" && soleArgument) return condition(frame, soleArgument);
   const { file, words, scopes } = frame;
   const known = [
     ...scopes.flatMap((scope) => [...scope.keys()]),
@@ -182,11 +183,17 @@ function ofJavaScript(frame: Frame, node: Ast, call: Ast | undefined): Value {
   ];
   return file.fail(
     node,
-    `cannot find ${name}${advised(FOR_NAMES, name) || meantName(name, known)}`,
+    `cannot find ${name}${adviceFor(FOR_NAMES, name) || meantName(name, known)}`,
   );
 }
 
-function use(frame: Frame, node: Ast, member: Member, self: Value, call: Ast | undefined): Value {
+function useMember(
+  frame: Frame,
+  node: Ast,
+  member: Member,
+  self: Value,
+  call: Ast | undefined,
+): Value {
   const { takes } = member;
   if ((takes === undefined) !== (call === undefined)) {
     frame.file.fail(
@@ -216,7 +223,7 @@ function use(frame: Frame, node: Ast, member: Member, self: Value, call: Ast | u
 }
 
 /** A member of an enumeration of portable code, such as `Cell.sums`. */
-function enumerated({ file }: Frame, node: Ast, found: Declaration): Value {
+function enumMember({ file }: Frame, node: Ast, found: Declaration): Value {
   const name = node.property.text;
   const known = found.node.values.map((each) => each.text);
   if (!known.includes(name))
@@ -256,7 +263,7 @@ function checkContext({ file, scopes }: Frame, call: Ast): void {
   );
 }
 
-function called(frame: Frame, call: Ast, found: Declaration): Value {
+function functionCall(frame: Frame, call: Ast, found: Declaration): Value {
   const { file, node } = found;
   const name = call.expression.text;
   if (node.kind !== "FunctionDeclaration") frame.file.fail(call, `${name} is not a function`);

@@ -4,7 +4,7 @@
  */
 import { NONE, withoutNull, type Shape, type Vocabulary } from "../vocabulary/shapes.js";
 import { forTypes } from "./advice.js";
-import { checkedNumber, placeCode, warned } from "./checks.js";
+import { checkedNumber, placeCode, withWarning } from "./checks.js";
 import { StepError, type StepFile } from "./source.js";
 import type { Ast } from "./syntax.js";
 import type { Guess, Guesses, Local, Value } from "./values.js";
@@ -43,7 +43,7 @@ export const shownType = (type: string): string => type.replace(/\?$/, " | null"
 export const anyActs = (...values: readonly Value[]): boolean => values.some(({ acts }) => acts);
 
 /** Runs `lower`. A StepError is recorded and returned, so that lowering can continue and find further errors. */
-export function outcome<T>({ errors }: Frame, lower: () => T): T | StepError {
+export function resultOrError<T>({ errors }: Frame, lower: () => T): T | StepError {
   try {
     return lower();
   } catch (error) {
@@ -54,27 +54,27 @@ export function outcome<T>({ errors }: Frame, lower: () => T): T | StepError {
 }
 
 /**
- * Like `outcome`.
+ * Like `resultOrError`.
  * @returns undefined after an error
  */
 export function attempt<T>(frame: Frame, lower: () => T): T | undefined {
-  const result = outcome(frame, lower);
+  const result = resultOrError(frame, lower);
   return result instanceof StepError ? undefined : result;
 }
 
 /** Lowers every item of a list, continuing after an error so that all errors are reported. */
-export function everyOne<A, B>(
+export function lowerEach<A, B>(
   frame: Frame,
   list: readonly A[],
   lower: (each: A, index: number) => B,
 ): B[] {
-  const results = list.map((each, index) => outcome(frame, () => lower(each, index)));
+  const results = list.map((each, index) => resultOrError(frame, () => lower(each, index)));
   const error = results.find((each) => each instanceof StepError);
   if (error !== undefined) throw error;
   return results as B[];
 }
 export const valuesOf = (frame: Frame, nodes: readonly Ast[]): Value[] =>
-  everyOne(frame, nodes, (node) => valueOf(frame, node));
+  lowerEach(frame, nodes, (node) => valueOf(frame, node));
 
 export function learn({ guesses }: Frame, guess: Guess, news: Partial<Guess>): void {
   if (Object.entries(news).some(([key, each]) => guess[key as keyof Guess] !== each))
@@ -161,9 +161,9 @@ export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
     : checkedValue(frame, node, given, isChanged(frame, access));
   const through = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
   if (local?.isReference === true && local.isOuter !== true)
-    owner = through(warned(frame, node, "unmoved", owner.code, `${given.code}$$since`));
+    owner = through(withWarning(frame, node, "unmoved", owner.code, `${given.code}$$since`));
   if (isChanged(frame, access) && fits(frame, type, "Node"))
-    owner = through(warned(frame, frame.changed!, "changed", owner.code));
+    owner = through(withWarning(frame, frame.changed!, "changed", owner.code));
   return owner;
 }
 
@@ -194,7 +194,7 @@ function unsigned(frame: Frame, node: Ast, value: Value): string {
   // Checked and unchecked steps must infer the same variable types.
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
-  const checked = warned(frame, node, "unsigned", exact);
+  const checked = withWarning(frame, node, "unsigned", exact);
   if (acts !== true) return `(${checked}, ${code})`;
   if (value.isClamped === true) return `$floor_f64(${checked})`;
   return isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]) ? `word$(${checked})` : code;

@@ -10,7 +10,7 @@ import { HOOKS, START_NODE, hasExport, hasHook } from "../hooks.js";
 import { attempt, convert, fits, shownType, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { hidesContext, resultOf } from "./functions.js";
-import { made, type Ast } from "./syntax.js";
+import { makeNode, type Ast } from "./syntax.js";
 import { read } from "./variables.js";
 
 /**
@@ -28,7 +28,7 @@ export function engineCall(
   const failed = {
     code: "",
     type: results.split(" ")[0]!,
-    node: made({ range: { start: 0, end: 0 } }, "Missing"),
+    node: makeNode({ range: { start: 0, end: 0 } }, "Missing"),
   };
   return attempt(frame, () => checkedCall(frame, name, results, takes)) ?? failed;
 }
@@ -38,28 +38,29 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
   const { file } = frame;
   const wanted = `${name}(${takes.join(", ")}): ${shownType(results.split(" ")[0]!)}`;
   const found = file.find(name) ?? file.fail(null, `must have a function ${wanted}`);
-  const wrong = (): never => found.file.fail(found.node.name, `must be ${wanted}`);
-  if (found.node.kind !== "FunctionDeclaration" || !hidesContext(found)) wrong();
+  const failSignature = (): never => found.file.fail(found.node.name, `must be ${wanted}`);
+  if (found.node.kind !== "FunctionDeclaration" || !hidesContext(found)) failSignature();
   const passed = found.node.parameters.map((each, index) => {
-    const [variable = "", given = ""] = takes[index]?.split(": ") ?? wrong();
+    const [variable = "", given = ""] = takes[index]?.split(": ") ?? failSignature();
     const type = found.file.parameterType(each);
     // A handler may narrow its node parameter to a group type.
     return (given === "Node" ? fits(frame, type, given) : fits(frame, given, type))
       ? `, ${variable}`
-      : wrong();
+      : failSignature();
   });
   const returned = resultOf(frame, found);
   const { type } = returned;
   const result =
-    results.split(" ").find((each) => each === "void" || fits(frame, type, each)) ?? wrong();
-  const called = found.file === file ? name : `${name}$`;
+    results.split(" ").find((each) => each === "void" || fits(frame, type, each)) ??
+    failSignature();
+  const localName = found.file === file ? name : `${name}$`;
   const from = relativePath(dirname(file.path), found.file.path).slice(0, -3);
-  if (called !== name)
+  if (localName !== name)
     frame.functions.set(
-      called,
-      `import { ${found.node.name.text} as ${called} } from "./${from}";`,
+      localName,
+      `import { ${found.node.name.text} as ${localName} } from "./${from}";`,
     );
-  const value = read(frame, `${called}(c$${passed.join("")})`, returned);
+  const value = read(frame, `${localName}(c$${passed.join("")})`, returned);
   return {
     code:
       result === "void"
@@ -130,7 +131,7 @@ export function checkHooks(frame: Frame, code: string): void {
  */
 export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => boolean): string {
   const { file } = frame;
-  const begin = has("handleMessages") || has("handleTurns") ? beginning(frame, "node") : "";
+  const begin = has("handleMessages") || has("handleTurns") ? startStatement(frame, "node") : "";
   if (begin === "") return "";
   const onStart = file.find("onStart");
   if (onStart !== undefined && has("handleMessages"))
@@ -158,7 +159,7 @@ export function startedAt({ file, words }: Frame) {
  * Generates the statement that starts a node on its first turn or message, including after a restart.
  * @returns "" if nodes need no initialisation
  */
-export function beginning(frame: Frame, node: string): string {
+export function startStatement(frame: Frame, node: string): string {
   const { get, set } = startedAt(frame) ?? {};
   if (get === undefined) return "";
   const onStart =

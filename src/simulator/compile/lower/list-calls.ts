@@ -4,7 +4,7 @@
  */
 import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
-import { codeAs, everyOne, shapeOf, shownType, valueOf } from "./frame.js";
+import { codeAs, lowerEach, shapeOf, shownType, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import { NULL, type Value } from "./values.js";
 import { callback } from "./functions.js";
@@ -38,7 +38,7 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
   const { members } = shapeOf(frame, type)!;
   const before: string[] = [];
   const list = hold(frame, call, self, before);
-  const given = everyOne(frame, names, (name, index) => {
+  const given = lowerEach(frame, names, (name, index) => {
     const member = Object.hasOwn(members, name.text) ? members[name.text]! : undefined;
     if (member === undefined || member.takes !== undefined)
       return frame.file.fail(name, `${type} has no ${name.text}`);

@@ -1,7 +1,7 @@
 /** Lowers `Math` and `Number`, so that both backends compute identical values. */
 import { meantName } from "../../../shared/check.js";
-import { isUnsigned, numberOf, numberType, power, signed } from "./arithmetic.js";
-import { checkedNumber, warned } from "./checks.js";
+import { isUnsigned, numberOf, numberType, power, signedResult } from "./arithmetic.js";
+import { checkedNumber, withWarning } from "./checks.js";
 import { anyActs, checkType, valuesOf, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { after, hold } from "./order.js";
@@ -12,13 +12,26 @@ import type { Range } from "./values.js";
 
 type Rule = (frame: Frame, values: readonly Value[], node: Ast) => Value;
 
-const ofFloat =
+const floatFunction =
   (template: string): Rule =>
   (frame, [x]) => ({
     code: template.replace("%1", () => floatOf(frame, x!)),
     type: "f64",
     acts: anyActs(x!),
   });
+
+/** Code for the integer quotient of two u32 values. */
+function quotientCode(
+  frame: Frame,
+  call: Ast,
+  a: Value,
+  b: Value,
+  needsZeroCheck: boolean,
+): string {
+  if (needsZeroCheck) return `quotient$(${a.code}, ${withWarning(frame, call, "divisor", b.code)})`;
+  const isTopLevelConstant = frame.result === undefined;
+  return isTopLevelConstant ? `((${a.code} / ${b.code}) >>> 0)` : `$div32(${a.code}, ${b.code})`;
+}
 
 function rounding(name: string): Rule {
   return (frame, [value], call) => {
@@ -28,14 +41,9 @@ function rounding(name: string): Rule {
     const exact = `Math.${name}(${x})`;
     const [a, b] = value!.quotient ?? [];
     if (a && b && [a, b].every(isUnsigned) && (name === "floor" || name === "trunc")) {
-      const isFinite = frame.file.wraps || rangeOf(b)[0] >= 1;
-      const code =
-        frame.result === undefined && isFinite
-          ? `((${a.code} / ${b.code}) >>> 0)`
-          : isFinite
-            ? `$div32(${a.code}, ${b.code})`
-            : `quotient$(${a.code}, ${warned(frame, call, "divisor", b.code)})`;
-      const most = isFinite ? Math.floor(rangeOf(a)[1] / rangeOf(b)[0]) : Infinity;
+      const needsZeroCheck = !(frame.file.wraps || rangeOf(b)[0] >= 1);
+      const code = quotientCode(frame, call, a, b, needsZeroCheck);
+      const most = needsZeroCheck ? Infinity : Math.floor(rangeOf(a)[1] / rangeOf(b)[0]);
       return whole(frame, { code, type: "u32", exact, range: [0, most], acts });
     }
     if (frame.file.wraps && name !== "ceil")
@@ -48,14 +56,15 @@ function rounding(name: string): Rule {
   };
 }
 
-function extreme(name: "min" | "max"): Rule {
+function minOrMax(name: "min" | "max"): Rule {
   return (frame, values) => {
     const type = numberType(values);
     const acts = anyActs(...values);
     const ranges = values.map(rangeOf);
-    const isOpen = ranges.some(([least, most]) => most - least === Infinity);
-    const [least, most] = [0, 1].map((end) => Math[name](...ranges.map((each) => each[end]!)));
-    const range: Range = [least!, isOpen ? Infinity : most!];
+    const isUnbounded = ranges.some(([least, most]) => most - least === Infinity);
+    const lower = Math[name](...ranges.map(([least]) => least));
+    const upper = Math[name](...ranges.map(([, most]) => most));
+    const range: Range = [lower, isUnbounded ? Infinity : upper];
     const fitsType =
       type !== "f64" &&
       values.every((each, i) => each.exact === undefined && isWithin(ranges[i]!, limitsOf(type)));
@@ -88,7 +97,7 @@ const absolute: Rule = (frame, [value]) => {
 };
 
 /** A rule for a numeric predicate. The template may use its argument, `%1`, more than once. */
-const test =
+const predicate =
   (template: string): Rule =>
   (frame, [value], node) => {
     const before: string[] = [];
@@ -102,8 +111,8 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.ceil": [1, rounding("ceil")],
   "Math.round": [1, rounding("round")],
   "Math.trunc": [1, rounding("trunc")],
-  "Math.min": [0, extreme("min")],
-  "Math.max": [0, extreme("max")],
+  "Math.min": [0, minOrMax("min")],
+  "Math.max": [0, minOrMax("max")],
   "Math.abs": [1, absolute],
   "Math.sign": [
     1,
@@ -113,13 +122,13 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
         acts: anyActs(x!),
       }),
   ],
-  "Math.sqrt": [1, ofFloat("Math.sqrt(%1)")],
-  "Math.log": [1, ofFloat("$log_f64(%1)")],
-  "Math.log2": [1, ofFloat("logarithm$(%1, 2.0)")],
-  "Math.log10": [1, ofFloat("logarithm$(%1, 10.0)")],
-  "Math.exp": [1, ofFloat("$exp_f64(%1)")],
-  "Math.sin": [1, ofFloat("sine$(%1, 0.0)")],
-  "Math.cos": [1, ofFloat("sine$(%1, 1.0)")],
+  "Math.sqrt": [1, floatFunction("Math.sqrt(%1)")],
+  "Math.log": [1, floatFunction("$log_f64(%1)")],
+  "Math.log2": [1, floatFunction("logarithm$(%1, 2.0)")],
+  "Math.log10": [1, floatFunction("logarithm$(%1, 10.0)")],
+  "Math.exp": [1, floatFunction("$exp_f64(%1)")],
+  "Math.sin": [1, floatFunction("sine$(%1, 0.0)")],
+  "Math.cos": [1, floatFunction("sine$(%1, 1.0)")],
   "Math.hypot": [
     2,
     (frame, [a, b]) => ({
@@ -132,7 +141,7 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.imul": [
     2,
     (frame, [a, b]) =>
-      signed(frame, `$mul32(${wordOf(a!)}, ${wordOf(b!)})`, "u32", anyActs(a!, b!)),
+      signedResult(frame, `$mul32(${wordOf(a!)}, ${wordOf(b!)})`, "u32", anyActs(a!, b!)),
   ],
   "Math.clz32": [
     1,
@@ -143,9 +152,9 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
       acts: anyActs(x!),
     }),
   ],
-  "Number.isNaN": [1, test("(%1 != %1)")],
-  "Number.isFinite": [1, test("(%1 - %1 == 0.0)")],
-  "Number.isInteger": [1, test("(%1 - Math.floor(%1) == 0.0)")],
+  "Number.isNaN": [1, predicate("(%1 != %1)")],
+  "Number.isFinite": [1, predicate("(%1 - %1 == 0.0)")],
+  "Number.isInteger": [1, predicate("(%1 - Math.floor(%1) == 0.0)")],
 };
 
 const CONSTANTS: Readonly<Record<string, number>> = {

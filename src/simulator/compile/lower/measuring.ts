@@ -5,25 +5,25 @@
 import type { Model } from "../../../protocols/model.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
 import { isGathered, sampleName } from "../../../protocols/shared/gathered.js";
-import { warned } from "./checks.js";
+import { withWarning } from "./checks.js";
 import { convert, type Frame } from "./frame.js";
-import { beginning, engineCall, startedAt } from "./handlers.js";
+import { startStatement, engineCall, startedAt } from "./handlers.js";
 
 /** Code before the loop over the nodes that are up, within it, and after it. */
 type Parts = readonly [before: string, each: string, after: string];
 
-const add = (cell: number, amount = "1.0"): string => `$addCell(c$, ${cell}, ${amount});`;
+const addToCell = (cell: number, amount = "1.0"): string => `$addCell(c$, ${cell}, ${amount});`;
 
-function offeredParts(frame: Frame, sort: NonNullable<Model["measuredAs"]>): Parts {
+function measuredAsParts(frame: Frame, sort: NonNullable<Model["measuredAs"]>): Parts {
   const { shapes } = frame.words;
   const setting = (name: string): string => shapes["settings"]!.members[name]!.get;
   const call = (name: string, result: string, ...takes: string[]): string =>
     engineCall(frame, name, result, ["node: Node", ...takes]).code;
   switch (sort) {
     case "rumor":
-      return ["", `if ($since(c$, node) != 0) ${add(0)}`, ""];
+      return ["", `if ($since(c$, node) != 0) ${addToCell(0)}`, ""];
     case "own":
-      return ["", add(0), ""];
+      return ["", addToCell(0), ""];
     case "estimate":
       return [
         `const truth$$ = ${engineCall(frame, "truth", "f64", []).code};`,
@@ -68,9 +68,9 @@ function conditionParts(frame: Frame, { until = {} }: Model): string[] {
     .filter((name) => cells.includes(name))
     .map((name) => {
       const { code } = engineCall(frame, name, "bool", ["node: Node"]);
-      return `if (${code}) ${add(cells.indexOf(name))}`;
+      return `if (${code}) ${addToCell(cells.indexOf(name))}`;
     });
-  return cells.includes(ASKED) ? [add(cells.indexOf(ASKED)), ...parts] : parts;
+  return cells.includes(ASKED) ? [addToCell(cells.indexOf(ASKED)), ...parts] : parts;
 }
 
 const EACH_UP =
@@ -88,10 +88,11 @@ function startParts(frame: Frame, model: Model): readonly [functions: string, ca
     measuredAs === "election" ||
     measuredAs === "estimate" ||
     Object.keys({ ...gauges, ...until }).length > 0;
-  const own = frame.file.find("start");
-  const hasStart = own !== undefined && own.file.source(own.node).startsWith("export");
-  if (!readsState || (hasStart && own.file === frame.file)) return ["", ""];
-  const begin = frame.file.find("onStart") === undefined ? "" : beginning(frame, "node");
+  const userStart = frame.file.find("start");
+  const hasStart =
+    userStart !== undefined && userStart.file.source(userStart.node).startsWith("export");
+  if (!readsState || (hasStart && userStart.file === frame.file)) return ["", ""];
+  const begin = frame.file.find("onStart") === undefined ? "" : startStatement(frame, "node");
   const origin =
     measuredAs === "rumor"
       ? "if ($getU32(c$, $ORIGIN) >= $getU32(c$, $FIRST) && $getU32(c$, $ORIGIN) < $getU32(c$, $END)) $informOrigin(c$);"
@@ -114,14 +115,14 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
       value.type === "bool" ? `(${value.code} ? 1.0 : 0.0)` : convert(frame, node, value, "f64");
     const of = typeof given === "string" ? undefined : given.of;
     if (isGathered(of)) return setSample(frame, name, code);
-    if (of !== "min" && of !== "max") return add(cells.indexOf(name), code);
+    if (of !== "min" && of !== "max") return addToCell(cells.indexOf(name), code);
     const found = frame.file.find(name);
     const checked = found
-      ? warned({ ...frame, file: found.file }, found.node.name, "extreme", code)
+      ? withWarning({ ...frame, file: found.file }, found.node.name, "extreme", code)
       : code;
     return `$${of === "min" ? "lower" : "raise"}Cell(c$, ${cells.indexOf(name)}, ${checked});`;
   });
-  return cells.includes("upNodes") ? [add(cells.indexOf("upNodes")), ...parts] : parts;
+  return cells.includes("upNodes") ? [addToCell(cells.indexOf("upNodes")), ...parts] : parts;
 }
 
 /** The source of `measure`, or "" if the model needs no generated one, as when only informed nodes are counted. */
@@ -135,12 +136,12 @@ export function measureText(top: Frame): string {
       "`always` would be checked before onStart has run: add a gauge or a condition, which starts all nodes at time 0",
     );
   if (model.measuredAs === undefined || numbered.cell.length === 0) return "";
-  const own = frame.file.find("measure");
-  own?.file.fail(
-    own.node.name,
+  const userMeasure = frame.file.find("measure");
+  userMeasure?.file.fail(
+    userMeasure.node.name,
     "a model with measuredAs cannot define measure(): use counts and gauges",
   );
-  const [before, each, after] = offeredParts(frame, model.measuredAs);
+  const [before, each, after] = measuredAsParts(frame, model.measuredAs);
   const [functions, begin] = startParts(frame, model);
   return `${functions}export function measure(c$: u32): void {
   ${begin}addTallies$(c$); ${before}

@@ -1,9 +1,9 @@
 /** Lowers member accesses: looks the member up, and fills in its code template (see vocabulary/shapes.ts). */
 import { meantName } from "../../../shared/check.js";
 import { INDEX, PLACE, type Argument, type Member } from "../vocabulary/shapes.js";
-import { FOR_MEMBERS, advised } from "./advice.js";
+import { FOR_MEMBERS, adviceFor } from "./advice.js";
 import { checkedIndex, placeCode } from "./checks.js";
-import { convert, everyOne, indexCode, isChanged, shapeOf, shownType, valueOf } from "./frame.js";
+import { convert, lowerEach, indexCode, isChanged, shapeOf, shownType, valueOf } from "./frame.js";
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { after, inOrder } from "./order.js";
@@ -23,7 +23,7 @@ export function memberOf(frame: Frame, node: Ast, self: Value): Member {
   }
   const owner = shownType(self.type).replace("typeof ", "");
   if (name === INDEX) return frame.file.fail(node, `${owner} is not a list`);
-  const advice = shapeOf(frame, self.type)?.each === undefined ? "" : advised(FOR_MEMBERS, name);
+  const advice = shapeOf(frame, self.type)?.each === undefined ? "" : adviceFor(FOR_MEMBERS, name);
   const isSet = known.includes("isEmpty") && known.includes("add");
   const hint =
     isSet && name !== "size" && /^(push|remove|includes|length)$/.test(name)
@@ -41,20 +41,20 @@ export function fill(
   given: readonly string[],
   { row, bound }: Pick<Member, "row" | "bound"> = {},
 ): string {
-  const own = (code: string): string => code.replaceAll("%0", () => self.code);
-  return template.replace(/%([@\d])/g, (_, what: string) => {
-    if (what === "0") return self.code;
-    if (what === "1" && bound !== undefined) {
+  const withSelf = (code: string): string => code.replaceAll("%0", () => self.code);
+  return template.replace(/%([@\d])/g, (_, placeholder: string) => {
+    if (placeholder === "0") return self.code;
+    if (placeholder === "1" && bound !== undefined) {
       const isWrite = isChanged(frame, node.kind === "Call" ? node.expression : node);
       return checkedIndex(frame, node, given[0]!, {
-        bound: own(bound),
+        bound: withSelf(bound),
         isWrite,
         what: "the index of ",
       });
     }
-    if (what !== "@") return given[Number(what) - 1]!;
-    if (self.local?.isFixed !== true) return own(row!.address);
-    self.local.rows.set(row!.name, own(row!.address));
+    if (placeholder !== "@") return given[Number(placeholder) - 1]!;
+    if (self.local?.isFixed !== true) return withSelf(row!.address);
+    self.local.rows.set(row!.name, withSelf(row!.address));
     return `${self.code}$${row!.name}`;
   });
 }
@@ -93,7 +93,7 @@ export function argumentsOf(
   const list = takes.map(({ name, type }) => `${name}: ${shownType(type)}`).join(", ");
   const wrong = (): never => file.fail(call, `${file.source(call.expression)} takes (${list})`);
   if (nodes.length > takes.length) wrong();
-  return everyOne(frame, takes, ({ name, type, otherwise }, index) => {
+  return lowerEach(frame, takes, ({ name, type, otherwise }, index) => {
     const node = nodes[index];
     if (node === undefined) return { code: otherwise ?? wrong(), type };
     const value = valueOf(frame, node);

@@ -56,8 +56,12 @@ export function inOrder(
   before: string[],
 ): readonly Value[] {
   if (!operands.some(({ acts }) => acts)) return operands;
-  const changing = operands.flatMap((each, index) => (isStable(each) ? [] : index));
-  const used = [...template.matchAll(/%([@\d])/g)].map(([, what]) => Number(what) || 0);
-  if (used.filter((index) => changing.includes(index)).join() === changing.join()) return operands;
+  const unstable = operands.flatMap((each, index) => (isStable(each) ? [] : index));
+  // `%@` is the row of the owner, which is operand 0.
+  const uses = [...template.matchAll(/%([@\d])/g)].map(([, mark]) =>
+    mark === "@" ? 0 : Number(mark),
+  );
+  const unstableUses = uses.filter((index) => unstable.includes(index));
+  if (unstableUses.join() === unstable.join()) return operands;
   return operands.map((each) => hold(frame, node, each, before));
 }

@@ -11,7 +11,7 @@ import {
   type Sending,
 } from "../vocabulary/shapes.js";
 import { checkedIndex, placeCode } from "./checks.js";
-import { codeAs, everyOne, type Frame } from "./frame.js";
+import { codeAs, lowerEach, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { argumentsOf } from "./members.js";
 import type { Ast } from "./syntax.js";
@@ -41,7 +41,7 @@ function entriesOf(
   const names = node?.names.map(({ text }) => text) ?? [];
   const lacks = known.some(({ name, isOptional }) => isOptional === false && !names.includes(name));
   if (lacks || new Set(names).size < names.length) wrong();
-  return everyOne(frame, names, (name, index) => {
+  return lowerEach(frame, names, (name, index) => {
     const { type } = known.find((each) => each.name === name) ?? wrong();
     return { name, type, code: codeAs(frame, node!.values[index]!, type) };
   });

@@ -9,7 +9,7 @@ import {
   commonType,
   convert,
   isEnumeration,
-  outcome,
+  resultOrError,
   shapeOf,
   shownType,
   valueOf,
@@ -18,7 +18,7 @@ import type { Frame } from "./frame.js";
 import type { Local } from "./values.js";
 import { fill } from "./members.js";
 import { StepError } from "./source.js";
-import { contains, goesOn, made, type Ast } from "./syntax.js";
+import { contains, rightSideCondition, makeNode, type Ast } from "./syntax.js";
 import { declare, failedLocal, isAssigned, newLocal } from "./variables.js";
 import { wordOf } from "./whole.js";
 
@@ -125,11 +125,11 @@ function expressionStatement(frame: Frame, node: Ast): string {
     return `if (${guard.code}) { ${value.code}; }`;
   }
   if (!/^(&&|\|\||\?\?)=/.test(node.sign) || mayAct(node.left)) return `${effect(frame, node)};`;
-  const ifTrue = made(node, "Expression", { expression: { ...node, sign: "=" } });
+  const ifTrue = makeNode(node, "Expression", { expression: { ...node, sign: "=" } });
   return statement(
     frame,
-    made(node, "If", {
-      condition: goesOn(node.sign.slice(0, 2), node.left),
+    makeNode(node, "If", {
+      condition: rightSideCondition(node.sign.slice(0, 2), node.left),
       ifTrue,
       ifFalse: null,
     }),
@@ -220,30 +220,32 @@ function countedLoop(frame: Frame, node: Ast): string {
 /** `for … of` becomes a counted loop. */
 function forOfLoop(frame: Frame, node: Ast): string {
   const name = node.declarations[0]!.name.text;
-  const head = outcome(frame, () => {
+  const head = resultOrError(frame, () => {
     if (node.declarations[0]!.kind === "LoopPattern") frame.file.refuse(node.declarations[0]!);
-    const over = valueOf(frame, node.iterable);
-    const each = shapeOf(frame, over.type)?.each;
+    const iterable = valueOf(frame, node.iterable);
+    const each = shapeOf(frame, iterable.type)?.each;
     return [
-      over,
-      each ?? frame.file.fail(node, `cannot iterate over ${shownType(over.type)}`),
+      iterable,
+      each ?? frame.file.fail(node, `cannot iterate over ${shownType(iterable.type)}`),
     ] as const;
   });
   if (head instanceof StepError)
     return block(frame, node.body, new Map([[name, failedLocal(head)]]));
-  const [over, each] = head;
+  const [iterable, each] = head;
   const isFixed = node.text === "const" || !isAssigned(node.body, name);
   const at = `${name}$$at`;
   const end = `${name}$$end`;
-  const self = over.code === "" ? over : { code: `${name}$$of`, type: over.type };
-  const code = (template: string): string => fill(frame, node, template, self, [at, end]);
-  const owner = self === over ? "" : `${self.code}: u32 = ${over.code}, `;
-  const first = `${owner}${end}: u32 = ${code(each.end)}, ${at}: u32 = ${code(each.from)}`;
-  const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(each.type)} = ${code(each.item ?? "%1")};`;
+  const self = iterable.code === "" ? iterable : { code: `${name}$$of`, type: iterable.type };
+  const fillTemplate = (template: string): string => fill(frame, node, template, self, [at, end]);
+  const owner = self === iterable ? "" : `${self.code}: u32 = ${iterable.code}, `;
+  const initialiser = `${owner}${end}: u32 = ${fillTemplate(each.end)}, ${at}: u32 = ${fillTemplate(each.from)}`;
+  const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(each.type)} = ${fillTemplate(each.item ?? "%1")};`;
   const body = block(frame, node.body, new Map([[name, newLocal(each.type, isFixed)]]), item);
   // forEach does not visit the entries that it adds to a list.
   const limit = node.sign === "forEach" && each.isLive && !each.isOpen ? `${end} > ${at} && ` : "";
-  return `for (let ${first}; ${limit}${at} ${each.isOpen ? "!=" : "<"} ${each.isLive ? code(each.end) : end}; ${at} = ${code(each.next ?? "%1 + 1")}) ${body}`;
+  const test = `${at} ${each.isOpen ? "!=" : "<"} ${each.isLive ? fillTemplate(each.end) : end}`;
+  const step = `${at} = ${fillTemplate(each.next ?? "%1 + 1")}`;
+  return `for (let ${initialiser}; ${limit}${test}; ${step}) ${body}`;
 }
 
 function switchStatement(frame: Frame, node: Ast): string {

@@ -4,7 +4,16 @@
  * types stop changing.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
-import { commonType, convert, demand, fits, learn, outcome, shapeOf, valueOf } from "./frame.js";
+import {
+  commonType,
+  convert,
+  demand,
+  fits,
+  learn,
+  resultOrError,
+  shapeOf,
+  valueOf,
+} from "./frame.js";
 import type { Frame } from "./frame.js";
 import { NULL, type Guess, type Local, type Value } from "./values.js";
 import { hold, sequence, zeroOf } from "./order.js";
@@ -17,7 +26,7 @@ import type { Range } from "./values.js";
  * The assumed limit on how far a step counts with `++`. Upper bounds are rounded up to a multiple of it, so that
  * inference converges quickly.
  */
-const COUNTED = 2 ** 29;
+const INCREMENTS_MAX = 2 ** 29;
 
 export function newLocal(type: string, isFixed: boolean): Local {
   return { type, isFixed, rows: new Map() };
@@ -38,7 +47,7 @@ export function guessOf({ guesses }: Frame, node: Ast): Guess {
 }
 
 /** Lowers until the guesses are stable. Only the errors of the last pass count. */
-export function settled(frame: Frame, lower: () => string): string {
+export function lowerUntilStable(frame: Frame, lower: () => string): string {
   for (const errors = frame.errors.length; ; frame.errors.length = errors) {
     const { version } = frame.guesses;
     const text = lower();
@@ -47,29 +56,29 @@ export function settled(frame: Frame, lower: () => string): string {
   }
 }
 
-const isWhole = (type = ""): boolean => type === "u32" || type === "i32";
+const isInteger = (type = ""): boolean => type === "u32" || type === "i32";
 
 /** Whether an integer variable must be stored as an f64, because it may overflow 32 bits. */
 function isWide({ type, clamps, wraps, isRead }: Guess): boolean {
-  return isWhole(type) && (clamps === true || (wraps === true && isRead === true));
+  return isInteger(type) && (clamps === true || (wraps === true && isRead === true));
 }
 
 /** Whether a second variable tracks the low 32 bits. Hashes need them, and an f64 loses them in a large product. */
-const hasWord = (guess: Guess): boolean => isWide(guess) && guess.wraps === true;
+const tracksLowBits = (guess: Guess): boolean => isWide(guess) && guess.wraps === true;
 
 const lowBits = (name: string, value: Value): string =>
   value.acts === true ? `word$(${name})` : wordOf(value);
 
 /** The assignment to a variable without a declared type. */
-export function assigned(
+export function assignmentCode(
   frame: Frame,
   node: Ast,
   { name, guess }: { name: string; guess: Guess },
   value: Value,
   counts = false,
 ): string {
-  const code = `${name} = ${stored(frame, node, guess, value, counts)}`;
-  if (!hasWord(guess)) return code;
+  const code = `${name} = ${widenAndStore(frame, node, guess, value, counts)}`;
+  if (!tracksLowBits(guess)) return code;
   const before: string[] = [];
   const low = { code: lowBits(name, value), type: "u32" };
   const { code: word } = value.acts === true ? low : hold(frame, node, low, before);
@@ -79,7 +88,8 @@ export function assigned(
 /** The value of a variable. */
 export function readLocal(frame: Frame, name: string, local: Local): Value {
   const value = { ...read(frame, name, local), local };
-  if (local.guess === undefined || !hasWord(local.guess) || local.isOuter === true) return value;
+  if (local.guess === undefined || !tracksLowBits(local.guess) || local.isOuter === true)
+    return value;
   return { ...value, code: bitsOf({ code: `${name}$$word`, type: "u32" }, local.type) };
 }
 
@@ -87,7 +97,7 @@ export function storedType({ type, guess }: Pick<Local, "type" | "guess">): stri
   return guess !== undefined && isWide(guess) ? "f64" : portableType(type);
 }
 
-function widened(frame: Frame, node: Ast, { type, mayLack }: Guess, given: string): string {
+function widenType(frame: Frame, node: Ast, { type, mayLack }: Guess, given: string): string {
   const both = type === undefined || type === given ? given : commonType(frame, node, type, given);
   return mayLack === true && shapeOf(frame, both) ? `${withoutNull(both)}?` : both;
 }
@@ -96,7 +106,7 @@ function widened(frame: Frame, node: Ast, { type, mayLack }: Guess, given: strin
  * Widens a variable's inferred type and range to include an assigned value.
  * @returns code for the value, converted to the variable's storage type
  */
-export function stored(
+export function widenAndStore(
   frame: Frame,
   node: Ast,
   guess: Guess,
@@ -104,10 +114,10 @@ export function stored(
   counts = false,
 ): string {
   if (guess.type === "null" && value.type !== "null") learn(frame, guess, { isTried: true });
-  const type = widened(frame, node, guess, value.type);
+  const type = widenType(frame, node, guess, value.type);
   learn(frame, guess, { type });
   if (type === "null") return "";
-  if (!isWhole(type) || frame.file.wraps) return convert(frame, node, value, type);
+  if (!isInteger(type) || frame.file.wraps) return convert(frame, node, value, type);
   const [least, most] = rangeOf(value);
   if (least < 0) learn(frame, guess, { isNegative: true });
   if (counts) learn(frame, guess, { counts });
@@ -115,13 +125,14 @@ export function stored(
   else if (value.exact !== undefined) learn(frame, guess, { wraps: true });
   else
     learn(frame, guess, {
-      most: Math.max(guess.most, Math.ceil((most + 1) / COUNTED) * COUNTED - 1),
+      most: Math.max(guess.most, Math.ceil((most + 1) / INCREMENTS_MAX) * INCREMENTS_MAX - 1),
     });
-  if (mostOf(guess) > limitsOf(type)[1]) learn(frame, guess, { wraps: true });
+  if (upperBoundOf(guess) > limitsOf(type)[1]) learn(frame, guess, { wraps: true });
   return isWide(guess) ? floatOf(frame, value) : bitsOf(value, type);
 }
 
-const mostOf = ({ most, counts }: Guess): number => most + (counts === true ? COUNTED : 0);
+const upperBoundOf = ({ most, counts }: Guess): number =>
+  most + (counts === true ? INCREMENTS_MAX : 0);
 
 /** The value of a variable, or of a call whose type is guessed. */
 export function read(
@@ -130,10 +141,10 @@ export function read(
   local: Pick<Local, "type" | "guess" | "range">,
 ): Value {
   const { type, guess } = local;
-  if (guess === undefined || !isWhole(type) || frame.file.wraps) return { code, type };
+  if (guess === undefined || !isInteger(type) || frame.file.wraps) return { code, type };
   const { wraps = false, clamps = false, isNegative } = guess;
   if (!wraps && !clamps)
-    return { code, type, range: local.range ?? [limitsOf(type)[0], mostOf(guess)] };
+    return { code, type, range: local.range ?? [limitsOf(type)[0], upperBoundOf(guess)] };
   const range: Range = local.range ?? [isNegative === true ? -Infinity : 0, Infinity];
   if (isWide(guess)) return fromFloat(code, type, range, !wraps && type === "u32");
   // `exact` is a placeholder. If it reaches the output, `demand` widens the variable for the next pass.
@@ -146,7 +157,7 @@ export function read(
  */
 export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
   const scope = frame.scopes.at(-1) ?? new Map<string, Local>();
-  const code = outcome(frame, () => declaration(frame, node, scope, isFixed));
+  const code = resultOrError(frame, () => declaration(frame, node, scope, isFixed));
   if (!(code instanceof StepError)) return code + referenceCheck(frame, node.name.text, scope);
   if (!scope.has(node.name.text)) scope.set(node.name.text, failedLocal(code));
   throw code;
@@ -173,7 +184,7 @@ function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed
   if (value !== null && shapeOf(frame, value.type)?.isScope === true)
     file.fail(node, `${file.source(node.initializer!)} cannot be stored; use it where you need it`);
   if (node.type === null && frame.result !== undefined)
-    return inferred(frame, node, value, isFixed);
+    return inferredDeclaration(frame, node, value, isFixed);
   const type = node.type === null ? value!.type : file.typeOf(node.type);
   scope.set(name, newLocal(type, isFixed));
   const code =
@@ -185,13 +196,18 @@ function firstValue(frame: Frame, node: Ast, type: string): string {
   return type.endsWith("?") ? convert(frame, node, NULL, type) : zeroOf(type);
 }
 
-function inferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean): string {
+function inferredDeclaration(
+  frame: Frame,
+  node: Ast,
+  value: Value | null,
+  isFixed: boolean,
+): string {
   const name = node.name.text;
   const guess = guessOf(frame, node);
   if (value === null) guess.mayLack = true;
   // Nothing has read the variable in this pass, so what is inferred here needs no further pass.
   const { version } = frame.guesses;
-  const code = value && stored(frame, node.initializer!, guess, value);
+  const code = value && widenAndStore(frame, node.initializer!, guess, value);
   frame.guesses.version = version;
   const type = guess.type ?? "null";
   const known =
@@ -200,7 +216,9 @@ function inferred(frame: Frame, node: Ast, value: Value | null, isFixed: boolean
   frame.scopes.at(-1)!.set(name, local);
   if (type === "null" && guess.isTried !== true)
     frame.file.fail(node, `${name} needs a type, such as Node | null`);
-  const word = hasWord(guess) ? `, ${name}$$word: u32 = ${value ? lowBits(name, value) : 0}` : "";
+  const word = tracksLowBits(guess)
+    ? `, ${name}$$word: u32 = ${value ? lowBits(name, value) : 0}`
+    : "";
   return `${name}: ${storedType(local)} = ${code ?? firstValue(frame, node, type)}${word}`;
 }
 

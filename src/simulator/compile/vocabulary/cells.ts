@@ -37,14 +37,14 @@ export function addCells(draft: Draft): void {
 
 function addTallies({ shapes, globals, functions }: Draft): void {
   const cells = shapes["cells"]!.members;
-  const added = (to: Member, amount: string): string =>
+  const addCode = (to: Member, amount: string): string =>
     to.set!.replace("%v", () => `${to.get} + ${amount}`);
   const statements = Object.entries(shapes["count"]!.members).map(([name, tally]) => {
     const cell = Object.hasOwn(cells, name) ? cells[name]! : undefined;
-    if (cell?.type === "f64" && tally.type === "f64") return `${added(cell, tally.get)};`;
+    if (cell?.type === "f64" && tally.type === "f64") return `${addCode(cell, tally.get)};`;
     const [to, from] = [cell, tally].map((each) => shapes[each?.type ?? ""]?.members[INDEX]);
     if (to === undefined || from?.type !== "f64") return "";
-    const step = added(
+    const step = addCode(
       to,
       from.get.replace("%0", () => tally.get),
     ).replaceAll("%1", "i");

@@ -11,7 +11,7 @@ import {
 } from "../../../protocols/model-types.js";
 import type { Protocol } from "../../../protocols/protocol.js";
 import { capitalised } from "../../../shared/capital.js";
-import { extentCode, membersOf, nameOf, namedSlots, packed, slotMember } from "./memory.js";
+import { extentCode, membersOf, nameOf, namedSlots, packCode, slotMember } from "./memory.js";
 import type { Draft } from "./memory.js";
 import { addAll, addEnumeration, type Argument, type Sending } from "./shapes.js";
 
@@ -32,26 +32,26 @@ export function addLetters(draft: Draft, transport: Transport): void {
   for (const letter of layout.letters) {
     checkLetter(draft, letter);
     const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(letter.name));
-    const own = `${capitalised(letter.name)}${isTaken ? "Message" : ""}`;
-    const like = draft.letters.find(({ name, isOverLink }) => {
+    const typeName = `${capitalised(letter.name)}${isTaken ? "Message" : ""}`;
+    const sameShapeAs = draft.letters.find(({ name, isOverLink }) => {
       return name === letter.like && isOverLink === letter.isOverLink;
     });
-    if (like !== undefined) aliases[own] = like.shape;
+    if (sameShapeAs !== undefined) aliases[typeName] = sameShapeAs.shape;
     else
-      shapes[own] = {
+      shapes[typeName] = {
         base: "Message",
         isAddress: true,
         members: membersOf(draft, letter.type, "%0"),
       };
-    if (like === undefined && layout.link !== undefined && !letter.isOverLink) {
-      refuseLink(draft, own, letter);
+    if (sameShapeAs === undefined && layout.link !== undefined && !letter.isOverLink) {
+      refuseLink(draft, typeName, letter);
     }
     const stamp = letter.type.slots.find(({ name }) => name === STARTED_AT);
     // The engine itself sets the broken-connection timer, without the node's start time.
     const isStamped = stamp !== undefined && letter.name !== transport.onBreak;
     const startedAt = isStamped ? slotMember(draft, stamp, "m").get : undefined;
-    draft.letters.push({ ...letter, shape: like?.shape ?? own, startedAt });
-    addSending(draft, letter, like?.shape ?? own, transport);
+    draft.letters.push({ ...letter, shape: sameShapeAs?.shape ?? typeName, startedAt });
+    addSending(draft, letter, sameShapeAs?.shape ?? typeName, transport);
   }
 }
 
@@ -137,20 +137,22 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
 /** Generates the writes of a message's members, with one store per word. Member `x` is read from the variable `x_`. */
 function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
   const slots = type.slots.filter(({ name }) => given.includes(name));
-  const isWhole = (slot: Slot): boolean => slot.type.sort === "number" && slot.type.name !== "f64";
+  const isPacked = (slot: Slot): boolean => slot.type.sort === "number" && slot.type.name !== "f64";
+  /** The address and the word index of a slot, as arguments of `$setU32`. */
   const placeOf = ({ base, bit }: Slot): string =>
     `m${base === 0 ? "" : ` + ${extentCode(draft, base)}`}, ${bit >>> 5}`;
   const words = new Map<string, string>();
-  for (const [place, inWord] of Map.groupBy(slots.filter(isWhole), placeOf)) {
+  for (const [place, inWord] of Map.groupBy(slots.filter(isPacked), placeOf)) {
     const parts = inWord.map((slot) =>
-      packed(slot.type as NumberType, `${slot.name}_`, slot.bit & 31),
+      packCode(slot.type as NumberType, `${slot.name}_`, slot.bit & 31),
     );
     words.set(place, `(${parts.join(" | ")}) >>> 0`);
   }
+  // The first word after the header is the payload, which the call that posts the message writes.
   const payload = words.get(`m, ${HEADER_WORDS}`) ?? "0";
   words.delete(`m, ${HEADER_WORDS}`);
   const others = slots
-    .filter((slot) => !isWhole(slot))
+    .filter((slot) => !isPacked(slot))
     .map((slot) => {
       const { get, set } = slotMember(draft, slot, "m");
       if (set !== undefined) return `${set.replace("%v", `${slot.name}_`)};`;

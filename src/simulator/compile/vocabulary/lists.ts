@@ -19,47 +19,55 @@ export interface ListCode {
   readonly capacity: string | undefined;
 }
 
+/** Whether an entry is a record, list or set. Those have no setter: they are passed by address and copied as bytes. */
+const isComposite = (entry: Member): boolean => entry.set === undefined;
+
+/** Code for a null entry, or undefined if entries cannot be null. */
+function nullCodeOf(entry: Member): string | undefined {
+  if (isComposite(entry)) return "0";
+  return portableType(entry.type) === "u32" ? NONE : undefined;
+}
+
+/** Helpers that write the code of one list type's methods. */
 function toolsOf(
   { functions, checkedFunctions }: Vocabulary,
   { text, entry, entryBytes, start, length }: ListCode,
 ) {
-  const placed = (template: string, index: string): string =>
+  const fillTemplate = (template: string, index: string): string =>
     template.replaceAll("%0", "list").replaceAll("%1", index);
-  const prefix = text.replace(/\W/g, (sign) => `_${sign.charCodeAt(0)}`);
+  const typeSuffix = text.replace(/\W/g, (sign) => `_${sign.charCodeAt(0)}`);
+  const functionName = (name: string): string => `${name}$${typeSuffix}$`;
   const address = (index: string): string => `(${start} + $mul32(${index}, ${entryBytes}))`;
   return {
     address,
-    get: (index: string): string => placed(entry.get, index),
+    functionName,
+    get: (index: string): string => fillTemplate(entry.get, index),
     put: (index: string, value: string): string =>
-      entry.set === undefined
+      isComposite(entry)
         ? `$copyShort(${address(index)}, ${value}, ${entryBytes});`
-        : `${placed(entry.set, index).replace("%v", () => value)};`,
-    each: `for (let i: u32 = 0; i < ${length}; i++)`,
-    /** Code for a null entry, or undefined if entries cannot be null. */
-    none: entry.set === undefined ? "0" : portableType(entry.type) === "u32" ? NONE : undefined,
-    call: (name: string): string => `${name}$${prefix}$`,
+        : `${fillTemplate(entry.set!, index).replace("%v", () => value)};`,
+    forEachIndex: `for (let i: u32 = 0; i < ${length}; i++)`,
     /** In checked steps, makes a method report the index ranges of the records that it moves. */
-    moves: (name: string, ...ranges: (readonly [string, string])[]): void => {
-      if (entry.set !== undefined) return;
-      const called = `${name}$${prefix}$`;
+    reportMoves: (name: string, ...ranges: (readonly [string, string])[]): void => {
+      if (!isComposite(entry)) return;
+      const callee = functionName(name);
       const notes = ranges.map(([from, end]) => `check$moved(${address(from)}, ${address(end)});`);
-      checkedFunctions[called] = functions[called]!.replace("{", () => `{ ${notes.join(" ")}`);
+      checkedFunctions[callee] = functions[callee]!.replace("{", () => `{ ${notes.join(" ")}`);
     },
     /**
      * Defines a method that is implemented by a generated function.
      * @param takes each as "name type"
      */
     define: (name: string, type: string, body: string, ...takes: string[]): Member => {
-      const called = `${name}$${prefix}$`;
-      const list = takes.map((each) => each.split(" "));
-      const typed = list.map(([each, given]) => `, ${each}: ${portableType(given!)}`).join("");
-      functions[called] =
-        `function ${called}(c$: u32, list: u32${typed}): ${portableType(type)} { ${body} }`;
-      return method(
-        type,
-        `${called}(c$, %0${list.map((_, i) => `, %${i + 1}`).join("")})`,
-        ...takes,
-      );
+      const callee = functionName(name);
+      const parameters = takes
+        .map((each) => each.split(" "))
+        .map(([parameter, itsType]) => `, ${parameter}: ${portableType(itsType!)}`)
+        .join("");
+      functions[callee] =
+        `function ${callee}(c$: u32, list: u32${parameters}): ${portableType(type)} { ${body} }`;
+      const placeholders = takes.map((_, i) => `, %${i + 1}`).join("");
+      return method(type, `${callee}(c$, %0${placeholders})`, ...takes);
     },
   };
 }
@@ -68,108 +76,121 @@ type Tools = ReturnType<typeof toolsOf>;
 export function listMethods(words: Vocabulary, list: ListCode): Shape["members"] {
   const tools = toolsOf(words, list);
   return {
-    ...searching(tools, list),
-    ...ordering(tools, list),
-    ...(list.capacity !== undefined && { ...adding(tools, list), ...removing(tools, list) }),
+    ...searchMethods(tools, list),
+    ...orderMethods(tools, list),
+    ...(list.capacity !== undefined && {
+      ...addMethods(tools, list),
+      ...removeMethods(tools, list),
+    }),
   };
 }
 
-function searching(
-  { define, each, get, none, put }: Tools,
+function searchMethods(
+  { define, forEachIndex, get, put }: Tools,
   { entry, length }: ListCode,
 ): Shape["members"] {
-  const tested = (type: string, found: string, other: string, not = ""): Member => {
-    const body = `${each} { const x = ${get("i")}; if (${not}%f(x, i)) return ${found}; } return ${other};`;
+  const none = nullCodeOf(entry);
+  /** A method that returns `found` at the first entry that passes the callback (or fails it, with "!"). */
+  const searchMethod = (type: string, found: string, notFound: string, negation = ""): Member => {
+    const body = `${forEachIndex} { const x = ${get("i")}; if (${negation}%f(x, i)) return ${found}; } return ${notFound};`;
     return { type, get: "", takes: [], loop: { takes: [entry.type, "u32"], result: "bool", body } };
   };
   const value = `value ${entry.type}`;
-  const place = `const i: u32 = ((offset < 0 ? offset + ((${length}) as i32) : offset) as u32) >>> 0;`;
+  const indexFromOffset = `const i: u32 = ((offset < 0 ? offset + ((${length}) as i32) : offset) as u32) >>> 0;`;
   return {
-    some: tested("bool", "true", "false"),
-    every: tested("bool", "false", "true", "!"),
-    findIndex: tested("i32", "(i as i32)", "-1"),
+    some: searchMethod("bool", "true", "false"),
+    every: searchMethod("bool", "false", "true", "!"),
+    findIndex: searchMethod("i32", "(i as i32)", "-1"),
     ...(none !== undefined && {
-      find: tested(`${withoutNull(entry.type)}?`, "x", none),
+      find: searchMethod(`${withoutNull(entry.type)}?`, "x", none),
       at: define(
         "at",
         `${withoutNull(entry.type)}?`,
-        `${place} return i < ${length} ? ${get("i")} : ${none};`,
+        `${indexFromOffset} return i < ${length} ? ${get("i")} : ${none};`,
         "offset i32",
       ),
     }),
     // Records and lists have no ==.
-    ...(entry.set !== undefined && {
+    ...(!isComposite(entry) && {
       indexOf: define(
         "indexOf",
         "i32",
-        `${each} if (${get("i")} == value) return (i as i32); return -1;`,
+        `${forEachIndex} if (${get("i")} == value) return (i as i32); return -1;`,
         value,
       ),
       includes: define(
         "includes",
         "bool",
-        `${each} { const x = ${get("i")}; if (x == value${entry.type === "f64" ? " || (x != x && value != value)" : ""}) return true; } return false;`,
+        `${forEachIndex} { const x = ${get("i")}; if (x == value${entry.type === "f64" ? " || (x != x && value != value)" : ""}) return true; } return false;`,
         value,
       ),
-      fill: define("fill", "void", `${each} ${put("i", "value")}`, value),
+      fill: define("fill", "void", `${forEachIndex} ${put("i", "value")}`, value),
     }),
   };
 }
 
 /** Sorting and reversing. Insertion sort is stable, in place, and fast for short lists. */
-function ordering(
-  { address, define, get, put, call, moves }: Tools,
+function orderMethods(
+  { address, define, get, put, functionName, reportMoves }: Tools,
   list: ListCode,
 ): Shape["members"] {
   const { entry, entryBytes, length } = list;
-  const bytes = `for (let k: u32 = 0; k < ${entryBytes}; k++) { const x = $getU8(${address("a")}, k); $setU8(${address("a")}, k, $getU8(${address("b")}, k)); $setU8(${address("b")}, k, x); }`;
-  const numbers = `const x = ${get("a")}; ${put("a", get("b"))} ${put("b", "x")}`;
-  define("swap", "void", entry.set === undefined ? bytes : numbers, "a u32", "b u32");
-  moves("swap", ["a", "a + 1"], ["b", "b + 1"]);
-  const sorted = (isBefore: string): string =>
-    `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isBefore}; j--) ${call("swap")}(c$, list, j, j - 1);`;
+  const swapBytes = `for (let k: u32 = 0; k < ${entryBytes}; k++) { const x = $getU8(${address("a")}, k); $setU8(${address("a")}, k, $getU8(${address("b")}, k)); $setU8(${address("b")}, k, x); }`;
+  const swapValues = `const x = ${get("a")}; ${put("a", get("b"))} ${put("b", "x")}`;
+  define("swap", "void", isComposite(entry) ? swapBytes : swapValues, "a u32", "b u32");
+  reportMoves("swap", ["a", "a + 1"], ["b", "b + 1"]);
+  const insertionSort = (isBefore: string): string =>
+    `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isBefore}; j--) ${functionName("swap")}(c$, list, j, j - 1);`;
   const later = get("j");
   const earlier = get("(j - 1)");
   const loop = {
     takes: [entry.type, entry.type],
     result: "f64",
-    body: `${sorted(`0.0 > %f(${later}, ${earlier})`)} return list;`,
+    body: `${insertionSort(`0.0 > %f(${later}, ${earlier})`)} return list;`,
   };
   // NaN comes last, as in a typed array.
   const lastNaN =
     entry.type === "f64" ? ` || (${earlier} != ${earlier} && ${later} == ${later})` : "";
-  const hasOrder = entry.set !== undefined && entry.type !== "bool";
-  const plain = hasOrder
-    ? define("sort", list.text, `${sorted(`(${earlier} > ${later}${lastNaN})`)} return list;`)
+  const hasOrder = !isComposite(entry) && entry.type !== "bool";
+  const sortAscending = hasOrder
+    ? define(
+        "sort",
+        list.text,
+        `${insertionSort(`(${earlier} > ${later}${lastNaN})`)} return list;`,
+      )
     : { type: list.text, get: "", takes: [] };
-  const reversed = `for (let i: u32 = 0; i < ${length} >>> 1; i++) ${call("swap")}(c$, list, i, ${length} - 1 - i);`;
+  const reverseLoop = `for (let i: u32 = 0; i < ${length} >>> 1; i++) ${functionName("swap")}(c$, list, i, ${length} - 1 - i);`;
   return {
-    sort: { ...plain, loop },
-    reverse: define("reverse", list.text, `${reversed} return list;`),
+    sort: { ...sortAscending, loop },
+    reverse: define("reverse", list.text, `${reverseLoop} return list;`),
   };
 }
 
-function adding({ address, define, put, call }: Tools, list: ListCode): Shape["members"] {
+function addMethods(
+  { address, define, put, functionName }: Tools,
+  list: ListCode,
+): Shape["members"] {
   const { entry, length, capacity } = list;
   const value = `value ${entry.type}`;
   const lengthen = `const n = ${length}; if (n >= ${capacity}) return 0; $setU32(list, 0, n + 1);`;
   const grows = define("grow", "u32", `${lengthen} return ${address("n")};`).get;
   // The value is copied before entries move, because it may be one of them.
-  const moved = `const end = ${call("push")}(c$, list, value); for (let j = end; j > 1 && j - 1 > ${PLACE}; j--) ${call("swap")}(c$, list, j - 1, j - 2); return end;`;
+  const pushThenSwapDown = `const end = ${functionName("push")}(c$, list, value); for (let j = end; j > 1 && j - 1 > ${PLACE}; j--) ${functionName("swap")}(c$, list, j - 1, j - 2); return end;`;
   const push = define("push", "u32", `${lengthen} ${put("n", "value")} return n + 1;`, value);
   return {
-    push: { ...push, ...(entry.set === undefined && { grows }) },
-    insert: define("insert", "u32", moved, `${PLACE} u32`, value),
-    unshift: method("u32", `${call("insert")}(c$, %0, 0, %1)`, value),
+    push: { ...push, ...(isComposite(entry) && { grows }) },
+    insert: define("insert", "u32", pushThenSwapDown, `${PLACE} u32`, value),
+    unshift: method("u32", `${functionName("insert")}(c$, %0, 0, %1)`, value),
     isFull: method("bool", `(${length.replace("list", "%0")} >= ${capacity})`),
   };
 }
 
-function removing(
-  { address, define, get, none, call, moves }: Tools,
+function removeMethods(
+  { address, define, get, functionName, reportMoves }: Tools,
   list: ListCode,
 ): Shape["members"] {
   const { entry, entryBytes, length } = list;
+  const none = nullCodeOf(entry);
   const bytesFrom = (index: string): string => `$mul32(${length} - ${index}, ${entryBytes})`;
   define(
     "shorten",
@@ -177,29 +198,29 @@ function removing(
     `if (n < ${length}) { $clearShort(${address("n")}, ${bytesFrom("n")}); $setU32(list, 0, n); }`,
     "n u32",
   );
-  const closed = `if (${PLACE} >= ${length}) return false; $copy(${address(PLACE)}, ${address(`${PLACE} + 1`)}, ${bytesFrom(`${PLACE} - 1`)}); ${call("shorten")}(c$, list, ${length} - 1); return true;`;
-  const removeAt = define("removeAt", "bool", closed, `${PLACE} u32`);
-  moves("shorten", [`$min_u32(n, ${length})`, length]);
-  moves("removeAt", [`$min_u32(${PLACE}, ${length})`, length]);
-  const taking = (name: string, index: string): Member => {
-    const removal = `${call("removeAt")}(c$, list, ${index});`;
-    if (none === undefined || entry.set === undefined)
+  const closeGap = `if (${PLACE} >= ${length}) return false; $copy(${address(PLACE)}, ${address(`${PLACE} + 1`)}, ${bytesFrom(`${PLACE} - 1`)}); ${functionName("shorten")}(c$, list, ${length} - 1); return true;`;
+  const removeAt = define("removeAt", "bool", closeGap, `${PLACE} u32`);
+  reportMoves("shorten", [`$min_u32(n, ${length})`, length]);
+  reportMoves("removeAt", [`$min_u32(${PLACE}, ${length})`, length]);
+  const takeMethod = (name: string, index: string): Member => {
+    const removal = `${functionName("removeAt")}(c$, list, ${index});`;
+    if (none === undefined || isComposite(entry))
       return define(name, "void", `if (${length} > 0) ${removal}`);
     const body = `if (${length} == 0) return ${none}; const x = ${get(index)}; ${removal} return x;`;
     return define(name, `${withoutNull(entry.type)}?`, body);
   };
-  const found = `const i = ${call("indexOf")}(c$, list, value); return i >= 0 && ${call("removeAt")}(c$, list, i as u32);`;
+  const findAndRemove = `const i = ${functionName("indexOf")}(c$, list, value); return i >= 0 && ${functionName("removeAt")}(c$, list, i as u32);`;
   return {
     length: {
       type: "u32",
       get: length.replace("list", "%0"),
-      set: `${call("shorten")}(c$, %0, %v)`,
+      set: `${functionName("shorten")}(c$, %0, %v)`,
     },
     removeAt,
-    pop: taking("pop", `(${length} - 1)`),
-    shift: taking("shift", "0"),
-    ...(entry.set !== undefined && {
-      remove: define("remove", "bool", found, `value ${entry.type}`),
+    pop: takeMethod("pop", `(${length} - 1)`),
+    shift: takeMethod("shift", "0"),
+    ...(!isComposite(entry) && {
+      remove: define("remove", "bool", findAndRemove, `value ${entry.type}`),
     }),
   };
 }

@@ -20,19 +20,19 @@ export function extentCode({ numbered }: Draft, extent: Extent): string {
 }
 
 /** Nullable values are stored plus 1, so that zeroed memory reads as null. */
-export function decoded({ name, isNullable }: NumberType, word: string): string {
+export function decodeCode({ name, isNullable }: NumberType, word: string): string {
   if (name === "bool") return `(${word} != 0)`;
   if (name === "i32") return `((${word} as i32) | 0)`;
   return isNullable ? `((${word} - 1) >>> 0)` : word;
 }
-export function encoded({ name, isNullable }: NumberType, value: string): string {
+export function encodeCode({ name, isNullable }: NumberType, value: string): string {
   if (name === "bool") return `((${value} ? 1 : 0) as u32)`;
   if (name === "i32") return `(${value} as u32)`;
   return isNullable ? `(${value} + 1)` : value;
 }
 /** Code that masks a value and shifts it to its position within a word. */
-export function packed(type: NumberType, value: string, shift: number): string {
-  const word = encoded(type, value);
+export function packCode(type: NumberType, value: string, shift: number): string {
+  const word = encodeCode(type, value);
   return type.bits === 32 ? word : `((${word} & ${2 ** type.bits - 1}) << ${shift})`;
 }
 
@@ -48,18 +48,19 @@ export function nameOf(draft: Draft, type: Type): string {
 function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   if (type.sort === "set") return setShape(draft, type);
   const bytes = extentCode(draft, type.bytes);
-  const whole = {
+  const clearAndCopy = {
     clear: method("void", `$clearShort(%0, ${bytes})`),
     copy: method("void", `$copyShort(%0, %1, ${bytes})`, `from ${type.text}`),
   };
-  if (type.sort === "record") return { members: { ...whole, ...membersOf(draft, type, "%0") } };
-  const from = (address: string): string =>
+  if (type.sort === "record")
+    return { members: { ...clearAndCopy, ...membersOf(draft, type, "%0") } };
+  const entriesAt = (address: string): string =>
     type.start === 0 ? address : `(${address} + ${type.start})`;
-  const entry = entryOf(draft, type.entry, from("%0"), "%1");
+  const entry = entryOf(draft, type.entry, entriesAt("%0"), "%1");
   if (type.length === undefined) return { members: { [INDEX]: entry } };
   const isBounded = type.start > 0;
-  const most = extentCode(draft, type.length);
-  const end = isBounded ? "$getU32(%0, 0)" : most;
+  const capacity = extentCode(draft, type.length);
+  const end = isBounded ? "$getU32(%0, 0)" : capacity;
   const raise = isBounded ? undefined : { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
   const merging = raise && {
     keepLarger: method("bool", `($${raise}(%0, %1, ${end}) == 1)`, `other ${type.text}`),
@@ -68,13 +69,13 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
     text: type.text,
     entry,
     entryBytes: extentCode(draft, type.entry.bytes),
-    start: from("list"),
+    start: entriesAt("list"),
     length: end.replace("%0", "list"),
-    capacity: isBounded ? most : undefined,
+    capacity: isBounded ? capacity : undefined,
   });
   return {
     members: {
-      ...whole,
+      ...clearAndCopy,
       length: { type: "u32", get: end },
       ...merging,
       ...methods,
@@ -93,39 +94,47 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
         ? "Subject"
         : (group ?? "u32");
   const bound = extentCode(draft, length);
-  const count = extentCode(draft, words);
-  const one = (result: string, get: string): Member => ({
+  const wordCount = extentCode(draft, words);
+  const elementMethod = (result: string, get: string): Member => ({
     ...method(result, get, "element u32"),
     bound,
   });
-  const alone = (name: string, result: string): [string, Member] => {
-    return [name, method(result, `$bits${capitalised(name)}(%0, ${count})`)];
+  const unaryMethod = (name: string, result: string): [string, Member] => {
+    return [name, method(result, `$bits${capitalised(name)}(%0, ${wordCount})`)];
   };
-  const paired = (name: string, result: string): [string, Member] => {
-    return [name, method(result, `$bits${capitalised(name)}(%0, %1, ${count})`, `other ${text}`)];
+  const binaryMethod = (name: string, result: string): [string, Member] => {
+    return [
+      name,
+      method(result, `$bits${capitalised(name)}(%0, %1, ${wordCount})`, `other ${text}`),
+    ];
   };
-  const word = { type: "u32", get: "$getU32(%0, %1)", set: "$setU32(%0, %1, %v)", bound: count };
+  const word = {
+    type: "u32",
+    get: "$getU32(%0, %1)",
+    set: "$setU32(%0, %1, %v)",
+    bound: wordCount,
+  };
   draft.shapes[`${text}.words`] = {
     isAddress: true,
-    members: { length: { type: "u32", get: count }, [INDEX]: word },
-    each: { type: "u32", from: "0", end: count, item: word.get },
+    members: { length: { type: "u32", get: wordCount }, [INDEX]: word },
+    each: { type: "u32", from: "0", end: wordCount, item: word.get },
   };
   const members = {
-    has: one("bool", "($getBit(%0, %1) != 0)"),
-    add: one("void", "$setBit(%0, %1)"),
-    delete: one("void", "$clearBit(%0, %1)"),
-    next: method(`${type}?`, `$bitsNext(%0, %1, ${count})`, "from u32"),
+    has: elementMethod("bool", "($getBit(%0, %1) != 0)"),
+    add: elementMethod("void", "$setBit(%0, %1)"),
+    delete: elementMethod("void", "$clearBit(%0, %1)"),
+    next: method(`${type}?`, `$bitsNext(%0, %1, ${wordCount})`, "from u32"),
     words: { type: `${text}.words`, get: "%0" },
     ...Object.fromEntries([
-      alone("count", "u32"),
-      alone("isEmpty", "bool"),
-      alone("clear", "void"),
-      paired("intersects", "bool"),
-      paired("countCommon", "u32"),
-      ...["copy", "addAll", "deleteAll", "keepOnly"].map((name) => paired(name, "void")),
+      unaryMethod("count", "u32"),
+      unaryMethod("isEmpty", "bool"),
+      unaryMethod("clear", "void"),
+      binaryMethod("intersects", "bool"),
+      binaryMethod("countCommon", "u32"),
+      ...["copy", "addAll", "deleteAll", "keepOnly"].map((name) => binaryMethod(name, "void")),
     ]),
   };
-  const [from, next] = ["0", "%1 + 1"].map((at) => `$bitsNext(%0, ${at}, ${count})`);
+  const [from, next] = ["0", "%1 + 1"].map((at) => `$bitsNext(%0, ${at}, ${wordCount})`);
   return { members, each: { type, from: from!, next: next!, end: NONE, isOpen: true } };
 }
 
@@ -139,11 +148,11 @@ export function entryOf(draft: Draft, type: Type, address: string, index: string
   if (type.sort !== "number") {
     return { type: name, get: `(${address} + $mul32(${index}, ${extentCode(draft, type.bytes)}))` };
   }
-  const get = decoded(type, `$get${unitOf(type)}(${address}, ${index})`);
+  const get = decodeCode(type, `$get${unitOf(type)}(${address}, ${index})`);
   return {
     type: name,
     get,
-    set: `$set${unitOf(type)}(${address}, ${index}, ${encoded(type, "%v")})`,
+    set: `$set${unitOf(type)}(${address}, ${index}, ${encodeCode(type, "%v")})`,
   };
 }
 
@@ -161,11 +170,11 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   const shift = bit & 31;
   const mask = 2 ** type.bits - 1;
   const word = `$getU${wordBits}(${place})`;
-  const others = `(${word} & ${~(mask << shift) >>> 0})`;
+  const otherBits = `(${word} & ${~(mask << shift) >>> 0})`;
   return {
     type: nameOf(draft, type),
-    get: decoded(type, `((${word} >>> ${shift}) & ${mask})`),
-    set: `$setU${wordBits}(${place}, ${packed(type, "%v", shift)} | ${others})`,
+    get: decodeCode(type, `((${word} >>> ${shift}) & ${mask})`),
+    set: `$setU${wordBits}(${place}, ${packCode(type, "%v", shift)} | ${otherBits})`,
   };
 }
 

@@ -5,7 +5,7 @@
 import { isBit } from "../../../protocols/model-entries.js";
 import type { Column } from "../../../protocols/model-layout.js";
 import type { NumberType, RecordType } from "../../../protocols/model-types.js";
-import { decoded, encoded, entryOf, extentCode, membersOf, type Draft } from "./memory.js";
+import { decodeCode, encodeCode, entryOf, extentCode, membersOf, type Draft } from "./memory.js";
 import { addAll, contextWord, method, range, type Member, type Shape } from "./shapes.js";
 
 type Members = Shape["members"];
@@ -22,10 +22,10 @@ export function addState(draft: Draft): void {
     for (const column of columns) addAll(members, columnMembers(draft, column));
     const shape = shapes[owner === "tallies" ? "count" : owner]!;
     // Declared names shadow built-in ones, so that adding a built-in never breaks an existing model.
-    Object.assign(shape.members, shape.isScope ? {} : forgetting(draft, owner, columns), members);
+    Object.assign(shape.members, shape.isScope ? {} : forgetMethod(draft, owner, columns), members);
   }
   if (layout.link !== undefined) {
-    addAll(shapes["Link"]!.members, inRow(draft, layout.link, "state", "$linkState(c$, %0)"));
+    addAll(shapes["Link"]!.members, rowMembers(draft, layout.link, "state", "$linkState(c$, %0)"));
   }
   if (draft.model.measuredAs !== undefined) addRestart(draft);
   if (layout.columns.some(({ owner }) => owner === "scratch")) return;
@@ -69,11 +69,17 @@ export function addTracked({ shapes, globals, numbered }: Draft): void {
   };
 }
 
-function inRow(draft: Draft, type: RecordType, name: string, address: string): Members {
+function rowMembers(draft: Draft, type: RecordType, name: string, address: string): Members {
   const members = Object.entries(membersOf(draft, type, "%@"));
   return Object.fromEntries(
     members.map(([key, each]) => [key, { ...each, row: { name, address } }]),
   );
+}
+
+/** Code for the index of an owner's entry in a field. */
+function indexOfOwner(owner: string): string {
+  if (owner === "world") return "0";
+  return ["shard", "tallies", "scratch"].includes(owner) ? contextWord("SHARD") : "%0";
 }
 
 /** The part of a field that belongs to one owner. */
@@ -81,16 +87,11 @@ function partOf(draft: Draft, { field, owner, type }: Column): Member {
   const at = `$field(c$, ${draft.numbered.field.indexOf(field)})`;
   if (owner === "world" && type.sort !== "number")
     return { ...entryOf(draft, type, at, "0"), get: at };
-  const index =
-    owner === "world"
-      ? "0"
-      : ["shard", "tallies", "scratch"].includes(owner)
-        ? contextWord("SHARD")
-        : undefined;
-  if (!isBit(type)) return entryOf(draft, type, at, index ?? "%0");
-  const place = `${at}, ${index ?? "%0"}`;
-  const get = decoded(type as NumberType, `$getBit(${place})`);
-  return { type: "bool", get, set: `$writeBit(${place}, ${encoded(type as NumberType, "%v")})` };
+  const index = indexOfOwner(owner);
+  if (!isBit(type)) return entryOf(draft, type, at, index);
+  const place = `${at}, ${index}`;
+  const get = decodeCode(type as NumberType, `$getBit(${place})`);
+  return { type: "bool", get, set: `$writeBit(${place}, ${encodeCode(type as NumberType, "%v")})` };
 }
 
 function columnMembers(draft: Draft, column: Column): Members {
@@ -103,21 +104,21 @@ function columnMembers(draft: Draft, column: Column): Members {
   if (!isRow) return { [field]: part };
   const record = type as RecordType;
   return part.get.includes("%0")
-    ? inRow(draft, record, field, part.get)
+    ? rowMembers(draft, record, field, part.get)
     : membersOf(draft, record, part.get);
 }
 
 /** `forget()` clears the rows of an owner, each from its first member that is not durable. */
-function forgetting(draft: Draft, owner: string, columns: readonly Column[]): Members {
+function forgetMethod(draft: Draft, owner: string, columns: readonly Column[]): Members {
   const clears = columns.flatMap((column) => {
     const { type, isRow, field } = column;
     const first =
       type.sort === "record" && type.slots.find(({ flags }) => !flags.includes("durable"));
     if (!isRow || !first) return [];
     const row = partOf(draft, { ...column, type: { ...type, text: `row.${field}` } }).get;
-    const kept = `(${extentCode(draft, first.base)} + ${first.bit >>> 3})`;
-    const bytes = `${extentCode(draft, type.bytes)} - ${kept}`;
-    return [`$clear(${row.replaceAll("%0", "node")} + ${kept}, ${bytes});`];
+    const durableBytes = `(${extentCode(draft, first.base)} + ${first.bit >>> 3})`;
+    const bytes = `${extentCode(draft, type.bytes)} - ${durableBytes}`;
+    return [`$clear(${row.replaceAll("%0", "node")} + ${durableBytes}, ${bytes});`];
   });
   if (clears.length === 0) return {};
   const name = `forget${owner}$`;

@@ -6,13 +6,13 @@ export const WRITTEN =
   "/** Written by hearsay from the model of the declaration; do not edit. */\n";
 
 /** The TypeScript name of a type. Anonymous types are given a name that starts with `$`. */
-function shown(type: string): string {
+function typeScriptName(type: string): string {
   const name = withoutNull(type);
   const isNamed = PLAIN.includes(name) || /^[A-Z]\w*$/.test(name);
-  const own = isNamed
+  const identifier = isNamed
     ? name
     : `$${name.replaceAll("?", "OrNull").replaceAll("<=", "UpTo").replace(/\W/g, "_")}`;
-  return name === type ? own : `${own} | null`;
+  return name === type ? identifier : `${identifier} | null`;
 }
 
 /** Parameter names for a callback, by its return type. */
@@ -26,24 +26,26 @@ function signature({ type, get, takes, sends, loop, grows, picks }: Member): str
     return "<T>(number: u32, list: { readonly length: u32; readonly [index: number]: T }): T | null";
   if (loop !== undefined) {
     const list = loop.takes
-      .map((each, i) => `${CALLBACKS[loop.result]![i]}: ${shown(each)}`)
+      .map((each, i) => `${CALLBACKS[loop.result]![i]}: ${typeScriptName(each)}`)
       .join(", ");
     const result = loop.result === "bool" ? "unknown" : loop.result;
-    return `(callback${get === "" ? "" : "?"}: (${list}) => ${result}): ${shown(type)}`;
+    return `(callback${get === "" ? "" : "?"}: (${list}) => ${result}): ${typeScriptName(type)}`;
   }
   if (grows !== undefined)
-    return `(value: ${shown(takes![0]!.type)} | Members$<${shown(takes![0]!.type)}>): u32`;
-  if (takes === undefined) return `: ${shown(type)}`;
-  const list = takes.map((each) => `${each.name}${each.otherwise ? "?" : ""}: ${shown(each.type)}`);
+    return `(value: ${typeScriptName(takes![0]!.type)} | Members$<${typeScriptName(takes![0]!.type)}>): u32`;
+  if (takes === undefined) return `: ${typeScriptName(type)}`;
+  const list = takes.map(
+    (each) => `${each.name}${each.otherwise ? "?" : ""}: ${typeScriptName(each.type)}`,
+  );
   if (sends !== undefined && sends.members.length > 0) {
     const members = sends.members.map(
-      (m) => `${m.name}${m.isOptional ? "?" : ""}: ${shown(m.type)}`,
+      (m) => `${m.name}${m.isOptional ? "?" : ""}: ${typeScriptName(m.type)}`,
     );
     const isOptional = sends.members.every((member) => member.isOptional);
     list.push(`members${isOptional ? "?" : ""}: { ${members.join("; ")} }`);
   }
   if (sends?.letter.isTimer === false) list.push("options?: SendOptions");
-  return `(${list.join(", ")}): ${shown(type)}`;
+  return `(${list.join(", ")}): ${typeScriptName(type)}`;
 }
 
 /** @param steps the module that declares u32 and the other numbers */
@@ -53,16 +55,18 @@ export function typesText({ shapes, aliases, globals }: Vocabulary, steps: strin
       if (member.refusal !== undefined) return "";
       return `  ${member.set || member.takes ? "" : "readonly "}${name}${signature(member)};\n`;
     });
-    const head = isScope ? "{\n" : `${base ?? "number"} & {\n  readonly $${shown(type)}: true;\n`;
+    const head = isScope
+      ? "{\n"
+      : `${base ?? "number"} & {\n  readonly $${typeScriptName(type)}: true;\n`;
     const walk =
       each === undefined
         ? ""
-        : `  [Symbol.iterator](): Iterator<${shown(each.type)}>;\n` +
-          `  forEach(callback: (entry: ${shown(each.type)}, index: u32) => unknown): void;\n`;
-    return `export type ${shown(type)} = ${head}${lines.join("")}${walk}};\n`;
+        : `  [Symbol.iterator](): Iterator<${typeScriptName(each.type)}>;\n` +
+          `  forEach(callback: (entry: ${typeScriptName(each.type)}, index: u32) => unknown): void;\n`;
+    return `export type ${typeScriptName(type)} = ${head}${lines.join("")}${walk}};\n`;
   });
   const names = Object.entries(aliases).map(
-    ([name, type]) => `export type ${name} = ${shown(type)};\n`,
+    ([name, type]) => `export type ${name} = ${typeScriptName(type)};\n`,
   );
   const values = Object.entries(globals).map(([name, member]) => {
     return `export declare ${member.takes ? "function" : "const"} ${name}${signature(member)};\n`;

@@ -14,6 +14,11 @@ import type { Job } from "../team.js";
 import { contextOf } from "../memory/tick-memory.js";
 import type { TrialRun } from "../trial-run.js";
 
+/** The indexes of the three moments. */
+const CALLS_LEAVE = 0;
+const CALLS_ARRIVE = 1;
+const ANSWERS_ARRIVE = 2;
+
 export class BitLives {
   /** The addresses of the contexts. */
   readonly contexts: readonly [number, number, number];
@@ -26,7 +31,7 @@ export class BitLives {
   readonly #forgetting = new Array<number>(UP_MOMENTS).fill(0);
   /** The currently marked batch of a long rolling restart, by outage index. */
   readonly #batches = new Map<number, number>();
-  readonly #writeAll: Job;
+  readonly #writeAllUpBits: Job;
   readonly #forgetAll: Job;
 
   constructor(run: TrialRun) {
@@ -34,7 +39,7 @@ export class BitLives {
     this.#fieldWords = paddedBytes(run.task.plan.nodes) / 4;
     this.contexts = [contextOf(run, 0), contextOf(run, 1), contextOf(run, 2)];
     this.#surroundings = this.contexts.map((context) => new Surroundings(run, context));
-    this.#writeAll = run.team.define((worker, moment) => this.#write(worker, moment));
+    this.#writeAllUpBits = run.team.define((worker, moment) => this.#writeUpBits(worker, moment));
     this.#forgetAll = run.team.define((worker, outages) => this.#forget(worker, outages));
   }
 
@@ -60,26 +65,29 @@ export class BitLives {
       const surroundings = this.#surroundings[moment]!;
       const before = (moment + UP_MOMENTS - 1) % UP_MOMENTS;
       // A moment at the same tick as the one before it reuses that moment's bits.
-      const isRepeated = moment === 0 ? round > 0 : moment === 2 && roundTicks === 1;
+      const isRepeated =
+        moment === CALLS_LEAVE ? round > 0 : moment === ANSWERS_ARRIVE && roundTicks === 1;
       this.#forgetting[moment] = surroundings.write(tick);
       this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
       if (tick < this.#expiresAt[moment]!) return;
       this.#expiresAt[moment] = environment.churn === 0 ? surroundings.until : 0;
       if (isRepeated) return this.#field("upBits", moment).set(this.#field("upBits", before));
       this.#markBatches(moment, tick);
-      this.#writeAll(moment);
+      this.#writeAllUpBits(moment);
     });
   }
 
   /** Call it after the calls, and before the merge: a node that has lost its state may get an answer in the same round. */
   forgetBeforeAnswers(): void {
     const { churnForgets } = this.#run.task.plan.environment;
-    if (churnForgets || this.#forgetting[1] !== 0) this.#forgetAll(this.#forgetting[1]);
+    const outages = this.#forgetting[CALLS_ARRIVE];
+    if (churnForgets || outages !== 0) this.#forgetAll(outages);
   }
 
   /** Call it after the merge: a node may be informed by a call, and lose its state as the round ends. */
   forgetAtEnd(): void {
-    if (this.#forgetting[2] !== 0) this.#forgetAll(this.#forgetting[2]);
+    const outages = this.#forgetting[ANSWERS_ARRIVE];
+    if (outages !== 0) this.#forgetAll(outages);
   }
 
   /**
@@ -102,7 +110,7 @@ export class BitLives {
       [CONTEXT.AWAKE_AT, this.#field("upBits", moment).byteOffset],
       // Churn clears the bit of a node that comes back. At the last moment the calls still need the old bit.
       [CONTEXT.FIELD_COUNT, 1],
-      [CONTEXT.FIELDS, address(moment === 2 ? "keptBits" : "informed")],
+      [CONTEXT.FIELDS, address(moment === ANSWERS_ARRIVE ? "keptBits" : "informed")],
     ] as const;
     for (const [word, value] of values) words[context / 4 + word] = value;
   }
@@ -140,12 +148,13 @@ export class BitLives {
   /** Clears the bits of the nodes that these outages hit, in the words [from, to). */
   #clearHits(bits: Uint32Array, outages: number, from: number, to: number): void {
     for (let rest = outages; rest !== 0; rest &= rest - 1) {
-      const hits = this.#field("hitBits", 31 - Math.clz32(rest & -rest));
+      const outage = 31 - Math.clz32(rest & -rest); // The index of the lowest set bit.
+      const hits = this.#field("hitBits", outage);
       for (let word = from; word < to; word++) bits[word]! &= ~hits[word]!;
     }
   }
 
-  #write(worker: number, moment: number): void {
+  #writeUpBits(worker: number, moment: number): void {
     const { nodes, workers, environment } = this.#run.task.plan;
     const up = this.#field("upBits", moment);
     const words = Math.ceil(nodes / 32);

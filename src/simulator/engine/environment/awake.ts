@@ -88,13 +88,13 @@ export class AwakeMarks {
 }
 
 /** The node ranges of outages that begin or end at `tick`. Returns all nodes if one selects by share or role. */
-function changedIds(outages: readonly PlannedOutage[], tick: number, all: number): Ids[] {
+function changedIds(outages: readonly PlannedOutage[], tick: number, nodeCount: number): Ids[] {
   const changed: Ids[] = [];
   for (const outage of outages) {
     const { nodes, turns, from, every } = outage;
     if (!has(outage, "stopsNodes")) continue;
     if (nextBeginning(outage, tick - 1) !== tick && ticksLeft(outage, tick - 1) !== 1) continue;
-    if (nodes.kind !== "range") return [{ first: 0, end: all }];
+    if (nodes.kind !== "range") return [{ first: 0, end: nodeCount }];
     const batch = turns && turns.first + turns.step * Math.floor((tick - from) / every);
     changed.push(batch === undefined ? nodes : batchOf(nodes, turns!.batches, batch));
   }

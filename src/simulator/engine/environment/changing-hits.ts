@@ -47,7 +47,7 @@ export class ChangingHits {
     if (this.#run.task.plan.environment.tracked === 0) return;
     this.#outages.forEach(({ nodes, turns }, index) => {
       if (nodes.kind !== "role" || turns !== undefined) return;
-      this.#set(
+      this.#setHits(
         index,
         this.#choose(nodes, index, 0, () => true, new Set()),
       );
@@ -63,7 +63,7 @@ export class ChangingHits {
       const begins = this.#begins[index]!;
       if (begins - outage.notice >= until) return;
       this.#mark(outage, index, begins, context);
-      if (this.#isRecorded(outage)) this.#record(outage, index, begins);
+      if (this.#isRecorded(outage)) this.#recordDowntime(outage, index, begins);
       this.#begins[index] = nextBeginning(outage, begins);
     });
     this.due = this.#nextDue();
@@ -76,8 +76,13 @@ export class ChangingHits {
   }
 
   /** Writes the span of an outage that begins at `tick` for its nodes; see wasDown in assembly/runtime/nodes/lives.ts. */
-  #record({ nodes, turns, from, until, every }: PlannedOutage, index: number, tick: number): void {
+  #recordDowntime(
+    { nodes, turns, from, until, every }: PlannedOutage,
+    index: number,
+    tick: number,
+  ): void {
     const hits = this.#hits;
+    // Two words per node: the tick at which it went down, and the tick at which it returns.
     const spans = this.#run.words.subarray(this.#run.at("downSpans") / 4);
     const returnsAt = Math.min(NEVER, tick + until - from);
     const { first, end } =
@@ -86,8 +91,9 @@ export class ChangingHits {
         : { first: 0, end: hits.length };
     for (let node = first; node < end; node++) {
       if ((hits[node]! & (1 << index)) === 0) continue;
-      if (spans[2 * node + 1]! < tick) spans[2 * node] = tick;
-      spans[2 * node + 1] = Math.max(spans[2 * node + 1]!, returnsAt);
+      const earlierReturn = spans[2 * node + 1]!;
+      if (earlierReturn < tick) spans[2 * node] = tick;
+      spans[2 * node + 1] = Math.max(earlierReturn, returnsAt);
     }
   }
 
@@ -103,12 +109,13 @@ export class ChangingHits {
   #mark(outage: PlannedOutage, index: number, tick: number, context: number): void {
     const { nodes, turns, from, every } = outage;
     if (turns === undefined) {
-      if (nodes.kind === "role") this.#set(index, this.#hitNow(nodes, index, tick, context));
+      if (nodes.kind === "role")
+        this.#setHits(index, this.#chooseAndFlag(nodes, index, tick, context));
       return;
     }
     const batch = turns.first + (turns.step * (tick - from)) / every;
     if (nodes.kind === "role" && batch === 0) {
-      const holders = this.#hitNow(nodes, turns.whole!, tick, context);
+      const holders = this.#chooseAndFlag(nodes, turns.whole!, tick, context);
       this.#rolling.set(
         index,
         holders.sort((a, b) => a - b),
@@ -129,7 +136,7 @@ export class ChangingHits {
   }
 
   /** Makes the outage hit these nodes and no others. */
-  #set(index: number, nodes: readonly number[]): void {
+  #setHits(index: number, nodes: readonly number[]): void {
     const hits = this.#hits;
     for (let node = 0; node < hits.length; node++) hits[node]! &= ~(1 << index);
     for (const node of nodes) hits[node]! |= 1 << index;
@@ -139,7 +146,7 @@ export class ChangingHits {
    * Chooses the nodes for a role fault that begins now. Sets a flag in the context if too few match, or none is
    * tracked.
    */
-  #hitNow(role: Role, index: number, tick: number, context: number): number[] {
+  #chooseAndFlag(role: Role, index: number, tick: number, context: number): number[] {
     const hits = this.#hits;
     const bit = 1 << index;
     const { task, backend, words } = this.#run;
@@ -184,8 +191,12 @@ export class ChangingHits {
       share === undefined
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
-    const priorityOf = (node: number): number =>
-      tracked.size === 0 || (hits[node]! & (1 << index)) !== 0 ? 0 : tracked.has(node) ? 1 : 2;
+    // For a detector, nodes that are already marked come first, then tracked nodes, then the rest.
+    const priorityOf = (node: number): number => {
+      const isMarked = (hits[node]! & (1 << index)) !== 0;
+      if (tracked.size === 0 || isMarked) return 0;
+      return tracked.has(node) ? 1 : 2;
+    };
     return holders
       .map((node) => ({ node, rank: threefry(seed, OUTAGE_STREAM | index, 1, node) >>> 0 }))
       .sort((a, b) => priorityOf(a.node) - priorityOf(b.node) || a.rank - b.rank)

@@ -3,8 +3,11 @@ import { InputError } from "../../../shared/errors.js";
 import { DELAY_TICKS_MAX, TAIL_LEVELS } from "../../network/latency.js";
 import type { Latency, Network } from "../../network/network.js";
 
+/** The values of CONTEXT.LATENCY. */
+export const LATENCY_KINDS = { constant: 0, quantiles: 1, edge: 2, distance: 3, zones: 4 } as const;
+
 export interface DelayTables {
-  /** 0 constant, 1 quantiles, 2 edge, 3 distance, 4 zones. */
+  /** One of LATENCY_KINDS. */
   readonly kind: number;
   readonly constant: number;
   /** u16 ticks by quantile, edge or dot product. */
@@ -31,7 +34,14 @@ export function delayTables(
 ): DelayTables {
   const { latency } = network;
   if (clock.kind === "round" || latency.kind === "round") {
-    return { kind: 0, constant: 1, table: EMPTY, inflation: EMPTY, longest: 1, shortest: 1 };
+    return {
+      kind: LATENCY_KINDS.constant,
+      constant: 1,
+      table: EMPTY,
+      inflation: EMPTY,
+      longest: 1,
+      shortest: 1,
+    };
   }
   const ticks = (ms: number): number => {
     const rounded = Math.max(1, Math.round(ms / clock.tickMs));
@@ -44,17 +54,17 @@ export function delayTables(
   if (latency.kind === "constant") {
     const constant = ticks(latency.ms);
     const bounds = { longest: constant, shortest: constant };
-    return { kind: 0, constant, table: EMPTY, inflation: EMPTY, ...bounds };
+    return { kind: LATENCY_KINDS.constant, constant, table: EMPTY, inflation: EMPTY, ...bounds };
   }
   if (latency.kind === "distance") {
     const table = inTicks(latency.delayMsByDot, ticks);
     const inflation = Uint16Array.from(latency.inflation, (factor) => Math.round(factor * 256));
     const longest = Math.ceil((largest(table) * largest(inflation)) / 256);
     const shortest = Math.max(1, Math.floor((smallest(table) * smallest(inflation)) / 256));
-    return { kind: 3, constant: 1, table, inflation, longest, shortest };
+    return { kind: LATENCY_KINDS.distance, constant: 1, table, inflation, longest, shortest };
   }
   const table = tableOf(network, latency, ticks);
-  const kind = { quantiles: 1, edge: 2, zones: 4 }[latency.kind];
+  const kind = LATENCY_KINDS[latency.kind];
   const bounds = { longest: largest(table), shortest: smallest(table) };
   const tables = { kind, constant: 1, table, inflation: EMPTY, ...bounds };
   if (latency.kind === "edge") return tables;
@@ -96,9 +106,8 @@ function tableOf(
   const table = new Uint16Array(sources.length * QUANTILES);
   for (let at = 0; at < table.length; at++) {
     const source = sources[Math.floor(at / QUANTILES)]!;
-    table[at] = ticks(
-      source[Math.floor((((at % QUANTILES) + 0.5) / QUANTILES) * source.length)] ?? 0,
-    );
+    const middleOfQuantile = ((at % QUANTILES) + 0.5) / QUANTILES;
+    table[at] = ticks(source[Math.floor(middleOfQuantile * source.length)] ?? 0);
   }
   return table;
 }

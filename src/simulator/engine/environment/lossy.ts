@@ -6,7 +6,7 @@ import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Network } from "../../network/network.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
-const WORDS = 2 ** 32;
+const U32_RANGE = 2 ** 32;
 /** Caps the combined ratio of overlapping faults, so that its u32 threshold cannot overflow. */
 const RATIO_MAX = 0.999;
 const SEGMENT_BYTES = 1460;
@@ -15,7 +15,7 @@ const WINDOW_MAX = 2 ** 30;
 const MATHIS = 1.22;
 
 /** The chance of at least one of several independent events. */
-const either = (first: number, others: readonly number[]): number =>
+const chanceOfAny = (first: number, others: readonly number[]): number =>
   others.reduce((sum, ratio) => Math.min(RATIO_MAX, sum + ratio - sum * ratio), first);
 
 /** The loss or duplication ratio if all faults are active at once. Used to size the memory. */
@@ -25,7 +25,7 @@ export function highestRatio(
 ): number {
   const { outages = [], duplicateRatio = 0 } = environment ?? {};
   const ratios = outages.flatMap((outage) => (outage.effect === effect ? outage.ratio! : []));
-  return either(effect === "lossy" ? lossRatio : duplicateRatio, ratios);
+  return chanceOfAny(effect === "lossy" ? lossRatio : duplicateRatio, ratios);
 }
 
 /**
@@ -39,7 +39,7 @@ export function lossWindowOf(lossRatio: number, windowBytes: number): number {
 
 /** The threshold for the loss of a segment or of its acknowledgement. */
 export function unackedBelow(lossBelow: number): number {
-  return Math.min(Math.round(lossBelow * (2 - lossBelow / WORDS)), WORDS - 1);
+  return Math.min(Math.round(lossBelow * (2 - lossBelow / U32_RANGE)), U32_RANGE - 1);
 }
 
 /** The part of a trial's plan that applies while no such fault is active. */
@@ -54,26 +54,29 @@ interface BaselinePlan {
 /**
  * Writes the loss and duplication thresholds for the current tick.
  * @param words a worker's context
- * @param lasting the active outages, each with its end tick
+ * @param active the active outages, each with its end tick
  */
 export function writeRatios(
   { lossBelow, environment }: BaselinePlan,
   words: Uint32Array,
-  lasting: readonly (readonly [PlannedOutage, until: number])[],
+  active: readonly (readonly [PlannedOutage, until: number])[],
 ): void {
-  const of = (wanted: PlannedOutage["effect"]) =>
-    lasting.filter(([{ effect }]) => effect === wanted);
-  const below = (usual: number, spans: typeof lasting): number =>
+  const withEffect = (wanted: PlannedOutage["effect"]) =>
+    active.filter(([{ effect }]) => effect === wanted);
+  const combinedThreshold = (usual: number, spans: typeof active): number =>
     Math.round(
-      WORDS *
-        either(
-          usual / WORDS,
-          spans.map(([{ amount }]) => amount! / WORDS),
+      U32_RANGE *
+        chanceOfAny(
+          usual / U32_RANGE,
+          spans.map(([{ amount }]) => amount! / U32_RANGE),
         ),
     );
-  const lossy = of("lossy");
-  const loss = below(lossBelow, lossy);
-  words[CONTEXT.DUPLICATE_BELOW] = below(environment.duplicateBelow, of("duplicate"));
+  const lossy = withEffect("lossy");
+  const loss = combinedThreshold(lossBelow, lossy);
+  words[CONTEXT.DUPLICATE_BELOW] = combinedThreshold(
+    environment.duplicateBelow,
+    withEffect("duplicate"),
+  );
   words[CONTEXT.LOSS_BELOW] = loss;
   words[CONTEXT.UNACKED_BELOW] = unackedBelow(loss);
   words[CONTEXT.LOSS_UNTIL] = Math.max(0, ...lossy.map(([, until]) => until));
@@ -83,5 +86,5 @@ export function writeRatios(
   words.fill(0, 2 * CONTEXT.LOG_KEPT, 2 * CONTEXT.LOG_KEPT + 2);
   const { connections } = environment;
   if (connections !== undefined)
-    words[CONTEXT.LOSS_WINDOW] = lossWindowOf(loss / WORDS, connections.windowBytes);
+    words[CONTEXT.LOSS_WINDOW] = lossWindowOf(loss / U32_RANGE, connections.windowBytes);
 }

@@ -51,7 +51,7 @@ function sampleOrigin(network: Network, seed: number, isAvoided: IsAvoided): Ori
     if (topology.csr.targets.length > 0 && offsets[origin] === offsets[origin + 1]) continue;
     return {
       origin,
-      reachable: topology.isConnected === true ? topology.nodes : search(topology, origin),
+      reachable: topology.isConnected === true ? topology.nodes : countReachable(topology, origin),
     };
   }
   return undefined;
@@ -69,8 +69,10 @@ function downAtStart(
   environment?.outages.forEach((outage, index) => {
     const { from, nodes: all, batches } = outage;
     if (amount(from) > 0 || !isAvoided(outage)) return;
-    const who = batches !== undefined && all.kind === "range" ? batchOf(all, batches, 0) : all;
-    eachHit({ nodes, zones: zoneSizes(nodes, zones) }, who, index, seed, (node) => down.add(node));
+    const hitFirst = batches !== undefined && all.kind === "range" ? batchOf(all, batches, 0) : all;
+    eachHit({ nodes, zones: zoneSizes(nodes, zones) }, hitFirst, index, seed, (node) =>
+      down.add(node),
+    );
   });
   const churn = environment?.churn;
   return (node) => {
@@ -82,7 +84,7 @@ function downAtStart(
 }
 
 /** Breadth-first search along the directed edges. */
-function search(topology: Topology & { kind: "graph" }, origin: number): number {
+function countReachable(topology: Topology & { kind: "graph" }, origin: number): number {
   const { offsets, targets } = topology.csr;
   const seen = new Uint8Array(topology.nodes);
   const queue = new Uint32Array(topology.nodes);

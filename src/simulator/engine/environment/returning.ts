@@ -80,7 +80,7 @@ export class ReturningNodes {
     let bits = 0;
     if (hitBits !== undefined) {
       for (let rest = outages; rest !== 0; rest &= rest - 1) {
-        const outage = 31 - Math.clz32(rest & -rest);
+        const outage = 31 - Math.clz32(rest & -rest); // The index of the lowest set bit.
         bits |= this.#words[(hitBits.at + outage * paddedBytes(nodes)) / 4 + word]!;
       }
       return bits;

@@ -17,7 +17,7 @@ export interface Hits {
 interface Group {
   readonly has: (node: number) => boolean;
   /** Whether the group gets its full quota of tracked nodes even if it is too large to track completely. */
-  readonly isAsked: boolean;
+  readonly getsFullQuota: boolean;
 }
 
 /** The most partitions used for weighting. Their bits and the 32 outage bits must fit exactly in a double. */
@@ -40,15 +40,15 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
   const faultCount = hits.outages.length + hits.partitions.length;
   const quota = Math.max(1, Math.floor(trackedCount / 2 / faultCount));
   const chosen = new Set(
-    groupsOf(hits).flatMap(({ has, isAsked }) => {
+    groupsOf(hits).flatMap(({ has, getsFullQuota }) => {
       const members: number[] = [];
       for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
-      if (isAsked || members.length <= quota) return evenly(members, quota);
+      if (getsFullQuota || members.length <= quota) return pickEvenly(members, quota);
       return [spread.find(has) ?? members[0]!];
     }),
   );
   const others = spread.filter((node) => !chosen.has(node));
-  const kept = evenly(others, Math.max(0, trackedCount - chosen.size));
+  const kept = pickEvenly(others, Math.max(0, trackedCount - chosen.size));
   return [...chosen, ...kept].slice(0, trackedCount).sort((a, b) => a - b);
 }
 
@@ -56,11 +56,14 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
 function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
   const sides = partitions.map(({ first, end }) => {
     const isInside = 2 * (end - first) <= byNode.length;
-    return { has: (node: number) => (node >= first && node < end) === isInside, isAsked: false };
+    return {
+      has: (node: number) => (node >= first && node < end) === isInside,
+      getsFullQuota: false,
+    };
   });
   const hit = outages.map(({ tracked = false }, index) => ({
     has: (node: number) => (byNode[node]! & (1 << index)) !== 0,
-    isAsked: tracked,
+    getsFullQuota: tracked,
   }));
   return [...hit, ...sides];
 }
@@ -93,7 +96,7 @@ export function trackedWeights({ byNode, partitions }: Hits, ids: readonly numbe
 }
 
 /** Returns `count` evenly spaced entries of a list, or all entries of a shorter list. */
-function evenly(list: readonly number[], count: number): number[] {
+function pickEvenly(list: readonly number[], count: number): number[] {
   if (list.length <= count) return [...list];
   return Array.from(
     { length: count },

@@ -28,8 +28,9 @@ export function readersOf(
   node: number,
   values: (name: string) => ArrayLike<number>,
 ): Pick<NodeState, "member" | "row" | "value"> {
-  const typed = model && readMembers(model, sizes, node, (name) => values(name) as Uint32Array);
-  const stored = (name: string, path: MemberPath): ArrayLike<number> => {
+  const readFromModel =
+    model && readMembers(model, sizes, node, (name) => values(name) as Uint32Array);
+  const readFromField = (name: string, path: MemberPath): ArrayLike<number> => {
     if (!protocolFields.includes(name)) {
       const hint = meantName(name, [...(model ? memberNames(model) : []), ...protocolFields]);
       throw new Error(`is not part of a node's state${hint}`);
@@ -43,7 +44,7 @@ export function readersOf(
   };
   const read = (reader: "row" | "member", name: string, path: MemberPath): ArrayLike<number> => {
     try {
-      const numbers = typed?.(name, path) ?? stored(name, path);
+      const numbers = readFromModel?.(name, path) ?? readFromField(name, path);
       if (reader === "member" && numbers.length > 1)
         throw new Error("refers to several numbers; use row()");
       return numbers;

@@ -11,13 +11,21 @@ const LINE_BYTES = 64;
 
 export function workerFields(settings: TrialSettings, forProtocol: ProtocolSettings): FieldSpec[] {
   const { protocol, network, workers } = settings;
-  const own = (name: string, bytes: number, meaning: string): FieldSpec[] => {
+  const perWorkerField = (name: string, bytes: number, meaning: string): FieldSpec[] => {
     const count = workers * LINE_BYTES * Math.ceil(bytes / LINE_BYTES);
     return count === 0 ? [] : [field(name, "u8", count, meaning)];
   };
   const hasDuplicates = highestRatio(network, "duplicate") > 0;
   return [
-    ...own("modelScratch", protocol.scratchBytes?.(forProtocol) ?? 0, "scratch of the model"),
-    ...own("secondCopies", hasDuplicates ? messageSize(settings) : 0, "a message that comes again"),
+    ...perWorkerField(
+      "modelScratch",
+      protocol.scratchBytes?.(forProtocol) ?? 0,
+      "scratch of the model",
+    ),
+    ...perWorkerField(
+      "secondCopies",
+      hasDuplicates ? messageSize(settings) : 0,
+      "a message that comes again",
+    ),
   ];
 }

@@ -1,5 +1,6 @@
 /** Chooses the engine path for a trial: the general "mailbox" path, or a fast path. All give the same result. */
 import type { TrialSettings } from "../../scenario/scenario.js";
+import { LATENCY_KINDS } from "../environment/delays.js";
 import { isCalm, suitsBits, type EnvironmentPlan } from "../environment/environment.js";
 
 export type Path = "bits" | "contacts" | "mailbox";
@@ -25,7 +26,11 @@ export function pathOf(
   if (clock.kind === "round") return suitsBits(environment, protocol) ? "bits" : "mailbox";
   if (network.topology.kind !== "complete" || network.zones !== undefined || !isCalm(environment))
     return "mailbox";
-  const isCall =
+  const isSingleLosslessCall =
     (parameters.fanout ?? 1) === 1 && network.lossRatio === 0 && protocol.measures === undefined;
-  return isCall && clock.timer === "periodic" && latencyKind <= 1 ? "contacts" : "mailbox";
+  const hasSimpleLatency =
+    latencyKind === LATENCY_KINDS.constant || latencyKind === LATENCY_KINDS.quantiles;
+  return isSingleLosslessCall && clock.timer === "periodic" && hasSimpleLatency
+    ? "contacts"
+    : "mailbox";
 }

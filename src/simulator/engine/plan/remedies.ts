@@ -149,8 +149,8 @@ function nearestFitting(
   for (let step = 1; step <= STEPS_MAX; step++) {
     const tried = value * factor ** step;
     if (tried <= min || tried >= max) break;
-    const whole = integer ? Math.floor(tried) : tried;
-    if (fits(whole)) return whole;
+    const candidate = integer ? Math.floor(tried) : tried;
+    if (fits(candidate)) return candidate;
   }
   return end;
 }

@@ -129,7 +129,7 @@ export class Cells implements Question {
         this.#initial,
         this.#settings,
       );
-      this.#note(values);
+      this.#addToSeries(values);
       this.values = values;
       // NaN, as when no node is up, counts as answered.
       this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
@@ -167,7 +167,7 @@ export class Cells implements Question {
   }
 
   /** Values nearly always come in the same order, so their series need not be looked up. */
-  #note(values: Readonly<Record<string, number>>): void {
+  #addToSeries(values: Readonly<Record<string, number>>): void {
     let index = 0;
     for (const name in values) {
       if (this.#names[index] !== name) {
@@ -185,7 +185,7 @@ export class Cells implements Question {
    */
   #combine(parity: number, indexes: Int32Array): boolean {
     const rows = this.#rows[parity]!;
-    const cells = rows.length === 1 ? rows[0]! : this.#ofAllShards(rows);
+    const cells = rows.length === 1 ? rows[0]! : this.#combineShards(rows);
     const table = this.#table;
     for (const { index, column } of this.#kept) column.add((table[index] = cells[index]!));
     let hasChanged = false;
@@ -202,7 +202,7 @@ export class Cells implements Question {
     return hasChanged;
   }
 
-  #ofAllShards([first, ...others]: readonly Float64Array[]): Float64Array {
+  #combineShards([first, ...others]: readonly Float64Array[]): Float64Array {
     return first!.map((own, index) => {
       const { combine } = this.#measures.cells[index]!;
       let value = own;

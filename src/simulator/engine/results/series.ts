@@ -111,30 +111,30 @@ export class SeriesWriter {
       for (const value of runs) all[end++] = value;
       return new Float64Array(buffer, first * Float64Array.BYTES_PER_ELEMENT, runs.length);
     };
-    return { counts: mapped(this.counts, runsOf), measures: mapped(this.#measures, runsOf) };
+    return { counts: mapValues(this.counts, runsOf), measures: mapValues(this.#measures, runsOf) };
   }
 }
 
 /** Decodes the series. All-zero series share one array, so treat them as read-only. */
-export function unpacked({ counts, measures }: PackedSeries): TrialSeries {
+export function unpackSeries({ counts, measures }: PackedSeries): TrialSeries {
   const zeros = new Map<number, number[]>();
   const valuesOf = (runs: Runs): number[] => {
-    if (runs.length !== 2 || !Object.is(runs[0], 0)) return expanded(runs);
-    if (!zeros.has(runs[1]!)) zeros.set(runs[1]!, expanded(runs));
+    if (runs.length !== 2 || !Object.is(runs[0], 0)) return expandRuns(runs);
+    if (!zeros.has(runs[1]!)) zeros.set(runs[1]!, expandRuns(runs));
     return zeros.get(runs[1]!)!;
   };
-  return { ...mapped(counts, valuesOf), measures: mapped(measures, valuesOf) };
+  return { ...mapValues(counts, valuesOf), measures: mapValues(measures, valuesOf) };
 }
 
 /** Truncates the series to the first `steps` steps. */
 export function firstSteps({ measures, ...counts }: TrialSeries, steps: number): TrialSeries {
   return {
-    ...mapped(counts, (values) => values.slice(0, steps)),
-    measures: mapped(measures, (values) => values.slice(0, steps + 1)),
+    ...mapValues(counts, (values) => values.slice(0, steps)),
+    measures: mapValues(measures, (values) => values.slice(0, steps + 1)),
   };
 }
 
-function expanded(runs: Runs): number[] {
+function expandRuns(runs: Runs): number[] {
   let length = 0;
   for (let run = 1; run < runs.length; run += 2) length += runs[run]!;
   const values = new Array<number>(length);
@@ -145,7 +145,7 @@ function expanded(runs: Runs): number[] {
   return values;
 }
 
-function mapped<Name extends string, From, To>(
+function mapValues<Name extends string, From, To>(
   values: Readonly<Record<Name, From>>,
   map: (value: From) => To,
 ): Record<Name, To> {

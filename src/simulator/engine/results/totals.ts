@@ -27,6 +27,9 @@ import type { Column } from "./series.js";
 import { OutageTicks, Spread } from "./spread.js";
 import type { StepCounts, TrialRun } from "../trial-run.js";
 
+/** Each message kind has two counters, messages and bytes. Those of kind 0, a node's turn, are skipped. */
+const FIRST_KIND_COUNTER = KIND_COUNTS + 2;
+
 /** Reads the counters of closed steps, and keeps the running totals. */
 export class Totals {
   rounds = 0;
@@ -53,7 +56,7 @@ export class Totals {
     this.spread = new Spread(run, stepTicks, this.outages);
     this.#kinds = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
     this.#kindColumns = kindMeasures(run.task.plan.kinds).map((name) => run.writer.measure(name));
-    this.#total = new Float64Array(KIND_COUNTS + 2 + this.#kinds.length);
+    this.#total = new Float64Array(FIRST_KIND_COUNTER + this.#kinds.length);
     this.#countsAt = run.at("counts") / 8;
     this.#noteKinds();
   }
@@ -65,48 +68,55 @@ export class Totals {
   close(step: number, covered?: number): Activity {
     const run = this.#run;
     const { plan } = run.task;
-    const cells = this.#sum(step % COUNT_RING);
-    const at = (counter: number): number => cells[counter]!;
-    const gained = at(INFORMED);
-    const sent = at(SENT);
-    const requests = at(REQUESTED);
-    const lost = at(LOST);
-    const redundant = at(REDUNDANT);
-    const event = plan.clock.kind === "event";
-    const time = event ? (step + 1) * this.#stepTicks : step + 1;
+    const totals = this.#sum(step % COUNT_RING);
+    const total = (counter: number): number => totals[counter]!;
+    const gained = total(INFORMED);
+    const sent = total(SENT);
+    const requests = total(REQUESTED);
+    const lost = total(LOST);
+    const redundant = total(REDUNDANT);
+    const isEventClock = plan.clock.kind === "event";
+    const time = isEventClock ? (step + 1) * this.#stepTicks : step + 1;
     const before = run.reach;
-    if (plan.environment.mortal) run.live = at(LIVE);
-    const known = plan.environment.mortal && run.isRumor ? at(LIVE_INFORMED) : covered;
+    if (plan.environment.mortal) run.live = total(LIVE);
+    const known = plan.environment.mortal && run.isRumor ? total(LIVE_INFORMED) : covered;
     const counts: StepCounts = {
       sent,
       requests,
       lost,
       redundant,
-      bytes: at(BYTES),
-      carriedBytes: at(CARRIED),
-      crossDcBytes: at(CROSS_DC),
-      crossRackBytes: at(CROSS_RACK),
+      bytes: total(BYTES),
+      carriedBytes: total(CARRIED),
+      crossDcBytes: total(CROSS_DC),
+      crossRackBytes: total(CROSS_RACK),
     };
     run.note(time, known ?? run.informed + gained, gained, counts);
-    if (event) {
+    if (isEventClock) {
       this.outages.pass(time);
       this.spread.note(step, before, gained, this.#reportedTick);
     }
-    this.rounds = event ? time / plan.clock.periodTicks : time;
-    this.duplicates += at(DUPLICATED);
+    this.rounds = isEventClock ? time / plan.clock.periodTicks : time;
+    this.duplicates += total(DUPLICATED);
     // Contacts are not counted by the wheel, so the number in flight is derived from sends and
     // arrivals.
-    const arrived = gained + redundant + at(REQUESTS_ARRIVED);
+    const arrived = gained + redundant + total(REQUESTS_ARRIVED);
     this.#copies += sent - lost - gained - redundant;
-    this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : at(UNDER_WAY);
+    this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : total(UNDER_WAY);
     run.writer.counts.inFlight.add(this.#inFlight);
-    const first = KIND_COUNTS + 2;
     for (let index = 0; index < this.#kinds.length; index++)
-      this.#kinds[index]! += at(first + index);
+      this.#kinds[index]! += total(FIRST_KIND_COUNTER + index);
     this.#noteKinds();
     const inFlight = this.#inFlight;
     const copies = this.#copies;
-    return { sent, requests, gained, active: at(ACTIVE), inFlight, copies, waiting: at(WAITING) };
+    return {
+      sent,
+      requests,
+      gained,
+      active: total(ACTIVE),
+      inFlight,
+      copies,
+      waiting: total(WAITING),
+    };
   }
 
   /** Records the cumulative messages and bytes per node, for each message kind. */

@@ -33,7 +33,7 @@ export function adjacencyKinds(label: string, head: string, isWhole: boolean): A
   // The last line may be truncated.
   if (!isWhole) lines.pop();
   const metis = new MetisCheck();
-  const kinds: AdjacencyKind[] = lines.every((line) => metis.takes(line)) ? ["metis"] : [];
+  const kinds: AdjacencyKind[] = lines.every((line) => metis.accepts(line)) ? ["metis"] : [];
   const data = lines.filter((line) => !isComment(line));
   const hasColons = data.length > 0 && data.every((line) => /^\s*[^\s:]+\s*:(\s|$)/.test(line));
   if (hasColons || /\.adjlist\b/.test(label)) return [...kinds, "list"];
@@ -58,7 +58,7 @@ function isRagged(data: readonly string[]): boolean {
 
 /** Checks line by line whether a file follows the rules of a format. */
 interface FormatCheck {
-  takes(line: string): boolean;
+  accepts(line: string): boolean;
   readonly isComplete: boolean;
   /** Whether the file could also be an edge list in which some lines have extra columns. */
   readonly mayBeEdges?: boolean;
@@ -67,27 +67,28 @@ interface FormatCheck {
 /** METIS: a header "n m", then n possibly empty lines that list 2m neighbours in total. */
 class MetisCheck implements FormatCheck {
   #nodes = NaN;
-  #ends = 0;
+  #neighboursLeft = 0;
   #row = -1;
 
-  takes(line: string): boolean {
+  accepts(line: string): boolean {
     if (/^\s*%/.test(line)) return true;
     const cells = line.trim() === "" ? [] : line.trim().split(/\s+/).map(Number);
     if (++this.#row === 0) {
       const [nodes = 0, edges = NaN, format = 0] = cells;
-      [this.#nodes, this.#ends] = [nodes, 2 * edges];
+      this.#nodes = nodes;
+      this.#neighboursLeft = 2 * edges;
       return nodes > 1 && edges >= 0 && format === 0;
     }
-    this.#ends -= cells.length;
+    this.#neighboursLeft -= cells.length;
     const isNeighbour = (id: number): boolean => id <= this.#nodes && id !== this.#row;
     return (
       cells.length === 0 ||
-      (this.#row <= this.#nodes && this.#ends >= 0 && cells.every(isNeighbour))
+      (this.#row <= this.#nodes && this.#neighboursLeft >= 0 && cells.every(isNeighbour))
     );
   }
 
   get isComplete(): boolean {
-    return this.#row >= this.#nodes && this.#ends === 0;
+    return this.#row >= this.#nodes && this.#neighboursLeft === 0;
   }
 }
 
@@ -95,7 +96,7 @@ class MetisCheck implements FormatCheck {
 class RaggedCheck implements FormatCheck {
   readonly #label: string;
   readonly #owners = new Set<string>();
-  readonly #awaited = new Set<string>();
+  readonly #withoutOwnLine = new Set<string>();
   /** Links that only one of their ends has named. Undefined after a line that cannot be an edge. */
   #oneWay: Set<string> | undefined = new Set();
 
@@ -103,24 +104,25 @@ class RaggedCheck implements FormatCheck {
     this.#label = label;
   }
 
-  takes(line: string): boolean {
+  accepts(line: string): boolean {
     if (isComment(line)) return true;
     const [owner = "", ...others] = cellsOf(line, "");
     if (this.#owners.has(owner)) return false;
-    const names = Math.max(this.#owners.size + this.#awaited.size, this.#oneWay?.size ?? 0);
-    if (names + others.length >= NAMES_MAX) throw ambiguous(this.#label);
+    const names = Math.max(this.#owners.size + this.#withoutOwnLine.size, this.#oneWay?.size ?? 0);
+    if (names + others.length >= NAMES_MAX) throw ambiguousFormat(this.#label);
     if (others.length === 0 || others.length >= EDGE_COLUMNS_MAX) this.#oneWay = undefined;
-    for (const other of others)
-      if (this.#oneWay?.delete(`${other} ${owner}`) === false)
-        this.#oneWay.add(`${owner} ${other}`);
+    for (const other of others) {
+      const wasListedInReverse = this.#oneWay?.delete(`${other} ${owner}`);
+      if (wasListedInReverse === false) this.#oneWay!.add(`${owner} ${other}`);
+    }
     this.#owners.add(owner);
-    this.#awaited.delete(owner);
-    for (const other of others) if (!this.#owners.has(other)) this.#awaited.add(other);
+    this.#withoutOwnLine.delete(owner);
+    for (const other of others) if (!this.#owners.has(other)) this.#withoutOwnLine.add(other);
     return true;
   }
 
   get isComplete(): boolean {
-    return this.#awaited.size === 0;
+    return this.#withoutOwnLine.size === 0;
   }
 
   get mayBeEdges(): boolean {
@@ -128,11 +130,11 @@ class RaggedCheck implements FormatCheck {
   }
 }
 
-function ambiguous(label: string): InputError {
-  const way =
+function ambiguousFormat(label: string): InputError {
+  const advice =
     "give all edges the same columns, or use the extension .adjlist for an adjacency list";
   return new InputError(
-    `${label} has lines of different lengths, which may be edges or neighbours; ${way}`,
+    `${label} has lines of different lengths, which may be edges or neighbours; ${advice}`,
   );
 }
 
@@ -159,7 +161,7 @@ export class AdjacencyParser {
     this.#lines = new LineSplitter(label, LONG_LINE_BYTES, (text, start, end) => {
       if (start === end && kind !== "metis") return;
       const line = this.#lines.decode(text.subarray(start, end));
-      this.#fits &&= this.#check?.takes(line) ?? true;
+      this.#fits &&= this.#check?.accepts(line) ?? true;
       if (this.#fits) this.#readLine(line);
     });
   }
@@ -175,11 +177,11 @@ export class AdjacencyParser {
   finish(): FoundEdges | undefined {
     if (this.#fits) this.#lines.finish();
     if (!this.#fits || this.#check?.isComplete === false) return undefined;
-    if (this.#check?.mayBeEdges === true) throw ambiguous(this.#label);
+    if (this.#check?.mayBeEdges === true) throw ambiguousFormat(this.#label);
     if (this.#wantsLatency) throw noLatency(this.#label, ["names of neighbours"]);
     const kind = this.#kind === "metis" ? "a METIS graph" : "an adjacency list";
-    const way = 'put a header "from to" above it if its lines are edges';
-    return this.#store.finish([`read as ${kind} of ${this.#nodes} nodes; ${way}`], this.#nodes);
+    const advice = 'put a header "from to" above it if its lines are edges';
+    return this.#store.finish([`read as ${kind} of ${this.#nodes} nodes; ${advice}`], this.#nodes);
   }
 
   #readLine(line: string): void {

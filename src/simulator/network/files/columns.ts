@@ -71,11 +71,14 @@ export function wordsOf(name: string): string[] {
 function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
   // "latencyms" is one word with a unit. The s of "delays" is not a unit.
-  const glued = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(words.at(-1) ?? "")?.[1];
-  const unit = glued ?? words.findLast((word) => shortUnitMs(word) !== undefined);
+  const attachedUnit = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(
+    words.at(-1) ?? "",
+  )?.[1];
+  const unit = attachedUnit ?? words.findLast((word) => shortUnitMs(word) !== undefined);
   const isDelay = words.some((word) => /^(latenc|delay|rtt|ping|lag$)|roundtrip/.test(word));
-  const isShort = /^([nuµμ]s|ms)$/.test(words.at(-1) ?? "") && !/time|date|epoch/.test(name);
-  if (!isDelay && !isShort) return undefined;
+  const endsInSmallUnit =
+    /^([nuµμ]s|ms)$/.test(words.at(-1) ?? "") && !/time|date|epoch/.test(name);
+  if (!isDelay && !endsInSmallUnit) return undefined;
   const isRoundTrip = /rtt|ping|round.?trip/i.test(name);
   const msPerUnit = unitMs(unit ?? "ms")! / (isRoundTrip ? 2 : 1);
   return {
@@ -116,8 +119,8 @@ export function latencyMs(
   const text = String(value).trim();
   checkOneReading(text, decimals, () => `${place()}: latency`);
   const { number = NaN, unit = "" } = quantityOf(text) ?? {};
-  const own = shortUnitMs(unit) ?? NaN;
-  const factor = unit === "" ? msPerUnit : own / (isRoundTrip ? 2 : 1);
+  const cellUnitMs = shortUnitMs(unit) ?? NaN;
+  const factor = unit === "" ? msPerUnit : cellUnitMs / (isRoundTrip ? 2 : 1);
   const latency = number * factor;
   if (latency >= 0 && latency <= LATENCY_MS_MAX) return latency;
   throw new InputError(

@@ -23,7 +23,7 @@ const ZERO = 48;
 const SEMICOLON = 59;
 const BAR = 124;
 /** Result of reading a column that is not a number. */
-const BROKEN = -1;
+const NOT_A_NUMBER = -1;
 
 /** Receives the text of one file with push(), and returns its edges from finish(). */
 export class EdgeLineParser {
@@ -32,14 +32,14 @@ export class EdgeLineParser {
   readonly #store: EdgeStore;
   readonly #lines: LineSplitter;
   /** Whether the endpoints and latency are in the columns that the fast path expects. */
-  readonly #isUsual: boolean;
+  readonly #suitsFastPath: boolean;
   /** The current byte offset of the fast path. */
   #at = 0;
   /** The number of lines with a missing endpoint, and the line number of the first. */
-  #lacking = 0;
-  #firstLacking = 0;
+  #incompleteLines = 0;
+  #firstIncompleteLine = 0;
   /** Pajek: the current section contains edges. */
-  #isOpen = false;
+  #isInEdgeSection = false;
 
   /** @param label the file's name in messages */
   constructor(label: string, layout: TableLayout) {
@@ -47,7 +47,7 @@ export class EdgeLineParser {
     this.#label = label;
     this.#layout = layout;
     this.#store = new EdgeStore(label, latency !== undefined);
-    this.#isUsual =
+    this.#suitsFastPath =
       ends[0] === 0 &&
       ends[1] === 1 &&
       (latency?.column ?? 2) === 2 &&
@@ -65,12 +65,14 @@ export class EdgeLineParser {
   /** @throws InputError when the file has no edge. */
   finish(): FoundEdges {
     this.#lines.finish();
-    const lacking = `lines skipped for a missing endpoint: ${this.#lacking} (the first is line ${this.#firstLacking})`;
+    const skippedNote = `lines skipped for a missing endpoint: ${this.#incompleteLines} (the first is line ${this.#firstIncompleteLine})`;
     if (this.#store.size === 0) {
       const only = this.#layout.hasHeader ? "only a header" : "only comments";
-      throw new InputError(`${this.#label} has no edges, ${this.#lacking === 0 ? only : lacking}`);
+      throw new InputError(
+        `${this.#label} has no edges, ${this.#incompleteLines === 0 ? only : skippedNote}`,
+      );
     }
-    const notes = this.#lacking === 0 ? [] : [lacking];
+    const notes = this.#incompleteLines === 0 ? [] : [skippedNote];
     const found = this.#store.finish([...this.#layout.notes, ...notes]);
     const { counts, hasHeader } = this.#layout;
     if (counts !== undefined) return this.#withoutCounts(found, counts);
@@ -85,7 +87,8 @@ export class EdgeLineParser {
       const expected = `${this.#layout.columns} columns, or the number of edges (${size})`;
       throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
     }
-    if (edges !== size - 1 || (found.names === undefined && !fits(found, nodes))) return found;
+    if (edges !== size - 1 || (found.names === undefined && !areIdsWithin(found, nodes)))
+      return found;
     const meaning = `line ${line} (${nodes} ${edges}) is read as the numbers of nodes and edges`;
     const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
     return { ...withoutFirst(found, note), nodes };
@@ -98,7 +101,7 @@ export class EdgeLineParser {
     while (start < end && isBlank(text[start]!)) start++;
     if (start === end) return;
     if (this.#layout.sections !== undefined && !this.#isInSection(text, start, end)) return;
-    if (this.#isUsual && !this.#store.isNamed && this.#readNumbers(text, start, end)) return;
+    if (this.#suitsFastPath && !this.#store.isNamed && this.#readNumbers(text, start, end)) return;
     this.#readCells(text.subarray(start, end));
   }
 
@@ -106,10 +109,11 @@ export class EdgeLineParser {
   #isInSection(text: Buffer, start: number, end: number): boolean {
     const first = String.fromCharCode(text[start]!);
     if (this.#layout.sections === "dimacs") return first === "e" || first === "a";
-    if (first !== "*") return this.#isOpen;
+    if (first !== "*") return this.#isInEdgeSection;
     const title = text.toString("latin1", start, end);
-    this.#isOpen = /^\*(edges|arcs)\b/i.test(title);
-    if (this.#isOpen || /^\*(vertices|network|partition|vector)\b/i.test(title)) return false;
+    this.#isInEdgeSection = /^\*(edges|arcs)\b/i.test(title);
+    if (this.#isInEdgeSection || /^\*(vertices|network|partition|vector)\b/i.test(title))
+      return false;
     throw new InputError(`${this.#lines.place()}: expected *Edges or *Arcs, got ${shown(title)}`);
   }
 
@@ -118,9 +122,9 @@ export class EdgeLineParser {
     const { columns, latency } = this.#layout;
     this.#at = start;
     const source = this.#readId(text, end);
-    if (source === BROKEN || !this.#skipSeparator(text, end)) return false;
+    if (source === NOT_A_NUMBER || !this.#skipSeparator(text, end)) return false;
     const target = this.#readId(text, end);
-    if (target === BROKEN || source > NODE_ID_MAX || target > NODE_ID_MAX) return false;
+    if (target === NOT_A_NUMBER || source > NODE_ID_MAX || target > NODE_ID_MAX) return false;
     if (columns === 2 ? this.#at !== end : !this.#skipSeparator(text, end)) return false;
     let delay = 0;
     if (latency !== undefined) {
@@ -132,7 +136,7 @@ export class EdgeLineParser {
     return true;
   }
 
-  /** Reads an integer at the current offset, or returns BROKEN if there are no digits. */
+  /** Reads an integer at the current offset, or returns NOT_A_NUMBER if there are no digits. */
   #readId(text: Buffer, end: number): number {
     const start = this.#at;
     let id = 0;
@@ -143,7 +147,7 @@ export class EdgeLineParser {
       id = id * 10 + digit;
     }
     this.#at = at;
-    return at === start ? BROKEN : id;
+    return at === start ? NOT_A_NUMBER : id;
   }
 
   /** Skips blanks with at most one other separator between them; false when there is no separator. */
@@ -172,8 +176,8 @@ export class EdgeLineParser {
       columns === 2 && sections === undefined && cells.slice(2).some((cell) => cell !== "");
     if (cells.length < columns || columns < 2 || surplus) this.#fail(line);
     if (source === "" || target === "") {
-      this.#firstLacking ||= this.#lines.line;
-      this.#lacking++;
+      this.#firstIncompleteLine ||= this.#lines.line;
+      this.#incompleteLines++;
       return;
     }
     const delay = latency === undefined ? 0 : latencyMs(cells[latency.column], latency, place);
@@ -208,8 +212,8 @@ function isHeader({ sources, targets, names }: FoundEdges): boolean {
   }
   const [from = "", to = "", ...others] = names;
   const stem = /^(\D+)1 \1[2]$/.exec(`${from} ${to}`)?.[1];
-  const isOfNodes = stem === undefined || others.some((name) => name.startsWith(stem));
-  if (/\d/.test(from + to) && isOfNodes) return false;
+  const looksLikeNodeNames = stem === undefined || others.some((name) => name.startsWith(stem));
+  if (/\d/.test(from + to) && looksLikeNodeNames) return false;
   // Names are numbered in order of appearance, so the first line's names are 0 and 1.
   return [sources, targets].every((ends) => ends.subarray(1).every((end) => end > 1));
 }
@@ -221,7 +225,7 @@ function withoutHeader(found: FoundEdges): FoundEdges {
 }
 
 /** false when an edge after the first has an id that is impossible with `nodes` nodes, counted from 0 or 1. */
-function fits({ sources, targets }: FoundEdges, nodes: number): boolean {
+function areIdsWithin({ sources, targets }: FoundEdges, nodes: number): boolean {
   return [sources, targets].every((ends) => ends.subarray(1).every((id) => id <= nodes));
 }
 

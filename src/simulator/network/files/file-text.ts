@@ -172,6 +172,7 @@ function converterOf(head: Buffer, label: string): Converter {
       decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: !isLast }));
     if (held.length === 0 && !bytes.includes(RETURN)) return bytes;
     const text = Buffer.concat([held, bytes]);
+    // "\r\n" and "\r\r\n" stay as they are, so up to two final "\r" wait for the next chunk.
     let end = text.length;
     while (!isLast && end > text.length - 2 && text[end - 1] === RETURN) end--;
     held = text.subarray(end);

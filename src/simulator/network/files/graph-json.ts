@@ -7,7 +7,7 @@ import { endColumns } from "./columns.js";
 import type { Attributes, EdgeCollector } from "./edge-collector.js";
 
 export function readJson(text: string, collector: EdgeCollector): void {
-  const content = parsed(text, collector);
+  const content = parseDocument(text, collector);
   if (isMatrix(content)) {
     readMatrix(content, collector);
     return;
@@ -22,10 +22,13 @@ export function readJson(text: string, collector: EdgeCollector): void {
     }
   }
   const edges = graph["links"] ?? graph["edges"] ?? (Array.isArray(content) ? content : undefined);
-  const owners = [nodes, edges].find((list) => Array.isArray(list) && list.some(hasNeighbours));
-  if (owners !== undefined) readOwners(owners as readonly unknown[], collector);
+  const nodesWithNeighbours = [nodes, edges].find(
+    (list) => Array.isArray(list) && list.some(hasNeighbours),
+  );
+  if (nodesWithNeighbours !== undefined)
+    readNodesWithNeighbours(nodesWithNeighbours as readonly unknown[], collector);
   else if (Array.isArray(edges)) for (const edge of edges) readEdge(edge, collector);
-  else readNeighbours(ownersIn(graph, collector), collector);
+  else readNeighbours(adjacencyRows(graph, collector), collector);
 }
 
 type Matrix = readonly (readonly (number | null)[])[];
@@ -55,7 +58,7 @@ function readMatrix(rows: Matrix, collector: EdgeCollector): void {
 }
 
 /** Checks for an adjacency map such as { "a": ["b", "c"], "b": ["c"] }. At least half the neighbours must be keys. */
-function ownersIn(
+function adjacencyRows(
   graph: Mapping,
   collector: EdgeCollector,
 ): readonly (readonly [string, unknown])[] {
@@ -70,7 +73,7 @@ function ownersIn(
   return rows;
 }
 
-function parsed(text: string, collector: EdgeCollector): unknown {
+function parseDocument(text: string, collector: EdgeCollector): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -123,7 +126,7 @@ function isNeighbours(key: string, value: unknown): boolean {
   return NEIGHBOURS.test(key) && (Array.isArray(value) || isMapping(value));
 }
 
-function readOwners(nodes: readonly unknown[], collector: EdgeCollector): void {
+function readNodesWithNeighbours(nodes: readonly unknown[], collector: EdgeCollector): void {
   const rows = nodes.filter(isMapping).map((node): [string, unknown] => {
     const others = Object.entries(node).find(([key, value]) => isNeighbours(key, value))?.[1];
     return [nameOf(node), others ?? []];

@@ -13,25 +13,26 @@ export function readXml(text: string, collector: EdgeCollector): void {
   /** Names of attributes by their ids. */
   const names: Record<string, string> = {};
   let edge: OpenEdge | undefined;
-  let datum: string | undefined;
+  let openDataName: string | undefined;
 
   parser.onerror = ({ message }) => {
     throw collector.failure(`is not valid XML: ${message.split("\n", 1)[0]!}`);
   };
   parser.onopentag = ({ name, attributes }) => {
-    const of = (key: string): string => String((attributes as Record<string, string>)[key] ?? "");
+    const attribute = (key: string): string =>
+      String((attributes as Record<string, string>)[key] ?? "");
     switch (name.replace(/^.*:/, "")) {
       case "key":
       case "attribute":
-        names[of("id")] = of("attr.name") || of("title");
+        names[attribute("id")] = attribute("attr.name") || attribute("title");
         break;
       case "graph":
-        if ([of("edgedefault"), of("defaultedgetype")].includes("directed")) {
+        if ([attribute("edgedefault"), attribute("defaultedgetype")].includes("directed")) {
           collector.isDirected = true;
         }
         break;
       case "node":
-        collector.node(of("id"));
+        collector.node(attribute("id"));
         break;
       case "edge": {
         const { source = "", target = "", ...rest } = attributes as Record<string, string>;
@@ -39,18 +40,20 @@ export function readXml(text: string, collector: EdgeCollector): void {
         break;
       }
       case "data":
-        datum = names[of("key")] ?? of("key");
+        openDataName = names[attribute("key")] ?? attribute("key");
         break;
       case "attvalue":
-        if (edge !== undefined) edge.attributes[names[of("for")] ?? of("for")] = of("value");
+        if (edge !== undefined)
+          edge.attributes[names[attribute("for")] ?? attribute("for")] = attribute("value");
         break;
     }
   };
   parser.ontext = (value) => {
-    if (edge !== undefined && datum !== undefined) edge.attributes[datum] = value.trim();
+    if (edge !== undefined && openDataName !== undefined)
+      edge.attributes[openDataName] = value.trim();
   };
   parser.onclosetag = (name) => {
-    if (name.endsWith("data")) datum = undefined;
+    if (name.endsWith("data")) openDataName = undefined;
     if (!/^(.*:)?edge$/.test(name) || edge === undefined) return;
     collector.edge(edge.source, edge.target, edge.attributes);
     edge = undefined;

@@ -44,7 +44,7 @@ const SAMPLE_ROWS = 200;
 /** No edge list has this many columns of numbers. */
 const EDGE_COLUMNS_MAX = 16;
 /** A table with a larger share of non-numeric cells is not a matrix, not even one with typing errors. */
-const ODD_SHARE_MAX = 0.25;
+const NON_NUMERIC_SHARE_MAX = 0.25;
 const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
 
 /** Parses a cell as a number, latency or boolean. Text such as "3a" is a name, and gives undefined. */
@@ -68,15 +68,10 @@ export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | und
   // A matrix of a megabyte has fewer than 1,024 rows.
   const sample = sampleOf(head, { rowsMax: isWhole ? 1100 : SAMPLE_ROWS, isWhole, isExact: true });
   const { separator, decimals, rows } = sample;
-  const width = rows.reduce((most, { cells }) => Math.max(most, lastFilled(cells)), 0);
-  const margin = rows.reduce(
-    (least, { cells }) =>
-      Math.min(
-        least,
-        cells.findIndex((cell) => cell !== ""),
-      ),
-    width,
-  );
+  const width = rows.reduce((most, { cells }) => Math.max(most, filledWidth(cells)), 0);
+  const firstFilled = ({ cells }: Row): number => cells.findIndex((cell) => cell !== "");
+  // The number of empty columns on the left.
+  const margin = Math.min(width, ...rows.map(firstFilled));
   let shape = namedShape(rows, margin) ?? plainShape(sample, [0, width], isWhole);
   if (margin > 0) shape ??= plainShape(sample, [margin, width], isWhole);
   for (let top = 1; top <= ROWS_ABOVE_HEADER_MAX; top++)
@@ -86,7 +81,7 @@ export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | und
   return { ...shape, separator, decimals, firstLine };
 }
 
-function lastFilled(cells: readonly string[]): number {
+function filledWidth(cells: readonly string[]): number {
   return cells.findLastIndex((cell) => cell !== "") + 1;
 }
 
@@ -101,51 +96,54 @@ function keyOf(name: string): string {
  */
 function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
   if (header === undefined || rows.length < 2) return undefined;
-  const written = header.cells.slice(0, lastFilled(header.cells));
+  const written = header.cells.slice(0, filledWidth(header.cells));
   // R writes no cell above the names of the rows.
-  const isShort =
+  const lacksCornerCell =
     written.length > 2 &&
     rows[0]!.cells.length === written.length + 1 &&
     rows.some(({ cells }) => cells[margin] === written[margin]);
-  const top = isShort ? written.toSpliced(margin, 0, "") : written;
-  for (const nameColumn of new Set([margin, top.length - 1])) {
+  const titles = lacksCornerCell ? written.toSpliced(margin, 0, "") : written;
+  for (const nameColumn of new Set([margin, titles.length - 1])) {
     const labels = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
-    const distinct = new Set(labels);
+    const labelSet = new Set(labels);
     // A number in the corner cell, or many repeated row labels, indicates an edge list.
-    if (quantityOf(top[nameColumn] ?? "") !== undefined || distinct.size * 2 <= rows.length)
+    if (quantityOf(titles[nameColumn] ?? "") !== undefined || labelSet.size * 2 <= rows.length)
       continue;
     const isRemark = (column: number): boolean =>
-      !distinct.has(keyOf(top[column]!)) &&
+      !labelSet.has(keyOf(titles[column]!)) &&
       rows.every(({ cells }) => quantityOf(cells[column] ?? "") === undefined);
-    const columns = [...top.keys()].filter(
+    const columns = [...titles.keys()].filter(
       (column) => column >= margin && column !== nameColumn && !isRemark(column),
     );
-    const keys = columns.map((column) => keyOf(top[column]!));
-    const known = new Set(keys);
-    const named = labels.filter((label) => known.has(label)).length;
-    if (named < 2 || named * 2 <= rows.length) continue;
+    const keys = columns.map((column) => keyOf(titles[column]!));
+    const columnKeys = new Set(keys);
+    const matchedLabels = labels.filter((label) => columnKeys.has(label)).length;
+    if (matchedLabels < 2 || matchedLabels * 2 <= rows.length) continue;
     const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
     const hasNumbers =
-      oddShare(values) <= ODD_SHARE_MAX && values.some((cell) => numberIn(cell) !== undefined);
+      nonNumericShare(values) <= NON_NUMERIC_SHARE_MAX &&
+      values.some((cell) => numberIn(cell) !== undefined);
     // Accept a square table of marks such as "x", so that the error can name the cell. Cells with
     // node names indicate an adjacency list instead.
     const isSquare =
-      keys.length > 2 && named === keys.length && !values.some((cell) => known.has(keyOf(cell)));
+      keys.length > 2 &&
+      matchedLabels === keys.length &&
+      !values.some((cell) => columnKeys.has(keyOf(cell)));
     if (!hasNumbers && !isSquare) continue;
     // If rows are in column order, some labels may differ from the header, such as abbreviations.
-    const isInOrder = labels.every((label, row) => !known.has(label) || label === keys[row]);
+    const isInOrder = labels.every((label, row) => !columnKeys.has(label) || label === keys[row]);
     return {
-      names: columns.map((column) => normalName(top[column]!)),
+      names: columns.map((column) => normalName(titles[column]!)),
       header,
       columns,
-      nameColumn: isInOrder && named < rows.length ? undefined : nameColumn,
+      nameColumn: isInOrder && matchedLabels < rows.length ? undefined : nameColumn,
       isTriangle: rows.every(({ cells }, row) => cells.length === columns[row]! + 1),
     };
   }
   return undefined;
 }
 
-function oddShare(cells: readonly string[]): number {
+function nonNumericShare(cells: readonly string[]): number {
   return cells.filter((cell) => !isValue(cell)).length / cells.length;
 }
 
@@ -158,11 +156,11 @@ function plainShape(
   [from, to]: readonly [number, number],
   isWhole: boolean,
 ): Shape | undefined {
-  const [top] = sample.rows;
-  if (top === undefined) return undefined;
+  const [firstRow] = sample.rows;
+  if (firstRow === undefined) return undefined;
   // NA may be a name.
-  const written = top.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
-  const header = oddShare(written) > 0.5 ? top : undefined;
+  const written = firstRow.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
+  const header = nonNumericShare(written) > 0.5 ? firstRow : undefined;
   if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;
   const rows = sample.rows.slice(Number(header !== undefined));
   const isLabelled =
@@ -175,24 +173,24 @@ function plainShape(
     rows.length === to - from - 1;
   const firstColumn = from + Number(isLabelled || isNumbered || isUnlabelled);
   const size = to - firstColumn;
-  if (size < 3 || rows.length === 0 || (isWhole ? rows.length !== size : size <= EDGE_COLUMNS_MAX))
-    return undefined;
+  // If only the start of the file is known, its rows cannot be counted, so its width must rule out an edge list.
+  const mayBeSquare = isWhole ? rows.length === size : size > EDGE_COLUMNS_MAX;
+  if (size < 3 || rows.length === 0 || !mayBeSquare) return undefined;
   if (rows.some(({ cells }) => cells.length < to)) return undefined;
   const grid = rows.map(({ cells }) => cells.slice(firstColumn, to));
   // Three columns with a name among them are an edge list.
-  if (oddShare(grid.flat()) > (size > 3 ? ODD_SHARE_MAX / 2 : 0)) return undefined;
+  if (nonNumericShare(grid.flat()) > (size > 3 ? NON_NUMERIC_SHARE_MAX / 2 : 0)) return undefined;
   const number = (row: number, column: number): number =>
     quantityOf(grid[row]![column]!)?.number ?? 0;
-  const isMatrix =
-    size > EDGE_COLUMNS_MAX ||
-    grid.every((_, row) => !(number(row, row) > 0)) ||
+  const hasEmptyDiagonal = (): boolean => grid.every((_, row) => !(number(row, row) > 0));
+  const isSymmetric = (): boolean =>
     grid.every((cells, row) =>
       cells.every((_, column) => number(row, column) === number(column, row)),
     );
-  if (!isMatrix) return undefined;
+  if (size <= EDGE_COLUMNS_MAX && !hasEmptyDiagonal() && !isSymmetric()) return undefined;
   const names =
-    header?.cells.slice(0, lastFilled(header.cells)).slice(-size) ??
-    commentNames(sample.commentAbove(top), size) ??
+    header?.cells.slice(0, filledWidth(header.cells)).slice(-size) ??
+    commentNames(sample.commentAbove(firstRow), size) ??
     Array.from({ length: size }, (_, column) => `${column}`);
   const columns = names.map((_, node) => firstColumn + node);
   return names.length === size ? { names: names.map(normalName), header, columns } : undefined;
@@ -213,7 +211,7 @@ export class MatrixParser {
   /** Undefined unless latencies were asked for. */
   readonly #latency: LatencyColumn | undefined;
   /** Nodes whose row has not been read yet. */
-  readonly #waiting: Set<string>;
+  readonly #unreadRows: Set<string>;
   readonly #notes: string[] = [];
 
   constructor(label: string, layout: MatrixLayout, wantsLatency: boolean) {
@@ -225,8 +223,8 @@ export class MatrixParser {
     this.#lines = rowReader({ ...layout, label, lineBytesMax: LONG_LINE_BYTES }, (row) =>
       this.#readRow(row),
     );
-    this.#waiting = new Set(names);
-    if (this.#waiting.size === names.length && !this.#waiting.has("")) return;
+    this.#unreadRows = new Set(names);
+    if (this.#unreadRows.size === names.length && !this.#unreadRows.has("")) return;
     const name = names.find((each, at) => each === "" || names.indexOf(each) < at)!;
     const place = cellPlace(label, header!.line, layout.columns[names.lastIndexOf(name)]!, name);
     throw new InputError(`${place} must have a unique name`);
@@ -239,31 +237,31 @@ export class MatrixParser {
   finish(): FoundEdges {
     this.#lines.finish();
     const nodes = this.#layout.names.length;
-    const [missing] = this.#waiting;
+    const [missing] = this.#unreadRows;
     if (missing !== undefined) {
-      const got = `${nodes} columns of numbers and ${nodes - this.#waiting.size} lines`;
+      const got = `${nodes} columns of numbers and ${nodes - this.#unreadRows.size} lines`;
       throw new InputError(
         `${this.#label} is neither an edge list nor a square matrix: ${got}; node ${shown(missing)} has no row`,
       );
     }
     const latencies = this.#latency === undefined ? "" : ", with latencies in ms";
     const note = `read as a matrix of ${nodes} nodes${latencies}`;
-    const way = 'put a header "from to" above it if its lines are edges';
-    return this.#store.finish([`${note}; ${way}`, ...this.#notes], nodes);
+    const advice = 'put a header "from to" above it if its lines are edges';
+    return this.#store.finish([`${note}; ${advice}`, ...this.#notes], nodes);
   }
 
   #readRow({ cells, line }: Row): void {
     const { names, header, columns, isTriangle = false } = this.#layout;
     if (repeats(header?.cells, cells)) return;
-    if (this.#waiting.size === 0 && filledCount(cells) === 1) {
+    if (this.#unreadRows.size === 0 && filledCount(cells) === 1) {
       this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is skipped as a remark below the matrix`;
       return;
     }
     const owner = this.#ownerOf({ cells, line });
-    const count = isTriangle ? names.length - this.#waiting.size : names.length;
+    const count = isTriangle ? names.length - this.#unreadRows.size : names.length;
     const end = columns[count - 1]! + 1;
     const endMax = Math.max(end, header?.cells.length ?? 0);
-    if (owner === undefined || cells.length < end || lastFilled(cells) > endMax) {
+    if (owner === undefined || cells.length < end || filledWidth(cells) > endMax) {
       const got = owner === undefined ? "one more row" : `a row of ${cells.length - columns[0]!}`;
       throw new InputError(
         `${this.#label}:${line}: expected a square matrix of ${names.length} nodes, got ${got}`,
@@ -290,15 +288,15 @@ export class MatrixParser {
   #ownerOf({ cells, line }: Row): string | undefined {
     const { names, nameColumn } = this.#layout;
     if (nameColumn === undefined) {
-      const owner = names[names.length - this.#waiting.size];
-      this.#waiting.delete(owner ?? "");
+      const owner = names[names.length - this.#unreadRows.size];
+      this.#unreadRows.delete(owner ?? "");
       return owner;
     }
     const name = normalName(cells[nameColumn] ?? "");
-    const owner = this.#waiting.has(name)
+    const owner = this.#unreadRows.has(name)
       ? name
       : names.find((each) => keyOf(each) === keyOf(name));
-    if (owner !== undefined && this.#waiting.delete(owner)) return owner;
+    if (owner !== undefined && this.#unreadRows.delete(owner)) return owner;
     const problem = owner === undefined ? "is not the name of a column" : "has a second row";
     throw new InputError(`${cellPlace(this.#label, line, nameColumn)}: ${shown(name)} ${problem}`);
   }

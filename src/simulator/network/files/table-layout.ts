@@ -73,10 +73,8 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   const edges = rows.slice(start);
   const columns = edges[0]?.cells.length ?? 0;
   // R writes no header cell for the column of row names.
-  const unnamed = Array<string>(
-    header === undefined ? 0 : columns - header.names.length === 1 ? 1 : 0,
-  ).fill("");
-  const names = header === undefined ? undefined : [...unnamed, ...header.names];
+  const hasRowNames = header?.names.length === columns - 1;
+  const names = hasRowNames ? ["", ...header.names] : header?.names;
   const ends = endsOf(label, edges, names, wantsLatency, notes);
   const latency = wantsLatency
     ? { ...latencyOf(label, columns, names, notes), decimals }
@@ -146,12 +144,15 @@ function titleNotes([first, ...others]: readonly Row[]): string[] {
 
 function countsOf([first, second]: readonly Row[]): Counts | undefined {
   if (first === undefined || second === undefined) return undefined;
-  const [nodes = 0, other, edges] = first.cells.map(Number);
-  const isWhole = nodes > 1 && first.cells.every((cell) => WHOLE.test(cell));
-  if (!isWhole || first.cells.length > 3 || (edges !== undefined && nodes !== other))
-    return undefined;
+  const numbers = first.cells.map(Number);
+  const [nodes = 0] = numbers;
+  const areCounts = nodes > 1 && first.cells.every((cell) => WHOLE.test(cell));
+  // Matrix Market writes "rows columns entries", and a graph has as many columns as rows.
+  const isSquareMatrix = numbers.length === 3 && numbers[1] === nodes;
+  if (!areCounts || (numbers.length > 2 && !isSquareMatrix)) return undefined;
+  const edges = numbers.slice(1).at(-1) ?? 0;
   const isEdge = first.cells.length === second.cells.length;
-  return { nodes, edges: edges ?? other ?? 0, line: first.line, isEdge };
+  return { nodes, edges, line: first.line, isEdge };
 }
 
 /** Returns the first row as a header, if it names columns rather than nodes. */
@@ -198,11 +199,12 @@ function endsOf(
     edges.every(({ cells }) => TIME.test(cells[column] ?? ""));
   const isFraction = (column: number): boolean =>
     edges.some(({ cells }) => /^-?\d*[.,]\d*[1-9]\d*$/.test(cells[column] ?? ""));
-  const candidates = Array.from({ length: columns }, (_, column) => column).filter((column) =>
-    names === undefined
-      ? column > 0 || !isTime(0) || isTime(1)
-      : !NO_END.test(names[column] ?? "") && !isFraction(column),
-  );
+  const mayBeEnd = (column: number): boolean => {
+    if (names !== undefined) return !NO_END.test(names[column] ?? "") && !isFraction(column);
+    const isLeadingTime = column === 0 && isTime(0) && !isTime(1);
+    return !isLeadingTime;
+  };
+  const candidates = Array.from({ length: columns }, (_, column) => column).filter(mayBeEnd);
   const [from, to] = named ?? candidates;
   if (from === undefined || to === undefined) {
     const header = `only ${(names ?? []).join(", ")}`;

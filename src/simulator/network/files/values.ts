@@ -61,8 +61,8 @@ export function checkOneReading(cell: string, decimals: Decimals, place: () => s
   const mark = TWO_WAYS.exec(cell)?.[1];
   if (mark === undefined || decimals === "either" || mark === (decimals === "comma" ? "," : "."))
     return;
-  const way = `write it without a ${mark === "," ? "comma" : "point"}`;
-  throw new InputError(`${place()} ${shown(cell)} is ambiguous; ${way}`);
+  const advice = `write it without a ${mark === "," ? "comma" : "point"}`;
+  throw new InputError(`${place()} ${shown(cell)} is ambiguous; ${advice}`);
 }
 
 const FLOAT = /^(\d+)\.0*$/;
@@ -74,6 +74,7 @@ const EXPONENT = /^\d(?:\.(\d+))?(e\+)(\d{1,2})$/i;
  * @throws InputError for a long id that a spreadsheet has rounded
  */
 export function nodeName(cell: string, place: () => string): string {
+  // Only a cell that starts like a number or a missing value needs the tests below.
   if (!/^[\d#?nu<\\–—-]/i.test(cell)) return cell;
   if (MISSING.test(cell)) return "";
   const whole = FLOAT.exec(cell)?.[1];
@@ -82,6 +83,7 @@ export function nodeName(cell: string, place: () => string): string {
   if (mark === undefined) return cell;
   const isWhole = Number.isInteger(Number(cell));
   if (!isWhole) return cell;
+  // R writes an exact 1e+05. A spreadsheet writes 1.23E+11, which is exact only if it shows all digits.
   if (mark === "e+" || decimals.length >= Number(exponent)) return `${BigInt(Number(cell))}`;
   throw new InputError(
     `${place()}: a spreadsheet has rounded node ${cell}; give the column the format "text" and save again`,

@@ -10,7 +10,7 @@ import { refusal } from "../errors.js";
 import { randomBuffer } from "../random.js";
 
 /** For these key types, a private key is a fixed PKCS #8 prefix followed by arbitrary bytes (RFC 8410). */
-const PLAIN: Readonly<Record<string, readonly [head: string, bytes: number]>> = {
+const PREFIXED_KEYS: Readonly<Record<string, readonly [head: string, bytes: number]>> = {
   ed25519: ["302e020100300506032b657004220420", 32],
   x25519: ["302e020100300506032b656e04220420", 32],
   ed448: ["3047020100300506032b6571043b0439", 57],
@@ -144,12 +144,13 @@ export function randomPrivateKey(type: string, options: KeyOptions): KeyObject {
     const [x, y] = pointOf(curve, d);
     return fromParts({ kty: "EC", crv: curve.names[1] }, { d, x, y });
   }
-  const plain = PLAIN[type];
-  if (plain === undefined)
+  const format = PREFIXED_KEYS[type];
+  if (format === undefined)
     throw refusal(
       `generating a key of type ${type}`,
-      `use ec, rsa, ${Object.keys(PLAIN).join(", ")}`,
+      `use ec, rsa, ${Object.keys(PREFIXED_KEYS).join(", ")}`,
     );
-  const key = Buffer.concat([Buffer.from(plain[0], "hex"), randomBuffer(plain[1])]);
+  const [prefix, secretBytes] = format;
+  const key = Buffer.concat([Buffer.from(prefix, "hex"), randomBuffer(secretBytes)]);
   return createPrivateKey({ key, format: "der", type: "pkcs8" });
 }

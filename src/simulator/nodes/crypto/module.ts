@@ -48,12 +48,12 @@ interface PairOptions extends KeyOptions {
 }
 
 function generateKeyPairSync(type: string, options: PairOptions = {}) {
-  const encoded = (key: KeyObject, form: object | undefined): unknown =>
+  const encode = (key: KeyObject, form: object | undefined): unknown =>
     form === undefined ? key : key.export(form as { format: "jwk" });
   const key = randomPrivateKey(type, options);
   return {
-    publicKey: encoded(real.createPublicKey(key), options.publicKeyEncoding),
-    privateKey: encoded(key, options.privateKeyEncoding),
+    publicKey: encode(real.createPublicKey(key), options.publicKeyEncoding),
+    privateKey: encode(key, options.privateKeyEncoding),
   };
 }
 
@@ -73,16 +73,17 @@ let privateKeyPrototype: KeyObject | undefined;
 
 /** The prototype of private keys, and an `export` that rejects passphrases, whose salt would be random. */
 export function privateKeys(): readonly [object, object] {
+  // Any private key has that prototype. This is an Ed25519 key of zeros, in PKCS #8.
   const seed = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
   const prototype = (privateKeyPrototype ??= Object.getPrototypeOf(
     real.createPrivateKey({ key: seed, format: "der", type: "pkcs8" }),
   ) as KeyObject);
   const original = Reflect.get(prototype, "export") as (options?: object) => unknown;
-  function checked(this: KeyObject, options?: { cipher?: string }): unknown {
+  function exportWithoutPassphrase(this: KeyObject, options?: { cipher?: string }): unknown {
     if (options?.cipher === undefined) return original.call(this, options);
     throw refusal("exporting a key with a passphrase", "export it without `cipher`");
   }
-  return [prototype, { export: checked }];
+  return [prototype, { export: exportWithoutPassphrase }];
 }
 
 const randomBytes = withCallback(randomBuffer);

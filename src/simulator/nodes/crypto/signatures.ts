@@ -36,15 +36,18 @@ function ecdsaKey(given: unknown): KeyObject | undefined {
   throw refusal(`a signature of type ${type}`, "use Ed25519, ECDSA, or RSA with PKCS #1 v1.5");
 }
 
+const DER_TAG = { integer: 2, sequence: 0x30 } as const;
+
 /** A value in DER. Lengths here are below 256. */
-function tagged(tag: number, content: Buffer): Buffer {
+function derValue(tag: number, content: Buffer): Buffer {
   const length = content.length < 128 ? [content.length] : [0x81, content.length];
   return Buffer.concat([Buffer.of(tag, ...length), content]);
 }
 
 function derInteger(number: bigint): Buffer {
   const bytes = bytesOf(number);
-  return tagged(2, bytes[0]! < 128 ? bytes : Buffer.concat([Buffer.of(0), bytes]));
+  // A leading zero keeps the top bit from being read as a sign.
+  return derValue(DER_TAG.integer, bytes[0]! < 128 ? bytes : Buffer.concat([Buffer.of(0), bytes]));
 }
 
 /** SEC 1, version 2, section 4.1.3. */
@@ -52,13 +55,13 @@ function ecdsa(digest: Buffer, key: KeyObject, { dsaEncoding }: KeyWithOptions):
   const curve = curveOf(key.asymmetricKeyDetails!.namedCurve);
   const { order, bytes } = curve;
   const secret = numberOf(Buffer.from(key.export({ format: "jwk" }).d!, "base64url"));
-  const hashed =
-    numberOf(digest) >> BigInt(Math.max(0, 8 * digest.length - order.toString(2).length));
+  const excessBits = Math.max(0, 8 * digest.length - order.toString(2).length);
+  const hashed = numberOf(digest) >> BigInt(excessBits);
   const nonce = randomScalar(curve);
   const r = numberOf(pointOf(curve, nonce)[0]) % order;
   const s = (inverse(numberOf(nonce), order) * (hashed + r * secret)) % order;
   if (dsaEncoding === "ieee-p1363") return Buffer.concat([bytesOf(r, bytes), bytesOf(s, bytes)]);
-  return tagged(0x30, Buffer.concat([derInteger(r), derInteger(s)]));
+  return derValue(DER_TAG.sequence, Buffer.concat([derInteger(r), derInteger(s)]));
 }
 
 /** crypto.sign, without a callback. */

@@ -54,9 +54,9 @@ export function viewOf(data: BufferSource | ArrayBufferView): Buffer {
   throw coded("ERR_INVALID_ARG_TYPE", `The data must be ${kinds}`, TypeError);
 }
 
-const ownBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
+const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
-function unknown(call: string, { name }: Algorithm): Error {
+function unsupported(call: string, { name }: Algorithm): Error {
   const instead = "use Ed25519, X25519, ECDSA, ECDH, RSASSA-PKCS1-v1_5, HMAC, AES, HKDF or PBKDF2";
   return refusal(`crypto.subtle.${call} with ${name}`, instead);
 }
@@ -65,7 +65,7 @@ function unknown(call: string, { name }: Algorithm): Error {
  * Unwraps a CryptoKey.
  * @throws DOMException if the key does not allow this algorithm or usage
  */
-function opened(key: CryptoKey, { name }: Algorithm, use: KeyUsage): real.KeyObject {
+function keyObjectFor(key: CryptoKey, { name }: Algorithm, use: KeyUsage): real.KeyObject {
   if (key.algorithm.name.toUpperCase() === name && key.usages.includes(use))
     return real.KeyObject.from(key);
   throw new DOMException(`Unable to use this key to ${use}`, "InvalidAccessError");
@@ -80,19 +80,27 @@ async function generateKey(given: Named, extractable: boolean, uses: KeyUsage[])
   const algorithm = algorithmOf(given);
   const { name, publicExponent } = algorithm;
   if (name === "HMAC" || name.startsWith("AES-")) {
-    const bytes = ownBuffer(randomBuffer(secretBits(algorithm) / 8));
+    const bytes = toArrayBuffer(randomBuffer(secretBits(algorithm) / 8));
     return subtleOfNode.importKey("raw", bytes, given, extractable, uses);
   }
   const type = name.startsWith("RSA") ? "rsa" : name.startsWith("ECD") ? "ec" : name.toLowerCase();
   const exponent = publicExponent && Number(numberOf(viewOf(publicExponent)));
   const key = randomPrivateKey(type, { ...algorithm, publicExponent: exponent });
-  const secret = ownBuffer(key.export({ format: "der", type: "pkcs8" }));
-  const open = ownBuffer(real.createPublicKey(key).export({ format: "der", type: "spki" }));
+  const privateBytes = toArrayBuffer(key.export({ format: "der", type: "pkcs8" }));
+  const publicBytes = toArrayBuffer(
+    real.createPublicKey(key).export({ format: "der", type: "spki" }),
+  );
   const usesOf = (isPublic: boolean): KeyUsage[] =>
     uses.filter((use) => PUBLIC_USES.includes(use) === isPublic);
   return {
-    publicKey: await subtleOfNode.importKey("spki", open, given, true, usesOf(true)),
-    privateKey: await subtleOfNode.importKey("pkcs8", secret, given, extractable, usesOf(false)),
+    publicKey: await subtleOfNode.importKey("spki", publicBytes, given, true, usesOf(true)),
+    privateKey: await subtleOfNode.importKey(
+      "pkcs8",
+      privateBytes,
+      given,
+      extractable,
+      usesOf(false),
+    ),
   };
 }
 
@@ -100,34 +108,40 @@ function exportKey(format: KeyFormat, key: CryptoKey): unknown {
   if (!key.extractable) throw new DOMException("key is not extractable", "InvalidAccessError");
   const object = real.KeyObject.from(key);
   if (format === "jwk") return subtleOfNode.exportKey(format, key);
-  if (format !== "raw") return ownBuffer(object.export({ format: "der", type: format as "spki" }));
-  if (key.type === "secret") return ownBuffer(object.export());
+  if (format !== "raw")
+    return toArrayBuffer(object.export({ format: "der", type: format as "spki" }));
+  if (key.type === "secret") return toArrayBuffer(object.export());
   const { x, y, d } = object.export({ format: "jwk" });
   if (x === undefined || d !== undefined)
     throw new DOMException("Unable to export this key in the raw format", "NotSupportedError");
   const parts = [x, y].flatMap((part) =>
     part === undefined ? [] : Buffer.from(part, "base64url"),
   );
-  return ownBuffer(Buffer.concat(y === undefined ? parts : [Buffer.of(4), ...parts]));
+  // The byte 4 marks an uncompressed point (SEC 1, section 2.3.3).
+  return toArrayBuffer(Buffer.concat(y === undefined ? parts : [Buffer.of(4), ...parts]));
 }
 
 /** The hash and the key, as crypto.sign and crypto.verify take them. */
-function signing(algorithm: Algorithm, key: CryptoKey, use: "sign" | "verify") {
+function signatureArguments(algorithm: Algorithm, key: CryptoKey, use: "sign" | "verify") {
   const { name, saltLength } = algorithm;
   const hash = algorithm.name === "ECDSA" ? algorithm.hash : (key.algorithm as Algorithm).hash;
-  if (!/^(HMAC|ECDSA|ED\d+|RSA(SSA-.*|-PSS))$/.test(name)) throw unknown(use, algorithm);
+  if (!/^(HMAC|ECDSA|ED\d+|RSA(SSA-.*|-PSS))$/.test(name)) throw unsupported(use, algorithm);
   const pss = name === "RSA-PSS" && {
     padding: real.constants.RSA_PKCS1_PSS_PADDING,
     saltLength: saltLength!,
   };
-  const options = { key: opened(key, algorithm, use), dsaEncoding: "ieee-p1363", ...pss } as const;
+  const options = {
+    key: keyObjectFor(key, algorithm, use),
+    dsaEncoding: "ieee-p1363",
+    ...pss,
+  } as const;
   return [hash === undefined ? null : hashOf(hash), options] as const;
 }
 
 function sign(given: Named, key: CryptoKey, data: BufferSource): ArrayBuffer {
-  const [hash, options] = signing(algorithmOf(given), key, "sign");
-  if (key.type !== "secret") return ownBuffer(seededSign(hash, viewOf(data), options));
-  return ownBuffer(real.createHmac(hash!, options.key).update(viewOf(data)).digest());
+  const [hash, options] = signatureArguments(algorithmOf(given), key, "sign");
+  if (key.type !== "secret") return toArrayBuffer(seededSign(hash, viewOf(data), options));
+  return toArrayBuffer(real.createHmac(hash!, options.key).update(viewOf(data)).digest());
 }
 
 function verify(
@@ -136,7 +150,7 @@ function verify(
   signature: BufferSource,
   data: BufferSource,
 ): boolean {
-  const [hash, options] = signing(algorithmOf(given), key, "verify");
+  const [hash, options] = signatureArguments(algorithmOf(given), key, "verify");
   if (key.type !== "secret") return real.verify(hash, viewOf(data), options, viewOf(signature));
   return real
     .createHmac(hash!, options.key)
@@ -153,8 +167,8 @@ function cipher(
 ): ArrayBuffer {
   const algorithm = algorithmOf(given);
   const { name, iv, counter, additionalData, tagLength = 128 } = algorithm;
-  if (!/^AES-(GCM|CBC|CTR)$/.test(name)) throw unknown(use, algorithm);
-  const secret = opened(key, algorithm, use);
+  if (!/^AES-(GCM|CBC|CTR)$/.test(name)) throw unsupported(use, algorithm);
+  const secret = keyObjectFor(key, algorithm, use);
   const mode =
     `aes-${8 * secret.symmetricKeySize!}-${name.slice(4).toLowerCase()}` as "aes-128-gcm";
   const tagBytes = name === "AES-GCM" ? tagLength / 8 : 0;
@@ -170,13 +184,13 @@ function cipher(
       const writer = real.createCipheriv(...values);
       if (additionalData !== undefined) writer.setAAD(viewOf(additionalData));
       const parts = [writer.update(bytes), writer.final()];
-      return ownBuffer(Buffer.concat(tagBytes > 0 ? [...parts, writer.getAuthTag()] : parts));
+      return toArrayBuffer(Buffer.concat(tagBytes > 0 ? [...parts, writer.getAuthTag()] : parts));
     }
     const reader = real.createDecipheriv(...values);
     const end = bytes.length - tagBytes;
     if (tagBytes > 0) reader.setAuthTag(bytes.subarray(end));
     if (additionalData !== undefined) reader.setAAD(viewOf(additionalData));
-    return ownBuffer(Buffer.concat([reader.update(bytes.subarray(0, end)), reader.final()]));
+    return toArrayBuffer(Buffer.concat([reader.update(bytes.subarray(0, end)), reader.final()]));
   } catch {
     throw new DOMException(
       "The operation failed for an operation-specific reason",
@@ -188,25 +202,25 @@ function cipher(
 function derive(use: KeyUsage, given: Named, key: CryptoKey, bits?: number | null): ArrayBuffer {
   const algorithm = algorithmOf(given);
   const { name, hash, salt, info, iterations } = algorithm;
-  const secret = opened(key, algorithm, use);
+  const secret = keyObjectFor(key, algorithm, use);
   if (name === "HKDF")
     return real.hkdfSync(hashOf(hash), secret, viewOf(salt!), viewOf(info!), bits! / 8);
   if (name === "PBKDF2")
-    return ownBuffer(
+    return toArrayBuffer(
       real.pbkdf2Sync(secret.export(), viewOf(salt!), iterations!, bits! / 8, hashOf(hash)),
     );
-  if (algorithm.public === undefined) throw unknown(use, algorithm);
+  if (algorithm.public === undefined) throw unsupported(use, algorithm);
   const shared = real.diffieHellman({
     privateKey: secret,
     publicKey: real.KeyObject.from(algorithm.public),
   });
   if (8 * shared.length < (bits ?? 0))
     throw new DOMException("derived bit length is too small", "OperationError");
-  return ownBuffer(shared.subarray(0, typeof bits === "number" ? bits / 8 : undefined));
+  return toArrayBuffer(shared.subarray(0, typeof bits === "number" ? bits / 8 : undefined));
 }
 
 /** Computes immediately, but resolves after the pending ticks and microtasks, as a thread pool job would. */
-function answering<Values extends unknown[]>(compute: (...values: Values) => unknown) {
+function asPoolJob<Values extends unknown[]>(compute: (...values: Values) => unknown) {
   return async (...values: Values): Promise<unknown> => {
     const result: unknown = await compute(...values);
     await new Promise((resolve) => running().onInput(resolve));
@@ -221,21 +235,21 @@ const subtle = {
       .filter((name) => name in subtleOfNode)
       .map((name) => [
         name,
-        answering(refused(`crypto.subtle.${name}`, "use exportKey or deriveBits")),
+        asPoolJob(refused(`crypto.subtle.${name}`, "use exportKey or deriveBits")),
       ]),
   ),
-  digest: answering((hash: Named, data: BufferSource) =>
-    ownBuffer(real.createHash(hashOf(hash)).update(viewOf(data)).digest()),
+  digest: asPoolJob((hash: Named, data: BufferSource) =>
+    toArrayBuffer(real.createHash(hashOf(hash)).update(viewOf(data)).digest()),
   ),
-  generateKey: answering(generateKey),
+  generateKey: asPoolJob(generateKey),
   importKey: subtleOfNode.importKey.bind(subtleOfNode),
-  exportKey: answering(exportKey),
-  sign: answering(sign),
-  verify: answering(verify),
-  encrypt: answering(cipher.bind(undefined, "encrypt")),
-  decrypt: answering(cipher.bind(undefined, "decrypt")),
-  deriveBits: answering(derive.bind(undefined, "deriveBits")),
-  deriveKey: answering(
+  exportKey: asPoolJob(exportKey),
+  sign: asPoolJob(sign),
+  verify: asPoolJob(verify),
+  encrypt: asPoolJob(cipher.bind(undefined, "encrypt")),
+  decrypt: asPoolJob(cipher.bind(undefined, "decrypt")),
+  deriveBits: asPoolJob(derive.bind(undefined, "deriveBits")),
+  deriveKey: asPoolJob(
     (given: Named, key: CryptoKey, kind: Named, extractable: boolean, uses: KeyUsage[]) => {
       const bytes = derive(
         "deriveKey",
@@ -246,8 +260,8 @@ const subtle = {
       return subtleOfNode.importKey("raw", bytes, kind, extractable, uses);
     },
   ),
-  wrapKey: answering(refused("crypto.subtle.wrapKey", "use exportKey and encrypt")),
-  unwrapKey: answering(refused("crypto.subtle.unwrapKey", "use decrypt and importKey")),
+  wrapKey: asPoolJob(refused("crypto.subtle.wrapKey", "use exportKey and encrypt")),
+  unwrapKey: asPoolJob(refused("crypto.subtle.unwrapKey", "use decrypt and importKey")),
 };
 
 function getRandomValues<T extends ArrayBufferView>(view: T): T {

@@ -10,7 +10,7 @@ const ACCESS = { mask: 3, readOnly: 0, writeOnly: 1 };
 const UMASK = 0o022;
 const OWNER_ACCESS = 0o600;
 
-const stepsOf = (path: string): string[] => posix.resolve("/", path).split("/").filter(Boolean);
+const segmentsOf = (path: string): string[] => posix.resolve("/", path).split("/").filter(Boolean);
 
 function fail(code: keyof typeof constants.errno, syscall: string, path?: string): never {
   const text = [...getSystemErrorMap().values()].find(([name]) => name === code)![1];
@@ -47,10 +47,10 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   };
   // A recursive mkdir must return the first folder that it created.
   core.mkdirp = (path, mode) => {
-    if (core.getResolvedLink(stepsOf(path))?.node.isDirectory() === false)
+    if (core.getResolvedLink(segmentsOf(path))?.node.isDirectory() === false)
       fail("EEXIST", "mkdir", path);
     let first = path;
-    while (core.getResolvedLink(stepsOf(posix.dirname(first))) === null)
+    while (core.getResolvedLink(segmentsOf(posix.dirname(first))) === null)
       first = posix.dirname(first);
     return mkdirp(path, mode) === undefined ? undefined : first;
   };
@@ -58,7 +58,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   const open = core.open.bind(core);
   core.open = (path, flags, mode, ...rest) => {
     const isRestricted = (mode & OWNER_ACCESS) !== OWNER_ACCESS;
-    if (!isRestricted || core.getResolvedLink(stepsOf(path)) !== null)
+    if (!isRestricted || core.getResolvedLink(segmentsOf(path)) !== null)
       return open(path, flags, mode, ...rest);
     const fd = open(path, flags, mode | OWNER_ACCESS, ...rest);
     core.fds[fd]!.node.chmod(mode & ~UMASK);
@@ -74,7 +74,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
       ? fail("EISDIR", "unlink", path)
       : unlink(path);
   core.rename = (from, to) => {
-    const [source, target] = [from, to].map((path) => core.getLink(stepsOf(path)));
+    const [source, target] = [from, to].map((path) => core.getLink(segmentsOf(path)));
     const isIntoItself = posix.resolve("/", to).startsWith(`${posix.resolve("/", from)}/`);
     if (source?.node.isDirectory() && isIntoItself) fail("EINVAL", "rename", from);
     if (source && target && source !== target) {

@@ -38,7 +38,7 @@ const NAMES =
   link lstat lutimes mkdir mkdtemp open opendir read readdir readFile readlink readv realpath rename rm rmdir stat statfs
   symlink truncate unlink utimes write writeFile writev`.split(/\s+/);
 /** Functions that call back with a byte count and a buffer, mapped to the count's field name under `promisify`. */
-const COUNTED: Readonly<Record<string, string>> = {
+const BYTE_COUNT_FIELDS: Readonly<Record<string, string>> = {
   read: "bytesRead",
   readv: "bytesRead",
   write: "bytesWritten",
@@ -53,11 +53,11 @@ const DEVICES: Readonly<Record<string, number>> = {
 const CP_ASYNC = "cpAsync";
 const NO_WATCH = "a node is the only writer of its files";
 
-const mounted = perNode((): { disk?: Disk; bundle?: NodeBundle } => ({}));
+const attachment = perNode((): { disk?: Disk; bundle?: NodeBundle } => ({}));
 
 /** Call this in a process's first turn. The volume is created on first use. */
 export function attachDisk(disk: Disk, bundle: NodeBundle): void {
-  Object.assign(mounted(), { disk, bundle });
+  Object.assign(attachment(), { disk, bundle });
   disk.volume?.restart();
 }
 
@@ -72,8 +72,8 @@ const bytesOf = (data: string | ArrayBufferView, encoding?: string): Buffer =>
     : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 
 /** The running node's memfs. Its promise API calls its callback API, so the latter is replaced with our delayed one. */
-const own = perNode(() => {
-  const { disk, bundle } = mounted();
+const ownFs = perNode(() => {
+  const { disk, bundle } = attachment();
   const volume = (disk!.volume ??= new Volume(disk!.created)) as Volume;
   const memfs = volume.mount(bundle!);
   const plain = Object.fromEntries(
@@ -100,7 +100,7 @@ function call(name: string, ...values: unknown[]): unknown {
   }
   if (name === "close" && (file === 0 || file === 1 || file === 2)) return undefined;
   try {
-    const result = own().plain[name]!(...values);
+    const result = ownFs().plain[name]!(...values);
     if (name === "exists" && result === false) noteMissing(file);
     // Copy the result of `readFile`, because small buffers share pooled memory.
     if (name !== "readFile" || !Buffer.isBuffer(result)) return result;
@@ -115,14 +115,14 @@ function call(name: string, ...values: unknown[]): unknown {
 
 function noteMissing(file: unknown): void {
   const path = file instanceof URL ? decodeURI(file.pathname) : String(file);
-  const { disk, bundle } = mounted();
+  const { disk, bundle } = attachment();
   const absolute = posix.resolve("/", path);
   if (!disk!.missing.has(absolute))
     disk!.missing.set(absolute, { bundle: bundle!, stack: currentStack() });
 }
 
 /** Writes a file as Node does, with separate open, write and close calls. A read or crash in between may find it empty. */
-const writer = (usualFlag: string): Steps =>
+const writeFileSteps = (usualFlag: string): Steps =>
   function* (target, data, given) {
     const { flag = usualFlag, mode, encoding, flush, signal } = optionsOf(given);
     if (typeof data !== "string" && !ArrayBuffer.isView(data)) {
@@ -134,7 +134,7 @@ const writer = (usualFlag: string): Steps =>
     if (signal?.aborted === true) throw abortError(signal);
     const fd = isOpen ? fileOf(target) : call("open", target, flag, mode);
     try {
-      yield own().volume.isSynchronous(fd) ? SYNC_MS : CALL_MS;
+      yield ownFs().volume.isSynchronous(fd) ? SYNC_MS : CALL_MS;
       call("writeFile", fd, bytesOf(data, encoding));
       if (flush === true) yield* stepsOf("fsync")(fd);
     } finally {
@@ -143,10 +143,10 @@ const writer = (usualFlag: string): Steps =>
   };
 
 function stepsOf(name: string): Steps {
-  if (name === "writeFile") return writer("w");
-  if (name === "appendFile") return writer("a");
+  if (name === "writeFile") return writeFileSteps("w");
+  if (name === "appendFile") return writeFileSteps("a");
   return function* (...values) {
-    const isWrite = name.startsWith("write") && own().volume.isSynchronous(values[0]);
+    const isWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
     yield isWrite || name.endsWith("sync") ? SYNC_MS : CALL_MS;
     const { signal } = name === "readFile" ? optionsOf(values[1]) : {};
     if (signal?.aborted === true) throw abortError(signal);
@@ -154,7 +154,7 @@ function stepsOf(name: string): Steps {
   };
 }
 
-function atOnce(name: string): Callback {
+function syncFunction(name: string): Callback {
   const steps = stepsOf(name);
   return (...values) => {
     const run = steps(...values);
@@ -165,7 +165,7 @@ function atOnce(name: string): Callback {
   };
 }
 
-function withCallback(name: string): Callback {
+function callbackFunction(name: string): Callback {
   const steps = stepsOf(name === "cp" ? CP_ASYNC : name);
   return (...values) => {
     if (name === "close" && values[1] === undefined) values[1] = () => undefined;
@@ -196,7 +196,7 @@ function withCallback(name: string): Callback {
         return step.value.then(() => answer(null), answer);
       }
       if (name === "exists") return done(step.value);
-      if (name in COUNTED) return done(null, step.value, values[1]);
+      if (name in BYTE_COUNT_FIELDS) return done(null, step.value, values[1]);
       return step.value === undefined ? done(null) : done(null, step.value);
     };
     // Wrong arguments throw here, as in Node.
@@ -241,10 +241,10 @@ function readAllInput({ encoding }: Options, done: Callback): void {
 }
 
 const WITH_CALLBACKS: Functions = Object.fromEntries(
-  NAMES.map((name) => [name, withCallback(name)]),
+  NAMES.map((name) => [name, callbackFunction(name)]),
 );
 
-for (const [name, field] of Object.entries(COUNTED)) {
+for (const [name, field] of Object.entries(BYTE_COUNT_FIELDS)) {
   const buffer = name.endsWith("v") ? "buffers" : "buffer";
   const value = (...values: unknown[]) =>
     new Promise((resolve, reject) =>
@@ -281,21 +281,21 @@ const WriteStream = streamOf("WriteStream");
 const createReadStream = (path: unknown, options: unknown) => ReadStream(path, options);
 const createWriteStream = (path: unknown, options: unknown) => WriteStream(path, options);
 
-const promised =
+const promiseFunction =
   (name: string): Callback =>
   (...values) =>
-    own().promises[name]!(...values);
+    ownFs().promises[name]!(...values);
 
 /** The promise versions of `writeFile` and `appendFile` also accept iterables. */
-const withParts =
+const withIterableData =
   (name: string): Callback =>
   async (file, data, options) => {
-    const isWhole = typeof data !== "object" || data === null || ArrayBuffer.isView(data);
-    const hasParts = !isWhole && (Symbol.iterator in data || Symbol.asyncIterator in data);
+    const isPlainData = typeof data !== "object" || data === null || ArrayBuffer.isView(data);
+    const isIterable = !isPlainData && (Symbol.iterator in data || Symbol.asyncIterator in data);
     const parts: Buffer[] = [];
-    for await (const part of hasParts ? (data as AsyncIterable<string>) : [])
+    for await (const part of isIterable ? (data as AsyncIterable<string>) : [])
       parts.push(Buffer.from(bytesOf(part, optionsOf(options).encoding)));
-    return promised(name)(file, hasParts ? Buffer.concat(parts) : data, options);
+    return promiseFunction(name)(file, isIterable ? Buffer.concat(parts) : data, options);
   };
 
 const HANDLE_CALLS =
@@ -303,11 +303,11 @@ const HANDLE_CALLS =
 
 /** Opens a FileHandle. As in Node, its `close` waits for pending operations. */
 async function openHandle(...values: unknown[]): Promise<object> {
-  const handle = (await promised("open")(...values)) as real.promises.FileHandle;
+  const handle = (await promiseFunction("open")(...values)) as real.promises.FileHandle;
   const pending = new Set<Promise<unknown>>();
   for (const name of HANDLE_CALLS.split(" ")) {
     const method = /^(append|write)File$/.test(name)
-      ? withParts(name).bind(undefined, handle)
+      ? withIterableData(name).bind(undefined, handle)
       : (Reflect.get(handle, name) as Callback).bind(handle);
     Reflect.set(handle, name, async (...given: unknown[]) => {
       if (handle.fd === -1) throw coded("EBADF", "file closed");
@@ -328,17 +328,17 @@ async function openHandle(...values: unknown[]): Promise<object> {
 
 const PROMISES = {
   ...Object.fromEntries(
-    NAMES.filter((name) => name in real.promises).map((name) => [name, promised(name)]),
+    NAMES.filter((name) => name in real.promises).map((name) => [name, promiseFunction(name)]),
   ),
-  writeFile: withParts("writeFile"),
-  appendFile: withParts("appendFile"),
+  writeFile: withIterableData("writeFile"),
+  appendFile: withIterableData("appendFile"),
   open: openHandle,
   watch: refused("watch of node:fs/promises", NO_WATCH),
 };
 
 const MEMBERS: Functions = {
   ...WITH_CALLBACKS,
-  ...Object.fromEntries(NAMES.map((name) => [`${name}Sync`, atOnce(name)])),
+  ...Object.fromEntries(NAMES.map((name) => [`${name}Sync`, syncFunction(name)])),
   watch: refused("watch of node:fs", NO_WATCH),
   watchFile: refused("watchFile of node:fs", NO_WATCH),
   ReadStream,

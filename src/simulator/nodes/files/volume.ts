@@ -60,10 +60,10 @@ export function fileClasses() {
 }
 
 /** The data files of each bundle. All volumes share these bytes until they write. */
-const decoded = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
+const decodedFiles = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
 
 const nowMs = (): number => running().world.nowMs();
-const upTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
+const randomUpTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
 
 export class Volume implements Files {
   /** The number of files whose content the node has changed. */
@@ -71,8 +71,8 @@ export class Volume implements Files {
   readonly #core: Core;
   readonly #created: Set<string>;
   /** The undo logs for file content and directory entries, oldest first. */
-  #data: DataChange[] = [];
-  #names: NameChange[] = [];
+  #dataChanges: DataChange[] = [];
+  #nameChanges: NameChange[] = [];
   readonly #unsynced = new WeakMap<Inode, DataChange[]>();
   readonly #shared = new WeakSet<Inode>();
   #isRecording = false;
@@ -131,12 +131,14 @@ export class Volume implements Files {
     if (lostMs === undefined) return;
     this.#powerLostMs = undefined;
     this.#isRecording = false;
-    const names = this.#names.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
-    for (const change of names.slice(upTo(names.length)).reverse()) change.undo();
-    const dirty = this.#data.filter((each) => !each.isSynced && each.atMs + WRITE_BACK_MS > lostMs);
+    const names = this.#nameChanges.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
+    for (const change of names.slice(randomUpTo(names.length)).reverse()) change.undo();
+    const dirty = this.#dataChanges.filter(
+      (each) => !each.isSynced && each.atMs + WRITE_BACK_MS > lostMs,
+    );
     for (const changes of Map.groupBy(dirty, ({ inode }) => inode).values()) tear(changes);
-    this.#names = [];
-    this.#data = [];
+    this.#nameChanges = [];
+    this.#dataChanges = [];
   }
 
   /** fsync: makes this file's content and all directory changes durable. */
@@ -144,7 +146,7 @@ export class Volume implements Files {
     if (fd === 1 || fd === 2) return;
     const { node } = this.#core.getFileByFdOrThrow(fd, "fsync");
     for (const change of this.#unsynced.get(node)?.splice(0) ?? []) change.isSynced = true;
-    this.#names = [];
+    this.#nameChanges = [];
   }
 
   /** True for a descriptor whose writes are durable when they return. */
@@ -154,15 +156,15 @@ export class Volume implements Files {
 
   #install(bundle: NodeBundle): void {
     const files = Object.entries(bundle.files ?? {});
-    if (!decoded.has(bundle))
-      decoded.set(
+    if (!decodedFiles.has(bundle))
+      decodedFiles.set(
         bundle,
         files.map(([path, text]) => [path, copyOf(Buffer.from(text, "base64"))]),
       );
     const previous = this.#installed?.files;
     this.#installed = bundle;
     this.#isRecording = false;
-    for (const [path, bytes] of decoded.get(bundle)!) {
+    for (const [path, bytes] of decodedFiles.get(bundle)!) {
       // An upgrade must not undo what the node wrote to a file that is the same in both versions.
       if (previous?.[path] === bundle.files![path]) continue;
       const isFolder = path.endsWith("/");
@@ -208,7 +210,7 @@ export class Volume implements Files {
       this.#unsynced.set(inode, []);
       this.filesWritten++;
     }
-    this.#data = withRecent(this.#data, change, WRITE_BACK_MS);
+    this.#dataChanges = withRecent(this.#dataChanges, change, WRITE_BACK_MS);
     this.#unsynced.set(inode, withRecent(this.#unsynced.get(inode)!, change, WRITE_BACK_MS));
   }
 
@@ -231,7 +233,8 @@ export class Volume implements Files {
       if (replaced !== undefined) remove(replaced);
       if (link.node.isDirectory() && !Object.hasOwn(link, "setChild")) this.#watchFolder(link);
       // Merge the two halves of a rename into one atomic change.
-      const moved = this.#names.at(-1)?.removed === link ? this.#names.pop() : undefined;
+      const moved =
+        this.#nameChanges.at(-1)?.removed === link ? this.#nameChanges.pop() : undefined;
       const undo = (): void => {
         remove(link);
         if (replaced !== undefined) putBack(name, replaced);
@@ -244,7 +247,7 @@ export class Volume implements Files {
   }
 
   #noteName(change: NameChange): void {
-    if (this.#isRecording) this.#names = withRecent(this.#names, change, COMMIT_MS);
+    if (this.#isRecording) this.#nameChanges = withRecent(this.#nameChanges, change, COMMIT_MS);
   }
 }
 
@@ -259,10 +262,12 @@ function withRecent<T extends { atMs: number }>(changes: T[], change: T, ageMs: 
 
 /** Simulates a torn write: keeps a random prefix of a file's changes, and part of the next one. */
 function tear(changes: readonly DataChange[]): void {
-  const lost = changes.slice(upTo(changes.length)).reverse();
+  const lost = changes.slice(randomUpTo(changes.length)).reverse();
   for (const change of lost) {
     const { inode, at, length, oldSize, oldBytes } = change;
-    let end = change === lost.at(-1) && length > 0 ? at + upTo(length - 1) : at;
+    // The oldest lost write may keep its bytes up to `end`. Within the old content, only whole sectors are kept.
+    const isTorn = change === lost.at(-1) && length > 0;
+    let end = isTorn ? at + randomUpTo(length - 1) : at;
     if (end < oldSize) end = Math.max(at, end - (end % SECTOR_BYTES));
     inode.truncate(end > at ? Math.max(oldSize, end) : oldSize);
     inode.write(oldBytes, end - at, oldBytes.length - (end - at), end);

@@ -11,10 +11,10 @@ export class ByteQueue {
     this.length += bytes.length;
   }
 
-  /** Removes and returns up to `most` bytes. */
-  take(most: number): Buffer {
+  /** Removes and returns up to `bytesMax` bytes. */
+  take(bytesMax: number): Buffer {
     const parts = this.#parts;
-    const length = Math.min(most, this.length);
+    const length = Math.min(bytesMax, this.length);
     this.length -= length;
     if (parts[0]?.length === length) return parts.shift()!;
     const bytes = Buffer.alloc(length);

@@ -81,7 +81,7 @@ export class Connection {
   readonly #end: number;
   #state: "opening" | "accepting" | "open" | "gone";
   /** Whether the connection has opened but the node has not been notified yet. */
-  #isNew = false;
+  #isUnannounced = false;
   #isClosed = false;
   #isPolling = false;
   /** The timeout for a reply to the opening packet or to a probe. */
@@ -90,14 +90,14 @@ export class Connection {
 
   readonly #unsent = new ByteQueue();
   /** The bytes that each pending window update will free, their total, and the bytes sent since the last request. */
-  readonly #awaited: number[] = [];
-  #awaitedBytes = 0;
-  #laterBytes = 0;
+  readonly #pendingUpdates: number[] = [];
+  #pendingBytes = 0;
+  #bytesSinceRequest = 0;
   /** The size of the write that waits for room, or 0. */
   #blockedBytes = 0;
   #writesInTurn = 0;
   #isFlushing = false;
-  #sent = 0;
+  #sentPackets = 0;
   #ownEnd: "none" | "waiting" | "sent" = "none";
 
   readonly #unread = new ByteQueue();
@@ -105,7 +105,7 @@ export class Connection {
   readonly #updatesAt: number[] = [];
   #readBytes = 0;
   #isReading = true;
-  #received = 0;
+  #receivedPackets = 0;
   #peerEnd: "none" | "arrived" | "read" = "none";
 
   /** @param end the endpoint's id, which is an even number on the connecting side */
@@ -119,7 +119,7 @@ export class Connection {
     this.#state = this.#isDialled ? "opening" : "accepting";
     if (this.#isDialled) this.#dial(0);
     else {
-      this.#waitFor(OPEN.ms);
+      this.#timeOutAfter(OPEN.ms);
       this.#send(PACKET.accept);
     }
   }
@@ -186,7 +186,7 @@ export class Connection {
    * handle window updates, so the whole send buffer is flushed immediately.
    */
   closeAtExit(): void {
-    if (this.#isNew && !this.#isDialled) return this.reset();
+    if (this.#isUnannounced && !this.#isDialled) return this.reset();
     this.#noteBreak();
     if (!this.#isClosed) this.close();
     this.#flush(Infinity);
@@ -207,7 +207,7 @@ export class Connection {
     const probe = (): void => {
       if (this.#state !== "open" || this.#replyTimeout !== undefined) return;
       this.#send(PACKET.probe);
-      this.#waitFor(PROBING_MS);
+      this.#timeOutAfter(PROBING_MS);
     };
     this.#keepAlive = new Timeout(probe, idleMs, [], false);
   }
@@ -258,13 +258,13 @@ export class Connection {
   #dial(attempt: number): void {
     const ms = OPEN.firstMs * 2 ** attempt;
     this.#send(PACKET.open, attempt);
-    if (attempt === OPEN.repeats) this.#waitFor(ms);
+    if (attempt === OPEN.repeats) this.#timeOutAfter(ms);
     else this.#replyTimeout = new Timeout(() => this.#dial(attempt + 1), ms, [], false);
   }
 
   #open(): void {
     this.#state = "open";
-    this.#isNew = true;
+    this.#isUnannounced = true;
     // Complete the handshake: the server needs one more packet, even if there is no data.
     if (this.#isDialled) this.#flushLater();
   }
@@ -274,14 +274,14 @@ export class Connection {
   }
 
   #takeUpdate(): void {
-    this.#awaitedBytes -= this.#awaited.shift()!;
+    this.#pendingBytes -= this.#pendingUpdates.shift()!;
     if (this.#blockedBytes > 0) this.owner?.progressed();
     this.#flushLater();
   }
 
   #takeInOrder({ number, kind, body }: Packet): void {
     // A gap in the sequence: the engine gave up on an earlier packet.
-    if (number !== this.#received++) {
+    if (number !== this.#receivedPackets++) {
       this.#send(PACKET.reset);
       return this.#break("ECONNRESET");
     }
@@ -306,10 +306,11 @@ export class Connection {
   }
 
   #pollLater(): void {
-    if (this.#isPolling || !(this.#isNew || this.#isReadable() || this.#isWritable())) return;
+    if (this.#isPolling || !(this.#isUnannounced || this.#isReadable() || this.#isWritable()))
+      return;
     this.#isPolling = true;
     running().onInput(() => {
-      guarded(() => (this.#isNew ? this.#announce() : this.#poll()));
+      guarded(() => (this.#isUnannounced ? this.#announce() : this.#poll()));
       this.#isPolling = false;
       this.#pollLater();
     });
@@ -327,7 +328,7 @@ export class Connection {
   }
 
   #announce(): void {
-    this.#isNew = false;
+    this.#isUnannounced = false;
     if (this.#isDialled) return this.owner?.opened();
     const listener = listeners().get(this.localPort);
     if (listener === undefined) this.reset();
@@ -375,7 +376,7 @@ export class Connection {
   /** The number of outstanding bytes that do not fit in the send buffer; negative if there is room. */
   #excessBytes(): number {
     const windowBytes = running().world.streams.windowBytes(this.peer);
-    return this.#awaitedBytes + this.#unsent.length - windowBytes - SPARE_BYTES;
+    return this.#pendingBytes + this.#unsent.length - windowBytes - SPARE_BYTES;
   }
 
   #flushLater(): void {
@@ -395,17 +396,17 @@ export class Connection {
     const windowBytes = limitBytes ?? running().world.streams.windowBytes(this.peer);
     const partBytes = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
     const unsent = this.#unsent;
-    const needsFirst = (): boolean => this.#isDialled && this.#sent === 0;
-    while ((unsent.length > 0 && this.#awaitedBytes < windowBytes) || needsFirst()) {
+    const needsHandshakePacket = (): boolean => this.#isDialled && this.#sentPackets === 0;
+    while ((unsent.length > 0 && this.#pendingBytes < windowBytes) || needsHandshakePacket()) {
       const body = unsent.take(Math.min(READ_BYTES_MAX, partBytes));
-      this.#laterBytes += body.length;
-      const asks = this.#laterBytes >= partBytes;
-      this.#send(asks ? PACKET.push : PACKET.data, this.#sent++, body);
+      this.#bytesSinceRequest += body.length;
+      const requestsUpdate = this.#bytesSinceRequest >= partBytes;
+      this.#send(requestsUpdate ? PACKET.push : PACKET.data, this.#sentPackets++, body);
       this.#keepAlive?.refresh();
-      if (!asks) continue;
-      this.#awaited.push(this.#laterBytes);
-      this.#awaitedBytes += this.#laterBytes;
-      this.#laterBytes = 0;
+      if (!requestsUpdate) continue;
+      this.#pendingUpdates.push(this.#bytesSinceRequest);
+      this.#pendingBytes += this.#bytesSinceRequest;
+      this.#bytesSinceRequest = 0;
     }
     if (unsent.length > 0) {
       const buffered = unsent.length - Math.max(0, this.#excessBytes());
@@ -413,7 +414,7 @@ export class Connection {
     }
     if (this.#ownEnd !== "waiting") return;
     this.#ownEnd = "sent";
-    this.#send(PACKET.end, this.#sent++);
+    this.#send(PACKET.end, this.#sentPackets++);
     if (this.hasPeerEnded) this.#forget();
   }
 
@@ -422,7 +423,7 @@ export class Connection {
     transmit({ kind, peer, fromPort, toPort, end: this.#end, number, body });
   }
 
-  #waitFor(ms: number): void {
+  #timeOutAfter(ms: number): void {
     this.#replyTimeout = new Timeout(() => this.#break("ETIMEDOUT"), ms, [], false);
   }
 
@@ -436,10 +437,13 @@ export class Connection {
   }
 }
 
+/** The id of a connection's other endpoint. The two ids differ only in their lowest bit. */
+const otherEnd = (end: number): number => (end ^ 1) >>> 0;
+
 /** Delivers a TCP packet to the running node. */
 export function receiveSegment(packet: Packet): void {
   const { kind, peer, fromPort, toPort } = packet;
-  const end = (packet.end ^ 1) >>> 0;
+  const end = otherEnd(packet.end);
   const connection = tables().connections.get(end);
   if (connection !== undefined) return connection.take(packet);
   const listener = kind === PACKET.open ? listeners().get(toPort) : undefined;
@@ -459,7 +463,7 @@ export function resetFor({ kind, peer, fromPort, toPort, end }: Packet): Packet 
     peer,
     fromPort: toPort,
     toPort: fromPort,
-    end: (end ^ 1) >>> 0,
+    end: otherEnd(end),
     number: 0,
     body: NOTHING,
   };
@@ -467,7 +471,7 @@ export function resetFor({ kind, peer, fromPort, toPort, end }: Packet): Packet 
 
 /** Whether the running node still has an open socket for a packet that arrives. */
 export function hasConnection({ end }: Packet): boolean {
-  return tables().connections.get((end ^ 1) >>> 0)?.isClosed === false;
+  return tables().connections.get(otherEnd(end))?.isClosed === false;
 }
 
 /** Whether the running node has a listening server or an open socket. */

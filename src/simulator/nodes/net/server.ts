@@ -58,20 +58,20 @@ export class Server extends inheritable(EventEmitter) {
     return this;
   }
 
-  #bind(host: string, asked: number, mayShare: boolean): void {
+  #bind(host: string, requestedPort: number, mayShare: boolean): void {
     const address = resolveHost(host);
     if (address === undefined) return void this.emit("error", notFound(host));
-    const port = asked || freeStreamPort();
+    const port = requestedPort || freeStreamPort();
     const isOwn = nodeOf(address) === running().id;
-    const other = listeners().get(asked);
+    const other = listeners().get(requestedPort);
     if (isOwn && other !== undefined && (mayShare || areApart(address, other.address))) {
-      const error = sharedPort(asked);
+      const error = sharedPort(requestedPort);
       return process.nextTick(() => this.emit("error", error));
     }
     if (!isOwn || port === undefined || listeners().has(port)) {
       const code = isOwn ? "EADDRINUSE" : "EADDRNOTAVAIL";
-      const error = systemError("listen", code, { address, port: asked });
-      error.message = `listen ${code}: ${REASONS[code]} ${address}:${asked}`;
+      const error = systemError("listen", code, { address, port: requestedPort });
+      error.message = `listen ${code}: ${REASONS[code]} ${address}:${requestedPort}`;
       return process.nextTick(() => this.emit("error", error));
     }
     this.#local = { address, port };

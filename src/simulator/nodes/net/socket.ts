@@ -4,7 +4,7 @@ import process from "node:process";
 import { Duplex } from "node:stream";
 import {
   addressOf,
-  blocked,
+  blockedError,
   checkPort,
   isLocal,
   LOOPBACK,
@@ -84,23 +84,23 @@ export class Socket extends inheritable(Duplex) {
   #remote: { readonly address: string; readonly port: number } | undefined;
   /** Whether the peer's address is cached. Node fetches it from the kernel on first access. */
   #knowsRemote = false;
-  #closed: (() => void) | undefined;
+  #onDestroyed: (() => void) | undefined;
   #sentBytes = 0;
   /** The write that waits for room in the send buffer. */
   #blocked: { readonly done: Done; readonly bytes: number } | undefined;
   #hasNoDelay: boolean;
   readonly #blockList: BlockList | undefined;
   readonly #startsPaused: boolean;
-  #resets = false;
-  #idle: Timeout | undefined;
+  #resetsOnDestroy = false;
+  #idleTimeout: Timeout | undefined;
   #keepAliveMs: number | undefined;
 
   static {
     adopt = (socket, connection, closed) => {
       const address = connection.peer === running().id ? LOOPBACK : addressOf(connection.peer);
       socket.#remote = { address, port: connection.remotePort };
-      socket.#closed = closed;
-      socket.#join(connection);
+      socket.#onDestroyed = closed;
+      socket.#attach(connection);
       connection.setReading(!socket.#startsPaused);
     };
   }
@@ -132,7 +132,7 @@ export class Socket extends inheritable(Duplex) {
     if (this.destroyed) this.#reuse();
     if (listener !== undefined) this.once("connect", listener);
     this.connecting = true;
-    this.#idle?.refresh();
+    this.#idleTimeout?.refresh();
     process.nextTick(() => this.connecting && this.#lookUp(port, options));
     return this;
   }
@@ -141,7 +141,7 @@ export class Socket extends inheritable(Duplex) {
   #reuse(): void {
     undestroy(this);
     this.#connection = this.#remote = undefined;
-    this.#knowsRemote = this.#resets = false;
+    this.#knowsRemote = this.#resetsOnDestroy = false;
     this.bytesRead = this.#sentBytes = 0;
   }
 
@@ -153,14 +153,18 @@ export class Socket extends inheritable(Duplex) {
         this.emit("lookup", ...(isFound ? [null, found, 4] : [found, undefined, undefined]), host);
       if (!this.connecting) return;
       if (!isFound) this.destroy(found);
-      else if (this.#blockList?.check(found) === true) this.destroy(blocked(found));
+      else if (this.#blockList?.check(found) === true) this.destroy(blockedError(found));
       else this.#dial(found, port, options);
     });
   }
 
-  #dial(address: string, port: number, { localAddress, localPort: asked }: ConnectOptions): void {
+  #dial(
+    address: string,
+    port: number,
+    { localAddress, localPort: requestedPort }: ConnectOptions,
+  ): void {
     const peer = nodeOf(address);
-    const localPort = asked || freeStreamPort();
+    const localPort = requestedPort || freeStreamPort();
     const fail = (code: "EISCONN" | "ENETUNREACH" | "EADDRNOTAVAIL"): void =>
       void this.destroy(systemError("connect", code, { address, port }));
     if (this.#connection !== undefined) return fail("EISCONN");
@@ -172,33 +176,33 @@ export class Socket extends inheritable(Duplex) {
       return fail("ENETUNREACH");
     }
     this.#remote = { address, port };
-    this.#join(new Connection(peer, world.newConnection(), localPort, port));
+    this.#attach(new Connection(peer, world.newConnection(), localPort, port));
   }
 
-  #join(connection: Connection): void {
+  #attach(connection: Connection): void {
     this.#connection = connection;
     connection.keepAlive(this.#keepAliveMs);
     connection.hasNoDelay = this.#hasNoDelay;
     connection.owner = {
       opened: inContext(() => {
         this.connecting = false;
-        this.#idle?.refresh();
+        this.#idleTimeout?.refresh();
         this.emit("connect");
         this.emit("ready");
       }),
       read: inContext((bytes: Buffer | null) => {
-        this.#idle?.refresh();
+        this.#idleTimeout?.refresh();
         this.bytesRead += bytes?.length ?? 0;
         if (!this.push(bytes)) connection.setReading(false);
         if (bytes === null) this.read(0);
       }),
-      progressed: () => this.#idle?.refresh(),
+      progressed: () => this.#idleTimeout?.refresh(),
       written: () => this.#unblock(connection.isGone ? writeError(connection) : undefined),
-      broke: inContext((code: Break) => this.#broke(code)),
+      broke: inContext((code: Break) => this.#destroyBroken(code)),
     };
   }
 
-  #broke(code: Break): void {
+  #destroyBroken(code: Break): void {
     if (this.connecting) this.destroy(systemError("connect", code, this.#remote));
     else this.destroy(systemError("read", code));
   }
@@ -238,7 +242,7 @@ export class Socket extends inheritable(Duplex) {
     const connection = this.#connection;
     if (connection === undefined) return done(coded("ERR_SOCKET_CLOSED", "Socket is closed"));
     if (connection.isGone) return done(writeError(connection));
-    this.#idle?.refresh();
+    this.#idleTimeout?.refresh();
     const bytes = Buffer.concat(chunks);
     this.#sentBytes += bytes.length;
     if (connection.write(bytes)) done();
@@ -269,23 +273,23 @@ export class Socket extends inheritable(Duplex) {
   override _destroy(error: Error | null, done: Done): void {
     const hadHandle = this.connecting || this.#connection !== undefined;
     this.connecting = false;
-    this.#idle?.close();
-    if (this.#resets && running().failure === undefined) this.#connection?.reset();
+    this.#idleTimeout?.close();
+    if (this.#resetsOnDestroy && running().failure === undefined) this.#connection?.reset();
     this.#connection?.close();
     done(error);
     if (hadHandle) running().onClosing(() => this.emit("close", error !== null));
     else process.nextTick(() => this.emit("close"));
     // Close callbacks run in reverse order, so this runs before the "close" event.
     if (this.#blocked) running().onClosing(() => this.#unblock(systemError("write", "ECANCELED")));
-    this.#closed?.();
-    this.#closed = undefined;
+    this.#onDestroyed?.();
+    this.#onDestroyed = undefined;
   }
 
   resetAndDestroy(): this {
     if (this.connecting) return this.once("connect", () => this.resetAndDestroy());
     if (this.#connection === undefined)
       return this.destroy(coded("ERR_SOCKET_CLOSED", "Socket is closed"));
-    this.#resets = true;
+    this.#resetsOnDestroy = true;
     return this.destroy();
   }
 
@@ -306,8 +310,8 @@ export class Socket extends inheritable(Duplex) {
         RangeError,
       );
     this.timeout = ms;
-    this.#idle?.close();
-    this.#idle = ms > 0 ? new Timeout(() => this.emit("timeout"), ms, [], false) : undefined;
+    this.#idleTimeout?.close();
+    this.#idleTimeout = ms > 0 ? new Timeout(() => this.emit("timeout"), ms, [], false) : undefined;
     if (listener !== undefined) this[ms > 0 ? "once" : "off"]("timeout", listener);
     return this;
   }

@@ -136,13 +136,13 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
 
 /**
  * Builds one node's http or https exports.
- * @param own returns the finished module, whose `globalAgent` the node may have replaced
+ * @param ownModule returns the finished module, whose `globalAgent` the node may have replaced
  */
-export function httpModule(name: Name, own: () => unknown): object {
+export function httpModule(name: Name, ownModule: () => unknown): object {
   const real = realOf(name);
   const withOwnAgent = <T>(request: () => T): T => {
     const shared = real.globalAgent;
-    real.globalAgent = (own() as typeof Http).globalAgent;
+    real.globalAgent = (ownModule() as typeof Http).globalAgent;
     try {
       return request();
     } finally {

@@ -22,7 +22,7 @@ const FILE_CALLS =
 const modules = new Map<string, WebAssembly.Module>();
 const MODULES_MAX = 4;
 
-function compiled({ key, files }: NodeBundle, path: string): WebAssembly.Module {
+function compiledModule({ key, files }: NodeBundle, path: string): WebAssembly.Module {
   if (!modules.has(key)) {
     if (modules.size === MODULES_MAX) modules.clear();
     modules.set(key, new WebAssembly.Module(Buffer.from(files![path]!, "base64")));
@@ -75,7 +75,7 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
       Number(files.put(file, memory(at, length))),
   };
   const { exports, resume } = goNode(
-    compiled(bundle, path),
+    compiledModule(bundle, path),
     {
       imports: { [HOST_MODULE]: clock, hearsay_process: direct },
       steadyNow: () => micros(readTime()),
@@ -145,7 +145,7 @@ class Files {
 
   /** @returns false after an error */
   put(file: number, bytes: Buffer): boolean {
-    if (file > 2) return attempt("write", [file, bytes])[0] === null;
+    if (file > 2) return callFsSync("write", [file, bytes])[0] === null;
     if (file === 2) this.lastLogged = bytes.toString();
     if (file === 1 || !this.#isQuiet) ownStdio().write(file as 1 | 2, bytes);
     return true;
@@ -156,7 +156,7 @@ class Files {
     const call =
       (name: string) =>
       (...values: unknown[]) =>
-        void (values.pop() as Callback)(...attempt(name, values));
+        void (values.pop() as Callback)(...callFsSync(name, values));
     return {
       ...Object.fromEntries(FILE_CALLS.split(" ").map((name) => [name, call(name)])),
       constants: {
@@ -179,7 +179,7 @@ class Files {
 }
 
 /** Calls a synchronous function of the node's file system. Go sees only the own properties of a result. */
-function attempt(name: string, values: unknown[]): [error: object | null, result?: unknown] {
+function callFsSync(name: string, values: unknown[]): [error: object | null, result?: unknown] {
   try {
     const result = (requireModule("node:fs") as Record<string, Callback>)[`${name}Sync`]!(
       ...values,

@@ -63,7 +63,7 @@ export function loadOf({ settings }: Program, parameters: Parameters): Parameter
 export const CELLS = ["covered", "unjudged", "successes"];
 
 export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
-  const ofTimes = Object.entries(times).flatMap(([name, meaning]) => {
+  const timeMeasures = Object.entries(times).flatMap(([name, meaning]) => {
     const time = (ending: string, words: string, more?: Partial<MeasureText>) => {
       const isStable = isSet && name === "stable";
       const label = isStable ? `${words} stable latency` : `${words} time ${meaning}`;
@@ -97,7 +97,7 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
         label: "bytes per operation",
         says: "# per operation",
       }),
-      ...Object.fromEntries(ofTimes),
+      ...Object.fromEntries(timeMeasures),
       availability: measure("share", "operations that succeed", "higher", {
         label: "operations that succeed",
         says: "# of the operations succeed",
@@ -143,12 +143,12 @@ export function workloadSeconds(load: Parameters): number {
 }
 
 export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["refuses"]> {
-  const most = isSet ? SET_OPERATIONS_MAX : OPERATIONS_MAX;
+  const operationsMax = isSet ? SET_OPERATIONS_MAX : OPERATIONS_MAX;
   return ({ nodes, parameters }) => {
     const { rate, timeLimit, servers } = parameters as Load;
     if (servers > nodes)
       return `"servers" must not exceed the number of nodes (${nodes}), got ${servers}`;
-    if (rate * timeLimit <= most) return undefined;
-    return `rate * timeLimit must be at most ${most} operations, got ${rate * timeLimit}`;
+    if (rate * timeLimit <= operationsMax) return undefined;
+    return `rate * timeLimit must be at most ${operationsMax} operations, got ${rate * timeLimit}`;
   };
 }

@@ -59,8 +59,8 @@ export function handlerServer(node: number, handlers: Handlers, sink: ReplySink)
     const reply = (fields: object): void =>
       sink.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
     const succeed = (fields: unknown): void => {
-      const own = isMapping(fields) && !(Symbol.iterator in fields) ? fields : {};
-      reply({ ...own, type: `${type}_ok` });
+      const replyFields = isMapping(fields) && !(Symbol.iterator in fields) ? fields : {};
+      reply({ ...replyFields, type: `${type}_ok` });
     };
     // Only an error with one of Maelstrom's codes is a reply. Any other is a bug, and ends the node.
     const fail = (error: unknown): void => {

@@ -7,7 +7,7 @@ import { sums } from "../../../protocols/shared/measure.js";
 /** Adds a counter cell and a curve for each gauge. The gauge's summary value is its last sample. */
 export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Measures {
   if (gauges.length === 0) return base;
-  const own = base.cells.length;
+  const baseCellCount = base.cells.length;
   const byName = <T>(valueOf: (gauge: (typeof gauges)[number], index: number) => T) =>
     Object.fromEntries(gauges.map((gauge, index) => [gauge.name, valueOf(gauge, index)]));
   const kind = { unit: "number", signed: true, hasCurve: true, isDeclared: true } as const;
@@ -19,8 +19,8 @@ export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Meas
     },
     cells: [...base.cells, ...sums(gauges.map(({ name }) => name))],
     derive: (cells, first, settings) => ({
-      ...base.derive(cells.slice(0, own), first.slice(0, own), settings),
-      ...byName((_, index) => cells[own + index]!),
+      ...base.derive(cells.slice(0, baseCellCount), first.slice(0, baseCellCount), settings),
+      ...byName((_, index) => cells[baseCellCount + index]!),
     }),
     summary: (series) => ({
       ...base.summary(series),

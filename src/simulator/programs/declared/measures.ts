@@ -40,9 +40,9 @@ export function declaredProtocol(
   const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
   // Without properties, the engine's own counts measure a rumor.
   const isPlainRumor = spreads && always.length + eventually.length + gauges.length === 0;
-  const own = withGauges(baseOf(spreads, declared), gauges);
+  const measures = withGauges(baseOf(spreads, declared), gauges);
   return {
-    ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(own, conditions)) }),
+    ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(measures, conditions)) }),
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
     answer: answersOf(spreads, declared),
     length: () => Math.ceil((rumorAtMs + withinMs) / periodMs),
@@ -69,18 +69,19 @@ function answersOf(
   { eventually, reportsMembers, workload }: DeclaredNode,
 ): Answers {
   const names = eventually.map(({ name }) => conditionNames(name));
-  const own = [
+  const propertyAnswers = [
     ...names.map(({ afterFault }) => afterFault),
     ...names.map(({ lasting }) => lasting),
   ];
   if (workload !== undefined)
-    return { calm: [...workloadAnswer(workload), ...own], spreads: false };
-  if (!spreads && !reportsMembers) return { calm: [...own, "bytesPerNodeSecond"], spreads: false };
+    return { calm: [...workloadAnswer(workload), ...propertyAnswers], spreads: false };
+  if (!spreads && !reportsMembers)
+    return { calm: [...propertyAnswers, "bytesPerNodeSecond"], spreads: false };
   const usual: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
   // The first measure decides which models a run can be compared with.
   const entries = Object.entries(usual).map(([fault, list]) => {
     const [first, ...others] = list as readonly string[];
-    return [fault, [first!, ...own, ...others]] as const;
+    return [fault, [first!, ...propertyAnswers, ...others]] as const;
   });
   return { ...usual, ...Object.fromEntries(entries), spreads };
 }

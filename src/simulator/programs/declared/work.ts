@@ -61,7 +61,10 @@ export async function withWatch<Result>(
 function post<Answer>(method: string, parameters: object = {}): Answer {
   let answer: unknown;
   let failure: Error | null = null;
-  session!.post(method, parameters, (error, value) => ([failure, answer] = [error, value]));
+  session!.post(method, parameters, (error, value) => {
+    failure = error;
+    answer = value;
+  });
   if (failure !== null) throw failure as Error;
   return answer as Answer;
 }
@@ -84,26 +87,34 @@ function takeBlocks(): number {
   return sum(inner, ({ ranges }) => sum(ranges, ({ count }) => count));
 }
 
-/** A sample belongs to the innermost function of the bundle on its stack. */
+type Owner = Pick<HotFunction, "name" | "place">;
+
+/** A sample belongs to the innermost function of the bundle on its stack. `outer` owns the samples of the caller. */
+function ownerOf(
+  frame: Profiler.ProfileNode["callFrame"],
+  outer: Owner,
+  bundle: NodeBundle,
+): Owner {
+  const { functionName, url, lineNumber, columnNumber } = frame;
+  if (url === BUNDLE_URL) {
+    const place = placeIn(bundle, lineNumber + 1, columnNumber + 1);
+    if (place !== undefined)
+      return { name: functionName || "(anonymous)", place: place.replace(/:\d+$/, "") };
+    if (outer.place === "") return { name: "(loading of modules)", place: "" };
+  }
+  return functionName === "(garbage collector)" ? { name: functionName, place: "" } : outer;
+}
+
 function hotFunctions({ nodes }: Profiler.Profile, bundle: NodeBundle): HotFunction[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const hits = new Map<string, { name: string; place: string; count: number }>();
-  const open = [{ node: nodes[0]!, owner: { name: "(simulator)", place: "" } }];
-  for (const { node, owner: outer } of open) {
-    const { functionName, url, lineNumber, columnNumber } = node.callFrame;
-    if (functionName === "(idle)") continue;
-    const place = url === BUNDLE_URL && placeIn(bundle, lineNumber + 1, columnNumber + 1);
-    const owner =
-      typeof place === "string"
-        ? { name: functionName || "(anonymous)", place: place.replace(/:\d+$/, "") }
-        : url === BUNDLE_URL && outer.place === ""
-          ? { name: "(loading of modules)", place: "" }
-          : functionName === "(garbage collector)"
-            ? { name: functionName, place: "" }
-            : outer;
+  const queue = [{ node: nodes[0]!, owner: { name: "(simulator)", place: "" } }];
+  for (const { node, owner: outer } of queue) {
+    if (node.callFrame.functionName === "(idle)") continue;
+    const owner = ownerOf(node.callFrame, outer, bundle);
     const key = `${owner.name} ${owner.place}`;
     hits.set(key, { ...owner, count: (hits.get(key)?.count ?? 0) + (node.hitCount ?? 0) });
-    for (const id of node.children ?? []) open.push({ node: byId.get(id)!, owner });
+    for (const id of node.children ?? []) queue.push({ node: byId.get(id)!, owner });
   }
   const all = [...hits.values()].filter(({ count }) => count > 0);
   const total = sum(all, ({ count }) => count);
