@@ -56,7 +56,7 @@ function standardDefaults(
   sort: NonNullable<Model["measuredAs"]>,
   declared: Declared,
 ): Partial<Protocol> {
-  const all = {
+  const defaultsBySort = {
     rumor: { fields: rumorFields, answer: RUMOR_ANSWERS },
     detector: {
       ...endlessDefaults(declared),
@@ -73,8 +73,8 @@ function standardDefaults(
     estimate: { parameters: { tolerance }, measures: ESTIMATE_MEASURES, answer: ESTIMATE_ANSWERS },
     own: { ...endlessDefaults(declared), measures: COVERAGE_MEASURES },
   } satisfies Record<typeof sort, Partial<Protocol>>;
-  if (Object.hasOwn(all, sort)) return all[sort];
-  const names = Object.keys(all);
+  if (Object.hasOwn(defaultsBySort, sort)) return defaultsBySort[sort];
+  const names = Object.keys(defaultsBySort);
   throw new Error(
     `measuredAs must be one of ${names.join(", ")}, got ${sort}${meantName(String(sort), names)}`,
   );
@@ -82,16 +82,19 @@ function standardDefaults(
 
 export function measuredDefaults(model: Model, declared: Declared): Defaults {
   const { measuredAs = "rumor", counts = {}, gauges = {}, messages = {}, timers = {} } = model;
-  const usual = standardDefaults(measuredAs, declared);
-  const hasOwn = Object.keys({ ...counts, ...gauges }).length > 0;
-  const given = withQuestions(
-    hasOwn
-      ? { ...usual, measures: withCountsAndGauges(usual.measures ?? COVERAGE_MEASURES, model) }
-      : usual,
+  const standard = standardDefaults(measuredAs, declared);
+  const hasCountsOrGauges = Object.keys({ ...counts, ...gauges }).length > 0;
+  const defaults = applyConditions(
+    hasCountsOrGauges
+      ? {
+          ...standard,
+          measures: withCountsAndGauges(standard.measures ?? COVERAGE_MEASURES, model),
+        }
+      : standard,
     model,
     declared,
   );
-  const samples = Object.keys(gauges).filter((name) =>
+  const gatheredGauges = Object.keys(gauges).filter((name) =>
     isGathered(aggregationOf(name, gauges[name]!)),
   );
   const kinds = Object.keys(messages).map((name) => [name, `${name} messages`] as const);
@@ -107,7 +110,7 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
     parameters: {},
     fields: () => [],
     timesInMs: true,
-    ...given,
+    ...defaults,
     ...(Object.keys(timers).length > 0 ? WITH_TIMERS : {}),
     ...(isCounted ? { kinds: Object.fromEntries(kinds), timers: Object.keys(timers) } : {}),
     model: {
@@ -116,7 +119,9 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
         ...model.node,
         ...(isStateless ? {} : { startedAt: "u32? scratch" }),
         ...(measuredAs === "detector" ? { lastVerdicts: "bits[subjects] scratch" } : {}),
-        ...Object.fromEntries(samples.map((name) => [sampleName(name), "f64 durable scratch"])),
+        ...Object.fromEntries(
+          gatheredGauges.map((name) => [sampleName(name), "f64 durable scratch"]),
+        ),
       },
       ...(Object.keys(counts).length > 0
         ? { tallies: { ...model.tallies, ownCounts: tallies } }
@@ -139,28 +144,34 @@ function conditionsOf({ until = {}, measuredAs }: Model): Conditions {
 }
 
 /** Adds the conditions of a model: their measures come first in its answer, and its trials wait for them. */
-function withQuestions(
-  given: Partial<Protocol>,
+function applyConditions(
+  defaults: Partial<Protocol>,
   model: Model,
   declared: Declared,
 ): Partial<Protocol> {
   const conditions = conditionsOf(model);
-  if (Object.keys(conditions).length === 0) return given;
+  if (Object.keys(conditions).length === 0) return defaults;
   const isOwn = model.measuredAs === "own";
-  const parameters = Object.keys({ ...given.parameters, ...declared.parameters });
-  const base = { ...(given.measures ?? COVERAGE_MEASURES), ...(isOwn && { spreadsNothing: true }) };
+  const parameters = Object.keys({ ...defaults.parameters, ...declared.parameters });
+  const base = {
+    ...(defaults.measures ?? COVERAGE_MEASURES),
+    ...(isOwn && { spreadsNothing: true }),
+  };
   const measures = withConditions(base, conditions, parameters);
-  const { spreads: _, ...lists } = (given.answer ?? { calm: ["bytesPerNode"] }) as Answers;
-  const first = conditionAnswers(conditions);
+  const { spreads: _, ...answerLists } = (defaults.answer ?? { calm: ["bytesPerNode"] }) as Answers;
+  const conditionMeasures = conditionAnswers(conditions);
   const answer = {
-    ...Object.fromEntries(Object.entries(lists).map(([key, list]) => [key, [...first, ...list]])),
-    spreads: given.endless !== true,
+    ...Object.fromEntries(
+      Object.entries(answerLists).map(([key, list]) => [key, [...conditionMeasures, ...list]]),
+    ),
+    spreads: defaults.endless !== true,
   } as Answers;
-  if (measures.endsWhenAnswered !== true) return { ...given, measures, answer };
-  const { length: _length, ...rest } = given;
+  if (measures.endsWhenAnswered !== true) return { ...defaults, measures, answer };
+  // The conditions end the trial, so it has no fixed length.
+  const { length: _length, ...rest } = defaults;
   // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
   const timing = { ...endlessDefaults(declared).timing, waits: true };
-  const rests = given.endless === true && { endless: false, rests: () => true };
+  const rests = defaults.endless === true && { endless: false, rests: () => true };
   return { ...rest, measures, answer, timing, ...rests };
 }
 
@@ -183,29 +194,32 @@ function textOf(given: Measured, more: Partial<MeasureText>): MeasureText {
 
 /** Adds the counts and gauges of a model to the offered measures. */
 function withCountsAndGauges(base: Measures, { counts = {}, gauges = {} }: Model): Measures {
-  const ways = Object.entries(gauges).map(
+  const aggregations = Object.entries(gauges).map(
     ([name, given]) => [name, aggregationOf(name, given)] as const,
   );
-  const own: Measures["cells"] = [
+  const ownCells: Measures["cells"] = [
     ...sums(["upNodes", ...Object.keys(counts)]),
-    ...ways.map(
+    ...aggregations.map(
       ([name, of]) => ({ name, combine: of === "min" || of === "max" ? of : "sum" }) as const,
     ),
   ];
-  const names = own.slice(1).map(({ name }) => name);
-  const known = [
+  // The first cell, upNodes, is only the divisor of the means.
+  const names = ownCells.slice(1).map(({ name }) => name);
+  const existingNames = [
     ...base.cells.map(({ name }) => name),
     ...Object.keys(base.named ?? {}),
     "upNodes",
   ];
-  const taken = names.find((name, index) => known.includes(name) || names.indexOf(name) !== index);
-  if (taken !== undefined) throw new Error(`the measure ${taken} already exists`);
-  const means = ways.filter(([, of]) => of === "mean").map(([name]) => name);
+  const duplicate = names.find(
+    (name, index) => existingNames.includes(name) || names.indexOf(name) !== index,
+  );
+  if (duplicate !== undefined) throw new Error(`the measure ${duplicate} already exists`);
+  const means = aggregations.filter(([, of]) => of === "mean").map(([name]) => name);
   const texts = [
     ...Object.entries(counts).map(
       ([name, given]) => [name, textOf(given, { total: true })] as const,
     ),
-    ...ways.map(([name, of]) => {
+    ...aggregations.map(([name, of]) => {
       const unit = of === "commonest" ? "share" : "number";
       return [name, textOf(gauges[name]!, { signed: true, unit })] as const;
     }),
@@ -213,8 +227,8 @@ function withCountsAndGauges(base: Measures, { counts = {}, gauges = {} }: Model
   return {
     ...base,
     named: { ...base.named, ...Object.fromEntries(texts) },
-    cells: [...base.cells, ...own],
-    gathered: ways.flatMap(([cell, of]) =>
+    cells: [...base.cells, ...ownCells],
+    gathered: aggregations.flatMap(([cell, of]) =>
       isGathered(of) ? { cell, field: sampleName(cell), of: (all) => gathered(of, all) } : [],
     ),
     derive(cells, first, settings) {

@@ -2,6 +2,7 @@
 import { meantName } from "../shared/check.js";
 import { lettersOf, lineage, type Members, type Model } from "./model.js";
 
+/** What each entry holds: a mapping by name, a list of message names, a list of timer names, or something else. */
 const ENTRIES: Readonly<Record<keyof Model, "mapping" | "messages" | "timers" | "other">> = {
   extends: "other",
   measuredAs: "other",
@@ -35,9 +36,9 @@ export function isModelEntry(name: string): boolean {
 
 /** @throws Error that names the entry */
 export function checkModel(model: Model): void {
-  const named = (timers: boolean): string[] =>
-    lettersOf(model).flatMap(({ name, isTimer }) => (isTimer === timers ? name : []));
-  const messages = named(false);
+  const letters = lettersOf(model);
+  const messages = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
+  const timers = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
   for (const [entry, value] of lineage(model).flatMap(
     (each) => Object.entries(each) as [string, object][],
   )) {
@@ -50,7 +51,8 @@ export function checkModel(model: Model): void {
     if (wrong !== undefined)
       throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${wrong}"`);
     if (sort !== "messages" && sort !== "timers") continue;
-    const [known, noun] = sort === "timers" ? [named(true), "timer"] : [messages, "message"];
+    const known = sort === "timers" ? timers : messages;
+    const noun = sort === "timers" ? "timer" : "message";
     const unknown = [value]
       .flat()
       .map(String)
@@ -82,7 +84,8 @@ function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
       String(type).includes(" durable") ? name : [],
     );
   for (const [name, members] of Object.entries(node)) {
-    if (![0, Object.keys(members).length].includes(durables(members).length)) {
+    const durableCount = durables(members).length;
+    if (durableCount !== 0 && durableCount !== Object.keys(members).length) {
       throw new Error(`${name}: either all members of a row are durable, or none`);
     }
   }

@@ -17,17 +17,18 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
   let laidOut: Layout | undefined;
   const layout = (): Layout => (laidOut ??= layoutOf(model));
   const letters = lettersOf(model);
-  const names = (isTimer: boolean): string[] =>
-    letters.filter((letter) => letter.isTimer === isTimer).map(({ name }) => name);
+  const messageNames = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
+  const timerNames = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
   const connections = lineage(model).flatMap((each) => each.connections ?? []);
   const overTcp = letters.filter(({ name }) => connections.includes(name)).map(({ kind }) => kind);
-  const hasDatagrams = overTcp.length < names(false).length;
+  const hasDatagrams = overTcp.length < messageNames.length;
   const entries: Entries = {
     fields: (settings) => withColumns(given(settings), layout().columns, settings),
     sizes: (settings) => layout().table.map(({ value }) => value(settings)),
     scratchBytes: (settings) =>
       model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
     payloadWords: (parameters, nodes) => payloadWords(layout(), { parameters, nodes }),
+    // `true` if all messages go over a connection, otherwise the kinds that do.
     ...(overTcp.length === 0 ? {} : { overTcp: !hasDatagrams || overTcp }),
   };
   if (lineage(model).every(({ link }) => link === undefined)) {
@@ -41,8 +42,8 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
       const bytes = valueOf(layout().link!.bytes, { parameters, nodes } as SizeSettings);
       return Math.max(1, Math.ceil(bytes / 4));
     },
-    kinds: Object.fromEntries(names(false).map((name) => [name, `${name} messages`])),
-    timers: names(true),
+    kinds: Object.fromEntries(messageNames.map((name) => [name, `${name} messages`])),
+    timers: timerNames,
   };
 }
 
@@ -56,6 +57,7 @@ function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
   return valueOf(scratch.bytes, settings) + (isOpen ? OPEN_LIST_BYTES : 0);
 }
 
+/** The words of the longest message after its header and first word; an even number if a message has an f64. */
 function payloadWords({ letters }: Layout, settings: Partial<SizeSettings>): number {
   const bytes = letters.map(({ type }) => valueOf(type.bytes, settings as SizeSettings));
   const words = Math.max(0, Math.max(...bytes) / 4 - HEADER_WORDS - 1);
@@ -67,6 +69,7 @@ export function isBit(type: Type): boolean {
   return type.text === "bool" || type.text === "bool:1";
 }
 
+/** The element type of the typed array that stores a column, and its size in bytes. */
 function elementOf(type: Type): readonly [FieldSpec["type"], number] {
   if (type.sort === "list" && type.start === 0) return elementOf(type.entry);
   if (type.bytes === 1) return ["u8", 1];
@@ -78,7 +81,7 @@ function fieldOf(column: Column, settings: SizeSettings): FieldSpec {
   const { field: name, owner, type, flags } = column;
   const owners = valueOf(column.owners, settings);
   const [element, bytes] = elementOf(type);
-  const isOfAll = owner === "world" && !flags.includes("byShard");
+  const isSharedByAll = owner === "world" && !flags.includes("byShard");
   const isDerived = flags.includes("scratch") || owner === "tallies";
   return {
     name,
@@ -88,11 +91,14 @@ function fieldOf(column: Column, settings: SizeSettings): FieldSpec {
     ...(isDerived ? {} : { digest: true }),
     ...(flags.includes("durable") ? { durable: true } : {}),
     ...(flags.includes("ahead") ? { ahead: true } : {}),
-    ...(owner === "Node" ? {} : { shared: isOfAll ? true : "by shard" }),
+    ...(owner === "Node" ? {} : { shared: isSharedByAll ? true : "by shard" }),
   };
 }
 
-/** @throws Error when a given field cannot contain its column */
+/**
+ * Completes the declared fields: sizes the placeholders from `modelField`, and appends a field for each other column.
+ * @throws Error when a given field cannot contain its column
+ */
 function withColumns(
   given: readonly FieldSpec[],
   columns: readonly Column[],

@@ -44,12 +44,12 @@ export const HEADER_WORDS = 3;
 export const STARTED_AT = "_startedAt";
 
 /** Merges the entries of one name from a model and from the models that it extends. */
-function merged<T>(models: readonly Model[], of: (model: Model) => Entries<T> | undefined) {
+function mergeEntries<T>(models: readonly Model[], of: (model: Model) => Entries<T> | undefined) {
   return Object.assign({}, ...models.map(of)) as Entries<T>;
 }
 type Entries<T> = Readonly<Record<string, T>>;
 
-function mapped<A, B>(entries: Entries<A>, to: (value: A, name: string) => B): Entries<B> {
+function mapValues<A, B>(entries: Entries<A>, to: (value: A, name: string) => B): Entries<B> {
   return Object.fromEntries(Object.entries(entries).map(([name, each]) => [name, to(each, name)]));
 }
 
@@ -64,8 +64,8 @@ function formula(key: string, of: (settings: SizeSettings) => number | undefined
 
 /** Resolves the names that the types of a model use. */
 function namesOf(models: readonly Model[], parameters: readonly string[] | undefined) {
-  const sizes = mapped(
-    merged(models, (each) => each.sizes),
+  const sizes = mapValues(
+    mergeEntries(models, (each) => each.sizes),
     (of, name) => formula(name, of),
   );
   const length = (name: string): Formula => {
@@ -75,15 +75,18 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
     const known = [...parameters, ...Object.keys(sizes), "nodes"];
     throw new Error(`${name} is neither a parameter nor a size${meantName(name, known)}`);
   };
-  const groups = mapped(
-    merged(models, (each) => each.groups),
+  const groups = mapValues(
+    mergeEntries(models, (each) => each.groups),
     ({ count: name }) => {
-      const most = length(name);
-      return { name, count: formula(`first ${name}`, (s) => Math.min(most.value(s), s.nodes)) };
+      const declaredCount = length(name);
+      return {
+        name,
+        count: formula(`first ${name}`, (s) => Math.min(declaredCount.value(s), s.nodes)),
+      };
     },
   );
-  const enums = merged(models, (each) => each.enums);
-  const declared = merged(models, (each) => each.types);
+  const enums = mergeEntries(models, (each) => each.enums);
+  const declared = mergeEntries(models, (each) => each.types);
   const numbers = [
     ...NUMBERS,
     "Node",
@@ -92,7 +95,8 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
     ...Object.keys(enums),
     ...Object.keys(groups),
   ];
-  const open = new Set<string>();
+  // The types that are being resolved, to detect cycles.
+  const resolving = new Set<string>();
   const names: Names = {
     // A list with one entry per group member has the group's actual size.
     length: (name) => Object.values(groups).find((g) => g.name === name)?.count ?? length(name),
@@ -105,14 +109,14 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
             : meantName(name, [...numbers, ...Object.keys(declared)]);
         throw new Error(`there is no type ${name}${hint}`);
       }
-      if (open.has(name)) throw new Error(`${name} contains itself`);
-      open.add(name);
+      if (resolving.has(name)) throw new Error(`${name} contains itself`);
+      resolving.add(name);
       const { type } = typeOf(name, declared[name]!, names);
-      open.delete(name);
+      resolving.delete(name);
       return type;
     },
   };
-  const types = mapped(declared, (given, name) => typeOf(name, given, names).type);
+  const types = mapValues(declared, (given, name) => typeOf(name, given, names).type);
   return { names, sizes, groups, enums, types };
 }
 
@@ -170,10 +174,11 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
   const columns = [...new Map(declared.map((column) => [column.field, column])).values()];
   const hasLinks = models.some(({ link }) => link !== undefined);
   const [links, scratch] = (["link", "scratch"] as const).map((name) => {
-    const members = merged(models, (each) => each[name]);
+    const members = mergeEntries(models, (each) => each[name]);
     return recordOf(name, members, names);
   }) as [RecordType, RecordType];
-  // Other models number their fields like their family, so the engine places their scratch memory.
+  // With `measuredAs`, scratch memory is a field. Other models must keep the field numbers of their family, so the engine
+  // places their scratch memory.
   if (model.measuredAs !== undefined && scratch.slots.length > 0) {
     const owners = names.length("shards");
     columns.push({
@@ -189,16 +194,16 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
     ...letter,
     type: letterType(letter, names, model.measuredAs !== undefined),
   }));
-  const all = [...Object.values(types), ...[...columns, ...letters].map(({ type }) => type)];
-  const own = [
+  const allTypes = [...Object.values(types), ...[...columns, ...letters].map(({ type }) => type)];
+  const ownFormulas = [
     ...Object.values(sizes),
     ...Object.values(groups).map(({ count }) => count),
-    ...[...all, links, scratch].flatMap(formulasOf),
+    ...[...allTypes, links, scratch].flatMap(formulasOf),
   ];
-  const byKey = new Map(own.map((each) => [each.key, each]));
-  const older = model.extends === undefined ? [] : layoutOf(model.extends).table;
-  const keys = new Set([...older, ...own].map(({ key }) => key));
-  const table = [...keys].map((key, index) => byKey.get(key) ?? older[index]!);
+  const byKey = new Map(ownFormulas.map((each) => [each.key, each]));
+  const baseFormulas = model.extends === undefined ? [] : layoutOf(model.extends).table;
+  const keys = new Set([...baseFormulas, ...ownFormulas].map(({ key }) => key));
+  const table = [...keys].map((key, index) => byKey.get(key) ?? baseFormulas[index]!);
   const link = hasLinks ? links : undefined;
   return { sizes, enums, types, groups, columns, link, scratch, letters, table };
 }

@@ -77,10 +77,11 @@ function combine(name: string, rule: (a: number, b: number) => number) {
 }
 const plus = combine("plus", (a, b) => a + b);
 const times = combine("times", (a, b) => a * b);
-const parts = combine("parts", (a, b) => Math.ceil(a / b));
-const padded = combine("padded", (a, b) => Math.ceil(a / b) * b);
+const ceilDiv = combine("parts", (a, b) => Math.ceil(a / b));
+const roundUpTo = combine("padded", (a, b) => Math.ceil(a / b) * b);
 const larger = combine("larger", Math.max);
 
+/** A member's text, such as "Node?:24[<=8] @3.16 durable": type, nullable, bit width, list lengths, word and bit, flags. */
 const MEMBER =
   /^(\w+)(\?)?(?::(\d+))?((?:\[(?:<=\w+|\w*)\])*)(?: @(\d+)(?:\.(\d+))?)?((?: (?:durable|ahead|scratch))*)$/;
 const BITS: Readonly<Record<string, number>> = { u8: 8, u16: 16, f64: 64 };
@@ -138,7 +139,7 @@ function lengthOf(name: string, names: Names): Extent {
 function setOf(name: string, names: Names): Type {
   if (!/^\w/.test(name)) throw new Error('a set needs its size, as in "bits[nodes]"');
   const length = lengthOf(name, names);
-  const words = parts(length, 32);
+  const words = ceilDiv(length, 32);
   const bytes = times(words, 4);
   return { sort: "set", text: `bits[${name}]`, of: name, length, words, bytes, alignment: 4 };
 }
@@ -148,11 +149,12 @@ function listOf(entry: Type, name: string, names: Names): ListType {
     throw new Error("the entries of a list must have 8, 16 or 32 bits");
   }
   const length = name === "" ? undefined : lengthOf(name.replace("<=", ""), names);
+  // The new length goes first: a list of 4 "u32[8]" is "u32[4][8]".
   const text = entry.text.replace(/(?=\[)|$/, `[${name}]`);
   const { alignment } = entry;
   const start = name.startsWith("<=") ? alignment : 0;
   const entries = length === undefined ? 0 : times(length, entry.bytes);
-  const bytes = start === 0 ? entries : padded(plus(start, entries), 4);
+  const bytes = start === 0 ? entries : roundUpTo(plus(start, entries), 4);
   return { sort: "list", text, entry, length, start, bytes, alignment };
 }
 
@@ -162,33 +164,52 @@ export function hasLength(type: Type): boolean {
   return type.sort === "list" && (type.start > 0 || hasLength(type.entry));
 }
 
+/** A position in a record: `bit` bits after byte `base`. `base` is 0 until a member's size depends on the settings. */
+type Position = Pick<Slot, "base" | "bit">;
+
+/** The first position from this one on at which a member of the type is aligned, and fits into its word. */
+function alignFor(type: Type, { base, bit }: Position): Position {
+  const bits = type.sort === "number" ? type.bits : type.alignment * 8;
+  const wordBits = type.alignment * 8;
+  if (wordBits > 32 && base !== 0)
+    return { base: roundUpTo(plus(base, Math.ceil(bit / 8)), 8), bit: 0 };
+  const fits = (bit % wordBits) + bits <= wordBits;
+  return { base, bit: fits ? bit : Math.ceil(bit / wordBits) * wordBits };
+}
+
+/** The position after a member. Lists, sets and records are padded to whole words. */
+function positionAfter(type: Type, { base, bit }: Position): Position {
+  if (type.sort === "number") return { base, bit: bit + type.bits };
+  if (typeof type.bytes === "number")
+    return { base, bit: Math.ceil((bit / 8 + type.bytes) / 4) * 32 };
+  return { base: roundUpTo(plus(plus(base, bit / 8), type.bytes), 4), bit: 0 };
+}
+
+/** Whether a number at this bit crosses a word boundary, or any other member starts within a byte. */
+function isMisaligned(type: Type, bit: number): boolean {
+  const wordBits = type.alignment * 8;
+  return type.sort === "number" ? (bit % wordBits) + type.bits > wordBits : bit % 8 !== 0;
+}
+
 /** Lays members out in their order, from word `first` on. */
 export function recordOf(text: string, members: Members, names: Names, first = 0): RecordType {
-  let base: Extent = 0;
-  let bit: number = first * 32;
+  let next: Position = { base: 0, bit: first * 32 };
   let end: Extent = first * 4;
-  /** End of the members whose place is known here, in bits. */
-  let taken = 0;
+  /** The end of the members whose position does not depend on the settings. */
+  let fixedEndBits = 0;
   const slots = Object.entries(members).map(([name, given]): Slot => {
     const { type, at, flags } = readMember(`${text}.${name}`, given, names);
-    const bits = type.sort === "number" ? type.bits : type.alignment * 8;
-    const unit = type.alignment * 8;
-    if (at !== undefined) [base, bit] = [0, at];
-    else if (unit > 32 && base !== 0) [base, bit] = [padded(plus(base, Math.ceil(bit / 8)), 8), 0];
-    else if ((bit % unit) + bits > unit) bit = Math.ceil(bit / unit) * unit;
-    if (type.sort === "number" ? (bit % unit) + bits > unit : bit % 8 !== 0) {
-      throw new Error(`${text}.${name} crosses a word boundary`);
-    }
-    const slot = { name, type, base, bit, flags, isView: at !== undefined && at < taken };
-    if (type.sort === "number") bit += bits;
-    else if (typeof type.bytes === "number") bit = Math.ceil((bit / 8 + type.bytes) / 4) * 32;
-    else [base, bit] = [padded(plus(plus(base, bit / 8), type.bytes), 4), 0];
-    if (base === 0) taken = Math.max(taken, bit);
-    end = larger(end, plus(base, Math.ceil(bit / 8)));
+    const start = at === undefined ? alignFor(type, next) : { base: 0, bit: at };
+    if (isMisaligned(type, start.bit)) throw new Error(`${text}.${name} crosses a word boundary`);
+    const slot = { name, type, ...start, flags, isView: at !== undefined && at < fixedEndBits };
+    next = positionAfter(type, start);
+    if (next.base === 0) fixedEndBits = Math.max(fixedEndBits, next.bit);
+    end = larger(end, plus(next.base, Math.ceil(next.bit / 8)));
     return slot;
   });
   const alignment = Math.max(4, ...slots.map(({ type }) => type.alignment));
-  const bytes = end === 1 || end === 2 ? end : padded(end, alignment);
+  // A record of one or two bytes is not padded.
+  const bytes = end === 1 || end === 2 ? end : roundUpTo(end, alignment);
   return { sort: "record", text, slots, bytes, alignment };
 }
 

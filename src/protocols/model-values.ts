@@ -46,6 +46,7 @@ function numberAt({ name, bits, isNullable }: NumberType, data: DataView, bit: n
   const at = bit >>> 3;
   if (name === "f64") return bits === 64 ? data.getFloat64(at, true) : data.getFloat32(at, true);
   if (name === "i32") return data.getInt32(at, true);
+  // Read the bytes that hold the bits, little-endian. A nullable number is stored plus 1, so that 0 is null.
   let word = 0;
   for (let byte = (bit + bits - 1) >>> 3; byte >= at; byte--)
     word = 256 * word + data.getUint8(byte);
@@ -161,7 +162,10 @@ export function modelKnows(model: Model): NonNullable<Protocol["knows"]> {
       type.sort === "number" &&
       !name.startsWith("_"),
   );
-  const shown = ({ name, isNullable }: NumberType, value: number): string | number | boolean => {
+  const displayValue = (
+    { name, isNullable }: NumberType,
+    value: number,
+  ): string | number | boolean => {
     if (isNullable && value === NULL) return "none";
     if (!Number.isFinite(value)) return String(value);
     return name === "bool" ? value !== 0 : (enums[name]?.[value] ?? value);
@@ -169,7 +173,7 @@ export function modelKnows(model: Model): NonNullable<Protocol["knows"]> {
   return ({ member }) => ({
     ...(model.measuredAs === "rumor" && { informed: member("informed") === 1 }),
     ...Object.fromEntries(
-      places.map(([name, { type }]) => [name, shown(type as NumberType, member(name))]),
+      places.map(([name, { type }]) => [name, displayValue(type as NumberType, member(name))]),
     ),
   });
 }

@@ -25,13 +25,12 @@ const RETRY_MS = 60_000;
 const GROUP_INTERVAL_MS = 300_000;
 /** The peers whose departure the others notice, as in steps.ts. */
 const WATCHED_MAX = 64;
-/** The largest retransmitMult. */
-const HALF_MAX = 20;
+const RETRANSMIT_MULT_MAX = 20;
 
 const parameters = {
   fanout: {
     ...fanout,
-    description: "peers to gossip to per interval; Alertmanager uses half of the peers, at least 3",
+    description: "peers to gossip to per interval; Alertmanager sets this to max(3, peers / 2)",
     default: 3,
   },
   alerts: whole("number of alerts, fired in sequence", [8, 1, ALERTS_MAX], "alerts"),
@@ -47,8 +46,8 @@ const parameters = {
     "ms",
   ),
   retransmitMult: whole(
-    "a peer sends each entry retransmitMult * ceil(log10(n + 1)) times; Alertmanager uses half the peer count, at least 3",
-    [3, 1, HALF_MAX],
+    "a peer sends each entry retransmitMult * ceil(log10(n + 1)) times; Alertmanager sets retransmitMult to max(3, peers / 2)",
+    [3, 1, RETRANSMIT_MULT_MAX],
     "times",
   ),
   pushPullInterval: whole(
@@ -170,7 +169,7 @@ export default defineProtocol({
   usualNodes: 3,
   // cluster.go, Create: half of the peers, and at least 3.
   defaultsAt: (nodes) => {
-    const half = Math.min(HALF_MAX, Math.max(3, Math.floor(nodes / 2)));
+    const half = Math.min(RETRANSMIT_MULT_MAX, Math.max(3, Math.floor(nodes / 2)));
     return { fanout: half, retransmitMult: half };
   },
   timing: {

@@ -6,7 +6,7 @@
  */
 import { hasTurn, ticksPerMs } from "../../../assembly/internal";
 import { countDown, countingDown, setCountdown } from "../shared/steps/countdown";
-import { isGone, isWhole } from "../shared/steps/reach";
+import { isFullyConnected, isGone } from "../shared/steps/reach";
 import {
   Alerts, Entries, Node, addTallies, c, cells, count, countRedundant, now, period, scratch, settings, shard, sizes,
 } from "./model";
@@ -25,20 +25,20 @@ const WATCHED_MAX = 64;
 /** One gossip interval. */
 export function onTurn(node: Node): void {
   const lastTurn = node.lastTurn;
-  const hasStarted = lastTurn == null || now - lastTurn >= MISSED_INTERVALS * period;
+  const isStarting = lastTurn == null || now - lastTurn >= MISSED_INTERVALS * period;
   node.lastTurn = now;
-  if (hasStarted) restart(node);
-  watchPeers(node, hasStarted);
+  if (isStarting) restart(node);
+  watchPeers(node, isStarting);
   notify(node);
-  const exchanges = hasStarted || hasTurn(c, node, settings.pushPullInterval / settings.gossipInterval);
-  if (queued(node).isEmpty() && !exchanges) return;
+  const isExchangeDue = isStarting || hasTurn(c, node, settings.pushPullInterval / settings.gossipInterval);
+  if (queuedAlerts(node).isEmpty() && !isExchangeDue) return;
   const peers = node.choosePeers();
   for (let i = 0; i < peers.length; i++) {
     // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit, lost or not.
-    const alerts = queued(node);
+    const alerts = queuedAlerts(node);
     if (!alerts.isEmpty()) node.send.entries(peers[i], { alerts }, { bytes: bytesOf(alerts) });
     countDown(node.transmits, sizes.digits);
-    if (exchanges && i == 0) node.send.exchange(peers[i], { alerts: node.log }, { bytes: bytesOf(node.log) });
+    if (isExchangeDue && i == 0) node.send.exchange(peers[i], { alerts: node.log }, { bytes: bytesOf(node.log) });
   }
 }
 /** Restarts a peer. Its pending notification attempts are lost, so it waits for its turn again for those alerts. */
@@ -50,12 +50,12 @@ function restart(node: Node): void {
 }
 
 /** A silent peer leaves the member list after a while. A peer that starts lists only those that it reaches. */
-function watchPeers(node: Node, hasStarted: bool): void {
+function watchPeers(node: Node, isStarting: bool): void {
   let silent = 0;
-  if (!isWhole(c)) {
+  if (!isFullyConnected(c)) {
     for (let other = 0; other < node && other < WATCHED_MAX; other++) if (isGone(c, node, other)) silent++;
   }
-  if (silent > node.departed && !hasStarted) {
+  if (silent > node.departed && !isStarting) {
     if (node.silentSince == null) node.silentSince = now;
     if (now - node.silentSince! < ticksOf(DETECTION_MS)) return;
   }
@@ -63,6 +63,7 @@ function watchPeers(node: Node, hasStarted: bool): void {
   node.silentSince = null;
 }
 
+/** Notifies the receiver of each alert whose turn has come at this peer, unless the log already has it. */
 function notify(node: Node): void {
   const ready = firedBefore(ticksOf(settings.groupWait));
   for (let alert = 0; alert < ready; alert++) {
@@ -74,7 +75,7 @@ function notify(node: Node): void {
     // The peer's position in the member list is fixed when the wait begins.
     if (!node.waiting.has(alert)) node.departedThen[alert] = node.departed;
     node.waiting.add(alert);
-    const turnAt = waitsFrom + waitAt(node - node.departedThen[alert]);
+    const turnAt = waitsFrom + peerWaitTicks(node - node.departedThen[alert]);
     if (turnAt > now) continue;
     if (!node.decided.has(alert) && !node.log.has(alert)) node.sending.add(alert);
     node.decided.add(alert);
@@ -84,15 +85,18 @@ function notify(node: Node): void {
     learn(node, alert);
   }
 }
-/** The peers that are up at the start of a trial have run for a while. */
+/** The tick at which a restarted peer may notify again. Peers that are up at the start of a trial need not wait. */
 function settledAt(node: Node): f64 {
   if (node.startedAt! <= period) return 0.0;
   return 1.0 * node.startedAt! + settings.settle * period;
 }
-function waitAt(position: u32): f64 {
+function peerWaitTicks(position: u32): f64 {
   return ticksOf(1.0 * position * settings.peerTimeout);
 }
-/** RetryStage: a peer tries again after longer and longer waits. It does not read its log meanwhile. */
+/**
+ * The tick at which the receiver accepts a notification. A peer retries with exponential backoff (RetryStage), and does not
+ * read its log meanwhile.
+ */
 function acceptedAt(firstAttempt: f64): f64 {
   const failsAt = ticksOf(settings.receiverFailsAt);
   const worksAt = failsAt + ticksOf(settings.receiverFailsFor);
@@ -128,7 +132,7 @@ function learn(node: Node, alert: u32): void {
   setCountdown(node.transmits, sizes.digits, 1 << alert, sizes.transmits);
 }
 /** The entries with transmits left. */
-function queued(node: Node): Alerts {
+function queuedAlerts(node: Node): Alerts {
   scratch.queued.words[0] = countingDown(node.transmits, sizes.digits);
   return scratch.queued;
 }
@@ -165,7 +169,7 @@ function dueAlerts(): u32 {
   for (const node of shard.nodes) {
     if (!node.isAwake) continue;
     // A peer decides once in a period. Its position is at most its id.
-    const wait = waitAt(node) + period;
+    const wait = peerWaitTicks(node) + period;
     return node.startedAt == null || settledAt(node) + wait > now ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
   }
   return firedBefore(ticksOf(settings.groupWait));

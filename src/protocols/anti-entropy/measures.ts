@@ -47,7 +47,7 @@ const counters = new Counters({
 
 /**
  * The share of the nodes that lack an update older than the slowest delivery. While a stream lasts, nearly all nodes lack
- * its newest updates, so only the excess over these counts.
+ * its newest updates, so these are subtracted from the missing ones.
  */
 function overdueShare({ updatesBorn = [], learnRounds100, ...series }: Series): number {
   const { elapsedRounds = [], inSyncShare, missingPerNode } = series;

@@ -10,14 +10,17 @@ import {
   Block, Blocktxn, Checked, Cmpctblock, Found, Getblocktxn, Getdata, Headers, Kind, Link, Message, Node, c, deliver, now,
   scratch, seeded, settings, shard, ticks,
 } from "./model";
-import { askFirstPeers, prefer } from "./steps/fast-peers";
+import { askFirstPeers, promoteToFastPeer } from "./steps/fast-peers";
 import { SLOTS, countDelivery, countHolder, countMiner, findBlock, slotOf } from "./steps/mining";
 
 export { onSendcmpct } from "./steps/fast-peers";
 export { measure, start } from "./steps/mining";
 
+/** The payloads of `headers` with one header, and of `getdata` for one block. */
 const HEADER_BYTES: u32 = 82;
 const REQUEST_BYTES: u32 = 37;
+/** A block's hash and a count: the start of `getblocktxn` and `blocktxn`. */
+const HASH_AND_COUNT_BYTES: u32 = 33;
 const MISSING_STREAM: u32 = 0x80010000;
 
 // --- Receiving
@@ -29,14 +32,14 @@ export function onCmpctblock(node: Node, m: Cmpctblock): void {
   if (!isNew(node, m.link, m.found)) return;
   if (lacksTransactions(node, m.found)) {
     node.asked.add(slotOf(m.found));
-    node.send.getblocktxn(m.link, { found: m.found }, { bytes: 33 + 2 * settings.missing });
-  } else complete(node, m.link, m.found);
+    node.send.getblocktxn(m.link, { found: m.found }, { bytes: HASH_AND_COUNT_BYTES + 2 * settings.missing });
+  } else receiveBlock(node, m.link, m.found);
 }
 export function onBlocktxn(node: Node, m: Blocktxn): void {
-  if (isNew(node, m.link, m.found)) complete(node, m.link, m.found);
+  if (isNew(node, m.link, m.found)) receiveBlock(node, m.link, m.found);
 }
 export function onBlock(node: Node, m: Block): void {
-  if (isNew(node, m.link, m.found)) complete(node, m.link, m.found);
+  if (isNew(node, m.link, m.found)) receiveBlock(node, m.link, m.found);
 }
 /**
  * Notes that the peer knows a block.
@@ -51,10 +54,10 @@ function lacksTransactions(node: Node, block: Found): bool {
   return seeded.below(MISSING_STREAM, block.number, node, 1_000_000) < settings.missShare * 1_000_000.0;
 }
 /** The node has the whole block now. */
-function complete(node: Node, source: Link, block: Found): void {
+function receiveBlock(node: Node, source: Link, block: Found): void {
   countDelivery(block);
-  prefer(node, source);
-  hold(node, block);
+  promoteToFastPeer(node, source);
+  storeBlock(node, block);
   const checkTicks = ticks(settings.validationMs);
   if (checkTicks == 0) publish(node, block);
   else node.inTicks.checked(checkTicks, { found: block });
@@ -66,7 +69,7 @@ export function onChecked(node: Node, m: Checked): void {
 // --- Relaying
 
 /** Stores a block. The first block at each height is sent to high-bandwidth peers before it is validated. */
-function hold(node: Node, block: Found): void {
+function storeBlock(node: Node, block: Found): void {
   node.have.add(slotOf(block));
   countHolder();
   if (!settings.compact || block.height <= node.fastHeight) return;
@@ -88,9 +91,10 @@ function publish(node: Node, block: Found): void {
 function sendBlock(node: Node, link: Link, block: Found): void {
   link.known.add(slotOf(block));
   const count = settings.transactions;
-  // Header and nonce, six bytes for each transaction, and the whole coinbase.
+  // Header (80) and nonce (8), a count, six bytes per short id, and the whole coinbase with its count and index (2).
   const compactBytes = 88 + (count < 254 ? 1 : 3) + 6 * (count - 1) + 2 + settings.coinbaseBytes;
   if (settings.compact) node.send.cmpctblock(link, { found: block }, { bytes: compactBytes });
+  // Header (80), a count (3), and the transactions.
   else node.send.block(link, { found: block }, { bytes: 83 + count * settings.txBytes });
 }
 
@@ -106,7 +110,7 @@ export function onGetdata(node: Node, m: Getdata): void {
   else sendBlock(node, m.link, m.found);
 }
 export function onGetblocktxn(node: Node, m: Getblocktxn): void {
-  node.send.blocktxn(m.link, { found: m.found }, { bytes: 33 + settings.missing * settings.txBytes });
+  node.send.blocktxn(m.link, { found: m.found }, { bytes: HASH_AND_COUNT_BYTES + settings.missing * settings.txBytes });
 }
 /** No answer came. The node asks another peer that announced the block. */
 function askAnother(node: Node, failed: Link | null, block: Found): void {
@@ -133,6 +137,6 @@ export function eachTick(): void {
   if (now < shard.nextBlockAt) return;
   const miner = findBlock(scratch.found);
   if (miner == null) return;
-  hold(miner, scratch.found);
+  storeBlock(miner, scratch.found);
   publish(miner, scratch.found);
 }

@@ -6,15 +6,15 @@
  * Sketches are not decoded: one succeeds when the true difference fits its capacity.
  */
 import { openItems, retireItems, retiredItems } from "../../../assembly/internal";
-import { callersFire, firedLink, restartDialledClocks, takeQueue } from "../shared/steps/inv-clocks";
+import { fireCallersClock, firedLink, restartDialledClocks, takeQueue } from "../shared/steps/inv-clocks";
 import {
-  bearTransactions, countMessage, measureTransactions, sendInv, startTransactions,
+  countMessage, createTransactions, measureTransactions, sendInv, startTransactions,
 } from "../shared/steps/transactions";
 import {
   DialledClock, Inv, Items, Kind, Link, Message, Node, Reconcildiff, Reqrecon, Reqsketchext, Sketch, Variant, c, deliver,
   now, scratch, settings, shard, ticks,
 } from "./model";
-import { keepFlooded, reconciles, speaks } from "./steps/fanout";
+import { keepFlooded, reconciles, supportsErlay } from "./steps/fanout";
 import { nextShare, sketchCapacity } from "./steps/sketch";
 
 export { onChecked, onDue, onGetdata, onInv, onTx } from "../shared/steps/transactions";
@@ -34,17 +34,17 @@ export function onDialledClock(node: Node, m: DialledClock): void {
   restartDialledClocks(node, m.clocks);
 }
 export function onCallersClock(node: Node): void {
-  if (callersFire(node)) for (const link of node.callers) announce(node, link);
+  if (fireCallersClock(node)) for (const link of node.callers) announce(node, link);
 }
 /** Sends the queue of a link as an inv, or moves it into the link's set. */
 function announce(node: Node, link: Link): void {
   const items = scratch.items;
   if (!takeQueue(node, link, items)) return;
-  if (reconciles(node, link)) divide(node, link, items);
+  if (reconciles(node, link)) splitFloodedFromSet(node, link, items);
   sendInv(node, link, items);
 }
 /** Keeps in `items` the ids to flood on this link, and moves the others to its reconciliation set. */
-function divide(node: Node, link: Link, items: Items): void {
+function splitFloodedFromSet(node: Node, link: Link, items: Items): void {
   scratch.rest.copy(items);
   keepFlooded(node, link, items);
   scratch.rest.deleteAll(items);
@@ -53,7 +53,7 @@ function divide(node: Node, link: Link, items: Items): void {
 /** With `setsAtOnce`, moves queued ids straight into the reconciliation set. Only flooded ids wait for the link's timer. */
 function fillSet(node: Node, link: Link): void {
   if (!settings.setsAtOnce || !takeQueue(node, link, scratch.items)) return;
-  divide(node, link, scratch.items);
+  splitFloodedFromSet(node, link, scratch.items);
   link.known.deleteAll(scratch.items);
 }
 
@@ -86,9 +86,9 @@ export function onReqrecon(node: Node, m: Reqrecon): void {
   const link = m.link;
   countMessage(node);
   fillSet(node, link);
-  const asking = m.items.count();
-  const own = link.set.count();
-  const capacity = asking == 0 || own == 0 ? 0 : sketchCapacity(asking, own, m.q / Q_ONE);
+  const theirSize = m.items.count();
+  const ownSize = link.set.count();
+  const capacity = theirSize == 0 || ownSize == 0 ? 0 : sketchCapacity(theirSize, ownSize, m.q / Q_ONE);
   sendSketch(node, link, link.set, capacity, false);
   link.set.clear();
 }
@@ -107,27 +107,27 @@ export function onSketch(node: Node, m: Sketch): void {
   const traffic = countMessage(node);
   traffic.sketched += m.elements;
   fillSet(node, link);
-  const own = link.set.count();
-  const other = m.items.count();
-  const difference = own + other - 2 * link.set.countCommon(m.items);
+  const ownSize = link.set.count();
+  const theirSize = m.items.count();
+  const difference = ownSize + theirSize - 2 * link.set.countCommon(m.items);
   const capacity = m.isExtension ? 2 * m.elements : m.elements;
   if (difference > capacity && capacity > 0 && !m.isExtension) {
     countMessage(node);
     node.send.reqsketchext(link, { retired: retiredItems(c), items: m.items, elements: m.elements });
     return;
   }
-  const isFound = capacity > 0 && difference <= capacity;
-  if (isFound && own > 0) link.q = Math.round(nextShare(own, other, difference) * Q_ONE);
+  const isDecoded = capacity > 0 && difference <= capacity;
+  if (isDecoded && ownSize > 0) link.q = Math.round(nextShare(ownSize, theirSize, difference) * Q_ONE);
   link.known.addAll(m.items);
-  const mine = scratch.items;
-  mine.copy(link.set);
-  if (isFound) mine.deleteAll(m.items);
+  const toAnnounce = scratch.items;
+  toAnnounce.copy(link.set);
+  if (isDecoded) toAnnounce.deleteAll(m.items);
   // Even after a failed reconciliation, the peer does not announce ids from the inv that it has just received.
   m.items.deleteAll(link.set);
   link.set.clear();
-  sendInv(node, link, mine);
+  sendInv(node, link, toAnnounce);
   countMessage(node);
-  const bytes = 2 + (isFound ? m.items.count() * SHORT_BYTES : 0);
+  const bytes = 2 + (isDecoded ? m.items.count() * SHORT_BYTES : 0);
   node.send.reconcildiff(link, { retired: retiredItems(c), items: m.items }, { bytes });
 }
 export function onReconcildiff(node: Node, m: Reconcildiff): void {
@@ -140,14 +140,15 @@ export function start(): void {
   for (const node of shard.nodes) for (const link of node.links) link.q = Math.floor(settings.firstQ * Q_ONE);
 }
 export function eachTick(): void {
-  bearTransactions();
+  createTransactions();
   if (now != 0) return;
   for (const node of shard.nodes) {
-    const between = roundTicks(node);
-    if (between != 0 && speaks(node)) node.inTicks.round(1 + node.drawBelow(FIRST_ROUND_STREAM, between));
+    const interval = roundTicks(node);
+    if (interval != 0 && supportsErlay(node)) node.inTicks.round(1 + node.drawBelow(FIRST_ROUND_STREAM, interval));
   }
 }
 export function beforeMessages(): void {
+  // A link has two sets of items: `known` and `set`.
   retireItems(c, 2);
 }
 export function onMessage(node: Node, m: Message): void {

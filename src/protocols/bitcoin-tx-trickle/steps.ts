@@ -5,8 +5,8 @@
  * - A node that lacks a transaction asks one of the peers that announced it (../shared/steps/transactions.ts).
  */
 import { birthNode, bornBefore, bornNow, openItems, retireItems } from "../../../assembly/internal";
-import { callersFire, firedLink, restartDialledClocks, runClocks, takeQueue } from "../shared/steps/inv-clocks";
-import { bearTransactions, measureTransactions, sendInv, startTransactions } from "../shared/steps/transactions";
+import { fireCallersClock, firedLink, restartDialledClocks, runClocks, takeQueue } from "../shared/steps/inv-clocks";
+import { createTransactions, measureTransactions, sendInv, startTransactions } from "../shared/steps/transactions";
 import { DialledClock, Kind, Link, Message, Node, c, deliver, scratch, shard } from "./model";
 import { forgetReleased, holdBack } from "./steps/limit";
 
@@ -14,15 +14,15 @@ export { onChecked, onDue, onGetdata, onInv, onTx } from "../shared/steps/transa
 
 export function onDialledClock(node: Node, m: DialledClock): void {
   const link = firedLink(node, m.clocks) as Link | null;
-  const isLeft = link != null && announce(node, link);
+  const hasBacklog = link != null && announce(node, link);
   restartDialledClocks(node, m.clocks);
-  if (isLeft) runClocks(node);
+  if (hasBacklog) runClocks(node);
 }
 export function onCallersClock(node: Node): void {
-  if (!callersFire(node)) return;
-  let isLeft = false;
-  for (const link of node.callers) if (announce(node, link)) isLeft = true;
-  if (isLeft) runClocks(node);
+  if (!fireCallersClock(node)) return;
+  let hasBacklog = false;
+  for (const link of node.callers) if (announce(node, link)) hasBacklog = true;
+  if (hasBacklog) runClocks(node);
 }
 /**
  * One inv with the queue of a link.
@@ -30,9 +30,9 @@ export function onCallersClock(node: Node): void {
  */
 function announce(node: Node, link: Link): bool {
   if (!takeQueue(node, link, scratch.items)) return false;
-  const isLeft = holdBack(node, link, scratch.items);
+  const hasBacklog = holdBack(node, link, scratch.items);
   sendInv(node, link, scratch.items);
-  return isLeft;
+  return hasBacklog;
 }
 
 export function start(): void {
@@ -52,7 +52,7 @@ export function eachTick(): void {
     const author = birthNode(c, item) as Node;
     if (shard.has(author)) forgetReleased(author);
   }
-  bearTransactions();
+  createTransactions();
 }
 export function measure(): void {
   measureTransactions();

@@ -94,7 +94,7 @@ const session = {
   known: "u32",
   resting: "u32",
   boostsLeft: "u32",
-  // The smallest peer name in this connected component, and when that peer was last known to be up.
+  // The smallest election id in this connected component, and when that peer was last known to be up.
   leader: "u32",
   leaderAt: "u32",
   reportedAt: "u32",
@@ -146,6 +146,7 @@ const model: Model<Name> = {
     },
     keepAlive: "pex",
   },
+  // `comes` fires when the peer joins or returns.
   timers: { dialDue: {}, comes: { tick: "u32" } },
   whileDown: ["dialDue", "comes"],
 };
@@ -156,7 +157,7 @@ const counters = new Counters({
   series: (at) => ({ parts: at("leaders") }),
 });
 
-const time = (quantile: number, words: string) =>
+const connectedTime = (quantile: number, shareText: string) =>
   counters.formula(
     (at, settings) => {
       // The histogram lacks the newcomers that never got enough connections.
@@ -166,18 +167,18 @@ const time = (quantile: number, words: string) =>
     {
       unit: "ms",
       better: "lower",
-      meaning: `until ${words} of the newcomers had enough connections`,
+      meaning: `until ${shareText} of the newcomers had enough connections`,
       population: "newcomers",
-      label: `time until ${words} of the newcomers are connected`,
-      never: `fewer than ${words} of the newcomers get enough connections`,
-      says: `${words} of the newcomers have enough connections after #`,
+      label: `time until ${shareText} of the newcomers are connected`,
+      never: `fewer than ${shareText} of the newcomers get enough connections`,
+      says: `${shareText} of the newcomers have enough connections after #`,
     },
   );
 
 const declared = counters.measures({
-  connectedMsTo50: time(0.5, "half"),
-  connectedMsTo90: time(0.9, "90 %"),
-  connectedMsTo99: time(0.99, "99 %"),
+  connectedMsTo50: connectedTime(0.5, "half"),
+  connectedMsTo90: connectedTime(0.9, "90 %"),
+  connectedMsTo99: connectedTime(0.99, "99 %"),
   connectedShare: counters.share("settled", "came", {
     better: "higher",
     meaning: "newcomers that got enough connections",

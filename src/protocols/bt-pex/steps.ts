@@ -6,33 +6,35 @@
  */
 import { MORTAL, getU32, nextTurn } from "../../../assembly/internal";
 import { msOf } from "../shared/steps/milliseconds";
-import { hasChurn, isAway, nextReturn, stageUntil } from "../shared/steps/presence";
+import { hasChurn, isAway, nextReturn, timerDelayUntil } from "../shared/steps/presence";
 import { Comes, Node, addTallies, c, cells, now, period, shard } from "./model";
-import { enter, takeTurn } from "./steps/exchange";
+import { joinSwarm, takeTurn } from "./steps/exchange";
 import { isConnected } from "./steps/peers";
-import { comingTick, nameOf } from "./steps/swarm";
+import { electionIdOf, firstJoinTick } from "./steps/swarm";
 
 export { onAccept, onClose, onDial } from "./steps/dialling";
 export { onDialDue, onPex, onPex as onKeepAlive } from "./steps/exchange";
 
 /** Dead connections are sampled: each step inspects one in this many nodes. */
-const SAMPLED: u32 = 32;
+const SAMPLE_EVERY: u32 = 32;
 
 export function onTurn(node: Node): void {
   if (node.isMember) takeTurn(node);
-  else if (now > comingTick(node)) enter(node);
+  // The peer was down at its join time, or has lost its state since.
+  else if (now > firstJoinTick(node)) joinSwarm(node);
 }
 
-function comeAt(node: Node, tick: u32): void {
-  node.inTicks.comes(stageUntil(tick), { tick });
+function scheduleJoin(node: Node, tick: u32): void {
+  node.inTicks.comes(timerDelayUntil(tick), { tick });
 }
+/** The timer `comes`: a peer joins the swarm at `m.tick`. A long wait takes several timers. */
 export function onComes(node: Node, m: Comes): void {
   if (m.tick > now) {
-    comeAt(node, m.tick);
+    scheduleJoin(node, m.tick);
     return;
   }
-  if (node.isUp) enter(node);
-  if (hasChurn()) comeAt(node, nextReturn(node));
+  if (node.isUp) joinSwarm(node);
+  if (hasChurn()) scheduleJoin(node, nextReturn(node));
 }
 
 // --- Engine hooks and measures
@@ -42,7 +44,7 @@ export function start(): void {
 }
 
 export function beforeMessages(): void {
-  if (now == 0) for (const node of shard.nodes) comeAt(node, comingTick(node));
+  if (now == 0) for (const node of shard.nodes) scheduleJoin(node, firstJoinTick(node));
 }
 
 export function nextWork(): u32 {
@@ -50,8 +52,9 @@ export function nextWork(): u32 {
 }
 
 export function measure(): void {
+  // A period has ten measuring steps.
   const step = Math.floor((now * 10) / period);
-  const isMortal = getU32(c, MORTAL) != 0;
+  const canFail = getU32(c, MORTAL) != 0;
   for (const node of shard.upNodes) {
     cells.observers++;
     if (!node.isMember) continue;
@@ -59,13 +62,15 @@ export function measure(): void {
     cells.connections += node.connected;
     cells.known += node.known;
     if (node.connected == 0) cells.alone++;
-    else if (node.leader == nameOf(node)) cells.leaders++;
-    if (isMortal && (node + step) % SAMPLED == 0) countGone(node);
+    // Each connected component has one leader (steps/exchange.ts), so this counts the components.
+    else if (node.leader == electionIdOf(node)) cells.leaders++;
+    if (canFail && (node + step) % SAMPLE_EVERY == 0) countDeadConnections(node);
   }
   addTallies();
   cells.elapsedMs = msOf(now);
 }
-function countGone(node: Node): void {
+/** Counts the connections of a peer (`looked`), and those whose other end is down (`gone`). */
+function countDeadConnections(node: Node): void {
   for (const slot of node.slots) {
     if (!isConnected(slot)) continue;
     cells.looked++;

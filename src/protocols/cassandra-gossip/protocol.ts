@@ -53,7 +53,11 @@ const model: Model = {
   copies: ["ack", "ack2"],
 };
 
-/** Steps from the first heartbeat of node 0's last generation until every node knows that generation. */
+/**
+ * Steps from the first heartbeat of node 0's last generation until every node knows that generation.
+ * @param version per step, the version of node 0 itself
+ * @param known per step, the oldest version of node 0 at any other node
+ */
 export function restartKnown(version: Values, known: Values): number | null {
   const generation = (value = 0): number => Math.floor(value / GENERATION);
   const newest = version.reduce((most, value) => Math.max(most, generation(value)), 0);

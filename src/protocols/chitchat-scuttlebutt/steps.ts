@@ -15,8 +15,8 @@ import { coin, pick } from "../shared/steps/coin";
 import { isSeed, seedNode } from "../shared/steps/seeds";
 import { Ack, Kind, Node, Syn, SynAck, c, count, countRedundant, nodes, now, scratch, settings, sizes } from "./model";
 import { chooseEntries, deltaBytes } from "./steps/delta";
-import { countBeat, hearBeats, judge } from "./steps/heartbeats";
-import { deletes, missDeletions, writtenBy } from "./steps/tombstones";
+import { countBeat, detectFailures, hearBeats } from "./steps/heartbeats";
+import { hasTombstones, missDeletions, writtenBy } from "./steps/tombstones";
 
 export { measure } from "./steps/measure";
 
@@ -29,7 +29,7 @@ export function onTurn(node: Node): void {
   const own = asTracked(node);
   if (own != null) node.versions[own] = Math.max(node.versions[own], writtenBy(now));
   countBeat(node, own);
-  judge(node, own);
+  detectFailures(node, own);
   let hasMetSeed = false;
   for (const peer of node.choosePeers()) {
     const writer = asTracked(peer);
@@ -100,20 +100,20 @@ function applyDelta(node: Node, m: Syn): void {
   if (m.entries == 0) return;
   const versions = node.versions;
   const delta = m.delta;
-  const hasDeletions = deletes();
+  const hasDeletions = hasTombstones();
   let news = 0;
   let wasted = 0;
   // Branch-free, because version comparisons are unpredictable.
   for (let writer = 0; writer < versions.length; writer++) {
     const last = delta[writer].last;
-    const before = last - delta[writer].count;
-    const own = versions[writer];
-    const known = Math.min(own, last);
-    const follows = before <= own ? 1 : 0;
-    const gained = follows * (last - known);
-    wasted += follows * (known - before);
-    if (hasDeletions && gained > 0) missDeletions(node, writer, own, last);
-    versions[writer] = own + gained;
+    const deltaStart = last - delta[writer].count;
+    const ownVersion = versions[writer];
+    const overlapEnd = Math.min(ownVersion, last);
+    const isContiguous = deltaStart <= ownVersion ? 1 : 0;
+    const gained = isContiguous * (last - overlapEnd);
+    wasted += isContiguous * (overlapEnd - deltaStart);
+    if (hasDeletions && gained > 0) missDeletions(node, writer, ownVersion, last);
+    versions[writer] = ownVersion + gained;
     news += gained;
   }
   count.wasted += wasted;

@@ -32,8 +32,8 @@ export function nextWork(): u32 {
 }
 
 export function measure(): void {
-  let all = 0;
-  for (const node of shard.upNodes) if (node.height >= settings.heights) all++;
-  cells.knowingAll += all;
+  let finishedNodes = 0;
+  for (const node of shard.upNodes) if (node.height >= settings.heights) finishedNodes++;
+  cells.knowingAll += finishedNodes;
   addTallies();
 }

@@ -25,7 +25,7 @@ export function onTurn(node: Node): void {
     for (const peer of node.choosePeers()) node.send.syn(peer, { revision, held, chunks: 0 });
   } else if (isSpreading(node)) {
     const chunks = allChunks();
-    for (const peer of node.choosePeers()) node.send.push(peer, { revision, held, chunks }, { bytes: countedBytes(chunks) });
+    for (const peer of node.choosePeers()) node.send.push(peer, { revision, held, chunks }, { bytes: countSentBytes(chunks) });
   }
 }
 
@@ -47,7 +47,7 @@ export function onChunks(node: Node, m: Push): void {
 export function onSyn(node: Node, m: Push): void {
   take(node, m.revision, 0);
   const chunks = chunksFor(node, m);
-  m.reply.answer({ revision: node.newest, held: node.held, chunks }, { bytes: countedBytes(chunks), isCopy: chunks != 0 });
+  m.reply.answer({ revision: node.newest, held: node.held, chunks }, { bytes: countSentBytes(chunks), isCopy: chunks != 0 });
 }
 
 /** The caller sends back what the called node lacks. */
@@ -55,17 +55,17 @@ export function onAnswer(node: Node, m: Push): void {
   if (!take(node, m.revision, m.chunks) && m.chunks != 0) countRedundant();
   const chunks = chunksFor(node, m);
   if (chunks == 0 && node.newest <= m.revision) return;
-  m.reply.chunks({ revision: node.newest, held: node.held, chunks }, { bytes: countedBytes(chunks) });
+  m.reply.chunks({ revision: node.newest, held: node.held, chunks }, { bytes: countSentBytes(chunks) });
 }
 
 function chunksFor(node: Node, m: Push): u32 {
   if (node.newest < m.revision) return 0;
-  const lacking = node.newest > m.revision ? lackingOf(m.revision, m.held, node.newest) : allChunks() & ~m.held;
-  return someOf(node, node.held & lacking);
+  const lacking = node.newest > m.revision ? chunksLacking(m.revision, m.held, node.newest) : allChunks() & ~m.held;
+  return pickChunks(node, node.held & lacking);
 }
 
 /** Chunks of a newer revision that a node lacks, when it holds `held` of `revision`. */
-function lackingOf(revision: u32, held: u32, newer: u32): u32 {
+function chunksLacking(revision: u32, held: u32, newer: u32): u32 {
   if (isRollback(newer)) return 0;
   return changeOf(revision) == changeOf(newer) ? allChunks() & ~held : allChunks();
 }
@@ -74,7 +74,7 @@ function lackingOf(revision: u32, held: u32, newer: u32): u32 {
  * Selects as many chunks as fit in a message, starting at a random chunk so that different senders send different
  * chunks.
  */
-function someOf(node: Node, chunks: u32): u32 {
+function pickChunks(node: Node, chunks: u32): u32 {
   if (popcount(chunks) <= settings.chunksPerMessage) return chunks;
   const first = seeded.word(FIRST_CHUNK, now, node) % settings.chunks;
   let remaining = chunks & (0xffffffff << first);
@@ -98,7 +98,7 @@ function take(node: Node, revision: u32, chunks: u32): bool {
     return false;
   }
   const isNewer = revision > node.newest;
-  const held = isNewer ? allChunks() & ~lackingOf(node.newest, node.held, revision) : node.held;
+  const held = isNewer ? allChunks() & ~chunksLacking(node.newest, node.held, revision) : node.held;
   count.wasted += popcount(chunks & held);
   node.newest = revision;
   node.held = held | chunks;
@@ -113,7 +113,7 @@ function take(node: Node, revision: u32, chunks: u32): bool {
  * Counts the chunks as sent.
  * @returns their size in bytes
  */
-function countedBytes(chunks: u32): u32 {
+function countSentBytes(chunks: u32): u32 {
   count.chunks += popcount(chunks);
   return popcount(chunks) * sizes.chunkBytes;
 }

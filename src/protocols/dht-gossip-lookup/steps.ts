@@ -19,6 +19,7 @@ const HOPS_MAX: u32 = 64;
 const QUERY_BYTES: u32 = 60;
 /** The table of one in this many nodes is measured. */
 const SAMPLED: u32 = 32;
+/** Random streams for the two ends of a lookup. */
 const ASKER: u32 = 0x80000002;
 const TARGET: u32 = 0x80000003;
 

@@ -221,7 +221,7 @@ describe("one final block for each height", () => {
       "producers that leave the block they are bound to",
       {
         file: "dpos-blocks/steps/votes.ts",
-        rule: "if (timeOf(claim) <= timeOf(own.lock) && !extendsBlock(block, own.lock)) return Strength.none;",
+        rule: "if (timeOf(claim) <= timeOf(voter.lock) && !extendsBlock(block, voter.lock)) return Strength.none;",
         instead: "",
       },
       1,
@@ -230,7 +230,7 @@ describe("one final block for each height", () => {
       "a producer that confirms all heights with each block",
       {
         file: "dpos-blocks/steps/producers.ts",
-        rule: "block.confirmsFrom = own.made + 1;",
+        rule: "block.confirmsFrom = producer.made + 1;",
         instead: "block.confirmsFrom = 1;",
       },
       0,

@@ -7,12 +7,18 @@ export function spacingOf({ nodes, parameters }: Pick<RoleState, "nodes" | "para
   return parameters["spread"] === 1 ? Math.floor(Math.min(nodes, 1024) / candidates) : 1;
 }
 
-/** Whether the node has this turn. Elections replace the producers one position after the other. */
+/**
+ * Whether the node produces in this turn. Elections replace the producers one position after the other, and each moves the
+ * position to the candidate `producers` further on. `schedule` is the number of elections in effect.
+ */
 function hasTurn(state: RoleState, turn: number): boolean {
   const producers = Math.min(state.nodes, state.parameters["producers"]!);
   const place = turn % producers;
-  const changes = Math.max(0, Math.ceil((Number(state.known()["schedule"]) - place) / producers));
-  return (place + producers * changes) * spacingOf(state) === state.node;
+  const replacements = Math.max(
+    0,
+    Math.ceil((Number(state.known()["schedule"]) - place) / producers),
+  );
+  return (place + producers * replacements) * spacingOf(state) === state.node;
 }
 
 const produces = (state: RoleState): boolean =>

@@ -21,11 +21,12 @@ export function onRumor(node: Node, m: Rumor): void {
 
 export function onTurn(node: Node): void {
   if (!node.isInformed || isDone(node)) return;
+  // A watching node has decided not to forward, and waits to see whether enough copies arrive.
   const isWatching = node.fate == Fate.watching;
   if (node.waited < (isWatching ? settings.repairWait : settings.wait)) {
     node.waited++;
     stayActive();
-  } else if (isWatching ? node.repeats < settings.repairCopies : decides(node)) forward(node);
+  } else if (isWatching ? node.repeats < settings.repairCopies : decidesToForward(node)) forward(node);
   else if (isWatching || settings.repairCopies == 0) node.fate = Fate.silent;
   else {
     node.fate = Fate.watching;
@@ -39,7 +40,7 @@ function isDone(node: Node): bool {
 }
 
 /** The node's one decision. Its random number depends only on the node, so a larger probability only adds forwarding nodes. */
-function decides(node: Node): bool {
+function decidesToForward(node: Node): bool {
   if (node.hops < settings.certainHops) return true;
   if (settings.copiesMax > 0 && node.repeats + 1 >= settings.copiesMax) return false;
   return seeded.fraction(DECISION, 0, node) < probability(node);

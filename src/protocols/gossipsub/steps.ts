@@ -19,6 +19,7 @@ import { decayScores, isBelow, keepsScores, noteDeliveries, punish, startScores 
 
 export { onGraft, onPrune, onSubscribe } from "./steps/mesh";
 
+/** Random streams: which peers get IHAVE, and which nodes support IDONTWANT. */
 const GOSSIP_PICK: u32 = 3;
 const SPEAKS_IDONTWANT: u32 = 0x6964776e;
 /** Longer paths count as this many hops. */
@@ -155,6 +156,7 @@ export function onIwant(node: Node, m: Iwant): void {
   m.items.keepOnly(node.checked);
   if (!isWithholding(node) && !isBelow(m.link, settings.gossipThreshold)) send(node, m.link, m.items, HOPS_MAX);
 }
+/** Each id has 2 bytes of framing. */
 function idBytes(items: Items): u32 {
   return items.count() * (settings.idBytes + 2);
 }

@@ -36,7 +36,7 @@ const parameters = {
 } as const;
 
 /** Sums over all finished broadcasts, then values of the latest: live nodes, nodes that got it, copies sent, hops. */
-const JUDGED = ["owed", "delivered", "live", "got", "copies", "hops"] as const;
+const BROADCAST_COUNTS = ["owed", "delivered", "live", "got", "copies", "hops"] as const;
 const row = {
   // Requests for a connection that have no answer yet, and all attempts since the node's last turn.
   waiting: "u16",
@@ -49,7 +49,7 @@ const row = {
   received: "bits[broadcasts]",
 };
 const tallies = {
-  ...f64s([...JUDGED, "mostHops"]),
+  ...f64s([...BROADCAST_COUNTS, "mostHops"]),
   // For each of the latest four broadcasts.
   copiesOf: "f64[4]",
   hopsOf: "f64[4]",
@@ -82,7 +82,7 @@ const model: Model = {
 };
 
 const counters = new Counters({
-  names: ["observers", "connections", "alone", ...JUDGED, "lastHop"],
+  names: ["observers", "connections", "alone", ...BROADCAST_COUNTS, "lastHop"],
   maxima: ["lastHop"],
 });
 

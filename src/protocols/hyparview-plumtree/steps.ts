@@ -37,7 +37,7 @@ export function afterTurns(): void {
   const born = bornBy(now, interval, settings.broadcasts + 1);
   if (born == 0 || bornTick(born - 1, interval) != now) return;
   const broadcast = born - 1;
-  if (broadcast > 0) judge(broadcast - 1);
+  if (broadcast > 0) countReach(broadcast - 1);
   if (broadcast == settings.broadcasts) return;
   const sender = senderOf(broadcast);
   if (sender != null && shard.has(sender)) spread(sender, broadcast, 0, null);
@@ -53,7 +53,7 @@ function senderOf(broadcast: u32): Node | null {
   return null;
 }
 /** Counts the nodes of the shard that have a broadcast, and clears the tallies of the broadcast after the next. */
-function judge(broadcast: u32): void {
+function countReach(broadcast: u32): void {
   count.live = 0;
   count.got = 0;
   for (const node of shard.upNodes) {
@@ -73,15 +73,15 @@ function judge(broadcast: u32): void {
 
 export function measure(): void {
   let observers = 0;
-  let all = 0;
+  let connectionSum = 0;
   for (const node of shard.upNodes) {
     const connected = connections(node);
     observers++;
-    all += connected;
+    connectionSum += connected;
     if (connected == 0) cells.alone++;
   }
   cells.observers += observers;
-  cells.connections += all;
+  cells.connections += connectionSum;
   addTallies();
   cells.lastHop = Math.max(cells.lastHop, count.mostHops);
 }

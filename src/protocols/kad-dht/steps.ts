@@ -11,10 +11,10 @@ import { exactTicks, msOf } from "../shared/steps/milliseconds";
 import { Again, Node, Purpose, addTallies, cells, now, seeded, settings, shard, sizes, ticks } from "./model";
 import { sortIds } from "./steps/ids";
 import { lookUp } from "./steps/lookup";
-import { isLazy, isThere, noteOutages } from "./steps/presence";
+import { isLazy, isUpAt, noteOutages } from "./steps/presence";
 import { keyOf } from "./steps/records";
 import { placeBuckets } from "./steps/shape";
-import { openTables, tend } from "./steps/upkeep";
+import { initTables, maintainTable } from "./steps/upkeep";
 
 export { onPing, onPingOver, onPong } from "./steps/contacts";
 export {
@@ -32,14 +32,14 @@ const TRIES: u32 = 64;
 const STORE_PAUSE_MS: f64 = 100;
 
 export function onTurn(node: Node): void {
-  if (!isLazy()) tend(node);
+  if (!isLazy()) maintainTable(node);
 }
 export function onAgain(node: Node, m: Again): void {
-  begin(node, m.lookup);
+  beginLookup(node, m.lookup);
 }
 
 /** Starts a measured lookup, or retries later if no slot is free. The wait counts towards its latency. */
-function begin(node: Node, lookup: u32): void {
+function beginLookup(node: Node, lookup: u32): void {
   const record = settings.records == 0 ? null : lookup % settings.records;
   const target = record == null ? seeded.word(TARGET, 0, lookup) : keyOf(record);
   const began = ticks(settings.after) + bornTick(lookup, exactTicks(settings.interval));
@@ -56,7 +56,7 @@ export function start(): void {
 
 export function beforeMessages(): void {
   noteOutages();
-  if (now == 0 && !isLazy()) openTables();
+  if (now == 0 && !isLazy()) initTables();
 }
 
 export function eachTick(): void {
@@ -67,15 +67,15 @@ function beginLookups(since: u32): void {
   const interval = exactTicks(settings.interval);
   const end = bornBy(since, interval, settings.lookups);
   for (let lookup = since == 0 ? 0 : bornBy(since - 1, interval, settings.lookups); lookup < end; lookup++) {
-    const node = ownMember(ASKER, lookup);
-    if (node != null) begin(node, lookup);
+    const node = pickLiveNodeInShard(ASKER, lookup);
+    if (node != null) beginLookup(node, lookup);
   }
 }
 /** Returns a random node that is up, or null when it belongs to another shard. Every shard picks the same one. */
-function ownMember(purpose: u32, number: u32): Node | null {
+function pickLiveNodeInShard(purpose: u32, number: u32): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const node = seededNode(purpose, attempt, number) as Node;
-    if (isThere(node, now)) return shard.has(node) ? node : null;
+    if (isUpAt(node, now)) return shard.has(node) ? node : null;
   }
   return null;
 }
@@ -85,7 +85,7 @@ function storeRecords(): void {
   const since = now % ticks(settings.republishMs);
   const record = Math.floor(since / pause);
   if (record >= settings.records || record * pause != since) return;
-  const node = ownMember(STORER, now);
+  const node = pickLiveNodeInShard(STORER, now);
   if (node != null) lookUp(node, keyOf(record), Purpose.store, record, null, now);
 }
 

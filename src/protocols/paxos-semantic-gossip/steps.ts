@@ -10,9 +10,9 @@ import {
   askAround, bytesMark, openByteCount, countLeaderBytes, hasNewRequests, measureDecisions, takeNews,
 } from "../shared/steps/decisions";
 import { Acceptor, Message, News, Node, acceptors, addTallies, deliver, now, shard, world } from "./model";
-import { seekBallot } from "./steps/ballots";
+import { startBallot } from "./steps/ballots";
 import { advance, propose } from "./steps/proposals";
-import { restartPatience } from "./steps/rows";
+import { restartTimeout } from "./steps/rows";
 
 export { afterMessages, afterTurns, beforeMessages, onPull } from "../shared/steps/decisions";
 export { onPrepare, onPromise } from "./steps/ballots";
@@ -47,8 +47,8 @@ export function eachTick(): void {
 }
 function actAsAcceptors(): void {
   if (now == 0) {
-    for (const acceptor of acceptors) restartPatience(acceptor);
-    seekBallot(acceptors[0]);
+    for (const acceptor of acceptors) restartTimeout(acceptor);
+    startBallot(acceptors[0]);
   }
   // Clients send their requests to all acceptors.
   if (hasNewRequests(world.ledger)) {
@@ -56,7 +56,7 @@ function actAsAcceptors(): void {
     for (const acceptor of acceptors) if (acceptor.isAwake) propose(acceptor);
     countLeaderBytes(mark);
   }
-  for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) seekBallot(due as Acceptor);
+  for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) startBallot(due as Acceptor);
 }
 
 export function measure(): void {

@@ -108,7 +108,7 @@ describe("the invariant is violated by", () => {
       "a majority instead of a quorum",
       {
         file: rows,
-        rule: "(validators.length + faults()) / 2",
+        rule: "(validators.length + faultsTolerated()) / 2",
         instead: "validators.length / 2",
       },
     ],
@@ -124,8 +124,8 @@ describe("the invariant is violated by", () => {
       "one liar more than a third",
       {
         file: rows,
-        rule: "replica < settings.liars && replica < faults()",
-        instead: "replica <= faults()",
+        rule: "replica < settings.liars && replica < faultsTolerated()",
+        instead: "replica <= faultsTolerated()",
       },
     ],
   ])("%s", async (_, rule) => {

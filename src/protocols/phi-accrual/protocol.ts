@@ -62,16 +62,16 @@ const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> =
   copies: ["digest", "heartbeat"],
 };
 /** A margin for tracked nodes that have the same phase by chance, added to four times the mean number. */
-const TOGETHER = 8;
+const SAME_PHASE_MARGIN = 8;
 
 /** With direct heartbeats a tracked node sends to all nodes in one tick. With digests, nodes take turns. */
 function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   if (parameters.spreading !== DIRECT) return contactTraffic(settings);
   const { subjects: count } = parameters;
-  const together = Math.min(count, TOGETHER + Math.ceil((4 * count) / periodTicks));
+  const simultaneous = Math.min(count, SAME_PHASE_MARGIN + Math.ceil((4 * count) / periodTicks));
   const periods = Math.ceil((delayTicksMax + 1) / periodTicks) + 1;
-  return { perTick: 2 * together * nodes, inFlight: 2 * count * periods * nodes };
+  return { perTick: 2 * simultaneous * nodes, inFlight: 2 * count * periods * nodes };
 }
 
 const named: Measures["named"] = {

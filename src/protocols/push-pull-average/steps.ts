@@ -111,18 +111,18 @@ function driftBy(epoch: u32): f64 {
  */
 export function measure(): void {
   const rounds = now / period;
-  const truth = firstTruth() + settings.drift * rounds;
+  const truth = initialAggregate() + settings.drift * rounds;
   const target = Number.isNaN(truth) ? 0.0 : truth;
   const mean = lastCells.sums / nodes.length;
   const pivot = Number.isNaN(mean) ? 0.0 : mean;
-  const restarts = settings.epochRounds > 0;
+  const hasEpochs = settings.epochRounds > 0;
   for (const node of shard.nodes) {
     const value = node.value;
-    const shown = restarts ? node.result : value;
+    const shown = hasEpochs ? node.result : value;
     cells.sums += value;
     cells.offsets += value - pivot;
     cells.squares += (value - pivot) * (value - pivot);
-    if (restarts) cells.due += driftBy(node.epoch);
+    if (hasEpochs) cells.due += driftBy(node.epoch);
     if (!node.isUp) continue;
     cells.living++;
     cells.least = Math.min(cells.least, shown);
@@ -133,7 +133,8 @@ export function measure(): void {
   }
 }
 
-function firstTruth(): f64 {
+/** The true aggregate of the inputs; NaN during the first sample. */
+function initialAggregate(): f64 {
   if (settings.aggregate == Aggregate.average) return firstCells.sums / nodes.length;
   return settings.aggregate == Aggregate.max ? firstCells.most : firstCells.least;
 }

@@ -49,8 +49,8 @@ export function measure(): void {
     const weight = node.weight;
     cells.sums += sum;
     cells.weights += weight;
-    const off = sum - weight * pivot;
-    cells.potential += off * off;
+    const residual = sum - weight * pivot;
+    cells.potential += residual * residual;
     if (weight == 0) continue;
     const estimate = sum / weight;
     const error = estimate - pivot;

@@ -1,4 +1,4 @@
-/** Presets for etcd, and of Consul's servers. */
+/** Presets for etcd and for Consul's servers. */
 import type { Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 

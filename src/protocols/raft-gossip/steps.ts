@@ -17,7 +17,7 @@ import {
 } from "./model";
 import { onElectionTimeout } from "./steps/elections";
 import { lead, onLeaderAlarm, serveClients, startBeats } from "./steps/leader";
-import { isLed, isWatchDue, watchLeader } from "./steps/truth";
+import { hasWorkingLeader, isWatchDue, watchLeader } from "./steps/truth";
 import { follow, isPolled, startIfNew, startPolling } from "./steps/voters";
 
 export { afterMessages, afterTurns, beforeMessages, onPull } from "../shared/steps/decisions";
@@ -101,6 +101,6 @@ export function nextWork(): u32 {
 export function measure(): void {
   measureDecisions();
   addTallies();
-  if (shard.isFirst && !isLed()) cells.leaderless++;
+  if (shard.isFirst && !hasWorkingLeader()) cells.leaderless++;
   if (shard.isFirst) for (const voter of voters) if (voter.isUp) cells.votersUp++;
 }

@@ -16,12 +16,12 @@ export const cause: NonNullable<Measures["cause"]> = (
   const { shardsWithoutMaster, shardsLost, elections, promotions, promotedAll } = measured;
   if (typeof shardsWithoutMaster !== "number" || typeof shardsLost !== "number") return undefined;
   const hasLostElection = elections! > promotions!;
-  const sooner =
+  const valkeyNote =
     cluster.parameters.fastElection === 1 ? "; a real Valkey can try again sooner" : "";
   if (shardsWithoutMaster === 0) {
     return hasLostElection && (promotedAll ?? 0) > retryMs(cluster.parameters)
       ? {
-          text: `a replica lost its election, and tried again four timeouts later${sooner}`,
+          text: `a replica lost its election, and tried again four timeouts later${valkeyNote}`,
           late: "promotedAll",
         }
       : undefined;
@@ -31,10 +31,10 @@ export const cause: NonNullable<Measures["cause"]> = (
   const up = Math.max(0, masters - Math.round(shardsWithoutMaster));
   if (2 * up <= masters) return { text: noMajority(up, masters, "masters") };
   if (shardsLost > 0) {
-    const reduced =
+    const reducedTableNote =
       "; in a cluster with more nodes than `columns`, the model puts replicas next to their masters";
     return {
-      text: `a master is down with all its replicas${columnsOf(cluster) < nodes ? reduced : ""}`,
+      text: `a master is down with all its replicas${columnsOf(cluster) < nodes ? reducedTableNote : ""}`,
     };
   }
   if ((measured.staleReplicas ?? 0) > 0) {
@@ -43,7 +43,7 @@ export const cause: NonNullable<Measures["cause"]> = (
     };
   }
   const waiting = hasLostElection
-    ? `a replica lost its election, and the trial ended before it won another${sooner}`
+    ? `a replica lost its election, and the trial ended before it won another${valkeyNote}`
     : "the trial ended before a replica was elected";
   return { text: `${waiting}; raise --max-rounds for a longer trial` };
 };

@@ -26,7 +26,8 @@ const COLUMNS_MAX = 4096;
 const DESIGN_NODES = 1000;
 /** repl-ping-replica-period. */
 const PING_MS = 10_000;
-const RUNS = 10;
+const CRON_RUNS_PER_SECOND = 10;
+/** Further elections that a trial leaves time for. */
 const RETRIES = 2;
 /** cluster_legacy.h: the header of every message. */
 const HEADER_BYTES = 2256;
@@ -38,10 +39,10 @@ const HEADER_BYTES = 2256;
 function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   const burst = Math.min(nodes, sizeOf(model, "burst", settings));
-  const perTickOfRun = (2 * nodes * burst) / Math.max(1, periodTicks / RUNS);
+  const perTickOfRun = (2 * nodes * burst) / Math.max(1, periodTicks / CRON_RUNS_PER_SECOND);
   // Nodes without a column are pinged again whether or not they answered, in every half of the timeout.
-  const halves = (2000 * delayTicksMax) / periodTicks / parameters.nodeTimeout;
-  const pairs = nodes ** 2 * (columnsOf(settings) === nodes ? 1 : 1 + halves);
+  const halfTimeoutsInFlight = (2000 * delayTicksMax) / periodTicks / parameters.nodeTimeout;
+  const pairs = nodes ** 2 * (columnsOf(settings) === nodes ? 1 : 1 + halfTimeoutsInFlight);
   return {
     perTick: Math.ceil(perTickOfRun + Math.min(nodes ** 2, BURST_TOTAL / 2)) + 4096,
     inFlight: Math.ceil(Math.min(perTickOfRun * (delayTicksMax + 1), pairs)) + 4096,
@@ -170,7 +171,7 @@ function summary(series: Series): Record<string, number | null> {
   const { subjectsDown = [], suspectedShare = [], promotions = [], adoptions = [] } = series;
   const last = (name: string): number => lastOf(series[name]);
   const crash = subjectsDown.findIndex((down) => down > 0);
-  const since = (values: readonly number[], least: number): number | null => {
+  const stepsUntil = (values: readonly number[], least: number): number | null => {
     const step = values.findIndex((value) => value >= least);
     return crash < 0 || least === 0 || step < 0 ? null : stepsBetween(crash, step, series);
   };
@@ -179,15 +180,15 @@ function summary(series: Series): Record<string, number | null> {
     subjectsDown.map((n, step) => n * (1 - suspectedShare[step]!)),
     series,
   );
-  const periods = (subjectsDown.length - 1) / RUNS;
+  const periods = (subjectsDown.length - 1) / CRON_RUNS_PER_SECOND;
   // While a shard still waits for a master, the time of the last promotion is unknown.
   const isWaiting = waitingShards(last("shardsWithoutMaster"), last("shardsLost")) > 0;
   return {
-    pfailFirstSteps: since(suspectedShare, Number.MIN_VALUE),
+    pfailFirstSteps: stepsUntil(suspectedShare, Number.MIN_VALUE),
     pfailMeanSteps: down > 0 && last("suspectedShare") === 1 ? unaware / down : null,
-    promotedFirstSteps: since(promotions, 1),
-    promotedAllSteps: isWaiting ? null : since(promotions, last("promotions")),
-    adoptedAllSteps: isWaiting ? null : since(adoptions, last("adoptions")),
+    promotedFirstSteps: stepsUntil(promotions, 1),
+    promotedAllSteps: isWaiting ? null : stepsUntil(promotions, last("promotions")),
+    adoptedAllSteps: isWaiting ? null : stepsUntil(adoptions, last("adoptions")),
     shardsWithoutMaster: last("shardsWithoutMaster"),
     shardsLost: last("shardsLost"),
     staleReplicas: last("staleReplicas"),

@@ -55,12 +55,12 @@ function reportBytes(cluster: Cluster): readonly [number, number, number] {
 function reportCapacity({ nodes, parameters }: Cluster): number {
   return (parameters.reportMegabytes * 2 ** 20) / nodes;
 }
-/** Chooses the most detailed form of failure report that fits in memory. */
+/** The index in REPORT_FORMS of the most detailed form that fits in memory. */
 function reportForm(cluster: Cluster): 0 | 1 | 2 {
-  const [times, marks] = reportBytes(cluster).map(
+  const [timesFit, marksFit] = reportBytes(cluster).map(
     (bytes) => bytes * columnsOf(cluster) <= reportCapacity(cluster),
   );
-  return times ? 0 : marks ? 1 : 2;
+  return timesFit ? 0 : marksFit ? 1 : 2;
 }
 
 /**
@@ -70,7 +70,8 @@ function reportForm(cluster: Cluster): 0 | 1 | 2 {
 export function columnsOf(cluster: Cluster): number {
   const { columns, subjects } = cluster.parameters;
   if (cluster.nodes <= columns) return cluster.nodes;
-  const capacity = Math.floor(reportCapacity(cluster) / reportBytes(cluster)[1]);
+  const [, marksBytes] = reportBytes(cluster);
+  const capacity = Math.floor(reportCapacity(cluster) / marksBytes);
   return subjects * Math.max(1, Math.floor(Math.min(capacity, columns) / subjects));
 }
 const columnWords = (cluster: Cluster): number => Math.ceil(columnsOf(cluster) / 32);

@@ -13,7 +13,7 @@ import { Entries, Entry, Node, c, count, nodes, now, scratch, settings, shard, s
 import { beatTick, beatTicks, beatsByNow, leaver, leaverHasLeft, ticksOf, weight } from "./steps/times";
 import { enqueue } from "./steps/queue";
 import { measureRing } from "./steps/measure";
-import { hasForgotten, meet, memberToRejoin, watchPartitions } from "./steps/partitions";
+import { hasForgotten, memberToRejoin, rediscover, watchPartitions } from "./steps/partitions";
 
 /** Random streams: whether an entry fits into a packet, and whether it fits into the queue. */
 const PACKET_PLACE = 0xfc100000;
@@ -23,14 +23,14 @@ const QUEUE_PLACE = 0xfc100001;
 export function onTurn(node: Node): void {
   const own = trackedIndex(c, settings.subjects, node);
   if (own < settings.subjects) heartbeat(node, own);
-  let queued = review(node, own);
+  let queued = expireEntries(node, own);
   watchPartitions(node);
-  const lost = memberToRejoin(node);
-  if (lost != null) exchange(node, lost);
-  const exchanges = hasTurn(c, node, sizes.exchangeMs / settings.gossipInterval);
-  if (queued == 0 && !exchanges) return;
+  const forgotten = memberToRejoin(node);
+  if (forgotten != null) exchange(node, forgotten);
+  const isExchangeDue = hasTurn(c, node, sizes.exchangeMs / settings.gossipInterval);
+  if (queued == 0 && !isExchangeDue) return;
   const peers = node.choosePeers();
-  if (exchanges && peers.length > 0 && !hasForgotten(node, peers[0])) exchange(node, peers[0]);
+  if (isExchangeDue && peers.length > 0 && !hasForgotten(node, peers[0])) exchange(node, peers[0]);
   // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit.
   for (let i = 0; i < peers.length && queued > 0; i++) {
     if (hasForgotten(node, peers[i])) continue;
@@ -56,11 +56,12 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
  * Removes expired tombstones, and finds instances that have been silent for too long.
  * @returns entries with transmits left
  */
-function review(node: Node, own: u32): u32 {
+function expireEntries(node: Node, own: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
-  // Heartbeats with at least this number cannot have timed out, whatever their phase.
-  const recent = now > timeout ? Math.floor((now - timeout) / beatTicks()) + 3 : now + beatTicks() > timeout ? 2 : 1;
+  // A shortcut: heartbeats from this number on cannot have timed out, whatever their phase. Heartbeat n is sent between
+  // n - 2 and n - 1 intervals after the start (beatTick).
+  const oldestSafeBeat = now > timeout ? Math.floor((now - timeout) / beatTicks()) + 3 : now + beatTicks() > timeout ? 2 : 1;
   const entries = node.entries;
   const subjects = settings.subjects;
   let queued = 0;
@@ -68,7 +69,7 @@ function review(node: Node, own: u32): u32 {
     const entry = entries[s];
     if (isTombstoneOver && entry.hasLeft) entry.clear();
     if (entry.transmits > 0) queued++;
-    if (entry.beats >= recent || entry.beats == 0 || s == own || entry.hasLeft || entry.isUnhealthy) continue;
+    if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == own || entry.hasLeft || entry.isUnhealthy) continue;
     if (now - beatTick(s, entry.beats) <= timeout) continue;
     entry.isUnhealthy = true;
     convict(c, subjects, node, s);
@@ -78,12 +79,12 @@ function review(node: Node, own: u32): u32 {
 
 /**
  * Sends the entries with transmits left, as many as fit into a packet.
- * @param number the index of the packet in this turn
+ * @param packetIndex the index of the packet in this turn
  */
-function sendEntries(node: Node, peer: Node, number: u32, queued: u32): void {
-  const usual = weight();
+function sendEntries(node: Node, peer: Node, packetIndex: u32, queued: u32): void {
+  const meanWeight = weight();
   // Heartbeats are not simultaneous, so an entry competes with all entries that the other tracked instances represent.
-  const capacity = settings.packetBytes / sizes.entryBytes / (1.0 + (queued - 1) * usual);
+  const fitProbability = settings.packetBytes / sizes.entryBytes / (1.0 + (queued - 1) * meanWeight);
   const entries = node.entries;
   const subjects = settings.subjects;
   const beats = scratch.beats;
@@ -91,10 +92,11 @@ function sendEntries(node: Node, peer: Node, number: u32, queued: u32): void {
   for (let s = 0; s < subjects; s++) {
     beats[s] = 0;
     if (entries[s].transmits == 0) continue;
-    if (capacity < 1.0 && coin(c, PACKET_PLACE | (number << 8) | (s << 1), node) >= capacity) count.leftOut += instancesOf(s, usual);
-    else {
+    if (fitProbability < 1.0 && coin(c, PACKET_PLACE | (packetIndex << 8) | (s << 1), node) >= fitProbability) {
+      count.leftOut += instancesOf(s, meanWeight);
+    } else {
       beats[s] = entries[s].beats;
-      packed += instancesOf(s, usual);
+      packed += instancesOf(s, meanWeight);
     }
   }
   if (packed == 0) return;
@@ -113,20 +115,20 @@ function countTransmit(node: Node): u32 {
 }
 
 export function onEntries(node: Node, m: Entries): void {
-  const usual = weight();
+  const meanWeight = weight();
   const subjects = settings.subjects;
   let tracked = 0;
   let arriving = 0.0;
   for (let s = 0; s < subjects; s++) {
     if (m.beats[s] == 0) continue;
     tracked++;
-    arriving += instancesOf(s, usual);
+    arriving += instancesOf(s, meanWeight);
   }
   if (!merge(node, m, enqueue(node, tracked, arriving))) countArrived(c, REDUNDANT);
 }
 /** The number of instances that tracked instance `s` represents. An instance that fails alone represents only itself. */
-function instancesOf(s: u32, usual: f64): f64 {
-  return usual * trackedWeight(c, s);
+function instancesOf(s: u32, meanWeight: f64): f64 {
+  return meanWeight * trackedWeight(c, s);
 }
 
 function exchange(node: Node, peer: Node): void {
@@ -152,7 +154,7 @@ function ringSize(): u32 {
  * @returns whether any entry was newer
  */
 function merge(node: Node, m: Entries, share: f64): bool {
-  meet(node, m.from);
+  rediscover(node, m.from);
   const entries = node.entries;
   const subjects = settings.subjects;
   const own = trackedIndex(c, subjects, node);

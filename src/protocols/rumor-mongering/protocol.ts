@@ -18,18 +18,18 @@ const K_MAX = 254;
 /** The memory fields. Those for the connection limit and for sequential judgement are allocated only if needed. */
 function fields(settings: ProtocolSettings<ParameterName>): ReturnType<Protocol["fields"]> {
   const { parameters, clock } = settings;
-  const limited = parameters.connectionLimit > 0;
-  const ranked = clock === "round";
-  const sequential = parameters.judgement === 1;
-  const derived = (name: string, isUsed: boolean) =>
+  const isLimited = parameters.connectionLimit > 0;
+  const hasRounds = clock === "round";
+  const isSequential = parameters.judgement === 1;
+  const undigestedField = (name: string, isUsed: boolean) =>
     modelField(name, { digest: false, ...(isUsed ? {} : { count: 0 }) });
   return [
     ...rumorFields(settings),
     modelField("counter"),
-    derived("contacts", true),
-    derived("admitted", limited),
-    derived("openCalls", limited && ranked),
-    derived("bearers", sequential && ranked),
+    undigestedField("contacts", true),
+    undigestedField("admitted", isLimited),
+    undigestedField("openCalls", isLimited && hasRounds),
+    undigestedField("bearers", isSequential && hasRounds),
   ];
 }
 

@@ -9,7 +9,7 @@ import { SENT, countSent, knewAt } from "../../../assembly/internal";
 import {
   Call, Interest, Judgement, Mode, Node, Verdict, arrivalRound, c, hasRounds, round, settings, stayActive,
 } from "./model";
-import { admitCallers, countBearers, isFirstCopy, isLimited, isRefused } from "./steps/admission";
+import { admitCallers, countArrivingCopies, isFirstCopy, isLimited, isRefused } from "./steps/admission";
 import { otherPeer } from "./steps/hunt";
 import { REMOVED, comparesCounters, updateInterest, noteContact } from "./steps/interest";
 
@@ -113,5 +113,5 @@ function isBlind(): bool {
 export function beforeMessages(): void {
   if (!hasRounds) return;
   if (isLimited()) admitCallers();
-  if (settings.judgement == Judgement.sequential) countBearers();
+  if (settings.judgement == Judgement.sequential) countArrivingCopies();
 }

@@ -56,7 +56,7 @@ const PART_BYTES = 3;
 
 export function runExactly(settings: ExactSettings, seed: number): ExactOutcome {
   const run = new ExactRun(settings, seed);
-  for (let ms = 0; ms < settings.untilMs; ms++) run.runTrial(ms);
+  for (let ms = 0; ms < settings.untilMs; ms++) run.step(ms);
   return run.outcome();
 }
 
@@ -89,7 +89,8 @@ class ExactRun {
     }));
   }
 
-  runTrial(ms: number): void {
+  /** Simulates one millisecond. */
+  step(ms: number): void {
     const { events, eventIntervalMs, gossipMs } = this.#settings;
     this.#now = ms;
     for (const delivery of this.#due[ms] ?? []) delivery();
@@ -193,10 +194,10 @@ class ExactRun {
     const clock = member.clock;
     const events = bufferedBy(member);
     this.#later(() => {
-      const itsClock = partner!.clock;
-      const its = bufferedBy(partner!);
+      const partnerClock = partner!.clock;
+      const partnerEvents = bufferedBy(partner!);
       this.#later(() => {
-        this.#merge(member, itsClock, its);
+        this.#merge(member, partnerClock, partnerEvents);
       });
       this.#merge(partner!, clock, events);
     });

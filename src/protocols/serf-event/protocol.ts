@@ -31,14 +31,14 @@ type Sized = Pick<SizeSettings<Name>, "nodes" | "parameters">;
 const transmits = (settings: Sized): number => Math.min(TRANSMITS_MAX, retransmitLimit(settings));
 const digits = (settings: Sized): number => 32 - Math.clz32(transmits(settings));
 const cellCount = ({ parameters: given }: Sized): number => slotCount(given) / 32;
-// As in swim-lifeguard. Serf's acks carry a coordinate.
+// The MessagePack sizes of shared/memberlist.ts. Serf's acks carry a coordinate.
 const pingBytes = ({ parameters: given }: Sized): number => 46 + 2 * given.nameBytes;
 const ackBytes = ({ parameters: given }: Sized): number => 10 + given.coordinateBytes;
 const partBytes = ({ parameters: given }: Sized): number =>
   LENGTH_BYTES + USER_BYTES + given.eventBytes;
 /** Events that fit into a packet beside other content. */
-function capacityBeside(taken: number, settings: Sized): number {
-  const capacity = settings.parameters.udpBufferSize - COMPOUND_BYTES - taken;
+function capacityBeside(usedBytes: number, settings: Sized): number {
+  const capacity = settings.parameters.udpBufferSize - COMPOUND_BYTES - usedBytes;
   return Math.max(0, Math.floor(capacity / partBytes(settings)));
 }
 
@@ -337,9 +337,9 @@ function tooManyLeaves({
 }): string | undefined {
   const { leaves, events, eventInterval, broadcastTimeout, leavePropagateDelay } = given;
   const slots = slotCount(given);
-  const lastsMs = broadcastTimeout + leavePropagateDelay + given.gossipInterval;
-  if (leaves === 0 || events <= slots || slots * eventInterval > lastsMs) return undefined;
-  return `the model tracks ${slots} leaves at a time (activeEvents, at most ${SLOTS_MAX}): use no more events than that, or an eventInterval above ${Math.ceil(lastsMs / slots)} ms`;
+  const longestLeaveMs = broadcastTimeout + leavePropagateDelay + given.gossipInterval;
+  if (leaves === 0 || events <= slots || slots * eventInterval > longestLeaveMs) return undefined;
+  return `the model tracks ${slots} leaves at a time (activeEvents, at most ${SLOTS_MAX}): use no more events than that, or an eventInterval above ${Math.ceil(longestLeaveMs / slots)} ms`;
 }
 
 export default defineProtocol({

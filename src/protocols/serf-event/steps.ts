@@ -26,16 +26,16 @@ const EXCHANGE_PHASE = 1;
 const MIB = 1048576.0;
 
 /** One gossip interval of a member. */
-function beat(node: Node, probes: bool, exchanges: bool): void {
+function beat(node: Node, isProbeDue: bool, isExchangeDue: bool): void {
   if (depthOf(node) > 0) gossip(node);
-  if (probes) {
+  if (isProbeDue) {
     const bytes = sizes.pingBytes + pack(node, sizes.pingCapacity);
     node.send.ping(drawnMember(c, TARGETS, node, 0) as Node, { over: shard.over, events: scratch.packet }, { bytes });
   }
   // A member that starts later than the others fetches the state of the group.
   const isLate = !node.hasJoined && now >= 2 * period;
   if (!node.hasJoined) node.hasJoined = true;
-  if (!isLate && !exchanges) return;
+  if (!isLate && !isExchangeDue) return;
   const peer = drawnMember(c, PARTNERS | EXCHANGE, node, 0) as Node;
   const bytes = packState(node);
   node.send.exchange(peer, { over: shard.over, latestTime: node.latestTime, events: scratch.packet }, { bytes });
@@ -123,13 +123,13 @@ export function beforeMessages(): void {
 
 export function eachTick(): void {
   for (let event = bornBefore(now); event < shard.born; event++) giveBirth(event);
-  if (goesOn()) stayActive();
+  if (mustContinue()) stayActive();
 }
 /**
  * Whether the trial must continue: for queued events, unfinished leaves, future events, or gaps that state exchanges
  * can still repair.
  */
-function goesOn(): bool {
+function mustContinue(): bool {
   if (count.queued > 0.0 || shard.openLeaves > 0) return true;
   const repairs = sizes.exchangePeriods > 0 && sizes.refusedMiB == 0 && settings.eventNames == 0;
   return shard.isFirst && (shard.born < settings.events || (shard.isIncomplete && repairs));

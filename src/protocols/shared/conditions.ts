@@ -47,23 +47,24 @@ export function withConditions(
   conditions: Conditions,
   parameters: readonly string[] = [],
 ): Measures {
-  const all = Object.entries(conditions);
-  if (all.length === 0) return base;
-  for (const [name, condition] of all) checkCondition(name, condition);
-  const texts = all.flatMap(([name, condition]) => textsOf(name, condition));
-  checkFree(base, [
+  const entries = Object.entries(conditions);
+  if (entries.length === 0) return base;
+  for (const [name, condition] of entries) checkCondition(name, condition);
+  const texts = entries.flatMap(([name, condition]) => textsOf(name, condition));
+  checkNamesUnused(base, [
     ...texts.map(([name]) => name),
-    ...all.map(([name]) => conditionNames(name).holds),
+    ...entries.map(([name]) => conditionNames(name).holds),
   ]);
-  const counted = all.flatMap(([name, { when }]) => (when === undefined ? name : []));
-  const ending = all.flatMap(([name, { ends }]) => (ends === true ? name : []));
+  const perNodeNames = entries.flatMap(([name, { when }]) => (when === undefined ? name : []));
+  const ending = entries.flatMap(([name, { ends }]) => (ends === true ? name : []));
   const awaited = ending.length > 0 ? ending : Object.keys(conditions);
-  const own = base.cells.length;
+  const firstOwnCell = base.cells.length;
   return {
     ...base,
     named: { ...Object.fromEntries(texts), ...base.named },
-    cells: [...base.cells, ...sums([ASKED, ...counted])],
+    cells: [...base.cells, ...sums([ASKED, ...perNodeNames])],
     ...(ending.length > 0 && { endsWhenAnswered: true }),
+    // Each awaited condition that does not hold yet adds the share of the nodes for which it is still false.
     open: (values, run) =>
       awaited.reduce(
         (sum, name) =>
@@ -71,17 +72,21 @@ export function withConditions(
         ending.length > 0 ? 0 : (base.open?.(values, run) ?? 0),
       ),
     derive(cells, first, settings) {
-      const given = base.derive(cells.slice(0, own), first.slice(0, own), settings);
-      const values = { ...given };
-      const up = cells[own]!;
-      for (const [name, { when, share = 1 }] of all) {
-        const count = cells[own + 1 + counted.indexOf(name)]!;
+      const baseValues = base.derive(
+        cells.slice(0, firstOwnCell),
+        first.slice(0, firstOwnCell),
+        settings,
+      );
+      const values = { ...baseValues };
+      const up = cells[firstOwnCell]!;
+      for (const [name, { when, share = 1 }] of entries) {
+        const count = cells[firstOwnCell + 1 + perNodeNames.indexOf(name)]!;
         // A condition never holds vacuously: at least one node must be up.
         const holds =
           up > 0 &&
           (when === undefined
             ? count / up >= share
-            : isTrue(name, when, given, named(settings, parameters)));
+            : evaluateWhen(name, when, baseValues, withParameterNames(settings, parameters)));
         values[name] = when === undefined ? count / up : Number(holds);
         values[conditionNames(name).holds] = Number(holds);
       }
@@ -90,7 +95,7 @@ export function withConditions(
   };
 }
 
-function named({ nodes, parameters }: MeasureSettings, names: readonly string[]) {
+function withParameterNames({ nodes, parameters }: MeasureSettings, names: readonly string[]) {
   const values = Object.fromEntries(names.map((name, index) => [name, parameters[index]!]));
   return { nodes, parameters: values };
 }
@@ -109,7 +114,7 @@ export function guarded(known: Values, sort: string): Values {
 }
 
 /** @throws TrialFailure where a misspelt name would make the condition false for ever */
-function isTrue(
+function evaluateWhen(
   name: string,
   when: NonNullable<Condition["when"]>,
   values: Values,
@@ -201,7 +206,7 @@ function checkCondition(name: string, condition: Condition): void {
     fail(`.sameAs must be the name of a measure, got ${shown(sameAs)}`);
 }
 
-function checkFree({ cells, named: texts = {} }: Measures, names: readonly string[]): void {
+function checkNamesUnused({ cells, named: texts = {} }: Measures, names: readonly string[]): void {
   const known = [...cells.map(({ name }) => name), ...Object.keys(texts), ASKED];
   const taken = names.find((name, index) => known.includes(name) || names.indexOf(name) !== index);
   if (taken !== undefined) throw new Error(`until: the measure ${taken} already exists`);

@@ -75,9 +75,13 @@ export class Counters<const Counter extends string, Curve extends string = never
     samples: OneOrSum<Counter>,
     text: SampleText,
   ): MeasureDefinition<Counter> {
-    const above = typeof sum === "string" ? [sum] : sum;
-    const below = typeof samples === "string" ? [samples] : samples;
-    return this.#ofCounters([...above, ...below], (at) => ratio(at(...above), at(...below)), text);
+    const numerator = typeof sum === "string" ? [sum] : sum;
+    const denominator = typeof samples === "string" ? [samples] : samples;
+    return this.#ofCounters(
+      [...numerator, ...denominator],
+      (at) => ratio(at(...numerator), at(...denominator)),
+      text,
+    );
   }
 
   share(
@@ -125,7 +129,7 @@ export class Counters<const Counter extends string, Curve extends string = never
   }
 
   measures(declared: Readonly<Record<string, MeasureDefinition<Counter>>>): Measures {
-    const { stored = [], series: further } = this.#layout;
+    const { stored = [], series: extraSeries } = this.#layout;
     const all = Object.entries(declared).map(([name, each]) => ({
       ...each,
       name,
@@ -136,7 +140,7 @@ export class Counters<const Counter extends string, Curve extends string = never
       cells: this.cells,
       derive: (cells, _, settings) => {
         const at = this.read(cells);
-        const values: Record<string, number> = further?.(at, settings) ?? {};
+        const values: Record<string, number> = extraSeries?.(at, settings) ?? {};
         for (const name of stored) values[name] = at(name);
         for (const { key, atStep } of all) if (atStep) values[key] = atStep(at, settings);
         return values;

@@ -15,7 +15,7 @@ export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters
   if (program?.declared !== undefined) return nodeLaws(program.declared);
   const until = Object.entries(model?.until ?? {}).flatMap(([name, given]) => {
     const { meaning, promised = true } = typeof given === "string" ? { meaning: given } : given;
-    return promised ? measured({ name, meaning }) : [];
+    return promised ? lawOfCondition({ name, meaning }) : [];
   });
   return [
     ...Object.values(never).map(checkedInTrial),
@@ -51,7 +51,7 @@ function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
   };
   return [
     ...always.map(checkedInTrial),
-    ...(always.length > 0 && eventually.length === 0 ? [started] : eventually.map(measured)),
+    ...(always.length > 0 && eventually.length === 0 ? [started] : eventually.map(lawOfCondition)),
     ...sometimes.map((name): Law => ({
       kind: "sometimes",
       name,
@@ -67,7 +67,7 @@ export const livenessKind = ({ stays }: DeclaredNode["eventually"][number]): Law
   stays ? "eventuallyAlways" : "eventually";
 
 /** A condition that each run measures. */
-function measured(condition: DeclaredNode["eventually"][number]): Law {
+function lawOfCondition(condition: DeclaredNode["eventually"][number]): Law {
   const { name, meaning } = condition;
   const { holds } = conditionNames(name);
   return {

@@ -53,21 +53,23 @@ export const ALARM_IS_RAISED: ClusterLaws = {
 export function groupsAgree(dead: string): ClusterLaws {
   return {
     "live nodes that are still in one group believe each other up": (cluster) =>
-      cluster.values.falseBeliefs === 0 || areGroupsWhole(cluster, dead),
+      cluster.values.falseBeliefs === 0 || doGroupsAgree(cluster, dead),
   };
 }
 
-function areGroupsWhole({ up, view }: Cluster, dead: string): boolean {
+/** Finds the groups of nodes that are connected by contacts in either direction. Within each, all must contact each other. */
+function doGroupsAgree({ up, view }: Cluster, dead: string): boolean {
   const views = new Map(up.map((node) => [node, view(node)]));
-  const calls = (node: number, other: number): boolean => views.get(node)![other] !== dead;
-  const left = new Set(up);
-  for (const first of left) {
+  const contacts = (node: number, other: number): boolean => views.get(node)![other] !== dead;
+  const ungrouped = new Set(up);
+  for (const first of ungrouped) {
     const group = new Set([first]);
     for (const node of group) {
-      left.delete(node);
-      for (const other of left) if (calls(node, other) || calls(other, node)) group.add(other);
+      ungrouped.delete(node);
+      for (const other of ungrouped)
+        if (contacts(node, other) || contacts(other, node)) group.add(other);
     }
-    if ([...group].some((node) => [...group].some((other) => !calls(node, other)))) return false;
+    if ([...group].some((node) => [...group].some((other) => !contacts(node, other)))) return false;
   }
   return true;
 }
@@ -86,12 +88,12 @@ export const RUMOR_REACHES_ALL: ClusterLaws = {
 /**
  * The liveness property of consensus. The voters are the nodes with the lowest ids.
  * @param voters the parameter that counts them
- * @param spare how many of them may be down
+ * @param toleratedDown how many of them may be down
  * @param hasAll whether a node knows all decisions
  */
 export function decisionsArrive(
   voters: string,
-  spare: (voters: number, cluster: Cluster) => number,
+  toleratedDown: (voters: number, cluster: Cluster) => number,
   hasAll = ({ member, parameters }: Cluster, node: number): boolean =>
     member(node, "decided") === parameters.entries,
 ): ClusterLaws {
@@ -100,7 +102,7 @@ export function decisionsArrive(
       const { nodes, parameters, up } = cluster;
       const count = Math.min(nodes, parameters[voters]!);
       const missing = count - up.filter((node) => node < count).length;
-      return missing > spare(count, cluster) || up.every((node) => hasAll(cluster, node));
+      return missing > toleratedDown(count, cluster) || up.every((node) => hasAll(cluster, node));
     },
   };
 }

@@ -4,7 +4,7 @@ import type { Parameters, Protocol, TimedRun } from "../protocol.js";
 import { subjects } from "./detector.js";
 import {
   backgroundLoad,
-  hastyProbe,
+  probeTimeoutWarning,
   memberSizes,
   probeInterval,
   probeTimeout,
@@ -162,7 +162,7 @@ export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Na
 }
 
 /** A warning when the model sends news less often than memberlist would. */
-function manyTransmits({
+function transmitLimitWarning({
   nodes,
   parameters,
 }: Pick<TimedRun<Name>, "nodes" | "parameters">): string | undefined {
@@ -171,8 +171,8 @@ function manyTransmits({
   return `memberlist sends each update ${transmits} times (retransmitMult), the model only ${TRANSMITS_MAX} times`;
 }
 
-/** Members that have declared each other dead do not call each other. */
-function staysSplit({
+/** A warning when the sides of a long partition stay apart, because they have declared each other dead. */
+function lastingSplitWarning({
   parameters,
   cutMs = 0,
 }: {
@@ -193,10 +193,10 @@ export const memberlistModel = {
   model: memberlistState,
   timing: { ...swimShared.timing, settles: memberlistSettles },
   outsideDomain: (settings) =>
-    hastyProbe(settings) ??
+    probeTimeoutWarning(settings) ??
     refusedState(settings) ??
-    manyTransmits(settings) ??
-    staysSplit(settings) ??
+    transmitLimitWarning(settings) ??
+    lastingSplitWarning(settings) ??
     ((settings.pauseMs ?? 0) > 0
       ? "a real process handles a missed timer after a pause, so it accuses other members more often than here"
       : undefined),

@@ -59,7 +59,7 @@ const MEMBER_BYTES = 70;
 const MIB = 1_048_576;
 
 /** A warning when the probe's timeout leaves helpers no time. */
-export function hastyProbe({
+export function probeTimeoutWarning({
   parameters,
 }: Pick<ProtocolSettings, "parameters">): string | undefined {
   const {

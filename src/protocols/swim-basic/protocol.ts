@@ -3,7 +3,7 @@ import { defineProtocol } from "../define.js";
 import { detectorLength } from "../shared/detector.js";
 import {
   backgroundLoad,
-  hastyProbe,
+  probeTimeoutWarning,
   swimMeasures,
   swimShared,
   swimParameters,
@@ -65,7 +65,7 @@ export default defineProtocol({
     // A probe finds the crash, and pings carry the suspicion and then the verdict.
     settles: ({ nodes, parameters }) => parameters.suspicionPeriods + 20 + 2 * Math.log2(nodes),
   },
-  outsideDomain: hastyProbe,
+  outsideDomain: probeTimeoutWarning,
   measures: swimMeasures,
   // The paper promises completeness. It removes a member for good, also after a wrong verdict.
   eventually: DEAD_ARE_DOWN,

@@ -24,8 +24,8 @@ const NEIGHBOUR_STREAM: u32 = 0xf7200000;
 
 /** Once in an interval, at its own phase, a peer sends its whole topology. */
 export function onTurn(node: Node): void {
-  const second = seeded.below(TURN_STREAM, 0, node, sizes.gossipPeriods);
-  if (Math.floor(now / period) % sizes.gossipPeriods != second) return;
+  const phase = seeded.below(TURN_STREAM, 0, node, sizes.gossipPeriods);
+  if (Math.floor(now / period) % sizes.gossipPeriods != phase) return;
   scratch.records.clear();
   for (let record: u32 = 0; record < sizes.records; record++) scratch.records.add(record);
   passOn(node, Kind.all, scratch.records, null);
@@ -89,11 +89,11 @@ function gossip(node: Node, kind: Kind, records: Records, source: Node | null): 
   // The whole topology also has the records that never change.
   const bytes = kind == Kind.all ? RECORD_BYTES * nodes.length + LINK_BYTES * sizes.edges : bytesOf(records);
   const first = seeded.below(NEIGHBOUR_STREAM, now, node, degree);
-  const isCut = findLostLinks(node, scratch.lost);
+  const hasLostLink = findLostLinks(node, scratch.lost);
   let remaining = sizes.gossipPeers;
   for (let i: u32 = 0; i < degree && remaining > 0; i++) {
     const peer = node.neighbours[(first + i) % degree];
-    if (peer == source || (isCut && leadsTo(scratch.lost, peer))) continue;
+    if (peer == source || (hasLostLink && leadsTo(scratch.lost, peer))) continue;
     remaining--;
     send(node, peer, kind, versions, bytes);
   }
@@ -128,10 +128,12 @@ function findLostLinks(node: Node, lost: Records): bool {
   return !lost.isEmpty();
 }
 function leadsTo(records: Records, peer: Node): bool {
+  // record ^ 1 is the record of the link's other end.
   for (const record of records) if (world.ends[record ^ 1] == peer) return true;
   return false;
 }
 
+/** The tick of the change that gave a record this version. record >>> 1 is its link. */
 function changeTick(record: u32, version: u32): u32 {
   const change = (version - 1) * settings.links + (record >>> 1);
   return (Math.floor(change / settings.atOnce) + 1) * sizes.changeTicks;

@@ -46,39 +46,40 @@ export function varintBytes(value: f64): f64 {
   return bytes;
 }
 /** Rounds a number of bytes; sums of whole numbers do not depend on their order. */
-export function whole(bytes: f64): f64 {
+export function roundBytes(bytes: f64): f64 {
   return toF64(toU32(bytes + 0.5));
 }
 
 function setCost(table: Costs, difference: u32, bytes: f64, trips: f64): void {
-  table.byDifference[difference].bytes = whole(bytes);
+  table.byDifference[difference].bytes = roundBytes(bytes);
   table.byDifference[difference].trips = trips;
 }
 
 /**
- * Fills the table for differences of 0 .. most.
+ * Fills the table for differences of 0 .. maxDifference.
  * @param size symbols of a first message, or capacity of a first sketch
  */
-export function writeCosts(table: Costs, method: u32, keys: f64, most: u32, size: u32): void {
+export function writeCosts(table: Costs, method: u32, keys: f64, maxDifference: u32, size: u32): void {
   const summary = summaryBytes(keys);
-  table.boundBytes = boundMean(keys);
+  table.boundBytes = meanBoundBytes(keys);
   let first = summary;
   if (method == FULL) first = TAG;
   if (method == CHECKSUM) first = TAG + summary;
   if (method == MERKLE) first = FORM + HASH;
   if (method == RANGE) first = splitBytes(table) - table.boundBytes + 1.0;
   if (method == IBLT) first = summary + 1.0 + strataBytes(keys);
-  table.firstBytes = whole(first);
+  table.firstBytes = roundBytes(first);
   // Equal sets cost one request and a one-byte reply, if the method compares checksums first.
   setCost(table, 0, HEADER + table.firstBytes + HEADER + TAG, 1.0);
-  if (method == IBLT) writeIblt(table, keys, most);
-  else if (method == RATELESS) writeRateless(table, keys, most, size);
-  else if (method == PINSKETCH) writePinSketch(table, keys, most, size);
+  if (method == IBLT) writeIblt(table, keys, maxDifference);
+  else if (method == RATELESS) writeRateless(table, keys, maxDifference, size);
+  else if (method == PINSKETCH) writePinSketch(table, keys, maxDifference, size);
 }
 
-function writeIblt(table: Costs, keys: f64, most: u32): void {
+function writeIblt(table: Costs, keys: f64, maxDifference: u32): void {
   const request = HEADER + table.firstBytes;
-  for (let difference: u32 = 1; difference <= most; difference++) {
+  for (let difference: u32 = 1; difference <= maxDifference; difference++) {
+    // The table has 2 * difference + 20 cells, rounded up to four equal parts: one per hash function.
     const part = toF64((2 * difference + 20 + 3) >>> 2);
     const cells = part * HASHES;
     const head = TAG + summaryBytes(keys) + varintBytes(cells) + varintBytes(2.0 * keys);
@@ -87,18 +88,19 @@ function writeIblt(table: Costs, keys: f64, most: u32): void {
   }
 }
 
-/** Stratum i holds an id with probability 2^-(i + 1). An empty stratum takes one byte. */
+/** The mean size of a strata estimator. Stratum i holds an id with probability 2^-(i + 1). An empty stratum takes one byte. */
 function strataBytes(keys: f64): f64 {
   let bytes: f64 = 0;
   let ids = keys;
   for (let i: u32 = 0; i < STRATA; i++) {
     if (i < STRATA - 1) ids = ids * 0.5;
-    const held = 1.0 - exponential(0.0 - ids);
+    // Poisson probabilities: that the stratum has an id, and that one of its cells has none.
+    const stratumUsed = 1.0 - exponential(0.0 - ids);
     const share = HASHES / STRATUM_CELLS;
-    const empty = exponential(0.0 - ids * share);
-    const full = STRATUM_CELLS * (1.0 - empty) * (CELL + tagBytes(ids, share));
-    const rest = STRATUM_CELLS * (held - (1.0 - empty));
-    bytes = bytes + 1.0 + held * varintBytes(2.0 * ids) + full + rest;
+    const cellEmpty = exponential(0.0 - ids * share);
+    const usedCellBytes = STRATUM_CELLS * (1.0 - cellEmpty) * (CELL + countBytes(ids, share));
+    const emptyCellBytes = STRATUM_CELLS * (stratumUsed - (1.0 - cellEmpty));
+    bytes = bytes + 1.0 + stratumUsed * varintBytes(2.0 * ids) + usedCellBytes + emptyCellBytes;
   }
   return bytes;
 }
@@ -106,13 +108,14 @@ function strataBytes(keys: f64): f64 {
 /** The mean bytes of a cell that contains each of `ids` ids with probability `share`. An empty cell takes one byte. */
 function cellBytes(ids: f64, share: f64): f64 {
   const empty = exponential(0.0 - ids * share);
-  return empty + (1.0 - empty) * (CELL + tagBytes(ids, share));
+  return empty + (1.0 - empty) * (CELL + countBytes(ids, share));
 }
 
 /** The bytes that encode the distance of a cell's count from its mean: two from 64 on, three from 8192 on. */
-function tagBytes(ids: f64, share: f64): f64 {
+function countBytes(ids: f64, share: f64): f64 {
   const variance = ids * share * (1.0 - share);
   if (variance < 1.0) return 1.0;
+  // The square root of the variance.
   const deviation = 1.0 / exponential(-0.5 * naturalLog(variance));
   return 1.0 + 2.0 * normalBelow(-63.5 / deviation) + 2.0 * normalBelow(-8191.5 / deviation);
 }
@@ -121,30 +124,31 @@ function tagBytes(ids: f64, share: f64): f64 {
  * Rateless IBLT: the callee streams symbols until the caller stops it. Each message carries `symbols` symbols, or a
  * sixteenth of the total sent so far if that is more.
  */
-function writeRateless(table: Costs, keys: f64, most: u32, symbols: u32): void {
+function writeRateless(table: Costs, keys: f64, maxDifference: u32, symbols: u32): void {
   const summary = summaryBytes(keys);
-  const ends = HEADER + summary + HEADER + TAG;
-  for (let difference: u32 = 1; difference <= most; difference++) {
-    setCost(table, difference, ends + TAG + summary, 1.0);
+  const startAndStopBytes = HEADER + summary + HEADER + TAG;
+  for (let difference: u32 = 1; difference <= maxDifference; difference++) {
+    setCost(table, difference, startAndStopBytes + TAG + summary, 1.0);
   }
-  const last = symbolsMean(most) + 4.0 * symbolsDeviation(most);
-  for (let from: u32 = 0; toF64(from) <= last;) {
+  const symbolsMax = symbolsMean(maxDifference) + 4.0 * symbolsDeviation(maxDifference);
+  for (let from: u32 = 0; toF64(from) <= symbolsMax;) {
     const count = symbols > from >>> 4 ? symbols : from >>> 4;
+    // Symbol i contains each id with probability 2 / (i + 2).
     let bytes = HEADER;
     for (let i = from; i < from + count; i++) bytes = bytes + cellBytes(keys, 2.0 / toF64(i + 2));
-    for (let difference: u32 = 1; difference <= most; difference++) {
-      const sent = from == 0 ? 1.0 : isSent(difference, toF64(from));
+    for (let difference: u32 = 1; difference <= maxDifference; difference++) {
+      const sent = from == 0 ? 1.0 : probabilityOfMore(difference, toF64(from));
       table.byDifference[difference].bytes += bytes * sent;
     }
     from = from + count;
   }
-  for (let difference: u32 = 1; difference <= most; difference++) {
+  for (let difference: u32 = 1; difference <= maxDifference; difference++) {
     setCost(table, difference, table.byDifference[difference].bytes, 1.0);
   }
 }
 
 /** Probability that a difference needs more than `symbols` symbols. */
-function isSent(difference: u32, symbols: f64): f64 {
+function probabilityOfMore(difference: u32, symbols: f64): f64 {
   if (difference == 1) return 0.0;
   const off = symbolsMean(difference) - symbols - 0.5;
   return normalBelow(off / symbolsDeviation(difference));
@@ -156,24 +160,24 @@ function symbolsMean(difference: u32): f64 {
   if (d < 2.0) return 1.0;
   if (d < 3.0) return 2.0 * 1.6;
   if (d < 8.0) return d * 1.752;
-  if (d < 20.0) return d * between(d, 8.0, 1.752, 20.0, 1.636);
-  if (d < 50.0) return d * between(d, 20.0, 1.636, 50.0, 1.516);
-  if (d < 100.0) return d * between(d, 50.0, 1.516, 100.0, 1.454);
-  return d * between(d, 100.0, 1.454, 512.0, 1.388);
+  if (d < 20.0) return d * interpolate(d, 8.0, 1.752, 20.0, 1.636);
+  if (d < 50.0) return d * interpolate(d, 20.0, 1.636, 50.0, 1.516);
+  if (d < 100.0) return d * interpolate(d, 50.0, 1.516, 100.0, 1.454);
+  return d * interpolate(d, 100.0, 1.454, 512.0, 1.388);
 }
 /** Interpolates linearly in ln d between two points. */
-function between(d: f64, d0: f64, y0: f64, d1: f64, y1: f64): f64 {
+function interpolate(d: f64, d0: f64, y0: f64, d1: f64, y1: f64): f64 {
   return y0 + ((y1 - y0) * naturalLog(d / d0)) / naturalLog(d1 / d0);
 }
-/** A fit of measured deviations, 2 for 2 ids and 23 for 512. */
+/** The standard deviation of that number: 1.6 * difference^0.43, a fit of measured values (2 for 2 ids, 23 for 512). */
 function symbolsDeviation(difference: u32): f64 {
   return 1.6 / exponential(-0.43 * naturalLog(toF64(difference)));
 }
 
 /** Each sketch doubles the capacity. Syndromes that were sent stay in use. */
-function writePinSketch(table: Costs, keys: f64, most: u32, capacity: u32): void {
+function writePinSketch(table: Costs, keys: f64, maxDifference: u32, capacity: u32): void {
   const summary = summaryBytes(keys);
-  for (let difference: u32 = 1; difference <= most; difference++) {
+  for (let difference: u32 = 1; difference <= maxDifference; difference++) {
     let end = capacity;
     let trips: f64 = 1;
     let bytes = HEADER + summary + HEADER + TAG + summary + TAG + ID * toF64(end);
@@ -195,12 +199,13 @@ export function skipBytes(table: Costs): f64 {
 }
 
 /** The mean size of a range bound: a length byte, plus the prefix that distinguishes two adjacent random ids. */
-function boundMean(keys: f64): f64 {
+function meanBoundBytes(keys: f64): f64 {
   let bytes: f64 = 1;
-  let apart = keys;
+  let keysPerPrefix = keys;
   for (let k: u32 = 0; k < 8; k++) {
-    bytes = bytes + 1.0 - (apart < 1e-6 ? 1.0 : (1.0 - exponential(0.0 - apart)) / apart);
-    apart = apart / 256.0;
+    // Adds the probability that two adjacent ids share their first k bytes, and so need one more.
+    bytes = bytes + 1.0 - (keysPerPrefix < 1e-6 ? 1.0 : (1.0 - exponential(0.0 - keysPerPrefix)) / keysPerPrefix);
+    keysPerPrefix = keysPerPrefix / 256.0;
   }
   return bytes;
 }

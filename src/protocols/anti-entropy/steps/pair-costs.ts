@@ -5,8 +5,8 @@
  */
 import { Method, Pair, Updates, count, settings, shard, world } from "../model";
 import {
-  BUCKETS_BITS, FORM, HASH, HEADER, ID, LIST_BELOW, skipBytes, splitBytes, summaryBytes,
-  varintBytes, whole,
+  BUCKETS_BITS, FORM, HASH, HEADER, ID, LIST_BELOW, roundBytes, skipBytes, splitBytes,
+  summaryBytes, varintBytes,
 } from "./exchange-costs";
 
 /** Compares the databases of a and b, and counts the cost. The result is valid until the next call. */
@@ -50,16 +50,17 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   youngOfA.keepOnly(shard.young);
   const common = youngOfA.countCommon(b);
   const extra = youngOfA.count() - common;
-  const held = b.countCommon(shard.young);
+  const youngOfB = b.countCommon(shard.young);
   const request = HEADER + world.costs.firstBytes;
-  const list = HEADER + 1 + listBytes(held);
-  const back = HEADER + 1 + summaryBytes(settings.keys) + listBytes(extra);
-  let end = HEADER + 1;
-  if (pair.extra + pair.missing > extra + held - common) {
-    end += listBytes(settings.keys + pair.held);
+  const youngListBytes = HEADER + 1 + listBytes(youngOfB);
+  const replyBytes = HEADER + 1 + summaryBytes(settings.keys) + listBytes(extra);
+  let lastBytes = HEADER + 1;
+  // Some difference is not among the young updates.
+  if (pair.extra + pair.missing > extra + youngOfB - common) {
+    lastBytes += listBytes(settings.keys + pair.held);
     count.sentAll++;
   }
-  pair.bytes = request + list + back + end;
+  pair.bytes = request + youngListBytes + replyBytes + lastBytes;
   pair.trips = 2;
 }
 
@@ -67,34 +68,36 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
 function leafBits(pair: Pair): u32 {
   if (settings.leafBits > 0) return settings.leafBits;
   let bits: u32 = 1;
+  // The right side is the number of A's keys.
   while (8 << bits < settings.keys + pair.held + pair.extra - pair.missing) bits++;
   return bits;
 }
 
 /** The cost of a Merkle comparison: the hashes down to the differing leaves, then B's ids in those leaves. */
 function treeCosts(pair: Pair, difference: u32): void {
-  const leaves = leafBits(pair);
+  const bitsOfLeaf = leafBits(pair);
   // The root is level 0. The level below it may have fewer bits than the others.
-  const depth = Math.floor((leaves + settings.childBits - 1) / settings.childBits);
-  let parents = 1.0;
-  let above: u32 = 0;
+  const depth = Math.floor((bitsOfLeaf + settings.childBits - 1) / settings.childBits);
+  let differingParents = 1.0;
+  let parentBits: u32 = 0;
   pair.bytes = FORM;
   pair.trips = 0;
-  for (let level = settings.levelsPerTrip - 1; parents > 0; level += settings.levelsPerTrip) {
+  for (let level = settings.levelsPerTrip - 1; differingParents > 0; level += settings.levelsPerTrip) {
     const deepest = Math.min(level, depth);
-    const bits = deepest == 0 ? 0 : leaves - (depth - deepest) * settings.childBits;
-    const hashes = parents * (1 << (bits - above));
+    const bits = deepest == 0 ? 0 : bitsOfLeaf - (depth - deepest) * settings.childBits;
+    const hashes = differingParents * (1 << (bits - parentBits));
+    // One round trip: the hashes, and an answer with one bit per hash.
     pair.bytes += 2 * HEADER + HASH * hashes + ((Math.floor(hashes) + 7) >>> 3);
     pair.trips++;
-    parents = difference == 0 ? 0 : distinctPrefixes(bits);
-    above = bits;
+    differingParents = difference == 0 ? 0 : distinctPrefixes(bits);
+    parentBits = bits;
     if (deepest == depth) break;
   }
   if (difference == 0) return;
-  const equal = whole((parents * settings.keys) / (1 << leaves));
-  pair.bytes += HEADER + listBytes(equal + pair.missing);
-  count.leafEqual += equal;
-  count.leafSent += equal + pair.missing;
+  const equalKeys = roundBytes((differingParents * settings.keys) / (1 << bitsOfLeaf));
+  pair.bytes += HEADER + listBytes(equalKeys + pair.missing);
+  count.leafEqual += equalKeys;
+  count.leafSent += equalKeys + pair.missing;
 }
 
 /** The cost of range reconciliation: A and B take turns splitting differing ranges until they are short enough to list. */
@@ -106,20 +109,20 @@ function rangeCosts(pair: Pair, difference: u32): void {
     return;
   }
   let messages: u32 = 1;
-  let size = settings.keys / (1 << BUCKETS_BITS);
+  let keysPerRange = settings.keys / (1 << BUCKETS_BITS);
   let bits = BUCKETS_BITS;
-  for (; size >= LIST_BELOW; bits += BUCKETS_BITS) {
-    pair.bytes += whole(HEADER + distinctPrefixes(bits) * splitBytes(table) + startedPrefixes(bits) * skipBytes(table));
+  for (; keysPerRange >= LIST_BELOW; bits += BUCKETS_BITS) {
+    pair.bytes += roundBytes(HEADER + distinctPrefixes(bits) * splitBytes(table) + skippedRanges(bits) * skipBytes(table));
     messages++;
-    size /= 1 << BUCKETS_BITS;
+    keysPerRange /= 1 << BUCKETS_BITS;
   }
-  const lists = HEADER + startedPrefixes(bits) * skipBytes(table) + distinctPrefixes(bits) * (table.boundBytes + 2 + ID * size);
+  const listingBytes = HEADER + skippedRanges(bits) * skipBytes(table) + distinctPrefixes(bits) * (table.boundBytes + 2 + ID * keysPerRange);
   // A learns the difference only from B's lists, so B must reply if A lists first.
   if (messages % 2 == 0) {
-    pair.bytes += whole(lists + ID * pair.extra);
+    pair.bytes += roundBytes(listingBytes + ID * pair.extra);
     messages++;
   }
-  pair.bytes += whole(lists + ID * pair.missing);
+  pair.bytes += roundBytes(listingBytes + ID * pair.missing);
   pair.trips = (messages + 1) >>> 1;
 }
 
@@ -152,7 +155,7 @@ function distinctPrefixes(bits: u32): u32 {
  * The number of runs of consecutive differing prefixes, except a run that starts at 0. Each needs a skip. `bits` is
  * above 0.
  */
-function startedPrefixes(bits: u32): u32 {
+function skippedRanges(bits: u32): u32 {
   let prefixes: u32 = 0;
   let next: u32 = 0;
   for (let index: u32 = 0; index < shard.differingCount; index++) {

@@ -13,20 +13,25 @@ export function askFirstPeers(node: Node): void {
   const dialled = node.dialled.length;
   if (dialled == 0) return;
   const start = node.drawBelow(FIRST_PEER_STREAM, dialled);
-  for (let place = 0; place < Math.min(settings.highBandwidth, dialled); place++) prefer(node, node.dialled[(start + place) % dialled]);
+  for (let index = 0; index < Math.min(settings.highBandwidth, dialled); index++) {
+    promoteToFastPeer(node, node.dialled[(start + index) % dialled]);
+  }
 }
-export function prefer(node: Node, link: Link): void {
+/** Moves a link to the end of the node's list, and tells the peers that enter or leave it. */
+export function promoteToFastPeer(node: Node, link: Link): void {
   const list = node.fastPeers;
   if (list.length == 0 || !settings.compact) return;
-  let place = 0;
-  while (place < list.length && list[place] != null && list[place] != link) place++;
-  const isNew = place == list.length || list[place] == null;
-  if (place == list.length) {
-    place = list.length > 1 && isFirstOnlyDialled(node) && !node.dialled.has(link) ? 1 : 0;
-    node.send.sendcmpct(list[place]!, { isWanted: false }, { bytes: SENDCMPCT_BYTES });
+  let index = 0;
+  while (index < list.length && list[index] != null && list[index] != link) index++;
+  const isNew = index == list.length || list[index] == null;
+  if (index == list.length) {
+    // The list is full. Evict the first peer, or the second if that would replace the only outbound peer by an inbound one.
+    index = list.length > 1 && isFirstOnlyDialled(node) && !node.dialled.has(link) ? 1 : 0;
+    node.send.sendcmpct(list[index]!, { isWanted: false }, { bytes: SENDCMPCT_BYTES });
   }
-  for (; place + 1 < list.length && list[place + 1] != null; place++) list[place] = list[place + 1];
-  list[place] = link;
+  // Close the gap at `index`.
+  for (; index + 1 < list.length && list[index + 1] != null; index++) list[index] = list[index + 1];
+  list[index] = link;
   if (isNew) node.send.sendcmpct(link, { isWanted: true }, { bytes: SENDCMPCT_BYTES });
 }
 /** Whether the first peer is the only outbound one. The list must be full. */

@@ -29,18 +29,19 @@ export function findBlock(block: Found): Node | null {
   block.born = now;
   shard.blocksFound++;
   shard.nextBlockAt = now + drawWait(c, NO_NODE, MINING_CLOCK, settings.interval);
-  forget(slotOf(block));
+  clearSlot(slotOf(block));
   const miner = block.number == 0 ? origin : minerNode(seeded.below(MINER_STREAM, 0, block.number, settings.miners));
   if (!shard.has(miner)) return null;
   block.height = miner.height + 1;
   return miner;
 }
+/** Miners are evenly spaced by id. Each runs on the next node that has inbound connections. */
 function minerNode(miner: u32): Node {
   let index = Math.floor((1.0 * miner * nodes.length) / settings.miners) % nodes.length;
   for (let tried = 0; tried < nodes.length && nodes[index].callers.length == 0; tried++) index = (index + 1) % nodes.length;
   return nodes[index];
 }
-function forget(slot: u32): void {
+function clearSlot(slot: u32): void {
   for (const node of shard.nodes) {
     if (canFail() && node.have.has(slot) && node.isUp) shard.covered++;
     node.have.delete(slot);
@@ -67,6 +68,7 @@ export function countDelivery(block: Found): void {
 /** Counts how long a miner built on an older block. */
 export function countMiner(node: Node, block: Found): void {
   if (now == block.born || node.callers.length == 0) return;
+  // The last miner whose evenly spaced id is at most that of the node.
   const nearest = Math.floor(((node + 1.0) * settings.miners - 1.0) / nodes.length);
   if (minerNode(nearest) != node) return;
   shard.minerChecks++;

@@ -8,18 +8,19 @@
 import { isChosen } from "../../../../assembly/internal";
 import { Items, Link, Node, Variant, c, seeded, settings } from "../model";
 
-const SPEAKS: u32 = 0x65726c61;
-const FAN_OUT: u32 = 0x66616e6f;
+/** Random streams: which nodes support Erlay, and which links flood a transaction. */
+const SUPPORT_STREAM: u32 = 0x65726c61;
+const FANOUT_STREAM: u32 = 0x66616e6f;
 
-export function speaks(node: Node): bool {
-  return settings.adoption >= 1 || isChosen(c, node, SPEAKS, settings.adoption);
+export function supportsErlay(node: Node): bool {
+  return settings.adoption >= 1 || isChosen(c, node, SUPPORT_STREAM, settings.adoption);
 }
 /** Whether the link uses set reconciliation. */
 export function reconciles(node: Node, link: Link): bool {
-  if (!speaks(node) || !speaks(link.peer)) return false;
+  if (!supportsErlay(node) || !supportsErlay(link.peer)) return false;
   if (settings.variant != Variant.backup) return true;
   // Both ends use the link's index at the dialling node, so they agree.
-  return (node.dialled.has(link) ? placeOf(node, link) : placeOf(link.peer, link.mirror)) >= settings.floodLinks;
+  return (node.dialled.has(link) ? linkIndex(node, link) : linkIndex(link.peer, link.mirror)) >= settings.floodLinks;
 }
 /** Filters `items` to those that a reconciling link still floods. */
 export function keepFlooded(node: Node, link: Link, items: Items): void {
@@ -27,15 +28,15 @@ export function keepFlooded(node: Node, link: Link, items: Items): void {
     for (const item of items) if (!isFanout(node, link, item)) items.delete(item);
     return;
   }
-  const isFirst = node.dialled.has(link) && placeOf(node, link) < settings.floodLinks;
+  const isFirst = node.dialled.has(link) && linkIndex(node, link) < settings.floodLinks;
   if (settings.variant == Variant.backup || !isFirst || node.callers.length == 0) items.clear();
 }
 function isFanout(node: Node, link: Link, item: u32): bool {
-  if (!node.dialled.has(link)) return isChosen(c, link, FAN_OUT + item, settings.invToCallers);
+  if (!node.dialled.has(link)) return isChosen(c, link, FANOUT_STREAM + item, settings.invToCallers);
   const dialled = node.dialled.length;
-  const start = seeded.below(FAN_OUT, item, node, dialled);
-  return (placeOf(node, link) + dialled - start) % dialled < settings.invToDialled;
+  const start = seeded.below(FANOUT_STREAM, item, node, dialled);
+  return (linkIndex(node, link) + dialled - start) % dialled < settings.invToDialled;
 }
-function placeOf(node: Node, link: Link): u32 {
+function linkIndex(node: Node, link: Link): u32 {
   return link - node.links[0];
 }

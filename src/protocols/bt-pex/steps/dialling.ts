@@ -8,7 +8,7 @@ import { noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
 import { Message, Node, Slot, c, count, now, settings, ticks } from "../model";
 import {
-  confirm, freeSlot, freeSlots, pickCandidate, rankOf, removeCandidate, slotWith, takeSlot,
+  confirm, freeSlot, freeSlotCount, pickCandidate, rankOf, removeCandidate, slotWith, takeSlot,
 } from "./peers";
 import { isReachable } from "./swarm";
 
@@ -16,16 +16,16 @@ import { isReachable } from "./swarm";
 const HANDSHAKE_BYTES: u32 = 68 + 150;
 const DIAL_MS: f64 = 1000;
 
-/** The timer runs only while there is something to do. */
+/** Starts the dial timer if a dial is unanswered, or if a new one is possible. */
 export function dialSoon(node: Node): void {
-  if (node.awaited > 0 || (node.known > 0 && freeSlots(node) > 0)) startTimer(node);
+  if (node.awaited > 0 || (node.known > 0 && freeSlotCount(node) > 0)) startTimer(node);
 }
 function startTimer(node: Node): void {
   if (node.isDialling) return;
   node.isDialling = true;
   node.later.dialDue(DIAL_MS);
 }
-export function tendDials(node: Node): void {
+export function expireAndDial(node: Node): void {
   const limit = ticks(settings.timeoutMs);
   for (const slot of node.slots) {
     if (node.awaited == 0) break;
@@ -37,7 +37,7 @@ export function tendDials(node: Node): void {
   dialSome(node, settings.dials);
   dialSoon(node);
 }
-/** do_connect_boost of libtorrent. */
+/** Makes a newcomer's first dials at once, without waiting for the timer (do_connect_boost of libtorrent). */
 export function boost(node: Node): void {
   if (node.boostsLeft > 0) node.boostsLeft -= dialSome(node, node.boostsLeft);
 }
@@ -46,8 +46,8 @@ export function boost(node: Node): void {
  * @returns the number of candidates used
  */
 function dialSome(node: Node, wanted: u32): u32 {
-  const most = Math.min(Math.min(wanted, freeSlots(node)), node.known);
-  for (let i = 0; i < most; i++) {
+  const dials = Math.min(Math.min(wanted, freeSlotCount(node)), node.known);
+  for (let i = 0; i < dials; i++) {
     const index = pickCandidate(node, i);
     const peer = node.candidates[index];
     const failures = node.retries[index].failures;
@@ -57,7 +57,7 @@ function dialSome(node: Node, wanted: u32): u32 {
     count.dials++;
     node.send.dial(peer, { bytes: HANDSHAKE_BYTES });
   }
-  return most;
+  return dials;
 }
 
 export function onDial(node: Node, m: Message): void {
@@ -68,8 +68,8 @@ export function onDial(node: Node, m: Message): void {
   else {
     // A caller that is already connected has restarted, and has forgotten the connection.
     if (slot != null) freeSlot(node, slot);
-    if (freeSlots(node) == 0 && settings.ranking) freeSlotFor(node, caller);
-    if (freeSlots(node) == 0) {
+    if (freeSlotCount(node) == 0 && settings.ranking) freeSlotFor(node, caller);
+    if (freeSlotCount(node) == 0) {
       node.send.close(caller);
       return;
     }
@@ -84,11 +84,11 @@ function freeSlotFor(node: Node, caller: Node): void {
 }
 /** The connection with the lowest rank, or without ranks the oldest one. */
 export function lowestSlot(node: Node): Slot | null {
-  let most = 0;
-  for (const weakness of node.weakness) most = Math.max(most, weakness);
-  if (most == 0) return null;
+  let weakest = 0;
+  for (const weakness of node.weakness) weakest = Math.max(weakest, weakness);
+  if (weakest == 0) return null;
   let index = 0;
-  while (node.weakness[index] != most) index++;
+  while (node.weakness[index] != weakest) index++;
   return node.slots[index];
 }
 export function close(node: Node, slot: Slot): void {
@@ -106,7 +106,7 @@ export function onClose(node: Node, m: Message): void {
  * Records that a connection is alive.
  * @returns null when the node has no such connection; it then sends a close
  */
-export function hear(node: Node, peer: Node): Slot | null {
+export function noteAlive(node: Node, peer: Node): Slot | null {
   const slot = slotWith(node, peer);
   if (slot == null) {
     node.send.close(peer);
@@ -129,5 +129,5 @@ function noteConnection(node: Node): void {
   node.waitsSince = null;
 }
 export function onAccept(node: Node, m: Message): void {
-  hear(node, m.from);
+  noteAlive(node, m.from);
 }

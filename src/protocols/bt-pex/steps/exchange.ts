@@ -4,10 +4,10 @@
  * dropped peers, because they may have closed only that one connection.
  */
 import { Node, Pex, Slot, count, now, period, scratch, settings, ticks } from "../model";
-import { boost, close, dialSoon, hear, lowestSlot, tendDials } from "./dialling";
-import { freeSlot, isConnected, learn, slotWith, wakeCandidates } from "./peers";
+import { boost, close, dialSoon, expireAndDial, lowestSlot, noteAlive } from "./dialling";
+import { addCandidate, freeSlot, isConnected, slotWith, wakeCandidates } from "./peers";
 import { pexBytes } from "./sizes";
-import { askForPeers, nameOf } from "./swarm";
+import { askForPeers, electionIdOf } from "./swarm";
 
 /** Most peers that libtorrent lists in one message. BEP 11 has no limit for the first message. */
 const FIRST_MAX: u32 = 100;
@@ -18,12 +18,12 @@ const KEEP_ALIVE_BYTES: u32 = 4;
 const LEADER_TURNS: u32 = 10;
 /** peer_turnover_interval and peer_turnover of libtorrent: every fifth turn, one connection in 25. */
 const TURNOVER_TURNS: u32 = 5;
-const TURNOVER_SHARE: u32 = 25;
+const TURNOVER_DIVISOR: u32 = 25;
 /** Turns after which a peer with few connections may ask the tracker again (libtorrent: 5 min). */
-const POOR_TURNS: u32 = 5;
+const REANNOUNCE_TURNS: u32 = 5;
 
 /** A peer joins or returns. It knows no other peer, and asks the tracker. */
-export function enter(node: Node): void {
+export function joinSwarm(node: Node): void {
   const isDialling = node.isDialling;
   node.session.clear();
   node.linked.clear();
@@ -47,14 +47,14 @@ export function onDialDue(node: Node): void {
   if (settings.added > 0 && node.connected > 1) {
     for (const slot of node.slots) if (isConnected(slot) && !slot.hasList) report(node, slot, 0);
   }
-  tendDials(node);
+  expireAndDial(node);
 }
 
 export function takeTurn(node: Node): void {
   const silence = ticks(settings.silenceMs);
   for (const slot of node.slots) if (isConnected(slot) && now - slot.heard >= silence) freeSlot(node, slot);
-  if (settings.turnover && Math.floor(now / period) % TURNOVER_TURNS == 0) turnOver(node);
-  standForPart(node);
+  if (settings.turnover && Math.floor(now / period) % TURNOVER_TURNS == 0) closeLowestRanked(node);
+  claimLeadership(node);
   const gained = listGained(node);
   for (const slot of node.slots) if (isConnected(slot)) report(node, slot, gained);
   node.lostCount = 0;
@@ -64,15 +64,15 @@ export function takeTurn(node: Node): void {
   dialSoon(node);
 }
 /** A peer that uses more than 90 % of its connection slots closes its lowest-ranked connections. */
-function turnOver(node: Node): void {
+function closeLowestRanked(node: Node): void {
   if (node.connected * 10 <= settings.connections * 9) return;
-  for (let i = 0; i < Math.ceil(settings.connections / TURNOVER_SHARE); i++) close(node, lowestSlot(node)!);
+  for (let i = 0; i < Math.ceil(settings.connections / TURNOVER_DIVISOR); i++) close(node, lowestSlot(node)!);
 }
 /** Asks for peers again, sooner with few connections. */
 function announce(node: Node): void {
   const since = now - node.announcedAt;
-  const isPoor = node.connected < settings.enough && since >= period * POOR_TURNS;
-  if (isPoor || since >= ticks(settings.announceMs)) askForPeers(node);
+  const needsPeers = node.connected < settings.enough && since >= period * REANNOUNCE_TURNS;
+  if (needsPeers || since >= ticks(settings.announceMs)) askForPeers(node);
 }
 
 // --- Reports
@@ -103,11 +103,15 @@ function listAll(node: Node, except: Slot): u32 {
   }
   return size;
 }
+/**
+ * Sends a PEX message over one connection, or a keep-alive if nothing has changed.
+ * @param gained the number of peers in scratch.gained
+ */
 function report(node: Node, to: Slot, gained: u32): void {
   const isFirst = !to.hasList;
-  const isSilent = settings.added == 0;
-  const added = isSilent ? 0 : isFirst ? Math.min(listAll(node, to), FIRST_MAX) : Math.min(gained, settings.added);
-  const dropped = isSilent || isFirst ? 0 : node.lostCount;
+  const isPexOff = settings.added == 0;
+  const added = isPexOff ? 0 : isFirst ? Math.min(listAll(node, to), FIRST_MAX) : Math.min(gained, settings.added);
+  const dropped = isPexOff || isFirst ? 0 : node.lostCount;
   const leader = node.leader;
   const leaderAt = node.leaderAt;
   to.hasList = true;
@@ -122,7 +126,7 @@ function report(node: Node, to: Slot, gained: u32): void {
   for (let i = 0; i < dropped; i++) out.peers[added + i] = node.lost[i];
 }
 export function onPex(node: Node, m: Pex): void {
-  const source = hear(node, m.from);
+  const source = noteAlive(node, m.from);
   if (source == null) return;
   followLeader(node, m.leader, m.leaderAt);
   source.accepted -= Math.min(source.accepted, m.dropped);
@@ -133,7 +137,7 @@ export function onPex(node: Node, m: Pex): void {
   const end = m.isFirst ? m.added : accepted;
   for (let i = 0; i < end; i++) {
     const slot = slotWith(node, m.peers[i]);
-    if (slot == null && i < accepted) learn(node, m.peers[i], false);
+    if (slot == null && i < accepted) addCandidate(node, m.peers[i], false);
     else if (slot != null && isConnected(slot)) common++;
   }
   if (m.isFirst) {
@@ -144,15 +148,17 @@ export function onPex(node: Node, m: Pex): void {
   dialSoon(node);
 }
 
-// --- To count the swarm's connected components (`parts`), each elects its smallest name as leader. No bytes are
-// counted.
+// --- To count the swarm's connected components (`parts`), each elects the peer with the smallest election id as
+// its leader. This is only for measuring, and adds no bytes.
 
-function standForPart(node: Node): void {
+/** A peer becomes its own leader, unless it has recently heard of one with a smaller id. */
+function claimLeadership(node: Node): void {
   const isGone = node.leaderAt == 0 || now - node.leaderAt > period * LEADER_TURNS;
-  if (!isGone && node.leader < nameOf(node)) return;
-  node.leader = nameOf(node);
+  if (!isGone && node.leader < electionIdOf(node)) return;
+  node.leader = electionIdOf(node);
   node.leaderAt = now;
 }
+/** Adopts a leader with a smaller id, or newer news of the same leader. A `leaderAt` of 0 means no leader. */
 function followLeader(node: Node, leader: u32, leaderAt: u32): void {
   if (leaderAt == 0) return;
   if (node.leaderAt != 0 && (leader > node.leader || (leader == node.leader && leaderAt <= node.leaderAt))) return;

@@ -22,13 +22,17 @@ export function rankOf(node: Node, peer: Node): u32 {
 export function isConnected(slot: Slot): bool {
   return slot.peer != null && !slot.isAwaited;
 }
-export function freeSlots(node: Node): u32 {
+export function freeSlotCount(node: Node): u32 {
   return settings.connections - node.connected - node.awaited;
 }
-/** @param peer null finds a free slot */
+/**
+ * The index of a peer's slot. `linked` stores each id plus 1, and null as 0.
+ * @param peer null finds a free slot
+ */
 function indexOf(node: Node, peer: Node | null): u32 {
   return slotOf(node.linked as u32, node.linked.length, (peer as u32) + 1);
 }
+/** A slot is an address, so its index is its offset divided by the size of a slot. */
 function indexOfSlot(node: Node, slot: Slot): u32 {
   return Math.floor((slot - node.slots[0]) / (node.slots[1] - node.slots[0]));
 }
@@ -75,7 +79,7 @@ export function freeSlot(node: Node, slot: Slot): void {
     node.lost[node.lostCount] = peer;
     node.lostCount++;
   }
-  rest(node, peer, slot.failures);
+  startBackoff(node, peer, slot.failures);
   const index = indexOfSlot(node, slot);
   node.linked[index] = null;
   node.weakness[index] = 0;
@@ -92,20 +96,20 @@ function findCandidate(node: Node, peer: Node): u32 | null {
   const index = slotOf(node.candidates as u32, (used + 3) & ~3, peer);
   return index < used ? index : null;
 }
-function put(node: Node, index: u32, peer: Node, failures: u32, dueAt: u32): void {
+function setCandidate(node: Node, index: u32, peer: Node, failures: u32, dueAt: u32): void {
   node.candidates[index] = peer;
   node.retries[index].failures = failures;
   node.retries[index].dueAt = dueAt;
 }
-function move(node: Node, to: u32, from: u32): void {
-  put(node, to, node.candidates[from], node.retries[from].failures, node.retries[from].dueAt);
+function moveCandidate(node: Node, to: u32, from: u32): void {
+  setCandidate(node, to, node.candidates[from], node.retries[from].failures, node.retries[from].dueAt);
 }
 /** Makes a resting candidate a known one. */
-function wake(node: Node, index: u32): void {
+function endBackoff(node: Node, index: u32): void {
   const peer = node.candidates[index];
   const failures = node.retries[index].failures;
-  move(node, index, node.known);
-  put(node, node.known, peer, failures, 0);
+  moveCandidate(node, index, node.known);
+  setCandidate(node, node.known, peer, failures, 0);
   node.known++;
   node.resting--;
 }
@@ -113,11 +117,11 @@ export function removeCandidate(node: Node, index: u32): void {
   const last = node.known + node.resting - 1;
   if (index < node.known) {
     node.known--;
-    move(node, index, node.known);
-    move(node, node.known, last);
+    moveCandidate(node, index, node.known);
+    moveCandidate(node, node.known, last);
   } else {
     node.resting--;
-    move(node, index, last);
+    moveCandidate(node, index, last);
   }
 }
 
@@ -125,7 +129,7 @@ export function removeCandidate(node: Node, index: u32): void {
  * Adds an unconnected peer as a candidate, replacing a resting candidate if the list is full. If the tracker names an
  * existing candidate, one of its failures is forgiven.
  */
-export function learn(node: Node, peer: Node, isFromTracker: bool): void {
+export function addCandidate(node: Node, peer: Node, isFromTracker: bool): void {
   if (peer == node || node.known == settings.candidates) return;
   const index = findCandidate(node, peer);
   if (index != null) {
@@ -134,21 +138,21 @@ export function learn(node: Node, peer: Node, isFromTracker: bool): void {
   }
   if (node.known + node.resting < settings.candidates) node.resting++;
   const last = node.known + node.resting - 1;
-  put(node, last, peer, 0, 0);
-  wake(node, last);
+  setCandidate(node, last, peer, 0, 0);
+  endBackoff(node, last);
 }
 /** Starts a peer's backoff: one minute, plus one minute per failure. */
-function rest(node: Node, peer: Node, failures: u32): void {
+function startBackoff(node: Node, peer: Node, failures: u32): void {
   const index = findCandidate(node, peer);
   if (index != null) removeCandidate(node, index);
   if (node.known + node.resting == settings.candidates) return;
-  put(node, node.known + node.resting, peer, failures, now + ticks((failures + 1) * RECONNECT_MS));
+  setCandidate(node, node.known + node.resting, peer, failures, now + ticks((failures + 1) * RECONNECT_MS));
   node.resting++;
 }
 export function wakeCandidates(node: Node): void {
   const end = node.known + node.resting;
   for (let i = node.known; i < end; i++) {
-    if (node.retries[i].failures < FAILURES_MAX && now >= node.retries[i].dueAt) wake(node, i);
+    if (node.retries[i].failures < FAILURES_MAX && now >= node.retries[i].dueAt) endBackoff(node, i);
   }
 }
 /**

@@ -2,27 +2,27 @@
 import { fixedBelow, fixedWord, seededNode } from "../../shared/steps/keyed-random";
 import { isInSession } from "../../shared/steps/presence";
 import { Node, now, settings, ticks } from "../model";
-import { learn, slotWith } from "./peers";
+import { addCandidate, slotWith } from "./peers";
 
-const NAME_STREAM: u32 = 0x70000000;
-const COMING_STREAM: u32 = 0x72000000;
+const ELECTION_ID_STREAM: u32 = 0x70000000;
+const JOIN_STREAM: u32 = 0x72000000;
 const REACHABLE_STREAM: u32 = 0x73000000;
 const TRACKER_STREAM: u32 = 0x80000001;
-const WORDS: f64 = 4294967296.0;
+const TWO_TO_32: f64 = 4294967296.0;
 /** Attempts to pick a peer that is in the swarm. */
 const TRIES: u32 = 16;
 
-/** The smallest name in a part of the swarm identifies that part. */
-export function nameOf(node: Node): u32 {
-  return fixedWord(node, NAME_STREAM);
+/** A random id. The peer with the smallest one leads its connected component; see exchange.ts. */
+export function electionIdOf(node: Node): u32 {
+  return fixedWord(node, ELECTION_ID_STREAM);
 }
-/** The tick at which a peer comes for the first time. */
-export function comingTick(node: Node): u32 {
-  return 1 + fixedBelow(node, COMING_STREAM, ticks(settings.joinMs) + 1);
+/** The tick at which a peer joins for the first time. */
+export function firstJoinTick(node: Node): u32 {
+  return 1 + fixedBelow(node, JOIN_STREAM, ticks(settings.joinMs) + 1);
 }
 /** False for a peer behind a router that accepts no connections. */
 export function isReachable(node: Node): bool {
-  return fixedWord(node, REACHABLE_STREAM) >= settings.unreachable * WORDS;
+  return fixedWord(node, REACHABLE_STREAM) >= settings.unreachable * TWO_TO_32;
 }
 function isTrackerLost(): bool {
   return settings.trackerLostMs > 0 && now >= ticks(settings.trackerLostMs);
@@ -34,9 +34,10 @@ export function askForPeers(node: Node): void {
   node.announcedAt = now;
   for (let i = 0; i < wanted; i++) {
     for (let attempt = 0; attempt < TRIES; attempt++) {
+      // The shift gives each attempt of a tick its own random number.
       const peer = seededNode(TRACKER_STREAM, now ^ ((i * TRIES + attempt) << 20), node) as Node;
-      if (peer == node || now < comingTick(peer) || !isInSession(peer, now)) continue;
-      if (slotWith(node, peer) == null) learn(node, peer, true);
+      if (peer == node || now < firstJoinTick(peer) || !isInSession(peer, now)) continue;
+      if (slotWith(node, peer) == null) addCandidate(node, peer, true);
       break;
     }
   }

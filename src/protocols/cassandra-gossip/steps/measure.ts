@@ -4,14 +4,15 @@ import { VERSION_MASK, measureVerdicts } from "../../shared/steps/arrivals";
 import { addTallies, c, cells, lastCells, nodes, now, period, shard, sizes } from "../model";
 
 /** Above this number of nodes the spread is read once in a period, not in each step: it costs a cache line for each node. */
-const MANY = 131072;
-const STEPS_OF_PERIOD = 10;
+const EVERY_STEP_NODES_MAX = 131072;
+const STEPS_PER_PERIOD = 10;
 
 export function measure(): void {
   measureVerdicts();
   addTallies();
   cells.firstBelievers += believersOf(c, sizes.subjects, 0);
-  const isSkipped = nodes.length > MANY && ((now + 1) % period) * STEPS_OF_PERIOD >= period;
+  // In a large cluster, skip all steps but the one at the boundary between two periods.
+  const isSkipped = nodes.length > EVERY_STEP_NODES_MAX && ((now + 1) % period) * STEPS_PER_PERIOD >= period;
   cells.firstKnown = Math.min(cells.firstKnown, isSkipped ? lastCells.firstKnown : oldestVersion());
   if (!shard.isFirst) return;
   const first = nodes[0];

@@ -8,12 +8,12 @@ import {
   silenceOf,
 } from "../../shared/steps/arrivals";
 import { LN_10, phiExponential } from "../../shared/steps/phi";
-import { goneNodes, isGone, isWhole } from "../../shared/steps/reach";
+import { countUnreachable, isFullyConnected, isGone } from "../../shared/steps/reach";
 import { Node, View, c, nodes, settings, shard, sizes } from "../model";
 import { REMOVED, findKnown } from "./versions";
 
 /** Pause timestamps are in eighths of a period, modulo 2^15, plus 1 so that 0 means "none". */
-const EIGHTH = 32;
+const UNITS_PER_EIGHTH = 32;
 const EIGHTHS_MASK = 0x7fff;
 /** No verdicts for 5 s after a pause of more than 5 s. */
 const PAUSE_EIGHTHS = 40;
@@ -26,8 +26,8 @@ export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   const limit = settings.threshold * LN_10;
   const mayJudge = !wasPaused(node, time);
   const others = own == null ? sizes.subjects : sizes.subjects - 1;
-  // A node that knows any endpoint has had an exchange, so it knows all endpoints.
-  const knows = others == 0 || findKnown(node).count() > sizes.subjects - others;
+  // A node that knows any endpoint besides itself has had an exchange, so it knows all endpoints.
+  const knowsCluster = others == 0 || findKnown(node).count() > sizes.subjects - others;
   if (mayJudge && isAnyOverdue(node, time, limit)) {
     for (let s = 0; s < sizes.subjects; s++) if (isOverdue(node, s, time, limit)) believeDown(node, s);
   }
@@ -35,21 +35,21 @@ export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   view.downSubjects = 0;
   view.noticedShare = 1;
   view.unreachable = 0;
-  if (!isWhole(c) || !node.downs.isEmpty() || settings.clientTimeout > 0) review(node, own, time, mayJudge, view);
-  if (!knows) view.unreachable = 0;
-  view.live = knows ? nodes.length - 1 - view.unreachable : 0.0;
-  sample(node, own, time);
+  if (!isFullyConnected(c) || !node.downs.isEmpty() || settings.clientTimeout > 0) updateView(node, own, time, mayJudge, view);
+  if (!knowsCluster) view.unreachable = 0;
+  view.live = knowsCluster ? nodes.length - 1 - view.unreachable : 0.0;
+  samplePhi(node, own, time);
   return view;
 }
 
 /** Removes silent members, and counts the unreachable endpoints. */
-function review(node: Node, own: u32 | null, time: u32, mayJudge: bool, view: View): void {
+function updateView(node: Node, own: u32 | null, time: u32, mayJudge: bool, view: View): void {
   const timeout = settings.clientTimeout * PERIOD_UNITS;
   let gone = 0;
   let noticed = 0;
   for (let s = 0; s < sizes.subjects; s++) {
     if (s == own) continue;
-    const isReallyGone = !isWhole(c) && isGone(c, node, nodeOf(s));
+    const isReallyGone = !isFullyConnected(c) && isGone(c, node, nodeOf(s));
     if (isReallyGone) gone++;
     if (node.heard[s].version <= REMOVED) {
       endQuarantine(node, s, time);
@@ -62,7 +62,7 @@ function review(node: Node, own: u32 | null, time: u32, mayJudge: bool, view: Vi
   }
   // Assume that the node has noticed the same share of the other dead nodes as of the tracked nodes.
   if (gone > 0) view.noticedShare = noticed / gone;
-  view.unreachable = view.downSubjects + Math.max(0.0, goneNodes(c, shard.reach, node) - gone) * view.noticedShare;
+  view.unreachable = view.downSubjects + Math.max(0.0, countUnreachable(c, shard.reach, node) - gone) * view.noticedShare;
 }
 
 function remove(node: Node, s: u32, time: u32): void {
@@ -77,10 +77,14 @@ function endQuarantine(node: Node, s: u32, time: u32): void {
   if (silenceOf(node, s, time) > settings.quarantine * PERIOD_UNITS) hear(node, s, 0, 0);
 }
 
+/**
+ * Whether the node has been paused within the last 5 s. `node.checked` is the time of its last check, and `node.stood`
+ * the time at which it noticed a pause.
+ */
 function wasPaused(node: Node, time: u32): bool {
   // When no node is ever paused, each node checks in every period, and nothing needs to be stored.
   if (getU32(c, MORTAL) == 0 && getU32(c, PAUSING_OUTAGES) == 0 && getU32(c, TIMER_KIND) == 0) return false;
-  const eighths = (Math.floor(time / EIGHTH) & EIGHTHS_MASK) + 1;
+  const eighths = (Math.floor(time / UNITS_PER_EIGHTH) & EIGHTHS_MASK) + 1;
   if (node.checked != 0 && ((eighths - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS) node.stood = eighths;
   node.checked = eighths;
   if (((eighths - node.stood) & EIGHTHS_MASK) >= PAUSE_EIGHTHS) node.stood = 0;
@@ -88,7 +92,7 @@ function wasPaused(node: Node, time: u32): bool {
 }
 
 /** Records the phi of the next tracked node in turn, if it is up and known. */
-function sample(node: Node, own: u32 | null, time: u32): void {
+function samplePhi(node: Node, own: u32 | null, time: u32): void {
   const s = sampledTracked(node, time);
   if (s == own || node.heard[s].version <= REMOVED || node.windows[s].count == 0) return;
   if (node.downs.has(s) || isGone(c, node, nodeOf(s))) return;

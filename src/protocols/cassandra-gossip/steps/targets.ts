@@ -5,7 +5,7 @@
 import { GRAPH, getU32 } from "../../../../assembly/internal";
 import { asTracked, nodeOf } from "../../shared/steps/arrivals";
 import { coin, pick, pickOther } from "../../shared/steps/coin";
-import { goneBeyondTracked, isGone } from "../../shared/steps/reach";
+import { isGone, pickUnreachableUntracked } from "../../shared/steps/reach";
 import { isSeed, seedNode } from "../../shared/steps/seeds";
 import { Node, View, c, settings, sizes } from "../model";
 import { REMOVED } from "./versions";
@@ -45,7 +45,7 @@ function isBelievedUp(node: Node, peer: Node, view: View, purpose: u32): bool {
 export function unreachableTarget(node: Node, view: View): Node | null {
   if (view.unreachable == 0 || coin(c, UNREACHABLE_STREAM, node) >= view.unreachable / (view.live + 1)) return null;
   let index = Math.floor(coin(c, UNREACHABLE_STREAM | 1, node) * view.unreachable);
-  if (index >= view.downSubjects) return goneBeyondTracked(c, sizes.subjects, node) as Node | null;
+  if (index >= view.downSubjects) return pickUnreachableUntracked(c, sizes.subjects, node) as Node | null;
   for (const s of node.downs) {
     if (node.heard[s].version <= REMOVED) continue;
     if (index == 0) return nodeOf(s) as Node;

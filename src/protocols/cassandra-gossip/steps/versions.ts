@@ -11,31 +11,32 @@ export const REMOVED = 1;
 /** Flag bits above an entry's version: DELTA delivers this version, REQUEST asks for newer ones. A digest has neither. */
 export const DELTA = 0x40000000;
 export const REQUEST = 0x20000000;
+/** In place of a flag: matches every entry that has a version. */
 export const ANY = VERSION_MASK;
 const BLOCK = 32;
 
-function blockAt(first: u32): u32 {
+function blockLength(first: u32): u32 {
   return Math.min(sizes.subjects - first, BLOCK);
 }
 
 /** Tracked nodes that the node has heard of and has not removed. */
 export function findKnown(node: Node): Subjects {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
-    scratch.known.words[s >>> 5] = knownBits(node.heard[s], REMOVED, blockAt(s));
+    scratch.known.words[s >>> 5] = knownBits(node.heard[s], REMOVED, blockLength(s));
   }
   return scratch.known;
 }
 /** Tracked nodes whose entry has the flag, and a newer version than the node. */
 export function findNewer(node: Node, entries: Entries, flag: u32): Subjects {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
-    scratch.newer.words[s >>> 5] = laterBits(node.heard[s], entries[s], flag, blockAt(s));
+    scratch.newer.words[s >>> 5] = laterBits(node.heard[s], entries[s], flag, blockLength(s));
   }
   return scratch.newer;
 }
 /** Tracked nodes whose entry has the flag, and an older version than the node. */
 export function findOlder(node: Node, entries: Entries, flag: u32): Subjects {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
-    scratch.older.words[s >>> 5] = earlierBits(node.heard[s], entries[s], flag, blockAt(s));
+    scratch.older.words[s >>> 5] = earlierBits(node.heard[s], entries[s], flag, blockLength(s));
   }
   return scratch.older;
 }
@@ -43,7 +44,7 @@ export function findOlder(node: Node, entries: Entries, flag: u32): Subjects {
 export function countOtherGenerations(node: Node, entries: Entries, among: Subjects): u32 {
   let others = 0;
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
-    others += popcount(among.words[s >>> 5] & otherBits(node.heard[s], entries[s], GENERATION_MASK, blockAt(s)));
+    others += popcount(among.words[s >>> 5] & otherBits(node.heard[s], entries[s], GENERATION_MASK, blockLength(s)));
   }
   return others;
 }
@@ -51,11 +52,11 @@ export function countOtherGenerations(node: Node, entries: Entries, among: Subje
 /** Writes the node's versions of the chosen tracked nodes, with the flag. All other entries become 0. */
 export function writeEntries(entries: Entries, node: Node, chosen: Subjects, flag: u32): void {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
-    writeChosen(entries[s], node.heard[s], blockAt(s), chosen.words[s >>> 5], flag, 0, 0);
+    writeChosen(entries[s], node.heard[s], blockLength(s), chosen.words[s >>> 5], flag, 0, 0);
   }
 }
 export function writeAck(entries: Entries, node: Node, deltas: Subjects, requests: Subjects): void {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
-    writeChosen(entries[s], node.heard[s], blockAt(s), deltas.words[s >>> 5], DELTA, requests.words[s >>> 5], REQUEST);
+    writeChosen(entries[s], node.heard[s], blockLength(s), deltas.words[s >>> 5], DELTA, requests.words[s >>> 5], REQUEST);
   }
 }

@@ -4,7 +4,7 @@
  */
 import { widestGap, writeGaps } from "../../../../assembly/kernels/version-gaps";
 import { Node, Order, Syn, count, scratch, settings, sizes } from "../model";
-import { deletes, liveAgain } from "./tombstones";
+import { hasTombstones, keysResentOnReset } from "./tombstones";
 
 /**
  * Chooses up to `capacity` entries that the sender of `m` lacks.
@@ -12,9 +12,9 @@ import { deletes, liveAgain } from "./tombstones";
  */
 export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   const chosen = scratch.chosen;
-  const lacking = writeGaps(chosen, node.versions, m.versions, sizes.subjects);
-  if (lacking > capacity) shareCapacity(capacity);
-  const entries = Math.min(lacking, capacity);
+  const lackingCount = writeGaps(chosen, node.versions, m.versions, sizes.subjects);
+  if (lackingCount > capacity) shareCapacity(capacity);
+  const entries = Math.min(lackingCount, capacity);
   if (entries == 0) return 0;
   count.entries += entries;
   const delta = scratch.delta;
@@ -53,11 +53,11 @@ function grant(writer: u32, most: u32): u32 {
 
 /** Bytes of the chosen entries, and of those that a reset of the receiver repeats. */
 export function deltaBytes(m: Syn, entries: u32): u32 {
-  let all = entries;
-  if (entries > 0 && deletes()) {
+  let sentEntries = entries;
+  if (entries > 0 && hasTombstones()) {
     for (let writer = 0; writer < sizes.subjects; writer++) {
-      if (scratch.chosen[writer] > 0) all += liveAgain(m.versions[writer]);
+      if (scratch.chosen[writer] > 0) sentEntries += keysResentOnReset(m.versions[writer]);
     }
   }
-  return all * settings.entryBytes;
+  return sentEntries * settings.entryBytes;
 }

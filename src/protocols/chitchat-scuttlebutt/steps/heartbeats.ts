@@ -13,7 +13,7 @@ import { Node, Syn, c, scratch, settings, sizes } from "../model";
 /** The weight of the initial interval in a mean. With the first sample of an empty window, the weight is five. */
 const PRIOR = 4.0;
 /** A share of the threshold that is safely below it, even after rounding. */
-const NEARLY = 0.999999;
+const JUST_BELOW_ONE = 0.999999;
 
 /** A writer's heartbeat grows with every message that it receives, and once a round (lib.rs, update_self_heartbeat). */
 export function countBeat(node: Node, own: u32 | null): void {
@@ -38,9 +38,9 @@ export function hearBeats(node: Node, own: u32 | null, m: Syn): void {
 }
 
 /** Finds the writers that have been silent for too long. Their earlier intervals do not count when they return. */
-export function judge(node: Node, own: u32 | null): void {
+export function detectFailures(node: Node, own: u32 | null): void {
   const time = clock();
-  if (isAnyOverdue(node, time, settings.threshold * NEARLY, PRIOR, priorSum())) {
+  if (isAnyOverdue(node, time, settings.threshold * JUST_BELOW_ONE, PRIOR, priorSum())) {
     for (let writer = 0; writer < sizes.subjects; writer++) {
       if (writer == own || node.heard[writer].version == 0 || node.downs.has(writer)) continue;
       if (phiOf(node, writer, time) <= settings.threshold) continue;

@@ -3,7 +3,7 @@ import { gapsBelow } from "../../../../assembly/kernels/version-gaps";
 import { MORTAL, OUTAGES_NOW, getU32, isDownNow, nextUp } from "../../../../assembly/internal";
 import { measureVerdicts, nodeOf } from "../../shared/steps/arrivals";
 import { Gaps, Node, addTallies, c, cells, now, scratch, shard, sizes } from "../model";
-import { deletes, writtenBy } from "./tombstones";
+import { hasTombstones, writtenBy } from "./tombstones";
 
 /** The number of consecutive nodes whose versions are measured at once. */
 const MEASURED_NODES = 1024;
@@ -13,12 +13,13 @@ export function measure(): void {
   addTallies();
   const written = writtenBy(now);
   const isOver = written == sizes.totalWrites;
-  // Until the last write no node is covered. So only sums count, unless nodes may be down or keep deleted keys.
-  const together = isOver || getU32(c, MORTAL) == 1 || deletes() ? 1 : MEASURED_NODES;
+  // Before the last write only sums matter, so many nodes are measured as one group. Nodes are measured one by one
+  // after it, and if they may be down or keep deleted keys.
+  const groupSize = isOver || getU32(c, MORTAL) == 1 || hasTombstones() ? 1 : MEASURED_NODES;
   const gaps = scratch.gaps;
-  for (let id = nextUp(c, shard.first, shard.end); id < shard.end; id = nextUp(c, id + together, shard.end)) {
+  for (let id = nextUp(c, shard.first, shard.end); id < shard.end; id = nextUp(c, id + groupSize, shard.end)) {
     const node = id as Node;
-    const measured = Math.min(shard.end - node, together);
+    const measured = Math.min(shard.end - node, groupSize);
     if (getU32(c, OUTAGES_NOW) == 0) gapsBelow(gaps, node.versions, measured * sizes.subjects, written);
     else gapsOfLiveWriters(gaps, node, written);
     cells.live += measured;
@@ -27,7 +28,7 @@ export function measure(): void {
       cells.pairsBehind += gaps.count;
       cells.mostBehind = Math.max(cells.mostBehind, gaps.widest);
     } else if (isOver) cells.covered++;
-    if (deletes()) for (const keys of node.zombies) cells.zombieKeys += keys;
+    if (hasTombstones()) for (const keys of node.zombies) cells.zombieKeys += keys;
   }
   cells.mostBehind = Math.max(cells.mostBehind, 0);
 }

@@ -10,33 +10,34 @@ export function writtenBy(tick: u32): u32 {
 }
 
 /** If every version were a tombstone, there would be nothing to delete. */
-export function deletes(): bool {
+export function hasTombstones(): bool {
   return settings.deleteEvery > 1;
 }
 
 /** The newest version whose tombstone, if it is one, has been garbage-collected. */
-function collected(): u32 {
+function newestCollected(): u32 {
   const grace = settings.graceRounds * period;
   return now < grace ? 0 : writtenBy(now - Math.floor(grace));
 }
 
 /** Whether a node with a writer's keys up to `version` may have missed a tombstone (state.rs, should_reset). */
 function isTooOld(version: u32): bool {
-  const newest = collected();
+  const newest = newestCollected();
   return version > 0 && newest - (newest % settings.deleteEvery) > version;
 }
 
 /** The number of undeleted keys up to `version` that must be resent because the receiver is reset. */
-export function liveAgain(version: u32): u32 {
+export function keysResentOnReset(version: u32): u32 {
+  // Each tombstone takes two versions out of the count: itself, and the key that it deletes.
   return settings.resets && isTooOld(version) ? version - 2 * Math.floor(version / settings.deleteEvery) : 0;
 }
 
 /**
- * Handles a delta from `own` to `last` that lacks garbage-collected tombstones. The node keeps the keys that they
+ * Handles a delta from `ownVersion` to `last` that lacks garbage-collected tombstones. The node keeps the keys that they
  * deleted, unless resets make it drop the writer's keys first.
  */
-export function missDeletions(node: Node, writer: u32, own: u32, last: u32): void {
-  if (!isTooOld(own)) return;
+export function missDeletions(node: Node, writer: u32, ownVersion: u32, last: u32): void {
+  if (!isTooOld(ownVersion)) return;
   if (settings.resets) {
     node.zombies[writer] = 0;
     count.resets++;
@@ -45,7 +46,7 @@ export function missDeletions(node: Node, writer: u32, own: u32, last: u32): voi
   const every = settings.deleteEvery;
   // A tombstone deletes a key that is this many versions older, and that is never a tombstone itself.
   const age = Math.ceil(settings.keyVersions / every) * every - 1;
-  const from = Math.max(own, age);
-  const until = Math.min(Math.min(last, own + age), collected());
+  const from = Math.max(ownVersion, age);
+  const until = Math.min(Math.min(last, ownVersion + age), newestCollected());
   if (until > from) node.zombies[writer] += Math.floor(until / every) - Math.floor(from / every);
 }

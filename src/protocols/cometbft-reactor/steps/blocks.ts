@@ -20,8 +20,8 @@ const BYTES_PER_MS = 5120;
 const PART = 1;
 
 export function onDataTurn(node: Node, m: DataTurn): void {
-  const busy = isConnected(node, m.over) ? sendData(node, m.over) : 0;
-  node.inTicks.dataTurn(busy == 0 ? sleepTicks() : busy, { over: m.over });
+  const busyTicks = isConnected(node, m.over) ? sendData(node, m.over) : 0;
+  node.inTicks.dataTurn(busyTicks == 0 ? sleepTicks() : busyTicks, { over: m.over });
 }
 /**
  * Sends the proposal if needed, and one missing part.

@@ -7,6 +7,9 @@ import { noteBroken, noteValue } from "../../../../assembly/internal";
 import { Node, Step, Timeout, VoteSet, Voters, c, count, now, settings, sizes, world } from "../model";
 import { announce } from "./peers";
 
+/** This invariant's position in the declaration's `never`. */
+const TWO_BLOCKS = 1;
+
 /** More than two thirds of the validators. */
 export function isQuorum(votes: u32): bool {
   return 3 * votes > 2 * sizes.voters;
@@ -36,7 +39,7 @@ function clearRound(node: Node): void {
 // --- Timeouts
 
 /** Starts the timeout of a step, once a round. */
-function wait(node: Node, step: Step, ms: u32): void {
+function startTimeout(node: Node, step: Step, ms: u32): void {
   if (node.timeouts.has(step)) return;
   node.timeouts.add(step);
   node.later.timeout(ms + node.round * settings.timeoutDelta, { step, round: node.round, height: node.height });
@@ -66,7 +69,7 @@ export function beginRound(node: Node, round: u32): void {
   node.round = round;
   enterStep(node, Step.propose);
   if ((node.height + round) % sizes.voters == node) propose(node);
-  wait(node, Step.propose, settings.timeoutPropose);
+  startTimeout(node, Step.propose, settings.timeoutPropose);
 }
 /** A block that had a quorum of prevotes is proposed again. A new block is identified by its round. */
 function propose(node: Node): void {
@@ -78,12 +81,12 @@ function propose(node: Node): void {
 /** Takes all steps that the node's state allows. */
 export function progress(node: Node): void {
   if (node.locked != 0 && node.lockedRound! < node.round) {
-    const isOther = node.proposal != 0 && node.proposal != node.locked && isQuorum(node.prevotes.block.count());
-    if (isOther || isQuorum(node.prevotes.nothing.count())) node.locked = 0;
+    const hasQuorumForOther = node.proposal != 0 && node.proposal != node.locked && isQuorum(node.prevotes.block.count());
+    if (hasQuorumForOther || isQuorum(node.prevotes.nothing.count())) node.locked = 0;
   }
   if (node.step == Step.propose && hasBlock(node)) prevote(node);
-  if (node.step == Step.prevote) weighPrevotes(node);
-  if (node.step != Step.newHeight) weighPrecommits(node);
+  if (node.step == Step.prevote) checkPrevotes(node);
+  if (node.step != Step.newHeight) checkPrecommits(node);
 }
 
 function prevote(node: Node): void {
@@ -92,11 +95,11 @@ function prevote(node: Node): void {
   if (node.locked != 0) castVote(node, node.locked == node.proposal ? votes.block : votes.other);
   else castVote(node, hasBlock(node) ? votes.block : votes.nothing);
 }
-function weighPrevotes(node: Node): void {
+function checkPrevotes(node: Node): void {
   const votes = node.prevotes;
   if (isQuorum(votes.block.count()) && hasBlock(node)) precommit(node, true);
   else if (isQuorum(votes.nothing.count())) precommit(node, false);
-  else if (isQuorum(countAll(votes))) wait(node, Step.prevote, settings.timeoutVotes);
+  else if (isQuorum(countAll(votes))) startTimeout(node, Step.prevote, settings.timeoutVotes);
 }
 
 function precommit(node: Node, isForBlock: bool): void {
@@ -109,10 +112,10 @@ function precommit(node: Node, isForBlock: bool): void {
   enterStep(node, Step.precommit);
   castVote(node, isForBlock ? node.precommits.block : node.precommits.nothing);
 }
-function weighPrecommits(node: Node): void {
+function checkPrecommits(node: Node): void {
   if (isQuorum(node.precommits.block.count())) {
     if (hasBlock(node)) decide(node, node.proposal);
-  } else if (isQuorum(countAll(node.precommits))) wait(node, Step.precommit, settings.timeoutVotes);
+  } else if (isQuorum(countAll(node.precommits))) startTimeout(node, Step.precommit, settings.timeoutVotes);
 }
 
 function castVote(node: Node, voters: Voters): void {
@@ -134,7 +137,7 @@ export function decide(node: Node, content: u32): void {
   node.lockedRound = null;
   node.valid = 0;
   enterStep(node, Step.newHeight);
-  if (node.height < settings.heights) wait(node, Step.newHeight, settings.timeoutCommit);
+  if (node.height < settings.heights) startTimeout(node, Step.newHeight, settings.timeoutCommit);
 }
 
 // --- Measures and the invariant
@@ -161,5 +164,5 @@ function noteDecision(node: Node, content: u32): void {
     height.content = content;
     count.commits++;
     count.rounds += node.round + 1;
-  } else if (height.content != content) noteBroken(c, 1, node);
+  } else if (height.content != content) noteBroken(c, TWO_BLOCKS, node);
 }

@@ -1,6 +1,6 @@
 /**
  * Contact exchange: once per period, a node and a partner send each other contacts that suit the receiver's routing
- * table.
+ * table. A "place" is an index into all nodes that a node knows: the members of its group first, then its contacts.
  */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
 import { freshBelow, seededNode } from "../../shared/steps/keyed-random";
@@ -16,25 +16,25 @@ const TRIES: u32 = 16;
 /** Ids of independent random streams. */
 const BOOTSTRAP: u32 = 0x80000001;
 const PARTNER: u32 = 0x5a000000;
-const NAMED: u32 = 0x5b000000;
+const ENTRIES: u32 = 0x5b000000;
 
 export function swap(node: Node): void {
   const partner = partnerOf(node);
   if (partner == null) return;
-  const out = node.send.swap(partner, { size: 0 }, { bytes: countedBytes() });
-  if (out != null) nameNodes(node, partner, out);
+  const out = node.send.swap(partner, { size: 0 }, { bytes: countUpkeepBytes() });
+  if (out != null) fillEntries(node, partner, out);
 }
 /** The answer has the contacts that the node knew before this message. */
 export function onSwap(node: Node, m: Swap): void {
-  const out = node.send.swapped(m.from, { size: 0 }, { bytes: countedBytes() });
-  if (out != null) nameNodes(node, m.from, out);
+  const out = node.send.swapped(m.from, { size: 0 }, { bytes: countUpkeepBytes() });
+  if (out != null) fillEntries(node, m.from, out);
   onSwapped(node, m);
 }
 export function onSwapped(node: Node, m: Swapped): void {
   for (let i = 0; i < m.size; i++) learn(node, m.entries[i].peer, m.entries[i].heard);
 }
 /** The size of a message. It counts as upkeep for both ends. */
-function countedBytes(): u32 {
+function countUpkeepBytes(): u32 {
   const bytes = settings.entries * ENTRY_BYTES;
   count.upkeepBytes += 2 * bytesOf(c, CONTROL, bytes);
   return bytes;
@@ -58,10 +58,11 @@ function randomMember(node: Node): Node | null {
   }
   return null;
 }
-/** @param place counts the members of the node's group first, then its contacts */
+/** The node at a place, or null if the place is empty or has expired. */
 function knownAt(node: Node, place: u32): Node | null {
   if (!isFresh(heardAt(node, place))) return null;
   if (place >= sizes.members) return node.contacts[place - sizes.members].peer;
+  // The inverse of memberIndex in table.ts.
   return (place * sizes.rows + groupOf(node)) as Node;
 }
 function heardAt(node: Node, place: u32): u32 {
@@ -69,21 +70,22 @@ function heardAt(node: Node, place: u32): u32 {
 }
 
 /** Lists the node itself, then nodes near the receiver in up to half of the message, then random others. */
-function nameNodes(node: Node, to: Node, out: Swap): void {
+function fillEntries(node: Node, to: Node, out: Swap): void {
   const places = sizes.members + sizes.places;
-  const near = sharesGroup(node, to) ? 0 : sizes.members + rowStart(node, to);
+  const nearStart = sharesGroup(node, to) ? 0 : sizes.members + rowStart(node, to);
   const nearSize = sharesGroup(node, to) ? sizes.members : settings.contacts;
-  const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), NAMED, places);
+  // Hashing the receiver gives each receiver of this tick its own starting point.
+  const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), ENTRIES, places);
   addEntry(out, node, now + 1);
   for (let i = 0; i < nearSize && out.size <= settings.entries >>> 1; i++) {
-    namePlace(node, to, out, near + ((first + i) % nearSize));
+    addKnownNode(node, to, out, nearStart + ((first + i) % nearSize));
   }
   for (let i = nearSize; i < nearSize + places && out.size < settings.entries; i++) {
     const place = (first + i) % places;
-    if (place < near || place >= near + nearSize) namePlace(node, to, out, place);
+    if (place < nearStart || place >= nearStart + nearSize) addKnownNode(node, to, out, place);
   }
 }
-function namePlace(node: Node, to: Node, out: Swap, place: u32): void {
+function addKnownNode(node: Node, to: Node, out: Swap, place: u32): void {
   const other = knownAt(node, place);
   if (other != null && other != to) addEntry(out, other, heardAt(node, place));
 }

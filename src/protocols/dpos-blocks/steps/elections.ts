@@ -8,7 +8,7 @@ import { Block, Election, Link, Node, count, nodes, now, period, seeded, setting
 /** Random stream that chooses the node that casts a vote. */
 const VOTERS = 0x80000001;
 /** Bytes of a transaction, in addition to a short message. */
-const ELECTION_MORE = 129;
+const ELECTION_EXTRA_BYTES = 129;
 
 /** More than two thirds of the producers. */
 export function quorum(): u32 {
@@ -17,6 +17,7 @@ export function quorum(): u32 {
 /** The candidate that produces in this turn, according to the block's schedule. */
 export function producerOf(turn: u32, block: Block): u32 {
   const place = turn % sizes.seats;
+  // Elections 0 to active - 1 are in effect. Each one for this position has moved its candidate up by `seats`.
   if (block.active <= place) return place;
   return place + sizes.seats * (1 + Math.floor((block.active - place - 1) / sizes.seats));
 }
@@ -48,7 +49,7 @@ export function onElection(node: Node, m: Election): void {
 function spreadElection(node: Node, election: u32, source: Link | null): void {
   if (node.elections.has(election)) return;
   node.elections.add(election);
-  for (const link of node.links) if (link != source) node.send.election(link, { election }, { bytes: ELECTION_MORE });
+  for (const link of node.links) if (link != source) node.send.election(link, { election }, { bytes: ELECTION_EXTRA_BYTES });
 }
 
 /** Writes the schedule of a new block, which begins as that of its parent. */

@@ -23,16 +23,17 @@ export function settleLegacy(number: u32): void {
  * back from `newest` and counts the overlapping ranges.
  */
 function confirmedHeight(newest: u32): u32 {
-  const ends = world.confirmations;
-  ends.clear();
+  const rangesEndingAt = world.confirmations;
+  rangesEndingAt.clear();
   const top = blockOf(newest).height;
   let confirmations = 0;
-  for (let block = blockOf(newest); block.height > 0 && top - block.height < ends.length; block = blockOf(block.parent)) {
-    confirmations -= ends[block.height % ends.length];
+  for (let block = blockOf(newest); block.height > 0 && top - block.height < rangesEndingAt.length; block = blockOf(block.parent)) {
+    // Going down, a range stops counting at the height just below its lowest one.
+    confirmations -= rangesEndingAt[block.height % rangesEndingAt.length];
     if (block.confirmsFrom <= block.height) {
       confirmations++;
-      const end = block.confirmsFrom - 1;
-      if (top - end < ends.length) ends[end % ends.length]++;
+      const belowRange = block.confirmsFrom - 1;
+      if (top - belowRange < rangesEndingAt.length) rangesEndingAt[belowRange % rangesEndingAt.length]++;
     }
     if (confirmations >= quorum()) return block.height;
   }

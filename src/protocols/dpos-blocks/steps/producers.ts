@@ -19,37 +19,38 @@ export function produce(): void {
   const repetitions = settings.repetitions;
   const turn = Math.floor(now / (repetitions * period));
   const blockTicks = period - (sizes.offsetMs * getF64(c, TICKS_PER_MS)) / repetitions;
-  for (let ready = 0; ready <= repetitions; ready++) {
-    if (now != turn * repetitions * period + Math.round(blockTicks * ready)) continue;
-    const slot = turn * repetitions + ready;
+  // At each boundary between two builds of a turn, one block is finished and the next one begins.
+  for (let blocksDone = 0; blocksDone <= repetitions; blocksDone++) {
+    if (now != turn * repetitions * period + Math.round(blockTicks * blocksDone)) continue;
+    const slot = turn * repetitions + blocksDone;
     if (slot > settings.slots) return;
     for (let candidate = 0; candidate < sizes.candidates; candidate++) {
-      if (ready > 0) finish(candidate, slot - 1);
-      if (ready < repetitions) begin(candidate, slot);
+      if (blocksDone > 0) finishBlock(candidate, slot - 1);
+      if (blocksDone < repetitions) beginBlock(candidate, slot);
     }
   }
 }
 
 /** A producer takes its turn by the schedule that it knows. */
-function begin(candidate: u32, slot: u32): void {
+function beginBlock(candidate: u32, slot: u32): void {
   const node = nodeOf(candidate);
   if (!node.isAwake) return;
-  const own = world.producerRows[candidate];
+  const producer = world.producerRows[candidate];
   const head = blockOf(node.head);
   if (producerOf(Math.floor(slot / settings.repetitions), head) != candidate) return;
   if (!node.isCurrent && !settings.staleProduction) return;
-  if (settings.finality == Finality.legacy && own.made > head.height) return;
-  own.buildsOn = node.head;
+  if (settings.finality == Finality.legacy && producer.made > head.height) return;
+  producer.buildsOn = node.head;
   // A fork: the last block of the turn before was made, and this producer does not have it.
   const isHandover = slot > 0 && slot % settings.repetitions == 0 && world.made > 0;
   if (isHandover && blockOf(world.made).slot == slot - 1 && head.slot != slot - 1) count.handoverForks++;
 }
 
-function finish(candidate: u32, slot: u32): void {
+function finishBlock(candidate: u32, slot: u32): void {
   const node = nodeOf(candidate);
-  const own = world.producerRows[candidate];
-  const parent = own.buildsOn;
-  own.buildsOn = null;
+  const producer = world.producerRows[candidate];
+  const parent = producer.buildsOn;
+  producer.buildsOn = null;
   if (parent == null || !node.isAwake || world.made >= 2 * settings.slots) return;
   world.made++;
   const number = world.made;
@@ -64,7 +65,7 @@ function finish(candidate: u32, slot: u32): void {
 /** A block begins as a copy of its parent. */
 function writeBlock(number: u32, parent: u32, candidate: u32, slot: u32): void {
   const node = nodeOf(candidate);
-  const own = world.producerRows[candidate];
+  const producer = world.producerRows[candidate];
   const block = blockOf(number);
   block.copy(blockOf(parent));
   block.parent = parent;
@@ -72,9 +73,9 @@ function writeBlock(number: u32, parent: u32, candidate: u32, slot: u32): void {
   block.slot = slot;
   block.producer = candidate;
   // A producer confirms no height twice, on whatever fork.
-  block.confirmsFrom = own.made + 1;
-  if (block.confirmsFrom <= own.made) noteBroken(c, CONFIRMS_TWICE, node);
-  own.made = Math.max(own.made, block.height);
+  block.confirmsFrom = producer.made + 1;
+  if (block.confirmsFrom <= producer.made) noteBroken(c, CONFIRMS_TWICE, node);
+  producer.made = Math.max(producer.made, block.height);
   if (settings.finality == Finality.savanna) settleSavanna(node, block);
   else settleLegacy(number);
   countElections(node, block);

@@ -14,10 +14,10 @@ const NACKS_MAX = 4;
 /** def_resp_expected_wait. */
 const ANSWER_WAIT_MS = 5000;
 /** Bytes of two ids, in addition to a short message. */
-const NOTICE_MORE = 40;
+const NOTICE_EXTRA_BYTES = 40;
 
 export function onBlock(node: Node, m: BlockMessage): void {
-  if (isKnown(node, m.block)) {
+  if (isDuplicate(node, m.block)) {
     if (settings.nacks) node.send.nack(m.link);
   } else if (hasParent(node, m.block)) {
     keepBlock(node, m.block);
@@ -25,12 +25,15 @@ export function onBlock(node: Node, m: BlockMessage): void {
   } else request(node, m.link);
 }
 export function onDirectBlock(node: Node, m: DirectBlock): void {
-  if (isKnown(node, m.block) || !hasParent(node, m.block)) return;
+  if (isDuplicate(node, m.block) || !hasParent(node, m.block)) return;
   keepBlock(node, m.block);
   afterBlock(node, m.block, null);
 }
-/** Counts a block that has arrived. */
-function isKnown(node: Node, block: u32): bool {
+/**
+ * Counts an arriving block as new or as a duplicate.
+ * @returns whether the node already had it
+ */
+function isDuplicate(node: Node, block: u32): bool {
   if (!hasBlock(node, block)) {
     count.copies++;
     return false;
@@ -49,7 +52,7 @@ export function afterBlock(node: Node, block: u32, source: Link | null): void {
   for (const link of node.links) {
     if (link == source) continue;
     if (link.nacks >= NACKS_MAX && !isOwn) {
-      node.send.notice(link, { block }, { bytes: NOTICE_MORE });
+      node.send.notice(link, { block }, { bytes: NOTICE_EXTRA_BYTES });
       continue;
     }
     if (!link.hadLast) link.nacks = 0;

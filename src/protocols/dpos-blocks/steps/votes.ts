@@ -11,7 +11,7 @@ import { blockOf, extendsBlock } from "./chain";
 import { candidateAt, needsDirect, nodeOf, producerOf } from "./elections";
 
 /** Bytes of a key and a signature, in addition to a short message. */
-const VOTE_MORE = 284;
+const VOTE_EXTRA_BYTES = 284;
 
 export function voteFor(candidate: u32, block: u32): void {
   if (!isFinalizer(candidate, block)) return;
@@ -21,7 +21,7 @@ export function voteFor(candidate: u32, block: u32): void {
   const node = nodeOf(candidate);
   for (let place = 0; place < sizes.seats && settings.producerLinks; place++) {
     const other = nodeOf(producerOf(place, blockOf(block)));
-    if (needsDirect(node, other)) node.send.directVote(other, { block, voter: candidate, strength }, { bytes: VOTE_MORE });
+    if (needsDirect(node, other)) node.send.directVote(other, { block, voter: candidate, strength }, { bytes: VOTE_EXTRA_BYTES });
   }
   takeVote(node, block, candidate, strength, null);
 }
@@ -29,15 +29,15 @@ function isFinalizer(candidate: u32, block: u32): bool {
   return producerOf(candidate, blockOf(block)) == candidate;
 }
 
-function decideVote(own: Candidate, block: u32): Strength {
+function decideVote(voter: Candidate, block: u32): Strength {
   const claim = blockOf(block).claim;
-  if (timeOf(block) <= timeOf(own.lastVote)) return Strength.none;
-  if (timeOf(claim) <= timeOf(own.lock) && !extendsBlock(block, own.lock)) return Strength.none;
-  if (!extendsBlock(block, own.lastVote)) own.otherBranch = timeOf(own.lastVote);
-  own.lastVote = block;
-  if (own.otherBranch > timeOf(claim)) return Strength.weak;
-  own.otherBranch = 0;
-  if (timeOf(claim) > timeOf(own.lock)) own.lock = claim;
+  if (timeOf(block) <= timeOf(voter.lastVote)) return Strength.none;
+  if (timeOf(claim) <= timeOf(voter.lock) && !extendsBlock(block, voter.lock)) return Strength.none;
+  if (!extendsBlock(block, voter.lastVote)) voter.otherBranch = timeOf(voter.lastVote);
+  voter.lastVote = block;
+  if (voter.otherBranch > timeOf(claim)) return Strength.weak;
+  voter.otherBranch = 0;
+  if (timeOf(claim) > timeOf(voter.lock)) voter.lock = claim;
   return Strength.strong;
 }
 /** The time of a block in slots. The start of the chain has time 0. */
@@ -60,7 +60,7 @@ function takeVote(node: Node, block: u32, voter: u32, strength: Strength, source
   votes.all.add(voter);
   if (strength == Strength.strong) votes.strong.add(voter);
   for (const link of node.links) {
-    if (link != source) node.send.vote(link, { block, voter, strength }, { bytes: VOTE_MORE });
+    if (link != source) node.send.vote(link, { block, voter, strength }, { bytes: VOTE_EXTRA_BYTES });
   }
 }
 

@@ -22,75 +22,75 @@ const NODES_MIN: u32 = 256;
 const ATTEMPTS: u32 = 64;
 
 /**
- * Writes the ring at `r`; n < 2^26, so that products are exact in a double.
+ * Writes the ring at `ring`; n < 2^26, so that products are exact in a double.
  * @param window this many consecutive places belong to different nodes; at most the nodes
  */
-export function writeRing(c: u32, r: u32, rounds: u32, window: u32, purpose: u32): void {
+export function writeRing(c: u32, ring: u32, rounds: u32, window: u32, purpose: u32): void {
   const nodes = getU32(c, NODES);
-  setU32(r, PLACES, mul32(nodes, rounds));
-  setU32(r, ROUNDS, rounds);
-  const isAlike = nodes < NODES_MIN;
+  setU32(ring, PLACES, mul32(nodes, rounds));
+  setU32(ring, ROUNDS, rounds);
+  const areRoundsEqual = nodes < NODES_MIN;
   for (let t: u32 = 0; t < rounds; t++) {
-    const at = r + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-    const factor = randomFactor(c, nodes, purpose | (isAlike ? 0 : t));
+    const at = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+    const factor = randomFactor(c, nodes, purpose | (areRoundsEqual ? 0 : t));
     setU32(at, FACTOR, factor);
     setU32(at, INVERSE, inverseOf(factor, nodes));
     for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
       const key = purpose | 0x100 | t;
-      setU32(at, SHIFT, isAlike ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
-      if (isAlike || t == 0 || isSeamless(c, r, t, window)) break;
+      setU32(at, SHIFT, areRoundsEqual ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
+      if (areRoundsEqual || t == 0 || isSeamless(c, ring, t, window)) break;
     }
   }
 }
 
 /** Whether the places around the seam before round t, and after the last round, belong to different nodes. */
-function isSeamless(c: u32, r: u32, t: u32, window: u32): bool {
+function isSeamless(c: u32, ring: u32, t: u32, window: u32): bool {
   const nodes = getU32(c, NODES);
   const seam = mul32(t, nodes);
-  if (!areDistinct(c, r, seam, window)) return false;
-  return t + 1 < getU32(r, ROUNDS) || areDistinct(c, r, 0, window);
+  if (!areDistinct(c, ring, seam, window)) return false;
+  return t + 1 < getU32(ring, ROUNDS) || areDistinct(c, ring, 0, window);
 }
-function areDistinct(c: u32, r: u32, seam: u32, window: u32): bool {
+function areDistinct(c: u32, ring: u32, seam: u32, window: u32): bool {
   for (let before: u32 = 1; before < window; before++) {
-    const owner = ringOwner(c, r, placeBefore(r, seam, before));
+    const owner = ringOwner(c, ring, placeBefore(ring, seam, before));
     for (let after: u32 = 0; after + before < window; after++) {
-      if (ringOwner(c, r, seam + after) == owner) return false;
+      if (ringOwner(c, ring, seam + after) == owner) return false;
     }
   }
   return true;
 }
 
 /** The node that owns a ring position. */
-export function ringOwner(c: u32, r: u32, place: u32): u32 {
+export function ringOwner(c: u32, ring: u32, place: u32): u32 {
   const nodes = getU32(c, NODES);
   const t = div32(place, nodes);
-  const at = r + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-  const node = productBelow(place - mul32(t, nodes), getU32(at, FACTOR), nodes) + getU32(at, SHIFT);
+  const at = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+  const node = mulMod(place - mul32(t, nodes), getU32(at, FACTOR), nodes) + getU32(at, SHIFT);
   return node >= nodes ? node - nodes : node;
 }
 /** Place of a node's token of round t. */
-export function ringPlace(c: u32, r: u32, node: u32, t: u32): u32 {
+export function ringPlace(c: u32, ring: u32, node: u32, t: u32): u32 {
   const nodes = getU32(c, NODES);
-  const at = r + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+  const at = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
   const shift = getU32(at, SHIFT);
   const from = node >= shift ? node - shift : node + nodes - shift;
-  return mul32(t, nodes) + productBelow(from, getU32(at, INVERSE), nodes);
+  return mul32(t, nodes) + mulMod(from, getU32(at, INVERSE), nodes);
 }
 /** Round of a place, which is the number of its owner's token. */
 export function ringRound(c: u32, place: u32): u32 {
   return div32(place, getU32(c, NODES));
 }
-export function placeAfter(r: u32, place: u32, steps: u32): u32 {
-  const places = getU32(r, PLACES);
+export function placeAfter(ring: u32, place: u32, steps: u32): u32 {
+  const places = getU32(ring, PLACES);
   const next = place + steps;
   return next >= places ? next - places : next;
 }
-export function placeBefore(r: u32, place: u32, steps: u32): u32 {
-  return place >= steps ? place - steps : place + getU32(r, PLACES) - steps;
+export function placeBefore(ring: u32, place: u32, steps: u32): u32 {
+  return place >= steps ? place - steps : place + getU32(ring, PLACES) - steps;
 }
 
 /** (a * b) mod n, for a, b < n < 2^26. */
-function productBelow(a: u32, b: u32, n: u32): u32 {
+function mulMod(a: u32, b: u32, n: u32): u32 {
   const product = toF64(a) * toF64(b);
   let rest = product - toF64(toU32(product / toF64(n))) * toF64(n);
   // The quotient may be off by one where it was rounded.
@@ -102,10 +102,10 @@ function productBelow(a: u32, b: u32, n: u32): u32 {
 /** A random number below n that is coprime to n. */
 function randomFactor(c: u32, nodes: u32, purpose: u32): u32 {
   let factor: u32 = 1 + drawBelow(getU32(c, SEED), purpose, 0, 0, nodes - 1);
-  while (divisorOf(factor, nodes) != 1) factor = factor + 1 < nodes ? factor + 1 : 1;
+  while (gcd(factor, nodes) != 1) factor = factor + 1 < nodes ? factor + 1 : 1;
   return factor;
 }
-function divisorOf(a: u32, b: u32): u32 {
+function gcd(a: u32, b: u32): u32 {
   let x = a;
   let y = b;
   while (y != 0) {
@@ -123,7 +123,7 @@ function inverseOf(a: u32, n: u32): u32 {
   let factor: u32 = 1 % n;
   while (y > 1) {
     const quotient = div32(x, y);
-    const next = before + n - productBelow(quotient % n, factor, n);
+    const next = before + n - mulMod(quotient % n, factor, n);
     before = factor;
     factor = next >= n ? next - n : next;
     const rest = x - mul32(quotient, y);

@@ -5,7 +5,7 @@
 import { trackedNode } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
 import { Handover, Members, Node, c, count, nodes, now, popcount, settings, shard, sizes } from "../model";
-import { candidateNode, candidateOf, candidateSlot, contains, homesOf, isToJoin, placeOf, takeClocks } from "./ranges";
+import { candidateNode, candidateOf, candidateSlot, contains, hasNotJoined, homesOf, placeOf, takeClocks } from "./ranges";
 
 /** A change in a message has a node, a version and a kind. */
 const CHANGE_BYTES: u32 = 16;
@@ -29,9 +29,9 @@ export function joinNodes(): void {
 /** Nodes gossip even when nothing has changed. A removed node still takes part. A node that has not joined yet does not. */
 export function gossipMembers(node: Node): void {
   const changes = node.changes;
-  if (isToJoin(node, changes)) return;
+  if (hasNotJoined(node, changes)) return;
   for (const peer of node.choosePeers()) {
-    if (!isToJoin(peer, changes)) node.send.members(peer, { changes }, { bytes: popcount(changes) * CHANGE_BYTES });
+    if (!hasNotJoined(peer, changes)) node.send.members(peer, { changes }, { bytes: popcount(changes) * CHANGE_BYTES });
   }
 }
 export function onMembers(node: Node, m: Members): void {

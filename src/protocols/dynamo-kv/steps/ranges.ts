@@ -52,7 +52,7 @@ function isMember(node: Node, changes: u32): bool {
   return change < settings.removals ? !contains(changes, change) : contains(changes, change);
 }
 /** True for a node whose join is not among the known changes. */
-export function isToJoin(node: Node, changes: u32): bool {
+export function hasNotJoined(node: Node, changes: u32): bool {
   return settings.joins > 0 && !isMember(node, changes) && trackedIndex(c, sizes.changes, node) >= settings.removals;
 }
 

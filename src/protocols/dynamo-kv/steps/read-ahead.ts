@@ -1,30 +1,33 @@
-/** Prefetches the state that the next steps need, so that cache misses overlap. This never changes a result. */
+/**
+ * Prefetches the state that the next steps need, so that cache misses overlap. This never changes a result.
+ * The values are combined into `scratch.touched` only so that no compiler removes the loads.
+ */
 import { Get, Kind, MessageBatch, scratch, world } from "../model";
 
 /** Most messages need one cache line of their receiver. */
 export function previewMessages(batch: MessageBatch): void {
-  let all: u32 = 0;
+  let checksum: u32 = 0;
   for (const message of batch) {
     // The slot has the same position in a put and in a get.
     const m = message as Get;
     const node = m.to;
-    all ^= m.kind == Kind.get || m.kind == Kind.put ? node.clocks[m.slot][0] : node.operation.state ^ node.suspects[0];
+    checksum ^= m.kind == Kind.get || m.kind == Kind.put ? node.clocks[m.slot][0] : node.operation.state ^ node.suspects[0];
   }
-  scratch.touched = all;
+  scratch.touched = checksum;
 }
 
 export function readLooks(length: u32): void {
-  let all: u32 = 0;
+  let checksum: u32 = 0;
   for (let i: u32 = 0; i < length; i++) {
     const look = scratch.looks[i];
     const node = look.node;
-    all ^= node.operation.state ^ node.clocks[look.slot][0] ^ world.acknowledged[look.place][0][0];
+    checksum ^= node.operation.state ^ node.clocks[look.slot][0] ^ world.acknowledged[look.place][0][0];
   }
-  scratch.touched = all;
+  scratch.touched = checksum;
 }
 
 export function readOperations(length: u32): void {
-  let all: u32 = 0;
-  for (let i: u32 = 0; i < length; i++) all ^= scratch.waiting[i].operation.state;
-  scratch.touched = all;
+  let checksum: u32 = 0;
+  for (let i: u32 = 0; i < length; i++) checksum ^= scratch.waiting[i].operation.state;
+  scratch.touched = checksum;
 }

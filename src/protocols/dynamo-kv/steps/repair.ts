@@ -88,5 +88,6 @@ function treeBytes(node: Node, place: u32, differing: u32): f64 {
   const found = popcount(differing);
   const streamed = found + keysBeside(leaves, settings.keysPerRange - found, depth, threefry(seed, BESIDE_STREAM, now, node));
   count.streamedKeys += streamed;
+  // Four hashes per inner node: two children, in both directions. The keys also go both ways.
   return 4.0 * differingInner(seed, place, differing, depth) * settings.hashBytes + 2.0 * streamed * ENTRY_BYTES;
 }

@@ -9,7 +9,7 @@ const COORDINATORS_MAX: u32 = 4;
 export const CLOCK_MAX: u32 = 127;
 const LIVE_SHIFT: u32 = 28;
 
-/** Writes through coordinator `i` that are known. */
+/** The number of known writes through coordinator `i`. Its counter starts at bit 7 * i, written as (i << 3) - i. */
 export function countOf(clock: u32, i: u32): u32 {
   return (clock >>> ((i << 3) - i)) & CLOCK_MAX;
 }

@@ -38,17 +38,17 @@ export function countHonest(node: Node, items: Items): void {
 export function measurePeers(node: Node): void {
   if (isWithholding(node) || !node.isUp) return;
   const isFast = !isSlow(node);
-  let all = 0;
+  let meshLinks = 0;
   let hostile = 0;
   for (const link of node.links) {
     if (!link.inMesh) continue;
-    all++;
+    meshLinks++;
     if (isWithholding(link.peer)) hostile++;
     if (isFast && isSlow(link.peer)) cells.slowEnds++;
   }
   cells.honest++;
-  cells.honestEnds += all;
-  if (isFast) cells.fastEnds += all;
+  cells.honestEnds += meshLinks;
+  if (isFast) cells.fastEnds += meshLinks;
   cells.hostileEnds += hostile;
-  if (all > 0 && hostile == all) cells.eclipsed++;
+  if (meshLinks > 0 && hostile == meshLinks) cells.eclipsed++;
 }

@@ -20,13 +20,13 @@ export function scoreOf(link: Link): f64 {
   const time = link.inMesh ? Math.min(1.0, toMs(c, now - seen.graftedAt) / settings.timeMs) : 0.0;
   const excess = Math.max(0.0, seen.penalties - settings.penaltyThreshold);
   const rewards = settings.timePoints * time + settings.firstWeight * seen.firsts;
-  return rewards - settings.meshWeight * (failure(link) + seen.failures) - settings.penaltyWeight * excess * excess;
+  return rewards - settings.meshWeight * (deliveryPenalty(link) + seen.failures) - settings.penaltyWeight * excess * excess;
 }
 export function isBelow(link: Link, threshold: f64): bool {
   return keepsScores() && scoreOf(link) < threshold;
 }
 /** P3: the squared delivery deficit. Its activation delay starts at the graft or the first message, whichever is later. */
-function failure(link: Link): f64 {
+function deliveryPenalty(link: Link): f64 {
   const since = Math.max(link.seen[0].graftedAt, settings.settle * period);
   if (!link.inMesh || now <= since + ticks(settings.meshActivationMs)) return 0.0;
   const deficit = Math.max(0.0, settings.meshThreshold - link.seen[0].deliveries);
@@ -38,7 +38,7 @@ export function noteJoin(link: Link): void {
 }
 /** Call it while the link is still in the mesh. */
 export function noteLeave(link: Link): void {
-  if (keepsScores()) link.seen[0].failures += failure(link);
+  if (keepsScores()) link.seen[0].failures += deliveryPenalty(link);
 }
 export function punish(link: Link): void {
   if (keepsScores()) link.seen[0].penalties += 1.0;
@@ -67,12 +67,12 @@ export function startScores(): void {
 export function decayScores(node: Node): void {
   for (const link of node.links) {
     const seen = link.seen[0];
-    seen.firsts = decayed(seen.firsts, shard.firstDecay);
-    seen.deliveries = decayed(seen.deliveries, shard.meshDecay);
-    seen.failures = decayed(seen.failures, shard.meshDecay);
-    seen.penalties = decayed(seen.penalties, shard.penaltyDecay);
+    seen.firsts = applyDecay(seen.firsts, shard.firstDecay);
+    seen.deliveries = applyDecay(seen.deliveries, shard.meshDecay);
+    seen.failures = applyDecay(seen.failures, shard.meshDecay);
+    seen.penalties = applyDecay(seen.penalties, shard.penaltyDecay);
   }
 }
-function decayed(counter: f64, factor: f64): f64 {
+function applyDecay(counter: f64, factor: f64): f64 {
   return counter * factor < NEARLY_ZERO ? 0.0 : counter * factor;
 }

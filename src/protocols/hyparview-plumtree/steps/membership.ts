@@ -29,7 +29,7 @@ const EVICTED: u32 = 1;
 const CANDIDATE: u32 = 2;
 const STEP: u32 = 3;
 const SHUFFLED: u32 = 4;
-const NAMED_SALT: u32 = 6;
+const ENTRIES_SALT: u32 = 6;
 
 function bytesWith(entries: u32): u32 {
   return MESSAGE_BYTES + entries * ENTRY_BYTES;
@@ -142,18 +142,18 @@ function shuffle(node: Node): void {
   const size = active + Math.min(passiveCount(node), SHUFFLED_PASSIVE);
   const out = node.send.shuffle(to, { size, steps: settings.activeWalk, owner: node }, { bytes: bytesWith(size + 1) });
   if (out == null) return;
-  nameSome(node, node.active as u32 as View, settings.active, to, out.entries, 0, active);
-  nameSome(node, node.passive as u32 as View, settings.passive, null, out.entries, active, size);
+  fillEntries(node, node.active as u32 as View, settings.active, to, out.entries, 0, active);
+  fillEntries(node, node.passive as u32 as View, settings.passive, null, out.entries, active, size);
 }
 /** Fills the entries from `first` to `end` with the peers that follow a random slot. The view has enough of them. */
-function nameSome(node: Node, view: View, slots: u32, except: Node | null, entries: Entries, first: u32, end: u32): void {
+function fillEntries(node: Node, view: View, slots: u32, except: Node | null, entries: Entries, first: u32, end: u32): void {
   if (first == end) return;
-  let named = first;
-  for (let i = randomBelow(node, SHUFFLED, NAMED_SALT + first, slots); named < end; i = i + 1 == slots ? 0 : i + 1) {
+  let filled = first;
+  for (let i = randomBelow(node, SHUFFLED, ENTRIES_SALT + first, slots); filled < end; i = i + 1 == slots ? 0 : i + 1) {
     const peer = view[i].peer;
     if (peer == null || peer == except) continue;
-    entries[named] = peer;
-    named++;
+    entries[filled] = peer;
+    filled++;
   }
 }
 export function onShuffle(node: Node, m: Shuffle): void {
@@ -167,7 +167,7 @@ export function onShuffle(node: Node, m: Shuffle): void {
   if (m.owner == node) return;
   const size = Math.min(passiveCount(node), m.size + 1);
   const out = node.send.shuffled(m.owner, { size }, { bytes: bytesWith(size) });
-  if (out != null) nameSome(node, node.passive as u32 as View, settings.passive, null, out.entries, 0, size);
+  if (out != null) fillEntries(node, node.passive as u32 as View, settings.passive, null, out.entries, 0, size);
   remember(node, m.owner);
   for (let i = 0; i < m.size; i++) remember(node, m.entries[i]);
 }

@@ -18,13 +18,17 @@ export function openViews(node: Node): void {
   }
   for (let i = 0; i < settings.passive; i++) remember(node, seededNode(KNOWN, i, node) as Node);
 }
-/** @returns the node itself when it has no such peer */
+/**
+ * The peer of one initial link. Links 2i and 2i + 1 go to the successor and the predecessor in cycle i, a random permutation
+ * of the nodes. With an odd degree, the last link pairs adjacent positions instead.
+ * @returns the node itself when it has no such peer
+ */
 function firstPeer(node: Node, link: u32): Node {
-  const first = seeded.word(ORDER, link >>> 1, 0);
-  const second = threefrySecond();
-  const place = permuteInverse(node, nodes.length, first, second);
+  const firstKey = seeded.word(ORDER, link >>> 1, 0);
+  const secondKey = threefrySecond();
+  const position = permuteInverse(node, nodes.length, firstKey, secondKey);
   const isForward = (link & 1) == 0;
-  const isPair = isForward && link + 1 == settings.active;
-  const other = isPair ? place ^ 1 : (place + (isForward ? 1 : nodes.length - 1)) % nodes.length;
-  return other < nodes.length ? (permute(other, nodes.length, first, second) as Node) : node;
+  const isMatching = isForward && link + 1 == settings.active;
+  const peerPosition = isMatching ? position ^ 1 : (position + (isForward ? 1 : nodes.length - 1)) % nodes.length;
+  return peerPosition < nodes.length ? (permute(peerPosition, nodes.length, firstKey, secondKey) as Node) : node;
 }

@@ -18,11 +18,11 @@ const GOSSIP_PEER: u32 = 10;
  * @param from the sender, or null for the node's own broadcast
  */
 export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null): void {
-  const latest = broadcast % LATEST;
+  const index = broadcast % LATEST;
   node.received.add(broadcast);
-  node.hopsOf[latest] = Math.min(hops, HOPS_MAX);
-  count.hopsOf[latest] += hops;
-  count.mostHopsOf[latest] = Math.max(count.mostHopsOf[latest], hops);
+  node.hopsOf[index] = Math.min(hops, HOPS_MAX);
+  count.hopsOf[index] += hops;
+  count.mostHopsOf[index] = Math.max(count.mostHopsOf[index], hops);
   if (settings.spread == Spread.gossip) {
     gossip(node, broadcast);
     return;
@@ -78,12 +78,12 @@ export function onHave(node: Node, m: Have): void {
 /** The node asks the peers that announced the broadcast, one after the other. The later waits are half as long. */
 export function onMissing(node: Node, m: Missing): void {
   if (node.received.has(m.broadcast) || activeSlot(node, m.owner) == null) return;
-  const latest = m.broadcast % LATEST;
-  if (node.nextGraft[latest] > now) {
-    node.inTicks.missing(node.nextGraft[latest] - now, { broadcast: m.broadcast, owner: m.owner });
+  const index = m.broadcast % LATEST;
+  if (node.nextGraft[index] > now) {
+    node.inTicks.missing(node.nextGraft[index] - now, { broadcast: m.broadcast, owner: m.owner });
     return;
   }
-  node.nextGraft[latest] = now + Math.max(1, ticks(settings.graftMs / 2));
+  node.nextGraft[index] = now + Math.max(1, ticks(settings.graftMs / 2));
   setLazy(node, m.owner, false);
   node.send.graft(m.owner, { broadcast: m.broadcast }, { bytes: MESSAGE_BYTES });
 }

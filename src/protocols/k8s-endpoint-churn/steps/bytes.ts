@@ -3,7 +3,7 @@
  * scaled up.
  */
 import { LEAVING_NOW, OUTAGES_NOW, getU32, isGone, trackedNode } from "../../../../assembly/internal";
-import { hitNodes } from "../../shared/steps/reach";
+import { countNodesInOutages } from "../../shared/steps/reach";
 import { Mode, c, settings, shard } from "../model";
 import { allEndpoints, isEndpoint, serviceSize } from "./truth";
 
@@ -14,16 +14,16 @@ import { allEndpoints, isEndpoint, serviceSize } from "./truth";
 const NODE_NEWS_BYTES = 80;
 
 /** The number of down or drained nodes that one such tracked node represents. */
-export function standsFor(): f64 {
+export function nodesPerTracked(): f64 {
   let tracked = 0;
   for (let s = 0; s < settings.subjects; s++) tracked += isGone(c, trackedNode(c, settings.subjects, s));
   if (tracked == 0) return 1;
-  return hitNodes(c, shard.downNodes, getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW)) / tracked;
+  return countNodesInOutages(c, shard.downNodes, getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW)) / tracked;
 }
 
 /** The size of a change in a gossip packet. */
 export function recordBytes(change: u32): f64 {
-  return isEndpoint(change) ? settings.endpointBytes : whole(standsFor() * NODE_NEWS_BYTES);
+  return isEndpoint(change) ? settings.endpointBytes : floorBytes(nodesPerTracked() * NODE_NEWS_BYTES);
 }
 
 /**
@@ -31,18 +31,18 @@ export function recordBytes(change: u32): f64 {
  * scaled by `watchShare` to give the mean over watchers.
  */
 export function watchBytes(change: u32): f64 {
-  const endpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * standsFor();
+  const endpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * nodesPerTracked();
   const size = isEndpoint(change) ? shard.changes[change].serviceSize : serviceSize(change);
   const sent = settings.mode == Mode.consul ? size : Math.min(size, settings.sliceSize);
-  return whole(endpoints * sent * settings.endpointBytes * settings.watchShare);
+  return floorBytes(endpoints * sent * settings.endpointBytes * settings.watchShare);
 }
 
 /** The size of a full list of the endpoints that a node watches. */
 export function listBytes(): f64 {
-  return whole(allEndpoints() * settings.endpointBytes * settings.watchShare);
+  return floorBytes(allEndpoints() * settings.endpointBytes * settings.watchShare);
 }
 
 /** Rounds down to whole bytes, so that sums do not depend on shard order. */
-function whole(bytes: f64): f64 {
+function floorBytes(bytes: f64): f64 {
   return bytes < 4294967295.0 ? Math.floor(bytes) : bytes;
 }

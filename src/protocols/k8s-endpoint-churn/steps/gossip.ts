@@ -4,7 +4,7 @@
  */
 import { MORTAL, getU32, isDownNow, isDue, trackedNode } from "../../../../assembly/internal";
 import { coin } from "../../shared/steps/coin";
-import { countingDown, lower, setCountdown } from "../../shared/steps/countdown";
+import { countingDown, decrement, setCountdown } from "../../shared/steps/countdown";
 import { wireSize } from "../../shared/steps/wire-bytes";
 import { Changes, Exchange, Mode, Node, c, lowestBit, nodes, now, period, settings, shard, sizes } from "../model";
 import { listBytes, recordBytes } from "./bytes";
@@ -75,7 +75,7 @@ export function gossip(node: Node): void {
     // `packet` has its own type because it is empty in other modes. In gossip mode it has the layout of Changes.
     node.send.packet(peers[i], { changes: node.packet as u32 as Changes }, { bytes: Math.floor(bytes) });
     // Each packet uses up one transmit of its changes, even if it is lost (memberlist's queue.go, GetBroadcasts).
-    for (let word = 0; word < sizes.words; word++) lower(node.transmits[word], sizes.digits, node.packet.words[word]);
+    for (let word = 0; word < sizes.words; word++) decrement(node.transmits[word], sizes.digits, node.packet.words[word]);
     if (i + 1 < peers.length) bytes = fillPacket(node);
   }
 }

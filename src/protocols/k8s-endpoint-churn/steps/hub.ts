@@ -10,7 +10,7 @@ import { listBytes, watchBytes } from "./bytes";
 import { deathOf, goneFor, perMs, returnOf, ticksOf } from "./truth";
 
 /** The maximum number of watchers that a hub scans to find one that is waiting for a list. */
-const LOOKS = 4096;
+const SCAN_MAX = 4096;
 const HEADER_BYTES = 400;
 /** Bytes in a millisecond at 1 Mbit/s. */
 const BYTES_OF_MBPS = 125.0;
@@ -45,7 +45,7 @@ export function onList(hub: Node, m: List): void {
 
 /** A tick of a hub that is up. Changes come before lists. */
 export function actHub(hub: Node): void {
-  if (hub == 0) judgeNodes(hub);
+  if (hub == 0) detectDeadNodes(hub);
   const state = world.hubs[hub];
   let credit = world.credits[hub] + (settings.hubMbps * BYTES_OF_MBPS) / perMs();
   while (credit > 0) {
@@ -63,12 +63,12 @@ export function actHub(hub: Node): void {
 }
 
 /** Kubernetes finds dead nodes by expired leases. Consul's leader gets them from memberlist. */
-function judgeNodes(hub: Node): void {
+function detectDeadNodes(hub: Node): void {
   const hasLeases = settings.mode == Mode.watch;
-  const checks = !hasLeases || now % ticksOf(settings.monitorInterval) == 0;
+  const isCheckDue = !hasLeases || now % ticksOf(settings.monitorInterval) == 0;
   for (let s = 0; s < settings.subjects; s++) {
     const isDrained = shard.gone[s].isDrained;
-    if ((!checks && !isDrained) || trackedNode(c, settings.subjects, s) < settings.hubs) continue;
+    if ((!isCheckDue && !isDrained) || trackedNode(c, settings.subjects, s) < settings.hubs) continue;
     const isSilent = hasLeases
       ? now + 1 - world.hubs[hub].afterRenewal[s] > ticksOf(settings.leaseDuration)
       : goneFor(s) > shard.detectTicks;
@@ -103,7 +103,7 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
   }
   const bytes = watchBytes(change);
   hub.send.event(watcher, { change }, { bytes: wireSize(c, bytes) });
-  return uploaded(bytes);
+  return countUpload(bytes);
 }
 
 /**
@@ -111,7 +111,7 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
  * @returns bytes; 0 when none can be served now
  */
 function sendList(hub: Node, state: Hub): f64 {
-  for (let look = 0; state.waiting > 0 && look < LOOKS; look++) {
+  for (let scanned = 0; state.waiting > 0 && scanned < SCAN_MAX; scanned++) {
     const watcher = watcherAt(hub, state.nextListed);
     state.nextListed = watcher == null ? 0 : state.nextListed + 1;
     if (watcher == null || !(watcher.restarted || watcher.behind)) continue;
@@ -122,7 +122,7 @@ function sendList(hub: Node, state: Hub): f64 {
     watcher.restarted = false;
     watcher.behind = false;
     hub.send.snapshot(watcher, { changes: hub.heard }, { bytes: wireSize(c, bytes) });
-    return uploaded(bytes);
+    return countUpload(bytes);
   }
   return 0;
 }
@@ -137,7 +137,7 @@ function missedBytes(hub: Node): f64 {
  * Measures a message of a hub.
  * @returns its bytes with headers
  */
-function uploaded(bytes: f64): f64 {
+function countUpload(bytes: f64): f64 {
   count.hubBytes += bytes + HEADER_BYTES;
   count.hubMessages++;
   return bytes + HEADER_BYTES;

@@ -1,7 +1,7 @@
 /** Compares the proxies' endpoints with the true state. The first 32 changes and all crashes have their own cells. */
 import { isDownNow, trackedNode } from "../../../../assembly/internal";
 import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
-import { standsFor } from "./bytes";
+import { nodesPerTracked } from "./bytes";
 
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
@@ -41,21 +41,22 @@ function areEqual(a: Changes, b: Changes): bool {
 /** Adds to the measures `proxies` proxies that have all applied the changes in `followed`. */
 function countProxies(followed: Changes, proxies: f64): void {
   const happened = shard.happened.words;
-  const deaths = sizes.endpointWords;
-  const returns = deaths + 1;
+  // A set of changes has the endpoint words, then one word of deaths and one of returns; see truth.ts.
+  const deathsWord = sizes.endpointWords;
+  const returnsWord = deathsWord + 1;
   let stale = 0;
   let deadEndpoints = 0.0;
-  for (let word = 0; word < deaths; word++) {
+  for (let word = 0; word < deathsWord; word++) {
     const unknown = happened[word] & ~followed.words[word];
     stale += popcount(unknown);
     deadEndpoints += popcount(unknown & REMOVALS);
     if (word == 0) countUnknown(0, unknown, proxies);
   }
-  const dropped = followed.words[deaths] & ~followed.words[returns];
-  const unseen = happened[deaths] & ~dropped;
-  countUnknown(CRASHES, unseen, proxies);
-  stale += popcount(unseen) + popcount(happened[returns] & dropped);
-  if (unseen != 0) deadEndpoints += settings.endpointsPerNode * standsFor() * popcount(unseen & ~stillServing());
+  const dropped = followed.words[deathsWord] & ~followed.words[returnsWord];
+  const unseenDeaths = happened[deathsWord] & ~dropped;
+  countUnknown(CRASHES, unseenDeaths, proxies);
+  stale += popcount(unseenDeaths) + popcount(happened[returnsWord] & dropped);
+  if (unseenDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesPerTracked() * popcount(unseenDeaths & ~stillServing());
   cells.live += proxies;
   if (stale == 0) cells.current += proxies;
   cells.stale += stale * proxies;

@@ -15,7 +15,7 @@ const BATCH_MS = 1000;
 const TIMES = 0xf6000000;
 const OWNERS = 0xf6100000;
 const SERVICE = 0xf6200000;
-const EULER = 0.5772156649015329;
+const EULER_GAMMA = 0.5772156649015329;
 /** memberlist's probe interval, and the periods until a dead node is first pinged. */
 const PROBE_MS = 1000;
 const FIRST_PING = 1.58;
@@ -47,7 +47,7 @@ function setIntervals(): void {
   // Consul's agent/ae.go, staggerFn: a random part is added to an interval. It is up to the whole interval with 128
   // nodes, and one more for each doubling. The model takes the mean.
   let stagger = 1;
-  for (let reach = 128.0; reach < nodes.length; reach *= 2) stagger++;
+  for (let clusterSize = 128.0; clusterSize < nodes.length; clusterSize *= 2) stagger++;
   shard.reportPeriods = periodsOf(settings.reportInterval * (settings.mode == Mode.watch ? 1.0 : 1 + stagger / 2));
   shard.serverUpPeriods = periodsOf(SERVER_UP_MS * stagger);
   shard.syncPeriods = periodsOf(settings.proxySync);
@@ -82,8 +82,10 @@ function uniform(purpose: u32, change: u32): f64 {
 /** Endpoints of the service that a change concerns. Sizes follow Zipf's law with exponent 1. */
 export function serviceSize(change: u32): u32 {
   const logServices = -Math.log(1 / (settings.services + 1));
+  // The rank is log-uniform, so a service is chosen in proportion to its size. The size is endpoints / (rank * H), where
+  // the harmonic number H is about ln(services) + EULER_GAMMA.
   const rank = Math.floor(Math.exp(uniform(isEndpoint(change) ? SERVICE : SERVICE | 1, change) * logServices));
-  return Math.max(1, Math.floor(allEndpoints() / (rank * (logServices + EULER))));
+  return Math.max(1, Math.floor(allEndpoints() / (rank * (logServices + EULER_GAMMA))));
 }
 export function allEndpoints(): f64 {
   return (nodes.length as f64) * settings.endpointsPerNode;

@@ -6,11 +6,11 @@ import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/
 import { fixedBelow, fixedWord } from "../../shared/steps/keyed-random";
 import { Node, c, now, scratch, sizes, world } from "../model";
 import { endRank, firstRank } from "./ids";
-import { goneFrom, isMortal, isThere } from "./presence";
+import { isMortal, isUpAt, nextDownTick } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 
 /** An id range with up to this many times a bucket's capacity is scanned in full. Larger ranges are sampled. */
-const NEAR: u32 = 4;
+const FULL_SCAN_FACTOR: u32 = 4;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 16;
 const CONTACT_STREAM: u32 = 0x62000000;
@@ -26,10 +26,10 @@ export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
   const capacity = endPlace(bucket) - firstPlace(bucket);
   const first = firstRank(id, bucket);
   const size = endRank(id, bucket) - first;
-  if (size <= capacity * NEAR) return pickNear(node, bucket, first, size, capacity);
+  if (size <= capacity * FULL_SCAN_FACTOR) return fillFromSmallRange(node, bucket, first, size, capacity);
   let count = 0;
   for (let place = 0; place < capacity; place++) {
-    const contact = pickFar(node, bucket, first, size, capacity, place);
+    const contact = pickFromLargeRange(node, bucket, first, size, capacity, place);
     if (contact == null || contact == node) continue;
     scratch.bucket[count] = contact;
     count++;
@@ -38,7 +38,7 @@ export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
 }
 
 /** Fills a bucket from a small id range. Each node ranks the candidates in its own fixed random order. */
-function pickNear(node: Node, bucket: u32, first: u32, size: u32, capacity: u32): u32 {
+function fillFromSmallRange(node: Node, bucket: u32, first: u32, size: u32, capacity: u32): u32 {
   const list = scratch.bucket;
   const preferences = scratch.preferences;
   const mayBeDown = isMortal();
@@ -47,7 +47,7 @@ function pickNear(node: Node, bucket: u32, first: u32, size: u32, capacity: u32)
   for (let rank = first; rank < first + size; rank++) {
     const contact = world.order[rank];
     // A new node asks its neighbours first, so they know it at once.
-    if (contact == node || (mayBeDown && !isThere(contact, now) && !isThere(contact, checked))) continue;
+    if (contact == node || (mayBeDown && !isUpAt(contact, now) && !isUpAt(contact, checked))) continue;
     if (size <= capacity) {
       list[count] = contact;
       count++;
@@ -68,40 +68,44 @@ function pickNear(node: Node, bucket: u32, first: u32, size: u32, capacity: u32)
 }
 
 /** Picks the contact for one slot of a bucket with a large range. Slots draw from disjoint ranks, so they never collide. */
-function pickFar(node: Node, bucket: u32, first: u32, size: u32, capacity: u32, place: u32): Node | null {
+function pickFromLargeRange(node: Node, bucket: u32, first: u32, size: u32, capacity: u32, place: u32): Node | null {
   const purpose = CONTACT_STREAM | (bucket << 18) | place;
   const offset = ((fixedWord(node, RANK_STREAM | bucket) % capacity) + place) % capacity;
+  // This slot draws from the ranks first + offset, first + offset + capacity, and so on.
   const choices = Math.floor((size - offset + capacity - 1) / capacity);
+  // Replay the slot's history: each check that finds the contact down picks a new one.
   let since = 0;
   while (true) {
-    const contact = pickThere(node, purpose, first + offset, choices, capacity, since);
+    const contact = pickLiveNode(node, purpose, first + offset, choices, capacity, since);
     if (contact == null || !isMortal()) return contact;
-    const missed = missedAt(node, bucket, contact, since);
+    const missed = firstFailedCheck(node, bucket, contact, since);
     if (missed == null) return contact;
     since = missed;
   }
 }
 /** A node of the ranks first, first + step, … that was up at a tick. */
-function pickThere(node: Node, purpose: u32, first: u32, choices: u32, step: u32, tick: u32): Node | null {
+function pickLiveNode(node: Node, purpose: u32, first: u32, choices: u32, step: u32, tick: u32): Node | null {
+  // The odd multipliers hash the tick and the attempt into the keys.
   const key = getU32(c, FIRST_KEY) ^ (tick * 0x9e3779b1);
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const picked = mixedBelow(key, getU32(c, SECOND_KEY) ^ (attempt * 0x85ebca6b), node, purpose, choices);
     const contact = world.order[first + picked * step];
-    if (!isMortal() || isThere(contact, tick)) return contact;
+    if (!isMortal() || isUpAt(contact, tick)) return contact;
   }
   return null;
 }
 /** The first check between `since` and now that found a contact down. */
-function missedAt(node: Node, bucket: u32, contact: Node, since: u32): u32 | null {
+function firstFailedCheck(node: Node, bucket: u32, contact: Node, since: u32): u32 | null {
   let tick = since;
   while (true) {
-    const gone = goneFrom(contact, tick);
+    const gone = nextDownTick(contact, tick);
     if (gone > now) return null;
     tick = gone + ticksToCheck(node, bucket, gone);
     if (tick > now) return null;
-    if (!isThere(contact, tick)) return tick;
+    if (!isUpAt(contact, tick)) return tick;
   }
 }
+/** Ticks from `tick` until the node next checks the bucket. Each bucket has its own phase. */
 function ticksToCheck(node: Node, bucket: u32, tick: u32): u32 {
   const every = sizes.refreshTicks;
   return every - 1 - ((tick + fixedBelow(node, CHECK_STREAM | bucket, every)) % every);

@@ -22,7 +22,7 @@ export function hear(node: Node, peer: Node, isAnswer: bool): void {
   const bucket = bucketFor(node, peer);
   const place = placeOf(node, bucket, peer);
   if (place == null) {
-    welcome(node, bucket, peer, isAnswer);
+    addIfRoom(node, bucket, peer, isAnswer);
     return;
   }
   const contact = node.contacts[place];
@@ -35,7 +35,7 @@ export function hear(node: Node, peer: Node, isAnswer: bool): void {
   contact.failures = 0;
   stampContact(node, place);
 }
-function welcome(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
+function addIfRoom(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
   const end = endPlace(bucket);
   let oldest: Contact | null = null;
   let oldestAge = 1.0;
@@ -85,7 +85,7 @@ export function onPingOver(node: Node, m: PingOver): void {
   const contact = node.contacts[place];
   const newcomer = m.newcomer;
   contact.isPinged = false;
-  const isBad = failsForGood(contact);
+  const isBad = countFailure(contact);
   if (newcomer == null) {
     if (isBad) dropContact(node, contact);
   } else if (isBad || contact.failures >= PINGS_OF_OLD) addContact(node, bucket, place, newcomer, false);
@@ -96,13 +96,13 @@ export function onPingOver(node: Node, m: PingOver): void {
 export function noteSilence(node: Node, peer: Node): void {
   if (isLazy()) return;
   const place = placeOf(node, bucketFor(node, peer), peer);
-  if (place != null && failsForGood(node.contacts[place])) dropContact(node, node.contacts[place]);
+  if (place != null && countFailure(node.contacts[place])) dropContact(node, node.contacts[place]);
 }
 /**
  * Counts a failure.
- * @returns whether the contact must go
+ * @returns whether the contact must be dropped
  */
-function failsForGood(contact: Contact): bool {
+function countFailure(contact: Contact): bool {
   contact.failures = Math.min(contact.failures + 1, FAILURES_MAX);
   return contact.failures >= settings.failures || !contact.hasAnswered;
 }

@@ -5,7 +5,7 @@
  */
 import { fixedWord } from "../../shared/steps/keyed-random";
 import { Node, nodes, sizes, world } from "../model";
-import { isThere } from "./presence";
+import { isUpAt } from "./presence";
 
 const ID_STREAM: u32 = 0x69000000;
 const FARTHEST: u32 = 0xffffffff;
@@ -21,6 +21,8 @@ function binOf(id: u32): u32 {
 export function sortIds(): void {
   const starts = world.starts;
   starts.clear();
+  // Counting at bin + 2 leaves the start of each bin at bin + 1 after the prefix sums. Placing the nodes advances it to the
+  // end of the bin, so starts[bin] finally holds the start.
   for (const node of nodes) starts[binOf(idOf(node)) + 2]++;
   for (let bin = 2; bin < starts.length; bin++) starts[bin] += starts[bin - 1];
   for (const node of nodes) {
@@ -76,21 +78,22 @@ export function endRank(id: u32, bucket: u32): u32 {
  */
 export function nearestDistance(target: u32, except: Node, from: u32, until: u32): u32 {
   const bin = binOf(target);
-  let seen = world.starts[bin];
-  let seenEnd = seen;
+  let searchedFirst = world.starts[bin];
+  let searchedEnd = searchedFirst;
   let nearest = FARTHEST;
   for (let level = 0; level <= sizes.binBits && nearest == FARTHEST; level++) {
-    const first = (bin >>> level) << level;
-    const end = world.starts[first + (1 << level)];
-    for (let rank = world.starts[first]; rank < end; rank++) {
-      if (rank == seen) rank = seenEnd;
+    const firstBin = (bin >>> level) << level;
+    const end = world.starts[firstBin + (1 << level)];
+    for (let rank = world.starts[firstBin]; rank < end; rank++) {
+      // Skip the range of the previous level.
+      if (rank == searchedFirst) rank = searchedEnd;
       if (rank >= end) break;
       const node = world.order[rank];
       const distance = idOf(node) ^ target;
-      if (node != except && distance < nearest && isThere(node, until) && isThere(node, from)) nearest = distance;
+      if (node != except && distance < nearest && isUpAt(node, until) && isUpAt(node, from)) nearest = distance;
     }
-    seen = world.starts[first];
-    seenEnd = end;
+    searchedFirst = world.starts[firstBin];
+    searchedEnd = end;
   }
   return nearest;
 }

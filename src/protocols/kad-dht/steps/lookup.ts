@@ -48,12 +48,12 @@ export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | 
   lookup.rounds = 0;
   lookup.open = 0;
   lookup.size = 0;
-  if (contact != null) learn(lookup, contact, 1);
+  if (contact != null) addEntry(lookup, contact, 1);
   if (purpose != Purpose.probe) {
     const known = findNearest(node, target);
-    for (let i = 0; i < known; i++) learn(lookup, scratch.nearest[i], 1);
+    for (let i = 0; i < known; i++) addEntry(lookup, scratch.nearest[i], 1);
   }
-  node.inTicks.lookupDue(firstLimit(), { slot });
+  node.inTicks.lookupDue(firstTimeoutTicks(), { slot });
   advanceLookup(lookup);
   return true;
 }
@@ -69,12 +69,12 @@ function findSlot(): u32 | null {
   }
   return null;
 }
-function firstLimit(): u32 {
+function firstTimeoutTicks(): u32 {
   return sizes.slowTicks > 0 ? sizes.slowTicks : sizes.lostTicks;
 }
 
 /** Inserts a node in the order of distance. A full list drops its farthest entry that awaits no answer. */
-function learn(lookup: Lookup, peer: Node, hops: u32): void {
+function addEntry(lookup: Lookup, peer: Node, hops: u32): void {
   if (peer == lookup.asker) return;
   const entries = lookup.entries;
   const distance = idOf(peer) ^ lookup.target;
@@ -203,7 +203,7 @@ export function onAnswer(node: Node, m: Nodes): void {
   const hops = entry.hops + 1;
   for (let i = 0; i < m.size; i++) {
     if (lookup.purpose == Purpose.probe) hearOf(node, m.nearest[i]);
-    else if (!lookup.isFollowingUp) learn(lookup, m.nearest[i], hops);
+    else if (!lookup.isFollowingUp) addEntry(lookup, m.nearest[i], hops);
   }
   advanceLookup(lookup);
 }
@@ -237,7 +237,7 @@ export function onLookupDue(node: Node, m: LookupDue): void {
  * @returns ticks until the next timeout, assuming that a new query may be sent now
  */
 function noteOverdue(lookup: Lookup): u32 {
-  let wait = firstLimit();
+  let wait = firstTimeoutTicks();
   for (let i = 0; i < lookup.size; i++) {
     const entry = lookup.entries[i];
     if (!isAwaited(entry)) continue;
@@ -249,7 +249,7 @@ function noteOverdue(lookup: Lookup): u32 {
       continue;
     }
     if (sizes.slowTicks > 0 && age >= sizes.slowTicks) setFate(lookup, entry, Fate.slow);
-    wait = Math.min(wait, (entry.fate == Fate.asked ? firstLimit() : sizes.lostTicks) - age);
+    wait = Math.min(wait, (entry.fate == Fate.asked ? firstTimeoutTicks() : sizes.lostTicks) - age);
   }
   return wait;
 }
@@ -265,7 +265,7 @@ function stop(lookup: Lookup): void {
 }
 function end(lookup: Lookup): void {
   stop(lookup);
-  if (lookup.purpose == Purpose.measured) judge(lookup);
+  if (lookup.purpose == Purpose.measured) measureLookup(lookup);
   else if (lookup.purpose == Purpose.store) storeAtNearest(lookup);
 }
 /** The K nearest nodes that have answered get the record. Each gave its token with the answer. */
@@ -279,7 +279,7 @@ function storeAtNearest(lookup: Lookup): void {
   }
 }
 /** A lookup of a node succeeds when it found the nearest of all nodes that were up at its start and at its end. */
-function judge(lookup: Lookup): void {
+function measureLookup(lookup: Lookup): void {
   count.finished++;
   count.queries += lookup.queries;
   count.rounds += lookup.rounds;

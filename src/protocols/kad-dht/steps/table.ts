@@ -119,12 +119,12 @@ function readBucket(node: Node, id: u32, bucket: u32): u32 {
  */
 export function findNearest(node: Node, target: u32): u32 {
   const id = idOf(node);
-  const own = bucketOf(id, target);
-  let count = takeNearest(node, id, own, target, 0);
+  const targetBucket = bucketOf(id, target);
+  let count = takeNearest(node, id, targetBucket, target, 0);
   if (count < settings.k) {
-    for (let bucket = own + 1; bucket < sizes.buckets; bucket++) count = takeNearest(node, id, bucket, target, count);
+    for (let bucket = targetBucket + 1; bucket < sizes.buckets; bucket++) count = takeNearest(node, id, bucket, target, count);
   }
-  for (let bucket = own; bucket > 0 && count < settings.k; bucket--) count = takeNearest(node, id, bucket - 1, target, count);
+  for (let bucket = targetBucket; bucket > 0 && count < settings.k; bucket--) count = takeNearest(node, id, bucket - 1, target, count);
   return count;
 }
 /**

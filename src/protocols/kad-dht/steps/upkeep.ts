@@ -4,40 +4,42 @@
  * - Once a period it refreshes its table, in the way that `upkeep` names.
  */
 import { seededNode } from "../../shared/steps/keyed-random";
-import { hasChurn, nextReturn, stageUntil } from "../../shared/steps/presence";
+import { hasChurn, nextReturn, timerDelayUntil } from "../../shared/steps/presence";
 import { Comes, Contact, Node, Purpose, Upkeep, nodes, now, period, seeded, settings, shard, sizes } from "../model";
 import { ping } from "./contacts";
 import { firstId, idMask, idOf } from "./ids";
 import { lookUp } from "./lookup";
-import { isGrowing, isThere, joinTick } from "./presence";
+import { isGrowing, isUpAt, joinTick } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 import { bucketAge, contactAge, fillTable, isFree, peerIn, stampBucket } from "./table";
 
+/** Random streams: the member that a new node asks, and the id that refreshes a bucket. */
 const MEMBER: u32 = 0x80000002;
 const REFRESHED: u32 = 0x80000003;
 const TRIES: u32 = 64;
 
 // --- Joins
 
-export function openTables(): void {
+export function initTables(): void {
   for (const node of shard.nodes) {
-    if (isGrowing()) comeAt(node, joinTick(node));
+    if (isGrowing()) scheduleJoin(node, joinTick(node));
     else {
       if (node.isUp) fillTable(node);
-      if (hasChurn()) comeAt(node, nextReturn(node));
+      if (hasChurn()) scheduleJoin(node, nextReturn(node));
     }
   }
 }
-function comeAt(node: Node, tick: u32): void {
-  node.inTicks.comes(stageUntil(tick), { tick });
+function scheduleJoin(node: Node, tick: u32): void {
+  node.inTicks.comes(timerDelayUntil(tick), { tick });
 }
+/** The timer `comes`: a node joins or returns at `m.tick`. A long wait takes several timers. */
 export function onComes(node: Node, m: Comes): void {
   if (m.tick > now) {
-    comeAt(node, m.tick);
+    scheduleJoin(node, m.tick);
     return;
   }
   if (node.isUp) join(node);
-  if (hasChurn()) comeAt(node, nextReturn(node));
+  if (hasChurn()) scheduleJoin(node, nextReturn(node));
 }
 function join(node: Node): void {
   if (node.isJoining) return;
@@ -52,7 +54,7 @@ function findMember(node: Node): Node | null {
   const since = now - Math.min(now, sizes.lostTicks);
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const member = seededNode(MEMBER, now ^ (attempt << 24), node) as Node;
-    if (member != node && isThere(member, now) && isThere(member, since)) return member;
+    if (member != node && isUpAt(member, now) && isUpAt(member, since)) return member;
   }
   // Every node knows the first one.
   return isGrowing() && node != 0 ? nodes[0] : null;
@@ -60,7 +62,7 @@ function findMember(node: Node): Node | null {
 
 // --- Refreshes
 
-export function tend(node: Node): void {
+export function maintainTable(node: Node): void {
   if (now < joinTick(node)) return;
   if (node.contactCount == 0) join(node);
   else if (settings.upkeep == Upkeep.buckets) refreshBuckets(node, 1.0);
@@ -95,19 +97,19 @@ function refreshBuckets(node: Node, age: f64): void {
 function askOldest(node: Node): void {
   let oldest: Contact | null = null;
   let oldestAge = -1.0;
-  let own = 0;
+  let oldestBucket = 0;
   for (let bucket = 0; bucket < sizes.buckets; bucket++) {
     for (let place = firstPlace(bucket); place < endPlace(bucket); place++) {
       const contact = node.contacts[place];
       if (isFree(contact) || contact.isPinged || contactAge(node, place) <= oldestAge) continue;
       oldest = contact;
       oldestAge = contactAge(node, place);
-      own = bucket;
+      oldestBucket = bucket;
     }
   }
   if (oldest == null) return;
-  if (contactsIn(node, own) == endPlace(own) - firstPlace(own)) ping(node, oldest, null);
-  else lookUp(node, randomIdIn(node, own), Purpose.probe, null, peerIn(oldest), now);
+  if (contactsIn(node, oldestBucket) == endPlace(oldestBucket) - firstPlace(oldestBucket)) ping(node, oldest, null);
+  else lookUp(node, randomIdIn(node, oldestBucket), Purpose.probe, null, peerIn(oldest), now);
 }
 function pingOld(node: Node, age: f64): void {
   for (let place = 0; place < node.contacts.length; place++) {

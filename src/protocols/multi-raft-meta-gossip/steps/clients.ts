@@ -1,7 +1,7 @@
 /** A client sends its write to the store that leads the range, as far as its node knows. Without an answer it tries the next store. */
 import { TICKS_PER_MS, bornBy, bornTick, getF64, noteValue } from "../../../../assembly/internal";
 import { Done, Node, Refused, Retry, c, count, now, settings, shard, sizes, world } from "../model";
-import { keep } from "./infos";
+import { storeInfo } from "./infos";
 import { clientOf, storeOf } from "./stores";
 
 /** The index of this histogram in the declaration. */
@@ -42,7 +42,7 @@ export function onRetry(client: Node, m: Retry): void {
 /** When the store knows no leader, the client waits for its timer. */
 export function onRefused(client: Node, m: Refused): void {
   if (m.leader == null || world.tries[m.write] >= TRIES_MAX) return;
-  keep(client, m.write % settings.ranges, m.leader);
+  storeInfo(client, m.write % settings.ranges, m.leader);
   tryAt(client, m.write, m.leader);
 }
 export function onDone(_client: Node, m: Done): void {

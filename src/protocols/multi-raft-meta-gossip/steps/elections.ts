@@ -5,7 +5,7 @@
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
 import { Ask, Node, Replica, Role, Vote, c, count, nodes, now, settings, sizes, ticks, world } from "../model";
-import { isRenewal, publish } from "./infos";
+import { isRenewalDue, publish } from "./infos";
 import { isMajority, storeOf } from "./stores";
 import { noteLeader, openTerm } from "./terms";
 
@@ -53,7 +53,7 @@ export function tendGroups(): void {
     }
   }
   for (let range = 0; range < settings.ranges; range++) {
-    const isRenewed = now == 0 || isRenewal(range);
+    const isRenewed = now == 0 || isRenewalDue(range);
     const group = world.groups[range];
     for (let place = 0; place < sizes.places; place++) {
       const replica = group[place];

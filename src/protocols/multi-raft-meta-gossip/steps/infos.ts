@@ -9,14 +9,17 @@ import { InfoMessage, Node, c, nodes, now, settings, sizes, ticks } from "../mod
 /** The index of this histogram in the declaration. */
 const KNOWN_TIMES = 0;
 
+/** A prime that spreads the renewals of the keys over the interval. */
+const PHASE_STRIDE = 7919;
+
 /** Stores an info that the node itself creates. */
-export function keep(node: Node, key: u32, content: u32): void {
+export function storeInfo(node: Node, key: u32, content: u32): void {
   node.infos[key].stamp = now + 1;
   node.infos[key].content = content;
 }
 export function publish(node: Node, key: u32, content: u32): void {
   if (node.infos[key].stamp > now) return;
-  keep(node, key, content);
+  storeInfo(node, key, content);
   passOn(node, key);
 }
 
@@ -40,13 +43,13 @@ function passOn(node: Node, key: u32): void {
 }
 
 /** Each key is renewed once in `renewInterval`, at a phase of its own. */
-export function isRenewal(key: u32): bool {
-  return (now + key * 7919) % ticks(settings.renewInterval) == 0;
+export function isRenewalDue(key: u32): bool {
+  return (now + key * PHASE_STRIDE) % ticks(settings.renewInterval) == 0;
 }
 export function renewCapacities(): void {
   for (let index = 0; index < settings.capacities; index++) {
     const key = settings.ranges + index;
-    if (!isRenewal(key)) continue;
+    if (!isRenewalDue(key)) continue;
     const store = nodes[index % sizes.storeCount];
     if (store.isAwake) publish(store, key, now);
   }

@@ -77,14 +77,14 @@ export function onAppend(store: Node, m: Append): void {
     replica.last = m.last;
     replica.lastTerm = m.lastTerm;
   }
-  const shared = isTaken ? m.last : mayShare(replica, m.previous);
+  const shared = isTaken ? m.last : lastPossibleMatch(replica, m.previous);
   store.send.appended(m.from, { sender: m.receiver, receiver: m.sender, range: m.range, term: m.term, isTaken, shared });
 }
 /**
  * The last entry that the leader's log may also have. Where two logs differ in an entry, all entries of its term may
  * differ.
  */
-function mayShare(replica: Replica, refused: u32): u32 {
+function lastPossibleMatch(replica: Replica, refused: u32): u32 {
   if (replica.last < refused) return replica.last;
   return world.terms[replica.range][termAt(replica.range, replica.lastTerm, refused)].first - 1;
 }

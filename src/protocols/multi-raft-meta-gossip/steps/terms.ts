@@ -34,8 +34,8 @@ export function noteLeader(leader: Replica): void {
   if (truth.term == leader.term && truth.place != leader.place) noteBroken(c, TWO_LEADERS, leader.store);
   truth.term = leader.term;
   truth.place = leader.place;
-  const isWhole = agreesAt(leader, truth.finishedTerm, truth.finished);
-  if (!isWhole && leader.term > truth.finishedTerm) noteBroken(c, LOST_WRITE, leader.store);
+  const hasFinishedWrites = agreesAt(leader, truth.finishedTerm, truth.finished);
+  if (!hasFinishedWrites && leader.term > truth.finishedTerm) noteBroken(c, LOST_WRITE, leader.store);
 }
 /** All finished writes must be in one log. */
 export function noteFinished(leader: Replica): void {

@@ -8,9 +8,9 @@ import { askFor } from "../../shared/steps/decisions";
 import { Acceptor, Node, Prepare, Promise, acceptors, count, settings } from "../model";
 import { floodPrepare, floodPromise } from "./overlay";
 import { propose } from "./proposals";
-import { isUnderWay, leaderOf, majority, nextBallot, restartPatience } from "./rows";
+import { isUnderWay, leaderOf, majority, nextBallot, restartTimeout } from "./rows";
 
-export function seekBallot(acceptor: Acceptor): void {
+export function startBallot(acceptor: Acceptor): void {
   const ballot = nextBallot(acceptor);
   openBallot(acceptor, ballot);
   floodPrepare(acceptor, acceptor, ballot);
@@ -31,10 +31,10 @@ function promise(acceptor: Acceptor, ballot: u32): void {
   if (ballot <= acceptor.promised) return;
   acceptor.promised = ballot;
   acceptor.leads = false;
-  restartPatience(acceptor);
+  restartTimeout(acceptor);
   acceptor.promises.add(acceptor);
   floodPromise(acceptor, acceptor, ballot, acceptor);
-  weighPromises(acceptor, ballot);
+  leadIfMajority(acceptor, ballot);
 }
 
 export function onPromise(node: Node, m: Promise): void {
@@ -43,9 +43,9 @@ export function onPromise(node: Node, m: Promise): void {
   if (node.promises.has(m.voter)) return;
   if (!settings.filter || node.promises.count() < majority()) floodPromise(node, m.from, m.ballot, m.voter);
   node.promises.add(m.voter);
-  if (acceptors.has(node)) weighPromises(node as Acceptor, m.ballot);
+  if (acceptors.has(node)) leadIfMajority(node as Acceptor, m.ballot);
 }
-function weighPromises(acceptor: Acceptor, ballot: u32): void {
+function leadIfMajority(acceptor: Acceptor, ballot: u32): void {
   if (leaderOf(ballot) != acceptor || acceptor.promised != ballot || acceptor.leads) return;
   if (acceptor.promises.count() < majority()) return;
   acceptor.leads = true;
@@ -59,15 +59,15 @@ function weighPromises(acceptor: Acceptor, ballot: u32): void {
  * again.
  */
 function takeOver(leader: Acceptor): void {
-  let informed = leader;
-  for (const other of leader.promises) if (other.decided > informed.decided) informed = other;
-  openCarried(leader.carried, leader.promised, informed);
-  leader.firstProposed = informed.decided;
+  let bestInformed = leader;
+  for (const other of leader.promises) if (other.decided > bestInformed.decided) bestInformed = other;
+  openCarried(leader.carried, leader.promised, bestInformed);
+  leader.firstProposed = bestInformed.decided;
   for (const other of leader.promises) {
-    for (let entry = informed.decided; isUnderWay(other, entry); entry++) {
+    for (let entry = bestInformed.decided; isUnderWay(other, entry); entry++) {
       const accepted = other.accepted[entry % settings.window];
       if (accepted.entry == entry) carry(leader.carried, entry, accepted.ballot, accepted.value);
     }
   }
-  if (leader.decided < informed.decided) askFor(leader, informed);
+  if (leader.decided < bestInformed.decided) askFor(leader, bestInformed);
 }

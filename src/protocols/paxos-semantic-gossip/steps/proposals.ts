@@ -3,7 +3,7 @@ import { contentCarried } from "../../shared/steps/carried";
 import { checkDecision, learn, requestsBorn } from "../../shared/steps/decisions";
 import { Acceptor, Node, Proposal, Slot, Vote, Votes, acceptors, count, countRedundant, settings, world } from "../model";
 import { floodProposal, passVotes } from "./overlay";
-import { isRemembered, isUnderWay, majority, restartPatience, slotOf } from "./rows";
+import { isRemembered, isUnderWay, majority, restartTimeout, slotOf } from "./rows";
 
 /** The leader proposes what clients asked for, up to the end of the window. A new value is identified by its ballot. */
 export function propose(acceptor: Acceptor): void {
@@ -46,7 +46,7 @@ function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
     slot.votes.add(acceptor);
     passVotes(acceptor, acceptor, slot, acceptor, slot.votes.count() - 1);
   }
-  weigh(acceptor, slot);
+  decideIfMajority(acceptor, slot);
 }
 
 /**
@@ -76,11 +76,11 @@ export function onVote(node: Node, m: Vote): void {
   else slot.votes.add(m.voter);
   count.freshVotes++;
   passVotes(node, m.from, slot, m.voter, before);
-  weigh(node, slot);
+  decideIfMajority(node, slot);
 }
 
 /** A majority of votes decides. */
-function weigh(node: Node, slot: Slot): void {
+function decideIfMajority(node: Node, slot: Slot): void {
   if (slot.isDecided || slot.votes.count() < majority()) return;
   slot.isDecided = true;
   if (acceptors.has(node)) checkDecision(world.ledger, node, slot.entry!, slot.value);
@@ -92,6 +92,6 @@ export function advance(node: Node): void {
   while (isUnderWay(node, next) && slotOf(node, next).isDecided) next++;
   learn(node, next);
   if (!acceptors.has(node)) return;
-  restartPatience(node as Acceptor);
+  restartTimeout(node as Acceptor);
   propose(node as Acceptor);
 }

@@ -20,7 +20,7 @@ export function nextBallot(acceptor: Acceptor): u32 {
   return acceptor.promised + 1 + ((acceptor + size - (acceptor.promised % size)) % size);
 }
 /** Restarts the acceptor's decision timeout. Acceptors later in the ballot rotation wait longer. */
-export function restartPatience(acceptor: Acceptor): void {
+export function restartTimeout(acceptor: Acceptor): void {
   if (acceptor.decided >= settings.entries) {
     setAlarm(acceptor, NO_ALARM);
     return;

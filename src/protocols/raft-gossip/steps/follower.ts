@@ -5,10 +5,10 @@
  */
 import { ticksOf } from "../../shared/steps/decisions";
 import { Append, Voter, countRedundant, settings, voters, world } from "../model";
-import { HELP, decide, passOn, sendEntries } from "./appends";
+import { REPAIR_ROUND, decide, passOn, sendEntries } from "./appends";
 import { agreeAt, termAt } from "./log";
 import { watchAgreement } from "./truth";
-import { after, follow, isPolled, restartTimeout } from "./voters";
+import { follow, isPolled, restartTimeout, tickAfter } from "./voters";
 
 /** Random stream that chooses the voter to ask for missing entries. */
 const HELPER = 3;
@@ -24,26 +24,26 @@ export function onAppend(voter: Voter, m: Append): void {
   if (!settings.relay || m.round > voter.heard) {
     voter.heard = m.round;
     watchAgreement();
-    voter.leaseEnd = after(voter, ticksOf(settings.electionTimeoutMin));
+    voter.leaseEnd = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
     if (!isPolled()) restartTimeout(voter);
   }
-  const isFirst = !settings.relay || m.round > voter.relayed;
-  const fits = m.previous <= voter.last && agreeAt(voter.lastTerm, m.lastTerm, m.previous);
-  const isNews = fits && take(voter, m);
-  if (m.last != m.previous && !isFirst && !isNews) countRedundant();
-  if (settings.relay && (isFirst || (isNews && m.round != HELP))) {
-    if (isFirst) voter.relayed = m.round;
+  const isNewRound = !settings.relay || m.round > voter.relayed;
+  const matchesLog = m.previous <= voter.last && agreeAt(voter.lastTerm, m.lastTerm, m.previous);
+  const isNews = matchesLog && appendEntries(voter, m);
+  if (m.last != m.previous && !isNewRound && !isNews) countRedundant();
+  if (settings.relay && (isNewRound || (isNews && m.round != REPAIR_ROUND))) {
+    if (isNewRound) voter.relayed = m.round;
     passOn(voter, m.lastTerm, m.previous, m.last, m.commit, m.round);
   }
-  if (fits && (isFirst || isNews)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
-  if (!fits && (isFirst || m.round == HELP)) refuse(voter, m, leader);
+  if (matchesLog && (isNewRound || isNews)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
+  if (!matchesLog && (isNewRound || m.round == REPAIR_ROUND)) refuse(voter, m, leader);
 }
 
 /**
  * Later entries of the log stay, unless another leader wrote them.
  * @returns whether any entry was new
  */
-function take(voter: Voter, m: Append): bool {
+function appendEntries(voter: Voter, m: Append): bool {
   const isNews = voter.last < m.last || !agreeAt(voter.lastTerm, m.lastTerm, m.last);
   if (isNews) {
     voter.last = m.last;
@@ -59,11 +59,11 @@ function take(voter: Voter, m: Append): bool {
  * waits once. It then requests them from the sender, or from a random voter if the sender is the leader.
  */
 function refuse(voter: Voter, m: Append, leader: Voter): void {
-  const isGossip = settings.relay && m.round != HELP;
+  const isGossip = settings.relay && m.round != REPAIR_ROUND;
   const isShort = voter.last < m.previous;
-  const isComing = isShort && termAt(m.lastTerm, voter.last + 1) == m.term && voter.lackedAfter != voter.last;
+  const mayBeInFlight = isShort && termAt(m.lastTerm, voter.last + 1) == m.term && voter.lackedAfter != voter.last;
   voter.lackedAfter = voter.last;
-  if (isGossip && isComing) return;
+  if (isGossip && mayBeInFlight) return;
   // Where two logs differ in an entry, all entries of its term may differ.
   const shared = isShort ? voter.last : world.terms[termAt(voter.lastTerm, m.previous)].first - 1;
   let helper = settings.relay ? (m.from as Voter) : leader;
@@ -77,5 +77,5 @@ function refuse(voter: Voter, m: Append, leader: Voter): void {
 /** A follower sends missing entries to another voter, but never to the leader, which would step down on receiving them. */
 export function help(voter: Voter, other: Voter, shared: u32): void {
   if (voter.lastTerm != voter.term || voter.last <= shared || other == world.terms[voter.term].leader) return;
-  sendEntries(voter, other, shared, voter.last, HELP);
+  sendEntries(voter, other, shared, voter.last, REPAIR_ROUND);
 }

@@ -6,11 +6,11 @@
 import { setAlarm } from "../../shared/steps/alarms";
 import { requestsBorn, ticksOf } from "../../shared/steps/decisions";
 import { Appended, Progress, Role, TellCommits, Voter, now, settings, voters, world } from "../model";
-import { HELP, decide, passOn, sendEntries } from "./appends";
+import { REPAIR_ROUND, decide, passOn, sendEntries } from "./appends";
 import { help } from "./follower";
 import { openTerm, requestsIn, termAt } from "./log";
 import { noteLeader } from "./truth";
-import { after, follow, majority } from "./voters";
+import { follow, majority, tickAfter } from "./voters";
 
 /** Random stream that chooses the time of the first heartbeat. */
 const BEAT = 5;
@@ -30,16 +30,16 @@ export function lead(voter: Voter): void {
   }
   voter.last++;
   voter.lastTerm = voter.term;
-  voter.quorumAt = after(voter, ticksOf(settings.electionTimeoutMin));
-  voter.beatAt = after(voter, ticksOf(settings.heartbeatInterval));
+  voter.quorumAt = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
+  voter.beatAt = tickAfter(voter, ticksOf(settings.heartbeatInterval));
   takeRequests(voter);
   sendRound(voter);
-  advance(voter);
+  advanceCommit(voter);
 }
 /** Starts the heartbeats of the first leader at a random phase, or after one interval on a clock with steps. */
 export function startBeats(leader: Voter): void {
   const interval = ticksOf(settings.heartbeatInterval);
-  leader.beatAt = after(leader, settings.clockStep > 0 ? interval : 1 + leader.drawBelow(BEAT, interval));
+  leader.beatAt = tickAfter(leader, settings.clockStep > 0 ? interval : 1 + leader.drawBelow(BEAT, interval));
   setAlarm(leader, leader.beatAt);
 }
 
@@ -52,14 +52,14 @@ export function serveClients(): bool {
   const leader = world.leader;
   if (leader == null || !leader.isAwake || leader.role != Role.leader || !takeRequests(leader)) return false;
   sendRound(leader);
-  advance(leader);
+  advanceCommit(leader);
   return true;
 }
 function takeRequests(leader: Voter): bool {
-  const asked = requestsBorn();
-  const taken = requestsIn(leader.lastTerm, leader.last);
-  if (asked > taken) leader.last += asked - taken;
-  return asked > taken;
+  const requested = requestsBorn();
+  const logged = requestsIn(leader.lastTerm, leader.last);
+  if (requested > logged) leader.last += requested - logged;
+  return requested > logged;
 }
 
 /** A heartbeat. With `quorumCheck` or `leaderLease` a leader steps down when no majority answers. */
@@ -73,10 +73,10 @@ export function onLeaderAlarm(leader: Voter): void {
       follow(leader, leader.term);
       return;
     }
-    leader.quorumAt = after(leader, ticksOf(settings.electionTimeoutMin));
+    leader.quorumAt = tickAfter(leader, ticksOf(settings.electionTimeoutMin));
   }
   if (now >= leader.beatAt) {
-    leader.beatAt = after(leader, ticksOf(settings.heartbeatInterval));
+    leader.beatAt = tickAfter(leader, ticksOf(settings.heartbeatInterval));
     sendRound(leader);
   }
   setAlarm(leader, leader.beatAt);
@@ -117,7 +117,7 @@ function sendMissing(leader: Voter, other: Voter): void {
   let last = isHeldBack(progress) ? previous : leader.last;
   if (settings.appendMax > 0) last = Math.min(last, previous + settings.appendMax);
   progress.next = last + 1;
-  sendEntries(leader, other, previous, last, settings.relay ? HELP : leader.heard);
+  sendEntries(leader, other, previous, last, settings.relay ? REPAIR_ROUND : leader.heard);
 }
 /**
  * etcd's flow control: entries are held back while a voter is being probed after a rejection, or has `inFlightMax`
@@ -148,11 +148,11 @@ function onTaken(leader: Voter, other: Voter, shared: u32): void {
   }
   if (isNews) {
     progress.match = shared;
-    advance(leader);
+    advanceCommit(leader);
   }
   // Send the entries that were held back, or were too many for one message.
-  const wasPart = isNews && settings.appendMax > 0 && progress.next == shared + 1;
-  if ((wasPart || wasHeldBack) && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
+  const wasTruncated = isNews && settings.appendMax > 0 && progress.next == shared + 1;
+  if ((wasTruncated || wasHeldBack) && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
 }
 function onRefused(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
@@ -168,12 +168,13 @@ function onRefused(leader: Voter, other: Voter, shared: u32): void {
 }
 
 /** Commits the highest entry that a majority has stored, if it is from the leader's own term (section 3.6.2). */
-function advance(leader: Voter): void {
+function advanceCommit(leader: Voter): void {
+  // Binary search: a majority has the entry `stored`, and no majority has the entry `beyond`.
   let stored = leader.commit;
   let beyond = leader.last + 1;
   while (beyond - stored > 1) {
     const middle = stored + Math.floor((beyond - stored) / 2);
-    if (holders(leader, middle) >= majority()) stored = middle;
+    if (countHolders(leader, middle) >= majority()) stored = middle;
     else beyond = middle;
   }
   if (stored == leader.commit || termAt(leader.lastTerm, stored) != leader.term) return;
@@ -181,7 +182,7 @@ function advance(leader: Voter): void {
   if (settings.tellCommits == TellCommits.atOnce) sendRound(leader);
 }
 /** Number of voters that have the entry at `index`. The leader counts as one; its own `match` stays 0. */
-function holders(leader: Voter, index: u32): u32 {
+function countHolders(leader: Voter, index: u32): u32 {
   let found = 1;
   for (const progress of leader.progress) if (progress.match >= index) found++;
   return found;

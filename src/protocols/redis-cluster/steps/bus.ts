@@ -128,6 +128,7 @@ function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
     const exactAge = ageOf(stamp, entry.pong);
     const ownAge = ageOf(stamp, node.pongs[column]);
     if (exactAge >= ownAge) continue;
+    // Round the reported time down to a whole second.
     const age = exactAge + ((time - exactAge) % TENTHS_OF_SECOND);
     if (age < ownAge) node.pongs[column] = stampOf(time - age);
   }
@@ -139,15 +140,17 @@ function takePongs(node: Node, beat: Beat, time: u32): void {
   const length = beat.length;
   const pongs = node.pongs;
   const awaited = node.awaited.words;
-  const zero = time - stampOf(time);
+  const stampOrigin = time - stampOf(time);
   for (let i = 0; i < length; i++) {
     const column = entries[i].wellColumn;
     const known = pongs[column];
     const stamp = entries[i].pong;
-    const reported = stamp - ((zero + stamp) % TENTHS_OF_SECOND);
-    const isFree = (~awaited[column >>> 5] >>> (column & 31)) & 1;
+    // Round the reported time down to a whole second.
+    const reported = stamp - ((stampOrigin + stamp) % TENTHS_OF_SECOND);
+    // Both flags are 1 or 0, and the second is the sign bit of a difference. The reported time is taken if both are 1.
+    const hasNoOpenPing = (~awaited[column >>> 5] >>> (column & 31)) & 1;
     const isLater = (known - reported) >>> 31;
-    pongs[column] = known + (reported - known) * (isLater & isFree);
+    pongs[column] = known + (reported - known) * (isLater & hasNoOpenPing);
   }
 }
 
@@ -181,7 +184,7 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   const columns = sizes.columns;
   const mean = isReduced() ? ((sizes.entries as f64) * columns) / (nodes.length - 2) : sizes.entries;
   const key = mixed(firstKey(c) ^ SECTION, secondKey(c), node, peer);
-  const wanted = Math.floor(mean + scrambled(key) / 4294967296.0);
+  const wanted = Math.floor(mean + lowbias32(key) / 4294967296.0);
   const taken = scratch.taken;
   taken.copy(node.pfails);
   const ownColumn = columnOf(node);
@@ -193,8 +196,9 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   const reject = rejectBelow(columns);
   let length = 0;
   for (let attempt = 1; attempt <= TRIES * wanted && length < wanted; attempt++) {
-    const word = scrambled(key + attempt * 0x9e3779b9);
+    const word = lowbias32(key + attempt * 0x9e3779b9);
     const column = mulHigh(word, columns);
+    // The second test is Lemire's rejection step, which keeps the choice uniform.
     if (taken.has(column) || word * columns < reject) continue;
     taken.add(column);
     const entry = entries[length];
@@ -204,8 +208,8 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   }
   return length;
 }
-/** lowbias32 (Wellons 2018, Hash Prospector). */
-function scrambled(word: u32): u32 {
+/** A 32-bit integer hash (Wellons 2018, Hash Prospector). */
+function lowbias32(word: u32): u32 {
   let hash = (word ^ (word >>> 16)) * 0x7feb352d;
   hash = (hash ^ (hash >>> 15)) * 0x846ca68b;
   return hash ^ (hash >>> 16);

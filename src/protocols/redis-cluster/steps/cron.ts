@@ -69,13 +69,13 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
   const pongs = node.pongs;
   const awaited = node.awaited;
   const end = Math.min(32 * (word + 1), sizes.columns);
-  let oldest = 0;
+  let oldestAge = 0;
   let pinged = 0;
   for (let column = 32 * word; column < end; column++) {
     if (column == ownColumn) continue;
     const age = ageOf(stamp, pongs[column]);
     if (awaited.has(column)) watchOpenPing(node, column, run, time);
-    else if (age <= half || pinged >= capacity) oldest = Math.max(oldest, age);
+    else if (age <= half || pinged >= capacity) oldestAge = Math.max(oldestAge, age);
     else {
       awaitPong(node, column, stamp);
       ping(node, columnNode(column));
@@ -84,7 +84,7 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
     }
   }
   // Pings that did not fit into the burst are due in the next run.
-  node.nextWatch[word] = time + 1 + half - Math.min(oldest, half);
+  node.nextWatch[word] = time + 1 + half - Math.min(oldestAge, half);
   return pinged;
 }
 
@@ -121,6 +121,7 @@ function pingOwed(node: Node, capacity: u32): void {
   const pings = Math.min(node.owedPings, capacity);
   node.owedPings -= pings;
   for (let i = 0; i < pings; i++) {
+    // Bits 8 to 17 of a stream id are reserved (see drawBelow), so the high bits of `i` go above them.
     const peer = pickOther(c, OTHERS | ((i >>> 8) << 18) | (i & 255), node) as Node;
     if (isDownNow(c, peer) == 0) ping(node, peer);
   }

@@ -39,16 +39,16 @@ export function failOver(node: Node): void {
     node.electionAt = null;
     return;
   }
-  const patience = Math.max(2 * settings.nodeTimeout, AUTH_TIMEOUT_MIN_MS);
-  const earlier = node.electionAt;
-  if (earlier == null || now > earlier + ticksOf(2 * patience)) {
+  const authTimeoutMs = Math.max(2 * settings.nodeTimeout, AUTH_TIMEOUT_MIN_MS);
+  const previousStart = node.electionAt;
+  if (previousStart == null || now > previousStart + ticksOf(2 * authTimeoutMs)) {
     node.electionAt = now + electionDelay(node, node.owners[slots].member);
     node.electionEpoch = 0;
     node.votes = 0;
     if (!settings.fastElection) return;
   }
   const begins = node.electionAt!;
-  if (now < begins || now > begins + ticksOf(patience)) return;
+  if (now < begins || now > begins + ticksOf(authTimeoutMs)) return;
   if (node.electionEpoch == 0) {
     node.currentEpoch++;
     node.electionEpoch = node.currentEpoch;
@@ -71,14 +71,14 @@ function electionDelay(node: Node, master: u32): u32 {
     return ticksOf(DELAY_MS + rank * DELAY_RANK_MS) + pick(c, DELAY_STREAM, node, ticksOf(DELAY_MS) + 1);
   }
   // Valkey 9.1: failed masters take turns, and the best replica of the first one does not wait.
-  let places = 2 * rank;
+  let delaySteps = 2 * rank;
   for (const column of node.fails) {
     const other = columnNode(column);
-    if (groupOf(other) < groupOf(node) && isMaster(node, other)) places++;
+    if (groupOf(other) < groupOf(node) && isMaster(node, other)) delaySteps++;
   }
-  if (places == 0) return 0;
+  if (delaySteps == 0) return 0;
   const delayMs = Math.min((settings.nodeTimeout as f64) / DELAY_DIVISOR, DELAY_MS);
-  return ticksOf(delayMs * (1 + places)) + pick(c, DELAY_STREAM, node, ticksOf(delayMs) + 1);
+  return ticksOf(delayMs * (1 + delaySteps)) + pick(c, DELAY_STREAM, node, ticksOf(delayMs) + 1);
 }
 /** One second of the cluster is one period. */
 function ticksOf(ms: f64): u32 {

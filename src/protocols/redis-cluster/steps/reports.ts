@@ -10,8 +10,9 @@ import {
 import { groupOf } from "./seats";
 import { ageOf, isMaster, stampOf } from "./table";
 
+/** Random stream for the draws of the "counts" form. */
 const COIN = 0xfe000000;
-const WORDS = 4294967296.0;
+const TWO_TO_32 = 4294967296.0;
 
 function timesOf(node: Node, column: u32): Times {
   return (node.reports as u32 as ReportTimes)[column];
@@ -41,7 +42,7 @@ export function withdrawReport(node: Node, column: u32, master: Node): void {
 
 /** Masters whose reports are valid. */
 export function reportsOf(node: Node, column: u32, time: u32): u32 {
-  if (sizes.reportForm == ReportForm.counts) return counted(countsOf(node, column));
+  if (sizes.reportForm == ReportForm.counts) return reportCount(countsOf(node, column));
   if (sizes.reportForm == ReportForm.marks) {
     const marks = marksOf(node, column);
     return marks.recent.count() + marks.older.count() - marks.recent.countCommon(marks.older);
@@ -77,44 +78,48 @@ export function ageReports(node: Node, time: u32): void {
   }
 }
 
-function counted(counts: Counts): u32 {
+function reportCount(counts: Counts): u32 {
   return (counts.recent + counts.older) * sizes.countUnit;
 }
 
+/**
+ * Adds a report in the "counts" form, which does not store who has reported. A random draw among all reporters decides whether
+ * this one is already counted as recent (no change), counted as older (moved), or new (added).
+ */
 function countReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
-  const place = coin(node, column, master) * Math.max(otherReporters(node, column), counted(counts));
-  if (!isWholeUnit() || place < counts.recent * sizes.countUnit) return;
-  if (place < counted(counts)) counts.older--;
+  const draw = coin(node, column, master) * Math.max(otherReporters(node, column), reportCount(counts));
+  if (!isWholeUnit() || draw < counts.recent * sizes.countUnit) return;
+  if (draw < reportCount(counts)) counts.older--;
   counts.recent++;
 }
 
-/** Some of the masters that no longer report are still counted. */
+/** Withdraws a report in the "counts" form, with the probability that this master is still counted although it no longer reports. */
 function uncountReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
-  if (counted(counts) == 0) return;
+  if (reportCount(counts) == 0) return;
   const others = otherReporters(node, column);
-  const place = coin(node, column, master) * (sizes.groups - others);
-  if (place >= counted(counts) - others || !isWholeUnit()) return;
+  const draw = coin(node, column, master) * (sizes.groups - others);
+  if (draw >= reportCount(counts) - others || !isWholeUnit()) return;
   if (counts.older > 0) counts.older--;
   else counts.recent--;
 }
 
 /** A random number from 0 to below 1. */
 function coin(node: Node, column: u32, master: Node): f64 {
-  return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / WORDS;
+  return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / TWO_TO_32;
 }
 /** True for one in `countUnit` reports. It reads the second word of the last coin. */
 function isWholeUnit(): bool {
-  return (threefrySecond() as f64) * sizes.countUnit < WORDS;
+  return (threefrySecond() as f64) * sizes.countUnit < TWO_TO_32;
 }
 
 /** The other masters that believed in the last tick that the column's node is failing. */
 function otherReporters(node: Node, column: u32): f64 {
   let reporters = 0;
   for (const ofShard of world.reporters[(now + 1) & 1]) reporters += ofShard[column];
-  const isAmong = (node.pfails.has(column) || node.fails.has(column)) && isMaster(node, node);
-  return isAmong && reporters > 0 ? reporters - 1 : reporters;
+  const isReporter = (node.pfails.has(column) || node.fails.has(column)) && isMaster(node, node);
+  return isReporter && reporters > 0 ? reporters - 1 : reporters;
 }
 
 /** Counts the shard's masters that report each column as failing. The counts are double-buffered by tick. */

@@ -34,9 +34,9 @@ export function dealSeats(): void {
   const zoneSize = isApart ? getU32(c, DC_SIZE) : nodes.length;
   const hostSize = isApart ? getU32(c, RACK_SIZE) : nodes.length;
   let dealt = 0;
-  for (let place = 0; place < hostSize; place++) {
-    for (let within = place; within < zoneSize; within += hostSize) {
-      for (let id = within; id < nodes.length; id += zoneSize) {
+  for (let offsetInHost = 0; offsetInHost < hostSize; offsetInHost++) {
+    for (let offsetInZone = offsetInHost; offsetInZone < zoneSize; offsetInZone += hostSize) {
+      for (let id = offsetInZone; id < nodes.length; id += zoneSize) {
         const seat = rotatedSeat(dealt, zoneSize < nodes.length ? zoneSize : hostSize);
         world.seats[id] = seat;
         world.seated[seat] = nodes[id];
@@ -55,8 +55,8 @@ function rotatedSeat(dealt: u32, zoneSize: u32): u32 {
   const group = Math.floor(dealt / size);
   if ((group + 1) * size > nodes.length) return dealt;
   // The last zone may be smaller, and is then used up first.
-  const all = Math.ceil(nodes.length / zoneSize);
-  const zones = group * size < all * (nodes.length - (all - 1) * zoneSize) ? all : all - 1;
+  const zoneCount = Math.ceil(nodes.length / zoneSize);
+  const zones = group * size < zoneCount * (nodes.length - (zoneCount - 1) * zoneSize) ? zoneCount : zoneCount - 1;
   // With `common` = gcd(size, zones), the pattern of zones repeats every zones / common groups. Rotate at each repeat.
   let common = size;
   while (size % common != 0 || zones % common != 0) common--;

@@ -15,9 +15,10 @@ export const RUNS = 10;
 const STAMPS = 65535;
 /**
  * Time starts at an offset, so that events before the trial have smaller stamps. Stamps first wrap after about 90
- * minutes.
+ * minutes. The offset is 10 * STAMPS + 10,000.
  */
 const FIRST_TIME = 665350;
+/** The time of the first wrap: 11 * STAMPS. */
 const FIRST_REPEAT = 720885;
 const EPOCH_MAX = 4095;
 
@@ -57,19 +58,20 @@ export function trackedOfColumn(column: u32): u32 | null {
 
 /** Tracked nodes are spread over the ids, and the other columns over the ids between them. */
 function spreadNode(column: u32): u32 {
-  const each = sizes.subjectColumns;
-  return Math.floor(column / each) * sizes.stride + Math.floor(((column % each) * sizes.stride) / each);
+  const perTracked = sizes.subjectColumns;
+  return Math.floor(column / perTracked) * sizes.stride + Math.floor(((column % perTracked) * sizes.stride) / perTracked);
 }
 /** The inverse of spreadNode; at least `columns` for a node without a column. */
 function spreadColumn(node: u32): u32 {
   const stride = sizes.stride;
-  const each = sizes.subjectColumns;
+  const perTracked = sizes.subjectColumns;
   const s = Math.floor(node / stride);
-  const place = node - s * stride;
-  if (place == 0) return s * each;
-  if (each == 1) return sizes.columns;
-  const index = Math.floor((place * each + stride - 1) / stride);
-  return index < each && index * stride < (place + 1) * each ? s * each + index : sizes.columns;
+  const offset = node - s * stride;
+  if (offset == 0) return s * perTracked;
+  if (perTracked == 1) return sizes.columns;
+  // The first column of this stride whose node is at or after the offset. The next line tests that it is exactly there.
+  const index = Math.floor((offset * perTracked + stride - 1) / stride);
+  return index < perTracked && index * stride < (offset + 1) * perTracked ? s * perTracked + index : sizes.columns;
 }
 
 /**
@@ -79,29 +81,32 @@ function spreadColumn(node: u32): u32 {
 export function listColumns(): void {
   if (!isReduced()) return;
   const subjects = settings.subjects;
-  let lacking = 0;
-  for (let i = 0; i < subjects; i++) if (spreadColumn(trackedNode(c, subjects, i)) >= sizes.columns) lacking++;
-  let free = sizes.columns - (subjects - lacking);
-  let owed = 0;
+  // One sampled node must go for each tracked node outside the sample.
+  let toDisplace = 0;
+  for (let i = 0; i < subjects; i++) if (spreadColumn(trackedNode(c, subjects, i)) >= sizes.columns) toDisplace++;
+  let untrackedLeft = sizes.columns - (subjects - toDisplace);
+  let pendingDisplacements = 0;
   let s = 0;
-  let spread = 0;
+  let sampleIndex = 0;
   let column = 0;
+  // Merge the two sorted lists. A list that is used up yields nodes.length.
   while (column < sizes.columns) {
-    const subject = s < subjects ? trackedNode(c, subjects, s) : nodes.length;
-    const other = spread < sizes.columns ? spreadNode(spread) : nodes.length;
-    if (other <= subject) spread++;
-    if (subject <= other) s++;
-    if (subject < other) owed++;
-    if (other < subject) {
-      const isTaken = lacking > 0 && (owed > 0 || free == lacking);
-      free--;
-      if (isTaken) {
-        lacking--;
-        if (owed > 0) owed--;
+    const nextTracked = s < subjects ? trackedNode(c, subjects, s) : nodes.length;
+    const nextSampled = sampleIndex < sizes.columns ? spreadNode(sampleIndex) : nodes.length;
+    if (nextSampled <= nextTracked) sampleIndex++;
+    if (nextTracked <= nextSampled) s++;
+    if (nextTracked < nextSampled) pendingDisplacements++;
+    if (nextSampled < nextTracked) {
+      // Drop this sampled node if a tracked one has taken its column, or if all remaining ones must go anyway.
+      const isDisplaced = toDisplace > 0 && (pendingDisplacements > 0 || untrackedLeft == toDisplace);
+      untrackedLeft--;
+      if (isDisplaced) {
+        toDisplace--;
+        if (pendingDisplacements > 0) pendingDisplacements--;
         continue;
       }
     }
-    world.columnNodes[column] = Math.min(subject, other) as Node;
+    world.columnNodes[column] = Math.min(nextTracked, nextSampled) as Node;
     column++;
   }
 }

@@ -15,9 +15,9 @@ export function measureRing(): void {
   let live = 0;
   let beats = 0.0;
   for (const node of shard.upNodes) {
-    let own = countEntries(node);
-    for (const s of scratch.ageless) own -= beatsOf(node.entries[s]);
-    beats += own;
+    let nodeBeats = countEntries(node);
+    for (const s of scratch.ageless) nodeBeats -= beatsOf(node.entries[s]);
+    beats += nodeBeats;
     live++;
     cells.firstBeats = Math.max(cells.firstBeats, node.entries[0].beats);
     cells.firstKnown = Math.min(cells.firstKnown, node.entries[0].beats);

@@ -21,7 +21,7 @@ export function watchPartitions(node: Node): void {
   for (let range = 0; range < cutRanges(c); range++) addSplit(node, rangeFirst(c, range), rangeEnd(c, range));
   for (let index = node.splitCount; index > 0; index--) {
     const split = node.splits[index - 1];
-    split.turns = lasts(split) ? split.turns + 1 : 0;
+    split.turns = isStillCut(split) ? split.turns + 1 : 0;
     if (1.0 * split.turns * settings.gossipInterval > forgetMs(split.end - split.first)) split.isForgotten = true;
     if (split.turns == 0 && !split.isForgotten) removeSplit(node, split);
   }
@@ -41,7 +41,7 @@ function removeSplit(node: Node, split: Split): void {
   split.copy(node.splits[node.splitCount]);
   node.splits[node.splitCount].clear();
 }
-function lasts(split: Split): bool {
+function isStillCut(split: Split): bool {
   for (let range = 0; range < cutRanges(c); range++) {
     if (rangeFirst(c, range) == split.first && rangeEnd(c, range) == split.end) return true;
   }
@@ -62,20 +62,20 @@ function forgetMs(cutOff: u32): f64 {
 
 export function hasForgotten(node: Node, peer: Node): bool {
   for (let index = 0; index < node.splitCount; index++) {
-    if (hides(node.splits[index], node, peer)) return true;
+    if (separates(node.splits[index], node, peer)) return true;
   }
   return false;
 }
-function hides(split: Split, node: Node, peer: Node): bool {
+function separates(split: Split, node: Node, peer: Node): bool {
   return split.isForgotten && isInside(split, node) != isInside(split, peer);
 }
 function isInside(split: Split, member: Node): bool {
   return member >= split.first && member < split.end;
 }
-export function meet(node: Node, sender: Node): void {
+export function rediscover(node: Node, sender: Node): void {
   for (let index = 0; index < node.splitCount; index++) {
     const split = node.splits[index];
-    if (hides(split, node, sender)) split.isForgotten = false;
+    if (separates(split, node, sender)) split.isForgotten = false;
   }
 }
 

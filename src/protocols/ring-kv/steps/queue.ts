@@ -16,8 +16,8 @@ const RECENT: f64 = 0.2;
 export function enqueue(node: Node, tracked: u32, arriving: f64): f64 {
   const waiting = waitingNow(node);
   // A tracked entry needs only one free place.
-  const places = settings.queue + weight() - 1.0 - waiting;
-  const dropping = places >= arriving ? 0.0 : 1.0 - Math.max(places / arriving, 0.0);
+  const freePlaces = settings.queue + weight() - 1.0 - waiting;
+  const dropping = freePlaces >= arriving ? 0.0 : 1.0 - Math.max(freePlaces / arriving, 0.0);
   node.waiting = waiting + (1.0 - dropping) * arriving;
   node.countedAt = now;
   count.offered += arriving;

@@ -23,9 +23,9 @@ export function beatTick(s: u32, beats: u32): f64 {
  * variance by q * (2 - q), and q is chosen to make this 1 / w.
  */
 function phaseOf(s: u32): f64 {
-  const word = phaseWord(c, BEAT_PHASE, s) / 4294967296.0;
+  const draw = phaseWord(c, BEAT_PHASE, s) / 4294967296.0;
   const randomShare = 1.0 - Math.sqrt(Math.max(0.0, 1.0 - 1.0 / weight()));
-  if (word < randomShare) return word / randomShare;
+  if (draw < randomShare) return draw / randomShare;
   const even = phaseWord(c, EVEN_PHASE, 0) / 4294967296.0 + (s * sizes.phaseStride) / settings.subjects;
   return even - Math.floor(even);
 }
@@ -35,8 +35,8 @@ export function weight(): f64 {
 }
 /** The number of the latest heartbeat of a tracked node that has never stopped. */
 export function beatsByNow(s: u32): u32 {
-  const second = beatTick(s, 2);
-  return now < second ? 1 : Math.floor((now - second) / beatTicks()) + 2;
+  const secondBeatTick = beatTick(s, 2);
+  return now < secondBeatTick ? 1 : Math.floor((now - secondBeatTick) / beatTicks()) + 2;
 }
 
 /** The tracked node that leaves at `leaveAt`. */

@@ -43,7 +43,7 @@ export function admitCallers(): void {
 }
 
 /** Counts the copies that reach each node without the rumor in this tick. */
-export function countBearers(): void {
+export function countArrivingCopies(): void {
   previewInbox(c);
   for (let m = nextCall(); m != null; m = nextCall()) {
     if (m.hasRumor && !m.isRefused && !m.to.isInformed) m.to.bearers++;

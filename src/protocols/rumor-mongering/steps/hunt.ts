@@ -13,10 +13,11 @@ export function otherPeer(node: Node, refused: Node, attempt: u32): Node | null 
   const isGraph = getU32(c, GRAPH) == 1;
   const peers = isGraph ? node.neighbours.length : nodes.length - 1;
   if (peers < 2) return null;
-  let place = seeded.below(HUNT | attempt, drawTick(c), node, peers - 1);
+  let index = seeded.below(HUNT | attempt, drawTick(c), node, peers - 1);
   // Neighbours are distinct, so the last one can stand in for the one that refused.
-  if (isGraph) return node.neighbours[node.neighbours[place] == refused ? peers - 1 : place];
-  if (place >= Math.min(node, refused)) place++;
-  if (place >= Math.max(node, refused)) place++;
-  return nodes[place];
+  if (isGraph) return node.neighbours[node.neighbours[index] == refused ? peers - 1 : index];
+  // Step over the node itself and the peer that refused.
+  if (index >= Math.min(node, refused)) index++;
+  if (index >= Math.max(node, refused)) index++;
+  return nodes[index];
 }

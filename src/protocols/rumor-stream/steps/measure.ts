@@ -37,6 +37,7 @@ export function measure(): void {
     for (const cell of node.rows) given += popcount(cell.given);
   }
   const pairs = count.owed + up * alive;
+  // Coverage is the delivered share of all (rumor, node) pairs, expressed as a number of nodes.
   if (pairs > 0) cells.covered += (up * (count.delivered + given)) / pairs;
   cells.pairs += pairs;
   cells.owed += count.owed;
@@ -50,13 +51,13 @@ export function measure(): void {
   cells.deliveryRounds += count.deliveryTicks / period;
   cells.finished = Math.max(cells.finished, retired);
   if (!shard.isFirst) return;
-  judgeRumors();
+  measureRetiredRumors();
   cells.missedMost = Math.max(cells.missedMost, count.missedMost);
   cells.unreached += count.unreached;
 }
 
 /** Counts the nodes reached by rumors that all shards have retired in an earlier tick. */
-function judgeRumors(): void {
+function measureRetiredRumors(): void {
   const end = retiredBefore(now);
   for (let rumor = Math.floor(count.judged); rumor < end; rumor++) {
     let delivered = 0.0;

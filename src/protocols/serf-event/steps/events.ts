@@ -46,18 +46,18 @@ function isTooOld(node: Node, event: u32): bool {
 export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
   let isNew = false;
   // The slots are a ring. The word of the oldest event is read twice, because the newest events are in its lower bits.
-  const oldest = slotOf(first);
-  const newest = (1 << (oldest & 31)) - 1;
+  const oldestSlot = slotOf(first);
+  const newestMask = (1 << (oldestSlot & 31)) - 1;
   for (let step = 0; step <= sizes.cells; step++) {
-    const word = ((oldest >>> 5) + sizes.cells - step) & (sizes.cells - 1);
-    const slots = events.words[word] & (step == 0 ? newest : step == sizes.cells ? ~newest : 0xffffffff);
+    const word = ((oldestSlot >>> 5) + sizes.cells - step) & (sizes.cells - 1);
+    const slots = events.words[word] & (step == 0 ? newestMask : step == sizes.cells ? ~newestMask : 0xffffffff);
     if (slots == 0) continue;
     if (!isExchange) count.copies += popcount(slots);
     // Known events are skipped at once, unless slots were reused since the message was sent.
-    let left = first == shard.over ? slots & ~node.cells[word].held : slots;
-    while (left != 0) {
-      const bit = 31 - Math.clz32(left);
-      left ^= 1 << bit;
+    let unread = first == shard.over ? slots & ~node.cells[word].held : slots;
+    while (unread != 0) {
+      const bit = 31 - Math.clz32(unread);
+      unread ^= 1 << bit;
       const event = eventInSlot((word << 5) + bit, first);
       if (event < shard.over) count.expired++;
       else if (!holds(node, slotOf(event)) && takeEvent(node, event, isExchange)) isNew = true;

@@ -3,7 +3,7 @@
  * transmits left, then the newest. An event is dequeued after its last transmit. Each cell stores 32 event slots: a
  * `held` bit mask, and bit-sliced transmit counters (shared/steps/countdown.ts).
  */
-import { countingDown, equalTo, highest, lower, setCountdown } from "../../shared/steps/countdown";
+import { countingDown, decrement, equalTo, highestCount, setCountdown } from "../../shared/steps/countdown";
 import { Node, count, popcount, scratch, shard, sizes } from "../model";
 
 function bitOf(slot: u32): u32 {
@@ -50,7 +50,7 @@ export function takePacket(node: Node, capacity: u32): void {
   for (let i = 0; i < sizes.cells; i++) {
     if (packet[i] == 0) continue;
     const transmits = node.cells[i].transmits;
-    lower(transmits, sizes.digits, packet[i]);
+    decrement(transmits, sizes.digits, packet[i]);
     finished += popcount(packet[i] & ~countingDown(transmits, sizes.digits));
   }
   node.depth -= finished;
@@ -63,7 +63,7 @@ function pickFirst(node: Node, capacity: u32): void {
   const tier = scratch.tier;
   for (let free = capacity; free > 0; ) {
     let most = 0;
-    for (let i = 0; i < sizes.cells; i++) most = Math.max(most, highest(node.cells[i].transmits, sizes.digits, ~packet[i]));
+    for (let i = 0; i < sizes.cells; i++) most = Math.max(most, highestCount(node.cells[i].transmits, sizes.digits, ~packet[i]));
     for (let i = 0; i < sizes.cells; i++) tier.words[i] = equalTo(node.cells[i].transmits, sizes.digits, most, ~packet[i]);
     const size = tier.count();
     if (size > free) {

@@ -64,7 +64,7 @@ export function measureEvents(): void {
   const pairs = count.owed + 1.0 * live * events;
   if (pairs > 0.0) cells.covered += (live * (count.delivered + delivered)) / pairs;
   cells.queueDepthMax = Math.max(cells.queueDepthMax, shard.depthMax);
-  if (shard.isFirst) timeSpread();
+  if (shard.isFirst) recordSpreadTimes();
   addTallies();
 }
 
@@ -88,12 +88,12 @@ function recount(): u32 {
 }
 
 /** Records spread times from the previous step's totals, so their resolution is one step (a tenth of a period). */
-function timeSpread(): void {
+function recordSpreadTimes(): void {
   const last = shard.lastStep;
   const end = bornBefore(last);
   shard.isIncomplete = now > 0 && shard.born > end;
   for (let event = shard.over; event < end; event++) {
-    if (timeOf(event) > 0 && !timeEvent(event, ageOf(event, last) / period)) shard.isIncomplete = true;
+    if (timeOf(event) > 0 && !recordMilestones(event, ageOf(event, last) / period)) shard.isIncomplete = true;
   }
   shard.lastStep = now;
 }
@@ -101,7 +101,7 @@ function timeSpread(): void {
  * Records an event's age for each coverage milestone that it has newly reached.
  * @returns whether all members have the event
  */
-function timeEvent(event: u32, periods: f64): bool {
+function recordMilestones(event: u32, periods: f64): bool {
   const progress = shard.progress[slotOf(event)];
   if (progress.event != event) progress.shares = 0;
   progress.event = event;

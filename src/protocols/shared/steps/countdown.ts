@@ -23,7 +23,7 @@ export function countingDown(at: u32, words: u32): u32 {
 }
 
 /** The largest counter in the mask `among`; 0 if the mask is empty. */
-export function highest(at: u32, words: u32, among: u32): u32 {
+export function highestCount(at: u32, words: u32, among: u32): u32 {
   let remaining = among;
   let number: u32 = 0;
   for (let word = words; word > 0; word--) {
@@ -46,10 +46,10 @@ export function equalTo(at: u32, words: u32, number: u32, among: u32): u32 {
 
 /** Decrements every non-zero counter. */
 export function countDown(at: u32, words: u32): void {
-  lower(at, words, countingDown(at, words));
+  decrement(at, words, countingDown(at, words));
 }
 /** Decrements the counters in the mask `bits`, which must all be non-zero. */
-export function lower(at: u32, words: u32, bits: u32): void {
+export function decrement(at: u32, words: u32, bits: u32): void {
   let borrow = bits;
   for (let word: u32 = 0; word < words; word++) {
     const digit = getU32(at, word);

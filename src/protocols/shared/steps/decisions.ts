@@ -10,6 +10,9 @@ import { postedBytes } from "./posted-bytes";
 const DECISION_TIMES = 0;
 const LEARNED_TIMES = 1;
 
+/** The agreement invariant's position in the declaration's `never`. */
+const TWO_DECISIONS = 1;
+
 // --- Time
 
 /** Converts milliseconds to ticks; at least 1. */
@@ -87,7 +90,7 @@ export function checkDecision(ledger: Ledger, node: Node, entry: u32, content: u
   if (ledger.decisions[entry] == 0) {
     ledger.decisions[entry] = content;
     noteDecided(entry, entry + 1);
-  } else if (ledger.decisions[entry] != content) noteBroken(c, 1, node);
+  } else if (ledger.decisions[entry] != content) noteBroken(c, TWO_DECISIONS, node);
 }
 /** Whether clients have made a request since the last call. */
 export function hasNewRequests(ledger: Ledger): bool {
@@ -107,6 +110,7 @@ export function openByteCount(): void {
 export function beforeMessages(): void {
   openByteCount();
 }
+/** Closes the count that openByteCount began: the two calls add the bytes sent between them. */
 export function afterMessages(): void {
   count.allBytes += postedBytes(c);
 }
@@ -118,12 +122,12 @@ export function countLeaderBytes(mark: f64): void {
 }
 
 export function measureDecisions(): void {
-  let all = 0;
+  let completeNodes = 0;
   let most = 0;
   for (const node of shard.upNodes) {
-    if (node.decided == settings.entries) all++;
+    if (node.decided == settings.entries) completeNodes++;
     most = Math.max(most, node.decided);
   }
-  cells.knowingAll += all;
+  cells.knowingAll += completeNodes;
   cells.decidedMost = Math.max(cells.decidedMost, most);
 }

@@ -8,7 +8,7 @@ import {
   firstKey, isHostile, leaveUnanswered, mixed, mulHigh, retiredItems, secondKey,
 } from "../../../../assembly/internal";
 import { Due, Hashes, Items, Link, Node, Request, Whole, c, scratch, settings, sizes } from "./eth.model";
-import { claim, unask } from "./items";
+import { cancelRequest, claim } from "./items";
 
 /** A request carries a request id. A hash is announced with its item's type and size. */
 const REQUEST_BYTES: u32 = 8;
@@ -43,7 +43,7 @@ export function onRequest(node: Node, m: Request): void {
 }
 /** Retries the request with other peers that announced the items, starting at a random link. No peer is asked twice. */
 function askOthers(node: Node, failed: Link | null, items: Items): void {
-  unask(node, failed, items);
+  cancelRequest(node, failed, items);
   const count = node.links.length;
   const start = node.drawBelow(RETRY_STREAM, count);
   for (let step = 0; step < count; step++) {
@@ -64,25 +64,25 @@ export function noteWhole(node: Node, m: Whole): void {
  * neither, and no other peer takes its place.
  */
 export function spread(node: Node, items: Items, direct: u32, withHashes: bool): void {
-  const one = scratch.rest;
+  const singleItem = scratch.rest;
   const first = firstKey(c);
   const second = secondKey(c);
   const count = node.links.length;
   for (const item of items) {
-    one.clear();
-    one.add(item);
+    singleItem.clear();
+    singleItem.add(item);
     let remaining = direct;
     let place = 0;
     for (const link of node.links) {
       if (remaining == 0 && !withHashes) break;
-      // Each set of `direct` peers is equally likely.
+      // Selection sampling: a random number below the links left, so each set of `direct` peers is equally likely.
       const isDirect = remaining > 0 && mulHigh(mixed(first, second, node, (item << 20) | place), count - place) < remaining;
       place++;
       if (isDirect) remaining--;
       if (link.known.has(item) || !(isDirect || withHashes)) continue;
       link.known.add(item);
-      if (isDirect) sendWhole(node, link, one);
-      else node.send.hashes(link, { retired: retiredItems(c), items: one }, { bytes: OFFER_BYTES });
+      if (isDirect) sendWhole(node, link, singleItem);
+      else node.send.hashes(link, { retired: retiredItems(c), items: singleItem }, { bytes: OFFER_BYTES });
     }
   }
 }

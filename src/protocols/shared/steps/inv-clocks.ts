@@ -32,6 +32,7 @@ export function firedLink(node: Node, clocks: u32): Link | null {
   if (!node.isUp || node.dialledClocks < clocks) return null;
   let pick = node.drawBelow(LINK_STREAM | clocks, node.dialledClocks);
   for (const link of node.dialled) {
+    // Skip links whose queue is empty.
     if (node.have.countCommon(link.known) == node.have.count()) continue;
     if (pick == 0) return link;
     pick--;
@@ -47,7 +48,7 @@ export function restartDialledClocks(node: Node, clocks: u32): void {
  * The callers' clock has fired. At a node that is down it starts again.
  * @returns whether the queues are sent
  */
-export function callersFire(node: Node): bool {
+export function fireCallersClock(node: Node): bool {
   node.hasCallersClock = false;
   if (!node.isUp) runClocks(node);
   return node.isUp;

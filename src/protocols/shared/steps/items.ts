@@ -15,7 +15,7 @@ export function claim(node: Node, items: Items, open: Items): u32 {
   return items.count();
 }
 /** A peer did not deliver. Leaves in `items` those that are still missing; the node may ask other peers for them. */
-export function unask(node: Node, failed: Link | null, items: Items): void {
+export function cancelRequest(node: Node, failed: Link | null, items: Items): void {
   items.deleteAll(node.have);
   node.asked.deleteAll(items);
   node.waiting.deleteAll(items);

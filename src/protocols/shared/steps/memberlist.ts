@@ -12,15 +12,16 @@ const ROUNDING = 1e-9;
 
 export function startMemberlist(): void {
   weighTracked();
-  const digits = Math.max(Math.log(nodes.length) / LN_10, 1.0);
-  const thousandths = Math.floor(digits * 1000.0 + 1000.0 * ROUNDING);
+  const nodeScale = Math.max(Math.log(nodes.length) / LN_10, 1.0);
+  // memberlist truncates the scale to three decimals.
+  const thousandths = Math.floor(nodeScale * 1000.0 + 1000.0 * ROUNDING);
   const leastMs = (1.0 * settings.suspicionMult * thousandths * settings.probeInterval) / 1000.0;
-  const longest: f64 = settings.suspicionMaxTimeoutMult;
+  const maxMultiple: f64 = settings.suspicionMaxTimeoutMult;
   shard.suspicionTicks[0] = ticksOf(leastMs);
   if (sizes.confirmations == 0) return;
   for (let confirmations = 0; confirmations <= sizes.confirmations; confirmations++) {
     const share = Math.log(confirmations + 1) / Math.log(sizes.confirmations + 1);
-    const ms = Math.floor(leastMs * longest - share * leastMs * (longest - 1.0) + ROUNDING);
+    const ms = Math.floor(leastMs * maxMultiple - share * leastMs * (maxMultiple - 1.0) + ROUNDING);
     shard.suspicionTicks[confirmations] = ticksOf(Math.max(ms, leastMs));
   }
 }

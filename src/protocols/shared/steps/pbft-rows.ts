@@ -10,18 +10,18 @@ import { Phase, Slot, Validator, Votes, now, settings, validators } from "./pbft
 const DOUBLINGS_MAX = 6;
 
 /** Largest number of liars that the validators tolerate: fewer than a third. */
-export function faults(): u32 {
+export function faultsTolerated(): u32 {
   return Math.floor((validators.length - 1) / 3);
 }
 /** Any two sets of this size share an honest validator. It is 2 f + 1 of 3 f + 1. */
 export function quorum(): u32 {
-  return Math.floor((validators.length + faults()) / 2) + 1;
+  return Math.floor((validators.length + faultsTolerated()) / 2) + 1;
 }
 export function primaryOf(view: u32): Validator {
   return validators[view % validators.length];
 }
 export function isLiar(replica: Validator): bool {
-  return replica < settings.liars && replica < faults();
+  return replica < settings.liars && replica < faultsTolerated();
 }
 
 // --- Entries under way
@@ -38,11 +38,11 @@ export function slotOf(replica: Validator, entry: u32): Slot {
   return slot;
 }
 /** The index of a vote set. The content's lowest bit distinguishes a lying primary's two proposals. */
-export function placeOf(phase: Phase, content: u32): u32 {
+export function voteSetIndex(phase: Phase, content: u32): u32 {
   return 2 * phase + (content % 2);
 }
 export function votesOf(slot: Slot, phase: Phase, content: u32): Votes {
-  return slot.votes[placeOf(phase, content)];
+  return slot.votes[voteSetIndex(phase, content)];
 }
 /**
  * Discards the votes of an earlier view.
@@ -62,10 +62,11 @@ export function openVotes(slot: Slot, view: u32): bool {
 // --- Time
 
 /** Restarts the timeout for the next decision or the new primary. It doubles with each view that brings no decision. */
-export function restartPatience(replica: Validator): void {
+export function restartTimeout(replica: Validator): void {
   if (replica.decided >= settings.entries) replica.patienceEnd = NO_ALARM;
   else {
     const from = replica.isChanging ? now : Math.max(now, requestTick(replica.decided));
+    // The timeout times 2^(failed - 1).
     replica.patienceEnd = from + (ticksOf(settings.viewTimeout) << (Math.max(1, replica.failed) - 1));
   }
   scheduleReplica(replica);
@@ -78,12 +79,12 @@ export function noteFailure(replica: Validator): void {
 }
 export function noteProgress(replica: Validator): void {
   replica.failed = 0;
-  restartPatience(replica);
+  restartTimeout(replica);
 }
 
 export function startIfNew(replica: Validator): void {
   if (replica.started) return;
   replica.started = true;
   replica.mergeAt = 0;
-  restartPatience(replica);
+  restartTimeout(replica);
 }

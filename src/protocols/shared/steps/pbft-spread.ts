@@ -4,11 +4,11 @@
  */
 import { inOrder } from "./committee-order";
 import { ticksOf } from "./decisions";
-import { scheduleReplica, placeOf, slotOf } from "./pbft-rows";
+import { scheduleReplica, voteSetIndex, slotOf } from "./pbft-rows";
 import { Merged, Phase, Slot, Validator, c, count, now, settings, sizes, validators } from "./pbft.model";
 
 /** Bytes that an aggregate of signatures has beyond a single one. */
-const AGGREGATE_MORE = 32;
+const AGGREGATE_EXTRA_BYTES = 32;
 
 export function isGossip(): bool {
   return sizes.relayFanout > 0;
@@ -18,7 +18,7 @@ export function isMerging(): bool {
 }
 
 /** How many validators get a message. */
-function receivers(): u32 {
+function receiverCount(): u32 {
   return isGossip() ? Math.min(sizes.relayFanout, validators.length - 1) : validators.length - 1;
 }
 function otherValidator(replica: Validator, index: u32): Validator {
@@ -36,21 +36,21 @@ export function sendProposal(replica: Validator, to: Validator, content: u32, vi
   count.prePrepares++;
 }
 export function spreadProposal(replica: Validator, content: u32, view: u32, entry: u32): void {
-  for (let i = 0; i < receivers(); i++) sendProposal(replica, nextReceiver(replica, i), content, view, entry);
+  for (let i = 0; i < receiverCount(); i++) sendProposal(replica, nextReceiver(replica, i), content, view, entry);
 }
 export function spreadViewChange(replica: Validator, view: u32, voter: Validator): void {
-  for (let i = 0; i < receivers(); i++) replica.send.viewChange(nextReceiver(replica, i), { view, voter });
-  count.viewChanges += receivers();
+  for (let i = 0; i < receiverCount(); i++) replica.send.viewChange(nextReceiver(replica, i), { view, voter });
+  count.viewChanges += receiverCount();
 }
 export function spreadNewView(replica: Validator, view: u32): void {
-  for (let i = 0; i < receivers(); i++) replica.send.newView(nextReceiver(replica, i), { view });
-  count.newViews += receivers();
+  for (let i = 0; i < receiverCount(); i++) replica.send.newView(nextReceiver(replica, i), { view });
+  count.newViews += receiverCount();
 }
 
 /** Sends a newly seen vote, either immediately or merged with the votes that arrive within `mergeWait`. */
 export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content: u32, voter: Validator): void {
   if (isMerging()) {
-    slot.fresh.add(placeOf(phase, content));
+    slot.fresh.add(voteSetIndex(phase, content));
     if (replica.mergeAt != 0) return;
     replica.mergeAt = now + ticksOf(sizes.mergeMs);
     scheduleReplica(replica);
@@ -58,8 +58,8 @@ export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content
   }
   const view = isGossip() ? slot.votesView : replica.view;
   const entry = slot.entry!;
-  const all = receivers();
-  for (let i = 0; i < all; i++) {
+  const receivers = receiverCount();
+  for (let i = 0; i < receivers; i++) {
     // nextReceiver is too large to be inlined, and most messages are votes.
     const to = isGossip() ? nextReceiver(replica, i) : otherValidator(replica, i);
     if (phase == Phase.prepare) replica.send.prepare(to, { content, view, entry, voter });
@@ -68,8 +68,8 @@ export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content
   countVotesSent(phase);
 }
 function countVotesSent(phase: Phase): void {
-  if (phase == Phase.prepare) count.prepares += receivers();
-  else count.commits += receivers();
+  if (phase == Phase.prepare) count.prepares += receiverCount();
+  else count.commits += receiverCount();
 }
 
 /** The wait is over. Each set of votes that has a new one goes to a few validators. */
@@ -77,19 +77,20 @@ export function sendMerged(replica: Validator): void {
   replica.mergeAt = 0;
   for (let entry = replica.decided; entry < replica.decided + settings.window; entry++) {
     const slot = slotOf(replica, entry);
-    for (const place of slot.fresh) sendSet(replica, slot, place);
+    for (const setIndex of slot.fresh) sendSet(replica, slot, setIndex);
     slot.fresh.clear();
   }
 }
 /** Sends one merged vote set. The view and the content's lowest bit identify the proposal. */
-function sendSet(replica: Validator, slot: Slot, place: u32): void {
-  const phase = Math.floor(place / 2) as Phase;
-  const content = place % 2;
+function sendSet(replica: Validator, slot: Slot, setIndex: u32): void {
+  // The inverse of voteSetIndex.
+  const phase = Math.floor(setIndex / 2) as Phase;
+  const content = setIndex % 2;
   const view = slot.votesView;
   const entry = slot.entry!;
-  const merged = slot.votes[place] as u32 as Merged;
-  const bytes = AGGREGATE_MORE + Math.ceil(validators.length / 8);
-  for (let i = 0; i < receivers(); i++) {
+  const merged = slot.votes[setIndex] as u32 as Merged;
+  const bytes = AGGREGATE_EXTRA_BYTES + Math.ceil(validators.length / 8);
+  for (let i = 0; i < receiverCount(); i++) {
     const to = nextReceiver(replica, i);
     if (phase == Phase.prepare) replica.send.prepare(to, { content, view, entry, voter: replica, merged }, { bytes });
     else replica.send.commit(to, { content, view, entry, voter: replica, merged }, { bytes });

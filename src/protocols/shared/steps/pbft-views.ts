@@ -6,32 +6,32 @@
  */
 import { carry, openCarried } from "./carried";
 import { askFor } from "./decisions";
-import { faults, isUnderWay, noteFailure, openVotes, primaryOf, quorum, restartPatience, slotOf } from "./pbft-rows";
+import { faultsTolerated, isUnderWay, noteFailure, openVotes, primaryOf, quorum, restartTimeout, slotOf } from "./pbft-rows";
 import { isGossip, spreadNewView, spreadViewChange } from "./pbft-spread";
-import { boundContent, prepare, propose } from "./pbft-votes";
+import { prepare, propose, requiredContent } from "./pbft-votes";
 import { NewView, Node, Validator, ViewChange, count, settings, validators } from "./pbft.model";
 
 /** The timer of a view change starts when a quorum has asked. Until then the validator repeats its request. A primary has no timer. */
-export function onPatienceEnd(replica: Validator): void {
-  const isTimed = replica.isChanging ? askersFrom(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
-  if (isTimed) seekView(replica, replica.view + 1);
+export function onViewTimeout(replica: Validator): void {
+  const hasTimedOut = replica.isChanging ? countRequestsFrom(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
+  if (hasTimedOut) requestView(replica, replica.view + 1);
   else {
-    restartPatience(replica);
+    restartTimeout(replica);
     if (replica.isChanging) spreadViewChange(replica, replica.view, replica);
   }
 }
 /** Validators that asked for this view or a later one. */
-function askersFrom(replica: Validator, view: u32): u32 {
+function countRequestsFrom(replica: Validator, view: u32): u32 {
   let askers = 0;
   for (const asked of replica.viewChanges) if (asked >= view) askers++;
   return askers;
 }
 
-function seekView(replica: Validator, view: u32): void {
+function requestView(replica: Validator, view: u32): void {
   noteFailure(replica);
   replica.view = view;
   replica.isChanging = true;
-  restartPatience(replica);
+  restartTimeout(replica);
   spreadViewChange(replica, view, replica);
   countRequest(replica, replica, view);
 }
@@ -46,13 +46,13 @@ export function onViewChange(replica: Validator, m: ViewChange): void {
  * The new primary takes over at a quorum.
  */
 function countRequest(replica: Validator, voter: Validator, view: u32): void {
-  const isFirst = replica.viewChanges[voter] < replica.view && view >= replica.view;
+  const isNewRequester = replica.viewChanges[voter] < replica.view && view >= replica.view;
   replica.viewChanges[voter] = view;
-  const askers = askersFrom(replica, replica.view);
-  const ahead = askersFrom(replica, replica.view + 1);
-  if (isFirst && replica.isChanging && askers == quorum()) restartPatience(replica);
-  if (ahead > faults()) seekView(replica, nextAskedView(replica));
-  else if (replica.isChanging && primaryOf(replica.view) == replica && askers - ahead >= quorum()) takeOver(replica);
+  const forThisOrLater = countRequestsFrom(replica, replica.view);
+  const forLater = countRequestsFrom(replica, replica.view + 1);
+  if (isNewRequester && replica.isChanging && forThisOrLater == quorum()) restartTimeout(replica);
+  if (forLater > faultsTolerated()) requestView(replica, nextAskedView(replica));
+  else if (replica.isChanging && primaryOf(replica.view) == replica && forThisOrLater - forLater >= quorum()) takeOver(replica);
 }
 function nextAskedView(replica: Validator): u32 {
   let least = 0xffffffff;
@@ -63,46 +63,46 @@ function nextAskedView(replica: Validator): u32 {
 /** The new primary collects what the validators that asked have prepared. */
 function takeOver(primary: Validator): void {
   const view = primary.view;
-  let informed = primary;
+  let bestInformed = primary;
   for (const other of validators) {
-    if (primary.viewChanges[other] == view && other.decided > informed.decided) informed = other;
+    if (primary.viewChanges[other] == view && other.decided > bestInformed.decided) bestInformed = other;
   }
-  openCarried(primary.carried, view, informed);
+  openCarried(primary.carried, view, bestInformed);
   for (const other of validators) {
     if (primary.viewChanges[other] != view) continue;
-    for (let entry = informed.decided; isUnderWay(other, entry); entry++) {
+    for (let entry = bestInformed.decided; isUnderWay(other, entry); entry++) {
       const slot = slotOf(other, entry);
       carry(primary.carried, entry, slot.preparedView, slot.prepared);
     }
   }
   count.viewsBegun++;
   spreadNewView(primary, view);
-  enter(primary, view);
+  enterView(primary, view);
 }
 
 export function onNewView(replica: Validator, m: NewView): void {
   // The primary may have gone on to another view meanwhile.
   if (!isAhead(replica, m.view) || primaryOf(m.view).carried.term != m.view) return;
   if (isGossip()) spreadNewView(replica, m.view);
-  enter(replica, m.view);
+  enterView(replica, m.view);
 }
 /** Whether a view has not begun for the validator. */
 function isAhead(replica: Validator, view: u32): bool {
   return view > replica.view || (view == replica.view && replica.isChanging);
 }
 /** The validator prepares what the primary carries over, and the proposals that it has kept. */
-function enter(replica: Validator, view: u32): void {
+function enterView(replica: Validator, view: u32): void {
   const carried = primaryOf(view).carried;
   replica.view = view;
   replica.isChanging = false;
   replica.firstProposed = carried.first;
-  restartPatience(replica);
+  restartTimeout(replica);
   if (replica.decided < carried.first) askFor(replica, carried.informed);
   for (let entry = carried.first; entry < carried.first + settings.window; entry++) {
     if (!isUnderWay(replica, entry)) continue;
     const slot = slotOf(replica, entry);
     if (!openVotes(slot, view)) continue;
-    const bound = boundContent(view, entry);
+    const bound = requiredContent(view, entry);
     if (bound != 0) slot.proposed = bound;
     if (slot.proposed != 0) prepare(replica, slot);
   }

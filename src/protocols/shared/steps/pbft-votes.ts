@@ -20,7 +20,7 @@ function freshContent(view: u32, variant: u32): u32 {
   return 2 * (view + 1) + variant;
 }
 /** What the primary of a view must propose for an entry; 0 when it may propose any content. */
-export function boundContent(view: u32, entry: u32): u32 {
+export function requiredContent(view: u32, entry: u32): u32 {
   return contentCarried(primaryOf(view).carried, view, entry);
 }
 
@@ -33,9 +33,9 @@ export function propose(replica: Validator): void {
   for (let entry = first; entry < born && isUnderWay(replica, entry); entry++) {
     const slot = slotOf(replica, entry);
     if (!openVotes(slot, view) || slot.proposed != 0) continue;
-    const bound = boundContent(view, entry);
-    slot.proposed = bound == 0 ? freshContent(view, 0) : bound;
-    if (bound == 0 && isLiar(replica)) proposeTwo(replica, entry);
+    const required = requiredContent(view, entry);
+    slot.proposed = required == 0 ? freshContent(view, 0) : required;
+    if (required == 0 && isLiar(replica)) proposeTwo(replica, entry);
     else spreadProposal(replica, slot.proposed, view, entry);
     prepare(replica, slot);
   }
@@ -50,8 +50,8 @@ function proposeTwo(replica: Validator, entry: u32): void {
 /** Accepts the first proposal for an entry in a view. A proposal for a future view is kept for later. */
 export function takeProposal(replica: Validator, m: PrePrepare): void {
   const isWanted = m.view >= replica.view && isUnderWay(replica, m.entry) && openVotes(slotOf(replica, m.entry), m.view);
-  const bound = boundContent(m.view, m.entry);
-  if (!isWanted || (bound != 0 && bound != m.content) || slotOf(replica, m.entry).proposed != 0) {
+  const required = requiredContent(m.view, m.entry);
+  if (!isWanted || (required != 0 && required != m.content) || slotOf(replica, m.entry).proposed != 0) {
     countRedundant();
     return;
   }
@@ -68,7 +68,7 @@ export function prepare(replica: Validator, slot: Slot): void {
   const primary = primaryOf(replica.view);
   votesOf(slot, Phase.prepare, slot.proposed).add(primary);
   if (replica != primary) castVote(replica, slot, Phase.prepare, slot.proposed);
-  weigh(replica, slot);
+  checkQuorums(replica, slot);
 }
 function castVote(replica: Validator, slot: Slot, phase: Phase, content: u32): void {
   votesOf(slot, phase, content).add(replica);
@@ -96,7 +96,7 @@ export function takeVotes(replica: Validator, m: Prepare, phase: Phase): void {
   if (isGossip()) spreadVote(replica, slot, phase, m.content, m.voter);
   if (m.view > replica.view) return;
   if (isLiar(replica) && !slot.hasLied) lie(replica, slot);
-  weigh(replica, slot);
+  checkQuorums(replica, slot);
 }
 /** @returns whether any vote is new */
 function addVotes(votes: Votes, m: Prepare): bool {
@@ -111,7 +111,7 @@ function addVotes(votes: Votes, m: Prepare): bool {
 }
 
 /** Checks the paper's two predicates: prepared, and committed-local. */
-function weigh(replica: Validator, slot: Slot): void {
+function checkQuorums(replica: Validator, slot: Slot): void {
   const content = slot.proposed;
   if (content == 0 || replica.isChanging || slot.isDecided) return;
   if (votesOf(slot, Phase.prepare, content).count() < quorum()) return;

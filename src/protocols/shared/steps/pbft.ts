@@ -9,7 +9,7 @@ import {
 } from "./decisions";
 import { scheduleReplica, noteProgress, primaryOf, startIfNew } from "./pbft-rows";
 import { isGossip, sendMerged } from "./pbft-spread";
-import { askForView, onPatienceEnd } from "./pbft-views";
+import { askForView, onViewTimeout } from "./pbft-views";
 import { advance, propose, takeProposal, takeVotes } from "./pbft-votes";
 import {
   Kind, Message, News, Node, Phase, PrePrepare, Prepare, Validator, addTallies, c, deliver, now, shard, validators, world,
@@ -58,7 +58,7 @@ function onAlarm(replica: Validator): void {
   const mark = bytesMark();
   if (replica.mergeAt != 0 && replica.mergeAt <= now) sendMerged(replica);
   scheduleReplica(replica);
-  if (replica.patienceEnd <= now) onPatienceEnd(replica);
+  if (replica.patienceEnd <= now) onViewTimeout(replica);
   if (isPrimary(replica)) countLeaderBytes(mark);
 }
 function isPrimary(node: Node): bool {

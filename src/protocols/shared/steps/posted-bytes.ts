@@ -8,6 +8,7 @@ import { sendPosted } from "../../../../assembly/runtime/stages/outbox";
 export function postedBytes(c: u32): f64 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPosted(c);
   const counts = getU32(c, SENT_COUNTS_AT);
+  // The engine counts the messages with and without a payload, which have fixed sizes, and separately all further bytes.
   const copies = getF64(counts, SENT) * toF64(bytesOf(c, COPY, 0));
   return copies + getF64(counts, REQUESTED) * toF64(bytesOf(c, CONTROL, 0)) + getF64(counts, BYTES);
 }

@@ -7,7 +7,7 @@ import {
   mulHigh, rangeEnd, rangeFirst, setU32, trackedIndex, threefry, toF64,
 } from "../../../../assembly/internal";
 
-/** Layout of the cache of `hitNodes`: the last outage mask, and the number of nodes that it affects. */
+/** Layout of the cache of `countNodesInOutages`: the last outage mask, and the number of nodes that it affects. */
 const COUNTED: u32 = 0;
 const HIT: u32 = 1;
 const SEARCH_STREAM: u32 = 0xfb000006;
@@ -20,7 +20,7 @@ export function isGone(c: u32, node: u32, other: u32): bool {
 }
 
 /** Whether there is no outage and no partition: all nodes reach each other. */
-export function isWhole(c: u32): bool {
+export function isFullyConnected(c: u32): bool {
   return getU32(c, OUTAGES_NOW) == 0 && !hasCutIds(c);
 }
 
@@ -28,9 +28,9 @@ export function isWhole(c: u32): bool {
  * Number of nodes that `node` cannot reach. For nodes that are both down and cut off it uses the expected number.
  * @param memo two words of the running shard
  */
-export function goneNodes(c: u32, memo: u32, node: u32): f64 {
+export function countUnreachable(c: u32, memo: u32, node: u32): f64 {
   const nodes = toF64(getU32(c, NODES));
-  const down = toF64(hitNodes(c, memo, getU32(c, OUTAGES_NOW)));
+  const down = toF64(countNodesInOutages(c, memo, getU32(c, OUTAGES_NOW)));
   if (!hasCutIds(c)) return down;
   const cut = toF64(nodesBeyondCuts(c, node));
   return cut + down - (cut * down) / nodes;
@@ -54,7 +54,7 @@ function nodesBeyondCuts(c: u32, node: u32): u32 {
 }
 
 /** A random untracked node that `node` cannot reach; NONE if there is none. */
-export function goneBeyondTracked(c: u32, trackedCount: u32, node: u32): u32 {
+export function pickUnreachableUntracked(c: u32, trackedCount: u32, node: u32): u32 {
   const nodes = getU32(c, NODES);
   const first = threefry(getU32(c, SEED), SEARCH_STREAM, getU32(c, TICK), node);
   for (let step: u32 = 0; step < mul32(3, nodes); step++) {
@@ -66,9 +66,9 @@ export function goneBeyondTracked(c: u32, trackedCount: u32, node: u32): u32 {
 
 /**
  * The number of nodes affected by any outage in the mask, cached until the mask changes.
- * @param memo as in goneNodes
+ * @param memo as in countUnreachable
  */
-export function hitNodes(c: u32, memo: u32, outages: u32): u32 {
+export function countNodesInOutages(c: u32, memo: u32, outages: u32): u32 {
   if (getU32(memo, COUNTED) == outages) return getU32(memo, HIT);
   const hits = getU32(c, OUTAGE_HITS_AT);
   let count: u32 = 0;

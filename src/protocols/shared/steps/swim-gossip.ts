@@ -6,7 +6,7 @@
  */
 import { ATTEMPTS, EXCHANGE, PARTNERS, drawnMember, isListed, phaseWord } from "../../../../assembly/internal";
 import { coin } from "./coin";
-import { beliefOf, hasLeft, hear } from "./swim-news";
+import { applyUpdate, beliefOf, hasLeft } from "./swim-news";
 import { attach, hearPacket, packQueue } from "./swim-packets";
 import { memberWeight, nodeOfTracked, trackedOfNode } from "./swim-tracked";
 import {
@@ -141,10 +141,11 @@ function writeStates(node: Node, m: Exchange | null): void {
 function mergeStates(node: Node, states: States): bool {
   let isNew = false;
   for (let s = 0; s < settings.subjects; s++) {
+    // The status is in the low 2 bits, and the incarnation in the next 8.
     const state = states[Math.floor(s / 3)] >>> ((s % 3) * STATE_BITS);
     const given = (state & 3) as Status;
     const status = given == Status.left ? Status.dead : given == Status.alive ? Status.alive : Status.suspect;
-    if (hear(node, s, status, (state >>> 2) & 255, given == Status.left ? nodeOfTracked(s) : node)) isNew = true;
+    if (applyUpdate(node, s, status, (state >>> 2) & 255, given == Status.left ? nodeOfTracked(s) : node)) isNew = true;
   }
   return isNew;
 }

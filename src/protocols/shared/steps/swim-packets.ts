@@ -4,8 +4,8 @@
  * `pack`, send the message with the returned size, and pass the message to `attach`.
  */
 import { coin } from "./coin";
-import { ACCUSER_MASK, hear } from "./swim-news";
-import { isHit, newsWeight } from "./swim-tracked";
+import { ACCUSER_MASK, applyUpdate } from "./swim-news";
+import { isHitByOutage, newsWeight } from "./swim-tracked";
 import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes } from "./swim.model";
 
 /** Random stream that decides whether an update fits into a packet. */
@@ -39,7 +39,7 @@ export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
     const bytes = member.status == Status.alive ? sizes.aliveBytes : sizes.alarmBytes;
     const allBytes = bytes * newsWeight(s);
     // An outage creates news about all its nodes at once. Other news comes one by one.
-    const needed: f64 = isHit(s) ? allBytes : bytes;
+    const needed: f64 = isHitByOutage(s) ? allBytes : bytes;
     if (needed <= capacity || (capacity >= bytes && coin(c, PLACES | (number << 8) | s, node) * needed < capacity)) {
       addPiece(s, member.status, member.incarnation, member.accuser);
       packed += Math.floor(Math.min(allBytes, capacity));
@@ -104,7 +104,7 @@ export function hearPacket(node: Node, packet: Packet): bool {
   let isNew = false;
   for (let i = 0; i < packet.count; i++) {
     const piece = packet.pieces[i];
-    if (hear(node, piece.subject, piece.status, piece.incarnation, piece.accuser)) isNew = true;
+    if (applyUpdate(node, piece.subject, piece.status, piece.incarnation, piece.accuser)) isNew = true;
   }
   return isNew;
 }

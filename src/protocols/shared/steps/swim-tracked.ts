@@ -29,7 +29,7 @@ function groupOf(node: Node): u32 {
   const outages = outagesOf(node);
   return outages == 0 ? UNHIT : lowestBit(outages);
 }
-export function isHit(s: u32): bool {
+export function isHitByOutage(s: u32): bool {
   return outagesOf(nodeOfTracked(s)) != 0;
 }
 
@@ -84,7 +84,7 @@ export function representativeOf(node: Node, peer: Node): u32 | null {
   for (let i = 0; i < settings.subjects; i++) {
     const s = (peer + i) % settings.subjects;
     if (sideOf(nodeOfTracked(s)) != side) continue;
-    if (!isHit(s)) return s;
+    if (!isHitByOutage(s)) return s;
     found = s;
   }
   return found;

@@ -8,7 +8,7 @@ import {
   bornBefore, bornNow, giveBirth, isHostile, keepRunning, leaveUnanswered, measureItems, retiredItems, startItems, takeItems, toMs,
 } from "../../../../assembly/internal";
 import { runClocks } from "./inv-clocks";
-import { claim, unask } from "./items";
+import { cancelRequest, claim } from "./items";
 import {
   Checked, Due, Getdata, Inv, Items, Link, Node, Traffic, Tx, c, cells, now, scratch, settings, shard, ticks,
 } from "./transaction.model";
@@ -49,7 +49,7 @@ function idBytes(count: u32): u32 {
 /** Answers a request. On a timeout, the engine hands a request back to its sender (`isOwn`), which retries. */
 export function onGetdata(node: Node, m: Getdata): void {
   if (m.isOwn) {
-    unask(node, m.link as Link | null, m.items);
+    cancelRequest(node, m.link as Link | null, m.items);
     askAmong(node, 0, node.dialled.length, m.items);
     askAmong(node, node.dialled.length, node.callers.length, m.items);
     return;
@@ -103,7 +103,7 @@ export function startTransactions(): void {
   }
   shard.firstInvMs = 4294967295.0;
 }
-export function bearTransactions(): void {
+export function createTransactions(): void {
   const born = bornNow(c);
   for (let item = bornBefore(c); item < born; item++) {
     const author = giveBirth(c, item, scratch.items) as Node | null;
