@@ -7,8 +7,10 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { listedBenches } from "../../src/gate/suites/list.js";
 import { wasmRecordSchema } from "../../src/records/wasm/record.js";
+import { wasmContent } from "../../src/report/documents/wasm/document.js";
 import { hearsay } from "../cli/hearsay.js";
 import { sample } from "../sample.js";
+import { terminalText } from "../terminal.js";
 import { projectWith } from "./project.js";
 import { FORMS, functionProject, MODULE } from "./wasm-forms.js";
 
@@ -97,4 +99,8 @@ it("compares a stateful function from the same state, and times the first call a
   expect(JSON.parse(stdout)).toMatchObject({
     function: { firstCallSize: 2, sizes: [{ inputs: 64 }, { inputs: 64 }] },
   });
+  // No size was timed, so there is no table of sizes.
+  const text = terminalText(wasmContent([wasmRecordSchema.parse(JSON.parse(stdout))]));
+  expect(text).toContain("first call");
+  expect(text).not.toMatch(/^size$/m);
 });

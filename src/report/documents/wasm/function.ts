@@ -169,7 +169,8 @@ const ARM = { wasm: 0, ts: 1 } as const;
 
 function sizesTable({ boundary, function: fn }: WasmRecord): Table {
   const { sizes, unit } = fn!;
-  const rows = sizes.map((size, at) => ({ ...size, point: boundary[0]?.points[at] }));
+  const all = sizes.map((size, at) => ({ ...size, point: boundary[0]?.points[at] }));
+  const rows = all.some(({ point, shares }) => point ?? shares) ? all : [];
   type Row = (typeof rows)[number];
   return tableOf(`Time per call by size in ${unit}, with a breakdown of the WASM time`, rows, [
     ["Size", ({ size }) => formatCount(size), "text", "size"],
