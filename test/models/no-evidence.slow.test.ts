@@ -143,6 +143,30 @@ it.each<[string, Partial<ScenarioSettings>, string]>([
   expect(plain(JSON.stringify([content.answer, content.facts, content.notes]))).toContain(reason);
 });
 
+it("takes a stream's time to coverage as a lower bound when deliveries are missing", async () => {
+  const gossipsub = protocols.find(({ id }) => id === "gossipsub")!;
+  const metWith = async (items: number, partition: string[]): Promise<string[]> =>
+    (await outcomeOf(gossipsub, { parameters: { items }, partition })).met;
+  // With 80 % delivered, half of the nodes know at the 62nd percentile of the deliveries, not at the median.
+  expect(await metWith(10, ["10%@0"])).not.toContain("timeTo50");
+  expect(await metWith(10, [])).toContain("timeTo50");
+  // The time of a single item is exact.
+  expect(await metWith(1, ["10%@0"])).toContain("timeTo50");
+});
+
+it("meets no goal on the last failover while a Redis shard is lost", async () => {
+  const redis = protocols.find(({ id }) => id === "redis-cluster")!;
+  const times = ["promotedAll", "adoptedAll"];
+  const metAfter = async (crash: string[]): Promise<string[]> => {
+    const { met, metrics } = await outcomeOf(redis, { crash, stop: { maxRounds: 60 } });
+    expect(metrics["promotions"]).toBe(1);
+    return times.filter((name) => met.includes(name));
+  };
+  expect(await metAfter(["10@1s"])).toEqual(times);
+  // Nodes 0 and 1 are a master and its only replica.
+  expect(await metAfter(["10@1s", "0..1@1s"])).toEqual([]);
+});
+
 it("does not call a time better that leaves out half of the work", async () => {
   const cutOff = { protocol: "kad-dht", nodes: 30, partition: ["50%@0s"], stop: { maxRounds: 15 } };
   const { answer, facts } = await runOf(

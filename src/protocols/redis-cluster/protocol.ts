@@ -104,10 +104,12 @@ const named: Measures["named"] = {
   }),
   promotedAll: measure("time", "from a crash until the last new master is elected", "lower", {
     from: "promotedAllSteps",
+    unfinished: ["shardsLost"],
     ...FAILOVER,
   }),
   adoptedAll: measure("time", "from a crash until all nodes know the new masters", "lower", {
     from: "adoptedAllSteps",
+    unfinished: ["shardsLost"],
     ...FAILOVER,
   }),
   pfailFirst: measure("time", "from a crash until a node suspects it (PFAIL)", "lower", {

@@ -4,7 +4,7 @@
  * (`MeasureText.unfinished`). If too much is unfinished, the time is dropped or marked as a lower
  * bound.
  */
-import type { Measure } from "./common.js";
+import { STORED_TIMES, type Measure } from "./common.js";
 import type { Metrics } from "./counts.js";
 
 /** A little work is still in flight when any trial ends. */
@@ -46,4 +46,10 @@ export function withUnfinished(
       lowerBounds.push(name);
   }
   return { metrics, lowerBounds };
+}
+
+/** The times to coverage of a stream leave out the deliveries that never arrived. */
+export function asStreamMeasure(measure: Measure): Measure {
+  const isTimeToCoverage = STORED_TIMES.some(({ standsFor }) => standsFor === measure.name);
+  return isTimeToCoverage ? { ...measure, unfinished: ["residue"] } : measure;
 }
