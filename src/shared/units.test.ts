@@ -18,12 +18,16 @@ describe("a duration", () => {
 
 describe("a number with a unit", () => {
   const ms = { min: 0, max: 60_000, unit: "ms" };
+  const seconds = { min: 0.1, max: 86_400, unit: "s" };
   const bytes = { min: 0, max: 1e9, integer: true, unit: "bytes" };
   it.each([
     ["1ms", ms, 1],
     ["0.07 s", ms, 70],
     [" 1 min", ms, 60_000],
     ["50", ms, 50],
+    ["10s", seconds, 10],
+    ["1m30s", seconds, 90],
+    ["500 ms", seconds, 0.5],
     ["10 kB", bytes, 10_000],
     ["2MiB", bytes, 2_097_152],
     ["5 Mbit/s", { min: 0, max: 1e9, unit: "kbit/s" }, 5000],
