@@ -39,6 +39,37 @@ describe("an error", () => {
     expect([crashes, printed(0)]).toEqual([[], ["Error: heard"]]);
   });
 
+  it("that an unhandledRejection listener rethrows is an uncaught exception", async () => {
+    const { crashes, printed } = await runNodes(
+      ({ id }) => {
+        process.on("unhandledRejection", (error) => {
+          throw error;
+        });
+        process.on("exit", (code) => console.log("exit", code));
+        if (id === 0)
+          process.on("uncaughtException", (error, origin) => console.log(origin, error.message));
+        void Promise.reject(new Error("again"));
+      },
+      { nodes: 2 },
+    );
+    expect([printed(0), printed(1)[0]]).toEqual([["uncaughtException again"], "exit 1"]);
+    expect(crashes.map(({ node }) => node)).toEqual([1]);
+  });
+
+  it("stands in for a rejection's reason that has no stack, as in Node", async () => {
+    const { crashes, printed } = await runNodes(() => {
+      process.on("uncaughtException", (error: NodeJS.ErrnoException) =>
+        console.log(error.code, error.message.split("reason ").at(-1)),
+      );
+      // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- The test is about such reasons.
+      for (const reason of [undefined, "text", new Error("own")]) void Promise.reject(reason);
+    });
+    expect([crashes, printed(0)]).toEqual([
+      [],
+      ['ERR_UNHANDLED_REJECTION "undefined".', 'ERR_UNHANDLED_REJECTION "text".', "undefined own"],
+    ]);
+  });
+
   it("has a stack in the user's files", async ({ onTestFinished }) => {
     const folder = mkdtempSync(join(tmpdir(), "hearsay-stack-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -4,6 +4,7 @@
  */
 import { AsyncResource } from "node:async_hooks";
 import type { EventEmitter } from "node:events";
+import { format } from "node:util";
 import { drain } from "./queues.js";
 import { Schedule } from "./schedule.js";
 import type { Packet, World } from "./world.js";
@@ -199,8 +200,14 @@ export class Loop {
     const origin = promise === undefined ? "uncaughtException" : "unhandledRejection";
     try {
       if (promise !== undefined && this.events?.emit(origin, error, promise) === true) return;
-      this.events?.emit("uncaughtExceptionMonitor", error, origin);
-      if (this.events?.emit("uncaughtException", error, origin) !== true) this.exit(error, 1);
+    } catch (rethrown) {
+      this.uncaught(rethrown);
+      return;
+    }
+    try {
+      const reported = promise === undefined ? error : rejectionError(error);
+      this.events?.emit("uncaughtExceptionMonitor", reported, origin);
+      if (this.events?.emit("uncaughtException", reported, origin) !== true) this.exit(error, 1);
     } catch (second) {
       this.fail(second);
     }
@@ -254,6 +261,18 @@ export class Loop {
     // libuv runs the close callbacks of one round from the last to the first.
     for (const callback of this.#closing.splice(0).reverse()) this.#run(callback);
   }
+}
+
+/** What Node passes to "uncaughtException" listeners for a rejection: a reason without a stack is wrapped in an error. */
+function rejectionError(reason: unknown): unknown {
+  const isObject = typeof reason === "object" && reason !== null;
+  if (isObject && Object.hasOwn(reason, "stack")) return reason;
+  const message =
+    "This error originated either by throwing inside of an async function without a catch block, " +
+    "or by rejecting a promise which was not handled with .catch(). " +
+    `The promise rejected with the reason "${isObject ? "#<Object>" : format("%s", reason)}".`;
+  const fields = { code: "ERR_UNHANDLED_REJECTION", name: "UnhandledPromiseRejection" };
+  return Object.assign(new Error(message), fields);
 }
 
 function enter(loop: Loop | undefined): void {
