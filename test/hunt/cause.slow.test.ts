@@ -139,6 +139,25 @@ describe("a replay", () => {
     ]);
   });
 
+  it("tells a refused connection from a lost one", async () => {
+    const { run } = project(`import { connect, createServer } from "node:net";
+      export default { nodes: 4, within: 2, always: { any: () => true },
+        start({ id }) {
+          if (id !== 3) createServer().listen(80);
+          for (const peer of id === 0 ? [1, 2, 3] : [])
+            setTimeout(() => connect(80, "node-" + peer).on("error", () => {}), 2500 + peer);
+        } };`);
+    const { stdout } = await run(
+      "replay ./a.node.ts --nodes 4 --kill 1@2s..3s --crash 2@2s..3s --trace --no-report",
+    );
+    expect(stdout.match(/node 0 sends.*/g)!.slice(0, 3)).toEqual([
+      "node 0 sends to 1 on connection 1 (refused, port 80 is closed): TCP open",
+      "node 0 sends to 2 on connection 2 (lost): TCP open",
+      "node 0 sends to 3 on connection 3: TCP open",
+    ]);
+    expect(stdout).toContain("node 0 gets from 3 on connection 3: TCP reset");
+  });
+
   it("through check has the content of a message that is lost as it leaves", async () => {
     const { run } = project(nodeWith(ONCE));
     const { stdout } = await run(

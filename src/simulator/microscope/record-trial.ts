@@ -128,6 +128,7 @@ export async function recordOn<T>(
   host?.watchPackets((packet) =>
     recorder.posted(contentOf(packet, webSockets.read(packet)), packet.signal !== undefined),
   );
+  recorder.hasEnded = (node) => host?.scripts?.hasEnded(node) === true;
   host?.watchArrivals((isRead) => recorder.delivered(isRead));
   const look = (c: number, tick: number): void => {
     recorder.look(c, tick);

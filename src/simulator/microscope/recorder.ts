@@ -64,6 +64,8 @@ export class Recorder implements Witness {
   from: number | undefined;
   /** The tick of the last call of `look`. */
   lastTick = 0;
+  /** Whether a node is down only because its process has ended, so that its machine still answers TCP. */
+  hasEnded: (node: number) => boolean = () => false;
   readonly #words: Uint32Array;
   readonly #bundle: WatchedBundle;
   readonly #knowledge: News;
@@ -131,7 +133,10 @@ export class Recorder implements Witness {
 
   gone(c: number, m: number): void {
     const waiting = this.#takeInFlight(this.#word(c, CONTEXT.TICK), m);
-    if (waiting !== undefined) waiting.seen.lost = "at its receiver";
+    if (waiting === undefined) return;
+    const { seen } = waiting;
+    const isRefused = seen.connection !== undefined && this.hasEnded(seen.to);
+    seen.lost = isRefused ? "at a closed port" : "at its receiver";
   }
 
   waiting(c: number, m: number, ticks: number): void {

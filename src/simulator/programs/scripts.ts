@@ -126,6 +126,11 @@ export class ScriptHost implements Runner {
     return this.#processes[node]!.hasSocket(packet);
   }
 
+  /** Whether the node's process has ended while its machine stays up, so that all its ports are closed. */
+  hasEnded(node: number): boolean {
+    return this.#withoutProcess.has(node);
+  }
+
   afterCall(node: number): void {
     this.#listener?.(this.#parts.engine.now / US_PER_MS, node);
   }

@@ -44,8 +44,10 @@ export function traceLines(
 const connectionText = ({ connection }: SeenMessage): string =>
   connection === undefined ? "" : ` on connection ${connection}`;
 
-function lossText({ lost, port, connection }: SeenMessage): string {
+function lossText({ lost, kind, port, connection }: SeenMessage): string {
   if (lost === undefined) return "";
+  if (lost === "at a closed port" && kind === "TCP open")
+    return ` (refused, port ${port} is closed)`;
   if (lost === "at a closed port" && connection !== undefined) return " (lost, connection closed)";
   return lost === "at a closed port" && port !== undefined
     ? ` (lost, port ${port} is closed)`
