@@ -46,6 +46,11 @@ export interface AdviseOptions {
 const SEED_STRIDE = 100_000;
 const SEEDS = 2 ** 32 - SEED_STRIDE;
 const STEPS = ["crashes, pauses and loss", "larger clusters", "search for a change", "trade-off"];
+/** Indexes into STEPS. */
+const GROWTH_STEP = 1;
+const SEARCH_STEP = 2;
+const TRADE_OFF_STEP = 3;
+const OUT_OF_BUDGET = { outcome: "undecided", undecidedBy: "budget" } as const;
 
 /** Creates and caches the studies for a question. Studies with the same size, values and seed share their trials. */
 class Studies {
@@ -82,18 +87,18 @@ class Studies {
 }
 
 /** @throws InputError for an unsupported size or goal; Interrupted if aborted before the first results */
-export async function advise(asked: Question, options: AdviseOptions): Promise<Findings> {
-  const { configuration, seed, stalls } = asked;
+export async function advise(givenQuestion: Question, options: AdviseOptions): Promise<Findings> {
+  const { configuration, seed, stalls } = givenQuestion;
   const { signal, onProgress } = options;
-  const nodes = nodesOf(configuration);
-  const question = checked(asked, nodes);
+  const nodes = checkedNodeCount(configuration);
+  const question = checkQuestion(givenQuestion, nodes);
   const searches =
     options.searches && (question.goals.length > 0 || question.pauseMs !== undefined);
-  const count = stalls === undefined ? (searches ? 3 : 2) : 4;
+  const lastStep = stalls !== undefined ? TRADE_OFF_STEP : searches ? SEARCH_STEP : GROWTH_STEP;
   let step = 0;
   let done = 0;
   const pool = new TrialPool();
-  pool.onTrial = () => onProgress?.(`${STEPS[step]}: trial ${++done}`, step, count);
+  pool.onTrial = () => onProgress?.(`${STEPS[step]}: trial ${++done}`, step, lastStep + 1);
   const studies = new Studies(pool, question, nodes);
   try {
     pool.signal = signal;
@@ -101,7 +106,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
     // Reject invalid goals before any trial starts.
     await base.goals(0);
     const answers = await base.answers();
-    step++;
+    step = GROWTH_STEP;
     const studyAt = (size: number): Study => studies.of(base.values, "row", size);
     const findings: Findings = {
       status: "complete",
@@ -118,7 +123,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
       searched: [],
       change: null,
     };
-    step++;
+    step = SEARCH_STEP;
     pool.signal = AbortSignal.any([signal, AbortSignal.timeout(options.budgetMs)]);
     const search = new Search(question, base, {
       of: (values) => studies.of(values, "search"),
@@ -128,11 +133,11 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
     let found = findings;
     try {
       const [result, advised] = needsSearch
-        ? await searched(findings, question, search)
+        ? await searchForChange(findings, question, search)
         : [findings];
       found = result;
       if (stalls === undefined) return found;
-      step++;
+      step = TRADE_OFF_STEP;
       const tradeOff = await tradeOffOf(search, { base, advised }, (values) =>
         studies.of(values, "row"),
       );
@@ -140,9 +145,9 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
     } catch (error) {
       if (!pool.signal.aborted) throw error;
       const status = signal.aborted ? "partial" : "complete";
-      if (!needsSearch || found !== findings) return { ...found, status };
-      const open = { outcome: "undecided", undecidedBy: "budget" } as const;
-      return { ...found, searched: search.ranges(), ...open, status };
+      const isSearchUnfinished = needsSearch && found === findings;
+      if (!isSearchUnfinished) return { ...found, status };
+      return { ...found, searched: search.ranges(), ...OUT_OF_BUDGET, status };
     }
   } catch (error) {
     throw signal.aborted ? new Interrupted("interrupted before the results were complete") : error;
@@ -152,7 +157,7 @@ export async function advise(asked: Question, options: AdviseOptions): Promise<F
 }
 
 /** Searches for a change. Returns the updated findings, and the study of the recommended values if there are any. */
-async function searched(
+async function searchForChange(
   findings: Findings,
   question: Question,
   search: Search,
@@ -162,12 +167,14 @@ async function searched(
   const hasNoFailover = answers.causes?.some(
     ({ trials, lateMs }) => lateMs === null && trials === answers.trials,
   );
-  const isLost = ({ value, measure }: GoalRecord): boolean =>
+  const neverHappens = ({ value, measure }: GoalRecord): boolean =>
     value === null && measure !== "longestPause";
-  if (hasNoFailover === true && answers.goals.some(isLost))
+  if (hasNoFailover === true && answers.goals.some(neverHappens))
     return [{ ...findings, outcome: "impossible" }];
-  const unknown = (stalls?.unbounded ?? 0) * (stalls?.weekly ?? 0);
-  if (answers.goals.some(({ measure, limit }) => measure === NEEDLESS && unknown > limit)) {
+  const unboundedPerWeek = (stalls?.unbounded ?? 0) * (stalls?.weekly ?? 0);
+  if (
+    answers.goals.some(({ measure, limit }) => measure === NEEDLESS && unboundedPerWeek > limit)
+  ) {
     return [{ ...findings, outcome: "undecided", undecidedBy: "stalls" }];
   }
   // If only the number of trials is too low, other settings would be undecided too.
@@ -191,7 +198,7 @@ async function searched(
  * Validates the question, and adds the default goal for --stalls.
  * @throws InputError
  */
-function checked(question: Question, nodes: number): Question {
+function checkQuestion(question: Question, nodes: number): Question {
   const { goals, stalls, pauseMs, machines, configuration } = question;
   for (const goal of goals.filter(isNeedlessGoal)) {
     needlessLimit(goal);
@@ -240,7 +247,7 @@ function stallsOf(stalls: Stalls, { exposed }: Study): NonNullable<Findings["sta
   };
 }
 
-function nodesOf(configuration: Configuration): number {
+function checkedNodeCount(configuration: Configuration): number {
   const { size, system, settings, entries } = configuration;
   if (size === undefined) {
     const first = settings.flatMap(({ sources }) => sources)[0]?.at ?? entries[0]?.key;
@@ -256,7 +263,7 @@ function nodesOf(configuration: Configuration): number {
   );
 }
 
-function shown({ spec, sources }: Setting, value: number): string {
+function settingText({ spec, sources }: Setting, value: number): string {
   return valueText(spec.form ?? "whole", value, sources.at(-1)?.text);
 }
 
@@ -268,12 +275,12 @@ function namedParameters(
 ): Findings["read"]["parameters"] {
   const { preset, protocol } = configuration;
   const specs = findProtocol(protocol)!.parameters;
-  const own: Values = {
+  const configured: Values = {
     ...parametersOf(configuration, values),
     ...("voters" in specs && { voters: nodes }),
   };
-  const all = { ...defaultsOf(configuration), ...own };
-  const names = Object.keys({ ...PRESETS[preset]!.parameters, ...own });
+  const all = { ...defaultsOf(configuration), ...configured };
+  const names = Object.keys({ ...PRESETS[preset]!.parameters, ...configured });
   return Object.fromEntries(
     names.map((name) => [name, specs[name]!.choices?.[all[name]!] ?? all[name]!]),
   );
@@ -301,7 +308,7 @@ export function readOf(configuration: Configuration, nodes: number): Findings["r
         const { at, by } = each.sources.at(-1) ?? {};
         return row(
           each.key,
-          shown(each, each.value),
+          settingText(each, each.value),
           each.spec.sets,
           at,
           each.isStated ? "--set" : by === "--env" ? by : undefined,
@@ -360,8 +367,8 @@ async function changeOf(
       .filter(({ key, value }) => values[key] !== value)
       .map((each) => ({
         key: each.key,
-        from: shown(each, each.value),
-        to: shown(each, values[each.key]!),
+        from: settingText(each, each.value),
+        to: settingText(each, values[each.key]!),
       })),
     parameters: namedParameters(configuration, values, cluster.nodes),
     diff: diffOf(configuration, values),

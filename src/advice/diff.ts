@@ -25,6 +25,13 @@ const OWN_FILES = {
   cassandra: "cassandra.yaml",
 };
 
+const OWN_SYNTAXES = {
+  consul: "hcl",
+  redis: "directive",
+  etcd: "yaml",
+  cassandra: "yaml",
+} as const;
+
 /** A key without its block, and its new value. */
 type Item = readonly [name: string, text: string, isString: boolean];
 
@@ -32,14 +39,18 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   const changed = configuration.settings.filter(({ key, value }) => values[key] !== value);
   const textOf = ({ key, spec }: Setting, like?: string): string =>
     valueText(spec.form ?? "whole", values[key]!, like);
-  const own = configuration.entries.filter((entry) => isMark(configuration.family, entry));
-  const isPasted = (setting: Setting): boolean =>
-    (setting.sources.at(-1) === undefined ? own : [setting.sources.at(-1)!.entry]).every(
-      ({ syntax }) => syntax === "paste",
-    );
-  if (own.length > 0 && changed.every(isPasted)) {
+  const systemEntries = configuration.entries.filter((entry) =>
+    isMark(configuration.family, entry),
+  );
+  // Values that come from pasted redis-cli output have no file to edit, so they are changed by a command.
+  const isPasted = ({ sources }: Setting): boolean => {
+    const source = sources.at(-1);
+    const entries = source === undefined ? systemEntries : [source.entry];
+    return entries.every(({ syntax }) => syntax === "paste");
+  };
+  if (systemEntries.length > 0 && changed.every(isPasted)) {
     const added = changed.map((setting) => `CONFIG SET ${setting.key} ${textOf(setting)}`);
-    return [unplaced("command", [], added)];
+    return [hunkWithoutLine("command", [], added)];
   }
   const replaced = changed.flatMap((setting) =>
     setting.sources.map((source) => replacement(setting, source, textOf(setting, source.text))),
@@ -50,7 +61,7 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
       const old = valueText(each.spec.form ?? "whole", each.value);
       const fresh = textOf(each);
       const name = shortName(each.key);
-      return unplaced("variable", [`${name} ${old}`], [`${name} ${fresh}`]);
+      return hunkWithoutLine("variable", [`${name} ${old}`], [`${name} ${fresh}`]);
     });
   const missing = changed.filter(({ sources, isStated }) => sources.length === 0 && !isStated);
   const items = missing.map((each): Item => [
@@ -71,10 +82,11 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
 }
 
 /** A hunk that belongs to no line of the input. */
-function unplaced(kind: Hunk["kind"], removed: string[], added: string[]): Hunk {
+function hunkWithoutLine(kind: Hunk["kind"], removed: string[], added: string[]): Hunk {
   return { kind, file: null, line: null, removed, added };
 }
 
+/** Matches the variable names that are derived from a key, such as ETCD_ELECTION_TIMEOUT_MS. */
 function variableForm(name: string): RegExp {
   const words = name.replace(/^cluster-/, "").replace(/[-_]/g, "_");
   return new RegExp(
@@ -83,6 +95,7 @@ function variableForm(name: string): RegExp {
   );
 }
 
+/** The hunk that changes one source to `text`: its whole line if that is safe to show, else only the key and value. */
 function replacement({ key, spec, value }: Setting, source: Source, text: string): Hunk {
   const { at, entry, by } = source;
   const name = shortName(key);
@@ -131,14 +144,14 @@ function additions(
   if (configuration.isEmbedded) {
     const added = items.map(([name, text]) => `${name}=${text}`);
     const target = "etcd-arg of each server";
-    return [{ ...unplaced("value", [], added), target }];
+    return [{ ...hunkWithoutLine("value", [], added), target }];
   }
   const servers = new Servers(configuration.family, configuration.entries);
   // Never insert next to a conditional key, whose branch may not be taken.
-  const own = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
-  const inBlock = own.filter(({ path }) => block !== undefined && path.at(-2) === block);
-  const isFirst = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
-  const candidates = (inBlock.length > 0 ? inBlock : own).filter(
+  const systemEntries = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
+  const inBlock = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
+  const isFirstOnLine = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
+  const candidates = (inBlock.length > 0 ? inBlock : systemEntries).filter(
     ({ origin, syntax, path, key }) =>
       syntax !== "paste" &&
       // Skip the variables of Ansible roles, whose names differ from the keys.
@@ -149,37 +162,37 @@ function additions(
       (inBlock.length > 0 || !/^gossip_[lw]an$/.test(path.at(-2) ?? "")),
   );
   const inFiles = candidates.filter(({ origin }) => origin === "file");
-  const shared = inFiles.length > 0 ? inFiles : candidates;
+  const preferred = inFiles.length > 0 ? inFiles : candidates;
   // Prefer lines that can be shown: by default, git apply needs a line of context after each hunk.
-  const fitness = (entry: Entry): number =>
-    isFirst(entry)
-      ? 1 +
-        Number(isHarmless(entry.key.lineHead + entry.key.text + entry.key.lineTail, configuration))
-      : 0;
-  const ordered = shared.toSorted((a, b) => fitness(a) - fitness(b));
-  // Insert the key once per container, script command or node file.
+  const fitness = (entry: Entry): number => {
+    if (!isFirstOnLine(entry)) return 0;
+    const { lineHead, text, lineTail } = entry.key;
+    return isHarmless(lineHead + text + lineTail, configuration) ? 2 : 1;
+  };
+  const ordered = preferred.toSorted((a, b) => fitness(a) - fitness(b));
+  // Insert the key once per container, script command or node file. The Map keeps the last entry of each: the fittest.
   const ownerOf = (entry: Entry): string =>
     servers.commandOf(entry) === undefined ? `member ${entry.member}` : `unit ${entry.unit}`;
   const anchors = [...new Map(ordered.map((entry) => [ownerOf(entry), entry])).values()];
   const newBlock = inBlock.length > 0 ? undefined : block;
-  if (anchors.length === 0 && own.some(({ name }) => /(?:REDIS|VALKEY)_NODES$/.test(name))) {
+  if (
+    anchors.length === 0 &&
+    systemEntries.some(({ name }) => /(?:REDIS|VALKEY)_NODES$/.test(name))
+  ) {
     const added = blockLines("directive", undefined, items);
     const product = configuration.system.name.toLowerCase();
     const target = `a file that each container mounts at /opt/bitnami/${product}/mounted-etc/overrides.conf`;
-    return [{ ...unplaced("value", [], added), target }];
+    return [{ ...hunkWithoutLine("value", [], added), target }];
   }
   if (anchors.length === 0) {
-    const syntax = ({ consul: "hcl", redis: "directive" } as const)[
-      configuration.family as "consul"
-    ];
-    const added = blockLines(syntax ?? "yaml", newBlock, items);
-    return [{ ...unplaced("value", [], added), target: OWN_FILES[configuration.family] }];
+    const added = blockLines(OWN_SYNTAXES[configuration.family], newBlock, items);
+    return [{ ...hunkWithoutLine("value", [], added), target: OWN_FILES[configuration.family] }];
   }
   return anchors.map((anchor) => {
     const hasEmptyBlock =
-      own.some(({ path }) => path.name === newBlock) && anchor.syntax === "json";
+      systemEntries.some(({ path }) => path.name === newBlock) && anchor.syntax === "json";
     const added = linesBefore(anchor, configuration, newBlock, items);
-    const kind = isFirst(anchor) && !hasEmptyBlock ? "lines" : "value";
+    const kind = isFirstOnLine(anchor) && !hasEmptyBlock ? "lines" : "value";
     return { kind, ...placeOf(anchor.key), removed: [], added };
   });
 }
@@ -230,9 +243,10 @@ function linesBefore(
   }
   const lineStart = anchor.key.start - anchor.key.lineHead.length;
   const before = anchor.key.file.text.slice(Math.max(0, lineStart - 200), lineStart);
-  const isInFlow = quote !== "" && /[,[]\s*$/.test(before);
-  const isItem = head.includes("-") || isInFlow;
-  const tail = /\\[ \t]*\n$/.test(before) && head + quote !== "" ? " \\" : isInFlow ? "," : "";
+  const isInBracketList = quote !== "" && /[,[]\s*$/.test(before);
+  const isItem = head.includes("-") || isInBracketList;
+  const isContinued = /\\[ \t]*\n$/.test(before) && head + quote !== "";
+  const tail = isContinued ? " \\" : isInBracketList ? "," : "";
   const hcl = `-hcl=${blockLines("hcl", block, items).join(" ").replace(/ +/g, " ")}`;
   if (block !== undefined) return [`${head}'${hcl}'${tail}`];
   const words = named.flatMap(([name, text]) => {
@@ -241,7 +255,7 @@ function linesBefore(
   });
   if (!isItem && origin === "flag") return [head + words.join(" ") + tail];
   return words.map((word) => {
-    const sign = quote || (/^\d+$/.test(word) ? '"' : "");
-    return head + sign + word + sign + tail;
+    const wordQuote = quote || (/^\d+$/.test(word) ? '"' : "");
+    return head + wordQuote + word + wordQuote + tail;
   });
 }

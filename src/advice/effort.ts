@@ -39,31 +39,37 @@ const LARGE_MS = 50_000;
 /** Above this size, a search with pause trials uses half of the budget, leaving fewer trials for the risk curves. */
 const CHEAP_NODES = 25;
 const SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
+/** Shares of the budget for crash trials, for those of a table row, and for zone loss trials. */
+const CRASH_SHARE = 0.3;
+const ROW_CRASH_SHARE = 0.08;
+const LOSS_SHARE = 0.15;
+/** Zone loss is not simulated if one trial would take more than this share of the large budget. */
+const ONE_LOSS_SHARE_MAX = 0.4;
 
-/** @param asked the value of --trials, which scales all other trial counts */
-export function effortOf(cost: Cost, purpose: Purpose, asked: number | undefined): Effort {
+/** @param givenTrials the value of --trials, which scales all other trial counts */
+export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | undefined): Effort {
   const { trialMs, lossMs, isDecidedByCrash } = cost;
-  const scale = (asked ?? CRASHES_MAX) / CRASHES_MAX;
-  const allMs = (cost.nodes <= SMALL_NODES ? SMALL_MS : LARGE_MS) * scale;
-  const isShared = cost.searchesPauses && cost.nodes > CHEAP_NODES;
-  const ownMs = isShared ? allMs / 2 : allMs;
-  const within = (count: number, min: number, max: number): number =>
+  const scale = (givenTrials ?? CRASHES_MAX) / CRASHES_MAX;
+  const budgetMs = (cost.nodes <= SMALL_NODES ? SMALL_MS : LARGE_MS) * scale;
+  const sharesWithSearch = cost.searchesPauses && cost.nodes > CHEAP_NODES;
+  const studyMs = sharesWithSearch ? budgetMs / 2 : budgetMs;
+  const clampCount = (count: number, min: number, max: number): number =>
     Math.max(min, Math.min(max, Math.floor(count)));
-  const most = isShared && purpose !== "answer" ? CRASHES_MAX / 2 : CRASHES_MAX;
+  const crashesMax = sharesWithSearch && purpose !== "answer" ? CRASHES_MAX / 2 : CRASHES_MAX;
+  const crashShare = purpose === "row" ? ROW_CRASH_SHARE : CRASH_SHARE;
   const crashes =
-    asked ?? within(((purpose === "row" ? 0.08 : 0.3) * ownMs) / trialMs, CRASHES_MIN, most);
-  const pauses = (share: number, ms = ownMs): number =>
-    within((share * SHARES[purpose] * ms) / trialMs, crashes, PAUSES_MAX);
+    givenTrials ?? clampCount((crashShare * studyMs) / trialMs, CRASHES_MIN, crashesMax);
+  // The number of trials at one pause length that fit into `share` of the budget.
+  const pauseTrials = (share: number, ms = studyMs): number =>
+    clampCount((share * SHARES[purpose] * ms) / trialMs, crashes, PAUSES_MAX);
   // Finding the start of the risk curve takes two or three pause lengths; its rising part takes six.
-  const start = pauses(isDecidedByCrash ? 0.6 : 0.2);
+  const start = pauseTrials(isDecidedByCrash ? 0.6 : 0.2);
+  const isLossTooSlow = lossMs > LARGE_MS * Math.max(1, scale) * ONE_LOSS_SHARE_MAX;
   return {
     crashes,
-    rise: isDecidedByCrash ? start : Math.min(start, pauses(0.05)),
+    rise: isDecidedByCrash ? start : Math.min(start, pauseTrials(0.05)),
     start,
-    goal: pauses(0.6, allMs),
-    losses:
-      lossMs > LARGE_MS * Math.max(1, scale) * 0.4
-        ? 0
-        : within((0.15 * allMs) / lossMs, 1, crashes),
+    goal: pauseTrials(0.6, budgetMs),
+    losses: isLossTooSlow ? 0 : clampCount((LOSS_SHARE * budgetMs) / lossMs, 1, crashes),
   };
 }

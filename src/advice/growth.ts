@@ -38,10 +38,10 @@ export async function growthOf(
   ]);
   const seen = new Set<string>();
   return rows.map(({ missed, ...row }, index) => {
-    const isShort = pauseMs !== undefined && (row.longestPauseMs ?? Infinity) < pauseMs;
+    const missesPause = pauseMs !== undefined && (row.longestPauseMs ?? Infinity) < pauseMs;
     const goals = [
       ...missed.map((text) => `the goal ${text} is missed`),
-      ...(isShort ? [`a pause of ${formatDuration(pauseMs)} is not survived`] : []),
+      ...(missesPause ? [`a pause of ${formatDuration(pauseMs)} is not survived`] : []),
     ];
     // Goals that are already missed at the current size are not caused by growth.
     if (index === 0) for (const text of goals) seen.add(text);
@@ -55,13 +55,14 @@ export async function growthOf(
   });
 }
 
-const SAME = { ms: 0, pauseMs: 0, bytes: 1 };
+/** The extrapolation for a size that was simulated: no added time, and traffic times 1. */
+const NO_GROWTH = { ms: 0, pauseMs: 0, bytes: 1 };
 
-async function figuresOf(study: Study, nodes: number, grown = SAME): Promise<Figures> {
-  const asked = [study.times(), study.longestPause(), study.bytes(), study.goals()] as const;
-  const [times, pauseMs, bytes, goals] = await Promise.all(asked);
+async function figuresOf(study: Study, nodes: number, grown = NO_GROWTH): Promise<Figures> {
+  const pending = [study.times(), study.longestPause(), study.bytes(), study.goals()] as const;
+  const [times, pauseMs, bytes, goals] = await Promise.all(pending);
   const missed = goals.filter((goal) => {
-    if (grown === SAME || goal.value === null) return goal.state === "missed";
+    if (grown === NO_GROWTH || goal.value === null) return goal.state === "missed";
     const isTime = times.some(({ measure }) => measure === goal.measure);
     const factor = goal.measure === "bytesPerNodeSecond" ? grown.bytes : 1;
     return !holds(goal, goal.value * factor + (isTime ? grown.ms : 0));
@@ -69,7 +70,7 @@ async function figuresOf(study: Study, nodes: number, grown = SAME): Promise<Fig
   const { mean, count } = times[0]!.ms;
   return {
     nodes,
-    by: grown === SAME ? "trials" : "formula",
+    by: grown === NO_GROWTH ? "trials" : "formula",
     ms: mean === null || count < study.effort.crashes ? null : mean + grown.ms,
     longestPauseMs: pauseMs === null ? null : pauseMs + grown.pauseMs,
     pauseTrials: study.effort.start,

@@ -23,7 +23,10 @@ export function nodesOf({ entries }: Configuration) {
     const [, host = "", port = "", flags = "", master, link, ranges = ""] =
       FIELDS.exec(key.lineTail) ?? [];
     const isDown = /\b(?:fail|noaddr)\b/.test(flags) || link === "disconnected";
-    const slots = sum([...ranges.matchAll(/(\d+)(?:-(\d+))?/g)], ([, a, b = a]) => +b! - +a! + 1);
+    const slots = sum(
+      [...ranges.matchAll(/(\d+)(?:-(\d+))?/g)],
+      ([, first, last = first]) => Number(last) - Number(first) + 1,
+    );
     return {
       id: key.text,
       host,
@@ -43,7 +46,7 @@ export function layoutOf(configuration: Configuration): Layout | undefined {
   const { size, facts } = configuration;
   const ids = new Set(["-", ...nodes.map(({ id }) => id)]);
   const live = nodes.filter(({ isDown }) => !isDown);
-  const isWhole =
+  const isComplete =
     nodes.length === size?.nodes &&
     sum(nodes, ({ slots }) => slots) >= SLOTS &&
     live.every(({ master, host }) => ids.has(master!) && host !== "") &&
@@ -51,8 +54,13 @@ export function layoutOf(configuration: Configuration): Layout | undefined {
     new Set(live.map(({ host }) => LOOPBACK.test(host))).size === 1;
   const shards = nodes
     .filter(({ hasSlots }) => hasSlots)
-    .map((own) => [own, ...nodes.filter(({ master, isDown }) => master === own.id && !isDown)]);
-  return isWhole && shards.length > 0 && !facts[0]?.flag ? shards : undefined;
+    .map((shardMaster) => [
+      shardMaster,
+      ...nodes.filter(({ master, isDown }) => master === shardMaster.id && !isDown),
+    ]);
+  // The only fact of Redis is its replica count. --replicas describes another layout than the real one.
+  const hasReplicasFlag = facts[0]?.flag !== undefined;
+  return isComplete && shards.length > 0 && !hasReplicasFlag ? shards : undefined;
 }
 
 /** The effect of losing each host, worst first. A failover needs a live replica and votes from a majority of masters. */
@@ -60,33 +68,39 @@ export function lossesOf(layout: Layout) {
   const hosts = Map.groupBy(layout.flat(), ({ host }) => host);
   hosts.delete("");
   const losses = [...hosts].map(([host, nodes]) => {
-    const hit = layout.filter(([master]) => master!.isDown || master!.host === host);
+    const leaderless = layout.filter(([master]) => master!.isDown || master!.host === host);
     // The live replicas of each shard that needs a new master.
-    const spare = hit.map((shard) => shard.slice(1).filter((node) => node.host !== host).length);
-    const mastersUp = layout.length - hit.length;
-    const shardsLost = spare.filter((n) => !n).length;
+    const spare = leaderless.map(
+      (shard) => shard.slice(1).filter((node) => node.host !== host).length,
+    );
+    const mastersUp = layout.length - leaderless.length;
+    const shardsLost = spare.filter((replicas) => replicas === 0).length;
     const risk: HostRisk = { ...nodes[0]!.at, mastersUp, shardsLost };
     const isFatal = shardsLost > 0 || 2 * mastersUp <= layout.length;
     return { host, nodes: nodes.length, spare, risk, isFatal };
   });
-  return losses.sort((a, b) => +b.isFatal - +a.isFatal || b.spare.length - a.spare.length);
+  return losses.sort(
+    (a, b) => Number(b.isFatal) - Number(a.isFatal) || b.spare.length - a.spare.length,
+  );
 }
 
 /** Plans failovers so that, where possible, each host has fewer than half of the masters. Returns the new layout. */
-export function balanced(layout: Layout): Layout {
+export function balanceMasters(layout: Layout): Layout {
   const shards = [...layout];
-  const most = Math.floor((shards.length - 1) / 2);
-  const load = (host: string): number => shards.filter(([own]) => own!.host === host).length;
+  const mastersPerHostMax = Math.floor((shards.length - 1) / 2);
+  const mastersOn = (host: string): number =>
+    shards.filter(([shardMaster]) => shardMaster!.host === host).length;
   /** Moves one master off a host, along an augmenting path as in bipartite matching. */
   const relieve = (host: string, seen: Set<string>): boolean => {
     const moves = layout
       .flatMap((shard, index) =>
         shards[index]![0]!.host === host ? shard.map((node) => ({ node, index })) : [],
       )
-      .sort((a, b) => load(a.node.host) - load(b.node.host));
+      .sort((a, b) => mastersOn(a.node.host) - mastersOn(b.node.host));
     for (const { node, index } of moves) {
       if (seen.has(node.host)) continue;
-      if (load(node.host) >= most && !relieve(node.host, seen.add(node.host))) continue;
+      if (mastersOn(node.host) >= mastersPerHostMax && !relieve(node.host, seen.add(node.host)))
+        continue;
       shards[index] = [node, ...layout[index]!.filter((each) => each !== node)];
       return true;
     }
@@ -95,6 +109,6 @@ export function balanced(layout: Layout): Layout {
   // CLUSTER FAILOVER needs the old master.
   if (layout.some(([master]) => master!.isDown)) return layout;
   for (const { host } of lossesOf(layout))
-    while (load(host) > most && relieve(host, new Set([host])));
+    while (mastersOn(host) > mastersPerHostMax && relieve(host, new Set([host])));
   return shards;
 }

@@ -39,32 +39,35 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
     if (hunk.kind !== "lines") return hunk;
     const file = configuration.files[hunk.file! - 1]!;
     if (!stored.has(file)) stored.set(file, storedLines(file));
-    const [own = "", next] = stored.get(file)!.slice(hunk.line! - 1, hunk.line! + 1);
-    const mark = own.startsWith(BOM) ? BOM : "";
-    const bare = (line: string): string => line.replace(/\r?\n$/, "");
-    const line = bare(own).slice(mark.length);
+    const [storedLine = "", next] = stored.get(file)!.slice(hunk.line! - 1, hunk.line! + 1);
+    const bom = storedLine.startsWith(BOM) ? BOM : "";
+    const withoutEnding = (line: string): string => line.replace(/\r?\n$/, "");
+    const line = withoutEnding(storedLine).slice(bom.length);
     const byHand = { ...hunk, kind: "value" } as const;
     if (line !== file.text.slice(...file.spanOf(hunk.line!))) return byHand;
     let { removed, added } = hunk;
-    if (mark !== "") {
+    if (bom !== "") {
       // The mark must stay at the start of the file, so a new first line replaces the old one.
       if (removed.length === 0 && !isHarmless(line, configuration)) return byHand;
       added = removed.length === 0 ? [...added, line] : added;
-      removed = [mark + line];
-      added = added.with(0, mark + added[0]!);
+      removed = [bom + line];
+      added = added.with(0, bom + added[0]!);
     }
-    const crlf = (own.endsWith("\n") ? own : stored.get(file)![0]!).endsWith("\r\n");
-    const after = removed.length === 0 ? own : next;
-    const isShown =
-      after !== undefined &&
-      isHarmless(after, configuration) &&
-      (after.endsWith("\r\n") === crlf || !after.endsWith("\n"));
-    const open = isShown ? !after.endsWith("\n") : removed.length > 0 && !own.endsWith("\n");
+    const crlf = (storedLine.endsWith("\n") ? storedLine : stored.get(file)![0]!).endsWith("\r\n");
+    const contextLine = removed.length === 0 ? storedLine : next;
+    const hasContext =
+      contextLine !== undefined &&
+      isHarmless(contextLine, configuration) &&
+      (contextLine.endsWith("\r\n") === crlf || !contextLine.endsWith("\n"));
+    // Whether the hunk reaches the end of a file that lacks a final line ending.
+    const open = hasContext
+      ? !contextLine.endsWith("\n")
+      : removed.length > 0 && !storedLine.endsWith("\n");
     return {
       ...hunk,
       removed,
       added,
-      ...(isShown && { context: bare(after) }),
+      ...(hasContext && { context: withoutEnding(contextLine) }),
       ...((crlf || open) && { ends: { crlf, open } }),
     };
   });
@@ -81,8 +84,8 @@ export function patchPathsOf(
     .map(({ number, path }) => [number, realpathSync(path)] as const);
   const holdsAll = (folder: string): boolean =>
     changed.every(([, path]) => {
-      const way = relative(folder, path);
-      return !isAbsolute(way) && way.split(sep)[0] !== "..";
+      const fromFolder = relative(folder, path);
+      return !isAbsolute(fromFolder) && fromFolder.split(sep)[0] !== "..";
     });
   const here = realpathSync(".");
   let folder = holdsAll(here) ? here : dirname(changed[0]![1]);

@@ -6,7 +6,7 @@ import type { PauseCurve, PausePoint } from "../records/advice/record.js";
 import { highestChance } from "../shared/statistics/interval.js";
 
 /** The error rate of each bound. With it, 300 pauses without an alarm show a risk below 1 %. */
-const DOUBT = 0.05;
+const ERROR_RATE = 0.05;
 /** The search for the first alarms ends when its bounds differ by this share. */
 const PRECISION = 0.03;
 /** The number of points between the first alarms and the length at which every pause causes one. */
@@ -26,7 +26,7 @@ export interface PauseTrials {
 /** A point with one-sided Clopper-Pearson bounds (1934). */
 export function pointOf(ms: number, alarms: number, trials: number): PausePoint {
   const highest = (seen: number): number =>
-    Number(highestChance(seen, trials, 1 - DOUBT, 1e-7).toPrecision(4));
+    Number(highestChance(seen, trials, 1 - ERROR_RATE, 1e-7).toPrecision(4));
   return {
     ms,
     alarms,
@@ -37,7 +37,10 @@ export function pointOf(ms: number, alarms: number, trials: number): PausePoint 
 }
 
 /** Runs growing batches of trials at one pause length, until an alarm occurs or the maximum is reached. */
-export async function tried({ counts, alarmsAt }: PauseTrials, ms: number): Promise<PausePoint> {
+export async function testPause(
+  { counts, alarmsAt }: PauseTrials,
+  ms: number,
+): Promise<PausePoint> {
   for (let trials = counts.first; ; trials = Math.min(counts.most, 3 * trials)) {
     const alarms = await alarmsAt(ms, trials);
     if (alarms > 0 || trials >= counts.most) return pointOf(ms, alarms, trials);
@@ -45,7 +48,7 @@ export async function tried({ counts, alarmsAt }: PauseTrials, ms: number): Prom
 }
 
 /** Rounds down to three significant digits, in steps of at most 100 ms. */
-function rounded(ms: number): number {
+function roundDown(ms: number): number {
   const unit = 10 ** Math.max(0, Math.min(2, Math.floor(Math.log10(Math.max(1, ms))) - 2));
   return Math.floor(ms / unit) * unit;
 }
@@ -60,9 +63,9 @@ export async function firstAlarms(trials: PauseTrials, alarmMs: number): Promise
   let low = trials.safeMs;
   let high = alarmMs;
   for (let gap = PRECISION * high; high - low > PRECISION * high; gap *= 2) {
-    const next = rounded(Math.max(high - gap, (low + high) / 2));
+    const next = roundDown(Math.max(high - gap, (low + high) / 2));
     if (next <= low) break;
-    const point = await tried(trials, next);
+    const point = await testPause(trials, next);
     points.push(point);
     if (point.alarms === 0) low = next;
     else high = next;
@@ -82,24 +85,24 @@ export async function withRise(
   lastMs: number,
   untilMs = Infinity,
 ): Promise<PausePoint[]> {
-  const isFull = ({ alarms, trials: all }: PausePoint): boolean => alarms === all;
+  const alwaysAlarms = ({ alarms, trials: total }: PausePoint): boolean => alarms === total;
   const from = clearMs({ safeMs: trials.safeMs, points: [...known] });
-  const to = known.find(isFull)?.ms ?? Math.max(lastMs, from);
+  const to = known.find(alwaysAlarms)?.ms ?? Math.max(lastMs, from);
   const lengths = Array.from(
     { length: RISE_POINTS },
     (_, index) => from + ((to - from) * (index + 1)) / RISE_POINTS,
   );
   const points: PausePoint[] = [];
-  const all = new Set([
+  const allLengths = new Set([
     ...known.map(({ ms }) => ms),
-    ...lengths.map(rounded).filter((ms) => ms > from),
+    ...lengths.map(roundDown).filter((ms) => ms > from),
   ]);
-  for (const ms of [...all].sort((a, b) => a - b)) {
+  for (const ms of [...allLengths].sort((a, b) => a - b)) {
     const count = Math.max(trials.counts.rise, known.find((each) => each.ms === ms)?.trials ?? 0);
     const point = pointOf(ms, await trials.alarmsAt(ms, count), count);
     // Drop alarm-free points beyond the first alarms: with so few trials they prove nothing.
     if (point.alarms > 0 || ms <= from) points.push(point);
-    if (isFull(point) || (ms >= Math.max(from, untilMs) && points.at(-1) === point)) break;
+    if (alwaysAlarms(point) || (ms >= Math.max(from, untilMs) && points.at(-1) === point)) break;
   }
   return points;
 }
@@ -115,7 +118,7 @@ export function clearMs({ safeMs, points }: Pick<PauseCurve, "safeMs" | "points"
  * meaningless.
  */
 export function harmlessMs(curve: PauseCurve): number {
-  return Math.max(curve.safeMs, rounded(HARMLESS_SHARE * clearMs(curve)));
+  return Math.max(curve.safeMs, roundDown(HARMLESS_SHARE * clearMs(curve)));
 }
 
 export interface Risk {

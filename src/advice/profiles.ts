@@ -105,7 +105,7 @@ function roundTimes(min: number, max: number): number[] {
     .filter((ms) => ms >= min && ms <= max);
 }
 
-const KNOWN = { allKnow: "all nodes know", firstKnows: "the first node knows" };
+const DETECTION_TIMES = { allKnow: "all nodes know", firstKnows: "the first node knows" };
 const DETECTOR = {
   words: {
     victim: "node",
@@ -113,7 +113,7 @@ const DETECTOR = {
     alarms: "false alarms per node per hour",
     needless: "false alarms",
   },
-  times: KNOWN,
+  times: DETECTION_TIMES,
   verdict: "firstKnows",
   alarms: ["falseAlarms", "falseAlarmsPerNodeHour"],
 } as const;
@@ -126,9 +126,14 @@ const PROBE_MS_MIN = 500;
 /** Bytes per second for probes, their acks and push/pull exchanges, which become less frequent above 32 nodes. */
 function memberlistBytes({ nodes, parameters }: Cluster): number {
   const { probeInterval, pushPullInterval, nameBytes, metaBytes } = parameters;
-  const stretch = 1 + Math.max(0, Math.ceil(Math.log2(nodes / 32)));
-  const state = nodes * (70 + nameBytes! + metaBytes!);
-  return 1000 * (150 / probeInterval! + (2 * state) / (pushPullInterval! * stretch));
+  const intervalFactor = 1 + Math.max(0, Math.ceil(Math.log2(nodes / 32)));
+  const memberOverheadBytes = 70;
+  const probeAndAckBytes = 150;
+  const stateBytes = nodes * (memberOverheadBytes + nameBytes! + metaBytes!);
+  return (
+    1000 *
+    (probeAndAckBytes / probeInterval! + (2 * stateBytes) / (pushPullInterval! * intervalFactor))
+  );
 }
 
 const consul: Profile = {
@@ -190,17 +195,23 @@ const mastersOf = ({ nodes, parameters }: Cluster): number =>
  * Relative cluster bus traffic: the message size (header plus gossip entries) times a ping rate that grows with √nodes.
  */
 function busBytes({ nodes, parameters }: Cluster): number {
-  return (2256 + 104 * Math.max(3, nodes / parameters.gossipDivisor!)) * Math.sqrt(nodes);
+  const headerBytes = 2256;
+  const entryBytes = 104;
+  const entries = Math.max(3, nodes / parameters.gossipDivisor!);
+  return (headerBytes + entryBytes * entries) * Math.sqrt(nodes);
 }
 
-const REDIS_KNOWN = { ...KNOWN, pfailFirst: "the first node suspects it (PFAIL)" };
+const REDIS_DETECTION_TIMES = {
+  ...DETECTION_TIMES,
+  pfailFirst: "the first node suspects it (PFAIL)",
+};
 
 const redis: Profile = {
   ...DETECTOR,
   words: { ...DETECTOR.words, victim: "master", needless: "needless failovers" },
   nodes: [3, 2000],
   victim: "0",
-  times: { promotedFirst: "a new master works", ...REDIS_KNOWN },
+  times: { promotedFirst: "a new master works", ...REDIS_DETECTION_TIMES },
   // Pings come in waves aligned to whole seconds. With a fixed phase, all pauses of one length would have the same
   // outcome.
   workload: () => ({ randomPhase: 1 }),
@@ -248,7 +259,7 @@ const redis: Profile = {
 const redisWithoutReplicas: Profile = {
   ...redis,
   words: { ...DETECTOR.words, victim: "master" },
-  times: REDIS_KNOWN,
+  times: REDIS_DETECTION_TIMES,
 };
 
 /** Log entries are infrequent, so that heartbeats rather than client requests keep the leader in place. */

@@ -81,7 +81,7 @@ export class Search {
     return {
       key: this.#keys.get(dial.key)!,
       ladder: dial.values
-        .map((value) => this.#with(values, dial, value))
+        .map((value) => this.#withValue(values, dial, value))
         .filter((each) => each !== undefined),
       textOf: (value) => this.#text(dial.key, value),
     };
@@ -92,20 +92,20 @@ export class Search {
     for (const margin of [MARGIN, 0]) {
       this.#margin = margin;
       for (
-        let found = await this.#smallest();
+        let found = await this.#smallestChange();
         found !== undefined;
-        found = await this.#smallest()
+        found = await this.#smallestChange()
       ) {
         // The user's own values missed a goal, or left it undecided.
         if (found === this.#base) break;
         const study = this.#studies.fresh(found.values);
-        const lacking = await Promise.all(
+        const missed = await Promise.all(
           DIRECTIONS.map((direction) => this.#misses(study, direction, 0)),
         );
-        if (!lacking.includes(true)) return { study, margin };
+        if (!missed.includes(true)) return { study, margin };
         this.#failed.set(
           found,
-          DIRECTIONS.filter((_, index) => lacking[index]),
+          DIRECTIONS.filter((_, index) => missed[index]),
         );
         if (this.#failed.size >= CONFIRMATIONS_MAX) return "unconfirmed";
       }
@@ -125,67 +125,75 @@ export class Search {
     return isBase ? this.#base : this.#studies.of(values);
   }
 
-  async #smallest(): Promise<Study | undefined> {
+  async #smallestChange(): Promise<Study | undefined> {
     const { values } = this.#base;
     const single = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
     const found = single.filter((study) => study !== undefined);
-    if (found.some((study) => this.#changes(study) === 1)) return this.#cheapest(found);
+    if (found.some((study) => this.#changedKeyCount(study) === 1)) return this.#cheapest(found);
     const [first, ...others] = this.#dials as [Dial, ...Dial[]];
-    const pairs = others.flatMap((second) => this.#pairs(first, second));
+    const pairs = others.flatMap((second) => this.#searchPairs(first, second));
     const double = (await Promise.all(pairs)).filter((study) => study !== undefined);
     return this.#cheapest([...found, ...double]);
   }
 
   /** Searches two keys: steps the first in each direction until some value of the second meets the goals. */
-  #pairs(first: Dial, second: Dial): Promise<Study | undefined>[] {
+  #searchPairs(first: Dial, second: Dial): Promise<Study | undefined>[] {
     const { values } = this.#base;
     return DIRECTIONS.map(async (direction) => {
       const need = await this.#neededChange(values);
       const fastest = second.values[0]!;
       const slowest = second.values.at(-1)!;
-      if (need !== "both" && need !== direction && second !== this.#dials[1]) return undefined;
-      for (const value of this.#beyond(values, first, direction)) {
-        const moved = this.#with(values, first, value);
-        if (moved === undefined) continue;
-        const found = await this.#nearest(moved, second);
+      // Moving the first key in a direction that is not needed is tried only together with the profile's second key.
+      const isNeeded = need === "both" || need === direction;
+      if (!isNeeded && second !== this.#dials[1]) return undefined;
+      for (const value of this.#valuesBeyond(values, first, direction)) {
+        const stepped = this.#withValue(values, first, value);
+        if (stepped === undefined) continue;
+        const found = await this.#nearest(stepped, second);
         if (found !== undefined) return found;
         // Stop once even the second key's extreme value cannot compensate for the first.
-        const end = this.#with(moved, second, direction === "slower" ? fastest : slowest);
-        if (end === undefined || (await this.#lacks(end, opposite(direction)))) return undefined;
+        const end = this.#withValue(stepped, second, direction === "slower" ? fastest : slowest);
+        if (end === undefined || (await this.#needsChange(end, opposite(direction))))
+          return undefined;
       }
       return undefined;
     });
   }
 
   /** The values of a key beyond the present one, the nearest first. */
-  #beyond(from: Values, { key, values }: Dial, direction: Direction): number[] {
+  #valuesBeyond(from: Values, { key, values }: Dial, direction: Direction): number[] {
     const now = from[this.#keys.get(key)!]!;
+    // 1 if the key's value rises in this direction, -1 if it falls. `values` is ordered from fastest to slowest.
     const sign = Math.sign(values[1]! - values[0]!) * (direction === "slower" ? 1 : -1);
     return values.filter((value) => sign * (value - now) > 0).sort((a, b) => sign * (a - b));
   }
 
   /** The values with one key changed; undefined when the system or the model refuses them. */
-  #with(from: Values, { key, along }: Dial, value: number): Values | undefined {
-    const short = Object.fromEntries([...this.#keys].map(([name, whole]) => [name, from[whole]!]));
+  #withValue(from: Values, { key, along }: Dial, value: number): Values | undefined {
+    const short = Object.fromEntries(
+      [...this.#keys].map(([name, fullName]) => [name, from[fullName]!]),
+    );
     const changed = { ...short, [key]: value };
     const all = Object.entries({ ...changed, ...along?.(changed) });
     const values = Object.fromEntries(all.map(([name, each]) => [this.#keys.get(name)!, each]));
     return refusal(this.#question.configuration, values) === undefined ? values : undefined;
   }
 
+  /** The study of the nearest value of one key that meets all goals. */
   async #nearest(from: Values, dial: Dial): Promise<Study | undefined> {
     const need = await this.#neededChange(from);
     if (need === "nothing") return this.#studyOf(from);
     if (need === "both") return undefined;
-    const ladder = this.#beyond(from, dial, need)
-      .map((value) => this.#with(from, dial, value))
+    const ladder = this.#valuesBeyond(from, dial, need)
+      .map((value) => this.#withValue(from, dial, value))
       .filter((values) => values !== undefined);
     // Distant values are slow to simulate, so search exponentially from the near end, then bisect.
     let low = -1;
     let high = ladder.length;
     for (let step = 2; high - low > 1; step *= 3) {
-      const next = high === ladder.length ? Math.min(low + step, high - 1) : (low + high) >> 1;
-      if (await this.#lacks(ladder[next]!, need)) low = next;
+      const hasUpperBound = high < ladder.length;
+      const next = hasUpperBound ? Math.floor((low + high) / 2) : Math.min(low + step, high - 1);
+      if (await this.#needsChange(ladder[next]!, need)) low = next;
       else high = next;
     }
     const found = ladder[high];
@@ -195,12 +203,12 @@ export class Search {
   }
 
   async #neededChange(values: Values): Promise<NeededChange> {
-    const faster = await this.#lacks(values, "faster");
-    const slower = await this.#lacks(values, "slower");
+    const faster = await this.#needsChange(values, "faster");
+    const slower = await this.#needsChange(values, "slower");
     return faster && slower ? "both" : faster ? "faster" : slower ? "slower" : "nothing";
   }
 
-  async #lacks(values: Values, direction: Direction): Promise<boolean> {
+  async #needsChange(values: Values, direction: Direction): Promise<boolean> {
     const study = this.#studyOf(values);
     return (
       this.#failed.get(study)?.includes(direction) === true ||
@@ -212,14 +220,14 @@ export class Search {
   async #misses(study: Study, direction: Direction, margin: number): Promise<boolean> {
     if (direction === "slower" && !(await this.#survives(study, margin))) return true;
     if ((await study.goals(0)).every((goal) => directionOf(goal) !== direction)) return false;
-    const own = async (count?: number): Promise<GoalRecord[]> =>
+    const goalsInDirection = async (count?: number): Promise<GoalRecord[]> =>
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
-    const quick = await own(QUICK_TRIALS);
+    const quick = await goalsInDirection(QUICK_TRIALS);
     if (quick.some(({ state }) => state === "missed")) return true;
     // Accept a goal that only lacks trials, since no value could do better. It is reported as undecided.
     const isPromising = (goal: GoalRecord): boolean =>
       goal.state === "met" || lacksOnlyTrials(goal);
-    return (await own()).some((goal) => !isPromising(goal) || isTight(goal, margin));
+    return (await goalsInDirection()).some((goal) => !isPromising(goal) || isTight(goal, margin));
   }
 
   /** Whether the pause and the stalls are survived, when they are longer by the margin. */
@@ -232,7 +240,7 @@ export class Search {
     return (await study.stallGoals(1 + margin)).every(({ state }) => state === "met");
   }
 
-  #changes({ values }: Study): number {
+  #changedKeyCount({ values }: Study): number {
     return Object.keys(values).filter((key) => values[key] !== this.#base.values[key]).length;
   }
 
@@ -241,8 +249,10 @@ export class Search {
    * else with the longest pause.
    */
   async #cheapest(studies: readonly Study[]): Promise<Study | undefined> {
-    const fewest = Math.min(...studies.map((study) => this.#changes(study)));
-    const smallest = [...new Set(studies)].filter((study) => this.#changes(study) === fewest);
+    const fewest = Math.min(...studies.map((study) => this.#changedKeyCount(study)));
+    const smallest = [...new Set(studies)].filter(
+      (study) => this.#changedKeyCount(study) === fewest,
+    );
     if (smallest.length < 2) return smallest[0];
     let costs = await Promise.all(
       smallest.map(async (study) => ({

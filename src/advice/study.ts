@@ -18,8 +18,8 @@ import { OUTAGES_MAX } from "../simulator/network/batches.js";
 import { hostRange } from "../simulator/network/zones.js";
 import { goalResults, hoursOf, measured } from "../simulator/run/goals.js";
 import { effortOf, type Effort, type Purpose } from "./effort.js";
-import { balanced, lossesOf, type Layout } from "./layout.js";
-import { clearMs, firstAlarms, tried, withRise, type PauseTrials } from "./pauses.js";
+import { balanceMasters, lossesOf, type Layout } from "./layout.js";
+import { clearMs, firstAlarms, testPause, withRise, type PauseTrials } from "./pauses.js";
 import { profileOf, type Cluster, type Profile } from "./profiles.js";
 import type { Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
@@ -128,7 +128,7 @@ export class Study {
       goals: [...goals, ...(await this.stallGoals()), ...this.#pauseGoal(pause, longestPauseMs)],
       command: this.#trials.command(setup, trials.length),
       pauseCommand: shownMs
-        ? this.#trials.command(await this.#pause(shownMs), shown?.trials ?? trials.length)
+        ? this.#trials.command(await this.#pauseSetup(shownMs), shown?.trials ?? trials.length)
         : null,
     };
   }
@@ -157,24 +157,24 @@ export class Study {
 
   /** The longest pause that caused no alarm in the trials, or null if no alarm occurred at all. */
   async longestPause(): Promise<number | null> {
-    const points = await this.#start();
+    const points = await this.#curveStart();
     return points === undefined ? null : clearMs({ safeMs: this.safeMs, points });
   }
 
   /** Tests one pause length until an alarm occurs. Returns null if the timeouts guarantee that the pause is safe. */
   async pauseOf(ms: number): Promise<PausePoint | null> {
-    return ms <= this.safeMs ? null : tried(this.#pauseTrials(this.effort.goal), ms);
+    return ms <= this.safeMs ? null : testPause(this.#pauseTrials(this.effort.goal), ms);
   }
 
   /** @param untilMs the risk of longer pauses is not needed */
   curve(untilMs = Infinity): Promise<PauseCurve> {
     return this.#once.of(`curve ${untilMs}`, async () => {
       const { safeMs } = this;
-      const start = await this.#start();
+      const start = await this.#curveStart();
       const asked = await this.pauseOf(this.#question.pauseMs ?? 0);
       if (start === undefined) return { safeMs, points: [], asked };
-      const verdicts = await this.#verdicts();
-      const lastMs = Math.max(...verdicts) + 2 * (await this.#blurMs());
+      const detectionTimes = await this.#detectionTimes();
+      const lastMs = Math.max(...detectionTimes) + 2 * (await this.#blurMs());
       const points = await withRise(this.#pauseTrials(this.effort.start), start, lastMs, untilMs);
       return { safeMs, points, asked: points.find(({ ms }) => ms === asked?.ms) ?? asked };
     });
@@ -219,10 +219,13 @@ export class Study {
   }
 
   /** The first points of the risk curve, or undefined if neither a crash nor the requested pause was detected. */
-  #start(): Promise<PausePoint[] | undefined> {
+  #curveStart(): Promise<PausePoint[] | undefined> {
     return this.#once.of("start", async () => {
       const asked = await this.pauseOf(this.#question.pauseMs ?? 0);
-      const alarmMs = Math.min(...(await this.#verdicts()), asked?.alarms ? asked.ms : Infinity);
+      const alarmMs = Math.min(
+        ...(await this.#detectionTimes()),
+        asked?.alarms ? asked.ms : Infinity,
+      );
       if (alarmMs === Infinity) return undefined;
       const found = await firstAlarms(this.#pauseTrials(this.effort.start), alarmMs);
       const firstMs = found.find(({ alarms }) => alarms > 0)?.ms ?? alarmMs;
@@ -253,16 +256,17 @@ export class Study {
   /** Whether a pause causes an alarm. Until it ends, a pause looks like a crash, so the crash trial often tells. */
   async #hasAlarm(ms: number, trial: number): Promise<boolean> {
     const { verdict, alarms, pauses } = this.#profile;
-    const isDecided = pauses.blurMs !== undefined;
-    if (isDecided || trial < this.effort.crashes) {
+    const isDecidedByCrash = pauses.blurMs !== undefined;
+    if (isDecidedByCrash || trial < this.effort.crashes) {
       const crash = await this.#trials.one((await this.#crashes()).setup, trial);
-      const lead = ms - (measured(crash, verdict) ?? NaN);
+      const overrunMs = ms - (measured(crash, verdict) ?? NaN);
       const blurMs = await this.#blurMs();
-      if (lead >= blurMs) return true;
-      if (isDecided && lead < -blurMs) return false;
+      if (overrunMs >= blurMs) return true;
+      if (isDecidedByCrash && overrunMs < -blurMs) return false;
     }
-    const paused = await this.#trials.one(await this.#pause(ms), trial);
-    return [alarms[0], ...(pauses.signs ?? [])].some((name) => measured(paused, name) !== 0);
+    const paused = await this.#trials.one(await this.#pauseSetup(ms), trial);
+    const [alarmCount] = alarms;
+    return [alarmCount, ...(pauses.signs ?? [])].some((name) => measured(paused, name) !== 0);
   }
 
   /** The uncertainty of a detection time: by default, a tenth of a protocol period. */
@@ -275,19 +279,19 @@ export class Study {
     return clock.tickMs * clock.periodTicks;
   }
 
-  async #pause(ms: number): Promise<Setup> {
+  async #pauseSetup(ms: number): Promise<Setup> {
     const until = this.#warmUpMs + ms;
     return {
-      pause: `${this.#who}@${timeText(this.#warmUpMs)}..${timeText(until)}`,
+      pause: `${this.#victim}@${timeText(this.#warmUpMs)}..${timeText(until)}`,
       maxRounds: Math.ceil(until / (await this.#periodMs())) + this.#profile.pauses.echo,
     };
   }
 
   /** The detection times in the crash trials that the risk curve uses. */
-  async #verdicts(): Promise<number[]> {
+  async #detectionTimes(): Promise<number[]> {
     const { setup, trials } = await this.#crashes();
-    const isDecided = this.#profile.pauses.blurMs !== undefined;
-    return (isDecided ? await this.#trials.first(setup, this.effort.start) : trials).flatMap(
+    const isDecidedByCrash = this.#profile.pauses.blurMs !== undefined;
+    return (isDecidedByCrash ? await this.#trials.first(setup, this.effort.start) : trials).flatMap(
       (trial) => measured(trial, this.#profile.verdict) ?? [],
     );
   }
@@ -310,14 +314,17 @@ export class Study {
   async hosts(): Promise<{ hosts?: Hosts }> {
     const { layout } = this.#question.machines ?? {};
     if (layout === undefined) return {};
-    const next = balanced(layout);
+    const rebalanced = balanceMasters(layout);
     const losses = lossesOf(layout);
-    const left = lossesOf(next).filter(({ isFatal }) => isFatal);
+    const stillFatal = lossesOf(rebalanced).filter(({ isFatal }) => isFatal);
     const fatal = losses.filter(({ isFatal }) => isFatal);
-    const saved = fatal.find(({ host }) => left.every((each) => each.host !== host));
-    const [loss] = saved === undefined ? [] : await this.#realLoss(next, saved.host);
-    const replicas = next.flatMap(([own], index) => (own === layout[index]![0] ? [] : [own!.at]));
-    const fix = saved && loss?.ms.count !== 0 && { replicas, risksLeft: left.length, loss };
+    const fixedHost = fatal.find(({ host }) => stillFatal.every((each) => each.host !== host));
+    const [loss] = fixedHost === undefined ? [] : await this.#realLoss(rebalanced, fixedHost.host);
+    const replicas = rebalanced.flatMap(([master], index) =>
+      master === layout[index]![0] ? [] : [master!.at],
+    );
+    const recovers = loss?.ms.count !== 0;
+    const fix = fixedHost && recovers && { replicas, risksLeft: stillFatal.length, loss };
     const risks = fatal.map(({ risk }) => risk);
     return { hosts: { count: losses.length, masters: layout.length, risks, ...(fix && { fix }) } };
   }
@@ -326,8 +333,12 @@ export class Study {
     const { zones = 1, hosts = 1, layout } = this.#question.machines ?? {};
     if (this.effort.losses === 0) return [];
     const real = layout === undefined ? [] : await this.#realLoss(layout);
-    const units = [["zone", zones] as const, ["host", hosts === real[0]?.of ? 1 : hosts] as const];
-    const assumed = units.filter(([, all]) => all > 1).map(([unit, all]) => this.#loss(unit, all));
+    // The loss of a real host replaces that of an assumed one, if the numbers of hosts are equal.
+    const assumedHosts = hosts === real[0]?.of ? 1 : hosts;
+    const units = [["zone", zones] as const, ["host", assumedHosts] as const];
+    const assumed = units
+      .filter(([, unitCount]) => unitCount > 1)
+      .map(([unit, unitCount]) => this.#loss(unit, unitCount));
     return [...real, ...(await Promise.all(assumed))];
   }
 
@@ -341,10 +352,19 @@ export class Study {
     if (this.effort.losses === 0 || spare.length > OUTAGES_MAX) return [];
     const size = 1 + Math.max(...spare, this.cluster.parameters.replicas!);
     const time = timeText(this.#warmUpMs);
-    const crash = spare.map((up, at) => `${at * size}..${(at + 1) * size - 1 - up}@${time}`);
+    // Each affected shard has `size` consecutive nodes. All but its `survivors` crash, starting with the master.
+    const crash = spare.map(
+      (survivors, at) => `${at * size}..${(at + 1) * size - 1 - survivors}@${time}`,
+    );
     const setup = { nodes: size * layout.length, set: { replicas: size - 1 }, crash };
     return [
-      { unit: "host", of: losses.length, nodes, isRead: true, ...(await this.#after(setup)) },
+      {
+        unit: "host",
+        of: losses.length,
+        nodes,
+        isRead: true,
+        ...(await this.#simulateLoss(setup)),
+      },
     ];
   }
 
@@ -352,24 +372,25 @@ export class Study {
    * Simulates losing a zone or host. Normally this is the first, which is the largest and contains the leader. In a
    * small cluster another may contain more masters, so all are tried.
    */
-  async #loss(unit: Loss["unit"], all: number): Promise<Loss> {
+  async #loss(unit: Loss["unit"], unitCount: number): Promise<Loss> {
     const { zones = 1, hosts, placement } = this.#question.machines ?? {};
     const { nodes } = this.cluster;
-    const where = {
+    const placementSetup = {
       dcs: zones,
       ...(hosts && { hosts }),
       ...(placement && { set: { placement } }),
     };
-    const layout = { dcs: zones, racks: unit === "zone" ? 1 : all / zones };
-    const length = this.#profile.placesRoles === true && nodes <= UNEVEN_NODES_MAX ? all : 1;
-    const choices = Array.from({ length }, (_, index) => {
+    const layout = { dcs: zones, racks: unit === "zone" ? 1 : unitCount / zones };
+    const choiceCount =
+      this.#profile.placesRoles === true && nodes <= UNEVEN_NODES_MAX ? unitCount : 1;
+    const choices = Array.from({ length: choiceCount }, (_, index) => {
       const [first, end] = hostRange(nodes, layout, index);
       const crash = `${unit}:${index}@${timeText(this.#warmUpMs)}`;
-      return { size: end - first, setup: { ...where, crash } };
+      return { size: end - first, setup: { ...placementSetup, crash } };
     }).filter(({ size }) => size > 0);
     const failed = await Promise.all(choices.map(({ setup }) => this.#hasFailed(setup, 0)));
     const { size, setup } = choices[Math.max(0, failed.indexOf(true))]!;
-    return { unit, of: all, nodes: size, ...(await this.#after(setup)) };
+    return { unit, of: unitCount, nodes: size, ...(await this.#simulateLoss(setup)) };
   }
 
   /** Whether some failover never happened. If so, the time of the others is not a recovery time. */
@@ -378,7 +399,7 @@ export class Study {
     return causesOf(await this.#trials.scenario(setup), [record])[0]?.lateMs === null;
   }
 
-  async #after(setup: Setup): Promise<Omit<Loss, "unit" | "of" | "nodes">> {
+  async #simulateLoss(setup: Setup): Promise<Omit<Loss, "unit" | "of" | "nodes">> {
     const trials = await this.#trials.first(setup, this.effort.losses);
     const [measure, label] = this.#profile.recovery ?? Object.entries(this.#profile.times)[0]!;
     const ms = trials.map(async (trial, index) =>
@@ -394,7 +415,7 @@ export class Study {
     };
   }
 
-  get #who(): string {
+  get #victim(): string {
     return this.#profile.role ?? this.#profile.victim;
   }
 
@@ -403,21 +424,21 @@ export class Study {
     return this.#once.of(`crashes ${count}`, async () => {
       const { endsEarly, reactionMs, times } = this.#profile;
       const goals = this.#question.goals.filter((goal) => !isNeedlessGoal(goal));
-      const whole = { crash: `${this.#who}@${timeText(this.#warmUpMs)}`, goals };
+      const fullLength = { crash: `${this.#victim}@${timeText(this.#warmUpMs)}`, goals };
       const run = async (setup: Setup): Promise<Crashes> => {
         await this.#trials.scenario(setup);
         return { setup, trials: await this.#trials.first(setup, count) };
       };
-      if (!endsEarly) return run(whole);
+      if (!endsEarly) return run(fullLength);
       const maxRounds = Math.ceil(
         (this.#warmUpMs + reactionMs(this.cluster)) / (await this.#periodMs()),
       );
-      const short = await run({ ...whole, maxRounds });
+      const short = await run({ ...fullLength, maxRounds });
       const names = Object.keys(times);
       const isCut = short.trials.some((trial) =>
         names.some((name) => measured(trial, name) === null),
       );
-      return isCut ? run(whole) : short;
+      return isCut ? run(fullLength) : short;
     });
   }
 }

@@ -6,7 +6,7 @@ import type { Study } from "./study.js";
 
 /** The number of extra values to plot, and the factor by which they extend beyond the current and recommended ones. */
 const POINTS = 5;
-const REACH = 1.6;
+const RANGE_FACTOR = 1.6;
 
 /** @param studyOf makes a study with few trials */
 export async function tradeOffOf(
@@ -15,22 +15,22 @@ export async function tradeOffOf(
   studyOf: (values: Values) => Study,
 ): Promise<TradeOff> {
   const { key, ladder, textOf } = search.ladder(advised?.values);
-  const own = [base, ...(advised === undefined ? [] : [advised])];
-  const ends = own.map(({ values }) => values[key]!);
-  const reach = advised === undefined ? REACH ** 2 : REACH;
-  const near = ladder.filter(({ [key]: value }) => {
+  const marked = [base, ...(advised === undefined ? [] : [advised])];
+  const markedValues = marked.map(({ values }) => values[key]!);
+  const rangeFactor = advised === undefined ? RANGE_FACTOR ** 2 : RANGE_FACTOR;
+  const inRange = ladder.filter(({ [key]: value }) => {
     return (
-      value! >= Math.min(...ends) / reach &&
-      value! <= Math.max(...ends) * reach &&
-      !ends.includes(value!)
+      value! >= Math.min(...markedValues) / rangeFactor &&
+      value! <= Math.max(...markedValues) * rangeFactor &&
+      !markedValues.includes(value!)
     );
   });
   const picks = Array.from(
     { length: POINTS },
-    (_, index) => near[Math.round((index * (near.length - 1)) / (POINTS - 1))],
+    (_, index) => inRange[Math.round((index * (inRange.length - 1)) / (POINTS - 1))],
   );
   const others = [...new Set(picks)].filter((values) => values !== undefined).map(studyOf);
-  const studies = [...own, ...others].sort((a, b) => a.values[key]! - b.values[key]!);
+  const studies = [...marked, ...others].sort((a, b) => a.values[key]! - b.values[key]!);
   const points = studies.map(async (study) => {
     const { mean, count } = (await study.times())[0]!.ms;
     const { perWeek, low, high } = (await study.needless())!;

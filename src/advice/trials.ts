@@ -125,7 +125,7 @@ export class Trials {
     const { nodes, parameters } = this.cluster;
     const specs = findProtocol(this.#configuration.protocol)!.parameters;
     const defaults = defaultsOf(this.#configuration);
-    const own = Object.entries(parameters)
+    const changed = Object.entries(parameters)
       .filter(([name, value]) => value !== defaults[name])
       .map(
         ([name, value]) =>
@@ -135,6 +135,6 @@ export class Trials {
       this.cluster,
       (crash ?? pause) === undefined,
     );
-    return { ...Object.fromEntries(own), ...work, ...set };
+    return { ...Object.fromEntries(changed), ...work, ...set };
   }
 }

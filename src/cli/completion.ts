@@ -143,7 +143,7 @@ const ZSH = [
 ];
 
 /** Commands whose arguments may be files. */
-const FILES = [
+const COMMANDS_WITH_FILES = [
   "run",
   "bench",
   "compare",
@@ -161,7 +161,7 @@ function fishScript(all: readonly CommandCompletions[]): string {
     const after = `complete -c hearsay -n "__fish_seen_subcommand_from ${command}"`;
     return [
       `complete -c hearsay -n __fish_use_subcommand -f -a ${command} -d ${quoted(summary)}`,
-      ...(FILES.includes(command) ? [] : [`${after} -f`]),
+      ...(COMMANDS_WITH_FILES.includes(command) ? [] : [`${after} -f`]),
       ...(names.length === 0 ? [] : [`${after} -a "${names.join(" ")}"`]),
       ...flags.map(({ name, description, values }) => {
         const value =

@@ -85,14 +85,16 @@ Examples:
 `;
 
 /** A flag may be repeated, and may have several names with commas. */
-const names = (text: string, before: string[] = []): string[] => [
+const namesFlag = (text: string, before: string[] = []): string[] => [
   ...new Set([...before, ...text.split(",").map((name) => name.trim())]),
 ];
 
-const axes =
+const axesFlag =
   (flag: string) =>
   (text: string, before?: string[]): string[] =>
-    names(text === "xy" ? "x,y" : text, before).map((name) => checkChoice(flag, name, ["x", "y"]));
+    namesFlag(text === "xy" ? "x,y" : text, before).map((name) =>
+      checkChoice(flag, name, ["x", "y"]),
+    );
 
 export const reportCommand: CommandDefinition = {
   name: "report",
@@ -109,14 +111,14 @@ export const reportCommand: CommandDefinition = {
       .option("--tidy", "CSV with a row per trial and a column per setting")
       .option("--svg", "a figure for a paper")
       .option("--tex", "a LaTeX table, with booktabs")
-      .option("--measure <names>", "measures to show in a figure, table or tidy CSV", names)
+      .option("--measure <names>", "measures to show in a figure, table or tidy CSV", namesFlag)
       .option("--x <setting>", "setting (or time) for the x axis or table columns")
-      .option("--by <settings>", "settings for a figure's lines or a table's rows", names)
+      .option("--by <settings>", "settings for a figure's lines or a table's rows", namesFlag)
       .option("--x-title <text>", "title of a figure's x axis")
       .option("--y-title <text>", "title of a figure's y axis")
       .option("--legend <old=new>", "rename a legend entry; repeatable", appendFlag)
-      .option("--log <axes>", "log scale for x, y or x,y", axes("--log"))
-      .option("--linear <axes>", "linear scale for x, y or x,y", axes("--linear"))
+      .option("--log <axes>", "log scale for x, y or x,y", axesFlag("--log"))
+      .option("--linear <axes>", "linear scale for x, y or x,y", axesFlag("--linear"))
       .option("--mean", "with --x time: plot means instead of medians")
       .option("--json", "JSON")
       .option("--junit", "JUnit XML: wrong results are failures")

@@ -1,7 +1,7 @@
 /** Which host of a Redis Cluster must not fail. The first three layouts were tried on real servers of Valkey 9.1.0. */
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { balanced, layoutOf, lossesOf, type Layout } from "../../src/advice/layout.js";
+import { balanceMasters, layoutOf, lossesOf, type Layout } from "../../src/advice/layout.js";
 import { readConfiguration } from "../../src/advice/read/index.js";
 import type { ReadOptions } from "../../src/advice/read/rules.js";
 import { clusterNodes, shardsOf } from "./cluster-nodes.js";
@@ -29,7 +29,7 @@ it.each([
   ["112 223 331", "", ""],
 ])("%s must not lose [%s], and after failovers [%s]", (text, before, after) => {
   const layout = layoutIn(clusterNodes(shardsOf(text)))!;
-  expect([fatal(layout), fatal(balanced(layout))]).toEqual([before, after]);
+  expect([fatal(layout), fatal(balanceMasters(layout))]).toEqual([before, after]);
 });
 
 it("removes all risks whenever some choice of masters does", () => {
@@ -43,7 +43,7 @@ it("removes all risks whenever some choice of masters does", () => {
   fc.assert(
     fc.property(fc.array(shard, { minLength: 3, maxLength: 6 }), (shards) => {
       const canBeSafe = shards.every((hosts) => new Set(hosts).size > 1) && isSafe(shards, []);
-      expect(fatal(balanced(layoutIn(clusterNodes(shards))!)) === "").toBe(canBeSafe);
+      expect(fatal(balanceMasters(layoutIn(clusterNodes(shards))!)) === "").toBe(canBeSafe);
     }),
     { numRuns: 200 },
   );

@@ -8,7 +8,7 @@ import { brotliDecompressSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { RunRecord } from "../../src/records/run/record.js";
 import { loadProgram } from "../../src/simulator/run/own-program.js";
-import { taped } from "../../src/simulator/run/message-time.js";
+import { recordReplay } from "../../src/simulator/run/message-time.js";
 import { runProtocol } from "../../src/simulator/run/run-protocol.js";
 import { runScenario } from "../../src/simulator/run/run-scenario.js";
 import { resolveScenario } from "../../src/simulator/scenario/resolve.js";
@@ -84,7 +84,7 @@ it("keeps streams ordered and complete despite loss, and closes them when their 
 
 it("replays the calls of a node without the trial, to time a message", async () => {
   for (const name of ["watch", "node", "rust"]) {
-    const { replay, messages } = await taped(file(name));
+    const { replay, messages } = await recordReplay(file(name));
     expect(messages).toBeGreaterThan(500);
     // In ten minutes the node calls another one each second, and others call it.
     expect(replay.sent).toBeGreaterThan(590);

@@ -12,7 +12,7 @@ const EMBEDDED = "embedded etcd";
 
 const VARIABLE = /^([A-Za-z_]\w*)\+?=/;
 const FLAG = /^--?([A-Za-z][\w.-]*)(?:=|\s+(?=\S+$)|$)/;
-const KNOWN = /^(?:(?:redis|valkey)[\w.-]*|etcd\w*|consul|cassandra)$/;
+const KNOWN_PROGRAM = /^(?:(?:redis|valkey)[\w.-]*|etcd\w*|consul|cassandra)$/;
 const SERVER = /^(?:(?:redis|valkey)-server|etcd|consul|cassandra)$/;
 const FIRST_ARGUMENT =
   /^--(?:name|data-dir|listen|initial|config|advertise|election|heartbeat|port|cluster|append)|\.conf$/;
@@ -20,18 +20,23 @@ const FIRST_ARGUMENT =
 const WRAPPER = /^(?:exec|nohup|sudo|env|time|setsid|\$)$/;
 /** The arguments of these programs are search patterns, so a key among them sets nothing. */
 const SEARCHER = /^(?:sed|awk|perl|[ef]?grep)$/;
+/** The flag before an inline script, as in `sh -c` or `bash -ec`. */
+const SCRIPT_FLAG = /^-[a-z]*c$/;
+/** NAME=VALUE followed by more lines: the content of a file, unless the value is JSON. */
+const SEVERAL_LINES = /^[^=]*=(?!\s*\{).*\n./;
 const TEST = /^(?:\[\[?|test)$/;
 const DECLARATION = /^(?:export|local|readonly|declare)$/;
 const CONFIG_FLAGS = ["config-file", "config-dir", "include"];
 /** Paths that the systems' container images read by default. */
 export const IMAGE_PATH =
   /^\/consul\/config|\/mounted-etc|\/(?:etc\/cassandra|cassandra\/conf)\/?$|\/cassandra(?:\.yaml|-env\.sh)$|\/jvm[\w-]*\.options$|^(?:\/opt)?\/bitnami\/.*\.(?:conf|ya?ml|json|hcl)$/;
+/** HOST:PORT. Here and below, \ue000 is `MASK`, which stands for each character of a placeholder. */
 const ADDRESS = /^[^-\s][^\s{},]*:[\w$\ue000]+$/;
 /** The redis-cli and redis-trib flags that take a value. */
 const TAKES_VALUE = /^(?:-[ahpu]|--user|--pass|--(?:cluster-)?replicas)$/;
 const ONLY_PLACEHOLDERS = /^(?:\$?\ue000+|\$+\w+)$/;
 /** Names of variables that hold flags, and not the value of one flag. */
-const MANY = /opts|args|flags|options|extra/i;
+const FLAGS_VARIABLE = /opts|args|flags|options|extra/i;
 
 function programOf({ text }: Text): string {
   if (!/[/:@]/.test(text)) return text;
@@ -52,44 +57,53 @@ export function readCommand(
   outer: Sink,
   staysLocal?: (name: string) => boolean,
 ): void {
-  const start = words.findIndex(({ text }) => !VARIABLE.test(text) && !WRAPPER.test(text));
-  const head = start < 0 ? "" : programOf(words[start]!);
-  if (SEARCHER.test(head)) return;
-  const isContainer = /^(?:docker|podman|nerdctl)$/.test(head) && words[start + 1]?.text === "run";
+  const programIndex = words.findIndex(({ text }) => !VARIABLE.test(text) && !WRAPPER.test(text));
+  const program = programIndex < 0 ? "" : programOf(words[programIndex]!);
+  if (SEARCHER.test(program)) return;
+  const isContainer =
+    /^(?:docker|podman|nerdctl)$/.test(program) && words[programIndex + 1]?.text === "run";
   const sink =
-    start < 0 || DECLARATION.test(head)
+    programIndex < 0 || DECLARATION.test(program)
       ? outer
       : outer.within({
           unit: outer.fresh(),
           member: isContainer ? outer.fresh() : outer.scope.member,
         });
   const hasProgram =
-    start >= 0 && !/^[-$\ue000]/.test(words[start]!.text) && !/^[$\ue000]/.test(head);
-  const server = words.findIndex((_, index) => startsServer(words, index, index === start));
-  if (/^(?:source|\.)$/.test(head) && words[start + 1] !== undefined) {
-    sink.refer({ kind: "script", name: words[start + 1]! });
+    programIndex >= 0 &&
+    !/^[-$\ue000]/.test(words[programIndex]!.text) &&
+    !/^[$\ue000]/.test(program);
+  const serverIndex = words.findIndex((_, index) =>
+    startsServer(words, index, index === programIndex),
+  );
+  if (/^(?:source|\.)$/.test(program) && words[programIndex + 1] !== undefined) {
+    sink.refer({ kind: "script", name: words[programIndex + 1]! });
   }
   const isTrib = words.some((word) => programOf(word).startsWith("redis-trib"));
   const command = { sink, hasProgram, isContainer, isTrib };
-  for (let index = 0, before = ""; index < words.length; before = words[index++]!.text) {
+  for (let index = 0, previous = ""; index < words.length; previous = words[index++]!.text) {
     const word = words[index]!;
     const flag = FLAG.exec(word.text);
     const variable = flag === null ? VARIABLE.exec(word.text)?.[1] : undefined;
     if (flag !== null) readFlag(word, flag, words[index + 1], command);
-    else if (/^-[a-z]*c$/.test(before) && /\s/.test(word.text)) {
+    else if (SCRIPT_FLAG.test(previous) && /\s/.test(word.text)) {
       sink.embedded(word, "shell");
-    } else if (variable !== undefined && !/^[^=]*=(?!\s*\{).*\n./.test(word.text)) {
-      const isLocal = head === "local" || (start < 0 && staysLocal?.(variable) === true);
+    } else if (variable !== undefined && !SEVERAL_LINES.test(word.text)) {
+      const isLocal = program === "local" || (programIndex < 0 && staysLocal?.(variable) === true);
       readVariable(word, isLocal ? "local" : "env", sink);
     } else if (/\s/.test(word.text)) {
-      const text = head === "printf" || before === "-e" ? word.unescaped : word;
-      if (before !== "-hcl") sink.embedded(text, index === start ? "shell" : undefined);
-    } else if (index > Math.max(server, start) && !TEST.test(head) && mayBeFlags(word, before)) {
+      const text = program === "printf" || previous === "-e" ? word.unescaped : word;
+      if (previous !== "-hcl") sink.embedded(text, index === programIndex ? "shell" : undefined);
+    } else if (
+      index > Math.max(serverIndex, programIndex) &&
+      !TEST.test(program) &&
+      mayBeFlags(word, previous)
+    ) {
       sink.refer({ kind: "words", name: word });
-    } else readWord(word, index === server, sink);
+    } else readWord(word, index === serverIndex, sink);
   }
   if (isTrib || words.some(({ text }) => text === "--cluster")) readMembers(words, sink);
-  const file = /-server$/.test(words[server]?.text ?? "") ? words[server + 1] : undefined;
+  const file = /-server$/.test(words[serverIndex]?.text ?? "") ? words[serverIndex + 1] : undefined;
   if (file !== undefined && !/^-./.test(file.text)) readFile(file, sink);
 }
 
@@ -100,9 +114,9 @@ function readMembers(words: readonly Text[], sink: Sink): void {
     (_, index) => index > start && !TAKES_VALUE.test(words[index - 1]?.text ?? ""),
   );
   const members = start < 0 ? [] : rest.filter(({ text }) => ADDRESS.test(text));
-  const isOpen = ({ text }: Text): boolean => /[${`\ue000]/.test(text) && !ADDRESS.test(text);
+  const isUnresolved = ({ text }: Text): boolean => /[${`\ue000]/.test(text) && !ADDRESS.test(text);
   // Redis needs three masters, so fewer addresses must be fragments of a command substitution.
-  if (members.length < 3 || rest.some(isOpen)) return;
+  if (members.length < 3 || rest.some(isUnresolved)) return;
   for (const key of members) sink.add(programEntry(MEMBER, key));
 }
 
@@ -126,7 +140,7 @@ export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sin
 /** Reads the first argument of a Redis server: its configuration file, or "-" for stdin. */
 function readFile(file: Text, sink: Sink): void {
   sink.add(programEntry(FILE, file));
-  if (!/^(?:\d?[<>]|\$[@*]|-$)/.test(file.text) && !MANY.test(file.plain)) {
+  if (!/^(?:\d?[<>]|\$[@*]|-$)/.test(file.text) && !FLAGS_VARIABLE.test(file.plain)) {
     sink.refer({ kind: "config", name: file });
   }
 }
@@ -155,15 +169,16 @@ function startsServer(words: readonly Text[], index: number, isHead: boolean): b
   return !isValue && FIRST_ARGUMENT.test(next);
 }
 
-function mayBeFlags(word: Text, before: string): boolean {
+/** Whether a placeholder may expand to flags. After a flag, a server or a redirection it is probably one value. */
+function mayBeFlags(word: Text, previous: string): boolean {
   if (!ONLY_PLACEHOLDERS.test(word.text) || isStatement(word.plain)) return false;
-  return MANY.test(word.plain) || !/^-[^=]*$|-server$|^\d?[<>]+$/.test(before);
+  return FLAGS_VARIABLE.test(word.plain) || !/^-[^=]*$|-server$|^\d?[<>]+$/.test(previous);
 }
 
 function readWord(word: Text, isServer: boolean, sink: Sink): void {
   const name = programOf(word);
   const holds = isServer ? "command" : undefined;
-  if (KNOWN.test(name)) sink.add({ ...programEntry(name, word), holds });
+  if (KNOWN_PROGRAM.test(name)) sink.add({ ...programEntry(name, word), holds });
   if (name.endsWith(".sh")) sink.refer({ kind: "script", name: word, isOptional: true });
 }
 
@@ -205,9 +220,9 @@ function readFlag(
 ): void {
   const name = isTrib && written === "replicas" ? "cluster-replicas" : written!.toLowerCase();
   const key = word.slice(0, word.text.indexOf(written!) + written!.length);
-  const isNext = key.text === word.text && next?.text.startsWith("-") === false;
-  const value = isNext ? next : word.slice(whole.length);
-  const holds = isNext ? "next" : undefined;
+  const takesNextWord = key.text === word.text && next?.text.startsWith("-") === false;
+  const value = takesNextWord ? next : word.slice(whole.length);
+  const holds = takesNextWord ? "next" : undefined;
   // Skip single-letter flags, which are common in scripts and are never keys.
   if (name.length > 1)
     sink.add({
@@ -234,5 +249,6 @@ function readFlag(
   if (!isContainer) return;
   if (name === "env-file") sink.refer({ kind: "variables", name: value });
   if (name === "v" || name === "volume") readMount(value, sink);
-  if (name === "env" && !isNext && VARIABLE.test(value.text)) readVariable(value, "env", sink);
+  if (name === "env" && !takesNextWord && VARIABLE.test(value.text))
+    readVariable(value, "env", sink);
 }

@@ -4,8 +4,10 @@
  */
 import type { SourceFile } from "./text.js";
 
-const SIGN = /\\[^\n]|["'\n#;]|\/[/*]|\{#|\{\{-? ?\/\*|<%#|<!--/g;
-const CLOSINGS: Readonly<Record<string, string>> = { "/": "*/", "{": "*/", "<": "-->" };
+/** An escape, a quote, a line end, or the start of a comment. */
+const TOKEN = /\\[^\n]|["'\n#;]|\/[/*]|\{#|\{\{-? ?\/\*|<%#|<!--/g;
+/** The end of a block comment, by its start. The others, of C and of Go templates, end as in C. */
+const CLOSINGS: Readonly<Record<string, string>> = { "{#": "#}", "<%#": "%>", "<!--": "-->" };
 const masks = new WeakMap<SourceFile, Uint8Array>();
 
 /** @param pattern with the flag "g" */
@@ -22,38 +24,45 @@ export function* findOutsideComments(
 /** @returns 1 for each character of a comment */
 function commentsOf(text: string): Uint8Array {
   const mask = new Uint8Array(text.length);
-  const next = finder(text);
+  const indexOf = finder(text);
   let quote = "";
   /** The start of the line. Within a string, a line also starts after the quote and after an escaped line end. */
-  let start = 0;
+  let lineStart = 0;
   const blanks = /[ \t]*/y;
-  let first = -1;
-  SIGN.lastIndex = 0;
-  for (let match; (match = SIGN.exec(text)) !== null;) {
-    const { 0: sign, index: at } = match;
-    const opens = (sign === '"' || sign === "'") && quote === "";
-    if (sign === "\n" || sign === quote) quote = "";
-    else if (opens) quote = sign;
-    if (sign === "\n" || sign === "\\n" || opens) start = SIGN.lastIndex;
-    if (/^["'\n\\]/.test(sign)) continue;
-    if (first < start) {
-      blanks.lastIndex = start;
-      first = start + blanks.exec(text)![0].length;
+  let firstNonBlank = -1;
+  TOKEN.lastIndex = 0;
+  for (let match; (match = TOKEN.exec(text)) !== null;) {
+    const { 0: token, index: at } = match;
+    const opensQuote = (token === '"' || token === "'") && quote === "";
+    if (token === "\n" || token === quote) quote = "";
+    else if (opensQuote) quote = token;
+    if (token === "\n" || token === "\\n" || opensQuote) lineStart = TOKEN.lastIndex;
+    if (/^["'\n\\]/.test(token)) continue;
+    if (firstNonBlank < lineStart) {
+      blanks.lastIndex = lineStart;
+      firstNonBlank = lineStart + blanks.exec(text)![0].length;
     }
-    const isFirst = at === first;
+    const isFirst = at === firstNonBlank;
     const isAfterBlank = isFirst || (quote === "" && /[ \t]/.test(text[at - 1]!));
     let end = at;
-    if (sign === "#" || sign === "//" ? isAfterBlank : sign === ";" && isFirst && quote === "") {
-      end = Math.min(next("\n", at), next("\\n", at), quote === "" ? Infinity : next(quote, at));
-    } else if (sign.length > 1 && sign !== "//" && text[at - 1] !== "$") {
-      end = next(sign === "{#" ? "#}" : sign === "<%#" ? "%>" : CLOSINGS[sign[0]!]!, at + 2);
+    if (token === "#" || token === "//" || token === ";") {
+      const isComment = token === ";" ? isFirst && quote === "" : isAfterBlank;
+      if (isComment)
+        end = Math.min(
+          indexOf("\n", at),
+          indexOf("\\n", at),
+          quote === "" ? Infinity : indexOf(quote, at),
+        );
+    } else if (text[at - 1] !== "$") {
+      end = indexOf(CLOSINGS[token] ?? "*/", at + 2);
       // In a script, /* is a glob.
-      const isPattern =
-        sign === "/*" && (quote !== "" || !isAfterBlank || (!isFirst && end > next("\n", at)));
-      if (isPattern || end === text.length) end = at;
+      const isGlob =
+        token === "/*" && (quote !== "" || !isAfterBlank || (!isFirst && end > indexOf("\n", at)));
+      const isUnclosed = end === text.length;
+      if (isGlob || isUnclosed) end = at;
     }
     mask.fill(1, at, end);
-    SIGN.lastIndex = Math.max(SIGN.lastIndex, end);
+    TOKEN.lastIndex = Math.max(TOKEN.lastIndex, end);
   }
   return mask;
 }

@@ -16,7 +16,7 @@ import { entriesOf, resolve, setText, shortName, type Context, type Resolved } f
 import {
   checkClustered,
   clusterOf,
-  effective,
+  splitUnused,
   REPLICAS,
   type ReadOptions,
   type Size,
@@ -70,11 +70,11 @@ type Model = Pick<Configuration, "preset" | "protocol" | "system">;
 function modelOf(family: Family, options: ReadOptions, files: readonly SourceFile[]): Model {
   const { system: named, pool } = options;
   if (pool !== undefined && family !== "consul") throw new InputError("--pool is only for Consul");
-  const isNamed =
+  const usesValkey =
     named === "valkey" || (named === undefined && family === "redis" && isValkey(files));
   const presets = {
     consul: `consul-${pool ?? "lan"}`,
-    redis: isNamed ? "valkey" : "redis-cluster",
+    redis: usesValkey ? "valkey" : "redis-cluster",
   };
   const preset = family === "consul" || family === "redis" ? presets[family] : family;
   const { id, systems } = findProtocol(PROTOCOLS[pool === "raft" ? "etcd" : family])!;
@@ -99,22 +99,22 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   const servers = new Servers(family, all, options.pool === "raft");
   const variables = new Variables(options.env ?? new Map(), all);
   const versions = family === "etcd" ? etcdVersions(parsed, all, variables) : [];
-  const minor = versions[0]?.minor ?? Infinity;
+  const etcdMinor = versions[0]?.minor ?? Infinity;
   const embedded = family === "etcd" ? embeddedIn(all) : undefined;
   const context: Context = {
-    ...effective(family, all, servers, embedded !== undefined),
+    ...splitUnused(family, all, servers, embedded !== undefined),
     family,
     system,
     servers,
     unreferenced: unreferenced(all, servers),
     ledger,
     variables,
-    stated: statedOf(options.set ?? [], [...keys, ...premises.map(({ key }) => key)]),
-    refusesBoth: family === "etcd" && minor > 3,
+    stated: parseSetFlags(options.set ?? [], [...keys, ...premises.map(({ key }) => key)]),
+    refusesBoth: family === "etcd" && etcdMinor > 3,
   };
   const defaults: Values = {
     ...defaultsOf(model),
-    ...(minor < PRE_VOTE_MINOR && { preVote: 0 }),
+    ...(etcdMinor < PRE_VOTE_MINOR && { preVote: 0 }),
     ...(embedded && EMBEDDED_DEFAULTS),
   };
   const oldConsul = options.pool === "raft" ? consulWithoutPreVotes(parsed) : undefined;
@@ -132,11 +132,11 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     .filter(({ key }) => !context.stated.has(key))
     .map(({ key }): Watched => ({ name: key, pattern: spellings(key), flag: setText(key) }));
   if (family === "redis" && options.replicas === undefined) watched.push(REPLICAS);
-  const others = [
-    ...othersOf(all, otherPool, context),
-    ...(family === "consul" ? textsOf(all) : []),
+  const excuses = [
+    ...excuseOtherPrograms(all, otherPool, context),
+    ...(family === "consul" ? excuseFreeText(all) : []),
   ];
-  ledger.check(files, [...reading.excuses, ...others], watched);
+  ledger.check(files, [...reading.excuses, ...excuses], watched);
   const hasDefault = settings.some(({ sources }) => sources.some(({ by }) => by === "default"));
   checkGaps(reading, context, hasDefault || (system.variablePrefix !== undefined && !embedded));
   if (family === "redis") checkClustered(context);
@@ -157,8 +157,8 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
 function unmodelledOf(context: Context): Configuration["unmodelled"] {
   return (context.system.unmodelled ?? []).flatMap((key) => {
     const entry = entriesOf({ key }, context, context.entries).at(-1);
-    const isOwn = entry?.origin === "env" || entry?.path.name === shortName(key);
-    return isOwn && !context.stated.has(key) ? [{ key, at: entry.key }] : [];
+    const isExactKey = entry?.origin === "env" || entry?.path.name === shortName(key);
+    return isExactKey && !context.stated.has(key) ? [{ key, at: entry.key }] : [];
   });
 }
 
@@ -234,7 +234,7 @@ function releaseNotes(
 }
 
 /** Parses the values of --set. They may be secrets, so the error does not repeat them. */
-function statedOf(given: readonly string[], keys: readonly string[]): Map<string, string> {
+function parseSetFlags(given: readonly string[], keys: readonly string[]): Map<string, string> {
   const plain = (name: string): string => name.replace(/[-_]/g, "").toLowerCase();
   return new Map(
     given.map((text) => {
@@ -268,7 +268,7 @@ function checkPremise(premise: Premise, context: Context): void {
 }
 
 /** Keys of Consul's other pool, and similar names in the containers of other programs. */
-function othersOf(all: readonly Entry[], otherPool: string, context: Context): Excuse[] {
+function excuseOtherPrograms(all: readonly Entry[], otherPool: string, context: Context): Excuse[] {
   const { servers, system, family } = context;
   const keys = new Set(Object.keys(system.keys).map(shortName));
   return all.flatMap((entry) => {
@@ -283,14 +283,14 @@ function othersOf(all: readonly Entry[], otherPool: string, context: Context): E
 }
 
 /** The free text in Consul's own files, which sets nothing. Such files are recognised by their top-level blocks. */
-function textsOf(all: readonly Entry[]): Excuse[] {
-  const isOfKeys = ({ path }: Entry): boolean =>
+function excuseFreeText(all: readonly Entry[]): Excuse[] {
+  const isInSettingsBlock = ({ path }: Entry): boolean =>
     /^(?:gossip_[lw]an|performance)$/.test(path.at(0)!);
   const placeOf = ({ key, unit, syntax }: Entry): string => `${key.file.number} ${unit} ${syntax}`;
-  const own = new Set(
-    all.filter((each) => /hcl|json/.test(each.syntax) && isOfKeys(each)).map(placeOf),
+  const consulPlaces = new Set(
+    all.filter((each) => /hcl|json/.test(each.syntax) && isInSettingsBlock(each)).map(placeOf),
   );
-  const texts = all.filter((each) => own.has(placeOf(each)) && !isOfKeys(each));
+  const texts = all.filter((each) => consulPlaces.has(placeOf(each)) && !isInSettingsBlock(each));
   return texts.map(({ value }) => ({ at: value, reason: UNINTERPRETED }));
 }
 
@@ -315,12 +315,12 @@ export function valuesOf({ settings }: Pick<Configuration, "settings">): Values 
 
 /** Converts key values to model parameters, including derived parameters. */
 export function parametersOf({ settings, facts }: Configuration, values: Values): Values {
-  const own = settings.map(({ key, spec: { sets, convert } }) => {
+  const fromSettings = settings.map(({ key, spec: { sets, convert } }) => {
     return [sets, convert?.(values[key]!) ?? values[key]!] as const;
   });
   const given = Object.fromEntries([
     ...facts.map(({ sets, value }) => [sets, value] as const),
-    ...own,
+    ...fromSettings,
   ]);
   return settings.reduce((all, { spec }) => ({ ...all, ...spec.implies?.(all) }), given);
 }

@@ -6,7 +6,7 @@ import { setText, type Context } from "./resolver.js";
 import { Text, type Entry } from "./text.js";
 
 /** Common keys in a server's own file. Other programs have them too, so they count only once the system is known. */
-const USUAL = {
+const COMMON_KEYS = {
   consul: /^(?:server|data_dir|node_name|bind_addr|performance)$/,
   redis: /^(?:port|bind|dir)$/,
   etcd: /^(?:data-dir$|ETCD_)/,
@@ -14,7 +14,7 @@ const USUAL = {
 };
 
 /** Whether a key appears directly in a server's file or command, rather than in a Helm chart or Ansible role. */
-const isShown = ({ origin, syntax, path }: Entry): boolean =>
+const isDirect = ({ origin, syntax, path }: Entry): boolean =>
   origin === "flag" ||
   (origin === "env"
     ? syntax === "word" && path.name.startsWith("ETCD_")
@@ -32,11 +32,12 @@ export function checkDefaults(
 ): void {
   if (unset.length === 0) return;
   const { family, entries, servers, ledger } = context;
+  // `marks` are the entries whose keys are unique to this system.
   // Pasted output such as CLUSTER NODES does not show where keys are set.
   const marks = servers.marks.filter(({ syntax }) => syntax !== "paste");
   const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
   const unread = reading.findUnread(names);
-  if (unread && marks.some(isShown))
+  if (unread && marks.some(isDirect))
     ledger.note("This file mentions a key, but was not read.", unread);
   // A bare command line hides the environment, whereas a manifest shows it.
   const isOnlyCommand =
@@ -49,7 +50,7 @@ export function checkDefaults(
     ledger.note(
       "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
     );
-  if (marks.some(isShown)) return;
+  if (marks.some(isDirect)) return;
   if (unread)
     throw unread.failure(
       "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
@@ -59,12 +60,12 @@ export function checkDefaults(
   // variables.
   const isBare = ({ key }: Entry): boolean =>
     isPasted || (family === "etcd" && `${key.lineHead}${key.lineTail}`.trim() === "");
-  const isPlace = (entry: Entry): boolean =>
+  const couldSetKeys = (entry: Entry): boolean =>
     (isProgram(family, entry) && !(entry.origin === "program" && isBare(entry))) ||
-    USUAL[family].test(entry.name);
+    COMMON_KEYS[family].test(entry.name);
   // Stock configuration files list the keys in comments.
   const hasComment = !isPasted && reading.files.some(({ text }) => text.search(names) >= 0);
-  if (!hasValue && marks.length === 0 && !entries.some(isPlace) && !hasComment) {
+  if (!hasValue && marks.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
     throw Text.of(reading.files[0]!).failure(
       `the input does not show where ${unset[0]} would be set; specify it with ${setText(unset[0]!)}, or ${ASK[family]}`,
     );

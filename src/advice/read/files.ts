@@ -21,6 +21,8 @@ export const CONFIG_BYTES_MAX = 2 ** 22;
 const LIMITS = { bytesMax: CONFIG_BYTES_MAX };
 /** The limit on the total input size. A file counts once per container that reads it. */
 const CHARS_MAX = 8 * CONFIG_BYTES_MAX;
+/** Each read counts as this much longer, so that the limit also bounds the reads of tiny files. */
+const CHARS_PER_READ = 1000;
 const INCLUDES_MAX = 8;
 const FILES_MAX = 1000;
 /** The pseudo file name for text that comes from --env. */
@@ -38,8 +40,9 @@ const SERVICES = /^services:[ \t]*(?:#.*)?$(?!(?:\s|#.*$)*-)/m;
 const OF_ONE_NODE =
   /^(?:(?:cluster-[\w-]+|include)[ \t]+[^\s:=]|(?:election-timeout|heartbeat-interval|initial-cluster|phi_convict_threshold|seed_provider):)/im;
 const OVERRIDE = /compose\.override\.ya?ml$/;
-const STAND_IN = "A file of the same name next to the configuration was read instead of this path.";
-const RELATIVE =
+const STAND_IN_NOTE =
+  "A file of the same name next to the configuration was read instead of this path.";
+const RELATIVE_PATH_NOTE =
   "Redis resolves this path from its working directory. hearsay assumes that it refers to the file that was read.";
 
 /** Something that may set keys, and that was not read. */
@@ -70,7 +73,7 @@ export class Reading {
   readonly #folders: string[] = [];
   readonly #followed = new Set<string>();
   /** The entries of files that were read on their own, before another file referred to them. */
-  readonly #alone = new Map<SourceFile, readonly Entry[]>();
+  readonly #standaloneEntries = new Map<SourceFile, readonly Entry[]>();
   /** The command of each container. */
   readonly #starts = new Map<number, Started>();
   readonly #mounts = new Map<number, Mount[]>();
@@ -97,11 +100,11 @@ export class Reading {
       if (this.#byPath.has(realPath(each)) || (namesFolder && OVERRIDE.test(each))) continue;
       const file = this.#load(each);
       // Only Consul merges the files in a folder. For other systems, each file may belong to a different node.
-      const isApart = namesFolder ? !CONSUL_FILE.test(each) : OF_ONE_NODE.test(file.text);
-      const scope = { ...TOP, unit: isApart ? ++this.#scopes : 0 };
-      const { length } = this.entries;
+      const isOwnUnit = namesFolder ? !CONSUL_FILE.test(each) : OF_ONE_NODE.test(file.text);
+      const scope = { ...TOP, unit: isOwnUnit ? ++this.#scopes : 0 };
+      const entriesBefore = this.entries.length;
       this.#read(file, scope, { isNamed: !namesFolder });
-      this.#alone.set(file, this.entries.slice(length));
+      this.#standaloneEntries.set(file, this.entries.slice(entriesBefore));
       for (const dropIn of dropInsOf(each)) this.#read(this.#load(dropIn), scope);
     }
   }
@@ -147,12 +150,12 @@ export class Reading {
       const items: Item[] = [];
       const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
       readStart(words, new Collector({ items, template, fresh }, scope));
-      this.#take(items, template);
+      this.#addItems(items, template);
     }
   }
 
   /** Replaces a container's entrypoint or command. A Compose entrypoint also clears the image's command. */
-  #start(start: Start, scope: Scope, template: Template): void {
+  #setStart(start: Start, scope: Scope, template: Template): void {
     const { part, isOfImage } = start;
     const earlier = this.#starts.get(scope.member);
     const next: Started = { ...earlier, [part]: start, scope, template };
@@ -196,13 +199,14 @@ export class Reading {
   }
 
   #read(file: SourceFile, scope: Scope, { isNamed, reader, asLocal }: FileOptions = {}): void {
-    if ((this.#chars += file.text.length + 1000) > CHARS_MAX) {
+    this.#chars += file.text.length + CHARS_PER_READ;
+    if (this.#chars > CHARS_MAX) {
       throw Text.of(file).failure(`a configuration can have at most ${CHARS_MAX} bytes in total`);
     }
     this.parsed.add(file);
     const template = new Template(file);
     const { source } = template;
-    this.#reset(file);
+    this.#applySystemdReset(file);
     let items: Item[] = [];
     const sink = new Collector({ items, template, fresh: (name) => this.#fresh(name) }, scope);
     const failure = attempt(source, () => (reader ?? readerOf(source))(source, sink));
@@ -219,11 +223,11 @@ export class Reading {
         "origin" in item ? [{ ...item, ...(item.origin === "env" && LOCAL) }] : [],
       );
     }
-    this.#take(items, template);
+    this.#addItems(items, template);
   }
 
   /** Applies systemd's reset rule: an empty ExecStart= or Environment= in a drop-in clears the earlier values. */
-  #reset({ text }: SourceFile): void {
+  #applySystemdReset({ text }: SourceFile): void {
     for (const [name, origin] of Object.entries({ ExecStart: "flag", Environment: "env" })) {
       if (!new RegExp(`^${name}=[ \\t]*$`, "m").test(text)) continue;
       const isRemoved = (entry: Entry): boolean =>
@@ -237,7 +241,7 @@ export class Reading {
   }
 
   /** Adds a file's items. Variables and mounts come first, because a reference may use one that is defined further down. */
-  #take(items: readonly Item[], template: Template): void {
+  #addItems(items: readonly Item[], template: Template): void {
     this.#open.push(template.source.file);
     const implied: (readonly [Reference, Scope])[] = [];
     for (const item of items) if ("origin" in item) this.#variables.add(item);
@@ -256,7 +260,7 @@ export class Reading {
     for (const item of items) {
       if ("origin" in item) this.entries.push(item);
       else if ("excuse" in item) this.excuses.push(item.excuse);
-      else if ("start" in item) this.#start(item.start, item.scope, template);
+      else if ("start" in item) this.#setStart(item.start, item.scope, template);
       else if ("reference" in item) this.#follow(item.reference, item.scope);
     }
     // Consul reads its folder in alphabetical order, not in mount order.
@@ -288,7 +292,7 @@ export class Reading {
       const beside = join(dirname(name.file.path), path!);
       if (!isFile(beside) || this.#followed.has(beside)) return;
       this.#followed.add(beside);
-      this.#forgetAlone(this.#load(beside));
+      this.#dropStandaloneEntries(this.#load(beside));
       this.#read(this.#load(beside), scope, { reader: readShell, asLocal: true });
       return;
     }
@@ -300,14 +304,14 @@ export class Reading {
       if (isOptional !== true) this.gaps.push({ ...scope, kind, name, path });
       return;
     }
-    if (found.standsIn && isOptional !== true) this.notes.push({ text: STAND_IN, at: name });
+    if (found.standsIn && isOptional !== true) this.notes.push({ text: STAND_IN_NOTE, at: name });
     else if (kind === "include" && !isAbsolute(path ?? "/"))
-      this.notes.push({ text: RELATIVE, at: name });
+      this.notes.push({ text: RELATIVE_PATH_NOTE, at: name });
     const inFolder = /cassandra|mounted-etc/.test(path ?? "") ? CONFIG_FILE : CONSUL_FILE;
     for (const each of found.paths) {
       const paths = isFolder(each) ? filesIn(each, inFolder) : [each];
-      for (const own of paths) {
-        const file = this.loadReferred(own, { ...scope, kind, name, path });
+      for (const filePath of paths) {
+        const file = this.loadReferred(filePath, { ...scope, kind, name, path });
         if (file !== undefined) this.#readReferred(file, reference, scope);
       }
     }
@@ -322,18 +326,23 @@ export class Reading {
       throw name.failure(`includes are nested more than ${INCLUDES_MAX} deep`);
     }
     // A container's file may be both mounted and named by its command.
-    const once = `${scope.member} ${file.number}`;
-    if ((kind === "config" || kind === "mounted") && scope.member > 0 && this.#followed.has(once))
+    const readKey = `${scope.member} ${file.number}`;
+    if (
+      (kind === "config" || kind === "mounted") &&
+      scope.member > 0 &&
+      this.#followed.has(readKey)
+    )
       return;
-    this.#followed.add(once);
-    this.#forgetAlone(file);
+    this.#followed.add(readKey);
+    this.#dropStandaloneEntries(file);
     this.#read(file, scope, kind === "variables" ? { reader: readShell } : {});
   }
 
   /** Drops a file's standalone entries once another file refers to it, so that it counts only in that context. */
-  #forgetAlone(file: SourceFile): void {
-    const alone = new Set(this.#alone.get(file));
-    if (this.#alone.delete(file)) this.entries = this.entries.filter((entry) => !alone.has(entry));
+  #dropStandaloneEntries(file: SourceFile): void {
+    const alone = new Set(this.#standaloneEntries.get(file));
+    if (this.#standaloneEntries.delete(file))
+      this.entries = this.entries.filter((entry) => !alone.has(entry));
   }
 }
 

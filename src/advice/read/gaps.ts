@@ -55,17 +55,17 @@ export function checkSyntax({ gaps }: Reading, statesKeys: boolean): void {
 export function checkGaps(reading: Reading, context: Context, needsVariables: boolean): void {
   const { ledger } = context;
   const gaps = reading.gaps.filter((gap) => !ledger.isSkipped(gap));
-  const judge = new Judge(reading, context, gaps);
-  const open: Gap[] = [];
+  const judge = new GapJudge(reading, context, gaps);
+  const unresolved: Gap[] = [];
   for (const gap of gaps) {
-    const { isOpen, note } = judge.verdictOn(gap, needsVariables);
-    if (isOpen) open.push(gap);
+    const { maySetKey, note } = judge.verdictOn(gap, needsVariables);
+    if (maySetKey) unresolved.push(gap);
     if (note !== undefined) ledger.note(note, gap.name);
   }
   for (const { text, at } of reading.notes) ledger.note(text, at);
-  const [first] = open;
+  const [first] = unresolved;
   if (first === undefined) return;
-  const alike = open.filter(
+  const alike = unresolved.filter(
     ({ kind, name }) => kind === first.kind && name.file === first.name.file,
   );
   const lines = [...new Set(alike.map(({ name }) => name.line))].slice(0, LINES_MAX);
@@ -81,9 +81,9 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
 
 const isFile = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";
 const pathOf = ({ path, name }: Gap): string => path ?? name.plain;
-const assumed = (note: string) => ({ isOpen: false, note });
+const dismissWithNote = (note: string) => ({ maySetKey: false, note });
 
-class Judge {
+class GapJudge {
   readonly #context: Context;
   /** Names of the files and objects in the input, also of files within a ConfigMap. */
   readonly #provided = new Set<string>();
@@ -102,46 +102,50 @@ class Judge {
       gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
     );
     for (const file of files) if (!referring.has(file)) this.#provided.add(basename(file.path));
-    const reaches = ({ document }: Entry): boolean => !context.unreferenced.has(document);
-    for (const { name, path, value } of entries.filter(reaches)) {
+    const reachesServer = ({ document }: Entry): boolean => !context.unreferenced.has(document);
+    for (const { name, path, value } of entries.filter(reachesServer)) {
       if (name === "metadata.name") this.#provided.add(`object ${value.plain}`);
       else if (/^(?:data|stringData)$/.test(path.at(-2) ?? "")) this.#provided.add(path.name);
     }
-    const texts = { file: new Set<string>(), env: new Set<string>() };
+    // Configuration texts that no server's command claims. Each may stand in for one missing file.
+    const unclaimed = { file: new Set<string>(), env: new Set<string>() };
     const isLoose = (entry: Entry): boolean =>
-      reaches(entry) && context.servers.commandOf(entry) === undefined;
+      reachesServer(entry) && context.servers.commandOf(entry) === undefined;
     for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isLoose)) {
       // Only redis-cli output that shows a key can substitute for a missing file.
       if (syntax === "paste" && !(name in context.system.keys)) continue;
       const text = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
-      if (origin === "file") texts.file.add(text);
-      if (origin === "env" && !referring.has(key.file)) texts.env.add(text);
+      if (origin === "file") unclaimed.file.add(text);
+      if (origin === "env" && !referring.has(key.file)) unclaimed.env.add(text);
     }
     this.#units = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
     this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
     // A missing file may be in the input under another name, or as a ConfigMap entry.
     for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
       const origin = isFile(gap) ? "file" : "env";
-      if (this.#isMissing(gap) && this.#replaced[origin].size < texts[origin].size)
+      if (this.#isMissing(gap) && this.#replaced[origin].size < unclaimed[origin].size)
         this.#replaced[origin].add(pathOf(gap));
     }
   }
 
-  /** `isOpen` means that the gap may set a key. Otherwise, `note` states any assumption made in dismissing the gap. */
-  verdictOn(gap: Gap, needsVariables: boolean): { isOpen: boolean; note?: string } {
+  /** If the gap cannot set a key, `note` states any assumption made in dismissing it. */
+  verdictOn(gap: Gap, needsVariables: boolean): { maySetKey: boolean; note?: string } {
     const { kind, member } = gap;
     if (kind === "syntax")
-      return assumed("This file could not be parsed, and was only searched for key names.");
-    if (kind === "lines" || kind === "words") return { isOpen: this.#mayHoldKeys(gap) };
-    if (!this.#isMissing(gap)) return { isOpen: false };
-    if (kind === "include") return { isOpen: true };
+      return dismissWithNote("This file could not be parsed, and was only searched for key names.");
+    if (kind === "lines" || kind === "words") return { maySetKey: this.#mayHoldKeys(gap) };
+    if (!this.#isMissing(gap)) return { maySetKey: false };
+    if (kind === "include") return { maySetKey: true };
     const mount = isFile(gap) ? this.#mounts.get(mountKey(member, pathOf(gap))) : undefined;
-    if (mount !== undefined) return mount === "emptyDir" ? assumed(EMPTY_DIR) : { isOpen: false };
+    if (mount !== undefined)
+      return mount === "emptyDir" ? dismissWithNote(EMPTY_DIR) : { maySetKey: false };
     if (kind !== "object" && this.#replaced[isFile(gap) ? "file" : "env"].has(pathOf(gap)))
-      return assumed(REPLACED);
-    if (isFile(gap))
-      return { isOpen: kind === "mounted" || member === 0 || !EMPTY_IN_IMAGE.test(pathOf(gap)) };
-    return needsVariables ? { isOpen: true } : assumed(NO_VARIABLES);
+      return dismissWithNote(REPLACED);
+    if (isFile(gap)) {
+      const isEmptyInImage = kind === "config" && member !== 0 && EMPTY_IN_IMAGE.test(pathOf(gap));
+      return { maySetKey: !isEmptyInImage };
+    }
+    return needsVariables ? { maySetKey: true } : dismissWithNote(NO_VARIABLES);
   }
 
   /** Whether a placeholder without a value reaches a server. */
@@ -150,9 +154,9 @@ class Judge {
     const { file, plain } = gap.name;
     // For systemd, a variable that is not set is empty.
     const isEmpty = this.#units.has(file) && plain.startsWith("$") && !this.#lacksVariables;
-    const reaches =
+    const reachesServer =
       gap.kind === "lines" ? servers.isNamedIn(file) : servers.starts(gap) && !isEmpty;
-    return reaches && !variables.knows(gap.name, gap);
+    return reachesServer && !variables.knows(gap.name, gap);
   }
 
   /** Whether a server reads this file or Kubernetes object, but the input contains nothing with that name. */

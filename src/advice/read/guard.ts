@@ -22,6 +22,7 @@ export interface Watched {
 
 /** Matches a name's words in any letter case, joined by punctuation, by nothing, or by YAML nesting. */
 export function spellings(name: string): RegExp {
+  // Drop the block, and Redis's "cluster-" prefix where the rest of the name is distinctive.
   const words = name
     .replace(/.*\.|^cluster-(?:replica-)?(?=node-|no-|message-|validity-)/, "")
     .split(/[-_]/);
@@ -39,7 +40,7 @@ const NAMES_MAX = 500;
 /** Records which parts of the files are accounted for, and the notes about them. */
 export class Ledger {
   readonly notes: Note[] = [];
-  readonly #known = new Map<SourceFile, Uint8Array>();
+  readonly #accounted = new Map<SourceFile, Uint8Array>();
   readonly #ignored = new Map<SourceFile, Set<number>>();
   readonly #skipped = new Set<Gap>();
   readonly #variables = new Set<string>();
@@ -61,13 +62,14 @@ export class Ledger {
       if (file === undefined || other !== undefined) {
         throw new InputError("--ignore must be FILE:LINE, where FILE is one of the input files");
       }
+      // With a column, --ignore names one reference. Without one, `start` is NaN and matches none.
       const start = file.spanOf(Number(lines))[0] + Number(column) - 1;
-      const meant = gaps.filter(({ name }) => name.file === file && name.start === start);
-      for (const gap of meant) {
+      const namedGaps = gaps.filter(({ name }) => name.file === file && name.start === start);
+      for (const gap of namedGaps) {
         this.#skipped.add(gap);
         this.note("This reference is skipped because of --ignore.", gap.name);
       }
-      for (const line of meant.length > 0 ? [] : lines.split(",").map(Number)) {
+      for (const line of namedGaps.length > 0 ? [] : lines.split(",").map(Number)) {
         this.#ignored.set(file, (this.#ignored.get(file) ?? new Set<number>()).add(line));
         const at = Text.of(file).slice(...file.spanOf(line));
         this.account(at);
@@ -85,8 +87,8 @@ export class Ledger {
   }
 
   account({ file, start, end }: Text): void {
-    if (!this.#known.has(file)) this.#known.set(file, new Uint8Array(file.text.length));
-    this.#known.get(file)!.fill(1, start, end);
+    if (!this.#accounted.has(file)) this.#accounted.set(file, new Uint8Array(file.text.length));
+    this.#accounted.get(file)!.fill(1, start, end);
   }
 
   /** Marks a variable as resolved, so that other lines may read or export it without causing an error. */
@@ -135,24 +137,25 @@ export class Ledger {
   }
 
   #firstUnknown(file: SourceFile, { pattern }: Watched): number | undefined {
-    const known = this.#known.get(file);
+    const accounted = this.#accounted.get(file);
     for (const { index } of findOutsideComments(file, pattern)) {
-      if (known?.[index] !== 1 && !this.#readsVariable(file.text, index)) return index;
+      if (accounted?.[index] !== 1 && !this.#readsVariable(file.text, index)) return index;
     }
     return undefined;
   }
 
   /** Decodes the base64 text in a file, as used by Kubernetes Secrets and cloud-init. */
   #encodedIn(file: SourceFile): { text: string; index: number }[] {
-    const known = this.#known.get(file);
+    const accounted = this.#accounted.get(file);
     return [...findOutsideComments(file, BASE64)]
-      .filter(({ index }) => known?.[index] !== 1)
+      .filter(({ index }) => accounted?.[index] !== 1)
       .map(({ 0: run, index }) => {
         const decoded = Buffer.from(run, "base64").toString("latin1");
         return { text: decoded.replace(/^[ \t]*#.*/gm, ""), index };
       });
   }
 
+  /** Whether the mention at `index` only reads or exports a variable that is accounted for. */
   #readsVariable(text: string, index: number): boolean {
     const head = /(?:\$[{(]?|export )(\w*)$/.exec(text.slice(Math.max(0, index - 80), index))?.[1];
     const tail = /^\w+(?!\w|:?=)/.exec(text.slice(index, index + 80))?.[0];

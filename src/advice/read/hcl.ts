@@ -13,7 +13,7 @@ const BARE = /[\p{L}\d_.+\ue000$-]+/uy;
 const OPERATOR = /(?=[([]|[ \t]+(?:[-+*?<>]|[=!]=|&&|\|\||\/ ))/y;
 const HEREDOC = /<<-?(\w+)\n/y;
 /** Nomad and Terraform attributes whose value is the content of a file. */
-const FILES = ["data", "content", "user_data"];
+const FILE_ATTRIBUTES = ["data", "content", "user_data"];
 
 /** @throws InputError with line and column */
 export function readHcl(source: Text, sink: Sink): void {
@@ -33,8 +33,9 @@ class HclReader {
 
   /** @param opened the offset of the block's opening brace; undefined at the top level */
   body(path: Path, opened: number | undefined, outer: Sink): void {
-    const command: Text[][] = [[], []];
-    const first = path.at(0);
+    let command: Text[] = [];
+    let args: Text[] = [];
+    const topBlock = path.at(0);
     while (opened === undefined ? this.#peek() !== undefined : !this.#closes("}", opened)) {
       const key = this.#scalar("a key");
       if (key.text.startsWith(MASK) && !/[={]/.test(this.#peek() ?? "")) {
@@ -47,7 +48,7 @@ class HclReader {
           names = names.below(this.#scalar('"=" or "{"').text);
         }
       }
-      const isJob = (first ?? key.text) === "job";
+      const isJob = (topBlock ?? key.text) === "job";
       let sink = outer;
       if (isJob && key.text === "task") sink = outer.within({ member: outer.fresh() });
       if (isJob && key.text === "group") sink = outer.within({ document: outer.fresh() });
@@ -58,11 +59,12 @@ class HclReader {
       if (isFree) sink.excuse(this.#source.slice(from, this.#at), UNINTERPRETED);
       if (isFree) this.#isFree = false;
       if (isJob && key.text === "image" && values.length === 1) readImage(values[0]!, sink);
-      if (isJob && /^(?:command|args)$/.test(key.text))
-        command[key.text === "args" ? 1 : 0] = values;
+      if (isJob && key.text === "command") command = values;
+      if (isJob && key.text === "args") args = values;
       this.#skip(",");
     }
-    if (command.some((words) => words.length > 0)) readCommand(command.flat(), outer);
+    const words = [...command, ...args];
+    if (words.length > 0) readCommand(words, outer);
   }
 
   /** @returns the scalar, or the scalars of a list */
@@ -73,7 +75,7 @@ class HclReader {
       const value = this.#heredoc() ?? this.#expression();
       if (this.#isFree) return [];
       sink.add({ path, origin, syntax: "hcl", key, value });
-      if (origin === "env" || FILES.includes(key.text)) sink.embedded(value);
+      if (origin === "env" || FILE_ATTRIBUTES.includes(key.text)) sink.embedded(value);
       return [value];
     }
     const opened = this.#at++;

@@ -6,19 +6,24 @@ import { Path, type Sink, type Text } from "./text.js";
 
 /** Splits a file into statements, joining continued lines. Both formats skip comments between such lines. */
 function statementsOf(source: Text, form: RegExp): (readonly [name: string, value: Text])[] {
+  // A comment becomes a lone backslash of the same length, so it continues a statement and keeps all offsets.
   const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
   const blanked = source.masked(text);
   const statements: (readonly [string, Text])[] = [];
-  let from = -1;
-  let at = 0;
+  let statementStart = -1;
+  let nextLineStart = 0;
   for (const line of text.split("\n")) {
     const trimmed = line.trim();
-    if (from < 0 && trimmed !== "\\") from = at;
-    at += line.length + 1;
-    if (from < 0 || (trimmed.endsWith("\\") && at <= text.length)) continue;
-    const match = form.exec(text.slice(from, at - 1));
-    if (match !== null) statements.push([match[1]!, blanked.slice(from + match[0].length, at - 1)]);
-    from = -1;
+    if (statementStart < 0 && trimmed !== "\\") statementStart = nextLineStart;
+    nextLineStart += line.length + 1;
+    if (statementStart < 0 || (trimmed.endsWith("\\") && nextLineStart <= text.length)) continue;
+    const match = form.exec(text.slice(statementStart, nextLineStart - 1));
+    if (match !== null)
+      statements.push([
+        match[1]!,
+        blanked.slice(statementStart + match[0].length, nextLineStart - 1),
+      ]);
+    statementStart = -1;
   }
   return statements;
 }
@@ -27,7 +32,7 @@ function statementsOf(source: Text, form: RegExp): (readonly [name: string, valu
 export function readUnit(source: Text, sink: Sink): void {
   const found = statementsOf(source, /^[ \t]*(\w+)[ \t]*=[ \t]*/);
   const valuesOf = (name: string): Text[] => {
-    const values = found.filter(([own]) => own === name).map(([, value]) => value);
+    const values = found.filter(([each]) => each === name).map(([, value]) => value);
     const reset = values.findLastIndex(({ text }) => text.trim() === "");
     for (const value of values.slice(0, reset + 1)) {
       sink.excuse(value, `a later empty ${name}= removes it`);
@@ -47,6 +52,7 @@ export function readUnit(source: Text, sink: Sink): void {
     sink.within({ isLate: true }).refer({ kind: "variables", name, path, isOptional });
   }
   for (const value of valuesOf("ExecStart")) {
+    // Skip systemd's prefixes before the program's path.
     readShell(value.slice(/^[-@+!:]*(?=\/)|/.exec(value.text)![0].length), sink);
   }
 }
@@ -55,12 +61,19 @@ export function readDockerfile(source: Text, outer: Sink): void {
   const sink = outer.scope.member > 0 ? outer : outer.within({ member: outer.fresh() });
   for (const [written, value] of statementsOf(source, /^[ \t]*(\w+)[ \t]+/)) {
     const name = written.toUpperCase();
-    const old = /^(\w+)[ \t]+"?([^"]*[^"\s])/d.exec(value.text);
-    if (name === "ENV" && old !== null) {
-      const key = value.group(old, 1);
-      const own = value.group(old, 2);
-      sink.add({ path: Path.of(key.text), origin: "env", syntax: "directive", key, value: own });
-      sink.embedded(own);
+    // The legacy form "ENV NAME value", without "=".
+    const legacy = /^(\w+)[ \t]+"?([^"]*[^"\s])/d.exec(value.text);
+    if (name === "ENV" && legacy !== null) {
+      const key = value.group(legacy, 1);
+      const envValue = value.group(legacy, 2);
+      sink.add({
+        path: Path.of(key.text),
+        origin: "env",
+        syntax: "directive",
+        key,
+        value: envValue,
+      });
+      sink.embedded(envValue);
     } else if (name === "ENV" || name === "RUN") sink.embedded(value, "shell");
     else if (name === "ARG" && /^\w+=[^"']*$/.test(value.text)) readVariable(value, "local", sink);
     else if (name === "FROM") readImage(wordsOf(value)[0] ?? value, sink);

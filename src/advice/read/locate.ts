@@ -67,31 +67,36 @@ export function locate(
   if (path === "" || path.length > PATH_CHARS_MAX) return undefined;
   const folder = dirname(from);
   const isPattern = /[*?[]/.test(path);
-  const at = (place: string): string[] | undefined => {
+  const matchesAt = (place: string): string[] | undefined => {
     if (!isPattern) return isFile(place) || isFolder(place) ? [place] : undefined;
     // Redis uses glob(3), where ** is the same as *.
     const found = globSync(place.replace(/\*+/g, "*")).sort();
     return found.length > 0 || isFolder(dirname(place)) ? found : undefined;
   };
-  const mount = mounts
-    ?.filter(({ target }) => `${path}/`.startsWith(posix.join(target, "/")))
-    .sort((a, b) => b.target.length - a.target.length)[0];
-  const written =
-    mount !== undefined
-      ? [join(mount.source, posix.relative(mount.target, path))]
-      : !isAbsolute(path)
-        ? [join(folder, path), ...(mounts === undefined ? [path] : [])]
-        : mounts === undefined
-          ? [path]
-          : [];
-  const paths = written.map(at).find((found) => found !== undefined);
+  const paths = pathsOnThisMachine(path, folder, mounts)
+    .map(matchesAt)
+    .find((found) => found !== undefined);
   if (paths !== undefined) return { paths, standsIn: false };
   // In a copied configuration, /etc/redis/conf.d/x may be at conf.d/x or just x, so try each suffix of the path.
   const parts = path.split("/").filter((part) => !/^\.{0,2}$/.test(part));
-  const ends = parts.map((_, index) => join(folder, ...parts.slice(index)));
-  for (const place of isPattern ? ends.slice(0, -1) : ends) {
-    const found = at(place)?.filter((each) => resolve(each) !== resolve(from));
+  const suffixes = parts.map((_, index) => join(folder, ...parts.slice(index)));
+  for (const place of isPattern ? suffixes.slice(0, -1) : suffixes) {
+    const found = matchesAt(place)?.filter((each) => resolve(each) !== resolve(from));
     if (found !== undefined && found.length > 0) return { paths: found, standsIn: true };
   }
   return undefined;
+}
+
+/** Where a path as written may be on this machine. An absolute path in a container is visible only through a mount. */
+function pathsOnThisMachine(
+  path: string,
+  folder: string,
+  mounts: readonly Mount[] | undefined,
+): string[] {
+  if (mounts === undefined) return isAbsolute(path) ? [path] : [join(folder, path), path];
+  const [deepest] = mounts
+    .filter(({ target }) => `${path}/`.startsWith(posix.join(target, "/")))
+    .sort((a, b) => b.target.length - a.target.length);
+  if (deepest !== undefined) return [join(deepest.source, posix.relative(deepest.target, path))];
+  return isAbsolute(path) ? [] : [join(folder, path)];
 }

@@ -12,12 +12,12 @@ const NAME = /^(?:items\.)?metadata\.name$/;
 const matching = (entries: readonly Entry[], form: RegExp): Entry[] =>
   entries.filter(({ name }) => form.test(name));
 /** The value of a field in each document. */
-const field = (entries: readonly Entry[], form: RegExp): Map<number, string> =>
+const fieldByDocument = (entries: readonly Entry[], form: RegExp): Map<number, string> =>
   new Map(matching(entries, form).map(({ document, value }) => [document, value.plain]));
 
 /** The documents of ConfigMaps and Secrets that no server workload refers to. Empty if the input has no workload. */
 export function unreferenced(entries: readonly Entry[], servers: Servers): ReadonlySet<number> {
-  const kinds = field(entries, KIND);
+  const kinds = fieldByDocument(entries, KIND);
   if (kinds.size === 0) return new Set();
   const nodes = entries.filter(
     ({ member, document }) => kinds.has(document) && servers.isNode(member),
@@ -34,7 +34,7 @@ export function unreferenced(entries: readonly Entry[], servers: Servers): Reado
       .map(({ value }) => value.plain),
   );
   return new Set(
-    [...field(entries, NAME)]
+    [...fieldByDocument(entries, NAME)]
       .filter(([document]) => /^(?:ConfigMap|Secret)$/.test(kinds.get(document) ?? ""))
       .filter(([, name]) => !referred.has(name))
       .map(([document]) => document),
@@ -49,29 +49,36 @@ export const mountKey = (member: number, path: string): string =>
  * an emptyDir from any ConfigMap of its pod, so those must all be in the input.
  */
 export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | "emptyDir"> {
-  const kinds = field(entries, KIND);
-  const given = new Set([...field(entries, NAME)].map(([at, name]) => `${kinds.get(at)} ${name}`));
+  const kinds = fieldByDocument(entries, KIND);
+  const objectsInInput = new Set(
+    [...fieldByDocument(entries, NAME)].map(([at, name]) => `${kinds.get(at)} ${name}`),
+  );
   // Units are numbered in reading order, so an entry belongs to the last volume whose unit is not above its own.
   const volumes = matching(entries, /\.volumes\.name$/);
-  const nameOf = (entry?: Entry): string => `${entry?.document} ${entry?.value.plain}`;
+  const volumeKey = (entry?: Entry): string => `${entry?.document} ${entry?.value.plain}`;
   const volumeOf = ({ unit }: Entry): string =>
-    nameOf(volumes[countBefore(volumes, (each) => each.unit <= unit) - 1]);
-  const isMap = ({ name }: Entry): boolean => name.includes("configMap");
-  const used = matching(entries, REFERENCE).filter(({ path }) => path.names.includes("volumes"));
-  const lacking = used.filter(
-    (each) => !given.has(`${isMap(each) ? "ConfigMap" : "Secret"} ${each.value.plain}`),
+    volumeKey(volumes[countBefore(volumes, (each) => each.unit <= unit) - 1]);
+  const isConfigMap = ({ name }: Entry): boolean => name.includes("configMap");
+  const volumeReferences = matching(entries, REFERENCE).filter(({ path }) =>
+    path.names.includes("volumes"),
   );
-  const known = new Map<string, "objects" | "emptyDir">(
-    used.map((each) => [volumeOf(each), "objects"]),
+  const missing = volumeReferences.filter(
+    (each) =>
+      !objectsInInput.has(`${isConfigMap(each) ? "ConfigMap" : "Secret"} ${each.value.plain}`),
   );
-  for (const each of lacking) known.delete(volumeOf(each));
-  const unsure = new Set(lacking.filter(isMap).map(({ document }) => document));
+  const kindByVolume = new Map<string, "objects" | "emptyDir">(
+    volumeReferences.map((each) => [volumeOf(each), "objects"]),
+  );
+  for (const each of missing) kindByVolume.delete(volumeOf(each));
+  const podsWithMissingMap = new Set(missing.filter(isConfigMap).map(({ document }) => document));
   for (const each of matching(entries, /\.volumes\.emptyDir$/))
-    if (!unsure.has(each.document)) known.set(volumeOf(each), "emptyDir");
-  const names = new Map(matching(entries, /volumeMounts\.name$/).map((each) => [each.unit, each]));
+    if (!podsWithMissingMap.has(each.document)) kindByVolume.set(volumeOf(each), "emptyDir");
+  const mountNames = new Map(
+    matching(entries, /volumeMounts\.name$/).map((each) => [each.unit, each]),
+  );
   return new Map(
     matching(entries, /volumeMounts\.mountPath$/).flatMap(({ member, unit, value }) => {
-      const kind = known.get(nameOf(names.get(unit)));
+      const kind = kindByVolume.get(volumeKey(mountNames.get(unit)));
       return kind === undefined ? [] : [[mountKey(member, value.plain), kind] as const];
     }),
   );

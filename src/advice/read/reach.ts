@@ -42,10 +42,10 @@ function checkOneFile(settings: readonly Setting[], { servers }: Context): void 
   if (mains.length === 0) return;
   const units = new Set(mains.map(({ unit }) => unit));
   const files = new Set(mains.map(({ key }) => key.file));
-  const isApart = ({ syntax, unit, document, key }: Entry): boolean =>
+  const isInOtherFile = ({ syntax, unit, document, key }: Entry): boolean =>
     syntax === "directive" && document === 0 && !units.has(unit) && !files.has(key.file);
   for (const { key, sources } of settings) {
-    const at = sources.find(({ entry }) => isApart(entry))?.entry.key;
+    const at = sources.find(({ entry }) => isInOtherFile(entry))?.entry.key;
     if (at === undefined) continue;
     throw at.failure(
       `${key} is set here, but a server reads only one file, and the file at ${mains[0]!.key.place} does not include this one; specify the value with ${setText(key)}`,
@@ -63,11 +63,9 @@ function checkGivenFile(settings: readonly Setting[], context: Context): void {
   if (servers.all.length === 0 || !servers.all.every(isCommand)) return;
   if (entries.some(namesFile) || unused.entries.some(namesFile)) return;
   for (const { key, sources } of settings) {
-    const { entry } =
-      sources.find(
-        ({ entry: { origin, syntax, name } }) =>
-          origin === "file" && syntax !== "paste" && name === key,
-      ) ?? {};
+    const entry = sources
+      .map((source) => source.entry)
+      .find(({ origin, syntax, name }) => origin === "file" && syntax !== "paste" && name === key);
     if (entry === undefined) continue;
     throw entry.key.failure(
       `${key} is set here, but the server at ${servers.all[0]!.at.key.place} is started without a configuration file; specify the value with ${setText(key)}`,

@@ -30,31 +30,32 @@ const K3S =
   /^(?:cluster-init|tls-san|write-kubeconfig-mode)$|(?:^|\.)etcd-(?:arg\+?|expose-metrics|snapshot-(?:retention|schedule-cron))$/;
 
 /** For each system: the dotted key paths that are unique to it, and the names of its programs and images. */
-const MARKS: Readonly<Record<Family, readonly [keys: RegExp, programs: RegExp]>> = {
-  consul: [
-    /(?:^|\.)gossip_[lw]an(?:\.|$)|^(?:(?:retry|start)[_-]join(?:[_-]wan)?|bootstrap[_-]expect|(?:primary_)?datacenter|encrypt|client_addr|ui_config|auto_encrypt)$|raft_multiplier$/,
-    /^consul$/,
-  ],
-  redis: [
-    new RegExp(
+const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
+  consul: {
+    keys: /(?:^|\.)gossip_[lw]an(?:\.|$)|^(?:(?:retry|start)[_-]join(?:[_-]wan)?|bootstrap[_-]expect|(?:primary_)?datacenter|encrypt|client_addr|ui_config|auto_encrypt)$|raft_multiplier$/,
+    programs: /^consul$/,
+  },
+  redis: {
+    keys: new RegExp(
       `(?:^|\\.)(?:cluster-(?:enabled|node-timeout|config-file|(?:replica|slave)-no-failover|message-gossip-perc|announce-ip)|cluster_known_nodes|(?:REDIS|VALKEY)_NODES|(?:redis|valkey)_cluster_node_timeout|${MASTER}|${REPLICA})$`,
     ),
-    /^(?:redis|valkey)(?:-server|-cluster|-stack-server)?$|^(?:appendonly|requirepass|maxmemory|dbfilename)$/,
-  ],
-  etcd: [
-    /(?:^|\.)(?:(?:ETCD_)?(?:heartbeat.interval|election.timeout|initial.cluster(?:.state|.token)?|(?:listen|advertise).(?:client|peer).urls)|ETCD_(?:NAME|DATA_DIR|PRE_VOTE|CONFIG_FILE))$/i,
-    /^(?:embedded )?etcd$/,
-  ],
-  cassandra: [
-    /(?:^|\.)(?:(?:cassandra_)?phi_convict_threshold|seed_provider|endpoint_snitch|commitlog_sync|CASSANDRA_SEEDS)$/,
-    /^cassandra$/,
-  ],
+    programs:
+      /^(?:redis|valkey)(?:-server|-cluster|-stack-server)?$|^(?:appendonly|requirepass|maxmemory|dbfilename)$/,
+  },
+  etcd: {
+    keys: /(?:^|\.)(?:(?:ETCD_)?(?:heartbeat.interval|election.timeout|initial.cluster(?:.state|.token)?|(?:listen|advertise).(?:client|peer).urls)|ETCD_(?:NAME|DATA_DIR|PRE_VOTE|CONFIG_FILE))$/i,
+    programs: /^(?:embedded )?etcd$/,
+  },
+  cassandra: {
+    keys: /(?:^|\.)(?:(?:cassandra_)?phi_convict_threshold|seed_provider|endpoint_snitch|commitlog_sync|CASSANDRA_SEEDS)$/,
+    programs: /^cassandra$/,
+  },
 };
 
 /** Matches the body of an HCL block, with up to two levels of nested blocks. */
 const NESTED = String.raw`(?:[^{}]|\{(?:[^{}]|\{[^{}]{0,999}\}){0,999}\}){0,2000}`;
 /** Unsupported systems: a pattern for the start of a line, and the scenario that runs their model. */
-const OTHERS: readonly (readonly [name: string, line: string, scenario: string])[] = [
+const UNSUPPORTED: readonly (readonly [name: string, line: string, scenario: string])[] = [
   ["Scylla", "(?:api_port|developer_mode|failure_detector_timeout_in_ms|api_ui_dir):", ""],
   ["Nomad", String.raw`(?:server|client)\s*\{${NESTED}\benabled\s*=`, "serf-lan"],
   ["Mimir", "(?:mimir|blocks_storage|store_gateway|multitenancy_enabled):", "mimir"],
@@ -78,22 +79,23 @@ const OTHERS: readonly (readonly [name: string, line: string, scenario: string])
   ["Quickwit", String.raw`"?(?:gossip_interval_ms|peer_seeds|metastore_uri)"?\s*[:=]`, "chitchat"],
 ];
 
+/** Whether the entry is a "mark": a key that only this system has. */
 export function isMark(family: Family, { origin, name }: Entry): boolean {
-  if (origin === "program" || !MARKS[family][0].test(name)) return false;
+  if (origin === "program" || !MARKS[family].keys.test(name)) return false;
   // With underscores, these two keys in a file belong to other programs.
   return origin !== "file" || !/(?<!etcd.)(?:heartbeat_interval|election_timeout)$/.test(name);
 }
 
 export function isProgram(family: Family, { origin, syntax, name }: Entry): boolean {
-  return (origin === "program" || syntax === "directive") && MARKS[family][1].test(name);
+  return (origin === "program" || syntax === "directive") && MARKS[family].programs.test(name);
 }
 
 /** Finds evidence that etcd is embedded in k3s or RKE2. Returns undefined if an external etcd is used instead. */
 export function embeddedIn(entries: readonly Entry[]): Entry | undefined {
-  const isBeside = ({ origin, name, holds, syntax }: Entry): boolean =>
+  const isExternalEtcd = ({ origin, name, holds, syntax }: Entry): boolean =>
     name === "datastore-endpoint" ||
     (origin === "program" && name === "etcd" && (holds === "command" || syntax === "yaml"));
-  return entries.some(isBeside) ? undefined : entries.find(({ name }) => K3S.test(name));
+  return entries.some(isExternalEtcd) ? undefined : entries.find(({ name }) => K3S.test(name));
 }
 
 /** Valkey shares its keys with Redis, so look for its name or a Valkey-only key. */
@@ -112,7 +114,7 @@ interface Other {
 
 /** Detects an unsupported system by matching raw lines, which needs no TOML parser and works on malformed files. */
 export function otherSystem(files: readonly SourceFile[]): Other | undefined {
-  for (const [name, line, scenario] of OTHERS) {
+  for (const [name, line, scenario] of UNSUPPORTED) {
     for (const file of files) {
       const match = new RegExp(`^[ \\t]*(${line})`, "dm").exec(file.text);
       if (match === null) continue;
@@ -135,33 +137,35 @@ function refusal(name: string, at: Text, scenario: string): Other {
  * whose keys are in camel case.
  */
 function nomadAgent(entries: readonly Entry[]): Other | undefined {
-  const own =
+  const nomadKeys =
     /^(?:server|client)\.(?:bootstrap_expect|server_join|(?:retry|start)_join|raft_\w+|encrypt|servers|node_class)\b/;
   const isAgentFile = entries.some(({ name }) => /^(?:data_dir|datacenter|bind_addr)$/.test(name));
   const isInBlock = ({ name, syntax }: Entry): boolean =>
     /^(?:server|client)\./.test(name) && syntax === "json";
-  const entry = entries.find((each) => own.test(each.name) || (isAgentFile && isInBlock(each)));
+  const entry = entries.find(
+    (each) => nomadKeys.test(each.name) || (isAgentFile && isInBlock(each)),
+  );
   return entry && refusal("Nomad", entry.key, "serf-lan");
 }
 
 /** @throws InputError for an unknown system, an unsupported one, or two systems */
 export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]): Family {
-  const firsts = (fits: typeof isMark): (readonly [Family, Text])[] =>
+  const firstEntryByFamily = (fits: typeof isMark): (readonly [Family, Text])[] =>
     FAMILIES.flatMap((family) => {
       const entry = entries.find((each) => fits(family, each));
       return entry === undefined ? [] : [[family, entry.key] as const];
     });
-  const marked = firsts(isMark);
+  const marked = firstEntryByFamily(isMark);
   const other = otherSystem(files) ?? nomadAgent(entries);
   // Scylla shares most keys with Cassandra, and Nomad with Consul.
   const isLookalike = other?.name === "Scylla" || other?.name === "Nomad";
   if (other !== undefined && (marked.length === 0 || isLookalike)) throw other.failure;
-  const started = (family: Family, entry: Entry): boolean =>
+  const startsProgram = (family: Family, entry: Entry): boolean =>
     isProgram(family, entry) || (family === "etcd" && entry.name === "cluster-init");
-  const found = marked.length > 0 ? marked : firsts(started);
-  const all = [...found, ...(other === undefined ? [] : [[other.name, other.at] as const])];
-  if (all.length === 1) return found[0]![0];
-  if (all.length === 0) {
+  const found = marked.length > 0 ? marked : firstEntryByFamily(startsProgram);
+  const systems = [...found, ...(other === undefined ? [] : [[other.name, other.at] as const])];
+  if (systems.length === 1) return found[0]![0];
+  if (systems.length === 0) {
     for (const file of files) {
       const [named] = findOutsideComments(file, new RegExp(MENTION, "gim"));
       if (named === undefined) continue;
@@ -175,6 +179,7 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
         "for a file with only defaults, name the system with --system",
     );
   }
-  const names = listInWords(all.map(([name, at]) => `${name} (${at.place})`));
-  throw all[1]![1].failure(`found keys for ${names}; choose one with --system`);
+  const names = listInWords(systems.map(([name, at]) => `${name} (${at.place})`));
+  const [, secondAt] = systems[1]!;
+  throw secondAt.failure(`found keys for ${names}; choose one with --system`);
 }

@@ -15,18 +15,19 @@ export function nodeLines(entries: readonly Entry[]): Entry[] {
   return [...new Map(lines.map((line) => [line.key.text, line])).values()];
 }
 
+/** One quoted or bare word. The group matches only a quote that is not closed. */
 const ARGUMENT = /"(?:[^"\\]|\\.)*"|'(?:\\'|[^'])*'|[^\s"']+|(\S)/g;
 const NODE_LINE = /^[ \t]*(?:\d+\) )?"?([0-9a-f]{40}) +\S+ +([a-z?,]+) .*/dgm;
 const INFO = /(?<!\w)(?:n(?<=\\n))?(cluster_known_nodes|cluster_size):(\d*)/dg;
 const NAME = String.raw`(cluster-[\w-]+|hz)`;
 const SET = new RegExp(String.raw`config set ${NAME} "?(\w+)"?\s+OK$`, "dgim");
 /** The three formats of a CONFIG GET reply: a numbered list, a RESP3 map, and raw text. */
-const GETS = [
+const GET_REPLIES = [
   String.raw`^[ \t]*\d+\) "?${NAME}"?[ \t]*\n\s*\d+\) "?([^"\s]*)`,
   String.raw`^[ \t]*\d+# "${NAME}" => "([^"\n]*)"`,
   String.raw`^[ \t]*"?${NAME}"?[ \t]*(?:\n|,)[ \t]*"?([^"\s]*)`,
 ].map((form) => new RegExp(form, "dgm"));
-const QUESTION = /config get .*/dgi;
+const GET_COMMAND = /config get .*/dgi;
 
 /** Matches the start of a line that only the output of redis-cli has. */
 export const PASTED_LINE =
@@ -39,15 +40,16 @@ export const PASTED_LINE =
 export function readPaste(whole: Text, sink: Sink): void {
   const text = whole.text.replace(/^[ \t]*#.*/gm, (line) => " ".repeat(line.length));
   const source = whole.masked(text);
-  const cut = /^[ \t]*\d+\) (")[^"\n]*$/dm.exec(text);
-  if (cut !== null) throw source.group(cut, 1).failure("this quote is not closed");
-  const last = /\) "(cluster-[\w-]+)"$/d.exec(text.trimEnd());
-  if (last !== null) throw source.group(last, 1).failure("the text ends before this key's value");
+  const unclosed = /^[ \t]*\d+\) (")[^"\n]*$/dm.exec(text);
+  if (unclosed !== null) throw source.group(unclosed, 1).failure("this quote is not closed");
+  const keyWithoutValue = /\) "(cluster-[\w-]+)"$/d.exec(text.trimEnd());
+  if (keyWithoutValue !== null)
+    throw source.group(keyWithoutValue, 1).failure("the text ends before this key's value");
   const directives = text.replace(/^(?![ \t]*(?:cluster-[\w-]+|hz|include) +\S).+/gim, (line) =>
     " ".repeat(line.length),
   );
   readDirectives(source.masked(directives), sink);
-  for (const match of text.matchAll(QUESTION)) sink.excuse(source.group(match, 0));
+  for (const match of text.matchAll(GET_COMMAND)) sink.excuse(source.group(match, 0));
   const add = (name: string, match: RegExpMatchArray, unit: number): void => {
     const key = source.group(match, 1);
     const value = source.group(match, 2);
@@ -55,7 +57,7 @@ export function readPaste(whole: Text, sink: Sink): void {
   };
   // Replies may come from different nodes, so only CONFIG SET overrides an earlier reply.
   const units = new Map<string, number>();
-  const matches = [...GETS, SET, INFO].flatMap((form) =>
+  const matches = [...GET_REPLIES, SET, INFO].flatMap((form) =>
     [...text.matchAll(form)].map((match) => ({ match, isSet: form === SET })),
   );
   for (const { match, isSet } of matches.sort((a, b) => a.match.index - b.match.index)) {
@@ -92,8 +94,10 @@ export function readDirectives(source: Text, sink: Sink): void {
     ARGUMENT.lastIndex = 0;
     for (let match; (match = ARGUMENT.exec(line.text)) !== null;) {
       if (match[1] !== undefined) throw line.failure("this quote is not closed", match.index);
-      const quote = Number(match[0][0] === '"' || match[0][0] === "'");
-      if (words.length < 3) words.push(line.slice(match.index + quote, ARGUMENT.lastIndex - quote));
+      const quoteChars = match[0][0] === '"' || match[0][0] === "'" ? 1 : 0;
+      // Three words are enough to tell one argument from several.
+      if (words.length < 3)
+        words.push(line.slice(match.index + quoteChars, ARGUMENT.lastIndex - quoteChars));
     }
     const key = words[0]!;
     if (key.text.startsWith(MASK) && printsNoKey(line)) continue;
@@ -104,8 +108,8 @@ export function readDirectives(source: Text, sink: Sink): void {
       posix.isAbsolute(value.plain) ? value.plain : posix.join(folder, value.plain);
     if (name === "dir") folder = path();
     if (name === "include") {
-      const isMoved = folder !== "." && !/^[$\ue000]/.test(value.text);
-      sink.refer({ kind: "include", name: value, ...(isMoved && { path: path() }) });
+      const isAfterDir = folder !== "." && !/^[$\ue000]/.test(value.text);
+      sink.refer({ kind: "include", name: value, ...(isAfterDir && { path: path() }) });
     } else if (name.startsWith(MASK) || name.startsWith("$"))
       sink.refer({ kind: "lines", name: key });
     else sink.add({ path: Path.of(name), origin: "file", syntax: "directive", key, value });

@@ -55,6 +55,7 @@ export interface Context {
   readonly refusesBoth: boolean;
 }
 
+/** The ranks are two apart, so that `rankOf` can place an entry between two origins. */
 const RANKS = { program: 0, local: 0, file: 2, env: 4, flag: 6 };
 
 /**
@@ -99,22 +100,28 @@ export function entriesOf(
   { family, system, servers }: Context,
   entries: readonly Entry[],
 ): Entry[] {
-  const own = ownForm(key);
-  const role = roleForm(key, family);
+  const keyPattern = ownForm(key);
+  const rolePattern = roleForm(key, family);
   const variable = variableOf(key, system);
   // All spellings end in the same letter. This test is much faster than a pattern.
+  const lowerCaseBit = 32;
   const letter = key.charCodeAt(key.length - 1);
   const found = entries.filter((entry) => {
     const { origin, name, path, holds } = entry;
-    if (names === undefined && (path.name.charCodeAt(path.name.length - 1) | 32) !== letter)
+    if (
+      names === undefined &&
+      (path.name.charCodeAt(path.name.length - 1) | lowerCaseBit) !== letter
+    )
       return false;
     if (origin === "program" || origin === "local" || holds === "block") return false;
     if (names !== undefined) return names.test(name);
     if (origin === "env") return path.name === variable;
-    return own.test(name) ? !servers.doubts(entry) : origin === "file" && role.test(name);
+    return keyPattern.test(name)
+      ? !servers.doubts(entry)
+      : origin === "file" && rolePattern.test(name);
   });
   // If the key itself is set, a role's variable counts only where the key's value refers to it.
-  const direct = found.filter(({ origin, name }) => origin !== "file" || own.test(name));
+  const direct = found.filter(({ origin, name }) => origin !== "file" || keyPattern.test(name));
   return direct.length > 0 && names === undefined ? direct : found;
 }
 
@@ -128,35 +135,39 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
     if (value === undefined) throw new InputError(`--set: ${key} must be ${FORMS[form].what}`);
     return { value, sources: [], isStated: true };
   }
-  const lose = (entry: Entry, reason: string): void => {
+  const noteOverridden = (entry: Entry, reason: string): void => {
     account(entry, context.variables.fill(entry), context);
     ledger.note(`${key} has no effect here: ${reason}.`, entry.key);
   };
-  for (const entry of entriesOf(wanted, context, unused.entries)) lose(entry, unused.reason);
+  for (const entry of entriesOf(wanted, context, unused.entries))
+    noteOverridden(entry, unused.reason);
   const candidates = entriesOf(wanted, context, context.entries);
-  const { winners, without } = winnersOf(candidates, context, (entry, winner) => {
+  const { winners, serverWithDefault } = winnersOf(candidates, context, (entry, winner) => {
     if (winner.origin === "flag" && entry.origin === "env") checkBoth(key, winner, entry, context);
-    lose(entry, rankOf(entry) === rankOf(winner) ? "a later line overrides it" : reasonOf(winner));
+    noteOverridden(
+      entry,
+      rankOf(entry) === rankOf(winner) ? "a later line overrides it" : reasonOf(winner),
+    );
   });
   const sources = winners.map((entry) => sourceOf(wanted, entry, context));
   const last = sources.at(-1);
   if (last === undefined) return { value: byDefault, sources, isStated: false };
-  const way = `specify the value with ${wanted.flag ?? setText(key)}`;
+  const remedy = `specify the value with ${wanted.flag ?? setText(key)}`;
   const other = sources.find(({ value }) => value !== last.value);
   if (other !== undefined) {
     throw last.at.failure(
-      `${key} is ${last.value} here and ${other.value} at ${other.at.place}, and neither overrides the other; ${way}`,
+      `${key} is ${last.value} here and ${other.value} at ${other.at.place}, and neither overrides the other; ${remedy}`,
     );
   }
   const isSure = sources.some(({ entry }) => !servers.conditionOf(entry) || wanted.isSure?.(entry));
   if (!isSure && last.value !== byDefault) {
     throw last.at.failure(
-      `${key} is set under a condition, which hearsay does not evaluate; ${way}, or skip the line with ${ignoreText(last.entry.key)}`,
+      `${key} is set under a condition, which hearsay does not evaluate; ${remedy}, or skip the line with ${ignoreText(last.entry.key)}`,
     );
   }
-  if (without !== undefined && last.value !== byDefault && wanted.isPartial !== true) {
+  if (serverWithDefault !== undefined && last.value !== byDefault && wanted.isPartial !== true) {
     throw last.at.failure(
-      `${key} is ${last.value} here, but the server at ${without.key.place} has the default; ${way}`,
+      `${key} is ${last.value} here, but the server at ${serverWithDefault.key.place} has the default; ${remedy}`,
     );
   }
   return { value: last.value, sources, isStated: false };
@@ -179,11 +190,52 @@ interface Group {
 function winnersOf(
   candidates: readonly Entry[],
   { servers }: Context,
-  lose: (entry: Entry, winner: Entry) => void,
-): { winners: Entry[]; without: Entry | undefined } {
-  if (candidates.length === 0) return { winners: [], without: servers.all[0]?.at };
+  noteOverridden: (entry: Entry, winner: Entry) => void,
+): { winners: Entry[]; serverWithDefault: Entry | undefined } {
+  if (candidates.length === 0) return { winners: [], serverWithDefault: servers.all[0]?.at };
+  const remaining = dropOverwritten(candidates, noteOverridden);
+  const groups = new Map<number, Group>();
+  // A conditional entry overrides nothing, so it is kept alongside the winners.
+  const unsure = [...remaining].filter((entry) => servers.conditionOf(entry) !== undefined);
+  for (const entry of unsure) remaining.delete(entry);
+  for (const entry of [...remaining].sort((a, b) => rankOf(b) - rankOf(a))) {
+    const id = groupIdOf(entry, servers);
+    const group = groups.get(id) ?? { top: [], lower: [] };
+    groups.set(id, group);
+    const isTop = rankOf(entry) === rankOf(group.top[0] ?? entry);
+    (isTop ? group.top : group.lower).push(entry);
+  }
+  let serverWithDefault: Entry | undefined;
+  for (const { member, unit, at } of servers.all) {
+    const ids =
+      unit === undefined ? [member, ALL_SERVERS] : [commandGroup(unit), member, ALL_SERVERS];
+    const serverGroups = ids.map((id) => groups.get(id)).filter((group) => group !== undefined);
+    let best: Entry | undefined;
+    for (const { top } of serverGroups) if (!best || rankOf(top[0]!) > rankOf(best)) best = top[0];
+    if (best === undefined) serverWithDefault ??= at;
+    for (const group of serverGroups) {
+      if (rankOf(group.top[0]!) === rankOf(best!)) group.wins = true;
+      else group.beatenBy = best!;
+    }
+  }
+  const winners = new Set(unsure);
+  for (const { top, lower, wins, beatenBy } of groups.values()) {
+    for (const entry of lower) noteOverridden(entry, top[0]!);
+    for (const entry of top) {
+      if (wins === true || beatenBy === undefined) winners.add(entry);
+      else noteOverridden(entry, beatenBy);
+    }
+  }
+  return { winners: candidates.filter((entry) => winners.has(entry)), serverWithDefault };
+}
+
+/** The candidates that no later line of the same rank and place overrides. */
+function dropOverwritten(
+  candidates: readonly Entry[],
+  noteOverridden: (entry: Entry, winner: Entry) => void,
+): Set<Entry> {
   const slots = new Map<string, Entry>();
-  const left = new Set(candidates);
+  const remaining = new Set(candidates);
   for (const entry of candidates) {
     const { member, unit, origin, path } = entry;
     // The variables of a container are one list, wherever they are written.
@@ -191,46 +243,24 @@ function winnersOf(
     const slot = `${member} ${rankOf(entry)} ${place}`;
     const earlier = slots.get(slot);
     slots.set(slot, entry);
-    if (earlier === undefined || ![undefined, earlier.branch].includes(entry.branch)) continue;
-    left.delete(earlier);
-    lose(earlier, entry);
+    if (earlier === undefined) continue;
+    const isInOtherBranch = entry.branch !== undefined && entry.branch !== earlier.branch;
+    if (isInOtherBranch) continue;
+    remaining.delete(earlier);
+    noteOverridden(earlier, entry);
   }
-  const groups = new Map<number, Group>();
-  // A conditional entry overrides nothing, so it is kept alongside the winners.
-  const unsure = [...left].filter((entry) => servers.conditionOf(entry) !== undefined);
-  for (const entry of unsure) left.delete(entry);
-  for (const entry of [...left].sort((a, b) => rankOf(b) - rankOf(a))) {
-    // Unit and container ids share a counter and collide only at 0, so unit 0 is mapped to -1.
-    const name = servers.commandOf(entry)
-      ? entry.unit || -1
-      : servers.runsIn(entry.member)
-        ? entry.member
-        : 0;
-    const group = groups.get(name) ?? { top: [], lower: [] };
-    groups.set(name, group);
-    (rankOf(entry) === rankOf(group.top[0] ?? entry) ? group.top : group.lower).push(entry);
-  }
-  let without: Entry | undefined;
-  for (const { member, unit, at } of servers.all) {
-    const names = unit === undefined ? [member, 0] : [unit || -1, member, 0];
-    const own = names.map((name) => groups.get(name)).filter((group) => group !== undefined);
-    let best: Entry | undefined;
-    for (const { top } of own) if (!best || rankOf(top[0]!) > rankOf(best)) best = top[0];
-    if (best === undefined) without ??= at;
-    for (const group of own) {
-      if (rankOf(group.top[0]!) === rankOf(best!)) group.wins = true;
-      else group.beatenBy = best!;
-    }
-  }
-  const winners = new Set(unsure);
-  for (const { top, lower, wins, beatenBy } of groups.values()) {
-    for (const entry of lower) lose(entry, top[0]!);
-    for (const entry of top) {
-      if (wins === true || beatenBy === undefined) winners.add(entry);
-      else lose(entry, beatenBy);
-    }
-  }
-  return { winners: candidates.filter((entry) => winners.has(entry)), without };
+  return remaining;
+}
+
+/** The group of the entries that apply to all servers. The id of any other group is that of its container or command. */
+const ALL_SERVERS = 0;
+
+/** Unit and container ids share a counter and collide only at 0, so unit 0 is mapped to -1. */
+const commandGroup = (unit: number): number => (unit === 0 ? -1 : unit);
+
+function groupIdOf(entry: Entry, servers: Servers): number {
+  if (servers.commandOf(entry) !== undefined) return commandGroup(entry.unit);
+  return servers.runsIn(entry.member) ? entry.member : ALL_SERVERS;
 }
 
 /** From 3.4, etcd rejects a key that is set by both a flag and a variable (verifyEnv in pkg/flags/flag.go). */

@@ -8,7 +8,7 @@ import { isProgram, type Family } from "./recognize.js";
 import { LEFTOVER, MASTER, nodeLines } from "./redis.js";
 import { rankOf, resolve, type Context } from "./resolver.js";
 import type { Servers } from "./servers.js";
-import { agreed, countOf, serversOf, sizeOf, type Counted, type Sized } from "./size.js";
+import { lastIfEqual, countOf, serversOf, sizeOf, type Counted, type Sized } from "./size.js";
 import type { Entry, Text } from "./text.js";
 import type { Variables } from "./values.js";
 
@@ -66,13 +66,13 @@ const REPLICAS_NAME =
   /(?:^|\.|(?:redis|valkey)_)(?:cluster[-_.]?replicas|(?:replicas|slaves)[-_]?per[-_]?(?:master|primary|shard))$/i;
 
 /** The entries of these names, lowest priority first. */
-const named = (entries: readonly Entry[], ...names: readonly string[]): Entry[] =>
+const entriesNamed = (entries: readonly Entry[], ...names: readonly string[]): Entry[] =>
   entries
     .filter(({ origin, path }) => origin !== "program" && names.includes(path.name))
     .sort((a, b) => rankOf(a) - rankOf(b));
 
 /** Separates the entries that the system uses from those that it ignores. */
-export function effective(
+export function splitUnused(
   family: Family,
   entries: readonly Entry[],
   servers: Servers,
@@ -97,7 +97,7 @@ export function effective(
       unused: { entries: env, reason: "k3s and RKE2 configure etcd through a file" },
     };
   }
-  const files = named(entries, "config-file", "ETCD_CONFIG_FILE").filter(
+  const files = entriesNamed(entries, "config-file", "ETCD_CONFIG_FILE").filter(
     (entry) =>
       entry.value.text !== "" &&
       (entry.origin === "env" || (entry.origin === "flag" && servers.owns(entry))),
@@ -109,11 +109,11 @@ export function effective(
     members.add(member);
     if (origin === "flag") units.add(unit);
   }
-  const isAll = files.some(({ origin, member }) => origin === "env" && member === 0);
+  const appliesToAll = files.some(({ origin, member }) => origin === "env" && member === 0);
   const isUnused = ({ origin, member, unit }: Entry): boolean =>
     files.length > 0 &&
     (origin === "env" || origin === "flag") &&
-    (isAll || units.has(unit) || (members.has(member) && (member > 0 || origin === "env")));
+    (appliesToAll || units.has(unit) || (members.has(member) && (member > 0 || origin === "env")));
   const reason = "with --config-file, etcd ignores flags and variables";
   return {
     entries: entries.filter((entry) => !isUnused(entry)),
@@ -163,17 +163,17 @@ export function clusterOf(context: ClusterContext): Size {
   if (family === "redis") return redisCluster(context, given);
   if (family === "etcd") {
     // The lists may differ, because each reflects the cluster at the time that member joined.
-    const lists = named(entries, "initial-cluster", "ETCD_INITIAL_CLUSTER").map((entry) =>
+    const lists = entriesNamed(entries, "initial-cluster", "ETCD_INITIAL_CLUSTER").map((entry) =>
       membersOf(entry, variables),
     );
-    return { ...(given ?? sizeOf(context, agreed("initial-cluster", lists))), facts: [] };
+    return { ...(given ?? sizeOf(context, lastIfEqual("initial-cluster", lists))), facts: [] };
   }
   if (pool === "raft") {
     const expected = (): Counted | undefined =>
-      agreed("bootstrap_expect", counted(context, /(?:^|[._])bootstrap.?expect$/i));
+      lastIfEqual("bootstrap_expect", nodeCounts(context, /(?:^|[._])bootstrap.?expect$/i));
     return { ...(given ?? serversOf(context, expected())), facts: [] };
   }
-  const facts = family === "consul" ? encryption(context) : seeds(context);
+  const facts = family === "consul" ? encryptionFacts(context) : seedFacts(context);
   // The WAN pool has the servers of all datacenters.
   const { size, notes } =
     given ?? (pool === "wan" ? { size: undefined, notes: [] } : sizeOf(context, undefined));
@@ -182,15 +182,15 @@ export function clusterOf(context: ClusterContext): Size {
   return { size, facts, notes: at === undefined ? notes : [{ text, at }] };
 }
 
-function encryption({ entries }: ClusterContext): Fact[] {
-  const entry = named(entries, "encrypt").findLast(({ path }) => path.length === 1);
+function encryptionFacts({ entries }: ClusterContext): Fact[] {
+  const entry = entriesNamed(entries, "encrypt").findLast(({ path }) => path.length === 1);
   if (entry === undefined || entry.value.text === "") return [];
   const fact = { key: "encrypt", shown: "set", at: entry.key };
   return [{ ...fact, sets: "stateLimit", value: ENCRYPTED_STATE_MAX }];
 }
 
-function seeds({ entries, variables, ledger }: ClusterContext): Fact[] {
-  const lists = named(entries, "seeds", "CASSANDRA_SEEDS")
+function seedFacts({ entries, variables, ledger }: ClusterContext): Fact[] {
+  const lists = entriesNamed(entries, "seeds", "CASSANDRA_SEEDS")
     .filter(({ origin, path }) => origin === "env" || path.names.includes("seed_provider"))
     .map((entry) => {
       const hosts = variables.fill(entry)?.text.split(",");
@@ -200,7 +200,7 @@ function seeds({ entries, variables, ledger }: ClusterContext): Fact[] {
   if (lists.length === 0) return [];
   const { at, rank, size } = lists.at(-1)!;
   if (size === undefined) {
-    ledger.note("seeds has a placeholder, so the model uses its default seed count.", at);
+    ledger.note('The key "seeds" has a placeholder, so the model uses its default seed count.', at);
     return [];
   }
   if (size === 0)
@@ -215,6 +215,7 @@ function membersOf(entry: Entry, variables: Variables): Counted | undefined {
   // A placeholder within an address does not change the number of members.
   const list = variables.fill(entry)?.text ?? entry.value.plain;
   const members = list.split(",").filter((member) => member.trim() !== "");
+  // NAME=URL, and not a template loop that generates members.
   const isMember = (text: string): boolean =>
     /^[^{]*=|[})]=/.test(text) && !/\{%|\{\{-? *range/.test(text);
   if (members.length === 0 || !members.every(isMember)) return undefined;
@@ -223,7 +224,7 @@ function membersOf(entry: Entry, variables: Variables): Counted | undefined {
 }
 
 /** Parses the matching entries as node counts. In Helm values, null means unset. */
-function counted({ entries, variables }: ClusterContext, names: RegExp): Counted[] {
+function nodeCounts({ entries, variables }: ClusterContext, names: RegExp): Counted[] {
   return entries
     .filter(({ name, value }) => names.test(name) && !/^(?:0|null|~|)$/.test(value.text))
     .map((entry) => ({ nodes: countOf("the number of nodes", entry, variables), at: entry.value }));
@@ -232,7 +233,7 @@ function counted({ entries, variables }: ClusterContext, names: RegExp): Counted
 /** Counts the nodes passed to `redis-cli --cluster create`, or listed for Bitnami's images and charts. */
 function listedNodes(context: ClusterContext): Counted | undefined {
   const { entries, variables } = context;
-  const listed = named(entries, "REDIS_NODES", "VALKEY_NODES")
+  const listed = entriesNamed(entries, "REDIS_NODES", "VALKEY_NODES")
     .map((entry) => {
       const { size } = new Set(variables.fill(entry)?.text.match(/[^\s,]+/g));
       return { nodes: size, at: entry.value };
@@ -240,14 +241,14 @@ function listedNodes(context: ClusterContext): Counted | undefined {
     // Scripts also give this name to the path of nodes.conf.
     .filter(({ nodes }) => nodes > 1);
   const members = entries.filter(({ name }) => name === MEMBER);
-  const created = [...Map.groupBy(members, ({ unit }) => unit).values()].map((own) => ({
-    nodes: own.length,
-    at: own[0]!.key,
+  const created = [...Map.groupBy(members, ({ unit }) => unit).values()].map((addresses) => ({
+    nodes: addresses.length,
+    at: addresses[0]!.key,
   }));
   const grows = entries.some(({ name, value }) => name === "cluster" && value.text === "add-node");
   return (
-    agreed("the cluster", grows ? listed : [...listed, ...created]) ??
-    counted(context, /^(?:redis-cluster\.)?cluster\.nodes$/).at(-1)
+    lastIfEqual("the cluster", grows ? listed : [...listed, ...created]) ??
+    nodeCounts(context, /^(?:redis-cluster\.)?cluster\.nodes$/).at(-1)
   );
 }
 
@@ -255,7 +256,7 @@ function listedNodes(context: ClusterContext): Counted | undefined {
 function createdReplicas(context: ClusterContext): { value: number; at: Text } | undefined {
   const wanted = { key: REPLICAS.name, names: REPLICAS_NAME, flag: REPLICAS.flag };
   // In Bitnami's charts one pod creates the cluster, and only that one needs the number.
-  const creators = named(context.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
+  const creators = entriesNamed(context.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
   const isSure = ({ branch }: Entry): boolean => creators.some((each) => each.branch === branch);
   const { value, sources } = resolve(
     { ...wanted, form: "whole", byDefault: -1, isPartial: true, isSure },
@@ -268,8 +269,11 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
   const at = sources.at(-1)?.at ?? creates?.key;
   if (value > REPLICAS_MAX)
     throw at!.failure(`the model supports at most ${REPLICAS_MAX} replicas`);
-  const adds = context.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
-  return at === undefined || (value < 0 && adds) ? undefined : { value: Math.max(0, value), at };
+  // A negative value means that no count is given. If replicas are added later, their number is then unknown.
+  const addsReplicas = context.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
+  return at === undefined || (value < 0 && addsReplicas)
+    ? undefined
+    : { value: Math.max(0, value), at };
 }
 
 /** Nodes and masters from CLUSTER INFO, else from CLUSTER NODES. */
@@ -277,15 +281,16 @@ function redisShape({
   entries,
   variables,
 }: ClusterContext): (Counted & { masters: number }) | undefined {
-  const [known, size] = ["cluster_known_nodes", "cluster_size"].map((name) => {
-    const entry = named(entries, name).at(-1);
+  const [knownNodes, clusterSize] = ["cluster_known_nodes", "cluster_size"].map((name) => {
+    const entry = entriesNamed(entries, name).at(-1);
     return entry && { nodes: countOf(name, entry, variables), at: entry.value };
   });
   const all = nodeLines(entries);
   const lines = all.filter(({ name }) => name !== LEFTOVER);
-  const masters = size?.nodes ?? lines.filter(({ name }) => name === MASTER).length;
+  const masters = clusterSize?.nodes ?? lines.filter(({ name }) => name === MASTER).length;
   const leftovers = all.length - lines.length;
-  if (known !== undefined) return { ...known, nodes: known.nodes - leftovers, masters };
+  if (knownNodes !== undefined)
+    return { ...knownNodes, nodes: knownNodes.nodes - leftovers, masters };
   return lines.length === 0 ? undefined : { nodes: lines.length, masters, at: lines[0]!.key };
 }
 
@@ -295,7 +300,7 @@ function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
   const { size, notes } =
     given ??
     (shape === undefined ? sizeOf(context, listedNodes(context)) : { size: shape, notes: [] });
-  const sized = (value: number, from: Partial<Fact>, ...texts: readonly string[]): Size => ({
+  const withReplicas = (value: number, from: Partial<Fact>, ...texts: readonly string[]): Size => ({
     size,
     facts: [
       { key: "replicas of a master", shown: String(value), sets: "replicas", value, ...from },
@@ -303,14 +308,14 @@ function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
     notes: [...notes, ...texts.map((text) => ({ text, at: from.at }))],
   });
   const { replicas } = context.options;
-  if (replicas !== undefined) return sized(replicas, { flag: "--replicas" });
+  if (replicas !== undefined) return withReplicas(replicas, { flag: "--replicas" });
   const created = createdReplicas(context);
   if (shape === undefined || shape.masters === 0) {
-    if (created !== undefined) return sized(created.value, { at: created.at });
+    if (created !== undefined) return withReplicas(created.value, { at: created.at });
     // A failover needs three masters.
     const assumed = (size?.nodes ?? 0) < 6 ? 0 : 1;
     const count = assumed === 0 ? "no replica" : "one replica";
-    return sized(
+    return withReplicas(
       assumed,
       {},
       `hearsay assumes that each master has ${count}; use --replicas to override this.`,
@@ -319,5 +324,5 @@ function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
   const exact = shape.nodes / shape.masters - 1;
   const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(exact)));
   const unequal = `Masters have unequal numbers of replicas. The model gives each ${value}.`;
-  return sized(value, { at: shape.at }, ...(value === exact ? [] : [unequal]));
+  return withReplicas(value, { at: shape.at }, ...(value === exact ? [] : [unequal]));
 }

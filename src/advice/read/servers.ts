@@ -40,9 +40,11 @@ export class Servers {
   /** Containers and units that have a program or a key of the system. */
   readonly #members = new Set<number>();
   readonly #units = new Set<number>();
-  /** Units with a flag of the system, and containers whose image starts the server. */
-  readonly #flagged = new Set<number>();
-  readonly #bare = new Set<number>();
+  /** Units with a flag of the system. */
+  readonly #unitsWithFlags = new Set<number>();
+  /** Containers with keys of the system, whose image starts the server. */
+  readonly #startedByImage = new Set<number>();
+  /** Containers in which a server runs, started by a command or by the image. */
   readonly #running = new Set<number>();
   /** For each file, the offsets of the first and last entries that belong to the system. */
   readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
@@ -50,7 +52,7 @@ export class Servers {
   /** Containers and commands that run the program but are not cluster nodes. */
   readonly #outside = new Set<number>();
   /** Containers whose image starts the server, and that have no key of the system. */
-  readonly #plain = new Set<number>();
+  readonly #imageOnly = new Set<number>();
   /** Containers with a custom command that does not visibly start a server. */
   readonly #hidden = new Set<number>();
 
@@ -66,14 +68,32 @@ export class Servers {
     );
     this.marks = entries.filter((entry) => isMark(family, entry));
     const programs = entries.filter((entry) => isProgram(family, entry));
-    const own = [...programs, ...this.marks.filter(({ name }) => !GENERIC.test(name))];
-    for (const entry of own) {
+    const systemEntries = [...programs, ...this.marks.filter(({ name }) => !GENERIC.test(name))];
+    for (const entry of systemEntries) {
       const { member, unit, holds } = entry;
       this.#members.add(member);
       this.#units.add(unit);
       if (holds === "command") this.#commands.set(unit, entry);
     }
-    // If several files each enable the cluster or list its members, treat each file as a separate node.
+    this.#findNodeFiles();
+    this.#findSpans([...programs, ...this.marks]);
+    for (const { origin, unit } of this.marks)
+      if (origin === "flag") this.#unitsWithFlags.add(unit);
+    for (const [unit, at] of this.#commands) {
+      this.all.push({ member: at.member, unit, at });
+      this.#running.add(at.member);
+    }
+    const tools = entries.filter(({ origin, name }) => origin === "program" && CLIENT.test(name));
+    const clients = new Set(tools.map(({ member }) => member));
+    this.#tools = new Map(tools.map((entry) => [entry.unit, entry]));
+    this.#findImageServers(entries, systemEntries, clients);
+    this.#findHidden(entries);
+    this.#findImageOnly(programs.filter(({ member }) => !clients.has(member)));
+    if (family === "redis" || isRaft) this.#findOutside(entries);
+  }
+
+  /** If several files each enable the cluster or list its members, treats each file as a separate node. */
+  #findNodeFiles(): void {
     const enabled = this.marks.filter(({ syntax, origin, name }) =>
       syntax === "directive"
         ? name === "cluster-enabled"
@@ -83,47 +103,51 @@ export class Servers {
     if (nodes.size > 1 && this.#commands.size === 0) {
       for (const [unit, entry] of nodes) this.#commands.set(unit, entry);
     }
-    for (const { key } of [...programs, ...this.marks]) {
+  }
+
+  #findSpans(entries: readonly Entry[]): void {
+    for (const { key } of entries) {
       const span = this.#spans.get(key.file) ?? { first: key.start, last: 0, count: 0 };
       span.first = Math.min(span.first, key.start);
       span.last = Math.max(span.last, key.start);
       if (span.count++ === 0) this.#spans.set(key.file, span);
     }
-    for (const { origin, unit } of this.marks) if (origin === "flag") this.#flagged.add(unit);
-    for (const [unit, at] of this.#commands) {
-      this.all.push({ member: at.member, unit, at });
-      this.#running.add(at.member);
-    }
-    const tools = entries.filter(({ origin, name }) => origin === "program" && CLIENT.test(name));
-    const clients = new Set(tools.map(({ member }) => member));
-    this.#tools = new Map(tools.map((entry) => [entry.unit, entry]));
-    const files = family === "redis" ? entries.filter(({ name }) => name === FILE) : [];
+  }
+
+  /** Adds a server for each container that has keys of the system, but no command that starts a server or a client. */
+  #findImageServers(
+    entries: readonly Entry[],
+    systemEntries: readonly Entry[],
+    clients: ReadonlySet<number>,
+  ): void {
+    const files = this.#family === "redis" ? entries.filter(({ name }) => name === FILE) : [];
     const marked = new Set([...this.marks, ...files].map(({ member }) => member));
-    for (const at of own) {
+    for (const at of systemEntries) {
       const { member, isHelper } = at;
       if (member === 0 || isHelper === true || this.#running.has(member)) continue;
       if (!marked.has(member) || clients.has(member)) continue;
       this.all.push({ member, unit: undefined, at });
-      this.#bare.add(member);
+      this.#startedByImage.add(member);
       this.#running.add(member);
     }
-    const shown = new Set([...this.#commands.values()].map(({ member }) => member));
-    for (const { name, member, value } of entries) {
-      if (name === START && !shown.has(member) && !OF_IMAGE.test(value.text))
-        this.#hidden.add(member);
-    }
-    this.#findPlain(programs.filter(({ member }) => !clients.has(member)));
-    if (family === "redis" || isRaft) this.#findOutside(entries);
   }
 
-  #findPlain(programs: readonly Entry[]): void {
+  #findHidden(entries: readonly Entry[]): void {
+    const withServerCommand = new Set([...this.#commands.values()].map(({ member }) => member));
+    for (const { name, member, value } of entries) {
+      if (name === START && !withServerCommand.has(member) && !OF_IMAGE.test(value.text))
+        this.#hidden.add(member);
+    }
+  }
+
+  #findImageOnly(programs: readonly Entry[]): void {
     // If other servers are known, the image alone is not enough: Redis needs keys, and other systems the default
     // command.
     const hasServers = this.all.some(({ member }) => member > 0);
     if (hasServers && this.#family === "redis") return;
     for (const { member, isHelper, syntax } of programs) {
       if (member === 0 || isHelper === true || syntax !== "yaml") continue;
-      if (!hasServers || !this.#hidden.has(member)) this.#plain.add(member);
+      if (!hasServers || !this.#hidden.has(member)) this.#imageOnly.add(member);
     }
   }
 
@@ -133,15 +157,17 @@ export class Servers {
    */
   #findOutside(entries: readonly Entry[]): void {
     // Keys outside any container could belong to any configuration file that a server is given.
-    const hasLoose = this.marks.some(({ member }) => member === 0);
-    const signs =
+    const hasKeysOutsideContainers = this.marks.some(({ member }) => member === 0);
+    const nodeEvidence =
       this.#family === "redis"
         ? [
             ...this.marks,
-            ...entries.filter(({ name }) => hasLoose && (name === FILE || name === "include")),
+            ...entries.filter(
+              ({ name }) => hasKeysOutsideContainers && (name === FILE || name === "include"),
+            ),
           ]
         : entries.filter(makesServer);
-    const inside = new Set(signs.map((entry) => this.#ownerOf(entry)));
+    const inside = new Set(nodeEvidence.map((entry) => this.#ownerOf(entry)));
     const owners = this.all.map(({ at }) => this.#ownerOf(at));
     if (!owners.some((owner) => owner > 0 && inside.has(owner))) return;
     if (inside.has(0) && this.#family !== "redis") return;
@@ -154,7 +180,7 @@ export class Servers {
     const hasScript =
       this.#family === "redis" &&
       this.all.some(({ member, at }) => member === 0 && at.document > 0);
-    for (const member of this.#plain)
+    for (const member of this.#imageOnly)
       if (!inside.has(member) && !(hasScript && this.#hidden.has(member)))
         this.#outside.add(member);
     this.knowsRoles = true;
@@ -172,7 +198,7 @@ export class Servers {
 
   /** Whether this container is a node of the cluster. */
   isNode(member: number): boolean {
-    return (this.runsIn(member) || this.#plain.has(member)) && !this.#outside.has(member);
+    return (this.runsIn(member) || this.#imageOnly.has(member)) && !this.#outside.has(member);
   }
 
   /** Whether a custom command makes it unclear that this container is a node. */
@@ -197,7 +223,9 @@ export class Servers {
 
   /** Whether the words of this command reach a server. */
   starts({ member, unit }: Scope): boolean {
-    return this.#commands.has(unit) || this.#flagged.has(unit) || this.#bare.has(member);
+    return (
+      this.#commands.has(unit) || this.#unitsWithFlags.has(unit) || this.#startedByImage.has(member)
+    );
   }
 
   isNamedIn(file: SourceFile): boolean {
@@ -206,8 +234,8 @@ export class Servers {
 
   /** Whether the entry is in an unrelated container: the system appears in other containers, but not in this one. */
   isForeign({ member }: Scope): boolean {
-    const hasOwn = this.#members.size > Number(this.#members.has(0));
-    return hasOwn && member > 0 && !this.#members.has(member);
+    const runsInContainers = this.#members.size > (this.#members.has(0) ? 1 : 0);
+    return runsInContainers && member > 0 && !this.#members.has(member);
   }
 
   /** Whether an entry with the name of a key may be meant for another program. */

@@ -24,22 +24,26 @@ interface Command {
 export function readShell(source: Text, sink: Sink): void {
   let test: ((name: string) => boolean) | undefined;
   const isLocal = (name: string): boolean => (test ??= localTest(source))(name);
-  const open: Branch[] = [];
+  const openBranches: Branch[] = [];
   const branchAt = (at: Text): Branch => ({ file: at.file, start: at.start, end: source.end });
   let previous: string | undefined;
   for (const { words: all, after, documents, isCut } of commandsOf(source)) {
     const first = all.findIndex(({ text }) => !KEYWORD.test(text));
     const keywords = first < 0 ? all : all.slice(0, first);
-    if (after === ";;" && open.length > 0) open[open.length - 1] = branchAt(all[0] ?? source);
+    if (after === ";;" && openBranches.length > 0)
+      openBranches[openBranches.length - 1] = branchAt(all[0] ?? source);
     for (const word of keywords) {
-      const ended = /^(?:elif|else|fi|esac)$/.test(word.text) ? open.pop() : undefined;
+      const ended = /^(?:elif|else|fi|esac)$/.test(word.text) ? openBranches.pop() : undefined;
       if (ended !== undefined) ended.end = word.start;
-      if (/^(?:if|elif|else|case)$/.test(word.text)) open.push(branchAt(word));
+      if (/^(?:if|elif|else|case)$/.test(word.text)) openBranches.push(branchAt(word));
     }
     const words = first === 0 ? all : all.slice(keywords.length);
     if (words.length === 0 || (isCut && words[0]!.text.startsWith("-"))) continue;
-    const isTested = after === "||" || (after === "&&" && /^(?:\[+|test)$/.test(previous ?? ""));
-    const branch = isTested ? { ...branchAt(words[0]!), end: words.at(-1)!.end } : open.at(-1);
+    const isConditional =
+      after === "||" || (after === "&&" && /^(?:\[+|test)$/.test(previous ?? ""));
+    const branch = isConditional
+      ? { ...branchAt(words[0]!), end: words.at(-1)!.end }
+      : openBranches.at(-1);
     const inner = branch === undefined ? sink : sink.within({ branch });
     for (const document of documents) inner.embedded(document);
     readCommand(words, inner, isLocal);
@@ -56,16 +60,16 @@ export function wordsIn(source: Text): Text[] {
 function localTest(source: Text): (name: string) => boolean {
   if (!source.text.includes("etcd")) return () => false;
   const exported = new Set<string>();
-  let starts = false;
+  let startsEtcd = false;
   let exportsAll = false;
   for (const { words } of commandsOf(source)) {
     if (!/^(?:export|set|exec)$|etcd$/.test(words[0]?.text ?? "")) continue;
     const [head, ...rest] = words.map(({ text }) => text);
     if (head === "export") for (const word of rest) exported.add(word.split("=", 1)[0]!);
     if (head === "set") exportsAll ||= rest.some((word) => /^-[a-z]*a|^allexport$/.test(word));
-    starts ||= /(?:^|\/)etcd$/.test((head === "exec" ? rest[0] : head) ?? "");
+    startsEtcd ||= /(?:^|\/)etcd$/.test((head === "exec" ? rest[0] : head) ?? "");
   }
-  return (name) => starts && !exportsAll && !exported.has(name);
+  return (name) => startsEtcd && !exportsAll && !exported.has(name);
 }
 
 /** Yields the commands. Those of one line are buffered until its here-documents have been read. */
@@ -75,8 +79,9 @@ function* commandsOf(source: Text): Generator<Command> {
   let line = [command];
   let pending: (readonly [opening: RegExpExecArray, command: Command])[] = [];
   for (let at = 0; ;) {
-    const blank = at;
-    if ((at = endOf(BLANK, text, at)) >= text.length) return yield* line;
+    const blankStart = at;
+    at = endOf(BLANK, text, at);
+    if (at >= text.length) return yield* line;
     HEREDOC.lastIndex = at;
     const heredoc = text[at] === "<" ? HEREDOC.exec(text) : null;
     if (heredoc !== null) {
@@ -90,17 +95,14 @@ function* commandsOf(source: Text): Generator<Command> {
       at = end;
       continue;
     }
-    const isCut = at > blank && /\\\n[ \t]*#/.test(text.slice(blank, at));
-    const after = text.slice(at, (at = endOf(SEPARATOR, text, at)));
-    for (const [[, dash, quote, closing], { documents }] of after === "\n" ? pending : []) {
-      const last = new RegExp(`^[ \\t]*${closing}$`, "gm");
-      last.lastIndex = at;
-      const found = last.exec(text);
-      // <<- strips leading tabs. With an unquoted delimiter, two trailing backslashes collapse into one.
-      let document = source.slice(at, found?.index);
-      if (dash !== "") document = document.without(/^\t+/gm);
-      documents.push(quote === "" ? document.without(/\\(?=\\$)/gm) : document);
-      at = found === null ? text.length : last.lastIndex;
+    const isCut = at > blankStart && /\\\n[ \t]*#/.test(text.slice(blankStart, at));
+    const separatorEnd = endOf(SEPARATOR, text, at);
+    const after = text.slice(at, separatorEnd);
+    at = separatorEnd;
+    for (const [opening, { documents }] of after === "\n" ? pending : []) {
+      const [document, documentEnd] = hereDocumentAt(source, at, opening);
+      documents.push(document);
+      at = documentEnd;
     }
     if (after === "\n" || pending.length === 0) {
       for (const each of line) yield each;
@@ -111,7 +113,24 @@ function* commandsOf(source: Text): Generator<Command> {
   }
 }
 
+/** The body of a here-document, and the end of its closing line. */
+function hereDocumentAt(
+  source: Text,
+  from: number,
+  [, dash, quote, delimiter]: RegExpExecArray,
+): readonly [document: Text, end: number] {
+  const closing = new RegExp(`^[ \\t]*${delimiter}$`, "gm");
+  closing.lastIndex = from;
+  const found = closing.exec(source.text);
+  // <<- strips leading tabs. With an unquoted delimiter, two trailing backslashes collapse into one.
+  let document = source.slice(from, found?.index);
+  if (dash !== "") document = document.without(/^\t+/gm);
+  if (quote === "") document = document.without(/\\(?=\\$)/gm);
+  return [document, found === null ? source.text.length : closing.lastIndex];
+}
+
 /**
+ * The end of a match that starts at `from`.
  * @param pattern with the flag "y"
  * @returns -1 if it does not match
  */
@@ -139,14 +158,18 @@ function wordAt(source: Text, from: number): readonly [word: Text | undefined, e
       const opened = at++;
       for (; text[at] !== '"'; at++) {
         if (at >= text.length) throw source.failure("this quote is not closed", opened);
-        if (text[at] === "\\" && text[at + 1] === "\n") at++;
-        else indexes.push(text[at] === "\\" && /["\\]/.test(text[at + 1] ?? "") ? ++at : at);
+        // In double quotes, a backslash escapes a quote, a backslash or a line end. The line end is dropped.
+        const isEscape = text[at] === "\\" && /["\\\n]/.test(text[at + 1] ?? "");
+        if (isEscape) at++;
+        if (!isEscape || text[at] !== "\n") indexes.push(at);
       }
       at++;
       continue;
     }
-    const start = match[3] === undefined ? at + 1 : at;
-    const { length } = match[1] ?? match[2] ?? match[3]!;
+    const [, singleQuoted, escaped, plain] = match;
+    // Skip the opening quote or the backslash.
+    const start = plain === undefined ? at + 1 : at;
+    const { length } = singleQuoted ?? escaped ?? plain!;
     for (let index = start; index < start + length; index++) indexes.push(index);
     at = PART.lastIndex;
   }

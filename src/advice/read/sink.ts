@@ -9,6 +9,7 @@ import type { Entry, RawEntry, Reference, Scope, Sink, Start, Text } from "./tex
 
 const EMBEDDED_MAX = 6;
 
+/** Text in which a key has no effect, so that guard.ts accepts its mention. */
 export interface Excuse {
   readonly at: Text;
   readonly reason: string | undefined;
@@ -56,8 +57,11 @@ export class Collector implements Sink {
 
   add({ path, origin, syntax, key, value, holds, hasProgram }: RawEntry): void {
     const { member, document, unit, isLate, isHelper, branch: outer } = this.scope;
-    const own = this.#shared.template.branchAt(key.start);
-    const branch = own !== undefined && own.start >= (outer?.start ?? 0) ? own : outer;
+    const templateBranch = this.#shared.template.branchAt(key.start);
+    const branch =
+      templateBranch !== undefined && templateBranch.start >= (outer?.start ?? 0)
+        ? templateBranch
+        : outer;
     const name = path.tail(3);
     const entry: Required<Entry> = {
       name,
@@ -87,8 +91,8 @@ export class Collector implements Sink {
     const inner = this.within(syntax === undefined ? { unit: this.fresh() } : {}, this.#depth + 1);
     // The string may be in any language. If parsing fails, drop its items; guard.ts still finds any keys in it.
     const { items } = this.#shared;
-    const { length } = items;
-    if (attempt(text, () => reader(text, inner)) !== undefined) items.length = length;
+    const itemsBefore = items.length;
+    if (attempt(text, () => reader(text, inner)) !== undefined) items.length = itemsBefore;
   }
 
   refer(reference: Reference): void {

@@ -27,16 +27,18 @@ interface Containers extends Counted {
   /** The services or workloads that were added up. */
   readonly parts: number;
   /** Whether the count comes from a single workload with several pods. A lone pod is often only part of a cluster. */
-  readonly isWritten: boolean;
+  readonly isExplicit: boolean;
 }
 
 const WORKLOAD_FIELD =
   /^(?:items\.)?(?:kind|metadata\.name)$|(?:^|\.)spec\.replicas$|^group\..*\.count$/;
 const SERVICE_COUNT = /\.deploy\.replicas$|^services\.[^.]*\.scale$/;
 /** Compose, Kustomize and autoscaler keys that let other files or programs change the number of containers. */
-const OPEN = /^(?:include|patches\w*|replicas\.count|scale)$|\.extends\.file$|\.minReplicas$/;
+const CHANGES_COUNT =
+  /^(?:include|patches\w*|replicas\.count|scale)$|\.extends\.file$|\.minReplicas$/;
 /** Consul's keys for a second datacenter, and for a server without a vote. */
-const APART = /^(?:(?:(?:retry|start)[-_])?join[-_]wan|non[-_]voting[-_]server|read[-_]replica)$/;
+const OUTSIDE_CLUSTER =
+  /^(?:(?:(?:retry|start)[-_])?join[-_]wan|non[-_]voting[-_]server|read[-_]replica)$/;
 const CLUSTER_NAME =
   /^(?:datacenter|cluster_name)$|(?:^|\.)(?:CASSANDRA_CLUSTER_NAME|(?:ETCD_)?initial.cluster.token)$/i;
 
@@ -53,7 +55,7 @@ export function countOf(name: string, entry: Entry, variables: Variables): numbe
  * The last of several lists.
  * @throws InputError when their lengths differ
  */
-export function agreed<List extends Counted>(
+export function lastIfEqual<List extends Counted>(
   name: string,
   lists: readonly (List | undefined)[],
 ): List | undefined {
@@ -69,11 +71,11 @@ export function agreed<List extends Counted>(
  * @param listed the size according to the input's member list
  * @throws InputError if a workload's replica count disagrees
  */
-export function sizeOf(found: SizeContext, listed: Counted | undefined): Sized {
-  const running = containersOf(found);
+export function sizeOf(context: SizeContext, listed: Counted | undefined): Sized {
+  const running = containersOf(context);
   if (listed === undefined) return { size: running, notes: sumNotes(running) };
   if (running === undefined || running.nodes === listed.nodes) return { size: listed, notes: [] };
-  if (running.isWritten) {
+  if (running.isExplicit) {
     throw listed.at!.failure(
       `the cluster has ${listed.nodes} members here, and ${running.nodes} containers at ${running.at!.place}; add --nodes`,
     );
@@ -83,8 +85,8 @@ export function sizeOf(found: SizeContext, listed: Counted | undefined): Sized {
 }
 
 /** Consul's servers. More than bootstrap_expect may join, and they all vote. */
-export function serversOf(found: SizeContext, expected: Counted | undefined): Sized {
-  const running = found.servers.knowsRoles ? containersOf(found) : undefined;
+export function serversOf(context: SizeContext, expected: Counted | undefined): Sized {
+  const running = context.servers.knowsRoles ? containersOf(context) : undefined;
   if (running !== undefined && running.nodes >= (expected?.nodes ?? 0))
     return { size: running, notes: sumNotes(running) };
   const text = "hearsay assumes that no more servers have joined. Use --nodes to set the size.";
@@ -101,8 +103,8 @@ function sumNotes(running: Containers | undefined): Note[] {
  * Counts the node containers from Kubernetes `replicas`, Nomad `count` or Compose services. Returns undefined if any
  * count is uncertain, or if the containers may form several clusters.
  */
-function containersOf(found: SizeContext): Containers | undefined {
-  const { all, variables, servers } = found;
+function containersOf(context: SizeContext): Containers | undefined {
+  const { all, variables, servers } = context;
   const containers = new Map<number, Entry>();
   for (const entry of all) {
     const { member, origin } = entry;
@@ -110,11 +112,12 @@ function containersOf(found: SizeContext): Containers | undefined {
     if (!containers.has(member) || (origin === "program" && entry.syntax === "yaml"))
       containers.set(member, entry);
   }
-  if (containers.size === 0 || hasSeveralClusters(found)) return undefined;
+  if (containers.size === 0 || hasSeveralClusters(context)) return undefined;
+  // The entry with the replica count of each Compose service, or undefined for a single container.
   const services = new Map<number, Entry | undefined>();
   for (const entry of all) {
     const { member, name, path } = entry;
-    if (OPEN.test(name)) return undefined;
+    if (CHANGES_COUNT.test(name)) return undefined;
     if (!containers.has(member) || path.at(0) !== "services") continue;
     const isGlobal = name.endsWith(".deploy.mode") && entry.value.text === "global";
     if (isGlobal || (path.length === 3 && path.name === "profiles")) return undefined;
@@ -123,14 +126,7 @@ function containersOf(found: SizeContext): Containers | undefined {
   // Each service or pod must run only one node. Container and document ids share a counter, so they never collide.
   const partOf = ({ member, document }: Entry): number =>
     services.has(member) ? member : document;
-  const started = servers.all
-    .filter(({ unit, at }) => unit !== undefined && containers.has(at.member))
-    .filter(({ at }) => at.branch === undefined && at.isHelper !== true && partOf(at) > 0);
-  // Deduplicate by position, because a script is parsed once per reference.
-  const places = new Set(
-    started.map(({ at }) => `${partOf(at)} ${at.key.file.number} ${at.key.start}`),
-  );
-  if (new Set(started.map(({ at }) => partOf(at))).size < places.size) return undefined;
+  if (startsSeveralServers(servers, containers, partOf)) return undefined;
   const parts = [...Map.groupBy(containers.values(), partOf).values()];
   const doubtful = parts.filter((part) => part.every(({ member }) => servers.isHidden(member)));
   if (doubtful.length > 0 && doubtful.length < parts.length) return undefined;
@@ -148,13 +144,30 @@ function containersOf(found: SizeContext): Containers | undefined {
     nodes,
     at: at ?? first,
     parts: counts.length,
-    isWritten: counts.length === 1 && nodes > 1,
+    isExplicit: counts.length === 1 && nodes > 1,
   };
+}
+
+/** Whether the commands of any one service or pod start more than one server. */
+function startsSeveralServers(
+  servers: SizeContext["servers"],
+  containers: ReadonlyMap<number, Entry>,
+  partOf: (entry: Entry) => number,
+): boolean {
+  const started = servers.all
+    .filter(({ unit, at }) => unit !== undefined && containers.has(at.member))
+    .filter(({ at }) => at.branch === undefined && at.isHelper !== true && partOf(at) > 0);
+  // Deduplicate by position, because a script is parsed once per reference.
+  const places = new Set(
+    started.map(({ at }) => `${partOf(at)} ${at.key.file.number} ${at.key.start}`),
+  );
+  return new Set(started.map(({ at }) => partOf(at))).size < places.size;
 }
 
 function hasSeveralClusters({ all, variables }: SizeContext): boolean {
   const names = all.filter(
-    ({ name, origin }) => origin !== "local" && (CLUSTER_NAME.test(name) || APART.test(name)),
+    ({ name, origin }) =>
+      origin !== "local" && (CLUSTER_NAME.test(name) || OUTSIDE_CLUSTER.test(name)),
   );
   // Within a container, a flag or a variable replaces the name in a file.
   const ranks = new Map<number, number>();
@@ -164,7 +177,7 @@ function hasSeveralClusters({ all, variables }: SizeContext): boolean {
     (entry) => entry.member === 0 || rankOf(entry) === ranks.get(entry.member),
   );
   const texts = new Set(used.map((entry) => variables.fill(entry)?.text ?? entry.value.plain));
-  return texts.size > 1 || names.some(({ name }) => APART.test(name));
+  return texts.size > 1 || names.some(({ name }) => OUTSIDE_CLUSTER.test(name));
 }
 
 /** Each workload's replica count entry (undefined for a single pod). Returns undefined if any count is uncertain. */
@@ -173,12 +186,16 @@ function workloadCounts(
   documents: ReadonlySet<number>,
 ): (Entry | undefined)[] | undefined {
   const fields = all.filter(({ name }) => WORKLOAD_FIELD.test(name));
-  const objects = [...Map.groupBy(fields, ({ document }) => document)].map(([document, own]) => {
-    const textOf = (name: string): string =>
-      own.find(({ path }) => path.name === name)?.value.plain ?? "";
-    const count = own.find(({ path }) => path.name === "replicas" || path.name === "count");
-    return { document, kind: textOf("kind"), name: textOf("name"), count };
-  });
+  const objects = [...Map.groupBy(fields, ({ document }) => document)].map(
+    ([document, objectFields]) => {
+      const textOf = (name: string): string =>
+        objectFields.find(({ path }) => path.name === name)?.value.plain ?? "";
+      const count = objectFields.find(
+        ({ path }) => path.name === "replicas" || path.name === "count",
+      );
+      return { document, kind: textOf("kind"), name: textOf("name"), count };
+    },
+  );
   const namesakes = Map.groupBy(objects, ({ kind, name }) => `${kind} ${name}`);
   const counts: (Entry | undefined)[] = [];
   for (const { document, kind, name, count } of objects) {

@@ -36,9 +36,9 @@ export function readerOf({ text }: Text): Reader {
   }
   if (isDockerfile) return readDockerfile;
   if (/^(?:\{|\[\s*(?:[{"]|$))/.test(first ?? "")) return readYaml;
-  const most = Math.max(...counts);
-  if (most === 0) return readDirectives;
-  const reader = SYNTAXES[counts.indexOf(most)]![1];
+  const mostVotes = Math.max(...counts);
+  if (mostVotes === 0) return readDirectives;
+  const reader = SYNTAXES[counts.indexOf(mostVotes)]![1];
   const countOf = (wanted: Reader): number => counts[SYNTAXES.findIndex(([, r]) => r === wanted)]!;
   // `readPaste` handles directives too. Lines such as a="b" are valid in both HCL and shell scripts.
   if (reader === readDirectives && countOf(readPaste) > 0) return readPaste;
@@ -47,11 +47,12 @@ export function readerOf({ text }: Text): Reader {
 
 /** The lines that are not comments, not indented below another line, and not in a here-document. */
 function* outerLines(text: string): Generator<string> {
-  let indent = Infinity;
+  let outerIndent = Infinity;
   let closing: string | undefined;
   for (let from = 0, to = 0; from < text.length; from = to + 1) {
     to = text.indexOf("\n", from);
-    const whole = text.slice(from, to < 0 ? (to = text.length) : to);
+    if (to < 0) to = text.length;
+    const whole = text.slice(from, to);
     const line = whole.trim();
     if (closing !== undefined) {
       if (line === closing) closing = undefined;
@@ -59,9 +60,12 @@ function* outerLines(text: string): Generator<string> {
     }
     if (line.includes("<<") && !line.startsWith("#"))
       closing = /<<-?\s?["']?([A-Za-z_]\w*)/.exec(line)?.[1];
-    const own = whole.length - whole.trimStart().length;
-    if (line === "" || /^[#;]/.test(line) || (own > indent && !/^\d+[)#] /.test(line))) continue;
-    indent = Math.min(indent, own);
+    const lineIndent = whole.length - whole.trimStart().length;
+    // redis-cli aligns the numbers of a list to the right, so their indentation means nothing.
+    const isNested = lineIndent > outerIndent && !/^\d+[)#] /.test(line);
+    if (line === "" || /^[#;]/.test(line) || isNested) continue;
+    outerIndent = Math.min(outerIndent, lineIndent);
+    // A long line is cut, but keeps its last character, which may be a backslash.
     yield line.length > LINE_CHARS ? line.slice(0, LINE_CHARS - 1) + line.at(-1)! : line;
   }
 }

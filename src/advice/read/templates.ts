@@ -14,7 +14,7 @@ const STATEMENT = String.raw`^(?:\{[{%]|<%|%\{)[-+~]?\s*`;
 const OPENS = new RegExp(
   String.raw`${STATEMENT}(?:if|unless|for|range|with|define|block|macro|case)\b|^<%[^=].*\bdo\b`,
 );
-const TURNS = new RegExp(`${STATEMENT}(?:else|elif|elsif|when)\\b`);
+const ELSE = new RegExp(`${STATEMENT}(?:else|elif|elsif|when)\\b`);
 const CLOSES = new RegExp(`${STATEMENT}end(?:if|for|with|block|macro)?\\b`);
 const SILENT =
   /^(?:\{%(?![-+]?\s*include)|<%(?!=)|%\{|\{\{-?\s*(?:\$\w+\s*:?=|fail\b|ansible_managed\b))/;
@@ -24,7 +24,7 @@ const UNREAD_FIELD =
 
 /** Whether a tag only controls its template, and prints nothing. */
 export function isStatement(tag: string): boolean {
-  return [OPENS, TURNS, CLOSES, SILENT].some((form) => form.test(tag));
+  return [OPENS, ELSE, CLOSES, SILENT].some((form) => form.test(tag));
 }
 
 /** Whether a text consists only of control tags and closing brackets, and so cannot render a key. */
@@ -72,10 +72,10 @@ export class Template {
   #findBranches(file: SourceFile, text: string): void {
     const open: Branch[] = [];
     for (const { 0: tag, index } of text.matchAll(TAGS)) {
-      const isTurn = TURNS.test(tag);
-      const ended = isTurn || CLOSES.test(tag) ? open.pop() : undefined;
+      const isElse = ELSE.test(tag);
+      const ended = isElse || CLOSES.test(tag) ? open.pop() : undefined;
       if (ended !== undefined) ended.end = index;
-      if (isTurn || OPENS.test(tag)) open.push({ file, start: index, end: text.length });
+      if (isElse || OPENS.test(tag)) open.push({ file, start: index, end: text.length });
       this.#marks.push([index, open.at(-1)]);
     }
   }

@@ -137,13 +137,13 @@ export class Text {
   /** The content of a JSON or HCL string, with single-character escapes decoded. */
   get unescaped(): Text {
     if (!this.text.includes("\\")) return this;
-    const signs = [...this.text.matchAll(/\\?[^]/g)];
-    const text = signs.map(([sign]) =>
+    const characters = [...this.text.matchAll(/\\?[^]/g)];
+    const text = characters.map(([sign]) =>
       sign === "\\n" ? "\n" : sign === "\\t" ? "\t" : sign.at(-1),
     );
     return this.pick(
       text.join(""),
-      signs.map(({ 0: sign, index }) => index + sign.length - 1),
+      characters.map(({ 0: sign, index }) => index + sign.length - 1),
       0,
     );
   }
@@ -197,8 +197,10 @@ export class Path {
 
   /** The last `count` names, joined by dots. Each is truncated to its last 80 characters. */
   tail(count: number): string {
-    const own = this.name.length > 80 ? this.name.slice(-80) : this.name;
-    return count === 1 || this.length <= 1 ? own : `${this.parent!.tail(count - 1)}.${own}`;
+    const lastName = this.name.length > 80 ? this.name.slice(-80) : this.name;
+    return count === 1 || this.length <= 1
+      ? lastName
+      : `${this.parent!.tail(count - 1)}.${lastName}`;
   }
 }
 

@@ -14,6 +14,9 @@ export interface Filled {
   readonly via: readonly Entry[];
 }
 
+/** The definition that is in effect. false: there are definitions, but none is certain. undefined: there is none. */
+type Lookup = Entry | false | undefined;
+
 /** A value that may contain placeholders, and its scope. */
 type Use = Pick<Entry, "value" | "holds" | "member" | "branch">;
 
@@ -39,7 +42,7 @@ export class Variables {
   /** Definitions in reading order, keyed by "SCOPE NAME". The scope is a container id, "*" (any container) or "file". */
   readonly #defined = new Map<string, Entry[]>();
   /** Lists of `#defined` whose values differ. */
-  readonly #mixed = new Set<readonly Entry[]>();
+  readonly #conflicting = new Set<readonly Entry[]>();
   readonly #taken = new Set<string>();
   readonly #pending: Entry[];
   #lookups = 0;
@@ -55,11 +58,11 @@ export class Variables {
 
   /** Indexes the entries lazily, because most configurations have no placeholders in their keys. */
   #definitions(key: string): readonly Entry[] {
-    for (const entry of this.#pending.splice(0)) this.#sortIn(entry);
+    for (const entry of this.#pending.splice(0)) this.#index(entry);
     return this.#defined.get(key) ?? [];
   }
 
-  #sortIn(entry: Entry): void {
+  #index(entry: Entry): void {
     const { origin, holds, member, path, name, syntax } = entry;
     if (origin === "env" || origin === "local") {
       this.#define(`${member} ${path.name}`, entry);
@@ -79,8 +82,8 @@ export class Variables {
     const list = this.#defined.get(key);
     if (list === undefined) this.#defined.set(key, [entry]);
     else {
-      if (!this.#mixed.has(list) && list[0]!.value.plain !== entry.value.plain)
-        this.#mixed.add(list);
+      if (!this.#conflicting.has(list) && list[0]!.value.plain !== entry.value.plain)
+        this.#conflicting.add(list);
       list.push(entry);
     }
   }
@@ -105,10 +108,10 @@ export class Variables {
   /** Whether a single placeholder has a definition or a default. */
   knows(value: Text, { member }: Scope): boolean {
     const [name, byDefault] = partsOf(value.plain.trim());
-    const spaces = [member, 0, "file", ...(member === 0 ? ["*"] : [])];
+    const scopes = [member, 0, "file", ...(member === 0 ? ["*"] : [])];
     return (
       byDefault !== undefined ||
-      spaces.some((space) => this.#definitions(`${space} ${name}`).length > 0)
+      scopes.some((scope) => this.#definitions(`${scope} ${name}`).length > 0)
     );
   }
 
@@ -118,14 +121,15 @@ export class Variables {
     return this.#fill(use, []);
   }
 
-  #fill(use: Use, open: readonly Entry[]): Filled | undefined {
+  /** @param expanding the definitions that are being expanded, which must not be used again */
+  #fill(use: Use, expanding: readonly Entry[]): Filled | undefined {
     const { value, holds } = use;
     const { plain } = value;
     if (holds === "reference") {
       const given = this.#givenAs(plain);
-      const own = this.#last(`file data.${plain}`, use, open);
+      const definition = this.#lastDefinition(`file data.${plain}`, use, expanding);
       if (given !== undefined) return { text: given, at: value, by: "--env", via: [] };
-      return own ? this.#through(own, open) : undefined;
+      return definition ? this.#expand(definition, expanding) : undefined;
     }
     let result: Filled = { text: "", at: value, via: [] };
     if (!/[${<]/.test(plain)) return { text: plain, at: value, via: [] };
@@ -134,12 +138,12 @@ export class Variables {
       if (++this.#lookups > LOOKUPS_MAX) return undefined;
       const [name, byDefault] = partsOf(placeholder);
       const given = this.#givenAs(name);
-      const own = this.#definition(name, placeholder.startsWith("$"), use, open);
+      const definition = this.#findDefinition(name, placeholder.startsWith("$"), use, expanding);
       let part: Filled | undefined;
       if (given !== undefined)
-        part = { text: given, at: value, by: "--env", via: own ? [own] : [] };
-      else if (own) part = this.#through(own, open);
-      else if (own === undefined && byDefault !== undefined) {
+        part = { text: given, at: value, by: "--env", via: definition ? [definition] : [] };
+      else if (definition) part = this.#expand(definition, expanding);
+      else if (definition === undefined && byDefault !== undefined) {
         const from = index + placeholder.lastIndexOf(byDefault);
         const at = value.slice(from, from + byDefault.length);
         part = { text: byDefault, at, by: "default", via: [] };
@@ -152,49 +156,47 @@ export class Variables {
     return end === plain.length ? result : { ...result, text: result.text + plain.slice(end) };
   }
 
-  #through(own: Entry, open: readonly Entry[]): Filled | undefined {
-    const inner = this.#fill(own, [...open, own]);
+  #expand(definition: Entry, expanding: readonly Entry[]): Filled | undefined {
+    const inner = this.#fill(definition, [...expanding, definition]);
     return (
       inner && {
         text: inner.text,
         at: inner.at,
         by: inner.by ?? "variable",
-        via: [own, ...inner.via],
+        via: [definition, ...inner.via],
       }
     );
   }
 
-  /** @returns false when there are definitions, and none of them is certain */
-  #definition(
-    name: string,
-    isShell: boolean,
-    use: Use,
-    open: readonly Entry[],
-  ): Entry | false | undefined {
+  /** Searches the scopes from the innermost outwards. */
+  #findDefinition(name: string, isShell: boolean, use: Use, expanding: readonly Entry[]): Lookup {
     const keys = isShell
       ? [`${use.member} ${name}`, `0 ${name}`, ...(use.member === 0 ? [`* ${name}`] : [])]
       : [`file ${name.replace(/^Values\./, "")}`, `0 ${name}`];
     for (const key of keys) {
-      const found = this.#last(key, use, open);
+      const found = this.#lastDefinition(key, use, expanding);
       if (found !== undefined) return found;
     }
     return undefined;
   }
 
-  #last(key: string, { value, branch }: Use, open: readonly Entry[]): Entry | false | undefined {
+  #lastDefinition(key: string, { value, branch }: Use, expanding: readonly Entry[]): Lookup {
     const list = this.#definitions(key);
     // In a script, a later assignment has no effect on an earlier command.
     const isBelow = (each: Entry): boolean =>
       each.value.file === value.file && each.value.start >= value.start && each.syntax === "word";
     let count = countBefore(list, (each) => !isBelow(each));
-    while (count > 0 && (list[count - 1]!.value === value || open.includes(list[count - 1]!)))
+    while (count > 0 && (list[count - 1]!.value === value || expanding.includes(list[count - 1]!)))
       count--;
-    const own = list[count - 1];
-    if (own === undefined) return undefined;
+    const definition = list[count - 1];
+    if (definition === undefined) return undefined;
     // There is no precedence between two ConfigMaps or two containers.
-    const isApart = key.startsWith("*") || (own.member === 0 && list[0]!.unit !== own.unit);
-    const isUnsure = isApart && this.#mixed.has(list);
-    return isUnsure || (own.branch !== undefined && own.branch !== branch) ? false : own;
+    const hasNoPrecedence =
+      key.startsWith("*") || (definition.member === 0 && list[0]!.unit !== definition.unit);
+    const isUnsure = hasNoPrecedence && this.#conflicting.has(list);
+    return isUnsure || (definition.branch !== undefined && definition.branch !== branch)
+      ? false
+      : definition;
   }
 }
 

@@ -36,9 +36,10 @@ function textOf(source: Text, scalar: ScalarEvent): Text {
   for (let index = 0; index < value.length; index++) {
     // Skip whitespace, escapes and doubled quotes to find this character in the source.
     let found = at;
-    if (value[index]! > " ") while (raw[found] !== value[index] && isFiller(raw[found])) found++;
+    const isVisible = value[index]! > " ";
+    if (isVisible) while (raw[found] !== value[index] && isFiller(raw[found])) found++;
     indexes.push(Math.min(found, raw.length));
-    if (value[index]! > " " && found < raw.length) at = found + 1;
+    if (isVisible && found < raw.length) at = found + 1;
   }
   return written.pick(value, indexes, 0);
 }

@@ -96,6 +96,7 @@ class YamlReader {
     if (!isMap(map)) return [];
     const { items } = map;
     if (fieldOf(items, "<<") === undefined) return items;
+    // The key of the pair that contains the index `at`.
     const keyAt = (pairs: Pairs, at: number): string | undefined =>
       (pairs[at - (at % 2)] as Partial<Text>).text;
     const merged = items
@@ -107,12 +108,14 @@ class YamlReader {
         this.#depth--;
         return pairs;
       });
-    const own = items.filter((_, at) => keyAt(items, at) !== "<<");
+    const ownPairs = items.filter((_, at) => keyAt(items, at) !== "<<");
     // A mapping's own list or block replaces a merged one as a whole.
-    const names = new Set(own.map((_, at) => keyAt(own, at)));
-    const stays = (at: number): boolean =>
-      merged[at | 1] instanceof Text || !names.has(keyAt(merged, at));
-    return [...merged.filter((_, at) => stays(at)), ...own];
+    const names = new Set(ownPairs.map((_, at) => keyAt(ownPairs, at)));
+    const stays = (at: number): boolean => {
+      const value = merged[at % 2 === 0 ? at + 1 : at];
+      return value instanceof Text || !names.has(keyAt(merged, at));
+    };
+    return [...merged.filter((_, at) => stays(at)), ...ownPairs];
   }
 
   #readMap(map: Collection<Text>, path: Path, outer: Sink): void {
@@ -270,14 +273,16 @@ class YamlReader {
 
   /** Reads an item with a name and a value, or with a reference to the entry of a ConfigMap. */
   #readNamed(pairs: Pairs, sink: Sink): void {
-    const [key, own, from] = ["name", "value", "valueFrom"].map((name) => fieldOf(pairs, name));
-    const reference = isMap(from)
-      ? (this.#word(fieldOf(this.#pairs(from), "configMapKeyRef"), "key") ?? key)
+    const [key, literal, valueFrom] = ["name", "value", "valueFrom"].map((name) =>
+      fieldOf(pairs, name),
+    );
+    const reference = isMap(valueFrom)
+      ? (this.#word(fieldOf(this.#pairs(valueFrom), "configMapKeyRef"), "key") ?? key)
       : undefined;
-    const value = own ?? reference;
+    const value = literal ?? reference;
     if (!(key instanceof Text && value instanceof Text)) return;
     const origin = VARIABLE.test(key.text) ? "env" : "file";
-    const holds = own === undefined ? "reference" : undefined;
+    const holds = literal === undefined ? "reference" : undefined;
     sink.add({ path: Path.of(key.text), origin, syntax: "pair", key, value, holds });
   }
 }

@@ -4,24 +4,24 @@ import { cellsOf, TWO_WAYS, type Separator } from "../../shared/text/cells.js";
 import { quantityIn, unitMs } from "../../shared/units.js";
 import { NODE_NAME, numberOf, unitOfName, type Counted, type Line } from "./bins.js";
 
-const LENGTH_NAME = /duration|pause|stall|took|latency|fsync|elapsed|length/i;
-const MOMENT_NAME = /stamp|epoch|unix|date|start|uptime|^ts|_at(?:_|$)/i;
+const DURATION_NAME = /duration|pause|stall|took|latency|fsync|elapsed|length/i;
+const TIMESTAMP_NAME = /stamp|epoch|unix|date|start|uptime|^ts|_at(?:_|$)/i;
 const COUNT_NAME =
   /^(?:n|number|times|occurrences|frequency|stalls|pauses)$|(?<![a-z])counts?(?![a-z])|(?:stall|pause|event)counts?$/i;
 /** Column names of aggregates, as exported by dashboards. */
-const FIGURE_NAME =
+const AGGREGATE_NAME =
   /(?<![a-z])(?:sum|avg|average|mean|median|max|p\d\d+|\d\dth|quantile|percentile|rate|cumulative)(?![a-z])|s_total/i;
 /** Names of columns with numbers that are not counts. */
 const LABEL_NAME = /^\W*$|(?<![a-z])(?:id|no|nr|row|index|time|[kmg]i?b|bytes)(?![a-z])/i;
 /** A date or a time of day. */
-const MOMENT = /^\d{1,4}[-/.]\d\d?[-/.]\d|^\d\d?:\d\d/;
+const TIMESTAMP = /^\d{1,4}[-/.]\d\d?[-/.]\d|^\d\d?:\d\d/;
 /** The label of a row that a spreadsheet has computed from the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|avg|mean|median)\W*$/i;
 
-/** The number of columns (`width`), and the indexes of the duration (`length`), count and node columns; -1 if absent. */
+/** The number of columns (`width`), and the indexes of the duration, count and node columns; -1 if absent. */
 interface Layout {
   readonly width: number;
-  readonly length: number;
+  readonly duration: number;
   readonly count: number;
   readonly node: number;
   /** Milliseconds per unit, for numbers written without a unit. */
@@ -36,32 +36,34 @@ export function readColumn(given: readonly Line[]): Counted {
   const lines = given.filter(({ text }) => !/^(?:sep=.?|[,;"\s]*)$/.test(text));
   const [first, second] = lines;
   if (first === undefined) return { bins: [], nodes: 1 };
-  const mark = (["\t", ";", ","] as const).find((each) => first.text.includes(each));
-  let cells = split(first, mark);
+  const separator = (["\t", ";", ","] as const).find((each) => first.text.includes(each));
+  let cells = split(first, separator);
   // A first line such as "> 5s" is invalid data, not a header.
-  const isHead = cells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
+  const hasHeader = cells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
   // The name of a single column may have several words.
-  if (isHead && mark === undefined && second && split(second, mark).length === 1)
+  if (hasHeader && separator === undefined && second && split(second, separator).length === 1)
     cells = [first.text];
-  const layout = isHead ? namedLayout(cells, first) : plainLayout(cells, first);
-  const rows = lines.slice(isHead ? 1 : 0).map((line) => ({ line, cells: split(line, mark) }));
+  const layout = hasHeader ? namedLayout(cells, first) : plainLayout(cells, first);
+  const rows = lines
+    .slice(hasHeader ? 1 : 0)
+    .map((line) => ({ line, cells: split(line, separator) }));
   checkRows(rows, layout);
   const decimals = decimalMarks(
-    rows.map((row) => row.cells[layout.length]!),
-    mark,
+    rows.map((row) => row.cells[layout.duration]!),
+    separator,
   );
   const counts = new Map<number, number>();
   const nodes = new Set<string | undefined>();
-  const lengths: number[] = [];
+  const durations: number[] = [];
   for (const { line, cells: row } of rows) {
-    const cell = row[layout.length]!;
+    const cell = row[layout.duration]!;
     const sign = TWO_WAYS.exec(cell)?.[1];
     if (sign !== undefined && !decimals.includes(sign)) {
       throw new InputError(
         `${line.place}: the ${sign === "," ? "comma" : "point"} in this number could be a thousands or a decimal separator; remove it, or use a different number of decimals`,
       );
     }
-    const ms = lengthOf(cell.replace(/^(\d+),(?=\d)/, "$1."), layout, line);
+    const ms = parseDuration(cell.replace(/^(\d+),(?=\d)/, "$1."), layout, line);
     const count = layout.count < 0 ? 1 : numberOf(row[layout.count]!);
     if (count === undefined || TWO_WAYS.test(row[layout.count] ?? ""))
       throw new InputError(
@@ -69,9 +71,9 @@ export function readColumn(given: readonly Line[]): Counted {
       );
     counts.set(ms, (counts.get(ms) ?? 0) + count);
     nodes.add(row[layout.node]);
-    lengths.push(ms);
+    durations.push(ms);
   }
-  checkUnknown(rows, lengths, layout, first);
+  checkUnknown(rows, durations, layout, first);
   return {
     bins: [...counts].map(([ms, count]) => ({ fromMs: ms, toMs: ms, count })),
     nodes: nodes.size,
@@ -109,11 +111,11 @@ function checkRows(rows: readonly Row[], { width, count }: Layout): void {
  */
 function checkUnknown(
   rows: readonly Row[],
-  lengths: readonly number[],
+  durations: readonly number[],
   { unknown, count }: Layout,
   { place }: Line,
 ): void {
-  const steps = new Set(lengths.slice(1).map((ms, row) => Math.sign(ms - lengths[row]!)));
+  const steps = new Set(durations.slice(1).map((ms, row) => Math.sign(ms - durations[row]!)));
   if (count >= 0 || rows.length < 3 || steps.size !== 1 || steps.has(0)) return;
   const column = unknown.find((at) => rows.every(({ cells }) => /^[\d.,]+$/.test(cells[at]!)));
   if (column === undefined) return;
@@ -131,8 +133,8 @@ function decimalMarks(cells: readonly string[], separator: string | undefined): 
 }
 
 /** Splits a line at the separator or, if there is none, at spaces. A unit stays attached to the preceding word. */
-function split({ text }: Line, mark: Separator | undefined): string[] {
-  if (mark !== undefined) return cellsOf(text, mark, true);
+function split({ text }: Line, separator: Separator | undefined): string[] {
+  if (separator !== undefined) return cellsOf(text, separator, true);
   const words = text.replace(/^"([^"]*)"$/, "$1").split(/ +/);
   return words.reduce<string[]>((cells, word) => {
     const isUnit = word === "in" || unitMs(word.replace(/^[([]|[)\]]$/g, "")) !== undefined;
@@ -142,32 +144,33 @@ function split({ text }: Line, mark: Separator | undefined): string[] {
 }
 
 function namedLayout(names: readonly string[], { place }: Line): Layout {
-  const where = (fits: (name: string) => boolean): number[] =>
+  const columnsWhere = (fits: (name: string) => boolean): number[] =>
     names.flatMap((name, index) => (fits(name) ? [index] : []));
-  const mayBe = (name: string): boolean => !MOMENT_NAME.test(name) && !COUNT_NAME.test(name);
-  const named = where((name) => mayBe(name) && LENGTH_NAME.test(name));
-  const withUnit = where((name) => mayBe(name) && unitOfName(name) !== undefined);
+  const mayBeDuration = (name: string): boolean =>
+    !TIMESTAMP_NAME.test(name) && !COUNT_NAME.test(name);
+  const named = columnsWhere((name) => mayBeDuration(name) && DURATION_NAME.test(name));
+  const withUnit = columnsWhere((name) => mayBeDuration(name) && unitOfName(name) !== undefined);
   const found = names.length === 1 ? [0] : named.length > 0 ? named : withUnit;
   if (found.length !== 1) {
     throw new InputError(
       `${place}: exactly one column must hold the stall durations; name it duration_ms or duration_s`,
     );
   }
-  const length = found[0]!;
-  if (FIGURE_NAME.test(names[length]!.replace(/(?<=[a-z])(?=[A-Z])/g, " "))) {
+  const duration = found[0]!;
+  if (AGGREGATE_NAME.test(names[duration]!.replace(/(?<=[a-z])(?=[A-Z])/g, " "))) {
     throw new InputError(
       `${place}: this column name suggests an aggregate, such as a mean; if each line is one stall, name the column duration_ms or duration_s`,
     );
   }
   const isKnown = (name: string): boolean =>
-    !mayBe(name) || NODE_NAME.test(name) || LABEL_NAME.test(name);
+    !mayBeDuration(name) || NODE_NAME.test(name) || LABEL_NAME.test(name);
   return {
     width: names.length,
-    length,
-    unknown: where((name) => !isKnown(name)).filter((index) => index !== length),
+    duration,
+    unknown: columnsWhere((name) => !isKnown(name)).filter((index) => index !== duration),
     count: names.length === 1 ? -1 : names.findIndex((name) => COUNT_NAME.test(name)),
     node: names.length === 1 ? -1 : names.findIndex((name) => NODE_NAME.test(name)),
-    unit: unitOfName(names[length]!),
+    unit: unitOfName(names[duration]!),
   };
 }
 
@@ -176,7 +179,7 @@ function namedLayout(names: readonly string[], { place }: Line): Layout {
  * node.
  */
 function plainLayout(cells: readonly string[], { place }: Line): Layout {
-  const others = cells.filter((cell) => !MOMENT.test(cell));
+  const others = cells.filter((cell) => !TIMESTAMP.test(cell));
   if (others.length !== 1) {
     throw new InputError(
       `${place}: give one duration per line, such as 350ms or 1.2s, or add a header line, such as time,duration_ms`,
@@ -184,7 +187,7 @@ function plainLayout(cells: readonly string[], { place }: Line): Layout {
   }
   return {
     width: cells.length,
-    length: cells.indexOf(others[0]!),
+    duration: cells.indexOf(others[0]!),
     count: -1,
     node: -1,
     unit: undefined,
@@ -192,7 +195,7 @@ function plainLayout(cells: readonly string[], { place }: Line): Layout {
   };
 }
 
-function lengthOf(cell: string, { unit }: Layout, { place }: Line): number {
+function parseDuration(cell: string, { unit }: Layout, { place }: Line): number {
   const plain = numberOf(cell);
   if (plain === 0) return 0;
   if (plain !== undefined && unit === undefined) {

@@ -5,9 +5,9 @@ import { sum } from "../../shared/statistics/sum.js";
 import { NODE_NAME, numberOf, unitOfName, type Bin, type Counted, type Line } from "./bins.js";
 
 /** The etcd histogram to use if there are several. WAL fsyncs are the writes that block a leader. */
-const KNOWN = "etcd_disk_wal_fsync_duration_seconds";
+const PREFERRED_HISTOGRAM = "etcd_disk_wal_fsync_duration_seconds";
 /** etcd adds no labels to these metrics, so each distinct series comes from a different node. */
-const ONE_FOR_A_NODE = /^etcd_(?:disk|wal)_/;
+const ONE_SERIES_PER_NODE = /^etcd_(?:disk|wal)_/;
 /** Labels that identify the scraper. Two Prometheus servers or jobs may have scraped the same series. */
 const SCRAPER = /^(?:job|service|endpoint|prometheus|(?:prometheus_|__)?replica(?:__)?)$/;
 /** promtool writes "=>" before the value. A time or an exemplar may follow it. */
@@ -33,17 +33,17 @@ export function isPrometheus({ text }: Line): boolean {
 
 /** @throws InputError "FILE:LINE: …" */
 export function readHistogram(label: string, lines: readonly Line[]): Counted {
-  const [name, own] = histogramIn(label, lines);
+  const [name, bucketLines] = histogramIn(label, lines);
   // The result of a query such as increase() has no name.
   const unit = name === "" ? unitMs(lines[0]!.text) : unitOfName(name);
   if (unit === undefined) {
     throw new InputError(
       name === ""
-        ? `${own[0]!.place}: these buckets have no name, so their unit is unknown; add a first line "seconds" or "ms"`
-        : `${own[0]!.place}: the name must end with the unit, as in NAME_seconds_bucket`,
+        ? `${bucketLines[0]!.place}: these buckets have no name, so their unit is unknown; add a first line "seconds" or "ms"`
+        : `${bucketLines[0]!.place}: the name must end with the unit, as in NAME_seconds_bucket`,
     );
   }
-  const buckets = own.map(bucketOf);
+  const buckets = bucketLines.map(bucketOf);
   const total = (bins: readonly Bin[]): number => sum(bins, ({ count }) => count);
   // If a series was scraped more than once, use the latest copy, which has the highest count.
   const series = [...Map.groupBy(buckets, (each) => each.series).values()].map((copies) =>
@@ -52,7 +52,7 @@ export function readHistogram(label: string, lines: readonly Line[]): Counted {
       .reduce((latest, bins) => (total(bins) > total(latest) ? bins : latest)),
   );
   const nodes = new Set(buckets.map(({ node }) => node)).size;
-  return { bins: series.flat(), nodes: ONE_FOR_A_NODE.test(name) ? series.length : nodes };
+  return { bins: series.flat(), nodes: ONE_SERIES_PER_NODE.test(name) ? series.length : nodes };
 }
 
 function histogramIn(label: string, lines: readonly Line[]): [name: string, buckets: Line[]] {
@@ -62,7 +62,8 @@ function histogramIn(label: string, lines: readonly Line[]): [name: string, buck
     lines.filter((line) => nameOf(line) !== undefined),
     (line) => nameOf(line)!,
   );
-  if (byName.has(KNOWN)) return [KNOWN, byName.get(KNOWN)!];
+  if (byName.has(PREFERRED_HISTOGRAM))
+    return [PREFERRED_HISTOGRAM, byName.get(PREFERRED_HISTOGRAM)!];
   if (byName.size === 1) return [...byName][0]!;
   throw new InputError(
     byName.size === 0
@@ -80,16 +81,16 @@ function bucketOf({ text, place }: Line): Bucket {
   if (edge === undefined || count === undefined) {
     throw new InputError(`${place}: a bucket must have the form NAME_bucket{le="0.5"} COUNT`);
   }
-  const those = (fits: (key: string) => boolean): string =>
+  const keyFromLabels = (fits: (key: string) => boolean): string =>
     labels
       .filter(([key]) => fits(key))
       .map((pair) => JSON.stringify(pair))
       .sort()
       .join();
   return {
-    scrape: those((key) => key !== "le"),
-    series: those((key) => key !== "le" && !SCRAPER.test(key)),
-    node: those((key) => NODE_NAME.test(key)),
+    scrape: keyFromLabels((key) => key !== "le"),
+    series: keyFromLabels((key) => key !== "le" && !SCRAPER.test(key)),
+    node: keyFromLabels((key) => NODE_NAME.test(key)),
     edge,
     count,
     place,
@@ -113,9 +114,9 @@ function binsOf(series: readonly Bucket[], unit: number): Bin[] {
       );
     }
     // Query results can contain rounding errors.
-    const own = count - (before?.count ?? 0);
-    const isRounding = Math.abs(own) < count * ROUNDING;
-    if (own < 0 && !isRounding) {
+    const inBin = count - (before?.count ?? 0);
+    const isRounding = Math.abs(inBin) < count * ROUNDING;
+    if (inBin < 0 && !isRounding) {
       throw new InputError(
         `${place}: bucket counts must be cumulative, but this one is below the previous one`,
       );
@@ -123,7 +124,7 @@ function binsOf(series: readonly Bucket[], unit: number): Bin[] {
     return {
       fromMs: inMs(before?.edge ?? 0),
       toMs: inMs(edge),
-      count: isRounding ? 0 : own,
+      count: isRounding ? 0 : inBin,
     };
   });
 }

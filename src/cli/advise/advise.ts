@@ -82,8 +82,10 @@ export async function runAdvise(
 /** A goal on a measure that only Raft has is about Consul's servers. */
 function namesRaft(goals: readonly string[]): boolean {
   const namesOf = (id: string): string[] => Object.keys(findProtocol(id)!.measures!.named!);
-  const own = namesOf("raft-gossip").filter((name) => !namesOf("swim-lifeguard").includes(name));
-  return goals.some((goal) => goal.split(/\W+/).some((word) => own.includes(word)));
+  const raftOnly = namesOf("raft-gossip").filter(
+    (name) => !namesOf("swim-lifeguard").includes(name),
+  );
+  return goals.some((goal) => goal.split(/\W+/).some((word) => raftOnly.includes(word)));
 }
 
 /** Most clouds have three zones in a region. Nodes that share hosts are in one zone, unless --zones is given. */
@@ -93,8 +95,8 @@ function machinesOf(
 ): Machines {
   const layout = layoutOf(configuration);
   const sharesHosts = hosts !== undefined || lossesOf(layout ?? []).some(({ nodes }) => nodes > 1);
-  const usual = sharesHosts ? 1 : Math.min(3, configuration.size?.nodes ?? 3);
-  return { zones: zones ?? usual, hosts, placement, layout };
+  const defaultZones = sharesHosts ? 1 : Math.min(3, configuration.size?.nodes ?? 3);
+  return { zones: zones ?? defaultZones, hosts, placement, layout };
 }
 
 async function stallsOf(

@@ -39,7 +39,7 @@ function pauseFlag(text: string): number {
   );
 }
 
-function overFlag(text: string): number {
+function stallsOverFlag(text: string): number {
   const ms = quantityIn("ms", text) ?? 0;
   if (ms >= 1000 && ms <= 3650 * 86_400_000) return ms;
   throw new InputError(
@@ -47,7 +47,7 @@ function overFlag(text: string): number {
   );
 }
 
-const whole = (flag: string, min: number, max: number): ((text: string) => number) =>
+const integerFlag = (flag: string, min: number, max: number): ((text: string) => number) =>
   numberFlag(flag, { min, max, integer: true });
 
 export const adviseCommand: CommandDefinition = {
@@ -61,7 +61,7 @@ export const adviseCommand: CommandDefinition = {
       .option(
         "--nodes <count>",
         "cluster size, if the files do not specify it",
-        whole("--nodes", 1, 1e9),
+        integerFlag("--nodes", 1, 1e9),
       )
       .option("--goal <text>", 'a goal, e.g. "allKnow <= 12 s"; repeatable', appendFlag)
       .option(
@@ -73,9 +73,17 @@ export const adviseCommand: CommandDefinition = {
         "--stalls <file>",
         "measured stalls: a column of durations, or a Prometheus histogram",
       )
-      .option("--stalls-over <time>", "period covered by the --stalls file, e.g. 7d", overFlag)
-      .option("--zones <count>", "number of zones (default: 3)", whole("--zones", 1, 1e9))
-      .option("--hosts <count>", "number of hosts, if nodes share them", whole("--hosts", 1, 1e9))
+      .option(
+        "--stalls-over <time>",
+        "period covered by the --stalls file, e.g. 7d",
+        stallsOverFlag,
+      )
+      .option("--zones <count>", "number of zones (default: 3)", integerFlag("--zones", 1, 1e9))
+      .option(
+        "--hosts <count>",
+        "number of hosts, if nodes share them",
+        integerFlag("--hosts", 1, 1e9),
+      )
       .option(
         "--placement <name>",
         "Redis: place replicas apart from their master (default), or together",
@@ -88,7 +96,7 @@ export const adviseCommand: CommandDefinition = {
       .option("--pool <name>", "Consul: lan, wan, or raft for the servers' elections", (text) =>
         checkChoice("--pool", text.toLowerCase(), POOLS),
       )
-      .option("--replicas <count>", "Redis: replicas per master", whole("--replicas", 0, 15))
+      .option("--replicas <count>", "Redis: replicas per master", integerFlag("--replicas", 0, 15))
       .option("--env <name=value>", "fill in a placeholder; repeatable", appendFlag)
       .option("--set <key=value>", "override a configuration key; repeatable", appendFlag)
       .option(
@@ -99,7 +107,7 @@ export const adviseCommand: CommandDefinition = {
       .option(
         "--trials <count>",
         "number of crash trials; other trials scale with it (default: 30, fewer in large clusters)",
-        whole("--trials", 2, 1000),
+        integerFlag("--trials", 2, 1000),
       )
       .option("--seed <number>", "seed of the first trial", seedFlag, 1)
       .addOption(

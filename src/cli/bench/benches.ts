@@ -82,7 +82,7 @@ export async function runKernelBenches(
     );
   }
   const rows: BenchRow[] = [];
-  const isWhole = await context.watch(async ({ progress, signal }) => {
+  const isComplete = await context.watch(async ({ progress, signal }) => {
     await suite.runBenches(
       { ids, sizes, rounds, blockMs, seed, signal, withoutC: isOverview },
       {
@@ -93,9 +93,9 @@ export async function runKernelBenches(
     if (isOverview) rows.push(...(await measureRounds(flags, { progress, signal })));
     return !signal.aborted;
   });
-  const withCurve = isWhole && ids.some((id) => id.startsWith("reconcile/"));
+  const withCurve = isComplete && ids.some((id) => id.startsWith("reconcile/"));
   const measured: BenchRecord = {
-    ...(await recordHead("bench", isWhole, context)),
+    ...(await recordHead("bench", isComplete, context)),
     rounds,
     blockMs,
     seed,
@@ -137,9 +137,9 @@ export function chosenIds(filter: string, ids: readonly string[]): readonly stri
   const wanted = filter.replace(/^kernels\/?/, "");
   if (wanted === "") return ids;
   if (filter === OVERVIEW) return [...ROUND_KERNELS.keys()];
-  const starts = KERNEL_BENCHES.get(wanted) ?? [];
+  const prefixes = KERNEL_BENCHES.get(wanted) ?? [];
   const found = ids.filter(
-    (id) => id.includes(wanted) || starts.some((start) => id.startsWith(start)),
+    (id) => id.includes(wanted) || prefixes.some((prefix) => id.startsWith(prefix)),
   );
   if (found.length > 0) return found;
   const families = [...new Set(ids.map((id) => id.split("/")[0]!))];

@@ -38,13 +38,14 @@ export async function withProfiles(
       isInterrupted: signal.aborted,
     };
   });
-  const profiles = found.flatMap((one, at) => {
+  const profiles = found.flatMap((profile, at) => {
     const { name } = variants[at]!;
-    if (typeof one !== "string") {
-      const functions = one.functions.map((each) => ({ ...each, ns: [each.ns] }));
-      return [{ name, sides: ["Time"], functions, files: [one.file] }];
+    // A string is the reason why there is no profile.
+    if (typeof profile !== "string") {
+      const functions = profile.functions.map((each) => ({ ...each, ns: [each.ns] }));
+      return [{ name, sides: ["Time"], functions, files: [profile.file] }];
     }
-    if (!isInterrupted) context.note(printable(`  ${name} has no profile: ${one}`));
+    if (!isInterrupted) context.note(printable(`  ${name} has no profile: ${profile}`));
     return [];
   });
   const exit = isInterrupted ? { exit: EXIT.interrupted } : {};

@@ -4,6 +4,7 @@ import { timedVariants, untimedVariant } from "../../records/bench/variant.js";
 import { runScenario } from "../../simulator/run/run-scenario.js";
 import { scenarioOf } from "../../simulator/scenario/resolve.js";
 
+/** One combination of size and worker count to time. */
 export interface RoundCell {
   readonly nodes: number;
   readonly workers: number;
@@ -35,17 +36,21 @@ export function planRounds(
   machine: { readonly cores: number; readonly freeBytes: number },
   isQuick: boolean,
 ) {
-  const most = Math.min(machine.cores, WORKERS.at(-1)!);
+  const workersMax = Math.min(machine.cores, WORKERS.at(-1)!);
   const wanted = SIZES.filter(({ nodes }) => !isQuick || nodes <= QUICK_NODES_MAX);
   const sizes = wanted.filter(({ nodes }) => nodes * BYTES_PER_NODE <= machine.freeBytes);
-  const compared = sizes.find(({ nodes }) => nodes >= SHARD_NODES * Math.max(SHARDS_MIN, most));
+  const sizeForWorkers = sizes.find(
+    ({ nodes }) => nodes >= SHARD_NODES * Math.max(SHARDS_MIN, workersMax),
+  );
   const cells = sizes.flatMap((size): RoundCell[] => [
-    ...WORKERS.filter((workers) => size === compared && workers < most).map((workers) => ({
-      nodes: size.nodes,
-      workers,
-      trials: WORKER_TRIALS,
-    })),
-    { ...size, workers: most },
+    ...WORKERS.filter((workers) => size === sizeForWorkers && workers < workersMax).map(
+      (workers) => ({
+        nodes: size.nodes,
+        workers,
+        trials: WORKER_TRIALS,
+      }),
+    ),
+    { ...size, workers: workersMax },
   ]);
   return { cells, tooLarge: wanted.slice(sizes.length).map(({ nodes }) => nodes) };
 }

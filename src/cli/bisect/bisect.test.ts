@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { packageRoot } from "../../shared/artifacts.js";
-import { bisect, measuredStep, type Finding, type Step } from "./bisect.js";
+import { bisect, measureStep, type Finding, type Step } from "./bisect.js";
 import { createContext } from "../frame/context.js";
 import { SYSTEM } from "../frame/host.js";
 
@@ -133,8 +133,8 @@ describe("a commit of a bisection", () => {
     };
     const flags = { only: "", row: "bench/x/a", quads: 1, floor: 2, seed: 1, out: "reports" };
     const all = { ...flags, ...suite, report: false, quiet: true } as const;
-    const step = (...commits: [string, string]): ReturnType<typeof measuredStep> =>
-      measuredStep("bench/x/a", commits, all, createContext(SYSTEM, [], true));
+    const step = (...commits: [string, string]): ReturnType<typeof measureStep> =>
+      measureStep("bench/x/a", commits, all, createContext(SYSTEM, [], true));
     expect(await step(good, unloadable)).toMatchObject({
       finding: "skipped",
       told: expect.stringMatching(/^"bench\/x.bench.js" cannot be loaded: .*work/) as string,

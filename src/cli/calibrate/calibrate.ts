@@ -16,9 +16,9 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
   checkExports(flags);
   const { resolveCommit } = await context.git();
   const head = await resolveCommit(process.cwd(), "HEAD");
-  const chosen = await withBenches(flags, head, context);
-  const kept = await runCommits("calibrate", [head, head], chosen, context);
-  const { header, rows } = kept.record;
+  const benchFlags = await withBenches(flags, head, context);
+  const stored = await runCommits("calibrate", [head, head], benchFlags, context);
+  const { header, rows } = stored.record;
   const deltas = [
     ...rows.filter(isJudged).flatMap((row) => {
       const { delta } = row.verdict;
@@ -28,12 +28,12 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
     ...header.canaries.map(({ id, delta }) => [id, delta] as const),
   ];
   // Only complete runs count for floors.
-  if (header.status === "partial") return reportOutcome(kept, [], flags);
+  if (header.status === "partial") return reportOutcome(stored, [], flags);
   const machineClass = header.environment.class;
   // Read again: another run may have finished meanwhile.
   withFolderLock(flags.out, () => {
     const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
     replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
   });
-  return reportOutcome(kept, [], flags);
+  return reportOutcome(stored, [], flags);
 }

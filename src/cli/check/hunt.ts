@@ -47,10 +47,10 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
   const result = await context.watch(async (watched) => {
     const { signal } = watched;
     const search: Parameters<typeof withKeptFirst>[2] = (kept) => {
-      const all = { ...options, ...kept, signal };
+      const searchOptions = { ...options, ...kept, signal };
       return flags.queue === undefined
-        ? huntIn(name, protocol, all)
-        : huntOnRunners(flags.queue, name, protocol, all, context);
+        ? huntIn(name, protocol, searchOptions)
+        : huntOnRunners(flags.queue, name, protocol, searchOptions, context);
     };
     return withKeptFirst(name, flags.keep === true, search, progressOf(watched, context));
   });

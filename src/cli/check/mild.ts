@@ -26,12 +26,12 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
       faster,
       warnings = [],
     } = await checkProtocol(protocol, { seed, cases, onNotes });
-    const counted = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
+    const caseCounts = `${cases} ${cases === 1 ? "case" : "cases"}, ${faulty} with faults`;
     const warningCount =
       warnings.length === 0 ? "" : `, with ${plural(warnings.length, "warning")}`;
-    const passed = `${protocol.id} passed ${counted} (--seed ${seed})${warningCount}`;
+    const headline = `${protocol.id} passed ${caseCounts} (--seed ${seed})${warningCount}`;
     const lines = [
-      passed,
+      headline,
       ...nodeNoteLines(notes).map((line) => wrapped(printable(line))),
       ...warnings.flatMap(warningLines),
       ...(faster ? hintLines(faster) : []),
@@ -40,23 +40,22 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
     return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
   } catch (error) {
     if (!(error instanceof FailedCase)) throw error;
-    const checks = ["check", name, "--seed", String(error.seed), "--cases", "1"];
-    const again = error.replay ?? checks;
+    const checkArgs = ["check", name, "--seed", String(error.seed), "--cases", "1"];
+    const repeatArgs = error.replay ?? checkArgs;
+    const suggestsMicroscope = flags.microscope !== true && repeatArgs === checkArgs;
     const exit = inLines(TrialFailure, [
       `${protocol.id} ${error.isError ? "fails" : "violates an invariant"}: ${error.law}`,
       ...nodeNoteLines(notes),
       `with: ${error.given}`,
-      `repeat: ${commandText(again)}`,
-      ...(flags.microscope === true || again !== checks
-        ? []
-        : ["add --microscope to see every message"]),
+      `repeat: ${commandText(repeatArgs)}`,
+      ...(suggestsMicroscope ? ["add --microscope to see every message"] : []),
     ]);
-    const failure = { message: error.law, settings: error.settings, repeat: again };
+    const failure = { message: error.law, settings: error.settings, repeat: repeatArgs };
     const json = (): string =>
       jsonText({ subject: name, seed, verdict: "failed", failure, ...notes });
     if (flags.microscope !== true) return { json, exit };
     const { caseResult } = await import("../run/microscope.js");
-    const command = commandText([...checks, "--microscope"]);
+    const command = commandText([...checkArgs, "--microscope"]);
     return { ...(await caseResult(error.settings, flags.out, command, context)), json, exit };
   }
 }

@@ -36,7 +36,7 @@ export async function huntPages(
   const createdAt = context.now().toISOString();
   const files: { file: string; text: Iterable<string> }[] = [];
   const pages: Page[] = [];
-  const store = (recording: Recording, name: string): string => {
+  const addMicroscopePage = (recording: Recording, name: string): string => {
     // The name depends on the content, so that links in earlier reports stay valid.
     const hash = sha256(JSON.stringify(recording));
     const stem = join(out, `${id}-${name}-${hash.slice(0, 6)}`);
@@ -52,12 +52,12 @@ export async function huntPages(
     if (typeof recording === "string") closeups.push({ missing: recording });
     else
       closeups.push({
-        page: store(recording, "failure"),
+        page: addMicroscopePage(recording, "failure"),
         recording,
       });
   }
   if (recorded !== undefined && closeups.length === 0 && microscope === true)
-    store(recorded, "case");
+    addMicroscopePage(recorded, "case");
   const origin = { command: commandText(context.args), environment: await context.environment() };
   const file = join(out, `${id}-${replay === true ? "replay" : "hunt"}.html`);
   const content = () => huntContent(result, closeups, origin);
@@ -77,13 +77,13 @@ async function recordingOf(failure: Failure, recorded?: Recording): Promise<Reco
     const scenario = await scenarioOf(settings);
     // A liveness property may stop holding after the replay's recording ends. Allow one tick,
     // because a trial's last tick comes before its end.
-    const isEnough =
+    const coversFailure =
       recorded !== undefined && recorded.heading.until + scenario.clock.tickMs >= (at ?? 0);
     // An invariant violation stops the trial by itself, at the end of its step.
-    const whole = isEnough
+    const recording = coversFailure
       ? recorded
       : await recordEnd(scenario, scenario.seed, kind === "always" ? undefined : at);
-    const { heading, events } = withFailure(whole, failure) ?? {};
+    const { heading, events } = withFailure(recording, failure) ?? {};
     if (heading === undefined || events === undefined)
       return "the failure did not recur while recording";
     const notes = [doneLines(failure).join(" ")];

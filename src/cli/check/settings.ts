@@ -10,12 +10,12 @@ const GROUPS = ["parameters", "network", "environment", "clock"] as const;
 
 /** Omits cluster size and seed, which vary per case. Flags override `--with`. */
 export function givenSettings(flags: CheckFlags): PlainSettings {
-  const typed = flagLayer({ ...flags, observe: true }).settings;
-  const { nodes: _nodes, seed: _seed, workers: _workers, stop: _stop, ...others } = typed;
+  const fromFlags = flagLayer({ ...flags, observe: true }).settings;
+  const { nodes: _nodes, seed: _seed, workers: _workers, stop: _stop, ...others } = fromFlags;
   const settings: Record<string, unknown> = others;
-  const more = flags.with === undefined ? {} : settingsIn(flags.with);
+  const fromJson = flags.with === undefined ? {} : settingsIn(flags.with);
   for (const group of GROUPS) {
-    const values = { ...more[group], ...typed[group] };
+    const values = { ...fromJson[group], ...fromFlags[group] };
     if (Object.keys(values).length === 0) delete settings[group];
     else settings[group] = values;
   }
@@ -30,6 +30,6 @@ function settingsIn(text: string): Partial<Record<(typeof GROUPS)[number], objec
     );
   }
   for (const key of Object.keys(content)) checkChoice("a field of --with", key, GROUPS);
-  const whole = { ...content, name: "case", protocol: "" };
-  return parseSettings(whole, (path) => `--with ${pathText(path)}`).scenarios[0]!;
+  const asScenario = { ...content, name: "case", protocol: "" };
+  return parseSettings(asScenario, (path) => `--with ${pathText(path)}`).scenarios[0]!;
 }

@@ -26,11 +26,11 @@ export async function runCompare(
   }
   const { base, head } = sides;
   const measure = (roots: readonly string[]) => {
-    const placed = { base: { ...base, root: roots[0]! }, head: { ...head, root: roots[1]! } };
-    return measureSides("compare", placed, flags, context);
+    const sidesAtRoots = { base: { ...base, root: roots[0]! }, head: { ...head, root: roots[1]! } };
+    return measureSides("compare", sidesAtRoots, flags, context);
   };
   const roots = [base.root, head.root];
-  const kept =
+  const measuring =
     flags.suite === undefined ? measure(roots) : withWorkingCopies(roots, flags.suite, measure);
-  return reportOutcome(await kept, accept, flags);
+  return reportOutcome(await measuring, accept, flags);
 }

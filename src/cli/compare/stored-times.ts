@@ -26,9 +26,9 @@ export function loadTimes(path: string): StoredTimes {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return loadForeign(path);
   const text = readRecordText(path);
   const kind = kindOf(text);
-  if (kind === "measure") return ofMeasure(path, loadWholeTiming(path));
+  if (kind === "measure") return timesOfTimingRecord(path, loadWholeTiming(path));
   if (kind === "bench")
-    return ofBench(path, checked(shown(path), benchRecordSchema, JSON.parse(text)));
+    return timesOfBenchRecord(path, checked(shown(path), benchRecordSchema, JSON.parse(text)));
   if (kind === "run") {
     throw new InputError(
       `${shown(path)} is a run record: use hearsay report A B to compare two runs`,
@@ -45,20 +45,23 @@ function kindOf(text: string): unknown {
 }
 
 /** One sample per round. A bench has one row for each size. */
-function ofBench(path: string, { createdAt, environment, rows }: BenchRecord): StoredTimes {
-  const isLone = (id: string): boolean => rows.filter((row) => row.id === id).length === 1;
+function timesOfBenchRecord(
+  path: string,
+  { createdAt, environment, rows }: BenchRecord,
+): StoredTimes {
+  const hasOneSize = (id: string): boolean => rows.filter((row) => row.id === id).length === 1;
   const benches = rows.flatMap(({ id, size, arms: variants }) =>
     variants
       .filter(({ nsPerOperation }) => nsPerOperation.length > 0)
       .map(({ name, nsPerOperation }) =>
-        fromSamples(`${id}/${name}${isLone(id) ? "" : ` ${size}`}`, nsPerOperation),
+        fromSamples(`${id}/${name}${hasOneSize(id) ? "" : ` ${size}`}`, nsPerOperation),
       ),
   );
   return timesOf(path, "hearsay bench", { createdAt, environment, benches });
 }
 
 /** Includes the canaries, because they show how the machines differ. */
-function ofMeasure(path: string, { header, rows }: TimingRecord): StoredTimes {
+function timesOfTimingRecord(path: string, { header, rows }: TimingRecord): StoredTimes {
   const benches = rows
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)
     .map((row) => {

@@ -12,18 +12,18 @@ export function runExplain(id: string, file: string, context: Context): Result {
   const { record, partial } = loadTiming(file);
   if (partial !== null) context.note(partial);
   const { header, rows } = record;
-  const meant = matchingRows(rows, id);
-  if (meant.length !== 1) {
+  const matches = matchingRows(rows, id);
+  if (matches.length !== 1) {
     // Canaries come first in a record, but users rarely want them.
-    const others = rows.toSorted(
+    const canariesLast = rows.toSorted(
       (a, b) => Number(a.scope === "canary") - Number(b.scope === "canary"),
     );
-    const names = (meant.length === 0 ? others : meant).map(rowName).slice(0, 5);
+    const names = (matches.length === 0 ? canariesLast : matches).map(rowName).slice(0, 5);
     throw new InputError(
-      `${shown(id)} matches ${meant.length} benchmarks in the record; choose one of ${names.map(shown).join(", ")} ...`,
+      `${shown(id)} matches ${matches.length} benchmarks in the record; choose one of ${names.map(shown).join(", ")} ...`,
     );
   }
-  const lines = explainLines(rows, meant[0]!, header);
+  const lines = explainLines(rows, matches[0]!, header);
   return { summary: () => printableLines(lines.join("\n")) };
 }
 

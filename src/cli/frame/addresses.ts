@@ -20,12 +20,13 @@ export interface HiddenAddresses {
 export function hideAddresses(given: readonly string[]): HiddenAddresses {
   const addresses = new Map<string, string>();
   const args = given.map((arg, index) => {
-    const inline = /^--[\w-]+=/.exec(arg)?.[0] ?? "";
-    const flag = inline === "" ? (given[index - 1] ?? "") : inline.slice(0, -1);
-    const value = arg.slice(inline.length);
+    // "--flag=" for the form --flag=value. Otherwise the flag is the previous argument.
+    const flagPrefix = /^--[\w-]+=/.exec(arg)?.[0] ?? "";
+    const flag = flagPrefix === "" ? (given[index - 1] ?? "") : flagPrefix.slice(0, -1);
+    const value = arg.slice(flagPrefix.length);
     if (!isHidden(flag, value)) return arg;
     addresses.set(flag, value);
-    return inline + HIDDEN_ADDRESS;
+    return flagPrefix + HIDDEN_ADDRESS;
   });
   const restore = (command: Command): void => {
     for (const name of ["queue", "store"]) {

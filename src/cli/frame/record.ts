@@ -15,10 +15,10 @@ import { checkFileWritable, checkFolderWritable } from "../terminal/files.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import type { RunRecord } from "../../records/run/record.js";
 
-/** @param isWhole false when the command was interrupted */
+/** @param isComplete false when the command was interrupted */
 export async function recordHead<Kind extends string>(
   kind: Kind,
-  isWhole: boolean,
+  isComplete: boolean,
   context: Context,
 ) {
   return {
@@ -26,7 +26,7 @@ export async function recordHead<Kind extends string>(
     kind,
     id: context.newId(),
     createdAt: context.now().toISOString(),
-    status: isWhole ? "complete" : "partial",
+    status: isComplete ? "complete" : "partial",
     command: commandText(context.args),
     environment: await context.environment(),
   } as const;

@@ -19,19 +19,21 @@ export async function withChecks(
   );
   if (targets.length === 0) return all;
   const { checkTargets } = await context.sampler();
-  const found = await context.watch(async ({ progress, signal }) => {
-    const ends = budgetMs === null ? [] : [AbortSignal.timeout(Math.ceil(budgetMs * CHECK_SHARE))];
+  const flawsById = await context.watch(async ({ progress, signal }) => {
+    const timeouts =
+      budgetMs === null ? [] : [AbortSignal.timeout(Math.ceil(budgetMs * CHECK_SHARE))];
     const flaws = await checkTargets({
       targets,
-      signal: AbortSignal.any([signal, ...ends]),
+      signal: AbortSignal.any([signal, ...timeouts]),
       onFile: (file, done, files) => progress.step(`checking ${file}`, done, files),
     });
     if (signal.aborted) throw new Interrupted("stopped before anything was timed");
-    if (ends[0]?.aborted) progress.note("  the budget ran out before all benchmarks were checked");
+    if (timeouts[0]?.aborted)
+      progress.note("  the budget ran out before all benchmarks were checked");
     return flaws;
   });
   return all.map((target) => {
-    const flaws = [...(target.known?.flaws ?? []), ...(found.get(target.id) ?? [])];
+    const flaws = [...(target.known?.flaws ?? []), ...(flawsById.get(target.id) ?? [])];
     return flaws.length === 0 ? target : { ...target, known: { ...target.known, flaws } };
   });
 }

@@ -129,7 +129,7 @@ async function trendResult(
   if (part !== "" && points.length + figures.length === 0) {
     throw new InputError(`${shown(part)} matches no benchmark in ${shown(history.name)}`);
   }
-  const trend = trendOf({ entries, points, figures }, await placesOfCommits(context));
+  const trend = trendOf({ entries, points, figures }, await readCommitOrder(context));
   const byKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
     isChosen: part !== "",
@@ -177,14 +177,14 @@ export async function runHistoryMeasure(
   context: Context,
 ): Promise<Result> {
   const { resolveCommit } = await context.git();
-  const wanted = flags.reference && (await resolveCommit(process.cwd(), flags.reference));
-  const isMany = range !== undefined || flags.last !== undefined;
-  const past = isMany ? await commitsIn(range, flags.last, context) : undefined;
-  const mode = wanted === undefined && !isMany ? "read" : "write";
+  const requested = flags.reference && (await resolveCommit(process.cwd(), flags.reference));
+  const isRange = range !== undefined || flags.last !== undefined;
+  const past = isRange ? await commitsIn(range, flags.last, context) : undefined;
+  const mode = requested === undefined && !isRange ? "read" : "write";
   return withStore(flags.store, mode, async (history) => {
     const pinned = referencesOf(await history.entries()).at(-1)?.commit;
-    const reference = pinned ?? wanted;
-    if (wanted !== undefined && pinned !== undefined && wanted !== pinned) {
+    const reference = pinned ?? requested;
+    if (requested !== undefined && pinned !== undefined && requested !== pinned) {
       throw new InputError(
         `--reference ${shown(flags.reference)} is not the pinned reference, ${shortCommit(pinned)}: use hearsay history anchor to change it`,
       );
@@ -294,11 +294,11 @@ function isSound({ rows }: TimingRecord): boolean {
 }
 
 /** The position of each commit in the history of HEAD. It is unknown outside a repository. */
-async function placesOfCommits({ git }: Context): Promise<(commit: string) => number | undefined> {
+async function readCommitOrder({ git }: Context): Promise<(commit: string) => number | undefined> {
   const { commitsTo } = await git();
   const commits = await commitsTo(process.cwd(), "HEAD").catch(() => []);
-  const places = new Map(commits.map((commit, place) => [commit, place]));
-  return (commit) => places.get(commit);
+  const positions = new Map(commits.map((commit, position) => [commit, position]));
+  return (commit) => positions.get(commit);
 }
 
 async function withStore(

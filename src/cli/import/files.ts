@@ -41,17 +41,18 @@ export function loadForeign(path: string): ForeignRun {
 /** The folders called "new". Their siblings "base" and "change" belong to the previous run. */
 function criterionFolders(path: string): string[] {
   const found: string[] = [];
-  const left = [path];
-  for (let seen = 0; left.length > 0; seen++) {
+  const pending = [path];
+  for (let seen = 0; pending.length > 0; seen++) {
     if (seen > FOLDERS_MAX) {
       throw new InputError(
         `${shown(path)} has more than ${FOLDERS_MAX} folders: expected results from ${FOREIGN_TOOLS}`,
       );
     }
-    const folder = left.shift()!;
+    const folder = pending.shift()!;
     if (folder.endsWith("new") && existsSync(join(folder, "benchmark.json"))) found.push(folder);
     for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      if (entry.isDirectory() && entry.name !== "node_modules") left.push(join(folder, entry.name));
+      if (entry.isDirectory() && entry.name !== "node_modules")
+        pending.push(join(folder, entry.name));
     }
   }
   return found.toSorted();

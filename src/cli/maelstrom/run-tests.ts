@@ -17,7 +17,7 @@ export async function runTests(
 ): Promise<Result> {
   const tests = separateTests(flags);
   const written: string[] = [];
-  let shown: Result = {};
+  let resultToShow: Result = {};
   let passed = 0;
   for (const [index, test] of tests.entries()) {
     const { args, notes } = translate(test, programArgs);
@@ -28,14 +28,14 @@ export async function runTests(
     if (result.exit === EXIT.fine) passed++;
     else if (result.exit !== EXIT.undecided) return { ...result, written };
     // A later pass must not hide a test without a verdict.
-    if (shown.exit !== EXIT.undecided) shown = result;
+    if (resultToShow.exit !== EXIT.undecided) resultToShow = result;
   }
   const which = passed === tests.length ? "last" : "first undecided";
   if (tests.length > 1)
     context.note(
       `${passed} of ${tests.length} tests passed. The figures are from the ${which} one.`,
     );
-  return { ...shown, written };
+  return { ...resultToShow, written };
 }
 
 function runOne({ workload, out, report, json, quiet }: MaelstromFlags, context: Context) {

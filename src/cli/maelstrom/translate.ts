@@ -28,7 +28,7 @@ export interface MaelstromFlags extends RecordFlags {
   readonly seed: string;
 }
 
-const NODES = 5;
+const DEFAULT_NODES = 5;
 /** The default of the parameter `warmup`. */
 const LOAD_FROM_MS = 2000;
 const AVAILABILITY_NOTE =
@@ -53,7 +53,7 @@ function nodesOf({ nodeCount, node = [], nodes }: MaelstromFlags) {
   if (nodeCount !== undefined)
     return { nodes: checkNumber("--node-count", nodeCount, COUNT), first: 0, notes: [] };
   const names = [...node, ...(nodes?.split(/,\s*/) ?? [])];
-  const count = names.length || NODES;
+  const count = names.length || DEFAULT_NODES;
   const first = Number(/^n(\d{1,6})$/.exec(names[0] ?? "")?.[1] ?? 1);
   const isAsGiven = names.every((name, index) => name === `n${first + index}`);
   const notes = [
@@ -77,17 +77,19 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
   const isInterpreter = basename(bin) === "node" && programArgs.length > 0;
   const [file, ...args] = isInterpreter ? programArgs : [bin, ...programArgs];
   const [, clients, perNode] = /^(.*?)(n?)$/s.exec(concurrency ?? "")!;
+  // Here and in `pairs`, a falsy value leaves its flag out.
   const settings = {
     // A simulation has at least two nodes, so the second one stays idle.
     servers: nodes === 1 && 1,
     concurrency:
       concurrency !== undefined &&
       checkNumber("--concurrency", clients, COUNT) * (perNode ? nodes : 1),
+    // In seconds: ten times the latency, and at least one second.
     clientTimeout: workload === "lin-kv" && Math.max(1, latency / 100),
     firstNodeName: first,
     strictReplies: "on",
   };
-  const least =
+  const availabilityMin =
     availability === "total"
       ? 1
       : availability && checkNumber("--availability", availability, { min: 0, max: 1 });
@@ -102,7 +104,7 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
       ([name, value]) => ["--set", value && `${name}=${value}`] as const,
     ),
     ...partitions(flags, nodes, seconds).map((text) => ["--partition", text] as const),
-    ["--goal", least && `min(availability) >= ${least}`],
+    ["--goal", availabilityMin && `min(availability) >= ${availabilityMin}`],
     ["--trials", checkNumber("--test-count", flags.testCount, RUN.trials.range)],
     ["--seed", seed !== "1" && seed],
   ];
@@ -117,7 +119,7 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
     ],
     notes: [
       ...notes,
-      ...(least ? [AVAILABILITY_NOTE] : []),
+      ...(availabilityMin ? [AVAILABILITY_NOTE] : []),
       ...(logsNet
         ? ["Messages are not logged. To see them, add --microscope to the command above."]
         : []),
@@ -141,16 +143,17 @@ function partitions(flags: MaelstromFlags, nodes: number, seconds: number): stri
   for (const name of flags.nemesis.split(",")) checkChoice("--nemesis", name.trim(), ["partition"]);
   const meanMs = 1000 * checkNumber("--nemesis-interval", flags.nemesisInterval, SECONDS);
   const stream = seededStream(checkNumber("--seed", flags.seed, RUN.seed.range), 0);
-  const later = (ms: number): number =>
+  // A uniform delay of up to twice the mean, rounded up to a multiple of 100 ms.
+  const nextChangeAfter = (ms: number): number =>
     ms + 100 * Math.ceil((2 * meanMs * stream.unit() + 1) / 100);
   const endMs = LOAD_FROM_MS + 1000 * seconds;
   const texts: string[] = [];
   for (let from = LOAD_FROM_MS; from < endMs && nodes > 1;) {
-    const until = Math.min(endMs, later(from));
-    const count = Math.max(1, stream.pick([1, Math.floor((nodes - 1) / 3), nodes >> 1]));
+    const until = Math.min(endMs, nextChangeAfter(from));
+    const count = Math.max(1, stream.pick([1, Math.floor((nodes - 1) / 3), Math.floor(nodes / 2)]));
     const first = stream.below(nodes - count + 1);
     texts.push(`${whoText({ first, count })}@${from / 1000}s..${until / 1000}s`);
-    from = later(until);
+    from = nextChangeAfter(until);
   }
   return texts;
 }

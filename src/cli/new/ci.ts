@@ -46,12 +46,12 @@ export function writeCi(service: Service, flags: CiFlags, cwd = process.cwd()): 
     const exists = lstatSync(path, { throwIfNoEntry: false }) !== undefined;
     return { ...file, path, exists, label: relative(join(project.top, project.folder), path) };
   });
-  const kept = ({ label }: { label: string }): string =>
+  const unchangedNote = ({ label }: { label: string }): string =>
     `${label} already exists and was not changed`;
-  if (files.every(({ exists }) => exists)) throw new InputError(kept(files.at(-1)!));
+  if (files.every(({ exists }) => exists)) throw new InputError(unchangedNote(files.at(-1)!));
   for (const { path, text, exists } of files) if (!exists) replaceWhole(path, text);
   const parts = files.map((file) =>
-    file.exists ? kept(file) : `wrote ${file.label}\n${file.next}`,
+    file.exists ? unchangedNote(file) : `wrote ${file.label}\n${file.next}`,
   );
   return `${[...parts, ...project.warnings.map((line) => `warning: ${line}`)].join("\n\n")}\n`;
 }

@@ -25,15 +25,16 @@ const EXAMPLES = {
  * @throws InputError for a file that exists
  */
 export function writeNode(name: string, from = "starter"): string {
-  const starts = Object.keys(EXAMPLES) as (keyof typeof EXAMPLES)[];
-  const start = checkChoice("--from", from, [...starts, "broadcast"]);
+  const examples = Object.keys(EXAMPLES) as (keyof typeof EXAMPLES)[];
+  const example = checkChoice("--from", from, [...examples, "broadcast"]);
+  // The last part of the path is empty, or only dots.
   if (/(^|[/\\])\.*$/.test(name))
     throw new InputError(`NAME must be a name such as members, got ${shown(name)}`);
-  if (start === "broadcast") return writeMaelstromProgram(name);
+  if (example === "broadcast") return writeMaelstromProgram(name);
   const file = isNodeFile(name) ? name : `${name.replace(/(\.node)?(\.ts)?$/, "")}.node.ts`;
   if (!file.endsWith("ts")) throw new InputError(`NAME must end in .node.ts, got ${shown(name)}`);
   if (existsSync(file)) throw new InputError(`${file} already exists: choose another NAME`);
-  const text = readFileSync(join(FOLDER, `${start}.node.ts`), "utf8");
+  const text = readFileSync(join(FOLDER, `${example}.node.ts`), "utf8");
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text, { flag: "wx" });
   const test = `${file.replace(/\.[cm]?ts$/, "")}.test.ts`;
@@ -52,7 +53,7 @@ export function writeNode(name: string, from = "starter"): string {
     hasTest ? `left ${test} as it is` : `wrote ${test}`,
     "",
     ...(packages.length === 0 ? [] : [install]),
-    `Benchmark it: hearsay run ${path} ${EXAMPLES[start]}`,
+    `Benchmark it: hearsay run ${path} ${EXAMPLES[example]}`,
     `Hunt for bugs: hearsay hunt ${path}`,
     `Test it in watch mode: npx vitest ${shellWord(test)}`,
     "",

@@ -55,10 +55,10 @@ function drawFigure(
   given: Figure,
   look: Look,
   note: (line: string) => void,
-  before: readonly string[] = [],
+  earlierNotes: readonly string[] = [],
 ): string {
   const { figure, notes } = withLook(given, look);
-  for (const line of [...before, ...notes]) note(line);
+  for (const line of [...earlierNotes, ...notes]) note(line);
   return renderFigure(figure);
 }
 
@@ -71,8 +71,8 @@ async function renderFirstOfPage(
 ): Promise<string> {
   const kinds = [...new Set(found.map(({ kind }) => kind))];
   const got = `got ${listInWords(kinds)}`;
-  const flag =
-    format === "tidy" ? format : Object.entries({ measure, x, by }).find(([, value]) => value)?.[0];
+  const [choiceFlag] = Object.entries({ measure, x, by }).find(([, value]) => value) ?? [];
+  const flag = format === "tidy" ? "tidy" : choiceFlag;
   if (flag !== undefined) throw new InputError(`--${flag} requires run or sweep records, ${got}`);
   if (kinds.length > 1 || kinds[0] === "messages")
     throw new InputError(

@@ -16,24 +16,24 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
     return [{ kind: "import", record: loadForeign(file) }];
   }
   const text = file === "-" ? await readTextStream(process.stdin) : readRecordText(file);
-  // The kind in the first line of JSON Lines.
-  const first = mappingIn(text.slice(0, Math.max(0, text.indexOf("\n"))))?.["kind"];
-  if (first === "measure") return readMeasured(name, text);
-  if (first === "messages") {
+  // Records in JSON Lines declare their kind in the first line.
+  const firstLineKind = mappingIn(text.slice(0, Math.max(0, text.indexOf("\n"))))?.["kind"];
+  if (firstLineKind === "measure") return readTimingRecords(name, text);
+  if (firstLineKind === "messages") {
     const { parseRecording } = await import("../../records/microscope/record.js");
     return [{ kind: "messages", record: parseRecording(name, text) }];
   }
   const { readForeign } = await import("../../records/foreign/read.js");
   const content = parseToolJson(name, text);
   const schemas = await schemasByKind();
-  const many = Array.isArray(content) ? (content as unknown[]) : [content];
+  const values = Array.isArray(content) ? (content as unknown[]) : [content];
   // hearsay's records declare their kind; anything else may be another tool's.
   const isOurs = (value: unknown): boolean =>
     isMapping(value) && ("schema" in value || "scenario" in value);
-  if (many.length > 0 && !many.some(isOurs)) {
+  if (values.length > 0 && !values.some(isOurs)) {
     return [{ kind: "import", record: readForeign(name, text) }];
   }
-  return many.map((value) => {
+  return values.map((value) => {
     const kind = (value as { kind?: unknown } | null)?.kind;
     const isKnown = typeof kind === "string" && Object.hasOwn(schemas, kind);
     const { parse, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
@@ -75,17 +75,17 @@ export async function schemasByKind() {
 }
 
 /** Parses one timing record, or several concatenated ones. */
-async function readMeasured(name: string, text: string): Promise<TaggedRecord[]> {
+async function readTimingRecords(name: string, text: string): Promise<TaggedRecord[]> {
   const { parseTimingRecord } = await import("../../records/timing/record.js");
-  const starts: string[][] = [];
+  const linesByRecord: string[][] = [];
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
-    if (starts.length === 0 || line.includes('"kind":"measure"')) starts.push([line]);
-    else starts.at(-1)!.push(line);
+    if (linesByRecord.length === 0 || line.includes('"kind":"measure"')) linesByRecord.push([line]);
+    else linesByRecord.at(-1)!.push(line);
   }
-  return starts.map((lines, index) => ({
+  return linesByRecord.map((lines, index) => ({
     kind: "measure",
     record: parseTimingRecord(
-      starts.length === 1 ? shown(name) : `${shown(name)}, record ${index + 1}`,
+      linesByRecord.length === 1 ? shown(name) : `${shown(name)}, record ${index + 1}`,
       lines.join("\n"),
     ),
   }));

@@ -28,14 +28,14 @@ export function fitDemo(
 ): { readonly suite: LoadedSuite; readonly note?: string } {
   const workers = Math.min(cores, WORKERS_MAX);
   const bytesOf = (nodes: number): number => FIXED_BYTES + nodes * BYTES_PER_NODE;
-  const most = SIZES.find((nodes) => bytesOf(nodes) <= freeBytes) ?? SIZES.at(-1)!;
+  const nodesMax = SIZES.find((nodes) => bytesOf(nodes) <= freeBytes) ?? SIZES.at(-1)!;
   const scenarios = suite.scenarios.map(({ settings, label }) => ({
     label,
-    settings: { ...settings, nodes: Math.min(Number(settings.nodes), most), workers },
+    settings: { ...settings, nodes: Math.min(Number(settings.nodes), nodesMax), workers },
   }));
   const fitted = { ...suite, scenarios };
-  if (most === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
+  if (nodesMax === SIZES[0] || typed.nodes !== undefined) return { suite: fitted };
   const [needed, free] = [bytesOf(SIZES[0]!), freeBytes].map(formatBytes);
-  const note = `the demo uses ${formatCount(most)} nodes: ${formatCount(SIZES[0]!)} nodes would need ${needed} of memory, but only ${free} is free`;
+  const note = `the demo uses ${formatCount(nodesMax)} nodes: ${formatCount(SIZES[0]!)} nodes would need ${needed} of memory, but only ${free} is free`;
   return { suite: fitted, note };
 }

@@ -15,7 +15,7 @@ export async function withRepeatLine(
   isLogged: boolean,
   { note }: Context,
 ): Promise<Result> {
-  const explained = (error: Error): Error => {
+  const explainFailure = (error: Error): Error => {
     const trial = failedTrialOf(error);
     if (trial === undefined) return error;
     const { scenario, seed, log, at } = trial;
@@ -28,7 +28,7 @@ export async function withRepeatLine(
       : inLines(TrialFailure, [...lines, `repeat: ${commandText(args)}`]);
   };
   const result = await run.catch((error: unknown) => {
-    throw error instanceof Error ? explained(error) : error;
+    throw error instanceof Error ? explainFailure(error) : error;
   });
-  return result.exit instanceof Error ? { ...result, exit: explained(result.exit) } : result;
+  return result.exit instanceof Error ? { ...result, exit: explainFailure(result.exit) } : result;
 }

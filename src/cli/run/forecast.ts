@@ -38,15 +38,15 @@ export async function forecast(
   ];
   const wanted = pickSamples(sized);
   const samples = await timeSamples(wanted);
-  const finished = sum(samples, ({ simulatedMs }) => simulatedMs);
-  const total = sum(sized, (each) => each.scenario.trials * timeOf(each, samples));
-  const isWhole = samples.length === wanted.length;
+  const sampledMs = sum(samples, ({ partMs }) => partMs);
+  const totalMs = sum(sized, (each) => each.scenario.trials * estimateTrialMs(each, samples));
+  const hasAllSamples = samples.length === wanted.length;
   lines.push(
     samples.length === 0
       ? `time: a trial takes more than ${formatDuration(BUDGET_MS)}`
-      : `time: ${isWhole ? "about" : "more than"} ${formatDuration(total / slots)} on this machine, ` +
-          `from ${samples.some(({ ms, simulatedMs }) => simulatedMs < ms) ? "the first rounds of " : ""}` +
-          `${plural(samples.length, "trial")} that took ${formatDuration(finished)}`,
+      : `time: ${hasAllSamples ? "about" : "more than"} ${formatDuration(totalMs / slots)} on this machine, ` +
+          `from ${samples.some(({ ms, partMs }) => partMs < ms) ? "the first rounds of " : ""}` +
+          `${plural(samples.length, "trial")} that took ${formatDuration(sampledMs)}`,
   );
   if (tasks.some(({ scenario }) => scenario.spareMs !== undefined))
     lines.push("without --trials, a run may spend up to a second on extra trials");
@@ -56,17 +56,18 @@ export async function forecast(
 /** The smallest, the largest, and some between. */
 function pickSamples(sized: readonly SizedScenario[]): readonly SizedScenario[] {
   const last = sized.length - 1;
-  const places = Array.from({ length: SAMPLES }, (_, at) =>
+  const indexes = Array.from({ length: SAMPLES }, (_, at) =>
     Math.round((at * last) / (SAMPLES - 1)),
   );
-  return [...new Set(places)].map((place) => sized[place]!);
+  return [...new Set(indexes)].map((index) => sized[index]!);
 }
 
 interface Sample {
   readonly bytes: number;
-  /** Time of a whole trial, and of the part that was run. */
+  /** The time of a whole trial, extrapolated from the part that was run. */
   readonly ms: number;
-  readonly simulatedMs: number;
+  /** The real time of the part that was run. */
+  readonly partMs: number;
 }
 
 /** Times the samples, smallest first, until the budget is used up. */
@@ -74,12 +75,12 @@ async function timeSamples(sized: readonly SizedScenario[]): Promise<readonly Sa
   const signal = AbortSignal.timeout(BUDGET_MS);
   const samples: Sample[] = [];
   for (const { scenario, bytes } of sized) {
-    const last = (await timedParts(scenario, signal)).at(-1);
+    const last = (await timeGrowingParts(scenario, signal)).at(-1);
     if (last !== undefined) {
       samples.push({
         bytes,
         ms: (last.ms * scenario.stop.maxRounds) / last.rounds,
-        simulatedMs: last.ms,
+        partMs: last.ms,
       });
     }
     if (signal.aborted) break;
@@ -92,8 +93,11 @@ interface Part {
   readonly ms: number;
 }
 
-/** At least two trials, because the first one also starts the threads. Only trials of known length are cut. */
-async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part[]> {
+/**
+ * Times at least two trials, because the first one also starts the threads. An endless protocol always runs for
+ * `maxRounds`, so its trials can be cut short and extrapolated.
+ */
+async function timeGrowingParts(scenario: Scenario, signal: AbortSignal): Promise<Part[]> {
   const { stop, protocol, workers } = scenario;
   const parts: Part[] = [];
   let startedAt = performance.now();
@@ -128,10 +132,10 @@ async function timedParts(scenario: Scenario, signal: AbortSignal): Promise<Part
  * Interpolates between two samples by memory, which grows with the nodes. Beyond the last sample it
  * scales linearly.
  */
-function timeOf({ bytes }: SizedScenario, samples: readonly Sample[]): number {
+function estimateTrialMs({ bytes }: SizedScenario, samples: readonly Sample[]): number {
   // Settings such as the fan-out change the time, but not the memory.
-  const alike = samples.filter((sample) => sample.bytes === bytes);
-  if (alike.length > 0) return mean(alike, ({ ms }) => ms);
+  const sameSize = samples.filter((sample) => sample.bytes === bytes);
+  if (sameSize.length > 0) return mean(sameSize, ({ ms }) => ms);
   const above = samples.findIndex((sample) => sample.bytes >= bytes);
   const last = samples.at(-1);
   if (last === undefined) return 0;

@@ -72,8 +72,8 @@ export function linkOutput(
   const command = typedCommand(args);
   const lines = records.map(({ scenario, arms: variants }) => {
     const digest = variants[0]?.trials.find(({ seed }) => seed === scenario.seed)?.digest;
-    const own = withValues(command, PART, isSuite ? [scenario.name] : []);
-    return `${link.replace(/#.*/, "")}#${addressText({ ...own, version: packageVersion(), digest })}\n`;
+    const runCommand = withValues(command, PART, isSuite ? [scenario.name] : []);
+    return `${link.replace(/#.*/, "")}#${addressText({ ...runCommand, version: packageVersion(), digest })}\n`;
   });
   if (json !== true) return { output: lines.join("") };
   stderr.write(lines.join(""));

@@ -16,7 +16,7 @@ import { renderMicroscope } from "../../report/documents/microscope/page.js";
 import { factLines } from "../../report/formats/terminal.js";
 import { storyOf } from "../../report/documents/microscope/words.js";
 import { trialArguments } from "../../simulator/hunt/repeat.js";
-import { runUntried } from "../../simulator/run/endless.js";
+import { runWithWatchdog } from "../../simulator/run/endless.js";
 import { openSuite } from "../../simulator/run/suite.js";
 import { TrialExecutor } from "../../simulator/run/trials.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
@@ -26,7 +26,7 @@ import { WorkerPool } from "../../simulator/workers/pool.js";
 import { EXIT } from "../terminal/exit.js";
 import { checkFolderWritable } from "../terminal/files.js";
 import { flagLayer, type RunFlags } from "./options.js";
-import { refuseWatch } from "./watch.js";
+import { refuseCodeMeasurement } from "./watch.js";
 import { sweepOf } from "./sweep/tasks.js";
 import { withLength } from "../../simulator/scenario/length.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
@@ -45,27 +45,27 @@ export async function runMicroscope(
   context: Context,
 ): Promise<Result> {
   refuseIncompatibleFlags(flags);
-  refuseWatch(flags, "--microscope");
+  refuseCodeMeasurement(flags, "--microscope");
   const suite = await openSuite(name, flags.mix, undefined, workloadChoice(flags));
-  const flagged = flagLayer(flags);
-  if (sweepOf(suite, flagged) !== undefined) {
+  const flagSettings = flagLayer(flags);
+  if (sweepOf(suite, flagSettings) !== undefined) {
     throw new InputError("--microscope shows one trial: give each setting one value");
   }
   const scenarios: Scenario[] = [];
-  for (const layer of suite.scenarios) scenarios.push(await shortScenario([layer, flagged]));
+  for (const layer of suite.scenarios) scenarios.push(await shortScenario([layer, flagSettings]));
   for (const { nodes } of scenarios) checkRecordable(nodes);
   checkFolderWritable("--out", flags.out);
-  const broken: string[] = [];
+  const violationLines: string[] = [];
   const stored: StoredRecording[] = [];
   for (const scenario of scenarios) {
     const recording = await recordOnce(scenario, commandText(context.args));
     stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
     const last = recording.events.at(-1);
     if (last === undefined || !("broken" in last)) continue;
-    const again = commandText(trialArguments(scenario, scenario.seed, last.at)!);
-    broken.push(
+    const repeatCommand = commandText(trialArguments(scenario, scenario.seed, last.at)!);
+    violationLines.push(
       `an invariant was violated in ${scenario.name}: ${last.broken}`,
-      `repeat: ${again}`,
+      `repeat: ${repeatCommand}`,
     );
   }
   const stories = (): string[] =>
@@ -78,7 +78,7 @@ export async function runMicroscope(
     pages: stored.map(({ page }) => page),
     json: () => stored.flatMap(({ recording }) => [...recordingLines(recording)]),
     summary: () => stories().join("\n\n"),
-    exit: broken.length === 0 ? EXIT.fine : inLines(TrialFailure, broken),
+    exit: violationLines.length === 0 ? EXIT.fine : inLines(TrialFailure, violationLines),
   };
 }
 
@@ -114,8 +114,8 @@ export async function caseResult(
 /** Records a trial, and checks that an ordinary run ends in the same state. */
 async function recordOnce(scenario: Scenario, command: string): Promise<Recording> {
   const digest = await runForDigest(scenario);
-  const { recording, digest: seen } = await recordTrial(scenario, scenario.seed);
-  if (digest !== undefined && seen !== undefined && digest !== seen) {
+  const { recording, digest: recordedDigest } = await recordTrial(scenario, scenario.seed);
+  if (digest !== undefined && recordedDigest !== undefined && digest !== recordedDigest) {
     throw new TrialFailure(`the backends disagree: digests differ in ${scenario.name}`);
   }
   return { ...recording, heading: { ...recording.heading, command } };
@@ -126,7 +126,7 @@ async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   const pool = new WorkerPool(1);
   try {
     const executor = new TrialExecutor(scenario, pool);
-    return (await runUntried(executor, "wasm", scenario.seed)).digest;
+    return (await runWithWatchdog(executor, "wasm", scenario.seed)).digest;
   } catch (error) {
     if (error instanceof BrokenLaw) return undefined;
     throw error;

@@ -18,21 +18,25 @@ export function programPrinter(
   isLogged: boolean,
   print: (line: string) => void,
 ): (seed: number, output: ProgramOutput) => void {
-  const waiting = new Map<number, readonly string[]>();
-  let next = scenario.seed;
-  let hasRepeated = false;
+  const linesBySeed = new Map<number, readonly string[]>();
+  let nextSeed = scenario.seed;
+  let hasPrintedRepeat = false;
   const repeatLines = (seed: number, { crashes: [first] }: ProgramOutput): string[] => {
     const args = first && trialArguments(scenario, seed, first.ms);
     return args === undefined ? [] : [`${REPEAT}${commandText(args)}`];
   };
   return (seed, output) => {
     const log = isLogged ? logLines(seed, output.log, scenario.nodes) : [];
-    waiting.set(seed, [...log, ...deathLines(seed, output), ...repeatLines(seed, output)]);
-    for (; waiting.has(next); waiting.delete(next++)) {
-      for (const line of waiting.get(next)!) {
-        if (!(hasRepeated && line.startsWith(REPEAT))) print(line);
-        hasRepeated ||= line.startsWith(REPEAT);
+    linesBySeed.set(seed, [...log, ...deathLines(seed, output), ...repeatLines(seed, output)]);
+    while (linesBySeed.has(nextSeed)) {
+      for (const line of linesBySeed.get(nextSeed)!) {
+        const isRepeatLine = line.startsWith(REPEAT);
+        if (isRepeatLine && hasPrintedRepeat) continue;
+        print(line);
+        if (isRepeatLine) hasPrintedRepeat = true;
       }
+      linesBySeed.delete(nextSeed);
+      nextSeed++;
     }
   };
 }

@@ -3,15 +3,15 @@ import { InputError } from "../../shared/errors.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { RunFlags } from "./options.js";
 
-function watchOf({ profile, count }: RunFlags): "profile" | "count" | undefined {
+function codeMeasurementOf({ profile, count }: RunFlags): "profile" | "count" | undefined {
   if (profile && count)
     throw new InputError("--profile cannot be used with --count, which slows the code down");
   return profile ? "profile" : count && "count";
 }
 
 /** @param other what the flags cannot be used with */
-export function refuseWatch(flags: RunFlags, other: string): void {
-  const watch = watchOf(flags);
+export function refuseCodeMeasurement(flags: RunFlags, other: string): void {
+  const watch = codeMeasurementOf(flags);
   if (watch !== undefined) throw new InputError(`--${watch} cannot be used with ${other}`);
 }
 
@@ -19,8 +19,11 @@ export function refuseWatch(flags: RunFlags, other: string): void {
  * The scenarios, with the flag in each that runs TypeScript nodes.
  * @throws InputError where none does
  */
-export function watched(scenarios: readonly Scenario[], flags: RunFlags): readonly Scenario[] {
-  const watch = watchOf(flags);
+export function withCodeMeasurement(
+  scenarios: readonly Scenario[],
+  flags: RunFlags,
+): readonly Scenario[] {
+  const watch = codeMeasurementOf(flags);
   if (watch === undefined) return scenarios;
   if (scenarios.every(({ protocol }) => protocol.program?.declared === undefined))
     throw new InputError(
@@ -31,7 +34,7 @@ export function watched(scenarios: readonly Scenario[], flags: RunFlags): readon
     const { program } = protocol;
     if (program?.declared === undefined) return scenario;
     // All bundles have one name in V8, so a sample cannot be traced to its file.
-    if (watch === "profile" && program.mixed !== undefined) refuseWatch(flags, "--mix");
+    if (watch === "profile" && program.mixed !== undefined) refuseCodeMeasurement(flags, "--mix");
     return { ...scenario, protocol: { ...protocol, program: { ...program, watch } } };
   });
 }

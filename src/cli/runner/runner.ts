@@ -32,7 +32,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   if (memoryMib < SIZES_MIB[0]) {
     throw new InputError(`a runner needs ${SIZES_MIB[0]} MiB of memory, got ${formatBytes(bytes)}`);
   }
-  const name = runnerName({ engine, memoryMib: largestOf(memoryMib) });
+  const name = runnerName({ engine, memoryMib: largestSizeWithin(memoryMib) });
   return context.watch(async ({ signal }) => {
     const database = await open(flags.queue, { name, engine, note, signal });
     try {
@@ -61,7 +61,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   }, "returning unfinished trials to the queue");
 }
 
-function largestOf(memoryMib: number): number {
+function largestSizeWithin(memoryMib: number): number {
   return SIZES_MIB.findLast((size) => size <= memoryMib)!;
 }
 

@@ -16,9 +16,9 @@ import { isFolder, isThere } from "../../shared/paths.js";
 export function checkFolderWritable(flag: string, folder: string): void {
   // Probably an unset shell variable. It would mean the current folder.
   if (folder === "") throw new InputError(`${flag} must be a folder, got ""`);
-  let there = resolve(folder);
-  while (!isThere(there)) there = dirname(there);
-  const probe = unfinishedName(there);
+  let existing = resolve(folder);
+  while (!isThere(existing)) existing = dirname(existing);
+  const probe = unfinishedName(existing);
   try {
     writeFileSync(probe, "", { flag: "wx" });
     rmSync(probe);
@@ -65,9 +65,8 @@ export function wroteText(files: readonly string[], isTerminal = process.stdout.
   if (files.length === 2 && together.length <= TERMINAL_COLUMNS) return together;
   // Other files, such as exports, keep their names.
   if (!files.every((file) => /\.(json|html)$/.test(file))) return lines.join("\n");
-  const [pages, others] = [true, false].map((isPage) =>
-    files.filter((file) => file.endsWith(".html") === isPage),
-  );
-  const records = others!.length === 1 ? "the record" : `${others!.length} records`;
-  return `wrote ${[records, ...pages!.map(shownPath)].join(" and ")}`;
+  const pages = files.filter((file) => file.endsWith(".html"));
+  const recordCount = files.length - pages.length;
+  const records = recordCount === 1 ? "the record" : `${recordCount} records`;
+  return `wrote ${[records, ...pages.map(shownPath)].join(" and ")}`;
 }

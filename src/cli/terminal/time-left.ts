@@ -4,7 +4,7 @@
  */
 
 /** Two periods with the same number of trials agree when the longer one is at most this many times the shorter one. */
-const AGREE = 1.5;
+const AGREEMENT_RATIO = 1.5;
 
 export interface Begun {
   /** When each trial so far has begun, in ms. */
@@ -17,15 +17,18 @@ export interface Begun {
 
 /** @returns ms; undefined while the trials so far do not allow a forecast */
 export function timeLeft({ at, total, backends }: Begun, now: number): number | undefined {
-  const last = at.length - 1;
-  // The first trial of each backend includes its warm-up.
-  const count = Math.floor((last - backends) / (2 * backends)) * backends;
-  if (count < 1 || at.length > total) return undefined;
-  const earlier = at[last - count]! - at[last - 2 * count]!;
-  const later = at[last]! - at[last - count]!;
-  if (Math.max(earlier, later) > AGREE * Math.min(earlier, later)) return undefined;
-  const eachMs = (earlier + later) / (2 * count);
-  const runningMs = now - at[last]!;
-  const leftMs = eachMs * (total - last) - runningMs;
-  return runningMs > AGREE * backends * eachMs || leftMs <= 0 ? undefined : leftMs;
+  const finished = at.length - 1;
+  // Split the finished trials into an earlier and a later period of `periodTrials` each, a multiple of the number of
+  // backends. Leave out the first trial of each backend, which includes its warm-up.
+  const periodTrials = Math.floor((finished - backends) / (2 * backends)) * backends;
+  if (periodTrials < 1 || at.length > total) return undefined;
+  const earlierMs = at[finished - periodTrials]! - at[finished - 2 * periodTrials]!;
+  const laterMs = at[finished]! - at[finished - periodTrials]!;
+  if (Math.max(earlierMs, laterMs) > AGREEMENT_RATIO * Math.min(earlierMs, laterMs))
+    return undefined;
+  const trialMs = (earlierMs + laterMs) / (2 * periodTrials);
+  const runningMs = now - at[finished]!;
+  const leftMs = trialMs * (total - finished) - runningMs;
+  const isOverdue = runningMs > AGREEMENT_RATIO * backends * trialMs;
+  return isOverdue || leftMs <= 0 ? undefined : leftMs;
 }

@@ -50,21 +50,21 @@ const TRIALS_MIN = 30;
 export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {
   const suite = await openSuite(name, [], undefined, workloadChoice(flags));
   const layer = flagLayer(flags);
-  const ranged = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
-  if (ranged === undefined) {
+  const fullSweep = sweepOf(suite, layer) ?? tunableSweep(suite, layer);
+  if (fullSweep === undefined) {
     throw new InputError("tune needs settings with a range, such as --set fanout=1..8");
   }
-  if (sweepsWorkers(ranged)) {
+  if (sweepsWorkers(fullSweep)) {
     throw new InputError("tune takes a single --workers value: use hearsay run to compare several");
   }
-  const sweep = withoutRefusedValues(ranged, context);
+  const sweep = withoutRefusedValues(fullSweep, context);
   const trialsMin =
     layer.settings.trials ?? Math.max(TRIALS_MIN, sweep.variants[0]!.scenario.trials);
   context.note(rangesText(sweep, `; the winner gets at least ${plural(trialsMin, "trial")}`));
   checkFolderWritable("--out", flags.out);
   const environment = await context.environment();
   const tasks = await buildTasks(sweep.variants, environment.wasmHash);
-  const least = comparable(leastOf(flags.least, tasks), tasks[0]!.scenario);
+  const least = comparable(objectiveOf(flags.least, tasks), tasks[0]!.scenario);
   if (least.name !== flags.least) {
     context.note(
       `--least ${flags.least} compares by ${least.name}: a total would favour the settings with the shortest trials`,
@@ -81,7 +81,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   );
   if (!interrupted) await checkSwept(tasks, runs);
   const command = commandText(context.args);
-  const finished = sweepRecord({
+  const sweepFields = sweepRecord({
     title: titleOf(suite, layer),
     command,
     environment,
@@ -93,9 +93,9 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const unseen = race.unseenTrials();
   const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
   const record: SweepRecord = {
-    ...finished,
+    ...sweepFields,
     status: interrupted ? "partial" : "complete",
-    measures: withText(finished.measures, least),
+    measures: withRateText(sweepFields.measures, least),
     tune: {
       least: least.name,
       choice: choice === undefined ? null : tasks[choice.setting]!.key,
@@ -123,13 +123,13 @@ function trialLimit({ goals = [] }: Scenario): number {
 }
 
 /** Adds a description to the record for a rate that the search derived from a total. */
-function withText(
+function withRateText(
   texts: SweepRecord["measures"] = {},
   { name, rateOf, ...text }: Measure,
 ): NonNullable<SweepRecord["measures"]> {
   if (rateOf === undefined) return texts;
   return Object.fromEntries(
-    Object.entries(texts).map(([id, own]) => [id, { ...own, [name]: text }]),
+    Object.entries(texts).map(([id, modelTexts]) => [id, { ...modelTexts, [name]: text }]),
   );
 }
 
@@ -140,11 +140,11 @@ function withoutRefusedValues({ ranges, variants }: Sweep, context: Context): Sw
   if (refusal === undefined) return { ranges, variants };
   if (kept.length === 0) throw new InputError(`tune has nothing to search: ${refusal}`);
   context.note(`${plural(variants.length - kept.length, "combination")} left out: ${refusal}`);
-  const left = ranges.map(({ field, values }, index) => ({
+  const keptRanges = ranges.map(({ field, values }, index) => ({
     field,
     values: values.filter((value) => kept.some((variant) => variant.values[index] === value)),
   }));
-  return { ranges: left, variants: kept };
+  return { ranges: keptRanges, variants: kept };
 }
 
 /** @param undecided settings that may still be better than the choice */
@@ -157,7 +157,7 @@ function exitOf(hasChoice: boolean, undecided: number, { strict }: TuneFlags): n
  * @throws InputError when a combination cannot have the measure, or the measure has no better
  * direction
  */
-function leastOf(name: string, tasks: readonly SweepTask[]): Measure {
+function objectiveOf(name: string, tasks: readonly SweepTask[]): Measure {
   const { scenario } = tasks[0]!;
   const all = measuresOf(scenario);
   const found = all.find((measure) => measure.name === name);

@@ -60,6 +60,7 @@ async function runCases(
   const threads = effort === "full" ? 1 : Math.min(THREADS_MAX, availableParallelism(), ids.length);
   // The last sources are the slowest. When they start first, the threads end together.
   const order = threads === 1 ? ids : ids.toReversed();
+  // `taken` is a shared counter: the number of sources that threads have taken so far.
   const data = { ids: order, effort, taken: new Int32Array(new SharedArrayBuffer(4)) };
   const file = artifact("bench", "published-worker.js");
   const stop = new AbortController();
@@ -84,12 +85,12 @@ export async function runValidation(
     suite.publishedSources.map(({ id }) => id),
   );
   const targets = recordTargets("validate", source === "" ? "all" : source, flags);
-  const { cases, isWhole } = await context.watch(async (watched) => ({
+  const { cases, isComplete } = await context.watch(async (watched) => ({
     cases: await runCases(ids, suite.caseCount(ids), effort, watched),
-    isWhole: !watched.signal.aborted,
+    isComplete: !watched.signal.aborted,
   }));
   const record: ValidateRecord = {
-    ...(await recordHead("validate", isWhole, context)),
+    ...(await recordHead("validate", isComplete, context)),
     effort,
     sources: suite.citations(ids),
     cases,

@@ -26,29 +26,29 @@ export type ViewsMessage =
 
 const NS_PER_MS = 1e6;
 
-function runEvery({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
+function runAllTrials({ names, trials, seed, backends, heal, ...plan }: ViewsWork): void {
   const send = (message: ViewsMessage): void => parentPort!.postMessage(message);
   for (const [overlay, name] of names.entries()) {
     for (let trial = 0; trial < trials; trial++) {
-      const at = (seed + trial) >>> 0;
+      const trialSeed = (seed + trial) >>> 0;
       const result = runOverlay({
         ...plan,
         settings: OVERLAYS[name],
-        seed: at,
+        seed: trialSeed,
         healRounds: heal,
         // A B, B A, …: a drift of the machine's speed affects both equally.
         backends: trial % 2 === 0 ? backends : backends.toReversed(),
         now: () => performance.now(),
-        onStep: (on, step) =>
-          send({ overlay, step: `${name}: trial ${trial + 1}, ${on}, ${step}` }),
+        onStep: (backend, step) =>
+          send({ overlay, step: `${name}: trial ${trial + 1}, ${backend}, ${step}` }),
       });
       const { bytesPerNode } = result;
-      send({ overlay, trial: trialOf(result, at, plan.nodes * plan.rounds), bytesPerNode });
+      send({ overlay, trial: trialOf(result, trialSeed, plan.nodes * plan.rounds), bytesPerNode });
     }
   }
 }
 
-function trialOf(finished: OverlayTrial, seed: number, work: number): ViewTrial {
+function trialOf(finished: OverlayTrial, seed: number, nodeRounds: number): ViewTrial {
   const { arms: variants, looks, healing, survivors } = finished;
   return {
     seed,
@@ -57,7 +57,7 @@ function trialOf(finished: OverlayTrial, seed: number, work: number): ViewTrial 
         backend,
         digests: [...digests] as [string, string],
         elapsedMs,
-        nsPerNodeRound: (elapsedMs * NS_PER_MS) / Math.max(1, work),
+        nsPerNodeRound: (elapsedMs * NS_PER_MS) / Math.max(1, nodeRounds),
       }))
       .sort((a, b) => b.backend.localeCompare(a.backend)),
     points: looks.map(([round, measures]) => ({
@@ -78,7 +78,7 @@ function trialOf(finished: OverlayTrial, seed: number, work: number): ViewTrial 
 }
 
 try {
-  runEvery(workerData as ViewsWork);
+  runAllTrials(workerData as ViewsWork);
 } catch (error) {
   if (!(error instanceof InputError)) throw error;
   parentPort!.postMessage({ refused: error.message } satisfies ViewsMessage);

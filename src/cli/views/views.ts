@@ -32,12 +32,12 @@ export async function runViews(
   const targets = recordTargets("views", topic, flags);
   const { nodes, rounds, crash, heal, trials, seed } = flags;
   const work = { names: wanted, nodes, rounds, crash, heal, trials, seed, backends };
-  const { overlays, isWhole } = await context.watch(async (watched) => ({
+  const { overlays, isComplete } = await context.watch(async (watched) => ({
     overlays: await runInThread(work, watched),
-    isWhole: !watched.signal.aborted,
+    isComplete: !watched.signal.aborted,
   }));
   const record: ViewsRecord = {
-    ...(await recordHead("views", isWhole, context)),
+    ...(await recordHead("views", isComplete, context)),
     nodes,
     rounds,
     crash,

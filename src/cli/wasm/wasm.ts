@@ -95,7 +95,7 @@ export async function runWasm(
   const parts = chosenParts(flags);
   const machine = withPinning(sampler.machine, flags.pin);
   const targets = recordTargets("wasm", flags.only ?? "all", flags);
-  const size = parts.includes("size") ? await sizes(flags.against, sampler) : null;
+  const size = parts.includes("size") ? await measureSizes(flags.against, sampler) : null;
   const effort = EFFORTS[flags.quick === true ? "quick" : "normal"];
   const { seed, samples = effort.samples, rounds = effort.rounds } = flags;
   const measured = await context.watch(
@@ -170,7 +170,7 @@ async function measure(
   return { status, variants, starts, scopes, boundary, memory };
 }
 
-async function sizes(
+async function measureSizes(
   against: string | undefined,
   sampler: Sampler,
 ): Promise<NonNullable<WasmRecord["size"]>> {

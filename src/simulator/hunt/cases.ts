@@ -2,6 +2,8 @@
  * Generates the random cases of a hunt, in chains. A chain starts with a fresh case. Each later case may keep the
  * beginning of the previous one and add faults at the moments when its nodes changed state. A case depends only on the
  * seed, its own chain and the hunt's first case, never on the order in which workers finish.
+ *
+ * Times are fractions of `within`, the liveness deadline, and of `opening`, the time by which the first fault begins.
  */
 import type { Case, Fault, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -41,13 +43,13 @@ export const isWeighted = (index: number): boolean =>
  * Favours the fault kinds that affect what the nodes actually use.
  * @param untested what the fault-free case did not exercise
  */
-export function weighted(space: Space, untested: readonly Untested[] | undefined): Space {
+export function withWeightedKinds(space: Space, untested: readonly Untested[] | undefined): Space {
   if (untested === undefined) return space;
-  const connects = Number(!untested.includes("connection"));
+  const connectionWeight = untested.includes("connection") ? 0 : 1;
   const weights: Partial<Record<FaultKind, number>> = {
-    reset: RESET_WEIGHT * connects,
-    split: connects,
-    slowdisk: Number(!untested.includes("file")),
+    reset: RESET_WEIGHT * connectionWeight,
+    split: connectionWeight,
+    slowdisk: untested.includes("file") ? 0 : 1,
   };
   const kinds = space.kinds.flatMap((kind) => Array<FaultKind>(weights[kind] ?? 1).fill(kind));
   return kinds.length === 0 ? space : { ...space, kinds };
@@ -114,8 +116,8 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
   else if (isNew && style === "pursuit") schedule.beginPursuit();
   else if (isNew) schedule.addSome(1 + stream.below(stream.pick([3, 6, 10])));
   else {
-    const ofChain = seededStream(seed, CHAIN_STREAMS + Math.floor(index / CHAIN_LENGTH));
-    if (style === "mixed" || !schedule.pursue(earlier.changes, ofChain))
+    const chainStream = seededStream(seed, CHAIN_STREAMS + Math.floor(index / CHAIN_LENGTH));
+    if (style === "mixed" || !schedule.pursue(earlier.changes, chainStream))
       schedule.addNear(earlier.changes);
   }
   return schedule.case;
@@ -132,7 +134,13 @@ function repeatedFault({ kinds }: Space, stream: SeededStream) {
 function byRarity(changes: readonly Change[], stream: SeededStream): Change[][] {
   // The initial value of a part does not count as a change.
   const seen = new Set<string>();
-  const later = changes.filter(({ node, part }) => seen.size === seen.add(`${node} ${part}`).size);
+  const later = changes.filter(({ node, part }) => {
+    const key = `${node} ${part}`;
+    const isLater = seen.has(key);
+    seen.add(key);
+    return isLater;
+  });
+  // Sorting by exponential draws is a weighted shuffle. A part's weight is 1 / sqrt(its number of changes).
   return [...Map.groupBy(later, ({ part }) => part)]
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([, all]) => ({ all, rank: -Math.log(1 - stream.unit()) * Math.sqrt(all.length) }))
@@ -155,7 +163,7 @@ class Schedule {
     this.#stream = stream;
     this.#kinds = Array.from({ length: 1 + stream.below(3) }, () => stream.pick(space.kinds));
     const { within } = space;
-    this.#scale = stream.below(3) === 0 ? undefined : this.#between(within / 600, within / 4);
+    this.#scale = stream.below(3) === 0 ? undefined : this.#logUniform(within / 600, within / 4);
   }
 
   /** Adds random faults, most of them near the start or end of another fault. */
@@ -173,15 +181,15 @@ class Schedule {
     const { faults } = this.case;
     const latest = opening + Math.max(0, ...faults.map(({ from, until }) => until ?? from));
     const early = changes.filter(({ at }) => at <= latest);
-    const all = early.length > 0 ? early : changes.slice(0, 1);
+    const candidates = early.length > 0 ? early : changes.slice(0, 1);
     // Pick a part of the state first, so that a rare change such as a new leader is not drowned out by frequent ones.
     const { at, node } = this.#stream.pick(
-      this.#stream.pick([...Map.groupBy(all, ({ part }) => part).values()]),
+      this.#stream.pick([...Map.groupBy(candidates, ({ part }) => part).values()]),
     );
-    const near = this.#between(1, NEAR * within);
+    const near = this.#logUniform(1, NEAR * within);
     const from = Math.max(
       1,
-      Math.ceil(at) + this.#stream.pick([1, 1, near, -near, this.#length()]),
+      Math.ceil(at) + this.#stream.pick([1, 1, near, -near, this.#pickLength()]),
     );
     // Sometimes end the active faults here, so that, for example, a node returns in the middle of an election.
     const heals = this.#stream.below(3) === 0;
@@ -194,13 +202,13 @@ class Schedule {
     const isAimed = this.#stream.below(4) > 0;
     // A short fault ends while the change is still under way.
     const length = this.#stream.pick([
-      this.#between(1, NEAR * within),
-      this.#length(),
-      this.#length(),
+      this.#logUniform(1, NEAR * within),
+      this.#pickLength(),
+      this.#pickLength(),
     ]);
     let last = this.#add(from, isAimed ? node : undefined, length);
     for (let left = this.#stream.below(4); left > 0; left--)
-      last = last === undefined ? this.#add(from + this.#length()) : this.#addAfter(last);
+      last = last === undefined ? this.#add(from + this.#pickLength()) : this.#addAfter(last);
   }
 
   /** Adds a series of faults, spaced roughly as far apart as nodes may need to recover. */
@@ -210,13 +218,13 @@ class Schedule {
     for (const kind of POOR_KINDS)
       if (kinds.includes(kind) && this.#stream.below(2) === 0) this.#addPoorNetwork(kind, end);
     const { kind, isShort } = repeatedFault(this.#space, this.#stream);
-    const gap = this.#between(opening / 20, opening / 2);
+    const gap = this.#logUniform(opening / 20, opening / 2);
     const isSingle = this.#stream.below(2) === 0;
     for (let from = 1 + this.#stream.below(gap); from <= end;) {
-      const next = from + 1 + this.#between(gap / 2, 2 * gap);
-      const length = isShort ? this.#between(gap / 100, gap / 3) : next - 1 - from;
+      const next = from + 1 + this.#logUniform(gap / 2, 2 * gap);
+      const length = isShort ? this.#logUniform(gap / 100, gap / 3) : next - 1 - from;
       const who = isSingle ? { first: this.#stream.below(this.case.nodes), count: 1 } : undefined;
-      this.#put(kind, who ?? this.#who(kind), from, length);
+      this.#addIfAllowed(kind, who ?? this.#pickNodes(kind), from, length);
       from = next;
     }
   }
@@ -230,31 +238,31 @@ class Schedule {
 
   /**
    * Ends the previous fault and hits the next node that changes state, for example to cut off each new leader in turn.
-   * @param ofChain is the same in all cases of a chain, so they choose the same fault, and mostly the same part
+   * @param chainStream is the same in all cases of a chain, so they choose the same fault, and mostly the same part
    * @returns false when no change is left, or the fault does not fit
    */
-  pursue(changes: readonly Change[], ofChain: SeededStream): boolean {
+  pursue(changes: readonly Change[], chainStream: SeededStream): boolean {
     const { within } = this.#space;
-    const { kind, isShort } = repeatedFault(this.#space, ofChain);
+    const { kind, isShort } = repeatedFault(this.#space, chainStream);
     const before = this.case;
     const last = before.faults.at(-1);
     const isFromStart =
       last === undefined || (before.faults.length === 1 && this.#stream.pick([true, false]));
     const since = isFromStart ? 0 : last.from;
     // Ignore changes that the last fault caused directly in the nodes that it hit.
-    const isOwn = ({ at, node }: Change): boolean =>
+    const isCausedByLast = ({ at, node }: Change): boolean =>
       last?.kind === kind &&
       at <= endOf(last) &&
       (isShort || (last.first <= node && node < last.first + last.count));
-    const change = byRarity(changes, ofChain)
+    const change = byRarity(changes, chainStream)
       .flat()
-      .find((each) => each.at > since && !isOwn(each));
+      .find((each) => each.at > since && !isCausedByLast(each));
     if (change === undefined) return false;
     // A reset loses only the bytes in flight, such as the answer to the change.
     const delay =
       kind === "reset"
-        ? this.#between(1, NEAR * within)
-        : this.#between(within / 3000, within / 30);
+        ? this.#logUniform(1, NEAR * within)
+        : this.#logUniform(within / 3000, within / 30);
     const from = Math.ceil(change.at) + delay;
     const faults = before.faults
       .filter((fault) => fault.from < from - 1)
@@ -263,9 +271,9 @@ class Schedule {
       );
     this.case = { ...before, faults };
     const length = isShort
-      ? this.#between(within / 3000, within / 60)
-      : this.#between(within / 10, within / 5);
-    if (this.#put(kind, { first: change.node, count: 1 }, from, length)) return true;
+      ? this.#logUniform(within / 3000, within / 60)
+      : this.#logUniform(within / 10, within / 5);
+    if (this.#addIfAllowed(kind, { first: change.node, count: 1 }, from, length)) return true;
     this.case = before;
     return false;
   }
@@ -275,40 +283,40 @@ class Schedule {
     const amount =
       kind === "loss" || kind === "duplicates"
         ? this.#stream.pick(POOR_PERCENTS[kind])
-        : this.#between(within / 600, within / 40);
+        : this.#logUniform(within / 600, within / 40);
     // All nodes but one are enough to cover every link.
     const count = Math.max(1, this.case.nodes - (isOfEachNode(kind) ? 0 : 1));
-    this.#put(kind, { first: 0, count }, 1, length, kind === "split" ? {} : { amount });
+    this.#addIfAllowed(kind, { first: 0, count }, 1, length, kind === "split" ? {} : { amount });
   }
 
   #addAfter({ from, until = from, first }: Fault): Fault | undefined {
     const gap = this.#stream.pick([
       0,
-      this.#length(),
-      this.#length(),
-      Math.round(this.#length() / SPREAD),
+      this.#pickLength(),
+      this.#pickLength(),
+      Math.round(this.#pickLength() / SPREAD),
     ]);
     const node = this.#stream.below(4) === 0 ? first : undefined;
     return this.#add(this.#stream.pick([from, until, until]) + gap, node);
   }
 
-  #add(from: number, node?: number, length = this.#length()): Fault | undefined {
+  #add(from: number, node?: number, length = this.#pickLength()): Fault | undefined {
     const kind = this.#stream.pick(this.#kinds);
-    return this.#put(
+    return this.#addIfAllowed(
       kind,
-      hitsAllLinks({ kind }) ? ALL_LINKS : this.#who(kind, node),
+      hitsAllLinks({ kind }) ? ALL_LINKS : this.#pickNodes(kind, node),
       from,
       length,
     );
   }
 
   /** Adds a fault to the case. Returns undefined if it conflicts with the others. */
-  #put(
+  #addIfAllowed(
     kind: FaultKind,
     who: Pick<Fault, "first" | "count">,
     from: number,
     length: number,
-    details = this.#details(kind),
+    details = this.#pickDetails(kind),
   ): Fault | undefined {
     const fault: Fault = {
       kind,
@@ -316,7 +324,7 @@ class Schedule {
       from,
       ...(hasEnd({ kind }) && { until: from + length }),
       ...details,
-      ...this.#others(kind, who),
+      ...this.#pickOthers(kind, who),
     };
     const next = { ...this.case, faults: inOrder([...this.case.faults, fault]) };
     if (!isAllowed(this.#space, next)) return undefined;
@@ -325,7 +333,7 @@ class Schedule {
   }
 
   /** Picks a range of consecutive nodes that includes `node`. */
-  #who(
+  #pickNodes(
     kind: FaultKind,
     node = this.#stream.below(this.case.nodes),
   ): Pick<Fault, "first" | "count"> {
@@ -340,7 +348,7 @@ class Schedule {
   }
 
   /** Picks the second group of a two-group fault: consecutive nodes before or after the first group. */
-  #others(
+  #pickOthers(
     kind: FaultKind,
     { first, count }: Pick<Fault, "first" | "count">,
   ): Pick<Fault, "others"> {
@@ -363,14 +371,14 @@ class Schedule {
     };
   }
 
-  #details(kind: FaultKind): Pick<Fault, "amount" | "direction"> {
+  #pickDetails(kind: FaultKind): Pick<Fault, "amount" | "direction"> {
     if (kind === "cut") return { direction: this.#stream.pick(["in", "out"] as const) };
     if (kind === "loss" || kind === "duplicates")
       return { amount: this.#stream.pick(PERCENTS[kind]) };
     if (rowOf({ kind }).amount === "delay")
-      return { amount: this.#between(DELAY_MS.min, DELAY_MS.max) };
+      return { amount: this.#logUniform(DELAY_MS.min, DELAY_MS.max) };
     if (kind !== "skew") return {};
-    return { amount: this.#stream.pick([1, -1]) * this.#between(SKEW_MS.min, SKEW_MS.max) };
+    return { amount: this.#stream.pick([1, -1]) * this.#logUniform(SKEW_MS.min, SKEW_MS.max) };
   }
 
   /** A random start time, biased so that some faults occur during start-up. */
@@ -379,15 +387,15 @@ class Schedule {
     return 1 + this.#stream.below(this.#stream.pick([Math.ceil(opening / 5), opening, opening]));
   }
 
-  #length(): number {
+  #pickLength(): number {
     const { within } = this.#space;
     const scale = this.#scale;
-    if (scale === undefined) return this.#between(SHORTEST * within, within);
-    return this.#between(scale / SPREAD, scale * SPREAD);
+    if (scale === undefined) return this.#logUniform(SHORTEST * within, within);
+    return this.#logUniform(scale / SPREAD, scale * SPREAD);
   }
 
   /** A log-uniform random integer, at least 1. */
-  #between(min: number, max: number): number {
+  #logUniform(min: number, max: number): number {
     const least = Math.max(1, min);
     return Math.round(least * (Math.max(least, max) / least) ** this.#stream.unit());
   }

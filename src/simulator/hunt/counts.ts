@@ -17,14 +17,14 @@ export function brokenCounts(
   { series }: TrialResult,
 ): string | undefined {
   // On a round clock all messages arrive within their round, unless a cut holds them.
-  const open = series.inFlight.findIndex((count, round) =>
+  const unbalancedStep = series.inFlight.findIndex((count, round) =>
     clock.kind === "round" && !isHolding(network, round) ? count !== 0 : count < 0,
   );
-  if (open >= 0)
-    return `messages that were sent neither arrived nor were lost in round ${open + 1}`;
+  if (unbalancedStep >= 0)
+    return `messages that were sent neither arrived nor were lost in round ${unbalancedStep + 1}`;
   if (network.environment !== undefined || protocol.measures !== undefined) return undefined;
-  const shrinks = series.informed.findIndex(
+  const shrinkingStep = series.informed.findIndex(
     (count, step) => count < (series.informed[step - 1] ?? 1),
   );
-  return shrinks < 0 ? undefined : `informed nodes forget in round ${shrinks + 1}`;
+  return shrinkingStep < 0 ? undefined : `informed nodes forget in round ${shrinkingStep + 1}`;
 }

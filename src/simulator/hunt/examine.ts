@@ -11,7 +11,7 @@ import { lastSpan } from "../network/batches.js";
 import { onAxis, roundLength } from "../network/duration.js";
 import type { ClientsOutput } from "../programs/clients/clients.js";
 import { callSeconds } from "../programs/deadline.js";
-import { runUntried } from "../run/endless.js";
+import { runWithWatchdog } from "../run/endless.js";
 import { idleSpans, untestedIn } from "../run/idle-settings.js";
 import { FALSE_BIT_ROUNDS } from "../run/metamorphic/fast-path.js";
 import { TrialExecutor, type ExecutorOptions } from "../run/trials.js";
@@ -173,25 +173,25 @@ class CaseTrials {
   async findings(): Promise<Finding[]> {
     const given = await scenarioOf(this.#settings);
     const { laws, until, length, isBrief, isHurried } = this.#depth;
-    if (laws === "given") return (await this.#runAndCheck(given))[1];
+    if (laws === "given") return (await this.#runAndCheck(given)).findings;
     const { within, from, staying } = lawsOf(given);
-    const calm = (this.#faultsEnd = Math.max(from, lastFault(given)));
-    const end = length ?? (until === undefined ? undefined : Math.min(until, calm + within));
+    const faultsEnd = Math.max(from, lastFault(given));
+    this.#faultsEnd = faultsEnd;
+    const end = length ?? (until === undefined ? undefined : Math.min(until, faultsEnd + within));
     if (end !== undefined)
-      return (await this.#runAndCheck(await this.#scenarioUntil(given, end)))[1];
+      return (await this.#runAndCheck(await this.#scenarioUntil(given, end))).findings;
     if (isHurried === true) return this.#checkLiveness(given, BRIEF * within, []);
     if (isBrief === true) {
-      const [brief, found] = await this.#runAndCheck(
-        await this.#scenarioUntil(given, calm + BRIEF * within),
+      const { trial: brief, findings: found } = await this.#runAndCheck(
+        await this.#scenarioUntil(given, faultsEnd + BRIEF * within),
       );
       // An `eventuallyAlways` property that the faults disturbed may become false again, so it needs the full trial.
-      const holds = brief.laws!.eventually.every(({ law, spans }) => {
+      const allHold = brief.laws!.eventually.every(({ law, spans }) => {
         const [since = Infinity, lost] = spans.at(-1) ?? [];
-        return (
-          lost === null && !(staying.includes(law) && spans.length > 1 && since > this.#firstFault)
-        );
+        const mayRelapse = staying.includes(law) && spans.length > 1 && since > this.#firstFault;
+        return lost === null && !mayRelapse;
       });
-      if (found.length > 0 || holds) return found;
+      if (found.length > 0 || allHold) return found;
     }
     return this.#checkLiveness(given, within, staying);
   }
@@ -205,19 +205,23 @@ class CaseTrials {
     within: number,
     staying: readonly string[],
   ): Promise<Finding[]> {
-    const watched = staying.length === 0 ? within : 2 * within;
-    let end = this.#faultsEnd + watched;
-    let [trial, findings] = await this.#runAndCheck(await this.#scenarioUntil(given, end));
+    const watchTime = staying.length === 0 ? within : 2 * within;
+    let end = this.#faultsEnd + watchTime;
+    let { trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(given, end));
     // Bytes held by TCP may use up half of `within`. If they take longer, rerun with a longer trial.
-    for (let more = watched; findings.length === 0 && more <= HELD_PATIENCE * watched; more *= 2) {
-      if (this.seen.settled! + watched <= end + within / 2) break;
+    for (
+      let more = watchTime;
+      findings.length === 0 && more <= HELD_PATIENCE * watchTime;
+      more *= 2
+    ) {
+      if (this.seen.settled! + watchTime <= end + within / 2) break;
       end = this.seen.settled! + more;
-      [trial, findings] = await this.#runAndCheck(await this.#scenarioUntil(given, end));
+      ({ trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(given, end)));
     }
     if (findings.length > 0) return findings;
     const { seen } = this;
     const settled = seen.settled!;
-    const late = await this.#late(given, trial, settled, within);
+    const late = await this.#lateFindings(given, trial, settled, within);
     if (late.length > 0) return late;
     this.seen = seen;
     const due = settled + within;
@@ -229,7 +233,7 @@ class CaseTrials {
     });
   }
 
-  async #runAndCheck(scenario: Scenario): Promise<[FinishedTrial, Finding[]]> {
+  async #runAndCheck(scenario: Scenario): Promise<{ trial: FinishedTrial; findings: Finding[] }> {
     const { compares, watchesStates, laws } = this.#depth;
     const watches = laws === "given" ? undefined : watchesStates === true ? "states" : "laws";
     // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
@@ -267,12 +271,12 @@ class CaseTrials {
       }),
     };
     const difference = other && (await this.#difference(scenario, trial, other));
-    if (difference !== undefined) return [trial, [plainFinding("differs", difference)]];
+    if (difference !== undefined) return { trial, findings: [plainFinding("differs", difference)] };
     // A watched trial throws as soon as a node dies. An unwatched one only records the crash.
     const [crash] = trial.output?.crashes ?? [];
     if (crash !== undefined) throw deathOf(crash);
     const counts = brokenCounts(scenario, trial);
-    return [trial, counts === undefined ? [] : [plainFinding("counts", counts)]];
+    return { trial, findings: counts === undefined ? [] : [plainFinding("counts", counts)] };
   }
 
   async #difference(
@@ -295,41 +299,38 @@ class CaseTrials {
   }
 
   /** Finds the liveness properties that are false at their deadline and stay false for all of `within`. */
-  async #late(
+  async #lateFindings(
     given: Scenario,
     first: FinishedTrial,
-    calm: number,
+    faultsEnd: number,
     within: number,
   ): Promise<Finding[]> {
     const { end } = first.laws!;
     const gapIn = ({ laws }: FinishedTrial, law: string, time: number) =>
-      gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, calm);
+      gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, faultsEnd);
     // Trials end on a round boundary, which may be after the deadline.
-    const due = Math.min(end, calm + within);
-    const open = this.seen.eventually.flatMap((law) => {
+    const due = Math.min(end, faultsEnd + within);
+    const falseAtDeadline = this.seen.eventually.flatMap((law) => {
       const gap = gapIn(first, law, due);
       if (gap === undefined) return [];
       // The end of a fault shows only at the end of the next step.
-      return [
-        {
-          law,
-          at:
-            (gap.from <= calm + STEP_ROUNDS * roundLength(given.clock) ? calm : gap.from) + within,
-        },
-      ];
+      const isFalseSinceFault = gap.from <= faultsEnd + STEP_ROUNDS * roundLength(given.clock);
+      return [{ law, at: (isFalseSinceFault ? faultsEnd : gap.from) + within }];
     });
-    if (open.length === 0) return [];
+    if (falseAtDeadline.length === 0) return [];
     // If a property held after the last fault and then became false, its deadline counts from that moment.
-    const latest = Math.max(...open.map(({ at }) => at));
+    const latest = Math.max(...falseAtDeadline.map(({ at }) => at));
     const watches = "laws";
     // A finding reports the node states at the end of its trial, so that trial must end at the deadline.
     const trial =
       latest <= end && end < latest + roundLength(given.clock)
         ? first
         : await this.#run(await this.#scenarioUntil(given, latest), "wasm", { watches });
-    const late = open.filter(({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at);
+    const late = falseAtDeadline.filter(
+      ({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at,
+    );
     const isWaiting = late.length > 0 && this.#depth.laws === "waiting";
-    const longest = (isWaiting && (await this.#wait(given, latest - within, within))) || trial;
+    const longest = (isWaiting && (await this.#runLonger(given, latest - within, within))) || trial;
     return late.map(({ law, at }): Finding => {
       const until = isWaiting ? (gapIn(longest, law, due)?.until ?? null) : null;
       const waitedUntil = until ?? longest.laws!.end;
@@ -350,7 +351,11 @@ class CaseTrials {
   }
 
   /** Reruns the case for much longer. Returns undefined if no such trial completes; another case will show why. */
-  async #wait(given: Scenario, from: number, within: number): Promise<FinishedTrial | undefined> {
+  async #runLonger(
+    given: Scenario,
+    from: number,
+    within: number,
+  ): Promise<FinishedTrial | undefined> {
     for (const patience of PATIENCE) {
       try {
         const stop = stopAt(given, from + patience * within);
@@ -379,20 +384,20 @@ class CaseTrials {
     const { pool, last } = this.#station;
     // The TypeScript backend gets fresh memory, so the comparison also detects state left over from earlier cases.
     const reuses = backend === "wasm" && this.#depth.laws !== "given";
-    const all = { observe: true, after: reuses ? last : undefined, ...options };
-    const executor = new TrialExecutor({ ...scenario, protocol }, pool, all);
+    const executorOptions = { observe: true, after: reuses ? last : undefined, ...options };
+    const executor = new TrialExecutor({ ...scenario, protocol }, pool, executorOptions);
     if (reuses) this.#station.last = executor;
     const runTrial: TrialExecutor["runTrial"] = (name, seed, watch) =>
       executor.runTrial(name, seed, (round, coverage, isChecking) => {
         this.reached = Math.round(round * roundLength(scenario.clock));
         watch(round, coverage, isChecking);
       });
-    const usual = protocol.program && ROUND_CALLS * 1000 * callSeconds();
+    const programLimitMs = protocol.program && ROUND_CALLS * 1000 * callSeconds();
     const endlessMs =
       this.#depth.isHurried === true && this.#depth.until !== undefined
-        ? Math.min(HURRIED_MS, usual ?? Infinity)
-        : usual;
-    return runUntried({ runTrial }, backend, scenario.seed, endlessMs);
+        ? Math.min(HURRIED_MS, programLimitMs ?? Infinity)
+        : programLimitMs;
+    return runWithWatchdog({ runTrial }, backend, scenario.seed, endlessMs);
   }
 }
 

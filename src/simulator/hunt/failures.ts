@@ -69,11 +69,11 @@ export class Failures {
     };
     for (const finding of outcome.findings) {
       const key = keyOf(finding);
-      if (this.#count(key)) continue;
+      if (this.#countIfKnown(key)) continue;
       this.#setup.onEvent?.({ kind: "found", finding, number: found.number });
       const facts = { found, count: 1, isSmallest: true, repeats: true };
       this.#all.set(key, {
-        ...this.#described({ case: one, finding }, outcome, protocol),
+        ...this.#describe({ case: one, finding }, outcome, protocol),
         ...facts,
       });
     }
@@ -87,13 +87,13 @@ export class Failures {
     const isNewLate =
       isLate(first) && !this.all.some((each) => isLate(each) && each.law === first.law);
     if (isNewLate) onEvent?.({ kind: "found", finding: first, number: found.number });
-    let shrunk = isNewLate ? await this.#shrunkIfStuck({ case: one, finding: first }) : undefined;
+    let shrunk = isNewLate ? await this.#shrinkIfStuck({ case: one, finding: first }) : undefined;
     if (shrunk === undefined) {
       const finding = isLate(first) ? await this.#slowOrStuck(one, first) : first;
       const key = keyOf(finding);
-      if (this.#count(key)) return this.#shrinkAgain(key, { case: one, finding }, outcome);
+      if (this.#countIfKnown(key)) return this.#shrinkAgain(key, { case: one, finding }, outcome);
       if (!isNewLate) onEvent?.({ kind: "found", finding, number: found.number });
-      shrunk = await this.#shrunk({ case: one, finding }, outcome);
+      shrunk = await this.#shrinkAndConfirm({ case: one, finding }, outcome);
     }
     const failure = { ...shrunk, found, count: 1 };
     this.#all.set(keyOf(failure), failure);
@@ -101,17 +101,17 @@ export class Failures {
   }
 
   /** Shrinks with short trials, in which a stuck property is false too, and confirms only the result with a long one. */
-  async #shrunkIfStuck(first: Broken): Promise<Shrunk | undefined> {
+  async #shrinkIfStuck(first: Broken): Promise<Shrunk | undefined> {
     const { case: one, isSmallest } = await this.#shrink(first, { laws: "all", isHurried: true });
     const again = await this.#examine(one, FULL);
     const finding = again?.findings.find((each) => keyOf(each) === keyOf(first.finding));
     return (
-      finding && { ...this.#described({ case: one, finding }, again!), isSmallest, repeats: true }
+      finding && { ...this.#describe({ case: one, finding }, again!), isSmallest, repeats: true }
     );
   }
 
   /** Counts another occurrence of a known failure. Returns false for a new one. */
-  #count(key: string): boolean {
+  #countIfKnown(key: string): boolean {
     const known = this.#all.get(key);
     if (known !== undefined) this.#all.set(key, { ...known, count: known.count + 1 });
     return known !== undefined;
@@ -135,11 +135,13 @@ export class Failures {
     const known = this.#all.get(key)!;
     const restarts = this.#restarts.get(key) ?? 0;
     const isBetter = ({ nodes, faults }: Case): boolean =>
-      (faults.length - known.case.faults.length || nodes - known.case.nodes) < 0;
+      faults.length === known.case.faults.length
+        ? nodes < known.case.nodes
+        : faults.length < known.case.faults.length;
     const mayBeBetter = isBetter(broken.case) || broken.case.nodes < known.case.nodes;
     if (!mayBeBetter || restarts === RESTARTS_MAX || known.found.isKept) return;
     this.#restarts.set(key, restarts + 1);
-    const other = await this.#shrunk(broken, outcome);
+    const other = await this.#shrinkAndConfirm(broken, outcome);
     if (!other.repeats || !other.isSmallest || !isBetter(other.case)) return;
     const failure = { ...other, found: known.found, count: known.count };
     this.#all.set(key, failure);
@@ -147,7 +149,7 @@ export class Failures {
   }
 
   /** Shrinks with cheap trials first, and falls back to expensive ones if the result fails differently at full depth. */
-  async #shrunk(first: Broken, outcome: Outcome): Promise<Shrunk> {
+  async #shrinkAndConfirm(first: Broken, outcome: Outcome): Promise<Shrunk> {
     const { finding } = first;
     const key = keyOf(finding);
     const compares = finding.kind === "differs" || finding.kind === "error";
@@ -157,32 +159,32 @@ export class Failures {
         ? { laws: "all", compares, isBrief: isLate(finding) }
         : { laws: "all", until: finding.at + BRIEF * this.#setup.space.within, isHurried };
     const { signal } = this.#setup;
-    const whole = { ...first, isSmallest: false };
+    const unshrunk = { ...first, isSmallest: false };
     const depths: Depth[] = isLate(finding) ? [cheap, { laws: "waiting" }] : [cheap];
     // The first of these cases that fails again in a full trial is reported.
     const candidates = [
       ...depths.map((depth) => () => this.#shrink(first, depth)),
-      () => Promise.resolve(whole),
+      () => Promise.resolve(unshrunk),
     ];
-    let last = whole;
+    let last = unshrunk;
     for (const candidate of candidates) {
       const simplest = await candidate();
       // A slow property looks stuck in a cheap trial.
       if (simplest.finding.kind === finding.kind) last = simplest;
       const again = await this.#examine(simplest.case, FULL);
       if (again === undefined || again.limit !== undefined)
-        return { ...this.#described(last, outcome), isSmallest: false, repeats: true };
+        return { ...this.#describe(last, outcome), isSmallest: false, repeats: true };
       const same = again.findings.find((each) => keyOf(each) === key);
       if (same === undefined) continue;
       const { isSmallest } = simplest;
       return {
-        ...this.#described({ case: simplest.case, finding: same }, again),
+        ...this.#describe({ case: simplest.case, finding: same }, again),
         isSmallest,
         repeats: true,
       };
     }
-    const left = signal.aborted ? last : first;
-    return { ...this.#described(left, outcome), isSmallest: false, repeats: signal.aborted };
+    const fallback = signal.aborted ? last : first;
+    return { ...this.#describe(fallback, outcome), isSmallest: false, repeats: signal.aborted };
   }
 
   async #shrink(first: Broken, depth: Depth): ReturnType<typeof shrink> {
@@ -193,15 +195,18 @@ export class Failures {
     );
     const test = async (one: Case): Promise<Finding | undefined> =>
       (await this.#examine(one, depth))?.findings.find((each) => keyOf(each) === key);
-    const failsCalm = async (nodes: number): Promise<boolean> =>
+    const failsWithoutFaults = async (nodes: number): Promise<boolean> =>
       (await test({ ...first.case, nodes, faults: [] })) !== undefined;
     // Do not shrink to a cluster that is too small to work at all, because that is a different failure.
-    const least = Math.min(...space.sizes);
+    const smallestSize = Math.min(...space.sizes);
     const isTooFew =
-      least > 2 && space.allowsSize(2) && (await failsCalm(2)) && !(await failsCalm(least));
+      smallestSize > 2 &&
+      space.allowsSize(2) &&
+      (await failsWithoutFaults(2)) &&
+      !(await failsWithoutFaults(smallestSize));
     return shrink(first, {
       stages: stagesFor(findProtocol(this.#setup.protocol)!),
-      isAllowed: (one) => isAllowed(space, one) && !(isTooFew && one.nodes < least),
+      isAllowed: (one) => isAllowed(space, one) && !(isTooFew && one.nodes < smallestSize),
       test,
       width: examiner.width,
       triesMax: finding.kind === "hangs" ? HANG_TRIES_MAX : TRIES_MAX,
@@ -216,7 +221,7 @@ export class Failures {
     return unlessAborted(examiner.examine({ protocol, case: one, depth }), signal);
   }
 
-  #described({ case: one, finding }: Broken, { stop }: Outcome, protocol = this.#setup.protocol) {
+  #describe({ case: one, finding }: Broken, { stop }: Outcome, protocol = this.#setup.protocol) {
     const { subject } = this.#setup;
     const settings = { ...settingsOf(one), protocol, stop };
     const { excludedFaults } = this.#setup.space.laws;

@@ -14,6 +14,7 @@ import type { PlainSettings } from "../scenario/schema.js";
 import { parseFault } from "../scenario/short-faults.js";
 import { FAULT_NAMES, type FaultFlag } from "../settings/faults.js";
 
+/** The row of this kind in the table of faults. */
 export const rowOf = ({ kind }: Pick<Fault, "kind">): FaultRow => FAULTS[faultName(kind)];
 
 export const hitsAllLinks = (fault: Pick<Fault, "kind">): boolean =>
@@ -63,11 +64,12 @@ export function caseOf(
   const settings: Record<string, unknown> = { ...given };
   const faults: Fault[] = [];
   for (const flag of FAULT_NAMES) {
-    const read = (given[flag] ?? []).map((text) => faultOf(flag, text, nodes, unit));
-    const isOurs = read.every((each) => each !== undefined);
+    const parsed = (given[flag] ?? []).map((text) => faultOf(flag, text, nodes, unit));
+    const areAllHuntFaults = parsed.every((each) => each !== undefined);
     // The order of the flags affects the trial, so faults that sorting would reorder stay in the settings too.
-    if (!isOurs || inOrder(read).some((each, index) => each !== read[index])) continue;
-    faults.push(...read);
+    if (!areAllHuntFaults || inOrder(parsed).some((each, index) => each !== parsed[index]))
+      continue;
+    faults.push(...parsed);
     delete settings[flag];
   }
   return { nodes, seed, unit, faults: inOrder(faults), settings };

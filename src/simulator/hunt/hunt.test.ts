@@ -3,7 +3,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import type { Case, Fault, Finding } from "../../records/hunt/record.js";
 import { checkFaultKinds, FAULT_KINDS } from "../../shared/fault-kinds.js";
-import { isWeighted, randomCase, styleOf, weighted } from "./cases.js";
+import { isWeighted, randomCase, styleOf, withWeightedKinds } from "./cases.js";
 import type { Outcome } from "./examine.js";
 import { caseOf, settingsOf } from "./faults.js";
 import { gapAt, relapseOf } from "./lateness.js";
@@ -60,12 +60,14 @@ describe("random cases", () => {
       indicesOf("storm").filter((index) =>
         randomCase(each, 7, index).faults.some(({ kind }) => kinds.includes(kind)),
       ).length;
-    const withDatagrams = weighted(space, ["connection", "file"]);
-    const withAll = weighted(space, []);
+    const withDatagrams = withWeightedKinds(space, ["connection", "file"]);
+    const withAll = withWeightedKinds(space, []);
     expect(countIn(withDatagrams, ["reset", "split", "slowdisk"])).toBe(0);
     expect(countIn(withAll, ["reset"])).toBeGreaterThan(1.5 * countIn(space, ["reset"]));
     expect(new Set(withAll.kinds)).toEqual(new Set(FAULT_KINDS));
-    expect(weighted({ ...space, kinds: ["reset"] }, ["connection"]).kinds).toEqual(["reset"]);
+    expect(withWeightedKinds({ ...space, kinds: ["reset"] }, ["connection"]).kinds).toEqual([
+      "reset",
+    ]);
     expect([0, 17, 18, 71, 72].map(isWeighted)).toEqual([false, false, true, true, false]);
   });
 

@@ -8,7 +8,7 @@ import { LimitReached } from "../../shared/errors.js";
 import { memoryOfNodes } from "../programs/instances.js";
 import { openProtocol } from "../run/suite.js";
 import { trialsAtOnce } from "../run/threads.js";
-import { CHAIN_LENGTH, isContinued, isWeighted, randomCase, weighted } from "./cases.js";
+import { CHAIN_LENGTH, isContinued, isWeighted, randomCase, withWeightedKinds } from "./cases.js";
 import { checkWithinLimits, type Depth, type Outcome } from "./examine.js";
 import { Failures, FULL } from "./failures.js";
 import { Lanes, type Examiner } from "./lanes.js";
@@ -30,7 +30,7 @@ const MORE_CASES_MIN = 24;
 /** Every 25th case also runs on the other backend. This is deliberately not a multiple of the chain length. */
 const COMPARED_EVERY = 25;
 /** Every fifth case runs until the deadline, even if its properties hold early. */
-const WHOLE_EVERY = 5;
+const FULL_LENGTH_EVERY = 5;
 /** Later failures are mostly effects of the first ones. */
 const FAILURES_MAX = 10;
 
@@ -71,7 +71,7 @@ const realMs = (): number => performance.now();
 function depthOf(index: number): Depth {
   return {
     laws: "all",
-    isBrief: index % WHOLE_EVERY !== 0,
+    isBrief: index % FULL_LENGTH_EVERY !== 0,
     compares: index % COMPARED_EVERY === 1,
     watchesStates: isContinued(index),
   };
@@ -237,13 +237,13 @@ class Hunt {
     const protocol = this.#protocol;
     const failures = this.#failures;
     const isBounded = (cases ?? budgetMs) !== undefined;
-    const first = Promise.withResolvers<Outcome>();
+    const firstOutcome = Promise.withResolvers<Outcome>();
     const spaceAt = async (index: number): Promise<Space> =>
       faults === undefined && isWeighted(index)
-        ? weighted(this.#space, (await first.promise).untested)
+        ? withWeightedKinds(this.#space, (await firstOutcome.promise).untested)
         : this.#space;
     let done = 0;
-    let lastNew = 0;
+    let casesAtLastNew = 0;
     for await (const each of search({
       cases: cases ?? Infinity,
       chainLength: CHAIN_LENGTH,
@@ -254,7 +254,7 @@ class Hunt {
           { protocol, case: one, depth: depthOf(index) },
           index,
         );
-        if (index === 0) first.resolve(outcome);
+        if (index === 0) firstOutcome.resolve(outcome);
         return outcome;
       },
       signal: this.#orInterrupt(this.#searchEnd),
@@ -265,13 +265,13 @@ class Hunt {
       for (const finding of each.outcome.findings) {
         const known = failures.all.length;
         await failures.add(each, finding);
-        if (failures.all.length > known) lastNew = done;
+        if (failures.all.length > known) casesAtLastNew = done;
         // Each further case that hangs would take many seconds.
         if (failFast === true || finding.kind === "hangs" || failures.all.length >= FAILURES_MAX)
           return "failure";
       }
-      const isEnough = done - lastNew >= Math.max(MORE_CASES_MIN, lastNew);
-      if (!isBounded && lastNew > 0 && isEnough) return "failure";
+      const isEnough = done - casesAtLastNew >= Math.max(MORE_CASES_MIN, casesAtLastNew);
+      if (!isBounded && casesAtLastNew > 0 && isEnough) return "failure";
     }
     return done === cases ? "cases" : "budget";
   }

@@ -104,8 +104,8 @@ class Keeper {
 
 /** @throws InputError for settings that are invalid in a scenario file, or that are listed in `NOT_KEPT` */
 export function checkSettings(settings: object, place: string): void {
-  const own = NOT_KEPT.find((name) => name in settings);
-  if (own !== undefined) throw new InputError(`${place} must not have ${own}`);
+  const forbidden = NOT_KEPT.find((name) => name in settings);
+  if (forbidden !== undefined) throw new InputError(`${place} must not have ${forbidden}`);
   const scenario = { name: "case", protocol: "", ...settings };
   parseSettings(scenario, (path) => [place, pathText(path)].filter(Boolean).join("."));
 }

@@ -12,7 +12,7 @@ export function workloadToKeep({ settings }: Failure, file: string): KeptWorkloa
   const { choice, declared } = findProtocol(String(settings["protocol"]))?.program ?? {};
   if (choice === undefined) return declared?.workload ? { workload: null } : {};
   const { name, args = [] } = choice;
-  return { workload: rebased(name, "", dirname(file)), ...(args.length > 0 && { args }) };
+  return { workload: rebasePath(name, "", dirname(file)), ...(args.length > 0 && { args }) };
 }
 
 /**
@@ -29,7 +29,7 @@ export async function openKeptWorkloads(
     const { workload, args } = failure;
     if (workload === undefined || ids.has(keyOf(failure))) continue;
     const choice =
-      workload === null ? undefined : { name: rebased(workload, dirname(file), ""), args };
+      workload === null ? undefined : { name: rebasePath(workload, dirname(file), ""), args };
     try {
       ids.set(keyOf(failure), (await openProtocol(subject, undefined, choice)).id);
     } catch (error) {
@@ -41,7 +41,7 @@ export async function openKeptWorkloads(
 }
 
 /** Makes a workload's path relative to another folder. Built-in workload names are returned unchanged. */
-function rebased(name: string, from: string, to: string): string {
+function rebasePath(name: string, from: string, to: string): string {
   if (!isWorkloadFile(name)) return name;
   const path = relative(to, resolve(from, name)).replaceAll(sep, "/");
   return path.includes("/") ? path : `./${path}`;

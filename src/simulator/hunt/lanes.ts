@@ -40,18 +40,18 @@ export class Lanes implements Examiner {
       lane.station ??= { pool: new WorkerPool(this.#threads, true) };
       const outcome = await examine(examination, lane.station);
       const isStuck = outcome.findings.some(({ kind }) => kind === "hangs" || kind === "error");
-      if (isStuck || outcome.limit !== undefined) await end(lane);
+      if (isStuck || outcome.limit !== undefined) await closeLane(lane);
       return outcome;
     }, order);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.#lanes.all.map(end));
+    await Promise.all(this.#lanes.all.map(closeLane));
   }
 }
 
-async function end(lane: Lane): Promise<void> {
+async function closeLane(lane: Lane): Promise<void> {
   const { station } = lane;
   lane.station = undefined;
   await station?.pool.close();

@@ -9,6 +9,7 @@ const NODES_MAX = 1000;
 const SHARED_NODES_MAX = 5000;
 /** Protocols with properties of their own are tried on small clusters, where each fault hits much of the state. */
 const SMALL_NODES = { min: 5, max: 13 } as const;
+const USUAL_NODES_MIN = 12;
 const ROUNDS = 40;
 /** A changed parameter is at most this far above its minimum. Large values take time and find no more errors. */
 const PARAMETER_REACH = 8;
@@ -24,16 +25,16 @@ const NETWORK: readonly (readonly string[])[] = [
 /** Settings of one case. They depend only on its own random stream. */
 export function randomSettings(protocol: Protocol, stream: SeededStream): PlainSettings {
   // Most cases have one shard. Every fourth case has several, so that workers share the nodes.
-  const most = stream.pick([NODES_MAX, NODES_MAX, NODES_MAX, SHARED_NODES_MAX]);
+  const nodesMax = stream.pick([NODES_MAX, NODES_MAX, NODES_MAX, SHARED_NODES_MAX]);
   const isProgram = protocol.program !== undefined;
   const isSmall =
     isProgram ||
     ((protocol.never ?? protocol.always) !== undefined && stream.pick([true, true, false]));
   const nodes = isSmall
     ? SMALL_NODES.min + stream.below(SMALL_NODES.max - SMALL_NODES.min + 1)
-    : 12 + stream.below(stream.pick([20, 200, most - 12]));
+    : USUAL_NODES_MIN + stream.below(stream.pick([20, 200, nodesMax - USUAL_NODES_MIN]));
   const isTimed = stream.pick([false, false, true]) || !protocol.clocks.includes("round");
-  const event = isTimed && protocol.clocks.includes("event");
+  const usesEventClock = isTimed && protocol.clocks.includes("event");
   const from = 1 + stream.below(6);
   const state = isProgram ? "lost" : stream.pick(["kept", "lost"] as const);
   const spans = [0, 3, 6, 9].map((later) => {
@@ -65,7 +66,7 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
         { topology: "k-out", degree: 4 },
         { topology: "ring", degree: 2 },
       ] as const),
-      ...(event
+      ...(usesEventClock
         ? { latency: "uniform", latencyMsMin: stream.pick([1, 10]), latencyMsMax: 80 }
         : {}),
       ...(lossRatio === 0 ? {} : { lossRatio }),
@@ -78,10 +79,10 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
 function randomValue(spec: ParameterSpec, stream: SeededStream): number {
   const { min, max, integer, default: preset } = spec;
   if (stream.below(2) === 0) return preset;
-  const reach = Math.min(max, min + PARAMETER_REACH);
+  const upper = Math.min(max, min + PARAMETER_REACH);
   return integer
-    ? min + stream.below(reach - min + 1)
-    : min + ((reach - min) * stream.below(1000)) / 1000;
+    ? min + stream.below(upper - min + 1)
+    : min + ((upper - min) * stream.below(1000)) / 1000;
 }
 
 /** Variants with fewer settings or fewer nodes. Those that make the case easier to understand come first. */

@@ -8,13 +8,13 @@ import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import type { NodeNotes } from "../../shared/node-notes.js";
 import { seededStream } from "../../shared/seeded.js";
 import { watchDeliveries } from "../microscope/deliveries.js";
-import { runUntried } from "../run/endless.js";
+import { runWithWatchdog } from "../run/endless.js";
 import { fasterBuiltIn } from "../run/metamorphic/fast-path.js";
 import { FailedRun, type RunAll } from "../run/metamorphic/subject.js";
 import { brokenSurrounding } from "../run/metamorphic/surroundings.js";
 import { metamorphicWarnings, type MetamorphicWarning } from "../run/metamorphic/warnings.js";
 import { subjectOf } from "../run/own-protocol.js";
-import { failedTrialOf, ofTrial, TrialExecutor } from "../run/trials.js";
+import { failedTrialOf, tagFailedTrial, TrialExecutor } from "../run/trials.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { ScenarioSettings } from "../scenario/schema.js";
 import type { FinishedTrial } from "../workers/jobs.js";
@@ -44,7 +44,7 @@ interface CheckOptions {
 
 export interface ChecksDone {
   readonly cases: number;
-  /** Share of the cases with losses, outages, churn or duplicates. */
+  /** The number of cases with losses, outages, churn or duplicates. */
   readonly faulty: number;
   /** The built-in rumor model whose `bitRounds` fast path this protocol could use, if any. */
   readonly faster?: Protocol;
@@ -66,14 +66,14 @@ export async function checkProtocol(
       const executor = new TrialExecutor(scenario, pool, { observe });
       const results: FinishedTrial[] = [];
       for (let trial = 0; trial < trials; trial++)
-        results.push(await runUntried(executor, "wasm", first + trial));
+        results.push(await runWithWatchdog(executor, "wasm", first + trial));
       return results;
     };
     const runFirst = async (scenario: Scenario): Promise<FinishedTrial> =>
       (await runAll({ ...scenario, trials: 1, observe: false }))[0]!;
     const broken = await brokenSurrounding(protocol, seed, runFirst, (scenario, neededMs) =>
       watchDeliveries(scenario, neededMs).catch((error: unknown) => {
-        throw ofTrial(error, scenario, scenario.seed);
+        throw tagFailedTrial(error, scenario, scenario.seed);
       }),
     );
     if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
@@ -108,10 +108,10 @@ async function checkCases(
   const caseAt = (index: number): Case => {
     const {
       nodes,
-      seed: own,
+      seed: caseSeed,
       ...settings
     } = randomSettings(protocol, seededStream(seed + index, 0));
-    return { nodes: nodes!, seed: own!, unit: "rounds", faults: [], settings };
+    return { nodes: nodes!, seed: caseSeed!, unit: "rounds", faults: [], settings };
   };
   let faulty = 0;
   try {
@@ -171,10 +171,10 @@ export class FailedCase extends TrialFailure {
   constructor(law: string, seed: number, settings: Settings, isError = false, replay?: string[]) {
     const { parameters, nodes, network, environment } = settings;
     const named = Object.entries({ nodes, parameters, network, environment });
-    const own = named.filter(
+    const nonEmpty = named.filter(
       ([, value]) => typeof value !== "object" || Object.keys(value).length > 0,
     );
-    const given = JSON.stringify(Object.fromEntries(own));
+    const given = JSON.stringify(Object.fromEntries(nonEmpty));
     super(`${law} with ${given}`);
     this.given = given;
     this.isError = isError;

@@ -28,9 +28,11 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
   const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, environment, stop } = all;
   const [ofNetwork, networkLeft] = networkFlags(network);
   const [ofClock, clockLeft] = tableFlags(CLOCK, clock);
-  const left = Object.entries({ environment, network: networkLeft, clock: clockLeft }).filter(
-    ([, value]) => !isEmpty(value),
-  );
+  const withoutFlag = Object.entries({
+    environment,
+    network: networkLeft,
+    clock: clockLeft,
+  }).filter(([, value]) => !isEmpty(value));
   const choice = findProtocol(String(all.protocol))?.program?.choice;
   return [
     "replay",
@@ -42,7 +44,9 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
     ...Object.entries(parameters).flatMap(([name, value]) => ["--set", `${name}=${value}`]),
     ...ofNetwork,
     ...ofClock,
-    ...(left.length === 0 ? [] : ["--with", JSON.stringify(Object.fromEntries(left))]),
+    ...(withoutFlag.length === 0
+      ? []
+      : ["--with", JSON.stringify(Object.fromEntries(withoutFlag))]),
     ...(stop?.maxRounds === undefined ? [] : ["--rounds", String(stop.maxRounds)]),
     ...(compares ? ["--compare"] : []),
   ];
@@ -71,7 +75,7 @@ export function trialArguments(
   const maxRounds =
     at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
   // The preset's values are already merged into the settings.
-  const own = {
+  const trialSettings = {
     ...settings,
     protocol: protocol.id,
     nodes,
@@ -81,7 +85,7 @@ export function trialArguments(
   };
   const compares = at === undefined && needsComparison({ kind: "error" }, protocol.id);
   return [
-    ...replayArguments(subjectOf(protocol), own, compares),
+    ...replayArguments(subjectOf(protocol), trialSettings, compares),
     ...(protocol.program?.mixed ?? []).flatMap(({ file, when }) => ["--mix", file + when]),
   ];
 }
@@ -95,13 +99,13 @@ const faultFlags = (settings: PlainSettings): string[] =>
 /** @returns the flags, and the remaining values that have no flag */
 function tableFlags(table: Settings, values: Values): [string[], Values] {
   const flags: string[] = [];
-  const left: Record<string, unknown> = {};
+  const withoutFlag: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(values)) {
     const [flag, placeholder] = table[name]?.flag?.split(" <") ?? [];
-    if (placeholder === undefined) left[name] = value;
+    if (placeholder === undefined) withoutFlag[name] = value;
     else flags.push(flag!, String(value));
   }
-  return [flags, left];
+  return [flags, withoutFlag];
 }
 
 /** `--latency` and `--network` each hold several settings. */
@@ -112,11 +116,11 @@ function networkFlags({ latency, topology, ...details }: NetworkValues): [string
     delete values[name];
     return value;
   };
-  const own: string[] = [];
+  const compoundFlags: string[] = [];
   if (topology !== undefined) {
     const isFrozen = topology !== "file" && details.frozen === true;
     if (isFrozen) take("frozen");
-    own.push(
+    compoundFlags.push(
       "--network",
       topology === "file" ? take("file") : topology + (isFrozen ? ":frozen" : ""),
     );
@@ -125,8 +129,8 @@ function networkFlags({ latency, topology, ...details }: NetworkValues): [string
     const fields = readersOf(NETWORK, "latency", latency);
     const missing = fields.findIndex((name) => values[name] === undefined);
     const parts = fields.slice(0, missing < 0 ? fields.length : missing).map(take);
-    own.push("--latency", [latency, ...parts].join(":"));
+    compoundFlags.push("--latency", [latency, ...parts].join(":"));
   }
-  const [flags, left] = tableFlags(NETWORK, values);
-  return [[...own, ...flags], left];
+  const [flags, withoutFlag] = tableFlags(NETWORK, values);
+  return [[...compoundFlags, ...flags], withoutFlag];
 }

@@ -49,8 +49,8 @@ export async function replay(
     },
     close: () => pool.close(),
   };
-  const only = { seed: one.seed, nodes: [one.nodes], first: [one], cases: 0, faults: [] };
-  const result = await huntIn(subject, protocol, { ...options, ...only, examiner });
+  const singleCase = { seed: one.seed, nodes: [one.nodes], first: [one], cases: 0, faults: [] };
+  const result = await huntIn(subject, protocol, { ...options, ...singleCase, examiner });
   const [kept] = result.kept;
   if (kept?.outcome === "refused") throw new InputError(kept.reason);
   return { result, log: pool.seen?.log ?? [], recording: pool.seen?.recording };
@@ -76,10 +76,10 @@ class ReplayPool extends WorkerPool {
         setup: { ...setup, program: withoutBreakpoints(setup.program) },
       });
     }
-    const own = { ...job, records: this.#records };
+    const recordedJob = { ...job, records: this.#records };
     const outcome = isDebugged()
-      ? await (await import("../workers/worker.js")).work(own)
-      : await super.send(own);
+      ? await (await import("../workers/worker.js")).work(recordedJob)
+      : await super.send(recordedJob);
     if ("result" in outcome)
       this.seen = { log: outcome.result?.output?.log ?? [], recording: outcome.recording };
     // A trial whose mailboxes are full runs again with larger ones.

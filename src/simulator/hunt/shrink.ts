@@ -27,15 +27,15 @@ export async function shrink(
 ): Promise<Broken & { readonly isSmallest: boolean }> {
   let simplest = first;
   const tried = new Set<string>();
-  for (let stage = 0, idle = 0; idle < stages.length;) {
+  for (let stage = 0, stagesWithoutProgress = 0; stagesWithoutProgress < stages.length;) {
     const proposed = [...stages[stage]!(simplest.case, simplest.finding)];
-    const open = [...new Map(proposed.map((each) => [JSON.stringify(each), each]))].filter(
+    const untried = [...new Map(proposed.map((each) => [JSON.stringify(each), each]))].filter(
       ([key, each]) => !tried.has(key) && isSimpler(each, simplest.case) && isAllowed(each),
     );
     const before = simplest;
-    while (open.length > 0 && simplest === before) {
+    while (untried.length > 0 && simplest === before) {
       if (tried.size === triesMax || isOver()) return { ...simplest, isSmallest: false };
-      const batch = open.splice(0, Math.min(width, triesMax - tried.size));
+      const batch = untried.splice(0, Math.min(width, triesMax - tried.size));
       const findings = await Promise.all(batch.map(([, each]) => test(each)));
       // Ignore the cases after the first one that reproduces, because a single worker would not have run them.
       for (const [index, [key, each]] of batch.entries()) {
@@ -48,8 +48,8 @@ export async function shrink(
     }
     if (simplest === before) {
       stage = (stage + 1) % stages.length;
-      idle++;
-    } else idle = 0;
+      stagesWithoutProgress++;
+    } else stagesWithoutProgress = 0;
   }
   return { ...simplest, isSmallest: !isOver() };
 }

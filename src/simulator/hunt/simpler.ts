@@ -60,12 +60,14 @@ export function isSimpler(one: Case, other: Case): boolean {
   return at >= 0 && costs[at]! < others[at]!;
 }
 
+/** The measures of a case's complexity, the most important first. They are compared in this order. */
 function costsOf({ nodes, faults, unit, settings }: Case): number[] {
   const roughness = (time: number): number => GRAINS[unit].filter((g) => time % g !== 0).length;
   const digits = (amount: number): number => String(Math.abs(amount)).replace(/0+$/, "").length;
   const { rate = Infinity, timeLimit = Infinity } = loadOf(settings);
   return [
     faults.length,
+    // Infinity × 0 is NaN.
     rate * timeLimit || 0,
     JSON.stringify(settings).length,
     nodes,
@@ -87,8 +89,8 @@ const withFaults = (current: Case, faults: readonly Fault[]): Case => ({
 
 function withSeeds(stage: ShrinkStage): ShrinkStage {
   return function* (current, finding) {
-    for (let later = 0; later < SEEDS; later++)
-      for (const each of stage(current, finding)) yield { ...each, seed: each.seed + later };
+    for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++)
+      for (const each of stage(current, finding)) yield { ...each, seed: each.seed + seedOffset };
   };
 }
 
@@ -125,23 +127,29 @@ function* fewerFaults(current: Case, { at = Infinity }: Finding): Generator<Case
 /** Removes ranges of consecutive nodes, large ranges and high ids first. */
 function* fewerNodes(current: Case): Generator<Case> {
   const { nodes } = current;
-  for (let left = 2; left < nodes; left = left < 8 ? left + 1 : Math.ceil((left + nodes) / 2)) {
-    const gone = nodes - left;
+  // Try each size up to 8, and then halve the distance to the current size.
+  for (
+    let remaining = 2;
+    remaining < nodes;
+    remaining = remaining < 8 ? remaining + 1 : Math.ceil((remaining + nodes) / 2)
+  ) {
+    const removed = nodes - remaining;
     // When removing one node from a small cluster, try each node. Otherwise remove from either end.
-    const firsts = gone === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [left, 0];
+    const firsts =
+      removed === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [remaining, 0];
     for (const first of firsts) {
-      const renamed = (node: number): number => node - Math.min(gone, Math.max(0, node - first));
+      const newIdOf = (node: number): number => node - Math.min(removed, Math.max(0, node - first));
       const group = (ids: Pick<Fault, "first" | "count">) => {
-        const start = renamed(ids.first);
-        const end = renamed(ids.first + ids.count);
+        const start = newIdOf(ids.first);
+        const end = newIdOf(ids.first + ids.count);
         // A fault whose nodes are gone moves to a neighbour.
-        return { first: Math.min(start, left - 1), count: Math.max(1, end - start) };
+        return { first: Math.min(start, remaining - 1), count: Math.max(1, end - start) };
       };
       const faults = current.faults.map((fault) => {
         if (hitsAllLinks(fault)) return fault;
         return { ...fault, ...group(fault), ...(fault.others && { others: group(fault.others) }) };
       });
-      yield { ...current, nodes: left, faults };
+      yield { ...current, nodes: remaining, faults };
     }
   }
 }
@@ -169,7 +177,7 @@ const partsOf = ({ first, count }: Pick<Fault, "first" | "count">) =>
     { first: first + count - fewer, count: fewer },
   ]);
 
-const moved = (fault: Fault, by: number): Fault => ({
+const shiftFault = (fault: Fault, by: number): Fault => ({
   ...fault,
   from: fault.from + by,
   ...(fault.until !== undefined && { until: fault.until + by }),
@@ -181,12 +189,18 @@ function* earlierFaults(current: Case): Generator<Case> {
   const [grain] = GRAINS[unit];
   for (const [index, { from }] of faults.entries()) {
     const ends = faults.slice(0, index).map((fault) => fault.until ?? fault.from);
-    const free = Math.max(0, ...ends.filter((end) => end <= from));
-    const starts = [free + grain, free + 2 * grain, (free + from) / 2, from, from + grain];
+    const previousEnd = Math.max(0, ...ends.filter((end) => end <= from));
+    const starts = [
+      previousEnd + grain,
+      previousEnd + 2 * grain,
+      (previousEnd + from) / 2,
+      from,
+      from + grain,
+    ];
     for (const start of starts.map((each) => grain * Math.floor(each / grain))) {
       yield withFaults(
         current,
-        faults.map((fault, at) => (at < index ? fault : moved(fault, start - from))),
+        faults.map((fault, at) => (at < index ? fault : shiftFault(fault, start - from))),
       );
     }
   }
@@ -209,16 +223,16 @@ function rounderFaults(current: Case): Generator<Case> {
   return eachChanged(current, function* (fault) {
     const { from, until, amount } = fault;
     for (const grain of GRAINS[current.unit]) {
-      for (const start of around(from, grain)) yield { ...fault, from: start };
+      for (const start of nearestMultiples(from, grain)) yield { ...fault, from: start };
       if (until === undefined) continue;
-      for (const end of around(until, grain)) yield { ...fault, until: end };
-      for (const start of around(from, grain)) yield moved(fault, start - from);
+      for (const end of nearestMultiples(until, grain)) yield { ...fault, until: end };
+      for (const start of nearestMultiples(from, grain)) yield shiftFault(fault, start - from);
     }
     if (amount === undefined) return;
     const grain = 10 ** Math.floor(Math.log10(Math.abs(amount)));
-    for (const rounded of around(amount, grain)) yield { ...fault, amount: rounded };
+    for (const rounded of nearestMultiples(amount, grain)) yield { ...fault, amount: rounded };
   });
 }
 
-const around = (value: number, grain: number): number[] =>
+const nearestMultiples = (value: number, grain: number): number[] =>
   [Math.floor(value / grain), Math.ceil(value / grain)].map((count) => count * grain);

@@ -89,12 +89,15 @@ async function scenariosBySize(
     scenarioOf({ ...settings, protocol: id, ...(nodes !== undefined && { nodes }) }, label);
   if (chosen?.length === 0) throw new InputError("nodes must list at least one cluster size");
   if (chosen === undefined && settings.network?.topology === "file") return [await build()];
-  const own = program?.declared?.nodes;
-  const usual =
-    own !== undefined
-      ? [...SMALL_SIZES.filter((size) => size <= own), Math.min(own, MODEL_SIZES[2]!)]
+  const declaredNodes = program?.declared?.nodes;
+  const defaultSizes =
+    declaredNodes !== undefined
+      ? [
+          ...SMALL_SIZES.filter((size) => size <= declaredNodes),
+          Math.min(declaredNodes, MODEL_SIZES[2]!),
+        ]
       : [...SMALL_SIZES, ...(program === undefined ? MODEL_SIZES : MODEL_SIZES.slice(0, 2))];
-  const sizes = chosen ?? usual;
+  const sizes = chosen ?? defaultSizes;
   const built = new Map<number, Scenario>();
   let refusal: unknown;
   for (const nodes of new Set(sizes)) {
@@ -113,12 +116,12 @@ async function scenariosBySize(
 function kindsOf(
   scenario: Scenario,
   excluded: readonly string[],
-  asked: HuntOptions["faults"],
+  requested: HuntOptions["faults"],
 ): FaultKind[] {
   const possible = FAULT_KINDS.filter((kind) => !excluded.includes(kind));
-  if (asked === "all") return possible;
-  if (asked === undefined) return possible.filter((kind) => kind !== "stop");
-  const chosen = checkFaultKinds("--faults", asked);
+  if (requested === "all") return possible;
+  if (requested === undefined) return possible.filter((kind) => kind !== "stop");
+  const chosen = checkFaultKinds("--faults", requested);
   for (const kind of chosen) {
     const needed = lackedBy(scenario, kind);
     if (needed !== undefined)

@@ -140,9 +140,15 @@ export class Tally {
     // In a search, at least one case must have had successes of every request type. A saved case may have been shrunk
     // to very few requests, so any success is enough there.
     const isAllIdle = isSearch ? !this.#unjudged.includes(undefined) : this.#successes === 0;
-    const open = this.#unjudged.filter((each) => each !== undefined && (isAllIdle || !each.isIdle));
-    if (open.length > 0)
-      doubts.push({ kind: "unjudged", cases: open.length, reason: open[0]!.reason });
+    const withoutVerdict = this.#unjudged.filter(
+      (each) => each !== undefined && (isAllIdle || !each.isIdle),
+    );
+    if (withoutVerdict.length > 0)
+      doubts.push({
+        kind: "unjudged",
+        cases: withoutVerdict.length,
+        reason: withoutVerdict[0]!.reason,
+      });
     if (!isSearch) return doubts;
     if (always.length + eventually.length + sometimes.length === 0) doubts.push({ kind: "no law" });
     if (this.#idle.size === 0) doubts.push({ kind: "no fault" });

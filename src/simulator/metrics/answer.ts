@@ -32,15 +32,19 @@ export interface AnsweredRun extends MeasuredRun {
 
 function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
   const { outages = [], partitions = [], churn } = network.environment ?? {};
-  const all = outages.map(({ effect, until }) => ({ ...EFFECTS[effect], lasts: until === null }));
+  const effects = outages.map(({ effect, until }) => ({
+    ...EFFECTS[effect],
+    isPermanent: until === null,
+  }));
   return {
     // Other nodes cannot distinguish a pause without an end from a crash.
-    crash: all.some(({ stopsNodes, lasts }) => stopsNodes && lasts),
-    restart: all.some(({ endsProcess, lasts }) => endsProcess && !lasts),
+    crash: effects.some(({ stopsNodes, isPermanent }) => stopsNodes && isPermanent),
+    restart: effects.some(({ endsProcess, isPermanent }) => endsProcess && !isPermanent),
     churn: churn !== undefined,
     pause:
       partitions.length > 0 ||
-      all.some(({ stopsNodes, endsProcess, lasts }) => !stopsNodes || (!endsProcess && !lasts)),
+      effects.some(({ stopsNodes }) => !stopsNodes) ||
+      effects.some(({ endsProcess, isPermanent }) => !endsProcess && !isPermanent),
   };
 }
 
@@ -67,22 +71,22 @@ const OWN_MAX = 2;
  * without its own measures counts as a rumor protocol, and one with a detector's measures as a detector. Otherwise the
  * answer is its first measures, then its traffic.
  */
-export function undeclaredAnswers(own: readonly Measure[], isEndless: boolean): Answers {
-  const names = own.map(({ name }) => name);
+export function undeclaredAnswers(ownMeasures: readonly Measure[], isEndless: boolean): Answers {
+  const names = ownMeasures.map(({ name }) => name);
   if (names.includes("falseAlarmsPerNodeHour") && names.includes("allKnow"))
     return DETECTOR_ANSWERS;
-  if (own.length === 0) return RUMOR_ANSWERS;
-  const first = (faults: Partial<Faults>): string[] => [
-    ...own
+  if (ownMeasures.length === 0) return RUMOR_ANSWERS;
+  const headlineFor = (faults: Partial<Faults>): string[] => [
+    ...ownMeasures
       .filter((measure) => isPossible(measure, { ...CALM, ...faults }))
       .slice(0, OWN_MAX)
       .map(({ name }) => name),
     isEndless ? "bytesPerNodeSecond" : "bytesPerNode",
   ];
   return {
-    calm: first({}),
-    crash: first({ crash: true }),
-    restart: first({ restart: true }),
+    calm: headlineFor({}),
+    crash: headlineFor({ crash: true }),
+    restart: headlineFor({ restart: true }),
     spreads: !isEndless,
   };
 }
@@ -92,53 +96,58 @@ const CALM: Faults = { crash: false, restart: false, churn: false, pause: false 
 function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
   const { answer, measures, endless = false } = protocol;
   if (typeof answer === "function") return answer(parameters, clock.kind);
-  const own = modelMeasures(measures === undefined ? {} : { measures });
-  return answer ?? undeclaredAnswers(own, endless);
+  const ownMeasures = modelMeasures(measures === undefined ? {} : { measures });
+  return answer ?? undeclaredAnswers(ownMeasures, endless);
 }
 
 /** The main measures of the run, the most important first: the user's, or else the model's. */
 export function answerOfRun(run: AnsweredRun): string[] {
   // The answer of a suite may name measures that only some of its runs have.
-  const asked = (run.answer ?? []).filter((name) => whyAbsent(name, run) === undefined);
-  if (asked.length > 0) return asked;
-  const isWhole = (run.stop?.coverage ?? 1) === 1;
+  const requested = (run.answer ?? []).filter((name) => whyAbsent(name, run) === undefined);
+  if (requested.length > 0) return requested;
+  const runsToFullCoverage = (run.stop?.coverage ?? 1) === 1;
   const declared = answerFor(answersOf(run), faultsOf(run))
     // A round clock has no seconds.
     .map((name) =>
       name === "bytesPerNodeSecond" && run.clock.kind === "round" ? "bytesPerNode" : name,
     )
     // A trial that is set to stop early leaves nodes out on purpose.
-    .filter((name) => isWhole || name !== "residue");
+    .filter((name) => runsToFullCoverage || name !== "residue");
   // Under a workload, a node that dies fails the run.
   const { program } = run.protocol;
-  const died = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
-  return [...declared, ...died].filter((name) => whyAbsent(name, run) === undefined);
+  const deathMeasures = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
+  return [...declared, ...deathMeasures].filter((name) => whyAbsent(name, run) === undefined);
 }
 
 /** Counts that apply only to rumor models, which separate rumor messages from control messages. */
-const OF_RUMORS = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
+const RUMOR_ONLY_MEASURES = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
 
 /**
  * The measures that are stored in a run's record but hidden in its tables and pages. A measure that the user asks for
  * is always shown.
  */
-export function omittedOf(run: AnsweredRun): string[] {
+export function hiddenMeasures(run: AnsweredRun): string[] {
   const answers = answersOf(run);
   const { protocol } = run;
-  const own = modelMeasures(protocol);
-  const asked = [...answerOfRun(run), ...(run.goals ?? []).map(({ measure }) => measure)];
+  const ownMeasures = modelMeasures(protocol);
+  const requested = [...answerOfRun(run), ...(run.goals ?? []).map(({ measure }) => measure)];
   const spreads = answers.spreads ?? answers.calm.some((name) => name.startsWith("timeTo"));
   const hasRumor =
     spreads && protocol.program === undefined && protocol.measures?.reached === undefined;
-  const dies = typeof protocol.dies === "function" ? protocol.dies(run.parameters) : protocol.dies;
+  const canDieOut =
+    typeof protocol.dies === "function" ? protocol.dies(run.parameters) : protocol.dies;
   const unrelated = [
-    ...(dies === true || whyAbsent("diedOut", run) !== undefined ? [] : ["diedOut"]),
+    ...(canDieOut === true || whyAbsent("diedOut", run) !== undefined ? [] : ["diedOut"]),
     ...(spreads ? [] : spreadMeasures().map(({ name }) => name)),
-    ...(hasRumor ? [] : OF_RUMORS.filter((name) => own.every((each) => each.name !== name))),
+    ...(hasRumor
+      ? []
+      : RUMOR_ONLY_MEASURES.filter((name) => ownMeasures.every((each) => each.name !== name))),
   ];
   const faults = faultsOf(run);
-  const impossible = own.filter((measure) => !isPossible(measure, faults)).map(({ name }) => name);
-  return [...unrelated.filter((name) => !asked.includes(name)), ...impossible];
+  const impossible = ownMeasures
+    .filter((measure) => !isPossible(measure, faults))
+    .map(({ name }) => name);
+  return [...unrelated.filter((name) => !requested.includes(name)), ...impossible];
 }
 
 /**
@@ -160,7 +169,7 @@ export function workloadOf({
   ]);
 }
 
-const ENTRIES = [
+const ANSWER_FIELDS = [
   "calm",
   "crash",
   "pause",
@@ -175,21 +184,21 @@ const ENTRIES = [
  */
 export function checkAnswer(protocol: Protocol, file: string): void {
   const { answer, workload = [], parameters, clocks } = protocol;
-  const listed = (field: string, list: unknown, known: readonly string[]): void => {
+  const checkNameList = (field: string, list: unknown, known: readonly string[]): void => {
     if (!Array.isArray(list))
       throw new InputError(`${file}: ${field} must be a list of names, got ${shown(list)}`);
     for (const name of list) checkChoice(`${file}: ${field}`, String(name), known);
   };
-  listed("workload", workload, Object.keys(parameters));
+  checkNameList("workload", workload, Object.keys(parameters));
   if (answer === undefined) return;
   const defaults = Object.fromEntries(
     Object.entries(parameters).map(([name, spec]) => [name, spec.default]),
   );
   const answers = typeof answer === "function" ? answer(defaults, clocks[0]!) : answer;
   const names = [...modelMeasures(protocol), ...COMMON_MEASURES].map(({ name }) => name);
-  listed("answer.calm", answers.calm, names);
+  checkNameList("answer.calm", answers.calm, names);
   for (const [entry, list] of Object.entries(answers)) {
-    if (checkChoice(`${file}: answer`, entry, ENTRIES) !== "spreads")
-      listed(`answer.${entry}`, list, names);
+    if (checkChoice(`${file}: answer`, entry, ANSWER_FIELDS) !== "spreads")
+      checkNameList(`answer.${entry}`, list, names);
   }
 }

@@ -89,15 +89,15 @@ function timeToMeasure(percent: number): string {
 export function spreadMeasures(reached = "know"): Measure[] {
   const isRumor = reached === "know";
   const times = COVERAGE_PERCENTS.toReversed().map((percent): Measure => {
-    const [few, nodes] =
-      percent === 100 ? ["all", "all nodes"] : [`${percent} %`, `${percent} % of the nodes`];
+    const share = percent === 100 ? "all" : `${percent} %`;
+    const nodes = percent === 100 ? "all nodes" : `${percent} % of the nodes`;
     return {
       name: timeToMeasure(percent),
       unit: "time",
       better: "lower",
       meaning: `until ${nodes} ${reached}`,
-      label: `time until ${few} ${reached}`,
-      says: `${isRumor && percent < 100 ? few : nodes} ${reached} after #`,
+      label: `time until ${share} ${reached}`,
+      says: `${isRumor && percent < 100 ? share : nodes} ${reached} after #`,
       never: `${percent === 100 ? "not" : "fewer than"} ${nodes} ${isRumor ? "are reached" : reached}`,
     };
   });
@@ -250,14 +250,14 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "messages in which a node exchanges views",
     absence: amongViews,
   },
-  { name: "messages", unit: "number", total: true, meaning: "messages with the rumor, all nodes" },
+  { name: "messages", unit: "number", total: true, meaning: "total rumor messages sent" },
   {
     name: "requests",
     unit: "number",
     total: true,
-    meaning: "messages without the rumor, all nodes",
+    meaning: "total messages sent without the rumor",
   },
-  { name: "lost", unit: "number", total: true, meaning: "lost messages with the rumor, all nodes" },
+  { name: "lost", unit: "number", total: true, meaning: "total rumor messages lost" },
   { name: "bytes", unit: "bytes", total: true, meaning: "that all nodes send" },
   {
     name: "rounds",
@@ -276,7 +276,7 @@ export const COMMON: readonly CommonMeasure[] = [
     name: "nsPerNodeRound",
     unit: "ns",
     better: "lower",
-    meaning: "that this machine took for a node and round",
+    meaning: "that this machine took per node per round",
   },
 ];
 

@@ -31,10 +31,11 @@ function spansOf({ network, clock }: MeasuredRun): Span[] {
   const faults = new Set([...partitions, ...outages].map((fault) => fault.partOf ?? fault));
   const spans = [...faults].flatMap<Span>(
     ({ from = { ms: 0 }, until: given, every = null, batches = 1 }) => {
-      const first = (given ?? null) as Time | null;
-      if (first === null) return amount(from) === 0 ? [] : { from, until: null, every };
-      const end = amount(first) + (batches - 1) * (amount(first) - amount(from));
-      return { from, until: inUnitOf(first, end), every };
+      const firstEnd = (given ?? null) as Time | null;
+      if (firstEnd === null) return amount(from) === 0 ? [] : { from, until: null, every };
+      // The batches of a rolling restart follow each other, and each lasts as long as the first.
+      const end = amount(firstEnd) + (batches - 1) * (amount(firstEnd) - amount(from));
+      return { from, until: inUnitOf(firstEnd, end), every };
     },
   );
   // Faults with the same times are one event.
@@ -118,27 +119,28 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
   const at = (given: Time): number => onAxis(given, run.clock);
   const end = time.at(-1)!;
   // A round is measured in the first tick of the next one. A step of an event clock is measured in its own last tick.
-  const firstSeeing = (moment: number): number =>
+  const firstStepAfter = (moment: number): number =>
     countBefore(time, (each) => (kind === "round" ? each < moment : each <= moment));
+  // For each fault, its repetitions within the trial. `moment` is the time from which recovery is counted.
   const faults = spansOf(run).map(({ from, until, every }) => {
     const step = every === null ? Infinity : Math.max(at(every), time[1] ?? 1);
     const count = 1 + Math.max(0, Math.floor((end - at(until ?? from)) / step));
-    return Array.from({ length: count }, (_, turn) => {
-      const shift = turn === 0 ? 0 : turn * step;
+    return Array.from({ length: count }, (_, repetition) => {
+      const shift = repetition === 0 ? 0 : repetition * step;
       return { start: at(from) + shift, moment: at(until ?? from) + shift, step };
     });
   });
   const starts = faults.flat().flatMap(({ start, step }) => [start, start + step]);
   starts.sort((a, b) => a - b);
   const since = heldSince(holds);
-  return faults.map((turns) => {
-    const times = turns.flatMap(({ moment }, turn) => {
-      const first = firstSeeing(moment);
-      const next = starts[countBefore(starts, (start) => start <= moment)] ?? Infinity;
-      const last = Math.max(first, firstSeeing(next) - 1);
+  return faults.map((repetitions) => {
+    const times = repetitions.flatMap(({ moment }, repetition) => {
+      const first = firstStepAfter(moment);
+      const nextFaultStart = starts[countBefore(starts, (start) => start <= moment)] ?? Infinity;
+      const last = Math.max(first, firstStepAfter(nextFaultStart) - 1);
       const held = holds.indexOf(1, last);
       // Ignore a final repetition if the trial ends before it can recover.
-      if (held < 0) return turn > 0 && next > end ? [] : null;
+      if (held < 0) return repetition > 0 && nextFaultStart > end ? [] : null;
       return Number(Math.max(0, time[since[held]!]! - moment).toPrecision(12));
     });
     return longest(times);
@@ -148,5 +150,8 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
 /** For each step at which a condition holds, the step since which it has held. */
 function heldSince(holds: readonly number[]): number[] {
   let since = 0;
-  return holds.map((value, step) => (value === 1 ? since : (since = step + 1)));
+  return holds.map((value, step) => {
+    if (value !== 1) since = step + 1;
+    return since;
+  });
 }

@@ -107,30 +107,59 @@ function binomialTest(
 
 function decideMean(goal: Goal, observed: Observations, level: number): Decision {
   const { values } = observed;
-  const trials = values.length;
   const interval = intervalOfMean(goal, observed, level);
   const [low, high] = interval;
   const state = stateWithin(goal, interval);
+  if (state === "missed") return { state };
+  if (low === high) return decideWithoutSpread(goal, values, state, level);
+  if (state === "met" || low === null || high === null) return { state };
   const mean = summarize(values).mean!;
-  if (low === high && state !== "missed") {
-    const isProven = (count: number): boolean =>
-      count >= UNANIMOUS_TRIALS_MIN || holdsDespiteOutliers(goal, mean, unseenChance(count, level));
-    return state === "met" && isProven(trials) ? { state } : undecided(trials, isProven);
-  }
-  if (state !== "undecided" || low === null || high === null) return { state };
-  // A limit such as "at least 100 %" or "at most 0" allows no exception, so one trial disproves it.
-  const best = isUpper(goal) ? low : high;
-  const isPerfect = isUpper(goal) ? best === 0 : best === 1 && goal.unit === "share";
-  if (isPerfect && goal.limit === best && !holds(goal, mean)) return { state: "missed" };
+  if (allowsNoException(goal, low, high) && !holds(goal, mean)) return { state: "missed" };
+  const marginAfter = projectedMargin(values, goal.limit > mean ? high - mean : mean - low, level);
+  return undecided(values.length, (count) => marginAfter(count) < Math.abs(goal.limit - mean));
+}
 
-  const reach = goal.limit > mean ? high - mean : mean - low;
+/**
+ * Decides a goal when the interval has no width: all trials have one value, or there is only one trial. A rare trial
+ * could still differ, so the goal is met only after enough trials, or if such outliers could not break it.
+ */
+function decideWithoutSpread(
+  goal: Goal,
+  values: readonly number[],
+  state: Decision["state"],
+  level: number,
+): Decision {
+  const mean = summarize(values).mean!;
+  const isProven = (count: number): boolean =>
+    count >= UNANIMOUS_TRIALS_MIN || holdsDespiteOutliers(goal, mean, unseenChance(count, level));
+  return state === "met" && isProven(values.length)
+    ? { state }
+    : undecided(values.length, isProven);
+}
+
+/** Whether the limit is the best possible value, as in "at most 0" or "at least 100 %". One trial can disprove it. */
+function allowsNoException(goal: Goal, low: number, high: number): boolean {
+  if (isUpper(goal)) return goal.limit === 0 && low === 0;
+  return goal.unit === "share" && goal.limit === 1 && high === 1;
+}
+
+/**
+ * @param margin the present distance from the mean to one end of its interval
+ * @returns a function that estimates this distance after more trials
+ */
+function projectedMargin(
+  values: readonly number[],
+  margin: number,
+  level: number,
+): (trials: number) => number {
+  const { mean, stddev } = summarize(values);
   // The bound on an unseen outcome shrinks as 1/n, but a standard error only as 1/sqrt(n).
   const isConstant = values.every((value) => value === mean);
-  const width = (count: number): number =>
-    isConstant ? 1 / count : studentTQuantile((1 + level) / 2, count - 1) / Math.sqrt(count);
+  const shrinkage = (trials: number): number =>
+    isConstant ? 1 / trials : studentTQuantile((1 + level) / 2, trials - 1) / Math.sqrt(trials);
   // The interval may have been cut off at the end of the possible values.
-  const scale = Math.max(reach / width(trials), summarize(values).stddev ?? 0);
-  return undecided(trials, (count) => scale * width(count) < Math.abs(goal.limit - mean));
+  const scale = Math.max(margin / shrinkage(values.length), stddev ?? 0);
+  return (trials) => scale * shrinkage(trials);
 }
 
 /** Whether the mean meets the goal even if a share of the trials has the worst possible value instead of `usual`. */

@@ -80,11 +80,11 @@ export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
     throw new InputError(`${field}: ${name} ${why} (hearsay list measures)${hint}`);
   }
   const comparison = sign.replace("≤", "<=").replace("≥", ">=") as Goal["comparison"];
-  const value = limitIn(field, text, { unit, measured: measure.unit, limit });
+  const value = convertLimit(field, text, { unit, measured: measure.unit, limit });
   return { text, measure: name, of, comparison, limit: value, unit: measure.unit };
 }
 
-function limitIn(
+function convertLimit(
   field: string,
   text: string,
   {
@@ -172,7 +172,7 @@ export function judgeGoals(
 }
 
 export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalResult {
-  const statistical = byValues(goal, sample, level);
+  const statistical = judgeByValues(goal, sample, level);
   // More trials do not help in any of the following cases.
   const { trialsNeeded: _, ...result } = statistical;
   if (sample.isUnsure === true) return { ...result, state: "undecided", unsure: true };
@@ -198,14 +198,16 @@ function isSurelyMissed(
   { values, hours, atLeast = [] }: GoalSample,
   level: number,
 ): boolean {
-  const least = values.map((value, trial) => value ?? atLeast[trial] ?? null);
-  if (least.includes(null)) return true;
+  const lowerBounds = values.map((value, trial) => value ?? atLeast[trial] ?? null);
+  if (lowerBounds.includes(null)) return true;
   if (!isUpper(goal)) return false;
-  const missesAlways = least.every((value) => !holds(goal, value!));
-  return missesAlways || byValues(goal, { values: least, hours }, level).state === "missed";
+  const missesAlways = lowerBounds.every((value) => !holds(goal, value!));
+  return (
+    missesAlways || judgeByValues(goal, { values: lowerBounds, hours }, level).state === "missed"
+  );
 }
 
-function byValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
+function judgeByValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
   const trials = sample.values.length;
   const values = sample.values.filter((value) => value !== null);
   const trialsMissed = trials - values.filter((value) => holds(goal, value)).length;

@@ -74,21 +74,27 @@ export function trialInterval(
   const known = values.filter((value) => value !== null);
   if (known.length < 2) return [null, null];
   if (name === "diedOut") return binomialInterval(sum(known), known.length, level);
-  const { mean, reach } = meanAndMargin(known, level);
+  const { mean, margin } = meanAndMargin(known, level);
   // Another trial might differ by a round. Trial lengths and times of 0 are exempt, as they are often fixed.
-  if (reach === 0 && unit === "rounds" && name !== "rounds" && Number.isInteger(mean) && mean > 0) {
+  if (
+    margin === 0 &&
+    unit === "rounds" &&
+    name !== "rounds" &&
+    Number.isInteger(mean) &&
+    mean > 0
+  ) {
     const chance = unseenChance(known.length, level);
     return [mean - chance, mean + chance];
   }
   const isMixed = Object.hasOwn(IF_DEAD, name) && fates?.length === known.length;
   const shifts = isMixed ? shiftsByDeaths(IF_DEAD[name]!, known, fates, level) : [];
-  return [mean + Math.min(-reach, ...shifts), mean + Math.max(reach, ...shifts)];
+  return [mean + Math.min(-margin, ...shifts), mean + Math.max(margin, ...shifts)];
 }
 
-function meanAndMargin(values: readonly number[], level: number): { mean: number; reach: number } {
+function meanAndMargin(values: readonly number[], level: number): { mean: number; margin: number } {
   const { mean, stddev } = meanInterval(values);
   const t = studentTQuantile((1 + level) / 2, values.length - 1);
-  return { mean, reach: (t * stddev!) / Math.sqrt(values.length) };
+  return { mean, margin: (t * stddev!) / Math.sqrt(values.length) };
 }
 
 /**
@@ -107,12 +113,12 @@ function shiftsByDeaths(
   const missed = sum(fates, (fate) => fate.missed) / fates.length;
   if (alive.length < 2 || missed < MISSED_MIN) return [];
   const share = dead.length / values.length;
-  const [least, most] = binomialInterval(dead.length, values.length, level);
+  const [chanceLow, chanceHigh] = binomialInterval(dead.length, values.length, level);
   // On a random graph, a rumor fails to start about as often as it fails to reach a given node.
-  const likely = dead.length > 0 ? most : Math.min(most, missed);
-  const { mean, reach } = meanAndMargin(alive, level);
+  const deathChanceMax = dead.length > 0 ? chanceHigh : Math.min(chanceHigh, missed);
+  const { mean, margin } = meanAndMargin(alive, level);
   const gap = (dead.length > 0 ? sum(dead) / dead.length : ifDead) - mean;
-  const shift = (chance: number): number => Math.hypot(gap * chance, reach * (1 - share));
+  const shift = (chance: number): number => Math.hypot(gap * chance, margin * (1 - share));
   const side = gap < 0 ? -1 : 1;
-  return [side * shift(likely - share), -side * shift(share - least)];
+  return [side * shift(deathChanceMax - share), -side * shift(share - chanceLow)];
 }

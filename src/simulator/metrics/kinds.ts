@@ -8,13 +8,13 @@ type Kinds = Readonly<Record<string, string>>;
 /** Kinds with these names need a different label, to avoid a clash with the common rumor measures. */
 const COMMON = ["rumor", "redundant"];
 
-const named = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);
+const measureName = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);
 
 /** The measures of these kinds: `messagesInv`, `bytesInv`. */
 export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   const entries = Object.entries(kinds).flatMap(([kind, meaning]): [string, MeasureText][] => [
     [
-      named("messages", kind),
+      measureName("messages", kind),
       {
         unit: "number",
         total: true,
@@ -25,7 +25,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
       },
     ],
     [
-      named("bytes", kind),
+      measureName("bytes", kind),
       {
         unit: "bytes",
         label: `${kind} traffic per node`,
@@ -39,7 +39,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
 
 /** Names of the measures of these kinds: messages and bytes of each kind in turn. */
 export function kindMeasures(kinds: readonly string[]): string[] {
-  return kinds.flatMap((kind) => [named("messages", kind), named("bytes", kind)]);
+  return kinds.flatMap((kind) => [measureName("messages", kind), measureName("bytes", kind)]);
 }
 
 /**

@@ -30,6 +30,7 @@ const TOP = 0.01;
 export function loadOfNodes(rows: Uint32Array, rounds: number): Uint32Array {
   return Uint32Array.from({ length: rows.length / 3 }, (_, node) => {
     const [all, lastRound, lastSent] = rows.subarray(node * 3, node * 3 + 3) as unknown as number[];
+    // Leave out what the node sent in a round that did not finish.
     return lastRound! >= rounds ? all! - lastSent! : all!;
   });
 }

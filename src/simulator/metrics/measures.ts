@@ -25,11 +25,11 @@ export const COMMON_MEASURES: readonly Measure[] = COMMON.map(
 );
 
 /** The measures that a model declares. */
-export function modelMeasures(protocol: Own): Measure[] {
-  return named(ownTexts(protocol));
+export function modelMeasures(protocol: ModelDeclaration): Measure[] {
+  return toMeasures(ownTexts(protocol));
 }
 
-type Own = Pick<Protocol, "measures" | "kinds" | "program">;
+type ModelDeclaration = Pick<Protocol, "measures" | "kinds" | "program">;
 
 /** Only the program itself knows which of its messages contain the news. */
 export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
@@ -41,8 +41,8 @@ export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
     better: "lower",
     meaning: "messages that a node sends",
   },
-  messages: { unit: "number", total: true, meaning: "messages, all nodes" },
-  lost: { unit: "number", total: true, meaning: "messages lost on the way, all nodes" },
+  messages: { unit: "number", total: true, meaning: "total messages sent" },
+  lost: { unit: "number", total: true, meaning: "total messages lost" },
   diedNodes: {
     label: "nodes that die",
     says: "# nodes die unexpectedly",
@@ -106,7 +106,11 @@ function programTexts({ declared, watch }: Program): Readonly<Record<string, Mea
   };
 }
 
-function ownTexts({ measures, kinds = {}, program }: Own): Readonly<Record<string, MeasureText>> {
+function ownTexts({
+  measures,
+  kinds = {},
+  program,
+}: ModelDeclaration): Readonly<Record<string, MeasureText>> {
   const ofProgram = program === undefined ? {} : programTexts(program);
   return { ...measures?.named, ...kindTexts(kinds), ...ofProgram };
 }
@@ -145,7 +149,7 @@ export function recordedMeasures(run: MeasuredRun): Measure[] {
   const reached = run.protocol.measures?.reached;
   return [
     ...modelMeasures(run.protocol),
-    ...named(faultTexts(run)),
+    ...toMeasures(faultTexts(run)),
     ...(reached === undefined ? [] : spreadMeasures(reached)),
   ].filter(({ name }) => whyAbsent(name, run) === undefined);
 }
@@ -288,12 +292,12 @@ function watchedHours(
   return ms / MS_PER_HOUR;
 }
 
-const named = (texts: Readonly<Record<string, MeasureText>>): Measure[] =>
+const toMeasures = (texts: Readonly<Record<string, MeasureText>>): Measure[] =>
   Object.entries(texts).map(([name, text]) => ({ name, ...text }));
 
 /** Measures that do not depend on the model: those of every run and of every detector. */
 export const SHARED_MEASURES: ReadonlyMap<string, Measure> = new Map(
-  [...COMMON_MEASURES, ...named(DETECTOR_MEASURES)].map((measure) => [measure.name, measure]),
+  [...COMMON_MEASURES, ...toMeasures(DETECTOR_MEASURES)].map((measure) => [measure.name, measure]),
 );
 
 /** The part of a run's record from which measures are read. */

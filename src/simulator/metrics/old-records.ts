@@ -4,7 +4,7 @@
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord } from "../../records/run/record.js";
-import { answerOfRun, omittedOf, workloadOf, type AnsweredRun } from "./answer.js";
+import { answerOfRun, hiddenMeasures, workloadOf, type AnsweredRun } from "./answer.js";
 import { causesOf, type CountedCause } from "./causes.js";
 import { recordedMeasures } from "./measures.js";
 
@@ -34,7 +34,7 @@ export function withDeclarations<T extends Declared>(record: T): T {
     scenario: {
       ...scenario,
       answer: answerOfRun(run),
-      omitted: omittedOf(run),
+      omitted: hiddenMeasures(run),
       workload: workloadOf(run),
     },
     measures: { ...record.measures, ...Object.fromEntries(texts) },

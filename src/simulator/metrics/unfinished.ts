@@ -38,7 +38,7 @@ export function withUnfinished(
     );
   for (const { name, from = name, population, quantile = 0, unfinished } of measures) {
     if (unfinished === undefined || typeof measured[name] !== "number") continue;
-    const shares = unfinished.map((each) => shareIn(each) - ROUNDING);
+    const shares = unfinished.map((counter) => shareIn(counter) - ROUNDING);
     if (population === "nodes" && quantile > 0 && shares[0]! > 1 - quantile) {
       metrics[name] = null;
       metrics[from] = null;

@@ -5,7 +5,7 @@
 import { lettersOf } from "../../protocols/model.js";
 import { connectedKinds } from "../../protocols/protocol.js";
 import { formatCount, trimmed } from "../../shared/units.js";
-import { omittedOf } from "../metrics/answer.js";
+import { hiddenMeasures } from "../metrics/answer.js";
 import { whyAbsent } from "../metrics/measures.js";
 import { DELAY_TICKS_MAX, shareAbove } from "../network/latency.js";
 import type { Scenario } from "../scenario/scenario.js";
@@ -58,7 +58,10 @@ function changingCoverage(scenario: Scenario): string[] {
   const hasReturns = churn !== undefined && (churn.kind === "trace" || churn.down !== null);
   const keepsErasing = outages.some(({ stateLost, every }) => stateLost && every !== null);
   if (scenario.protocol.endless === true || !(hasReturns || keepsErasing)) return [];
-  if (whyAbsent("coverage", scenario) !== undefined || omittedOf(scenario).includes("coverage"))
+  if (
+    whyAbsent("coverage", scenario) !== undefined ||
+    hiddenMeasures(scenario).includes("coverage")
+  )
     return [];
   const cause = hasReturns
     ? "under churn, coverage counts only the nodes that are up when a trial ends"

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
-import { runUntried } from "./endless.js";
+import { runWithWatchdog } from "./endless.js";
 
 const LIMIT_MS = 200;
 
 it("stops a round with an endless loop, but not one that waits for a busy machine", async () => {
   let open = true;
-  const computes = runUntried(
+  const computes = runWithWatchdog(
     {
       async runTrial(_backend, _seed, watch) {
         while (open) {
@@ -22,7 +22,7 @@ it("stops a round with an endless loop, but not one that waits for a busy machin
   );
   await expect(computes).rejects.toThrow("infinite loop");
   open = false;
-  const waits = runUntried(
+  const waits = runWithWatchdog(
     {
       async runTrial(_backend, _seed, watch) {
         for (let turn = 0; turn < 8; turn++) {

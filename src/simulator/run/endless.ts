@@ -13,7 +13,7 @@ const ENDLESS_MS = 5000;
 const STUCK_MS = 120_000;
 
 /** @throws Hangs for an endless loop; its thread runs until the pool is closed */
-export async function runUntried(
+export async function runWithWatchdog(
   executor: Pick<TrialExecutor, "runTrial">,
   backend: BackendName,
   seed: number,
@@ -21,12 +21,14 @@ export async function runUntried(
 ): Promise<FinishedTrial> {
   const endless = Promise.withResolvers<never>();
   const workMs = workClock(1);
-  let last = -1;
+  let lastRound = -1;
   let since = { cpu: 0, clock: 0 };
   const watch = (round: number, _coverage: number, isChecking = false): void => {
     const now = { cpu: workMs(), clock: performance.now() };
-    if (round !== last || isChecking || isDebugged()) [last, since] = [round, now];
-    else if (now.cpu - since.cpu > endlessMs) {
+    if (round !== lastRound || isChecking || isDebugged()) {
+      lastRound = round;
+      since = now;
+    } else if (now.cpu - since.cpu > endlessMs) {
       const seconds = endlessMs / 1000;
       endless.reject(new Hangs(`infinite loop: a round took over ${seconds} s`));
     } else if (now.clock - since.clock > STUCK_MS) {

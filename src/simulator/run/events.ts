@@ -38,7 +38,7 @@ export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
       until: first.until! + index * at(every),
     }));
   });
-  return [...cuts, ...(outages.length > OUTAGES_MAX ? [joined(downs)] : downs)];
+  return [...cuts, ...(outages.length > OUTAGES_MAX ? [mergeSpans(downs)] : downs)];
 }
 
 function spanOf(
@@ -49,7 +49,7 @@ function spanOf(
   return { name, from: at(from), until: until === null ? null : at(until) };
 }
 
-function joined(events: readonly Event[]): Event {
+function mergeSpans(events: readonly Event[]): Event {
   const ends = events.map(({ until }) => until ?? Infinity);
   const last = Math.max(...ends);
   const from = Math.min(...events.map((event) => event.from));
@@ -75,8 +75,8 @@ function outageName(outage: Outage, nodes: number): string {
   const effect = outage.diskLost === true ? "wiped" : effectText(outage);
   if (isOfLinks(outage.effect)) return `all links ${effect}`;
   if (who.kind === "share") {
-    const of = { nodes: "", racks: " of the racks", dcs: " of the data centres" }[who.of];
-    return `${formatShare(who.share)}${of} ${effect}`;
+    const population = { nodes: "", racks: " of the racks", dcs: " of the data centres" }[who.of];
+    return `${formatShare(who.share)}${population} ${effect}`;
   }
   if (who.kind === "role")
     return `${roleName(who)} ${effect}${outage.batches === undefined ? "" : " in turn"}`;

@@ -12,8 +12,12 @@ const MS_PER_HOUR = 3_600_000;
 
 /** A measure of a trial by its name; null when the trial has no value. */
 export function measured(trial: TrialRecord, name: string): number | null {
-  const isOwn = name === "rounds" || name === "elapsedMs" || name === "nsPerNodeRound";
-  return (isOwn || name === "cpuMsPerNode" ? trial[name] : trial.metrics[name]) ?? null;
+  const isTrialField =
+    name === "rounds" ||
+    name === "elapsedMs" ||
+    name === "nsPerNodeRound" ||
+    name === "cpuMsPerNode";
+  return (isTrialField ? trial[name] : trial.metrics[name]) ?? null;
 }
 
 /** The simulated hours of a trial, during which a rare event could occur. */

@@ -39,14 +39,15 @@ function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): st
   if (partitions.some(({ first, end }) => end - first === nodes)) {
     notes.push("a partition of all nodes has no effect: no node is on the other side");
   }
-  const sparesAll = connectedKinds(protocol, parameters) === true && protocol.program === undefined;
+  const usesOnlyConnections =
+    connectedKinds(protocol, parameters) === true && protocol.program === undefined;
   if (
     network.environment?.breakAfter !== undefined &&
     connectedKinds(protocol, parameters) === false
   ) {
     notes.push("environment.breakAfter has no effect: the model has no connections");
   }
-  if (duplicateRatio > 0 && !duplicatesAll && sparesAll) {
+  if (duplicateRatio > 0 && !duplicatesAll && usesOnlyConnections) {
     notes.push(
       'environment.duplicateRatio has no effect: connections deliver each message once unless environment.duplicated is "all"',
     );
@@ -63,7 +64,7 @@ export function idleSpans(
   const isConnected = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
-  const ofHosts = [
+  const hostFaults = [
     [
       "skew",
       output?.sawSkew,
@@ -81,7 +82,7 @@ export function idleSpans(
       "the slow disk has no effect: no node began an asynchronous file operation while its disk was slow",
     ],
   ] as const;
-  for (const [kind, hasActed, note] of ofHosts)
+  for (const [kind, hasActed, note] of hostFaults)
     if (output && !hasActed && outages.some(({ effect }) => effect === kind)) add(kind, note);
   if (highestRatio(network, "duplicate") > 0) {
     if (protocol.program === undefined && isConnected && !duplicatesAll) {
@@ -164,13 +165,13 @@ function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: Trial
 function idleLinks(settings: TrialSettings, { departures, series }: TrialResult): string[] {
   const { protocol, network, parameters } = settings;
   const { connections, bandwidth, partitions = [] } = network.environment ?? {};
-  const ofConnections = [
+  const connectionSettings = [
     ...(connections === undefined || connections.state === "warm" ? [] : ["connections"]),
     ...((connections?.windowBytes ?? 0) === 0 ? [] : ["windowBytes"]),
     ...(connections?.kept === undefined ? [] : ["keptConnections"]),
     ...(bandwidth?.sharing === undefined ? [] : ["sharing"]),
   ];
-  const notes = ((departures?.connected ?? 0) > 0 ? [] : ofConnections).map(
+  const notes = ((departures?.connected ?? 0) > 0 ? [] : connectionSettings).map(
     (name) => `environment.${name} has no effect: no message went over a connection`,
   );
   if (

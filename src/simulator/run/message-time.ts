@@ -15,7 +15,7 @@ import { loadProgram } from "./own-program.js";
 /** Small enough for Go nodes to start within a second. The scenario includes a crash and message loss. */
 const NODES = 32;
 const SEED = 1;
-const WORLD = {
+const SCENARIO = {
   nodes: NODES,
   seed: SEED,
   trials: 1,
@@ -61,7 +61,7 @@ export function messageBench(id: string, root: string, file: string): MessageBen
 }
 
 async function loadVariant(file: string): Promise<MessageVariant> {
-  const { replay, messages } = await taped(file);
+  const { replay, messages } = await recordReplay(file);
   return {
     name: MESSAGE_VARIANT,
     run: () => {
@@ -72,18 +72,18 @@ async function loadVariant(file: string): Promise<MessageVariant> {
 }
 
 /** @throws Error when a node behaves differently in the replay, or gets no message */
-export async function taped(
+export async function recordReplay(
   file: string,
 ): Promise<{ readonly replay: Replay; readonly messages: number }> {
-  const known = await loadProgram(file);
-  const { state: _, ...program } = known.program!;
+  const loaded = await loadProgram(file);
+  const { state: _, ...program } = loaded.program!;
   const { module } = program;
   if (isBundle(module)) throw new Error(`${file} is not a WebAssembly module`);
   const stop = { maxRounds: isGo(module) ? PERIODS.go : PERIODS.others };
-  const scenario = await scenarioOf({ ...WORLD, stop, protocol: known.id });
+  const scenario = await scenarioOf({ ...SCENARIO, stop, protocol: loaded.id });
   // Always run to the round limit, whatever the coverage.
-  const lasting = { ...scenario.stop, coverage: Infinity };
-  const settings = { ...scenario, stop: lasting, workers: 1, observe: false };
+  const stopAtLimit = { ...scenario.stop, coverage: Infinity };
+  const settings = { ...scenario, stop: stopAtLimit, workers: 1, observe: false };
   const protocol = { ...settings.protocol, program };
   const { plan, memory } = prepareTrial(settings);
   const tape = new Tape(RECORDED_NODE);

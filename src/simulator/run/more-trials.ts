@@ -71,16 +71,16 @@ function costMs(
   const ofRumor = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
   const messageMs = protocol.measures === undefined ? ofRumor : COST_MS.message;
   const tickMs = plan.shards === 1 ? COST_MS.tickAlone : COST_MS.tickOfShard * plan.shards;
-  const isBuilt = network.graphs !== undefined;
+  const buildsGraphPerSeed = network.graphs !== undefined;
   const edges = network.topology.kind === "graph" ? network.topology.csr.targets.length : 0;
   const hasViews = isOverlay(network.description["topology"] as TopologyName);
-  const overlayRounds = hasViews ? rounds + (isBuilt ? OVERLAY_ROUNDS : 0) : 0;
+  const overlayRounds = hasViews ? rounds + (buildsGraphPerSeed ? OVERLAY_ROUNDS : 0) : 0;
   return (
     COST_MS.trial +
     ((metrics["messages"] ?? 0) + (metrics["requests"] ?? 0)) * messageMs +
     rounds * clock.periodTicks * tickMs +
     rounds * nodes * plan.bytesPerNode * COST_MS.stateByteInRound +
-    (isBuilt ? edges * COST_MS.builtEdge : 0) +
+    (buildsGraphPerSeed ? edges * COST_MS.builtEdge : 0) +
     overlayRounds * nodes * COST_MS.overlayNodeInRound
   );
 }

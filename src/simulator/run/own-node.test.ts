@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withNames } from "./own-node.js";
+import { withMeasureNames } from "./own-node.js";
 
 it("names the measure of each condition, and never takes a name twice", () => {
   const names = {
@@ -16,5 +16,7 @@ it("names the measure of each condition, and never takes a name twice", () => {
     "false alarms": "falseAlarms2",
     "to string": "toString2",
   };
-  expect(withNames(Object.keys(names)).map(({ name }) => name)).toEqual(Object.values(names));
+  expect(withMeasureNames(Object.keys(names)).map(({ name }) => name)).toEqual(
+    Object.values(names),
+  );
 });

@@ -43,15 +43,18 @@ export function checkRecordSize({
   if (protocol.endless !== true || protocol.measures === undefined) return;
   const { measures } = protocol;
   const zeros = measures.cells.map(() => 0);
-  const own = measures.derive(zeros, zeros, { nodes, parameters: Object.values(parameters) });
+  const modelSeries = measures.derive(zeros, zeros, {
+    nodes,
+    parameters: Object.values(parameters),
+  });
   const steps = stop.maxRounds * stepsPerRound(clock.kind);
   const points = Math.ceil(steps / stepsPerPoint({ protocol, clock, stop }));
-  const each = points * (SERIES + Object.keys(own).length) * backends.length;
-  if (each * trials <= NUMBERS_MAX) return;
-  const fitting = Math.floor(NUMBERS_MAX / each);
+  const numbersPerTrial = points * (SERIES + Object.keys(modelSeries).length) * backends.length;
+  if (numbersPerTrial * trials <= NUMBERS_MAX) return;
+  const fitting = Math.floor(NUMBERS_MAX / numbersPerTrial);
   throw new InputError(
     `a record holds at most ${formatCount(NUMBERS_MAX)} numbers, but ${trials} trials of ${stop.maxRounds} rounds produce ` +
-      `${formatCount(each * trials)}: ` +
+      `${formatCount(numbersPerTrial * trials)}: ` +
       `--trials ${fitting} fits`,
   );
 }

@@ -25,7 +25,7 @@ export async function runScenario(
     // A complete scenario may omit parameters too.
     const defaults = resolveParameters(scenario.protocol, {}, (field) => field);
     return runResolved(
-      { ...scenario, parameters: { ...defaults, ...defined(scenario.parameters) } },
+      { ...scenario, parameters: { ...defaults, ...withoutUndefined(scenario.parameters) } },
       hooks,
     );
   }
@@ -39,7 +39,7 @@ export async function runScenario(
 }
 
 /** Drops undefined entries, which callers expect to be treated as omitted. */
-function defined<T extends object>(entries: T | undefined): T {
+function withoutUndefined<T extends object>(entries: T | undefined): T {
   return Object.fromEntries(
     Object.entries(entries ?? {}).filter(([, value]) => value !== undefined),
   ) as T;
@@ -80,8 +80,8 @@ export async function runProtocol(
 
 async function checkedScenario(id: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
   const { parameters } = given;
-  const settings = defined(
-    isMapping(parameters) ? { ...given, parameters: defined(parameters) } : given,
+  const settings = withoutUndefined(
+    isMapping(parameters) ? { ...given, parameters: withoutUndefined(parameters) } : given,
   );
   const { parseSettings, pathText } = await import("../scenario/schema.js");
   const { scenarios } = parseSettings({ ...settings, name: "run", protocol: id }, pathText);

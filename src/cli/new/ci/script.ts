@@ -30,11 +30,11 @@ export function measureCommand(
   { build, suites, hearsay, measuresKernels }: Project,
   [first, ...others]: readonly string[],
 ): string {
-  const own = [
+  const projectFlags = [
     ...(build === undefined || measuresKernels ? [] : [`--build=${word(build)}`]),
     ...suites.map((suite) => `--suite=${word(suite)}`),
   ];
-  return [`${hearsay} ${first}`, ...own, ...others].join(" \\\n  ");
+  return [`${hearsay} ${first}`, ...projectFlags, ...others].join(" \\\n  ");
 }
 
 /** The limits of a hunt for each subject, in minutes: for a change, and on a schedule. */
@@ -42,7 +42,9 @@ const HUNT_MINUTES = { change: 3, schedule: 15 } as const;
 
 /** The limit of the whole job. It leaves time to install, and to shrink failures. */
 export function huntMinutes({ hunted }: Project): number {
-  return 15 + hunted.length * (HUNT_MINUTES.schedule + 5);
+  const installMinutes = 15;
+  const shrinkMinutes = 5;
+  return installMinutes + hunted.length * (HUNT_MINUTES.schedule + shrinkMinutes);
 }
 
 /**

@@ -11,7 +11,7 @@ import { flagOf } from "../options.js";
  * Flags to drop, with their values. The repeat runs on one machine, with the trials of the chosen
  * setting.
  */
-const DROPPED = ["--least", "--budget", "--trials", "--queue"];
+const DROPPED_FLAGS = ["--least", "--budget", "--trials", "--queue"];
 
 /**
  * @param args of `tune`
@@ -33,31 +33,34 @@ export function repeatCommand(
   const flags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
   if (flags.some((flag) => flag === undefined)) return undefined;
   // A fault from a flag is added to those of a file, so it cannot replace one.
-  const isOfFile = ({ field }: Range): boolean =>
-    field in FAULTS && !args.some((arg) => /@.*,.*@/.test(arg));
-  if (ranges.some(isOfFile)) return undefined;
-  const names = ranges.map(({ field }) => flagOf(field).split(" "));
+  // A list of faults in a flag looks like "3@5s,4@5s".
+  const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
+  if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
   const kept: string[] = [];
   for (let at = 0; at < args.length; at++) {
     const [name = "", inline] = args[at]!.split(/=(.*)/s);
     const value = inline ?? args[at + 1] ?? "";
-    const isSwept = names.some(
-      ([flag, parameter]) =>
-        flag === name &&
-        (flag !== "--set" || value.startsWith(`${parameter}=`)) &&
-        (!(flag.slice(2) in FAULTS) || value.includes(",")),
-    );
-    if (!isSwept && !DROPPED.includes(name)) kept.push(args[at]!);
+    const isSwept = ranges.some((range) => setsRange(name, value, range));
+    if (!isSwept && !DROPPED_FLAGS.includes(name)) kept.push(args[at]!);
     else if (inline === undefined) at++;
   }
-  const chosen = new Map(flags.map((flag) => [flag!.join(" "), flag!]));
+  const uniqueFlags = new Map(flags.map((flag) => [flag!.join(" "), flag!]));
   return commandText([
     "run",
     ...kept.slice(1),
-    ...[...chosen.values()].flat(),
+    ...[...uniqueFlags.values()].flat(),
     "--trials",
     `${trials}`,
   ]);
+}
+
+/** Whether the flag `name` with this value gave the range its values. */
+function setsRange(name: string, value: string, { field }: Range): boolean {
+  const [flag, parameter] = flagOf(field).split(" ");
+  if (flag !== name) return false;
+  if (flag === "--set") return value.startsWith(`${parameter}=`);
+  const isFault = flag.slice("--".length) in FAULTS;
+  return !isFault || value.includes(",");
 }
 
 function flagWith(
@@ -66,7 +69,7 @@ function flagWith(
   { network = {} }: PlainSettings,
 ): string[] | undefined {
   const flag = flagOf(field);
-  if (flag.startsWith("--set ")) return ["--set", `${flag.slice(6)}=${value}`];
+  if (flag.startsWith("--set ")) return ["--set", `${flag.slice("--set ".length)}=${value}`];
   if (flag.startsWith("--latency")) {
     const latency = network.latency ?? "round";
     const fields = readersOf(NETWORK, "latency", latency);

@@ -63,7 +63,7 @@ export async function runSweep(
   if (runs.size > 0) {
     context.note(`continuing: ${runs.size} of ${tasks.length} combinations are already done`);
   }
-  const stopped = await context.watch(
+  const earlyExit = await context.watch(
     (watched) =>
       runRemaining(sweep, tasks, runs, {
         ...watched,
@@ -75,7 +75,7 @@ export async function runSweep(
       }),
     "stopping; the same command continues from here",
   );
-  if (stopped !== EXIT.interrupted) await checkSwept(tasks, runs);
+  if (earlyExit !== EXIT.interrupted) await checkSwept(tasks, runs);
   const command = commandText(context.args);
   const { title } = suite;
   const record = sweepRecord({ title, command, environment, ranges, tasks, runs });
@@ -91,7 +91,7 @@ export async function runSweep(
     );
   }
   const exit = goalExit(goals, flags.strict === true) || (isUnjudged ? EXIT.undecided : EXIT.fine);
-  return { ...result, exit: result.exit ?? stopped ?? exit };
+  return { ...result, exit: result.exit ?? earlyExit ?? exit };
 }
 
 /** Runners are other machines and run several trials at once, so only a local sweep is timed. */
@@ -100,8 +100,8 @@ function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): Swee
     throw new InputError(
       "a sweep over --workers benchmarks this machine, so it cannot be used with --queue",
     );
-  const isWanted = sweepsWorkers(sweep) || tasks.some(({ scenario }) => asksForTime(scenario));
-  return isWanted && queue === undefined ? tasks.map(timedTask) : tasks;
+  const needsTiming = sweepsWorkers(sweep) || tasks.some(({ scenario }) => asksForTime(scenario));
+  return needsTiming && queue === undefined ? tasks.map(timedTask) : tasks;
 }
 
 function isTimed(tasks: readonly SweepTask[]): boolean {

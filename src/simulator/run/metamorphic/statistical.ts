@@ -53,17 +53,20 @@ function resolutionOf({ scenario }: Run, name: string): number {
 /** @param errors extra tolerance, in standard errors */
 function differingMean(one: Run, other: Run, errors: number): string | undefined {
   for (const name of mainNames(one)) {
-    const all = valuesOf(one, name);
-    const others = valuesOf(other, name);
+    const baseValues = valuesOf(one, name);
+    const changedValues = valuesOf(other, name);
     // The standard error of a difference of two counts of n trials is at most sqrt(n / 2).
-    if (Math.abs(all.length - others.length) > errors * Math.sqrt(one.trials.length / 2))
-      return `${others.length} of ${other.trials.length} trials have a ${name}, not ${all.length}`;
-    if (all.length === 0 || others.length === 0) continue;
-    const a = meanOf(all);
-    const b = meanOf(others);
-    const chance = errors === 0 ? 0 : errors * Math.hypot(a.error, b.error);
-    const slight = SHARE_MAX * Math.max(Math.abs(a.mean), Math.abs(b.mean));
-    if (Math.abs(a.mean - b.mean) > slight + resolutionOf(one, name) + chance)
+    if (
+      Math.abs(baseValues.length - changedValues.length) >
+      errors * Math.sqrt(one.trials.length / 2)
+    )
+      return `${changedValues.length} of ${other.trials.length} trials have a ${name}, not ${baseValues.length}`;
+    if (baseValues.length === 0 || changedValues.length === 0) continue;
+    const a = meanOf(baseValues);
+    const b = meanOf(changedValues);
+    const noise = errors === 0 ? 0 : errors * Math.hypot(a.error, b.error);
+    const tolerance = SHARE_MAX * Math.max(Math.abs(a.mean), Math.abs(b.mean));
+    if (Math.abs(a.mean - b.mean) > tolerance + resolutionOf(one, name) + noise)
       return `the mean ${name} is ${Number(b.mean.toPrecision(3))}, not ${Number(a.mean.toPrecision(3))}`;
   }
   return undefined;

@@ -43,8 +43,8 @@ const ERRORS_MAX = 5;
 /** The transmission time of a typical message on the slow link in `fastMessage`. */
 const NARROW_MS = 200;
 
-const half = { from: 0, share: 0.5 };
-const narrow = { queueMs: 60_000 };
+const HALF_OF_NODES = { from: 0, share: 0.5 };
+const LONG_QUEUE = { queueMs: 60_000 };
 /** Network conditions that are severe enough to affect any protocol that sends messages. */
 const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
   loss: { network: { lossRatio: LOSS } },
@@ -53,20 +53,20 @@ const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environm
       const { example } = EFFECTS[effect];
       return [
         `a ${FAULTS[effect].words[0]}`,
-        { environment: { outages: [{ ...half, effect, ...example }] } },
+        { environment: { outages: [{ ...HALF_OF_NODES, effect, ...example }] } },
       ];
     }),
   ),
   churn: { environment: { churn: { law: "exponential", session: 5, downtime: 5 } } },
-  "a partition": { environment: { partitions: [half] } },
+  "a partition": { environment: { partitions: [HALF_OF_NODES] } },
   "a one-way partition": {
-    environment: { partitions: [{ ...half, direction: "out" }] },
+    environment: { partitions: [{ ...HALF_OF_NODES, direction: "out" }] },
   },
   "a datagram partition": {
-    environment: { partitions: [{ ...half, transport: "datagrams" }] },
+    environment: { partitions: [{ ...HALF_OF_NODES, transport: "datagrams" }] },
   },
-  "an uplink": { environment: { ...narrow, uplinkKbps: 0.5 } },
-  "a downlink": { environment: { ...narrow, downlinkKbps: 0.5 } },
+  "an uplink": { environment: { ...LONG_QUEUE, uplinkKbps: 0.5 } },
+  "a downlink": { environment: { ...LONG_QUEUE, downlinkKbps: 0.5 } },
   "a handshake": { environment: { connections: "new", handshakeRtts: 20 } },
 };
 
@@ -121,23 +121,23 @@ class Trials {
   }
 
   /**
-   * @param later added to the seed
+   * @param seedOffset added to the seed
    * @returns undefined when the settings are refused
    */
-  async with(added: Settings, later = 0): Promise<Trial | undefined> {
-    const trial = await this.scenarioWith(added, later);
+  async with(added: Settings, seedOffset = 0): Promise<Trial | undefined> {
+    const trial = await this.scenarioWith(added, seedOffset);
     return (
       trial && unlessRefused(async () => ({ ...trial, result: await this.#run(trial.scenario) }))
     );
   }
 
-  scenarioWith(added: Settings, later = 0): Promise<Omit<Trial, "result"> | undefined> {
+  scenarioWith(added: Settings, seedOffset = 0): Promise<Omit<Trial, "result"> | undefined> {
     const { network, seed = 0 } = this.#plain;
     const settings = {
       ...this.#plain,
       ...added,
       network: { ...network, ...added.network },
-      seed: seed + later,
+      seed: seed + seedOffset,
     };
     return unlessRefused(async () => ({
       settings,
@@ -145,8 +145,8 @@ class Trials {
     }));
   }
 
-  async plainDigest(later: number): Promise<string | undefined> {
-    return (this.#digests[later] ??= (await this.with({}, later))?.result.digest);
+  async plainDigest(seedOffset: number): Promise<string | undefined> {
+    return (this.#digests[seedOffset] ??= (await this.with({}, seedOffset))?.result.digest);
   }
 }
 
@@ -156,11 +156,11 @@ function messagesOf({ series }: TrialResult): number {
 
 async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | undefined> {
   for (const [name, added] of Object.entries(SURROUNDINGS)) {
-    for (let later = 0; later < SEEDS; later++) {
-      const trial = await trials.with(added, later);
+    for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++) {
+      const trial = await trials.with(added, seedOffset);
       if (trial === undefined || idleSettings(trial.scenario, trial.result).length > 0) break;
-      if (trial.result.digest !== (await trials.plainDigest(later))) break;
-      if (later === SEEDS - 1)
+      if (trial.result.digest !== (await trials.plainDigest(seedOffset))) break;
+      if (seedOffset === SEEDS - 1)
         return {
           difference: `the result with ${name} is the same as without, and no note explains why`,
           settings: trial.settings,
@@ -232,10 +232,10 @@ async function fastMessage(
 ): Promise<BrokenSurrounding | undefined> {
   const { rumor } = scenario.protocol.wireBytes(scenario.parameters);
   const { datagrams, connected, bytes } = result.departures!;
-  const usual = Math.max(1, rumor, bytes / (datagrams + connected) || 0);
-  const kbps = (8 * usual) / NARROW_MS;
+  const typicalBytes = Math.max(1, rumor, bytes / (datagrams + connected) || 0);
+  const kbps = (8 * typicalBytes) / NARROW_MS;
   for (const link of ["uplinkKbps", "downlinkKbps"]) {
-    const narrowed = await trials.scenarioWith({ environment: { ...narrow, [link]: kbps } });
+    const narrowed = await trials.scenarioWith({ environment: { ...LONG_QUEUE, [link]: kbps } });
     if (narrowed === undefined) continue;
     const { early } = await watch(narrowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
     if (early === undefined) continue;

@@ -29,8 +29,8 @@ export function packLosses(
   // A timestamp is the round plus 2 on a round clock, and the tick plus 1 on an event clock.
   const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
   // A partial partition cuts no node off.
-  const whole = partitions.filter(({ others }) => others === undefined);
-  const ranges = whole.flatMap((cut) =>
+  const fullPartitions = partitions.filter(({ others }) => others === undefined);
+  const ranges = fullPartitions.flatMap((cut) =>
     cut.outage === undefined
       ? [cut]
       : rangesOf(hits!, cut.outage).map((ids) => ({ ...cut, ...ids })),
@@ -41,12 +41,12 @@ export function packLosses(
     from: time.stepOf(stampOf(from)),
     until: Math.min(time.steps + 1, time.stepOf(stampOf(until))),
   }));
-  const most = lostAt.reduce((max, count) => Math.max(max, count), 0);
+  const lostMax = lostAt.reduce((max, count) => Math.max(max, count), 0);
   return {
     ...(changes === undefined ? {} : packChanges(changes, time)),
     cuts: cuts.filter(({ from, until }) => from < until),
     lost: pack(Uint8Array.from(lostAt, (count) => Math.min(count, LOST_MAX))),
-    lostMax: most,
+    lostMax: lostMax,
   };
 }
 

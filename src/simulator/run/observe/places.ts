@@ -7,6 +7,7 @@ const HUNDREDTHS = 100;
 
 export function packPlaces(places: readonly CityPlace[] | undefined): Pick<Picture, "places"> {
   if (places === undefined) return {};
+  // Three arrays in a row: u32 nodes, i16 latitudes and i16 longitudes, both in hundredths of a degree.
   const bytes = new DataView(new ArrayBuffer(8 * places.length));
   places.forEach(({ lat, lon, nodes }, index) => {
     bytes.setUint32(4 * index, nodes, true);

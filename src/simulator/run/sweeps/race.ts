@@ -54,7 +54,7 @@ export class Race {
   readonly #trials: RaceTrial[][];
   readonly #begun: number[];
   #standings: Standing[];
-  #first = 0;
+  #nextUntried = 0;
 
   constructor(options: RaceOptions) {
     this.#options = options;
@@ -65,7 +65,8 @@ export class Race {
 
   /** The next trial that decides something; undefined when nothing is left to decide. */
   next(): { readonly setting: number; readonly trial: number } | undefined {
-    const setting = this.#first < this.#options.settings ? this.#first++ : this.#wanted();
+    const setting =
+      this.#nextUntried < this.#options.settings ? this.#nextUntried++ : this.#nextSetting();
     return setting === undefined ? undefined : { setting, trial: this.#begun[setting]!++ };
   }
 
@@ -110,17 +111,17 @@ export class Race {
     const choice = this.choice();
     const limit = choice === undefined ? Infinity : this.#rank(choice);
     return this.standings().filter(
-      (each) => each.state === "undecided" && this.#least(each) < limit,
+      (each) => each.state === "undecided" && this.#lowestPlausibleRank(each) < limit,
     );
   }
 
-  #wanted(): number | undefined {
+  #nextSetting(): number | undefined {
     const { trialsMin, trialsMax } = this.#options;
     const choice = this.choice();
-    const canHave = ({ setting, goals }: Standing): boolean =>
+    const mayRunAgain = ({ setting, goals }: Standing): boolean =>
       this.#begun[setting]! < (goals.some(isBeyondTrials) ? trialsMin : trialsMax);
     const [rival] = this.rivals()
-      .filter(canHave)
+      .filter(mayRunAgain)
       .sort(
         (a, b) =>
           this.#rank(a) - this.#rank(b) || this.#begun[a.setting]! - this.#begun[b.setting]!,
@@ -131,7 +132,10 @@ export class Race {
     // Otherwise try another passing setting whose cost is statistically tied with the choice.
     return this.standings()
       .filter(
-        (each) => each.state === "met" && each !== choice && this.#least(each) < this.#rank(choice),
+        (each) =>
+          each.state === "met" &&
+          each !== choice &&
+          this.#lowestPlausibleRank(each) < this.#rank(choice),
       )
       .find(({ setting }) => this.#begun[setting]! < trialsMin)?.setting;
   }
@@ -141,7 +145,7 @@ export class Race {
   }
 
   /** Lowest cost that is consistent with the trials of a setting. */
-  #least(standing: Standing): number {
+  #lowestPlausibleRank(standing: Standing): number {
     const { setting, cost } = standing;
     if (cost === null) return this.#trials[setting]!.length === 0 ? -Infinity : Infinity;
     const error = (this.#spread() * Math.abs(cost)) / Math.sqrt(this.#trials[setting]!.length);
@@ -166,25 +170,25 @@ export class Race {
     const trials = this.#trials[setting]!;
     const costs = trials.map(({ cost }) => cost);
     const known = costs.filter((cost) => cost !== null);
-    const isWhole = known.length === trials.length && trials.length > 0;
+    const hasAllCosts = known.length === trials.length && trials.length > 0;
     const goals = judgeGoals(this.#options.goals, trials, LOOK_LEVEL).map((result) =>
-      this.#atLook(result),
+      this.#withMinimumTrials(result),
     );
     return {
       setting,
       trials: trials.length,
-      cost: isWhole ? meanInterval(known).mean : null,
-      state: trials.length === 0 ? "undecided" : isWhole ? worstState(goals) : "missed",
+      cost: hasAllCosts ? meanInterval(known).mean : null,
+      state: trials.length === 0 ? "undecided" : hasAllCosts ? worstState(goals) : "missed",
       goals,
     };
   }
 
-  #atLook(result: GoalResult): GoalResult {
+  #withMinimumTrials(result: GoalResult): GoalResult {
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
     // An early miss is final if a node died, or if the goal is on the mean or on the worst trial.
     const worst = result.comparison.startsWith("<") ? "max" : "min";
-    const isLasting = result.nodeDied === true || result.of === "mean" || result.of === worst;
-    if ((result.state === "missed" && isLasting) || isBeyondTrials(result)) return result;
+    const isFinal = result.nodeDied === true || result.of === "mean" || result.of === worst;
+    if ((result.state === "missed" && isFinal) || isBeyondTrials(result)) return result;
     if (result.state === "undecided" && result.trialsNeeded === undefined) return result;
     const trialsNeeded = Math.max(this.#options.trialsMin, result.trialsNeeded ?? 0);
     return { ...result, state: "undecided", trialsNeeded };

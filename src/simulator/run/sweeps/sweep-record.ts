@@ -33,7 +33,11 @@ export function sweepRecord(finished: FinishedSweep): SweepRecord {
     const run = finished.runs.get(task.key);
     if (run === undefined) return [];
     return [
-      { ...run, values: task.values, scenario: differing(first, scenarioRecord(task.scenario)) },
+      {
+        ...run,
+        values: task.values,
+        scenario: differingFields(first, scenarioRecord(task.scenario)),
+      },
     ];
   });
   return {
@@ -63,10 +67,10 @@ export function sweepRecord(finished: FinishedSweep): SweepRecord {
 /** Values for optional entries that the first scenario has and another lacks. */
 const UNSET: Partial<ScenarioRecord> = { endless: false, events: [] };
 
-function differing(first: ScenarioRecord, other: ScenarioRecord): Partial<ScenarioRecord> {
-  const [base, own] = [first, other].map((each) => ({ ...UNSET, ...each }));
-  const entries = Object.entries(own!).filter(
-    ([name, value]) => !isDeepStrictEqual(value, base![name as keyof ScenarioRecord]),
+function differingFields(first: ScenarioRecord, other: ScenarioRecord): Partial<ScenarioRecord> {
+  const base = { ...UNSET, ...first };
+  const entries = Object.entries({ ...UNSET, ...other }).filter(
+    ([name, value]) => !isDeepStrictEqual(value, base[name as keyof ScenarioRecord]),
   );
   return Object.fromEntries(entries);
 }

@@ -28,14 +28,14 @@ export async function runSweepTasks(
   signal?: AbortSignal,
   runTrials: RunTrials = runSideBySide,
 ): Promise<void> {
-  const open = tasks.map((task) => ({
+  const pending = tasks.map((task) => ({
     task,
     planned: task.scenario.trials,
     begun: 0,
     finished: 0,
     trials: [] as TrialRecord[],
   }));
-  type PendingTask = (typeof open)[number];
+  type PendingTask = (typeof pending)[number];
   interface Wanted {
     readonly scenario: Scenario;
     readonly trial: number;
@@ -43,13 +43,13 @@ export async function runSweepTasks(
   }
   const trialCount = sum(tasks, ({ scenario }) => scenario.trials);
   const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
-  let fresh = 0;
-  const isLeft = (each: PendingTask): boolean => each.begun < each.planned;
+  let nextUnstarted = 0;
+  const hasTrialsLeft = (each: PendingTask): boolean => each.begun < each.planned;
   const next = (last: Wanted | undefined): Wanted | undefined => {
     // Prefer the slot's previous scenario, to reuse its memory. Otherwise start a new scenario, and when none are left,
     // help with an unfinished one.
-    const own = last !== undefined && isLeft(last.of) ? last.of : undefined;
-    const of = own ?? open[fresh++] ?? open.find(isLeft);
+    const previous = last !== undefined && hasTrialsLeft(last.of) ? last.of : undefined;
+    const of = previous ?? pending[nextUnstarted++] ?? pending.find(hasTrialsLeft);
     return of === undefined ? undefined : { scenario: of.task.scenario, trial: of.begun++, of };
   };
   await runTrials<Wanted>(tasks[0]?.scenario.workers ?? 1, {
