@@ -105,48 +105,48 @@ export function toU32(value: f64): u32 {
  */
 export function raiseU32(to: u32, from: u32, count: u32): u32 {
   let raised = i32x4.splat(0);
-  const whole = to + ((count & ~3) << 2);
+  const vectorsEnd = to + ((count & ~3) << 2);
   let at = to;
   let other = from;
-  for (; at < whole; at += 16) {
-    const own = v128.load(at);
-    const most = i32x4.max_u(own, v128.load(other));
-    raised = v128.or(raised, v128.xor(own, most));
+  for (; at < vectorsEnd; at += 16) {
+    const current = v128.load(at);
+    const most = i32x4.max_u(current, v128.load(other));
+    raised = v128.or(raised, v128.xor(current, most));
     v128.store(at, most);
     other += 16;
   }
-  let rest: u32 = v128.any_true(raised) ? 1 : 0;
+  let hasChanged: u32 = v128.any_true(raised) ? 1 : 0;
   for (const end = to + (count << 2); at < end; at += 4) {
     if (load<u32>(other) > load<u32>(at)) {
       store<u32>(at, load<u32>(other));
-      rest = 1;
+      hasChanged = 1;
     }
     other += 4;
   }
-  return rest;
+  return hasChanged;
 }
 /** The same for floats. */
 export function raiseF32(to: u32, from: u32, count: u32): u32 {
   let raised = i32x4.splat(0);
-  const whole = to + ((count & ~3) << 2);
+  const vectorsEnd = to + ((count & ~3) << 2);
   let at = to;
   let other = from;
-  for (; at < whole; at += 16) {
-    const own = v128.load(at);
-    const most = f32x4.pmax(own, v128.load(other));
-    raised = v128.or(raised, v128.xor(own, most));
+  for (; at < vectorsEnd; at += 16) {
+    const current = v128.load(at);
+    const most = f32x4.pmax(current, v128.load(other));
+    raised = v128.or(raised, v128.xor(current, most));
     v128.store(at, most);
     other += 16;
   }
-  let rest: u32 = v128.any_true(raised) ? 1 : 0;
+  let hasChanged: u32 = v128.any_true(raised) ? 1 : 0;
   for (const end = to + (count << 2); at < end; at += 4) {
     if (load<f32>(other) > load<f32>(at)) {
       store<f32>(at, load<f32>(other));
-      rest = 1;
+      hasChanged = 1;
     }
     other += 4;
   }
-  return rest;
+  return hasChanged;
 }
 /** Copies `bytes` bytes; the ranges may overlap. */
 export function copy(to: u32, from: u32, bytes: u32): void {

@@ -7,8 +7,8 @@
  */
 
 /** 2^32: a threshold is the share of a column that its own item has, in units of 2^-32. */
-const WHOLE: f64 = 4294967296;
-const FULL: u32 = 0xffffffff;
+const COLUMN_UNITS: f64 = 4294967296;
+const FULL_COLUMN: u32 = 0xffffffff;
 
 /**
  * Builds the table of `count` weights: u32[2 * count], threshold and alias of each column.
@@ -25,30 +25,30 @@ export function aliasBuild(weightsAt: u32, tableAt: u32, count: u32, scratchAt: 
   let heavyAt = scratchAt + (count << 2) - 4;
   // When no item is heavy, all are equal except for rounding errors, and each fills its own column.
   if (heavyAt < lightsEnd) {
-    for (let i: u32 = 0; i < count; i++) setColumn(tableAt, i, FULL, i);
+    for (let i: u32 = 0; i < count; i++) setColumn(tableAt, i, FULL_COLUMN, i);
     return;
   }
   let heavy = load<u32>(heavyAt);
   // The part of the heavy item that is not in a column yet, as a number of columns.
-  let rest = load<f64>(weightsAt + (heavy << 3)) * columnsPerWeight;
+  let heavyLeft = load<f64>(weightsAt + (heavy << 3)) * columnsPerWeight;
   while (lightAt < lightsEnd && heavyAt > lightsEnd) {
     // When the heavy item has less than a column left, the next heavy item fills this column up. Otherwise the heavy
     // item fills up the column of a light one. The code uses masks, because a processor cannot predict which case comes
-    // next.
-    const ends = u32(rest < 1);
-    const mask = 0 - ends;
+    // next: `a ^ ((a ^ b) & mask)` is b if the heavy item is spent, and a otherwise.
+    const isHeavySpent = u32(heavyLeft < 1);
+    const mask = 0 - isHeavySpent;
     const light = load<u32>(lightAt);
-    const next = load<u32>(heavyAt - 4);
-    const incoming = light ^ ((light ^ next) & mask);
+    const nextHeavy = load<u32>(heavyAt - 4);
+    const incoming = light ^ ((light ^ nextHeavy) & mask);
     const part = load<f64>(weightsAt + (incoming << 3)) * columnsPerWeight;
     const column = light ^ ((light ^ heavy) & mask);
-    const restPart = thresholdOf(rest);
-    const lightPart = thresholdOf(part);
-    heavy ^= (heavy ^ next) & mask;
-    setColumn(tableAt, column, lightPart ^ ((lightPart ^ restPart) & mask), heavy);
-    rest += part - 1;
-    heavyAt -= ends << 2;
-    lightAt += 4 - (ends << 2);
+    const heavyThreshold = thresholdOf(heavyLeft);
+    const lightThreshold = thresholdOf(part);
+    heavy ^= (heavy ^ nextHeavy) & mask;
+    setColumn(tableAt, column, lightThreshold ^ ((lightThreshold ^ heavyThreshold) & mask), heavy);
+    heavyLeft += part - 1;
+    heavyAt -= isHeavySpent << 2;
+    lightAt += 4 - (isHeavySpent << 2);
   }
   for (; lightAt < lightsEnd; lightAt += 4) {
     const light = load<u32>(lightAt);
@@ -56,18 +56,18 @@ export function aliasBuild(weightsAt: u32, tableAt: u32, count: u32, scratchAt: 
     setColumn(tableAt, light, thresholdOf(part), heavy);
   }
   for (; heavyAt > lightsEnd; heavyAt -= 4) {
-    const next = load<u32>(heavyAt - 4);
-    setColumn(tableAt, heavy, rest < 1 ? thresholdOf(rest) : FULL, next);
-    rest += load<f64>(weightsAt + (next << 3)) * columnsPerWeight - 1;
-    heavy = next;
+    const nextHeavy = load<u32>(heavyAt - 4);
+    setColumn(tableAt, heavy, heavyLeft < 1 ? thresholdOf(heavyLeft) : FULL_COLUMN, nextHeavy);
+    heavyLeft += load<f64>(weightsAt + (nextHeavy << 3)) * columnsPerWeight - 1;
+    heavy = nextHeavy;
   }
   // The last heavy item fills a whole column, except for rounding errors.
-  setColumn(tableAt, heavy, FULL, heavy);
+  setColumn(tableAt, heavy, FULL_COLUMN, heavy);
 }
 
 /** A part of a column in units of 2^-32, modulo 2^32; parts are below 2^31. */
 function thresholdOf(part: f64): u32 {
-  return <u32><i64>(part * WHOLE);
+  return <u32><i64>(part * COLUMN_UNITS);
 }
 
 /**

@@ -89,7 +89,7 @@ export function stableAddUnseen(
   filterAt: u32, cells: u32, probes: u32, most: u32, fade: u32, seed: u32, before: u32,
   hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
-  const rest = restOnes(fade & 15);
+  const tailOnes = firstOnes(fade & 15);
   let unseen: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
@@ -98,7 +98,7 @@ export function stableAddUnseen(
       fresh |= u32(load<u8>(filterAt + placeBelow(low, high, probe, cells)) == 0);
     }
     const start = <u32>((<u64>mixed(seed + (before + i) * GOLDEN) * <u64>cells) >>> 32);
-    lower(filterAt, cells, start, fade, rest);
+    fadeCells(filterAt, cells, start, fade, tailOnes);
     for (let probe: u32 = 0; probe < probes; probe++) {
       store<u8>(filterAt + placeBelow(low, high, probe, cells), <u8>most);
     }
@@ -129,22 +129,22 @@ export function stableQuery(
 }
 
 /** 1 in the first `count` bytes, 0 in the others. */
-function restOnes(count: u32): v128 {
+function firstOnes(count: u32): v128 {
   const places = i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
   return v128.and(i8x16.lt_u(places, i8x16.splat(<i8>count)), i8x16.splat(1));
 }
 
 /**
  * Decrements `fade` cells starting at `start`, saturating at 0 and wrapping around. Away from the filter's end, it
- * handles 16 cells at a time; `rest` masks the last vector.
+ * handles 16 cells at a time; `tailOnes` masks the last vector.
  */
-function lower(filterAt: u32, cells: u32, start: u32, fade: u32, rest: v128): void {
+function fadeCells(filterAt: u32, cells: u32, start: u32, fade: u32, tailOnes: v128): void {
   if (start + fade + 15 < cells) {
     let at = filterAt + start;
     for (const end = at + (fade & ~15); at < end; at += 16) {
       v128.store(at, i8x16.sub_sat_u(v128.load(at), i8x16.splat(1)));
     }
-    v128.store(at, i8x16.sub_sat_u(v128.load(at), rest));
+    v128.store(at, i8x16.sub_sat_u(v128.load(at), tailOnes));
     return;
   }
   let cell = start;

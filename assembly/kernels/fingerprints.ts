@@ -9,18 +9,19 @@ import { xxh64High, xxh64Of8 } from "./xxhash";
 const KICKS_MAX: u32 = 500;
 const GOLDEN: u32 = 0x9e3779b9;
 
-function scaled(word: u32, bound: u32): u32 {
+/** Maps a word to 0 .. bound - 1. */
+function scaleBelow(word: u32, bound: u32): u32 {
   return <u32>((<u64>word * <u64>bound) >>> 32);
 }
 
 /** 1 .. 2^bits - 1: 0 stands for an empty slot. */
 function cuckooFingerprint(low: u32, bits: u32): u32 {
-  return 1 + scaled(low, (<u32>1 << bits) - 1);
+  return 1 + scaleBelow(low, (<u32>1 << bits) - 1);
 }
 
 /** The other bucket of a fingerprint. Applied twice it returns the first bucket, for any number of buckets. */
 function otherBucket(bucket: u32, fingerprint: u32, buckets: u32): u32 {
-  const sum = scaled(fingerprint * GOLDEN, buckets);
+  const sum = scaleBelow(fingerprint * GOLDEN, buckets);
   return sum >= bucket ? sum - bucket : sum + buckets - bucket;
 }
 
@@ -38,6 +39,7 @@ function slotWith(filterAt: u32, bucket: u32, bits: u32, value: u32): u32 {
   // SWAR zero test: the lowest bit set in the result marks the first slot of x that is zero.
   if (bits == 8) {
     const x = load<u32>(filterAt + (bucket << 2)) ^ (value * 0x01010101);
+    // Bit 39 stands for a fifth slot, so that the result is 4 when none matches.
     return <u32>ctz<u64>(<u64>((x - 0x01010101) & ~x & 0x80808080) | 0x8000000000) >>> 3;
   }
   const x = load<u64>(filterAt + (bucket << 3)) ^ (<u64>value * 0x0001000100010001);
@@ -68,35 +70,35 @@ export function cuckooInsert(
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     const fingerprint = cuckooFingerprint(low, bits);
-    const first = scaled(high, buckets);
+    const first = scaleBelow(high, buckets);
     if (replaceInBucket(filterAt, first, bits, 0, fingerprint) == 1) continue;
     const second = otherBucket(first, fingerprint, buckets);
     if (replaceInBucket(filterAt, second, bits, 0, fingerprint) == 1) continue;
-    if (kick(filterAt, buckets, bits, fingerprint, second, low, pathAt) == 0) return i;
+    if (insertByEviction(filterAt, buckets, bits, fingerprint, second, low, pathAt) == 0) return i;
   }
   return count;
 }
 
 /** Moves fingerprints to their other buckets until one finds a free slot. Undoes all moves when none does. */
-function kick(
-  filterAt: u32, buckets: u32, bits: u32, homeless: u32, start: u32, seed: u32, pathAt: u32,
+function insertByEviction(
+  filterAt: u32, buckets: u32, bits: u32, carried: u32, start: u32, seed: u32, pathAt: u32,
 ): u32 {
   let bucket = start, state = seed;
   for (let step: u32 = 0; step < KICKS_MAX; step++) {
     state = state * 1664525 + 1013904223; // Numerical Recipes; only its two top bits are used
     const slot = (bucket << 2) + (state >>> 30);
     const moved = slotValue(filterAt, slot, bits);
-    setSlot(filterAt, slot, bits, homeless);
+    setSlot(filterAt, slot, bits, carried);
     store<u32>(pathAt + (step << 2), slot);
-    homeless = moved;
-    bucket = otherBucket(bucket, homeless, buckets);
-    if (replaceInBucket(filterAt, bucket, bits, 0, homeless) == 1) return 1;
+    carried = moved;
+    bucket = otherBucket(bucket, carried, buckets);
+    if (replaceInBucket(filterAt, bucket, bits, 0, carried) == 1) return 1;
   }
   for (let step = KICKS_MAX; step > 0; step--) {
     const slot = load<u32>(pathAt + ((step - 1) << 2));
     const moved = slotValue(filterAt, slot, bits);
-    setSlot(filterAt, slot, bits, homeless);
-    homeless = moved;
+    setSlot(filterAt, slot, bits, carried);
+    carried = moved;
   }
   return 0;
 }
@@ -111,7 +113,7 @@ export function cuckooRemove(
   let found: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const fingerprint = cuckooFingerprint(load<u32>(hashesAt + (i << 3)), bits);
-    const first = scaled(load<u32>(hashesAt + (i << 3), 4), buckets);
+    const first = scaleBelow(load<u32>(hashesAt + (i << 3), 4), buckets);
     if (replaceInBucket(filterAt, first, bits, fingerprint, 0) == 1) found++;
     else {
       const second = otherBucket(first, fingerprint, buckets);
@@ -131,7 +133,7 @@ export function cuckooQuery(
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const fingerprint = cuckooFingerprint(load<u32>(hashesAt + (i << 3)), bits);
-    const first = scaled(load<u32>(hashesAt + (i << 3), 4), buckets);
+    const first = scaleBelow(load<u32>(hashesAt + (i << 3), 4), buckets);
     const second = otherBucket(first, fingerprint, buckets);
     const hit = u32(
       slotWith(filterAt, first, bits, fingerprint) < 4 ||
@@ -147,7 +149,7 @@ export function cuckooQuery(
  * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
  * slots.
  */
-function seeded(at: u32, seed: u32): u64 {
+function seededHash(at: u32, seed: u32): u64 {
   if (seed == 0) return load<u64>(at);
   const low = xxh64Of8(load<u32>(at), load<u32>(at, 4), seed, 0);
   return <u64>low | (<u64>xxh64High() << 32);
@@ -159,12 +161,12 @@ function fingerprintOf(hash: u64): u32 {
 
 /** The slot in one third of an xor filter. The thirds use the hash bits from 63, 42 and 21 downwards. */
 function xorPlace(hash: u64, third: u32, part: u32): u32 {
-  return part * third + scaled(<u32>rotl<u64>(hash, 32 + 21 * part), third);
+  return part * third + scaleBelow(<u32>rotl<u64>(hash, 32 + 21 * part), third);
 }
 
 /** Place in the first of three neighbouring segments; `starts` = segments times their length. */
 function fuseStart(hash: u64, starts: u32): u32 {
-  return scaled(<u32>(hash >>> 32), starts);
+  return scaleBelow(<u32>(hash >>> 32), starts);
 }
 
 function fusePlace(hash: u64, start: u32, length: u32, part: u32): u32 {
@@ -182,7 +184,7 @@ export function xorPlaces(
   hashesAt: u32, count: u32, seed: u32, third: u32, placesAt: u32, printsAt: u32,
 ): void {
   for (let i: u32 = 0; i < count; i++) {
-    const hash = seeded(hashesAt + (i << 3), seed);
+    const hash = seededHash(hashesAt + (i << 3), seed);
     const at = placesAt + i * 12;
     store<u32>(at, xorPlace(hash, third, 0));
     store<u32>(at, xorPlace(hash, third, 1), 4);
@@ -199,7 +201,7 @@ export function fusePlaces(
   hashesAt: u32, count: u32, seed: u32, length: u32, starts: u32, placesAt: u32, printsAt: u32,
 ): void {
   for (let i: u32 = 0; i < count; i++) {
-    const hash = seeded(hashesAt + (i << 3), seed);
+    const hash = seededHash(hashesAt + (i << 3), seed);
     const start = fuseStart(hash, starts);
     const at = placesAt + i * 12;
     store<u32>(at, start);
@@ -222,9 +224,9 @@ export function peelTriples(
   const queueAt = scratchAt + (slots << 3), orderAt = queueAt + (slots << 2);
   for (let key: u32 = 0; key < count; key++) {
     const at = placesAt + key * 12;
-    link(scratchAt, load<u32>(at), key, 1);
-    link(scratchAt, load<u32>(at, 4), key, 1);
-    link(scratchAt, load<u32>(at, 8), key, 1);
+    updateSlot(scratchAt, load<u32>(at), key, 1);
+    updateSlot(scratchAt, load<u32>(at, 4), key, 1);
+    updateSlot(scratchAt, load<u32>(at, 8), key, 1);
   }
   let waiting: u32 = 0, peeled: u32 = 0;
   for (let slot: u32 = 0; slot < slots; slot++) {
@@ -240,14 +242,14 @@ export function peelTriples(
     peeled++;
     for (let place: u32 = 0; place < 12; place += 4) {
       const other = load<u32>(placesAt + key * 12 + place);
-      if (link(scratchAt, other, key, -1) == 1) store<u32>(queueAt + (waiting++ << 2), other);
+      if (updateSlot(scratchAt, other, key, -1) == 1) store<u32>(queueAt + (waiting++ << 2), other);
     }
   }
   if (peeled != count) return 0;
   for (; peeled > 0; peeled--) {
     const key = load<u32>(orderAt + ((peeled - 1) << 2));
     const at = placesAt + key * 12;
-    const print = <u32>load<u8>(printsAt + key) ^ threeXored(
+    const print = <u32>load<u8>(printsAt + key) ^ xorOfSlots(
       filterAt, load<u32>(at), load<u32>(at, 4), load<u32>(at, 8),
     );
     store<u8>(filterAt + load<u32>(queueAt + ((peeled - 1) << 2)), <u8>print);
@@ -259,7 +261,7 @@ export function peelTriples(
  * Adds or removes a key at a slot. The slot stores the number of its keys and their XOR.
  * @returns number of keys at the slot
  */
-function link(linksAt: u32, slot: u32, key: u32, by: i32): u32 {
+function updateSlot(linksAt: u32, slot: u32, key: u32, by: i32): u32 {
   const at = linksAt + (slot << 3);
   const keys = load<u32>(at) + by;
   store<u32>(at, keys);
@@ -267,7 +269,7 @@ function link(linksAt: u32, slot: u32, key: u32, by: i32): u32 {
   return keys;
 }
 
-function threeXored(filterAt: u32, a: u32, b: u32, c: u32): u32 {
+function xorOfSlots(filterAt: u32, a: u32, b: u32, c: u32): u32 {
   return <u32>load<u8>(filterAt + a) ^ <u32>load<u8>(filterAt + b) ^ <u32>load<u8>(filterAt + c);
 }
 
@@ -280,11 +282,11 @@ export function xorQuery(
 ): u32 {
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
-    const hash = seeded(hashesAt + (i << 3), seed);
-    const held = threeXored(
+    const hash = seededHash(hashesAt + (i << 3), seed);
+    const stored = xorOfSlots(
       filterAt, xorPlace(hash, third, 0), xorPlace(hash, third, 1), xorPlace(hash, third, 2),
     );
-    const hit = u32(held == fingerprintOf(hash));
+    const hit = u32(stored == fingerprintOf(hash));
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
   }
@@ -296,12 +298,12 @@ export function fuseQuery(
 ): u32 {
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
-    const hash = seeded(hashesAt + (i << 3), seed);
+    const hash = seededHash(hashesAt + (i << 3), seed);
     const start = fuseStart(hash, starts);
-    const held = threeXored(
+    const stored = xorOfSlots(
       filterAt, start, fusePlace(hash, start, length, 1), fusePlace(hash, start, length, 2),
     );
-    const hit = u32(held == fingerprintOf(hash));
+    const hit = u32(stored == fingerprintOf(hash));
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
   }

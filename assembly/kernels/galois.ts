@@ -17,7 +17,7 @@ export function gfTimesTable(tableAt: u32, factorAt: u32, bits: u32): void {
   let image = load<u64>(factorAt);
   for (let bit: u32 = 0; bit < bits; bit++) {
     addImage(tableAt, bit, image);
-    image = doubled(image, bits, modulus);
+    image = timesX(image, bits, modulus);
   }
 }
 
@@ -30,23 +30,23 @@ export function gfSquareTable(tableAt: u32, bits: u32): void {
   let image: u64 = 1;
   for (let bit: u32 = 0; bit < bits; bit++) {
     addImage(tableAt, bit, image);
-    image = doubled(doubled(image, bits, modulus), bits, modulus);
+    image = timesX(timesX(image, bits, modulus), bits, modulus);
   }
 }
 
 /** to[i] = map(from[i]) for u64[count]; the two may be the same. */
 export function gfMap(toAt: u32, fromAt: u32, count: u32, tableAt: u32): void {
-  const skip = fromAt - toAt;
+  const sourceOffset = fromAt - toAt;
   for (let p = toAt, end = toAt + (count << 3); p < end; p += 8) {
-    store<u64>(p, mapped(load<u64>(p + skip), tableAt));
+    store<u64>(p, applyMap(load<u64>(p + sourceOffset), tableAt));
   }
 }
 
 /** to[i] += map(from[i]) for u64[count]. */
 export function gfMapAdd(toAt: u32, fromAt: u32, count: u32, tableAt: u32): void {
-  const skip = fromAt - toAt;
+  const sourceOffset = fromAt - toAt;
   for (let p = toAt, end = toAt + (count << 3); p < end; p += 8) {
-    store<u64>(p, load<u64>(p) ^ mapped(load<u64>(p + skip), tableAt));
+    store<u64>(p, load<u64>(p) ^ applyMap(load<u64>(p + sourceOffset), tableAt));
   }
 }
 
@@ -73,15 +73,15 @@ export function gfInvert(outAt: u32, aAt: u32, bits: u32, squareAt: u32): void {
   let k: u32 = 1;
   for (let shift = 30 - clz(last); i32(shift) >= 0; shift--) {
     let raised = power;
-    for (let i: u32 = 0; i < k; i++) raised = mapped(raised, squareAt);
+    for (let i: u32 = 0; i < k; i++) raised = applyMap(raised, squareAt);
     power = product(power, raised, bits, modulus);
     k <<= 1;
     if (((last >>> shift) & 1) != 0) {
-      power = product(mapped(power, squareAt), a, bits, modulus);
+      power = product(applyMap(power, squareAt), a, bits, modulus);
       k++;
     }
   }
-  store<u64>(outAt, mapped(power, squareAt));
+  store<u64>(outAt, applyMap(power, squareAt));
 }
 
 /**
@@ -118,11 +118,11 @@ export function gfSyndromes(
   const end = syndromesAt + (capacity << 3);
   for (let i: u32 = 0; i < count; i++) {
     let power = load<u64>(elementsAt + (i << 3));
-    store<u64>(powerAt, mapped(power, squareAt));
+    store<u64>(powerAt, applyMap(power, squareAt));
     gfTimesTable(tableAt, powerAt, bits);
     for (let p = syndromesAt; p < end; p += 8) {
       store<u64>(p, load<u64>(p) ^ power);
-      power = mapped(power, tableAt);
+      power = applyMap(power, tableAt);
     }
   }
 }
@@ -133,15 +133,15 @@ function modulusOf(bits: u32): u64 {
   return bits == 32 ? 0x10000008d : 0x1009; // x^32 + x^7 + x^3 + x^2 + 1, x^12 + x^3 + 1
 }
 
-/** Times x. */
-function doubled(a: u64, bits: u32, modulus: u64): u64 {
+/** Multiplies by x, and subtracts the modulus if the top coefficient overflows. */
+function timesX(a: u64, bits: u32, modulus: u64): u64 {
   return (a << 1) ^ (modulus & (0 - (a >>> (bits - 1))));
 }
 
 function product(a: u64, b: u64, bits: u32, modulus: u64): u64 {
   let result: u64 = 0;
   for (let bit = bits - 1; i32(bit) >= 0; bit--) {
-    result = doubled(result, bits, modulus) ^ (a & (0 - ((b >>> bit) & 1)));
+    result = timesX(result, bits, modulus) ^ (a & (0 - ((b >>> bit) & 1)));
   }
   return result;
 }
@@ -157,17 +157,17 @@ function addImage(tableAt: u32, bit: u32, image: u64): void {
 }
 
 /** Applies a linear map by XORing one table entry per nibble. */
-function mapped(element: u64, tableAt: u32): u64 {
-  const low = mappedHalf(<u32>element, tableAt);
+function applyMap(element: u64, tableAt: u32): u64 {
+  const low = applyMapToHalf(<u32>element, tableAt);
   const high = <u32>(element >>> 32);
-  return high == 0 ? low : low ^ mappedHalf(high, tableAt + 8 * WINDOW_BYTES);
+  return high == 0 ? low : low ^ applyMapToHalf(high, tableAt + 8 * WINDOW_BYTES);
 }
 
 /**
- * XORs pairwise, for a dependency chain of three steps instead of seven. Latency matters: each power needs the previous
- * one.
+ * Looks up the eight nibbles of a word; `& 0x78` leaves a nibble times 8, the byte offset of its entry. It XORs
+ * pairwise, for a dependency chain of three steps instead of seven. Latency matters: each power needs the previous one.
  */
-function mappedHalf(half: u32, tableAt: u32): u64 {
+function applyMapToHalf(half: u32, tableAt: u32): u64 {
   const a =
     load<u64>(tableAt + ((half << 3) & 0x78)) ^ load<u64>(tableAt + ((half >>> 1) & 0x78), 128);
   const b =

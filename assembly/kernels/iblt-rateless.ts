@@ -9,6 +9,10 @@ import { xxh64Of8, xxh64High } from "./xxhash";
 /** Multiplier of the paper's generator, state * MULTIPLIER mod 2^64 (yangl1996/riblt mapping.go). */
 const MULTIPLIER: u64 = 0xda942042e4dd58b5;
 const SOURCE_BYTES: u32 = 24;
+/** Byte offsets of the fields of a source that follow its id. */
+const SOURCE_STATE: u32 = 8;
+const SOURCE_NEXT: u32 = 16;
+const SOURCE_CHECK: u32 = 20;
 /** Index of a symbol that no sequence reaches. */
 const NEVER: f64 = 4294967295.0;
 
@@ -34,19 +38,19 @@ export function ratelessEncode(
   const counts = i32x4.replace_lane(i32x4.splat(0), 0, sign);
   const base = cellsAt - (start << 4);
   for (let source = sourcesAt; source < sourcesEnd; source += SOURCE_BYTES) {
-    if (load<u32>(source, 16) >= end) continue;
+    if (load<u32>(source, SOURCE_NEXT) >= end) continue;
     // The index stays a double. Conversions would double the time from one symbol to the next.
-    let next = <f64>load<u32>(source, 16);
-    let state = load<u64>(source, 8);
-    const sums = i64x2(<u64>load<u32>(source, 20) << 32, load<u64>(source));
+    let next = <f64>load<u32>(source, SOURCE_NEXT);
+    let state = load<u64>(source, SOURCE_STATE);
+    const sums = i64x2(<u64>load<u32>(source, SOURCE_CHECK) << 32, load<u64>(source));
     do {
-      const cell = base + (wordOf(next) << 4);
+      const cell = base + (wholeToU32(next) << 4);
       v128.store(cell, i32x4.add(v128.xor(v128.load(cell), sums), counts));
       state *= MULTIPLIER;
-      next = after(next, state);
+      next = nextSymbol(next, state);
     } while (next < last);
-    store<u64>(source, state, 8);
-    store<u32>(source, wordOf(min(next, NEVER)), 16);
+    store<u64>(source, state, SOURCE_STATE);
+    store<u32>(source, wholeToU32(min(next, NEVER)), SOURCE_NEXT);
   }
 }
 
@@ -65,11 +69,12 @@ export function ratelessDecode(
   seed: u32,
 ): u32 {
   const last = <f64>end;
-  for (let known = from + 1; known <= end; known++) {
-    store<u32>(stackAt, known - 1);
+  for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
+    store<u32>(stackAt, symbolsUsed - 1);
+    // Peel: remove the id of a pure symbol from all its symbols, and push those that become pure.
     for (let depth: u32 = 1; depth != 0; ) {
       const cell = cellsAt + (load<u32>(stackAt + (--depth << 2)) << 4);
-      if (!holdsOne(cell, seed)) continue;
+      if (!isPure(cell, seed)) continue;
       const sums = v128.load(cell);
       const isPlus = load<i32>(cell) == 1;
       const counts = v128.and(sums, i64x2(0xffffffff, 0));
@@ -83,38 +88,38 @@ export function ratelessDecode(
       let state = hash;
       let next: f64 = 0;
       while (next < last) {
-        const index = wordOf(next);
+        const index = wholeToU32(next);
         const other = cellsAt + (index << 4);
         const left = i32x4.sub(v128.xor(v128.load(other), mask), counts);
         v128.store(other, left);
         // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
         const rest = i32x4.extract_lane(left, 0);
-        if (isOne(rest) && index < known && depth < end && isSound(other, seed)) {
+        if (isPlusOrMinusOne(rest) && index < symbolsUsed && depth < end && checksumMatches(other, seed)) {
           store<u32>(stackAt + (depth++ << 2), index);
         }
         state *= MULTIPLIER;
-        next = after(next, state);
+        next = nextSymbol(next, state);
       }
       const source = (isPlus ? plusAt : minusAt) + found * SOURCE_BYTES;
-      writeSource(source, id, hash, wordOf(min(next, NEVER)));
-      store<u64>(source, state, 8);
+      writeSource(source, id, hash, wholeToU32(min(next, NEVER)));
+      store<u64>(source, state, SOURCE_STATE);
     }
-    if (!v128.any_true(v128.load(cellsAt))) return known;
+    if (!v128.any_true(v128.load(cellsAt))) return symbolsUsed;
   }
   return 0;
 }
 
-function holdsOne(cell: u32, seed: u32): bool {
-  return isOne(load<i32>(cell)) && isSound(cell, seed);
+/** A symbol is pure when it holds exactly one id. */
+function isPure(cell: u32, seed: u32): bool {
+  return isPlusOrMinusOne(load<i32>(cell)) && checksumMatches(cell, seed);
 }
 
-/** 1 or -1. */
-function isOne(count: i32): bool {
+function isPlusOrMinusOne(count: i32): bool {
   return ((count + 1) & ~2) == 0;
 }
 
 /** Whether the checksum matches the id sum, as it does in a cell with a single id. */
-function isSound(cell: u32, seed: u32): bool {
+function checksumMatches(cell: u32, seed: u32): bool {
   return <u32>hashOf(load<u64>(cell, 8), seed) == load<u32>(cell, 4);
 }
 
@@ -126,22 +131,22 @@ function hashOf(id: u64, seed: u32): u64 {
 /** Writes a source with a new generator. The check is the low word of the hash. */
 function writeSource(source: u32, id: u64, hash: u64, next: u32): void {
   store<u64>(source, id);
-  store<u64>(source, hash, 8);
-  store<u32>(source, next, 16);
-  store<u32>(source, <u32>hash, 20);
+  store<u64>(source, hash, SOURCE_STATE);
+  store<u32>(source, next, SOURCE_NEXT);
+  store<u32>(source, <u32>hash, SOURCE_CHECK);
 }
 
 /**
  * The symbol after `index`: skips ceil((index + 1.5) * (2^32 / sqrt(state + 1) - 1)), at least one. The state becomes a
  * double from its two halves. That rounds once, like a conversion, but without a branch for the top bit.
  */
-function after(index: f64, state: u64): f64 {
+function nextSymbol(index: f64, state: u64): f64 {
   const value = <f64>(<u32>(state >>> 32)) * 4294967296.0 + <f64>(<u32>state);
   const skip = ceil((index + 1.5) * (4294967296.0 / sqrt(value + 1.0) - 1.0));
   return index + (skip > 1.0 ? skip : 1.0);
 }
 
 /** Converts an integer-valued double to u32. Adding 2^52 leaves the value in the low mantissa bits. */
-function wordOf(value: f64): u32 {
+function wholeToU32(value: f64): u32 {
   return <u32>reinterpret<u64>(value + 4503599627370496.0);
 }

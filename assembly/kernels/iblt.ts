@@ -27,7 +27,7 @@ export function ibltAdd(
     let part = tableAt;
     let word = check;
     for (let i: u32 = 0; i < hashes; i++) {
-      const cell = part + (below(mixed(word), partCells) << CELL_SHIFT);
+      const cell = part + (scaleBelow(mixWord(word), partCells) << CELL_SHIFT);
       v128.store(cell, i32x4.add(v128.xor(v128.load(cell), sums), counts));
       part += partCells << CELL_SHIFT;
       word += step;
@@ -77,15 +77,16 @@ export function ibltPeel(
       const check = xxh64Of8(idLow, idHigh, seed, 0);
       const step = xxh64High();
       if (check != load<u32>(cell, 4)) continue;
+      // Guard against a chance match of the checksum: the id must also map to this cell.
       const part = index / partCells;
-      if (below(mixed(check + part * step), partCells) + part * partCells != index) continue;
+      if (scaleBelow(mixWord(check + part * step), partCells) + part * partCells != index) continue;
       if (found == cells) return found;
       const sums = v128.load(cell);
       v128.store(outAt + (found++ << CELL_SHIFT), sums);
       let firstOfPart: u32 = 0;
       let word = check;
       for (let i: u32 = 0; i < hashes; i++) {
-        const other = firstOfPart + below(mixed(word), partCells);
+        const other = firstOfPart + scaleBelow(mixWord(word), partCells);
         const at = tableAt + (other << CELL_SHIFT);
         const v = v128.load(at);
         v128.store(at, v128.shuffle<i32>(i32x4.sub(v, sums), v128.xor(v, sums), 0, 5, 6, 7));
@@ -105,7 +106,7 @@ function isSingle(cell: u32): bool {
 }
 
 /** Finaliser of MurmurHash3. The words of an id differ by a constant, and still give unrelated cells. */
-function mixed(word: u32): u32 {
+function mixWord(word: u32): u32 {
   let h = word;
   h = (h ^ (h >>> 16)) * 0x85ebca6b;
   h = (h ^ (h >>> 13)) * 0xc2b2ae35;
@@ -113,6 +114,6 @@ function mixed(word: u32): u32 {
 }
 
 /** `word` scaled from 0 .. 2^32 - 1 to 0 .. bound - 1. */
-function below(word: u32, bound: u32): u32 {
+function scaleBelow(word: u32, bound: u32): u32 {
   return <u32>((<u64>word * <u64>bound) >>> 32);
 }

@@ -10,9 +10,9 @@ import { threefry, threefrySecond } from "./random";
 const ORDER: u32 = 0xd0000000;
 /** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
 const ROUNDS: u32 = 8;
-const ROUNDS_OF_FEW: u32 = 16;
-/** Smaller sizes need ROUNDS_OF_FEW. */
-const FEW: u32 = 64;
+const SMALL_SIZE_ROUNDS: u32 = 16;
+/** Smaller sizes need SMALL_SIZE_ROUNDS. */
+const SMALL_SIZE: u32 = 64;
 
 /**
  * Image of `index` under the permutation of (key0, key1).
@@ -20,8 +20,8 @@ const FEW: u32 = 64;
  * @param index 0 .. size - 1
  */
 export function permute(index: u32, size: u32, key0: u32, key1: u32): u32 {
-  const lefts = leftsOf(size);
-  return walk(index, size, lefts, (size - 1) / lefts + 1, key0, key1);
+  const leftRange = leftRangeOf(size);
+  return cycleWalk(index, size, leftRange, (size - 1) / leftRange + 1, key0, key1);
 }
 
 /**
@@ -32,32 +32,32 @@ export function permute(index: u32, size: u32, key0: u32, key1: u32): u32 {
 export function permuteRun(
   outAt: u32, first: u32, count: u32, size: u32, key0: u32, key1: u32,
 ): void {
-  const lefts = leftsOf(size);
-  const rights = (size - 1) / lefts + 1;
-  if (size < FEW) {
+  const leftRange = leftRangeOf(size);
+  const rightRange = (size - 1) / leftRange + 1;
+  if (size < SMALL_SIZE) {
     for (let k: u32 = 0; k < count; k++) {
-      store<u32>(outAt + (k << 2), walk(first + k, size, lefts, rights, key0, key1));
+      store<u32>(outAt + (k << 2), cycleWalk(first + k, size, leftRange, rightRange, key0, key1));
     }
     return;
   }
-  const allRights = i32x4.splat(rights);
+  const allRights = i32x4.splat(rightRange);
   const end = outAt + (count << 2);
   // A word holds a pair, the left side in its high half. No side has more than 2^16 values.
   for (let k: u32 = 0; k < count; k += 4) {
-    const row = (first + k) / rights;
-    const right = i32x4.add(i32x4.splat(first + k - row * rights), i32x4(0, 1, 2, 3));
+    const row = (first + k) / rightRange;
+    const right = i32x4.add(i32x4.splat(first + k - row * rightRange), i32x4(0, 1, 2, 3));
     // Four consecutive indices may wrap into the next row of pairs.
     const left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
-    v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), reducedLanes(right, allRights)));
+    v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), wrapAroundLanes(right, allRights)));
   }
   // Rounds depend on each other, so run each round over all pairs before the next, swapping the halves.
   for (let round: u32 = 0; round < ROUNDS; round++) {
     const keys = i32x4.splat(key0 + round * (key1 | 1));
-    const bounds = i32x4.splat((round & 1) == 0 ? lefts : rights);
+    const bounds = i32x4.splat((round & 1) == 0 ? leftRange : rightRange);
     for (let at = outAt; at < end; at += 16) {
       const moved = i32x4.shl(v128.load(at), 16);
-      const sum = i32x4.add(i32x4.shr_u(v128.load(at), 16), belowLanes(i32x4.add(i32x4.shr_u(moved, 16), keys), bounds));
-      v128.store(at, v128.or(moved, reducedLanes(sum, bounds)));
+      const sum = i32x4.add(i32x4.shr_u(v128.load(at), 16), hashBelowLanes(i32x4.add(i32x4.shr_u(moved, 16), keys), bounds));
+      v128.store(at, v128.or(moved, wrapAroundLanes(sum, bounds)));
     }
   }
   for (let at = outAt; at < end; at += 16) {
@@ -66,14 +66,14 @@ export function permuteRun(
   }
   for (let at = outAt; at < end; at += 4) {
     const image = load<u32>(at);
-    if (image >= size) store<u32>(at, walk(image, size, lefts, rights, key0, key1));
+    if (image >= size) store<u32>(at, cycleWalk(image, size, leftRange, rightRange, key0, key1));
   }
 }
 
 /** The index whose image under the permutation of (key0, key1) is `image`. */
 export function permuteInverse(image: u32, size: u32, key0: u32, key1: u32): u32 {
-  const lefts = leftsOf(size);
-  return walkBack(image, size, lefts, (size - 1) / lefts + 1, key0, key1);
+  const leftRange = leftRangeOf(size);
+  return cycleWalkBack(image, size, leftRange, (size - 1) / leftRange + 1, key0, key1);
 }
 
 /**
@@ -86,12 +86,12 @@ export function permuteInverse(image: u32, size: u32, key0: u32, key1: u32): u32
 export function orderedPeers(
   outAt: u32, from: u32, count: u32, bound: u32, seed: u32, epoch: u32, position: u32,
 ): void {
-  const lefts = leftsOf(bound);
-  const rights = (bound - 1) / lefts + 1;
+  const leftRange = leftRangeOf(bound);
+  const rightRange = (bound - 1) / leftRange + 1;
   for (let i: u32 = 0; i < count; i++) {
     const node = from + i;
     const key0 = threefry(seed, ORDER, epoch, node);
-    const rank = walk(position, bound, lefts, rights, key0, threefrySecond());
+    const rank = cycleWalk(position, bound, leftRange, rightRange, key0, threefrySecond());
     store<u32>(outAt + (i << 2), rank + u32(rank >= node));
   }
 }
@@ -102,13 +102,13 @@ export function orderedPeers(
  * @param nodesAt  u32[count rounded up to 4]
  */
 export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u32, seed: u32): void {
-  const lefts = leftsOf(bound);
-  const rights = (bound - 1) / lefts + 1;
+  const leftRange = leftRangeOf(bound);
+  const rightRange = (bound - 1) / leftRange + 1;
   for (let k: u32 = 0; k < count; k += 4) {
     const at = placesAt + (k << 2);
     const nodes = v128.load(nodesAt + (k << 2));
-    const ranks = rankLanes(at, nodesAt + (k << 2), bound, lefts, rights, seed);
-    if (bound >= FEW && i32x4.all_true(i32x4.lt_u(ranks, i32x4.splat(bound)))) {
+    const ranks = rankLanes(at, nodesAt + (k << 2), bound, leftRange, rightRange, seed);
+    if (bound >= SMALL_SIZE && i32x4.all_true(i32x4.lt_u(ranks, i32x4.splat(bound)))) {
       v128.store(at, i32x4.sub(ranks, i32x4.ge_u(ranks, nodes)));
       continue;
     }
@@ -119,24 +119,24 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
   }
 }
 
-/** The first iteration of `walk` for four nodes, each with its own key and position. Results may be out of range. */
-function rankLanes(placesAt: u32, nodesAt: u32, bound: u32, lefts: u32, rights: u32, seed: u32): v128 {
+/** The first iteration of `cycleWalk` for four nodes, each with its own key and position. Results may be out of range. */
+function rankLanes(placesAt: u32, nodesAt: u32, bound: u32, leftRange: u32, rightRange: u32, seed: u32): v128 {
   let left = i32x4.splat(0);
   let right = left;
   let keys = left;
   let steps = left;
   for (let lane: u32 = 0; lane < 16; lane += 4) {
     const place = load<u32>(placesAt + lane);
-    left = pushed(left, (place % bound) / rights);
-    right = pushed(right, (place % bound) % rights);
-    keys = pushed(keys, threefry(seed, ORDER, place / bound, load<u32>(nodesAt + lane)));
-    steps = pushed(steps, threefrySecond() | 1);
+    left = shiftIn(left, (place % bound) / rightRange);
+    right = shiftIn(right, (place % bound) % rightRange);
+    keys = shiftIn(keys, threefry(seed, ORDER, place / bound, load<u32>(nodesAt + lane)));
+    steps = shiftIn(steps, threefrySecond() | 1);
   }
-  return walkLanes(left, right, i32x4.splat(lefts), i32x4.splat(rights), keys, steps);
+  return feistelLanes(left, right, i32x4.splat(leftRange), i32x4.splat(rightRange), keys, steps);
 }
 
 /** Drops the first lane, and appends a word. */
-function pushed(lanes: v128, word: u32): v128 {
+function shiftIn(lanes: v128, word: u32): v128 {
   return v128.shuffle<i32>(lanes, i32x4.splat(word), 1, 2, 3, 4);
 }
 
@@ -166,72 +166,73 @@ export function orderedNeighbours(
   }
 }
 
-/** Number of left halves. With (size - 1) / lefts + 1 right halves, fewer than `lefts` pairs are out of range. */
-function leftsOf(size: u32): u32 {
+/** Number of left halves. With ceil(size / leftRange) right halves, fewer than `leftRange` pairs are out of range. */
+function leftRangeOf(size: u32): u32 {
   return <u32>Math.ceil(Math.sqrt(<f64>size));
 }
 
-function walk(index: u32, size: u32, lefts: u32, rights: u32, key0: u32, key1: u32): u32 {
+/** Applies the Feistel network until the result is below `size`. An index is left * rightRange + right. */
+function cycleWalk(index: u32, size: u32, leftRange: u32, rightRange: u32, key0: u32, key1: u32): u32 {
   const step = key1 | 1;
-  const rounds = size < FEW ? ROUNDS_OF_FEW : ROUNDS;
+  const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   do {
-    let left = index / rights;
-    let right = index - left * rights;
+    let left = index / rightRange;
+    let right = index - left * rightRange;
     let key = key0;
     for (let round: u32 = 0; round < rounds; round += 2) {
-      left = reduced(left + below(right + key, lefts), lefts);
+      left = wrapAround(left + hashBelow(right + key, leftRange), leftRange);
       key += step;
-      right = reduced(right + below(left + key, rights), rights);
+      right = wrapAround(right + hashBelow(left + key, rightRange), rightRange);
       key += step;
     }
-    index = left * rights + right;
+    index = left * rightRange + right;
   } while (index >= size);
   return index;
 }
 
-/** One step of walk for four pairs, for sizes from FEW on. */
-function walkLanes(left: v128, right: v128, lefts: v128, rights: v128, keys: v128, steps: v128): v128 {
+/** One iteration of cycleWalk for four pairs, for sizes from SMALL_SIZE on. */
+function feistelLanes(left: v128, right: v128, leftRange: v128, rightRange: v128, keys: v128, steps: v128): v128 {
   for (let round: u32 = 0; round < ROUNDS; round += 2) {
-    left = reducedLanes(i32x4.add(left, belowLanes(i32x4.add(right, keys), lefts)), lefts);
+    left = wrapAroundLanes(i32x4.add(left, hashBelowLanes(i32x4.add(right, keys), leftRange)), leftRange);
     keys = i32x4.add(keys, steps);
-    right = reducedLanes(i32x4.add(right, belowLanes(i32x4.add(left, keys), rights)), rights);
+    right = wrapAroundLanes(i32x4.add(right, hashBelowLanes(i32x4.add(left, keys), rightRange)), rightRange);
     keys = i32x4.add(keys, steps);
   }
-  return i32x4.add(i32x4.mul(left, rights), right);
+  return i32x4.add(i32x4.mul(left, rightRange), right);
 }
 
-/** The steps of walk in reverse. */
-function walkBack(image: u32, size: u32, lefts: u32, rights: u32, key0: u32, key1: u32): u32 {
+/** The steps of cycleWalk in reverse. */
+function cycleWalkBack(image: u32, size: u32, leftRange: u32, rightRange: u32, key0: u32, key1: u32): u32 {
   const step = key1 | 1;
-  const rounds = size < FEW ? ROUNDS_OF_FEW : ROUNDS;
+  const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   do {
-    let left = image / rights;
-    let right = image - left * rights;
+    let left = image / rightRange;
+    let right = image - left * rightRange;
     let key = key0 + step * (rounds - 1);
     for (let round: u32 = 0; round < rounds; round += 2) {
-      right = reduced(right + rights - below(left + key, rights), rights);
+      right = wrapAround(right + rightRange - hashBelow(left + key, rightRange), rightRange);
       key -= step;
-      left = reduced(left + lefts - below(right + key, lefts), lefts);
+      left = wrapAround(left + leftRange - hashBelow(right + key, leftRange), leftRange);
       key -= step;
     }
-    image = left * rights + right;
+    image = left * rightRange + right;
   } while (image >= size);
   return image;
 }
 
 /** `sum` modulo `size`, for a sum below 2 * size, without a branch. */
-function reduced(sum: i32, size: i32): u32 {
+function wrapAround(sum: i32, size: i32): u32 {
   const less = sum - size;
   return less + (size & (less >> 31));
 }
 
 /** The same for four sums. */
-function reducedLanes(sums: v128, sizes: v128): v128 {
+function wrapAroundLanes(sums: v128, sizes: v128): v128 {
   return i32x4.min_u(sums, i32x4.sub(sums, sizes));
 }
 
-/** `below` for four words. */
-function belowLanes(words: v128, bounds: v128): v128 {
+/** `hashBelow` for four words. */
+function hashBelowLanes(words: v128, bounds: v128): v128 {
   let mixed = i32x4.mul(v128.xor(words, i32x4.shr_u(words, 16)), i32x4.splat(0x7feb352d));
   mixed = i32x4.mul(v128.xor(mixed, i32x4.shr_u(mixed, 15)), i32x4.splat(0x846ca68b));
   mixed = v128.xor(mixed, i32x4.shr_u(mixed, 16));
@@ -241,7 +242,7 @@ function belowLanes(words: v128, bounds: v128): v128 {
 }
 
 /** A value below `bound`; the word is mixed by lowbias32 (Wellons 2018, Hash Prospector). */
-function below(word: u32, bound: u32): u32 {
+function hashBelow(word: u32, bound: u32): u32 {
   word = (word ^ (word >>> 16)) * 0x7feb352d;
   word = (word ^ (word >>> 15)) * 0x846ca68b;
   return <u32>((<u64>(word ^ (word >>> 16)) * <u64>bound) >>> 32);

@@ -49,13 +49,14 @@ export function pickNeighbours(
   wordsAt: u32, callersAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, slot: u32, fanout: u32, seed: u32, round: u32,
   first: u32,
 ): void {
+  // The first loop replaces each word by the address of its neighbour, or of this zero word. The second loads from there.
   const zeroAt = callersAt + 128;
   store<u32>(zeroAt, 0);
   const slots = i32x4.splat(slot), fanouts = i32x4.splat(fanout), targets = i32x4.splat(targetsAt);
   const zeros = i32x4.splat(zeroAt), bits = i32x4(1, 2, 4, 8);
   for (let word: u32 = 0; word < 128; word += 4) {
     const callers = load<u32>(callersAt + word);
-    let having: u32 = 0;
+    let remainingCallers: u32 = 0;
     for (let lane: u32 = 0; lane < 32; lane += 4) {
       const at = (word << 5) + (lane << 2);
       if (callers == 0) {
@@ -66,19 +67,23 @@ export function pickNeighbours(
       const degrees = i32x4.sub(v128.load(endsAt + at), starts);
       const low = i64x2.extmul_low_i32x4_u(v128.load(wordsAt + at), degrees);
       const high = i64x2.extmul_high_i32x4_u(v128.load(wordsAt + at), degrees);
-      const calls = v128.and(i32x4.eq(v128.and(i32x4.splat(callers >>> lane), bits), bits), i32x4.gt_s(degrees, slots));
-      const chooses = i32x4.gt_s(degrees, fanouts);
-      const places = v128.bitselect(v128.shuffle<i32>(low, high, 1, 3, 5, 7), slots, chooses);
-      v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeros, calls));
-      having |= <u32>i32x4.bitmask(calls) << lane;
+      const isCalling = v128.and(i32x4.eq(v128.and(i32x4.splat(callers >>> lane), bits), bits), i32x4.gt_s(degrees, slots));
+      // A node with no more neighbours than the fanout calls each in turn.
+      const isSampled = i32x4.gt_s(degrees, fanouts);
+      const places = v128.bitselect(v128.shuffle<i32>(low, high, 1, 3, 5, 7), slots, isSampled);
+      v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeros, isCalling));
+      remainingCallers |= <u32>i32x4.bitmask(isCalling) << lane;
       // The exact rejection threshold needs a division. It is below the degree, so test against that first.
-      const rests = v128.shuffle<i32>(low, high, 0, 2, 4, 6);
-      const unsure = v128.and(v128.and(calls, chooses), i32x4.lt_u(rests, degrees));
-      if (v128.any_true(unsure)) {
-        replaceBiased(wordsAt + at, startsAt + at, endsAt + at, targetsAt, rests, unsure, seed, NEIGHBOUR | slot, round, first + (at >>> 2));
+      const lowProducts = v128.shuffle<i32>(low, high, 0, 2, 4, 6);
+      const mayBeBiased = v128.and(v128.and(isCalling, isSampled), i32x4.lt_u(lowProducts, degrees));
+      if (v128.any_true(mayBeBiased)) {
+        replaceBiased(
+          wordsAt + at, startsAt + at, endsAt + at, targetsAt, lowProducts, mayBeBiased, seed, NEIGHBOUR | slot, round,
+          first + (at >>> 2),
+        );
       }
     }
-    store<u32>(callersAt + word, having);
+    store<u32>(callersAt + word, remainingCallers);
   }
   // These loads miss the cache. A separate loop lets them overlap.
   for (let at = wordsAt; at < wordsAt + 4096; at += 8) {
@@ -89,15 +94,15 @@ export function pickNeighbours(
 
 /** Resamples those marked lanes whose low product word shows that the sample is biased. */
 function replaceBiased(
-  edgesAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, rests: v128, marked: v128, seed: u32, purpose: u32, round: u32,
+  edgesAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, lowProducts: v128, marked: v128, seed: u32, purpose: u32, round: u32,
   node: u32,
 ): void {
   for (let lane: u32 = 0; lane < 4; lane++) {
     const start = load<u32>(startsAt + (lane << 2));
     const degree = load<u32>(endsAt + (lane << 2)) - start;
-    if (((i32x4.bitmask(marked) >>> lane) & 1) != 0 && <u32>i32x4.extract_lane(rests, 0) < rejectBelow(degree)) {
+    if (((i32x4.bitmask(marked) >>> lane) & 1) != 0 && <u32>i32x4.extract_lane(lowProducts, 0) < rejectBelow(degree)) {
       store<u32>(edgesAt + (lane << 2), targetsAt + ((start + drawBelow(seed, purpose, round, node + lane, degree)) << 2));
     }
-    rests = v128.shuffle<i32>(rests, rests, 1, 2, 3, 0);
+    lowProducts = v128.shuffle<i32>(lowProducts, lowProducts, 1, 2, 3, 0);
   }
 }

@@ -13,6 +13,9 @@ import { addF64 } from "../memory";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../runtime/peers/peer-words";
 import { LOST, PUSHED, REPLIED } from "../runtime/layout/round-counts";
 
+/** The value of `pull` with which requests can be lost too. */
+const LOSSY_PULL: u32 = 2;
+
 /**
  * Runs one round for nodes [from, to).
  * @param informedAt bits[nodes], state at the start of the round; read only
@@ -33,6 +36,7 @@ export function rumorRound(
   fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, resultAt: u32, marksAt: u32, bucketsAt: u32,
 ): void {
   let pushed: u32 = 0, replied: u32 = 0, lost: u32 = 0;
+  // The scratch has a block of 4096 (1 << 12) bytes for the peers of each slot, then two blocks of loss words.
   const lossPushAt = scratchAt + (fanout << 12);
   const lossReplyAt = lossPushAt + 4096;
   for (let first = from; first < to; first += BLOCK_WORDS) {
@@ -49,9 +53,9 @@ export function rumorRound(
         const wordAt = blockAt + (node >>> 3);
         const callers = push != 0 ? load<u32>(wordAt) : 0;
         let dropped: u32 = 0;
-        const exposed = pull == 2 ? mask : callers;
-        if (lossBelow != 0 && exposed != 0) {
-          dropped = exposed & lossMask(lossPushAt + (node << 2), lossBelow);
+        const losable = pull == LOSSY_PULL ? mask : callers;
+        if (lossBelow != 0 && losable != 0) {
+          dropped = losable & lossMask(lossPushAt + (node << 2), lossBelow);
           lost += popcnt(dropped & callers);
         }
         pushed += popcnt(callers);
@@ -69,9 +73,9 @@ export function rumorRound(
           : pullMarked(informedAt, nextAt, calls, callers & ~dropped, marksAt));
         replied += popcnt(answers);
         if (lossBelow != 0 && answers != 0) {
-          const silenced = answers & lossMask(lossReplyAt + (node << 2), lossBelow);
-          lost += popcnt(silenced);
-          answers &= ~silenced;
+          const lostReplies = answers & lossMask(lossReplyAt + (node << 2), lossBelow);
+          lost += popcnt(lostReplies);
+          answers &= ~lostReplies;
         }
         const ownAt = nextAt + ((first + node) >>> 3);
         store<u32>(ownAt, load<u32>(ownAt) | answers);
@@ -89,7 +93,7 @@ export function rumorRound(
 function sampleLosses(
   pushAt: u32, replyAt: u32, push: u32, pull: u32, seed: u32, slot: u32, tick: u32, block: u32,
 ): void {
-  if (push != 0 || pull == 2) rawBlock(pushAt, seed, LOSS_OF_PUSH | slot, tick, block);
+  if (push != 0 || pull == LOSSY_PULL) rawBlock(pushAt, seed, LOSS_OF_PUSH | slot, tick, block);
   if (pull != 0) rawBlock(replyAt, seed, LOSS_OF_REPLY | slot, tick, block);
 }
 

@@ -1,7 +1,8 @@
 /**
  * Rows of versions, for models that compare the knowledge of nodes. Many versions are compared at once, and the result
- * has a bit for each. A word consists of a version of 26 bits above six bits of time. `count` is 1 .. 32 when the
- * result is bits. Twin: src/shared/kernels/versions.ts.
+ * has a bit for each. A word of `heard` packs a 26-bit version above six bits of time; one of `words` has the version
+ * in its low 26 bits, below any flags. `count` is 1 .. 32 when the result is bits.
+ * Twin: src/shared/kernels/versions.ts.
  */
 const TIME_BITS: u32 = 6;
 const VERSION_MASK: u32 = 0x3ffffff;
@@ -135,8 +136,8 @@ export function isAnySilent(
   for (; i + 4 <= count; i += 4) {
     const word = v128.load(heard + (i << 2));
     const top = i32x4.shl(v128.and(word, i32x4.splat(0x3f)), 16);
-    const then = v128.or(top, v128.load16x4_u(last + (i << 1)));
-    const since = v128.and(i32x4.sub(i32x4.splat(now), then), i32x4.splat(TIME_MASK));
+    const heardAt = v128.or(top, v128.load16x4_u(last + (i << 1)));
+    const since = v128.and(i32x4.sub(i32x4.splat(now), heardAt), i32x4.splat(TIME_MASK));
     const isKnown = i32x4.ne(i32x4.shr_u(word, TIME_BITS), zero);
     const silence = v128.and(since, isKnown);
     const window = v128.load(windows + (i << 2));
@@ -154,8 +155,8 @@ export function isAnySilent(
     if (word >>> TIME_BITS == 0) continue;
     const silence = (now - (((word & 0x3f) << 16) | load<u16>(last + (i << 1)))) & TIME_MASK;
     const window = load<u32>(windows + (i << 2));
-    const mean = <f64>(window & SUM_MASK) + priorSum;
-    if (<f64>silence * (<f64>(window >>> SUM_BITS) + prior) > limit * mean) return 1;
+    const intervalSum = <f64>(window & SUM_MASK) + priorSum;
+    if (<f64>silence * (<f64>(window >>> SUM_BITS) + prior) > limit * intervalSum) return 1;
   }
   return 0;
 }
@@ -164,6 +165,6 @@ function exceeds(
   silence: v128, samples: v128, sum: v128, priors: v128, priorSums: v128, limits: v128,
 ): v128 {
   const weight = f64x2.add(f64x2.convert_low_i32x4_s(samples), priors);
-  const mean = f64x2.add(f64x2.convert_low_i32x4_s(sum), priorSums);
-  return f64x2.gt(f64x2.mul(f64x2.convert_low_i32x4_s(silence), weight), f64x2.mul(limits, mean));
+  const intervalSum = f64x2.add(f64x2.convert_low_i32x4_s(sum), priorSums);
+  return f64x2.gt(f64x2.mul(f64x2.convert_low_i32x4_s(silence), weight), f64x2.mul(limits, intervalSum));
 }

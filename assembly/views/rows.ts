@@ -84,7 +84,7 @@ export function openBatch(c: u32, first: u32, end: u32): u32 {
 
 /** Prefetches the rows of `count` nodes, so that the cache misses overlap. */
 export function fetchRows(c: u32, nodes: u32, count: u32): void {
-  keep(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, 4, count));
+  keepLoads(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, 4, count));
 }
 
 /** Prefetches the first `bytes` bytes of each node's row, and its alive bit. */
@@ -100,10 +100,10 @@ export function fetchFronts(c: u32, nodes: u32, count: u32, bytes: u32): void {
     sum = sum ^ getU32(alive, node >>> 5);
     for (let word: u32 = 0; word < words; word += 16) sum = sum ^ getU32(row, word);
   }
-  keep(c, sum);
+  keepLoads(c, sum);
 }
 
 /** Stores a word that depends on all loads, so that no compiler leaves them out. */
-function keep(c: u32, word: u32): void {
+function keepLoads(c: u32, word: u32): void {
   setU32(getU32(c, SCRATCH_AT) + FETCHED, 0, word);
 }

@@ -7,8 +7,8 @@
 import { getU32, mul32, setU32 } from "../memory";
 import { drawBelow } from "../kernels/random";
 import {
-  CHUNKS_LEFT, LIST_BYTES, NO_PEER, P0, P1, ROUND, ROWS_AT, SCAMP_JOIN, SCAMP_PHASE, SCAMP_RENEWAL, SCRATCH_AT,
-  SEED,
+  CHUNKS_LEFT, LIST_BYTES, NO_PEER, P0 as EXTRA_COPIES, P1 as LEASE_ROUNDS, ROUND, ROWS_AT, SCAMP_JOIN, SCAMP_PHASE,
+  SCAMP_RENEWAL, SCRATCH_AT, SEED,
 } from "./context";
 import { pickContact, nextRandom, openEvent } from "./random";
 import { appendValue, listIndex, listLength, listValue, removeValueAt } from "./lists";
@@ -41,28 +41,28 @@ export function scampJoin(c: u32, first: u32, end: u32): u32 {
     if (!hasRoom(c, contact)) return node;
     openEvent(c, SCAMP_JOIN, node);
     link(c, node, contact);
-    subscribe(c, node, contact, getU32(c, P0));
+    subscribe(c, node, contact, getU32(c, EXTRA_COPIES));
   }
   return end;
 }
 
 /** Enough chunks for all copies of a subscription, in a list on either side. */
 function hasRoom(c: u32, contact: u32): bool {
-  return getU32(c, CHUNKS_LEFT) >= (listLength(scampView(c, contact)) + getU32(c, P0) + 2) << 1;
+  return getU32(c, CHUNKS_LEFT) >= (listLength(scampView(c, contact)) + getU32(c, EXTRA_COPIES) + 2) << 1;
 }
 
-/** Sends copies to all nodes that the contact knows, and to `more` random ones of them. Copies to dead nodes are lost. */
-function subscribe(c: u32, newcomer: u32, contact: u32, more: u32): void {
+/** Sends copies to all nodes that the contact knows, and to `extraCopies` random ones of them. Copies to dead nodes are lost. */
+function subscribe(c: u32, newcomer: u32, contact: u32, extraCopies: u32): void {
   const view = scampView(c, contact);
-  const known = listLength(view);
-  if (known == 0) {
+  const viewSize = listLength(view);
+  if (viewSize == 0) {
     link(c, contact, newcomer);
     return;
   }
   const walkers = getU32(c, SCRATCH_AT);
   let count: u32 = 0;
-  for (let k: u32 = 0; k < known + more; k++) {
-    const start = listValue(view, k < known ? k : nextRandom(c, known));
+  for (let k: u32 = 0; k < viewSize + extraCopies; k++) {
+    const start = listValue(view, k < viewSize ? k : nextRandom(c, viewSize));
     if (isAlive(c, start) == 0) continue;
     setU32(walkers, count++, start);
     if (count == WALKERS_MAX) {
@@ -78,13 +78,13 @@ function walk(c: u32, walkers: u32, walking: u32, newcomer: u32): void {
   let count = walking;
   for (let hop: u32 = 0; hop < FORWARDS_MAX && count > 0; hop++) {
     fetchLists(c, walkers, count);
-    let stepsLeft: u32 = 0;
+    let stillWalking: u32 = 0;
     for (let k: u32 = 0; k < count; k++) {
-      const at = step(c, getU32(walkers, k), newcomer);
-      setU32(walkers, stepsLeft, at);
-      stepsLeft += at == NO_PEER ? 0 : 1;
+      const at = stepCopy(c, getU32(walkers, k), newcomer);
+      setU32(walkers, stillWalking, at);
+      stillWalking += at == NO_PEER ? 0 : 1;
     }
-    count = stepsLeft;
+    count = stillWalking;
   }
 }
 
@@ -103,7 +103,7 @@ function fetchLists(c: u32, walkers: u32, count: u32): void {
  * not answer, the copy stays.
  * @returns where it is then; NO_PEER when it walks no more
  */
-function step(c: u32, at: u32, newcomer: u32): u32 {
+function stepCopy(c: u32, at: u32, newcomer: u32): u32 {
   const view = scampView(c, at);
   const size = listLength(view);
   // One random number decides both: 0 keeps the copy, any other value is the index of the next node.
@@ -137,18 +137,18 @@ function unlink(c: u32, from: u32, to: u32): void {
  */
 export function scampLeave(c: u32, node: u32): u32 {
   const view = scampView(c, node);
-  const known = listLength(view);
+  const viewSize = listLength(view);
   const holders = knownBy(c, node);
-  const replacing = listLength(holders);
-  if (getU32(c, CHUNKS_LEFT) < replacing << 1) return 0;
-  const kept = getU32(c, P0) + 1;
-  for (let k: u32 = 0; k < replacing; k++) {
+  const holderCount = listLength(holders);
+  if (getU32(c, CHUNKS_LEFT) < holderCount << 1) return 0;
+  const forgettingCount = getU32(c, EXTRA_COPIES) + 1;
+  for (let k: u32 = 0; k < holderCount; k++) {
     const holder = listValue(holders, listLength(holders) - 1);
     unlink(c, holder, node);
-    if (k + kept >= replacing || known == 0) continue;
-    const heir = listValue(view, k % known);
-    const theirs = scampView(c, holder);
-    if (heir != holder && listIndex(theirs, heir) == listLength(theirs)) link(c, holder, heir);
+    if (k + forgettingCount >= holderCount || viewSize == 0) continue;
+    const replacement = listValue(view, k % viewSize);
+    const holderView = scampView(c, holder);
+    if (replacement != holder && listIndex(holderView, replacement) == listLength(holderView)) link(c, holder, replacement);
   }
   while (listLength(view) > 0) unlink(c, node, listValue(view, listLength(view) - 1));
   return 1;
@@ -161,18 +161,18 @@ export function scampLeave(c: u32, node: u32): u32 {
  * @returns the position at which the chunks ran out, or `end` if all nodes acted
  */
 export function scampRound(c: u32, first: u32, end: u32): u32 {
-  const lease = getU32(c, P1);
+  const lease = getU32(c, LEASE_ROUNDS);
   if (lease == 0) return end;
   shuffleOrder(c);
   for (let position = first; position < end; position++) {
     const node = nodeInOrder(c, position);
     const phase = drawBelow(getU32(c, SEED), SCAMP_PHASE, 0, node, lease);
-    const ends = getU32(c, ROUND) % lease == phase;
+    const leaseEnds = getU32(c, ROUND) % lease == phase;
     openEvent(c, SCAMP_RENEWAL, node);
-    const renews = isAlive(c, node) == 1 && (ends || !isKnown(c, node));
+    const renews = isAlive(c, node) == 1 && (leaseEnds || !isKnown(c, node));
     const contact = renews ? liveContact(c, node) : node;
     if (contact != node && !hasRoom(c, contact)) return position;
-    if (ends) {
+    if (leaseEnds) {
       const holders = knownBy(c, node);
       while (listLength(holders) > 0) unlink(c, listValue(holders, listLength(holders) - 1), node);
     }
@@ -192,11 +192,11 @@ function isKnown(c: u32, node: u32): bool {
 /** A live node that `node` knows, tried in a random order; `node` itself when there is none. */
 function liveContact(c: u32, node: u32): u32 {
   const view = scampView(c, node);
-  const known = listLength(view);
-  if (known == 0) return node;
-  const start = nextRandom(c, known);
-  for (let k: u32 = 0; k < known; k++) {
-    const contact = listValue(view, (start + k) % known);
+  const viewSize = listLength(view);
+  if (viewSize == 0) return node;
+  const start = nextRandom(c, viewSize);
+  for (let k: u32 = 0; k < viewSize; k++) {
+    const contact = listValue(view, (start + k) % viewSize);
     if (isAlive(c, contact) == 1) return contact;
   }
   return node;

@@ -31,11 +31,13 @@ export function answerOf<Given extends unknown[]>(
     const answer = law(...given);
     if (typeof answer === "boolean") return answer;
     // The matchers of Chai and Vitest return their assertion.
-    const isNothing = answer === undefined || Object.hasOwn(Object(answer) as object, "__flags");
-    return (isNothing && ASSERTS.test(String(law))) || { other: answer };
+    const returnedNothing =
+      answer === undefined || Object.hasOwn(Object(answer) as object, "__flags");
+    if (returnedNothing && ASSERTS.test(String(law))) return true;
+    return { other: answer };
   } catch (error) {
-    const isOfJest = Object.hasOwn(Object(error) as object, "matcherResult");
-    if (error instanceof Error && (error.name === "AssertionError" || isOfJest)) return error;
+    const isJestError = Object.hasOwn(Object(error) as object, "matcherResult");
+    if (error instanceof Error && (error.name === "AssertionError" || isJestError)) return error;
     throw error;
   }
 }
@@ -58,8 +60,8 @@ function diffOf(error: Error): string {
   const isEquality =
     /^(deep|strict|deepStrict)Equal$/.test(operator ?? "") ||
     (operator === "==" && expected !== true);
-  const isWanted = showDiff ?? (generatedMessage === false && isEquality);
-  if (!isWanted || message.includes("+ actual - expected") || message.includes(" !== ")) return "";
+  const needsDiff = showDiff ?? (generatedMessage === false && isEquality);
+  if (!needsDiff || message.includes("+ actual - expected") || message.includes(" !== ")) return "";
   if (actual === undefined && expected === undefined) return "";
   const diff = new AssertionError({ actual, expected, operator: "deepStrictEqual" }).message;
   return diff.startsWith("Expected values") ? diff.slice(diff.indexOf("\n")) : "";

@@ -30,8 +30,8 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
   if (!fits) {
     const kind = range.integer === true ? "a whole number" : "a number";
     const unit = (range.unit ?? "") === "" ? "" : ` ${range.unit}`;
-    const isOpen = range.max === Number.MAX_VALUE && range.min === -range.max;
-    const span = isOpen ? "" : ` from ${range.min} to ${range.max}`;
+    const isUnbounded = range.max === Number.MAX_VALUE && range.min === -range.max;
+    const span = isUnbounded ? "" : ` from ${range.min} to ${range.max}`;
     // Suggest a percentage only for string input, because library callers pass numbers.
     const share = isText && Number(value) >= 1 ? withUnit(`${value}%`, range) : undefined;
     const hint =
@@ -70,13 +70,13 @@ export function checkChoice<T extends string>(
 
 /** Joins names for a one-line message, truncating a very long list. */
 export function firstNames(names: readonly string[]): string {
-  const some: string[] = [];
+  const shownNames: string[] = [];
   for (const name of names) {
-    if (some.join(", ").length > NAMES_CHARS) break;
-    some.push(name);
+    if (shownNames.join(", ").length > NAMES_CHARS) break;
+    shownNames.push(name);
   }
-  const left = names.length - some.length;
-  return left === 0 ? some.join(", ") : `${some.join(", ")} and ${left} more`;
+  const omitted = names.length - shownNames.length;
+  return omitted === 0 ? shownNames.join(", ") : `${shownNames.join(", ")} and ${omitted} more`;
 }
 const NAMES_CHARS = 600;
 
@@ -105,15 +105,15 @@ const PART_CHARS_MIN = 3;
 function typoDistance(name: string, candidate: string): number {
   const typed = name.toLowerCase();
   const meant = candidate.toLowerCase();
-  const { whole, start } = editDistances(typed, meant);
-  // Typos are rare in the first letter.
-  const typos = [whole + (typed[0] === meant[0] ? 0 : 0.25)];
+  const { toWhole, toPrefix } = editDistances(typed, meant);
+  // Fractions rank candidates between whole numbers of typos. Typos are rare in the first letter, so that costs extra.
+  const typos = [toWhole + (typed[0] === meant[0] ? 0 : 0.25)];
   if (typed.length >= PART_CHARS_MIN) {
     const words = candidate
       .split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/)
       .map((word) => word.toLowerCase());
     if (words.some((word) => word.startsWith(typed))) typos.push(0.5);
-    if (start <= typed.length / 4) typos.push(start + 0.25);
+    if (toPrefix <= typed.length / 4) typos.push(toPrefix + 0.25);
   }
   return Math.min(...typos);
 }
@@ -131,23 +131,30 @@ export function shown(value: unknown): string {
 }
 
 /**
- * Edit distances (optimal string alignment): `whole` from `a` to `b`, and `start` from `a` to the closest prefix of
- * `b`.
+ * Edit distances (optimal string alignment): from `a` to all of `b`, and from `a` to the closest prefix of `b`.
  */
-function editDistances(a: string, b: string): { readonly whole: number; readonly start: number } {
-  let before: number[] = [];
+function editDistances(
+  a: string,
+  b: string,
+): { readonly toWhole: number; readonly toPrefix: number } {
+  let twoRowsBack: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {
     const current = [i];
     for (let j = 1; j <= b.length; j++) {
-      const changed = (previous[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      const substituted = (previous[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
       const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      const swapped = isSwapped ? before[j - 2]! + 1 : Infinity;
-      const best = Math.min(changed, swapped, (previous[j] ?? 0) + 1, (current[j - 1] ?? 0) + 1);
+      const swapped = isSwapped ? twoRowsBack[j - 2]! + 1 : Infinity;
+      const best = Math.min(
+        substituted,
+        swapped,
+        (previous[j] ?? 0) + 1,
+        (current[j - 1] ?? 0) + 1,
+      );
       current.push(best);
     }
-    before = previous;
+    twoRowsBack = previous;
     previous = current;
   }
-  return { whole: previous[b.length] ?? 0, start: Math.min(...previous) };
+  return { toWhole: previous[b.length] ?? 0, toPrefix: Math.min(...previous) };
 }

@@ -8,7 +8,7 @@ import { devNull } from "node:os";
  * The variables to remove: those listed by `git rev-parse --local-env-vars`, plus two set for server-side hooks.
  * GIT_CONFIG_COUNT is kept, because git never sets it and CI jobs use it to pass safe.directory.
  */
-const OF_REPOSITORY = new Set(
+const REPOSITORY_VARIABLES = new Set(
   `ALTERNATE_OBJECT_DIRECTORIES COMMON_DIR CONFIG CONFIG_PARAMETERS DIR GRAFT_FILE IMPLICIT_WORK_TREE INDEX_FILE
   INTERNAL_SUPER_PREFIX NAMESPACE NO_REPLACE_OBJECTS OBJECT_DIRECTORY PREFIX QUARANTINE_PATH REPLACE_REF_BASE
   SHALLOW_FILE WORK_TREE`
@@ -22,7 +22,7 @@ const OF_REPOSITORY = new Set(
  * @param hooks where git looks for hooks instead. An install script may write there.
  */
 export function isolatedEnv(env = process.env, hooks = devNull): NodeJS.ProcessEnv {
-  const kept = Object.entries(env).filter(([name]) => !OF_REPOSITORY.has(name));
+  const kept = Object.entries(env).filter(([name]) => !REPOSITORY_VARIABLES.has(name));
   const settings = Object.entries({ "core.hooksPath": hooks, "core.fsmonitor": "false" });
   const count = Number(env["GIT_CONFIG_COUNT"]) || 0;
   const added = settings.flatMap(([key, value], at): [string, string][] => [

@@ -38,6 +38,7 @@ export class SeededStream {
     for (;;) {
       const word = this.nextU32() >>> 0;
       const rest = (word % divisor) >>> 0;
+      // Accept unless the word is in the last, incomplete run of `divisor` values. `-divisor >>> 0` is 2^32 - divisor.
       if ((word - rest) >>> 0 <= -divisor >>> 0) return rest;
     }
   }

@@ -4,12 +4,14 @@
 const IMPORTS = 2;
 const MEMORY = 2;
 const SHARED = 2;
+/** The magic number and the version. */
+const HEADER_BYTES = 8;
 
 /** Changes the module to import an unshared memory. A page that is opened from a file cannot have a shared one. */
 export function unshared(module: Uint8Array): Uint8Array<ArrayBuffer> {
   const bytes = Uint8Array.from(module);
-  let at = 8;
-  const number = (): number => {
+  let at = HEADER_BYTES;
+  const readVarint = (): number => {
     let value = 0;
     for (let scale = 1; ; scale *= 128) {
       const byte = bytes[at++]!;
@@ -18,15 +20,16 @@ export function unshared(module: Uint8Array): Uint8Array<ArrayBuffer> {
     }
   };
   const skipName = (): void => {
-    const length = number();
+    const length = readVarint();
     at += length;
   };
   while (at < bytes.length) {
     const section = bytes[at++]!;
-    const size = number();
+    const size = readVarint();
     const end = at + size;
     if (section === IMPORTS) {
-      for (let left = number(); left > 0; left--) {
+      for (let left = readVarint(); left > 0; left--) {
+        // An import has a module name and a field name.
         skipName();
         skipName();
         const kind = bytes[at++]!;
@@ -35,7 +38,7 @@ export function unshared(module: Uint8Array): Uint8Array<ArrayBuffer> {
           return bytes;
         }
         // Skip the function import's type index.
-        number();
+        readVarint();
       }
     }
     at = end;

@@ -33,8 +33,8 @@ export function post(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes:
  * @returns 0 when the message is lost as it leaves
  */
 export function postNow(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
-  const whole = wholeKind(c, kind);
-  return postOne(c, from, to, whole, payload, bytes, NO_LINK, latencyOf(c, from, to, whole, NO_EDGE));
+  const flaggedKind = wholeKind(c, kind);
+  return postOne(c, from, to, flaggedKind, payload, bytes, NO_LINK, latencyOf(c, from, to, flaggedKind, NO_EDGE));
 }
 
 /** Sends a message that first waits `ticks` at its sender. */
@@ -46,8 +46,8 @@ export function postAfter(c: u32, from: u32, to: u32, kind: u32, payload: u32, b
 export function postOverEdge(c: u32, from: u32, edge: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const to = getU32(getU32(c, TARGETS_AT), edge);
   if (getU32(c, LATENCY) != BY_EDGE) return post(c, from, to, kind, payload, bytes);
-  const whole = wholeKind(c, kind);
-  return postOne(c, from, to, whole, payload, bytes, NO_LINK, latencyOf(c, from, to, whole, edge));
+  const flaggedKind = wholeKind(c, kind);
+  return postOne(c, from, to, flaggedKind, payload, bytes, NO_LINK, latencyOf(c, from, to, flaggedKind, edge));
 }
 
 /** Sends over a link, after `ticks` at the sender. The payload is the receiver's end of the link. */

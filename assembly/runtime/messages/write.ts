@@ -24,6 +24,7 @@ export function delayBits(ticks: u32): u32 {
 export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u32): u32 {
   const wait: u32 = ticks == 0 ? 1 : ticks;
   const m = writeMessage(c, node, node, kind | delayBits(wait), wait, payload);
+  // With links, the timer of a node that is down must not keep the trial running, so its bytes do not count as waiting.
   if (getU32(c, FIRST_LINKS_AT) != 0 && m != 0 && isUp(c, node) == 0) {
     setU32(m, MESSAGE_INFO, getU32(m, MESSAGE_INFO) | MARKED);
     setU32(c, WAITING_BYTES, getU32(c, WAITING_BYTES) - getU32(c, MESSAGE_BYTES));
@@ -33,7 +34,7 @@ export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u3
 
 /** Writes a message into the wheel. @returns its address; 0 when the trial has to end @inline */
 export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
-  if (getU32(c, TICK) + ticks < getU32(c, STRETCH_END) && (ticks == 0 || !isOwn(c, to))) {
+  if (getU32(c, TICK) + ticks < getU32(c, STRETCH_END) && (ticks == 0 || !isInThisShard(c, to))) {
     setU32(c, OVERFLOW, SENT_TOO_LATE);
     return 0;
   }
@@ -54,10 +55,11 @@ function writeHeader(c: u32, m: u32, to: u32, from: u32, word: u32, ticks: u32, 
   setU32(m, MESSAGE_FROM, from);
   setU32(m, MESSAGE_INFO, word);
   setU32(m, MESSAGE_PAYLOAD, payload);
+  // With neither flag (a timer) or both, the entry does not count as exactly one message.
   if ((((word >>> CONTROL_SHIFT) ^ (word >>> COPY_SHIFT)) & 1) == 0) noteIrregular(c);
   sawSent(c, m, ticks);
 }
 
-function isOwn(c: u32, node: u32): bool {
+function isInThisShard(c: u32, node: u32): bool {
   return shardOf(c, node) == getU32(c, SHARD);
 }

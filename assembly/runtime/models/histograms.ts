@@ -15,15 +15,16 @@ const VALUE_MAX: f64 = 4294967295.0;
  */
 export function noteValue(c: u32, histogram: u32, value: f64): void {
   const table = getU32(c, HISTOGRAMS_AT) + mul32(mul32(histogram, getU32(c, SHARDS)) + getU32(c, SHARD), HISTOGRAM_DOUBLES << 3);
-  const kept: f64 = value > VALUE_MAX ? VALUE_MAX : value > 0.0 ? value : 0.0;
-  const bin = kept < LARGE ? binOf(toU32(kept * FINE_UNITS)) : binOf(toU32(kept)) + mul32(FINE_GROUPS, GROUP_BINS);
+  const clamped: f64 = value > VALUE_MAX ? VALUE_MAX : value > 0.0 ? value : 0.0;
+  const bin = clamped < LARGE ? binOf(toU32(clamped * FINE_UNITS)) : binOf(toU32(clamped)) + mul32(FINE_GROUPS, GROUP_BINS);
   addF64(table, VALUES_COUNT, 1.0);
-  addF64(table, VALUES_SUM, kept);
+  addF64(table, VALUES_SUM, clamped);
   addF64(table, GROUP_COUNTS + (bin >>> 6), 1.0);
   addF64(table, VALUE_BINS + (bin << 1), 1.0);
-  addF64(table, VALUE_BINS + (bin << 1) + 1, kept);
+  addF64(table, VALUE_BINS + (bin << 1) + 1, clamped);
 }
 
+/** Small values have a bin each. Larger ones are binned by their top seven bits: GROUP_BINS (64) per power of two. */
 function binOf(units: u32): u32 {
   if (units < GROUP_BINS) return units;
   const shift: u32 = 25 - leadingZeros(units);

@@ -44,10 +44,10 @@ export function countCrossings(c: u32, resultAt: u32, node: u32, calls: u32, req
   let outsideDc: u32 = 0;
   let outsideRack: u32 = 0;
   for (let first = node; first - node < 32 && first < getU32(c, NODES); first = rackEnd(c, first)) {
-    const mates = callersBelow(node, rackEnd(c, first)) & ~callersBelow(node, first);
+    const rackCallers = callersBelow(node, rackEnd(c, first)) & ~callersBelow(node, first);
     const inDc = peersWithin(calls, dcFirst(c, first), dcEnd(c, first));
-    outsideDc |= mates & ~inDc;
-    outsideRack |= mates & inDc & ~peersWithin(calls, rackFirst(c, first), rackEnd(c, first));
+    outsideDc |= rackCallers & ~inDc;
+    outsideRack |= rackCallers & inDc & ~peersWithin(calls, rackFirst(c, first), rackEnd(c, first));
   }
   addF64(resultAt, CARRIED, bytesOfCalls(c, requests, copies, answers));
   addF64(resultAt, CROSS_DC, bytesOfCalls(c, requests & outsideDc, copies & outsideDc, answers & outsideDc));

@@ -88,20 +88,21 @@ export function ticksUntilBreak(c: u32, m: u32): u32 {
   if (kind == 0 || (getU32(getU32(c, KIND_FLAGS_AT), messageKind(m)) & OVER_TCP) == 0) return 0;
   if (kind == getU32(c, RETURN_KIND) && (getU32(m, PACKET_HANDLE) & ON_STREAM) == 0) return 0;
   if (getU32(c, EVENT_CLOCK) == 0) return 1;
-  if (isKilled(c, messageTo(m))) return answerAfter(c, m, latencyOf(c, messageTo(m), messageFrom(m), IN_ORDER, NO_EDGE));
+  if (isKilled(c, messageTo(m))) return markAsReset(c, m, latencyOf(c, messageTo(m), messageFrom(m), IN_ORDER, NO_EDGE));
   // A node that is back answers with a reset. One that stays down is silent.
   const limit = getU32(c, BREAK_TICKS);
   const untilTimeout = limit > messageDelay(m) ? limit - messageDelay(m) : 0;
   const untilRestart = ticksDown(c, messageTo(m));
   const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + getU32(c, STRETCH_TICKS);
-  return untilReset > untilTimeout && untilTimeout >= getU32(c, STRETCH_TICKS) ? untilTimeout : answerAfter(c, m, untilReset);
+  // The earlier of the two wins. But no message between shards may take less than STRETCH_TICKS.
+  return untilReset > untilTimeout && untilTimeout >= getU32(c, STRETCH_TICKS) ? untilTimeout : markAsReset(c, m, untilReset);
 }
 
 /**
- * Marks the packet as reset rather than timed out. The program host cannot infer this, since the receiver may be down
- * again.
+ * Marks the packet as reset rather than timed out, and returns `ticks`. The program host cannot infer this, since the
+ * receiver may be down again.
  */
-function answerAfter(c: u32, m: u32, ticks: u32): u32 {
+function markAsReset(c: u32, m: u32, ticks: u32): u32 {
   if (getU32(c, BREAK_KIND) == getU32(c, RETURN_KIND)) setU32(m, PACKET_HANDLE, getU32(m, PACKET_HANDLE) | RETURNS_EARLY);
   return ticks;
 }

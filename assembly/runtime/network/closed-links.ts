@@ -20,13 +20,14 @@ export function mendLinks(c: u32): void {
   for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + 1, end)) {
     for (let link = nextBroken(c, node, firstLink(c, node)); link != NOWHERE_TO; link = nextBroken(c, node, link + 1)) {
       const peer = redial(c, node, link);
-      if (peer != NOWHERE_TO) reportEnd(c, peer, node, HELLO, link);
+      if (peer != NOWHERE_TO) sendLinkControl(c, peer, node, HELLO, link);
     }
   }
 }
-function reportEnd(c: u32, to: u32, from: u32, kind: u32, link: u32): void {
+/** Sends HELLO or NO_SUCH_LINK, with the shortest delay that is allowed between shards. */
+function sendLinkControl(c: u32, to: u32, from: u32, kind: u32, link: u32): void {
   const ticks = getU32(c, STRETCH_TICKS);
-  write(c, to, from, kind | (ticks << DELAY_SHIFT), ticks, link);
+  writeAfterPosted(c, to, from, kind | (ticks << DELAY_SHIFT), ticks, link);
 }
 /**
  * Handles a timer, a request that returns, or a message about a link itself.
@@ -37,7 +38,7 @@ export function tendLinks(c: u32, m: u32, kind: u32): bool {
   const peer = messageFrom(m);
   if (isUp(c, node) == 0) return kind != HELLO && kind != NO_SUCH_LINK;
   if (kind == HELLO) {
-    if (!welcome(c, node, peer, messagePayload(m))) reportEnd(c, peer, node, NO_SUCH_LINK, messagePayload(m));
+    if (!welcome(c, node, peer, messagePayload(m))) sendLinkControl(c, peer, node, NO_SUCH_LINK, messagePayload(m));
     return false;
   }
   if (kind == NO_SUCH_LINK) closeEnd(c, node, peer);
@@ -52,7 +53,7 @@ export function comesOverLink(c: u32, m: u32): bool {
   const node = messageTo(m);
   const link = lastEndWith(c, node, messageFrom(m), messagePayload(m));
   if (link == NOWHERE_TO) {
-    reportEnd(c, messageFrom(m), node, NO_SUCH_LINK, messagePayload(m));
+    sendLinkControl(c, messageFrom(m), node, NO_SUCH_LINK, messagePayload(m));
     return false;
   }
   setMessagePayload(m, link);
@@ -66,17 +67,18 @@ export function comesOverLink(c: u32, m: u32): bool {
 export function leaveUnanswered(c: u32, m: u32): void {
   const timeout = getU32(c, RETURN_TICKS);
   const elapsed = messageDelay(m);
+  // A request that took half of the timeout or more to arrive waits a whole timeout from now.
   returnAfter(c, m, elapsed << 1 < timeout ? timeout - elapsed : timeout);
 }
 /** Returns a message to its sender after `ticks`. */
 export function returnAfter(c: u32, m: u32, ticks: u32): void {
-  const back = write(c, messageFrom(m), messageTo(m), messageKind(m) | delayBits(ticks), ticks, mirrorOf(c, messagePayload(m)));
+  const back = writeAfterPosted(c, messageFrom(m), messageTo(m), messageKind(m) | delayBits(ticks), ticks, mirrorOf(c, messagePayload(m)));
   if (back == 0) return;
   for (let word = HEADER_WORDS; word < getU32(c, MESSAGE_BYTES) >>> 2; word++) setU32(back, word, getU32(m, word));
 }
 
 /** Writes a message behind those that were posted before it. */
-function write(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
+function writeAfterPosted(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPostedFirst(c);
   return writeMessage(c, to, from, word, ticks, payload);
 }

@@ -23,7 +23,7 @@ import { stallOf } from "./stalls";
  * @returns the tick at which the last byte arrives; or NEVER_COMPLETE and the tick of the break
  */
 export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, bytes: f64): u32 {
-  const earlierBreak = breakAhead(c, from, to);
+  const earlierBreak = pendingBreak(c, from, to);
   if (earlierBreak != 0) return earlierBreak;
   const received = getU32(c, DOWNLINK_AT) == 0 ? first : first + wholeTicks(downlinkTicks(c, to, bytes));
   const complete = received > last ? received : last;
@@ -37,6 +37,7 @@ export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, b
     if (cut == NO_TICK) return due;
     ticksLeft -= cut - leaves;
     const resumes = acknowledgedAfterCut(c, from, to, cut, oneWay << 1, timeoutTicks(c, oneWay << 1));
+    // NEVER_COMPLETE is the top bit. With it, `leaves` holds the tick at which the connection breaks.
     leaves = resumes == NO_TICK ? NEVER_COMPLETE + cut + getU32(c, BREAK_TICKS) : resumes;
     setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, leaves);
     if ((leaves & DUE_TICK) > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, leaves & DUE_TICK);
@@ -46,7 +47,7 @@ export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, b
 }
 
 /** @returns as throughCuts, when an earlier message of the connection will never be complete; otherwise 0 */
-function breakAhead(c: u32, from: u32, to: u32): u32 {
+function pendingBreak(c: u32, from: u32, to: u32): u32 {
   const connection = getU32(trafficOf(c, from), LATE_UNTIL) > getU32(c, TICK) ? findConnection(c, from, to) : 0;
   const until: u32 = connection == 0 ? 0 : getU32(stallOf(c, connection), INTERRUPTED_UNTIL);
   return until > NEVER_COMPLETE + getU32(c, TICK) ? until : 0;

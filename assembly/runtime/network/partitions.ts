@@ -15,13 +15,13 @@ import { NO_TICK } from "../layout/values";
 
 /** true when a partition drops this packet now. */
 export function isBlocked(c: u32, from: u32, to: u32, isOverConnection: bool): bool {
-  const way: u32 = isOverConnection ? PASSES_CONNECTIONS : 0;
+  const transportFlag: u32 = isOverConnection ? PASSES_CONNECTIONS : 0;
   const first = getU32(c, BLOCK_FIRST);
   const end = getU32(c, BLOCK_END);
   const isInside = from >= first && from < end;
   const crosses = isInside != (to >= first && to < end);
-  if (crosses && (getU32(c, BLOCK_PASSES) & (way | (isInside ? PASSES_OUT : PASSES_IN))) == 0) return true;
-  return getU32(c, FURTHER_CUTS) != 0 && crossesFurtherCut(c, from, to, way | PASSES_OUT, way | PASSES_IN);
+  if (crosses && (getU32(c, BLOCK_PASSES) & (transportFlag | (isInside ? PASSES_OUT : PASSES_IN))) == 0) return true;
+  return getU32(c, FURTHER_CUTS) != 0 && crossesFurtherCut(c, from, to, transportFlag | PASSES_OUT, transportFlag | PASSES_IN);
 }
 
 /** true when two nodes cannot exchange messages now: a partition cuts at least one direction of all transports. */
@@ -46,6 +46,7 @@ function crossesFurtherCut(c: u32, from: u32, to: u32, outward: u32, inward: u32
 export function furtherCut(c: u32, index: u32): u32 {
   return c + (FURTHER_CUT_WORDS << 2) + mul32(index, CUT_WORDS << 2);
 }
+/** true when the two nodes are on opposite sides of a partition. */
 function liesBetween(c: u32, cut: u32, one: u32, other: u32): bool {
   const isInside = isInsideCut(c, cut, one);
   if (isInside == isInsideCut(c, cut, other)) return false;
@@ -101,7 +102,7 @@ export function rangeEnd(c: u32, range: u32): u32 {
 export function isBlockedAt(c: u32, from: u32, to: u32, tick: u32): bool {
   for (let index: u32 = 0; index < getU32(c, ALL_CUTS); index++) {
     const cut = plannedCut(c, index);
-    if (!lastsAt(cut, tick) || !separates(c, cut, from, to)) continue;
+    if (!isActiveAt(cut, tick) || !separates(c, cut, from, to)) continue;
     if ((getU32(cut, CUT_PASSES) & (isInsideCut(c, cut, from) ? PASSES_OUT : PASSES_IN)) == 0) return true;
   }
   return false;
@@ -113,7 +114,7 @@ export function reachableFrom(c: u32, one: u32, other: u32, tick: u32): u32 {
   // The table is sorted by CUT_FROM.
   for (let index: u32 = 0; index < getU32(c, ALL_CUTS); index++) {
     const cut = plannedCut(c, index);
-    if (lastsAt(cut, first) && separates(c, cut, one, other)) first = getU32(cut, CUT_UNTIL);
+    if (isActiveAt(cut, first) && separates(c, cut, one, other)) first = getU32(cut, CUT_UNTIL);
   }
   return first;
 }
@@ -124,7 +125,7 @@ export function longestCut(c: u32, one: u32, other: u32, tick: u32): u32 {
   for (let index: u32 = 0; index < getU32(c, ALL_CUTS); index++) {
     const cut = plannedCut(c, index);
     const ticks = getU32(cut, CUT_UNTIL) - getU32(cut, CUT_FROM);
-    if (ticks > longest && lastsAt(cut, tick) && separates(c, cut, one, other)) longest = ticks;
+    if (ticks > longest && isActiveAt(cut, tick) && separates(c, cut, one, other)) longest = ticks;
   }
   return longest;
 }
@@ -146,10 +147,10 @@ export function firstCutWithin(c: u32, one: u32, other: u32, first: u32, last: u
 function plannedCut(c: u32, index: u32): u32 {
   return getU32(c, ALL_CUTS_AT) + mul32(index, PLANNED_CUT_WORDS << 2);
 }
-function lastsAt(cut: u32, tick: u32): bool {
+function isActiveAt(cut: u32, tick: u32): bool {
   return tick >= getU32(cut, CUT_FROM) && tick < getU32(cut, CUT_UNTIL);
 }
-/** The nodes of a role are not known before their partition begins. */
+/** Like liesBetween, but false for a future partition of a role, whose nodes are not known before it begins. */
 function separates(c: u32, cut: u32, one: u32, other: u32): bool {
   if (getU32(cut, ROLE_BIT) != 0 && getU32(cut, CUT_FROM) > getU32(c, TICK)) return false;
   return liesBetween(c, cut, one, other);

@@ -63,78 +63,81 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
   const reorderWait = roundTrip >>> 2;
   // The probe follows the last segment after two round trips (RFC 8985, 7.2).
   const probeWait = roundTrip << 1;
-  let window = windowOf(c, roundTrip, gap);
+  let window = windowSegments(c, roundTrip, gap);
   let deliveredAt: u32 = firstFate == ACK_LOST ? start : NO_TICK;
   let stopsSendingAt: u32 = NO_TICK;
   let timedSegmentAt: u32 = NO_TICK;
   let attempt = FIRST_ATTEMPT;
-  let sent = start;
-  let timer = start;
+  let segmentSentAt = start;
+  let expiresAt = start;
+  // Each pass follows one transmission of the segment, and the later segments that may reveal its loss.
   while (true) {
-    timer = sent + timeout;
-    let lastSent = sent;
+    expiresAt = segmentSentAt + timeout;
+    let lastSentAt = segmentSentAt;
     let inFlight: u32 = 1;
     let isRevealed = false;
-    for (; !isRevealed && inFlight < window && gap < timer - lastSent; inFlight++) {
-      lastSent += gap;
-      const laterFate = fateOf(c, from, to, lastSent, oneWay, postWord(c, from, attempt++));
-      if (laterFate == ACK_LOST) timedSegmentAt = lastSent;
+    for (; !isRevealed && inFlight < window && gap < expiresAt - lastSentAt; inFlight++) {
+      lastSentAt += gap;
+      const laterFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
+      if (laterFate == ACK_LOST) timedSegmentAt = lastSentAt;
       isRevealed = laterFate == ACKED;
     }
     // A window is full only when an acknowledgement is overdue.
     if (!isRevealed && inFlight >= window) {
-      stopsSendingAt = earlier(stopsSendingAt, lastSent < sent + roundTrip ? sent + roundTrip : lastSent + 1);
+      stopsSendingAt = earlierTick(stopsSendingAt, lastSentAt < segmentSentAt + roundTrip ? segmentSentAt + roundTrip : lastSentAt + 1);
     }
-    if (!isRevealed && sent == start) {
+    if (!isRevealed && segmentSentAt == start) {
       // The probe for a single segment is that segment. It waits for a delayed acknowledgement too.
-      lastSent = inFlight > 1 ? earlier(lastSent + probeWait, timer) : timer;
-      const probe = fateOf(c, from, to, lastSent, oneWay, postWord(c, from, attempt++));
-      if (inFlight == 1 && probe != SEGMENT_LOST) deliveredAt = earlier(deliveredAt, lastSent);
+      lastSentAt = inFlight > 1 ? earlierTick(lastSentAt + probeWait, expiresAt) : expiresAt;
+      const probe = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
+      if (inFlight == 1 && probe != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, lastSentAt);
       isRevealed = probe == ACKED;
-      timer = lastSent + timeout;
+      expiresAt = lastSentAt + timeout;
     }
     if (!isRevealed) break;
-    if (deliveredAt != NO_TICK) return recoveryOf(c, start, deliveredAt, lastSent + roundTrip, stopsSendingAt, timedSegmentAt);
+    if (deliveredAt != NO_TICK) {
+      return writeRecovery(c, start, deliveredAt, lastSentAt + roundTrip, stopsSendingAt, timedSegmentAt);
+    }
     // From now on a segment leaves only for each one that is acknowledged (RFC 6937). So the lost one shrinks the window.
     window--;
-    sent = roundTrip + (lastSent > sent + reorderWait ? lastSent : sent + reorderWait);
-    const fate = fateOf(c, from, to, sent, oneWay, postWord(c, from, attempt++));
-    if (fate != SEGMENT_LOST) deliveredAt = sent;
-    if (fate == ACKED || sent - start >= getU32(c, BREAK_TICKS)) {
-      return recoveryOf(c, start, deliveredAt, sent + roundTrip, stopsSendingAt, timedSegmentAt);
+    segmentSentAt = roundTrip + (lastSentAt > segmentSentAt + reorderWait ? lastSentAt : segmentSentAt + reorderWait);
+    const fate = fateOf(c, from, to, segmentSentAt, oneWay, postWord(c, from, attempt++));
+    if (fate != SEGMENT_LOST) deliveredAt = segmentSentAt;
+    if (fate == ACKED || segmentSentAt - start >= getU32(c, BREAK_TICKS)) {
+      return writeRecovery(c, start, deliveredAt, segmentSentAt + roundTrip, stopsSendingAt, timedSegmentAt);
     }
   }
   // Nothing has revealed the loss. From now on only timeouts resend the segment.
-  stopsSendingAt = earlier(stopsSendingAt, timer);
-  for (let wait = timeout; timer - start < getU32(c, BREAK_TICKS); timer += wait) {
-    const resent = fateOf(c, from, to, timer, oneWay, postWord(c, from, attempt++));
-    if (resent != SEGMENT_LOST) deliveredAt = earlier(deliveredAt, timer);
+  stopsSendingAt = earlierTick(stopsSendingAt, expiresAt);
+  for (let wait = timeout; expiresAt - start < getU32(c, BREAK_TICKS); expiresAt += wait) {
+    const resent = fateOf(c, from, to, expiresAt, oneWay, postWord(c, from, attempt++));
+    if (resent != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, expiresAt);
     if (resent == ACKED) break;
-    wait = doubled(c, wait);
+    wait = doubleTimeout(c, wait);
   }
-  return recoveryOf(c, start, deliveredAt, timer + roundTrip, stopsSendingAt, timedSegmentAt);
+  return writeRecovery(c, start, deliveredAt, expiresAt + roundTrip, stopsSendingAt, timedSegmentAt);
 }
 
 /** Makes the result of `recover`. Nothing is sent or acknowledged after the connection has broken. */
-function recoveryOf(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, stopsSendingAt: u32, timedSegmentAt: u32): u32 {
+function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, stopsSendingAt: u32, timedSegmentAt: u32): u32 {
   const recovery = c + (RECOVERY << 2);
   const breaksAt = start + getU32(c, BREAK_TICKS);
   setU32(recovery, GETS_THROUGH, deliveredAt < breaksAt ? deliveredAt : NO_TICK);
   setU32(recovery, ACKNOWLEDGED, acknowledged < breaksAt ? acknowledged : NO_TICK);
   setU32(recovery, STOPS_SENDING,
-    acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlier(stopsSendingAt, breaksAt) : start);
+    acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlierTick(stopsSendingAt, breaksAt) : start);
   setU32(recovery, TIMED_SEGMENT, timedSegmentAt);
   return recovery;
 }
 
-function earlier(one: u32, other: u32): u32 {
+function earlierTick(one: u32, other: u32): u32 {
   return one < other ? one : other;
 }
 
 /** The timeout after one that has expired (RFC 6298, 5.5). */
-function doubled(c: u32, timeout: u32): u32 {
+function doubleTimeout(c: u32, timeout: u32): u32 {
   const longest = wholeTicks(TIMEOUT_MS_MAX * getF64(c, TICKS_PER_MS));
-  return timeout < longest ? earlier(timeout << 1, longest) : timeout;
+  return timeout < longest ? earlierTick(timeout << 1, longest) : timeout;
 }
 
 /**
@@ -147,13 +150,13 @@ export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, rou
     if (fateOf(c, from, to, tick, roundTrip >>> 1, NOT_LOST) == ACKED) return tick + roundTrip;
     // The first resend is the probe, which does not double the timeout.
     tick += timeout;
-    timeout = doubled(c, timeout);
+    timeout = doubleTimeout(c, timeout);
   }
   return NO_TICK;
 }
 
 /** Losses shrink the window, and it grows only while the sender fills it. So it is about what the sender has in flight. */
-function windowOf(c: u32, roundTrip: u32, gap: u32): u32 {
+function windowSegments(c: u32, roundTrip: u32, gap: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return WINDOW_FIRST;
   const used = WINDOW_LEAST + div32(roundTrip, gap == 0 ? 1 : gap);
   const allowed = div32(getU32(c, LOSS_WINDOW), toU32(SEGMENT_BYTES));

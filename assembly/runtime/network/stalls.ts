@@ -50,7 +50,9 @@ export function hasLost(c: u32, connection: u32): bool {
 /** The next message from one node to the other goes over a new connection, and waits for no earlier one. */
 export function reconnect(c: u32, from: u32, to: u32): void {
   const connection = getU32(c, RECOVERS) == 0 ? 0 : findConnection(c, from, to);
-  if (hasRecovered(c, connection) || (connection != 0 && isInterrupted(c, stallOf(c, connection)))) forget(c, connection);
+  if (hasRecovered(c, connection) || (connection != 0 && isInterrupted(c, stallOf(c, connection)))) {
+    resetConnection(c, connection);
+  }
 }
 
 /** The tick at which the last stall from one node to the other ends, or breaks their connection; 0 without any. */
@@ -58,10 +60,10 @@ export function stalledUntil(c: u32, from: u32, to: u32): u32 {
   const connection = getU32(c, RECOVERS) == 0 ? 0 : findConnection(c, from, to);
   if (connection == 0) return 0;
   const stall = stallOf(c, connection);
-  return getU32(stall, isGivenUp(stall) ? BREAKS_AT : RESUME);
+  return getU32(stall, willBreak(stall) ? BREAKS_AT : RESUME);
 }
 
-function forget(c: u32, connection: u32): void {
+function resetConnection(c: u32, connection: u32): void {
   clearShort(stallOf(c, connection), STALL_WORDS << 2);
   setU32(connection, REACH, 0);
   setU32(connection, DUE, 0);
@@ -78,7 +80,7 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   const isBusy = getU32(stall, RESUME) > now || (getU32(stall, RESUME) != 0 && getU32(connection, REACH) > now);
   const lastUsed = getU32(connection, USED) < now ? getU32(connection, USED) : now;
   // A node that has restarted has new connections.
-  if ((isBusy || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) forget(c, connection);
+  if ((isBusy || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) resetConnection(c, connection);
   if (isInterrupted(c, stall) && reachableFrom(c, from, to, now) != now) stallBehindInterrupted(c, from, to, stall);
   let tick = now;
   if (now < getU32(stall, FLUSH)) {
@@ -88,19 +90,19 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
     if (toU32(bytesAhead / SEGMENT_BYTES) == toU32(toF64(getU32(stall, WAITING_SIZE)) / SEGMENT_BYTES)) return tick;
   }
   if (tick < getU32(stall, RESUME) && (tick >= getU32(stall, STALL_FROM) || isBlockedAt(c, from, to, tick))) {
-    if (isGivenUp(stall)) return loseWaiting(c, stall, roundTrip);
-    tick = waitFirst(c, from, stall, size, roundTrip);
+    if (willBreak(stall)) return loseWaiting(c, stall, roundTrip);
+    tick = startWaiting(c, from, stall, size, roundTrip);
   }
   const fate = fateOf(c, from, to, tick, roundTrip >>> 1, word);
   if (fate == ACKED) return tick;
   const gap = getU32(connection, WINDOW) == 0 ? NO_TICK : now - lastUsed;
-  const recovery = recover(c, from, to, tick, fate, roundTrip, gap, timeoutAt(c, stall, tick, roundTrip, gap));
+  const recovery = recover(c, from, to, tick, fate, roundTrip, gap, firstTimeout(c, stall, tick, roundTrip, gap));
   const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, recovery);
   const leaves = getU32(recovery, GETS_THROUGH);
   if (leaves == NO_TICK) return loseWaiting(c, stall, roundTrip);
   if (!hasStalled || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return leaves;
   // A cut drops all segments of the message. A timeout resends one, and the others follow when it is acknowledged.
-  return isGivenUp(stall) ? loseWaiting(c, stall, roundTrip) : waitFirst(c, from, stall, size - SEGMENT_BYTES, roundTrip);
+  return willBreak(stall) ? loseWaiting(c, stall, roundTrip) : startWaiting(c, from, stall, size - SEGMENT_BYTES, roundTrip);
 }
 
 /** The cut that interrupts an earlier message has begun. The connection has one timer, so it stalls as long as that message. */
@@ -108,7 +110,7 @@ function stallBehindInterrupted(c: u32, from: u32, to: u32, stall: u32): void {
   const now = getU32(c, TICK);
   const until = getU32(stall, INTERRUPTED_UNTIL) & DUE_TICK;
   const breaks = getU32(stall, INTERRUPTED_UNTIL) >= NEVER_COMPLETE;
-  if (isGivenUp(stall) && getU32(stall, RESUME) > now) return;
+  if (willBreak(stall) && getU32(stall, RESUME) > now) return;
   if (!breaks && getU32(stall, RESUME) >= until) return;
   setU32(stall, STALL_FROM, now);
   setU32(stall, RESUME, breaks ? reachableFrom(c, from, to, until) : until);
@@ -120,7 +122,7 @@ function isInterrupted(c: u32, stall: u32): bool {
   return (getU32(stall, INTERRUPTED_UNTIL) & DUE_TICK) > getU32(c, TICK);
 }
 
-function isGivenUp(stall: u32): bool {
+function willBreak(stall: u32): bool {
   return getU32(stall, BREAKS_AT) != 0;
 }
 
@@ -129,11 +131,11 @@ function isGivenUp(stall: u32): bool {
  * acknowledged only after a stall, the result is far too long. The variation then takes the place of the 200 ms, and fades with
  * each later measurement (RFC 6298, 2.3).
  */
-function timeoutAt(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32 {
+function firstTimeout(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32 {
   const usual = timeoutTicks(c, roundTrip);
   let excess = tick < getU32(stall, RESUME) ? 0 : getU32(stall, ROUND_TRIP_EXCESS);
-  let measured = excess == 0 ? 0 : div32(tick - getU32(stall, RESUME), gap > roundTrip ? gap : roundTrip);
-  for (; measured != 0 && excess >>> SMOOTHING_SHIFT != 0; measured--) excess -= excess >>> SMOOTHING_SHIFT;
+  let measurementsSince = excess == 0 ? 0 : div32(tick - getU32(stall, RESUME), gap > roundTrip ? gap : roundTrip);
+  for (; measurementsSince != 0 && excess >>> SMOOTHING_SHIFT != 0; measurementsSince--) excess -= excess >>> SMOOTHING_SHIFT;
   return (excess >>> SMOOTHING_SHIFT) + (roundTrip + excess > usual ? roundTrip + excess : usual);
 }
 
@@ -142,24 +144,25 @@ function timeoutAt(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32
  * @returns true when the connection stalls because of it
  */
 function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, recovery: u32): bool {
-  const begins = getU32(recovery, STOPS_SENDING);
-  const end = getU32(recovery, ACKNOWLEDGED);
-  const timed = getU32(recovery, TIMED_SEGMENT);
-  const breaksAt: u32 = end == NO_TICK ? start + getU32(c, BREAK_TICKS) : 0;
+  const stallStart = getU32(recovery, STOPS_SENDING);
+  const acknowledgedAt = getU32(recovery, ACKNOWLEDGED);
+  const timedSegmentAt = getU32(recovery, TIMED_SEGMENT);
+  const breaksAt: u32 = acknowledgedAt == NO_TICK ? start + getU32(c, BREAK_TICKS) : 0;
   if (getU32(stall, RESUME) == 0) {
     setU32(stall, STALL_FROM, EMPTY_STALL);
     setU32(stall, RESUME, EMPTY_STALL);
   }
   // A connection has one timer, that of its oldest segment.
   const isPending = start < getU32(stall, RESUME) && getU32(stall, STALL_FROM) < getU32(stall, RESUME);
-  if (begins == NO_TICK || (isPending && getU32(stall, STALL_FROM) <= begins)) return false;
-  setU32(stall, STALL_FROM, begins);
+  if (stallStart == NO_TICK || (isPending && getU32(stall, STALL_FROM) <= stallStart)) return false;
+  setU32(stall, STALL_FROM, stallStart);
   // After a break, a new connection is opened as soon as the nodes reach each other.
-  const resume = end == NO_TICK ? reachableFrom(c, from, to, breaksAt) : end;
-  if (isPending && (isGivenUp(stall) || (end != NO_TICK && getU32(stall, RESUME) >= end))) return false;
+  const resume = acknowledgedAt == NO_TICK ? reachableFrom(c, from, to, breaksAt) : acknowledgedAt;
+  if (isPending && (willBreak(stall) || (acknowledgedAt != NO_TICK && getU32(stall, RESUME) >= acknowledgedAt))) return false;
   setU32(stall, RESUME, resume);
   setU32(stall, BREAKS_AT, breaksAt);
-  setU32(stall, ROUND_TRIP_EXCESS, end == NO_TICK || timed == NO_TICK ? 0 : end - timed - roundTrip);
+  setU32(stall, ROUND_TRIP_EXCESS,
+    acknowledgedAt == NO_TICK || timedSegmentAt == NO_TICK ? 0 : acknowledgedAt - timedSegmentAt - roundTrip);
   if (resume > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, resume);
   return true;
 }
@@ -181,7 +184,7 @@ function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
  * The message is the first that waits for the end of the stall.
  * @returns as joinWaiting
  */
-function waitFirst(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
+function startWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
   setU32(stall, FLUSH, getU32(stall, RESUME));
   setU32(stall, WAITING_SIZE, 0);
   return joinWaiting(c, from, stall, size, roundTrip);

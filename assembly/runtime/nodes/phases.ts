@@ -9,9 +9,15 @@ import { NODES_AHEAD, readAhead } from "./ahead";
 import { isAwake } from "./lives";
 import { lateRow } from "./timers";
 
-/** 0 when nodes have no such phase: on a round clock, with random timers, and for a lag of a period or more. */
+/** The value of TIMER_KIND for timers that keep their phase. The other kinds are random. */
+const PERIODIC: u32 = 0;
+
+/**
+ * The end index of those nodes. It is 0 when nodes have no such phase: on a round clock, with random timers, and for
+ * a lag of a period or more.
+ */
 export function endOfPhase(c: u32, lag: u32): u32 {
-  const hasPhase = getU32(c, EVENT_CLOCK) == 1 && getU32(c, TIMER_KIND) == 0 && lag < getU32(c, PERIOD);
+  const hasPhase = getU32(c, EVENT_CLOCK) == 1 && getU32(c, TIMER_KIND) == PERIODIC && lag < getU32(c, PERIOD);
   return hasPhase ? getU32(lateRow(c, lag), PHASE_END) : 0;
 }
 

@@ -4,10 +4,13 @@
  */
 import { leadingZeros, toF64, toU32 } from "../../memory";
 
+const LN_2: f64 = 0.6931471805599453;
+
 /** Natural logarithm of x > 0, relative error below 1e-15 for 2^-64 <= x <= 1. */
 export function naturalLog(x: f64): f64 {
   let mantissa = x;
   let exponent: f64 = 0;
+  // Scale the mantissa into sqrt(1/2) .. sqrt(2).
   while (mantissa < 0.7071067811865476) {
     mantissa = mantissa * 2.0;
     exponent = exponent - 1.0;
@@ -24,7 +27,7 @@ export function naturalLog(x: f64): f64 {
   sum = ((sum * square + 1.0 / 17.0) * square + 1.0 / 15.0) * square + 1.0 / 13.0;
   sum = ((sum * square + 1.0 / 11.0) * square + 1.0 / 9.0) * square + 1.0 / 7.0;
   sum = ((sum * square + 1.0 / 5.0) * square + 1.0 / 3.0) * square + 1.0;
-  return exponent * 0.6931471805599453 + 2.0 * t * sum;
+  return exponent * LN_2 + 2.0 * t * sum;
 }
 
 /** 2^31 / sqrt(2). */
@@ -37,14 +40,16 @@ const HALF_ROOT: u32 = 0x5a82799a;
 export function exponentialOf(word: u32): f64 {
   if (word < 256) return 0.0 - naturalLog((toF64(word) + 0.5) / 4294967296.0);
   const zeros = leadingZeros(word);
+  // Doubling the word this often brings it within a factor of sqrt(2) of 2^32; powerOfTwo is 2^(32 - doublings).
   const doublings = zeros + ((((word << zeros) >>> 1) - HALF_ROOT) >>> 31);
-  const one = toF64(1 << (30 - doublings)) * 4.0;
-  const t = (toF64(word) + 0.5 - one) / (toF64(word) + 0.5 + one);
+  const powerOfTwo = toF64(1 << (30 - doublings)) * 4.0;
+  // The series of naturalLog, split into two halves that the processor computes in parallel.
+  const t = (toF64(word) + 0.5 - powerOfTwo) / (toF64(word) + 0.5 + powerOfTwo);
   const square = t * t;
   const fourth = square * square;
   const low = 1.0 + square * (1.0 / 3.0) + fourth * (1.0 / 5.0 + square * (1.0 / 7.0));
   const high = 1.0 / 9.0 + square * (1.0 / 11.0) + fourth * (1.0 / 13.0);
-  return toF64(doublings) * 0.6931471805599453 - 2.0 * t * (low + fourth * fourth * high);
+  return toF64(doublings) * LN_2 - 2.0 * t * (low + fourth * fourth * high);
 }
 
 /** e^x for x <= 0, relative error below 1e-15 (1 + |x|); 0 from x < -700 on. */
@@ -52,7 +57,8 @@ export function exponential(x: f64): f64 {
   if (x < -700.0) return 0.0;
   // x = r - halvings ln 2 with |r| <= ln 2 / 2, where 18 terms of the series leave 1e-24.
   const halvings = toF64(toU32(0.5 - x * 1.4426950408889634));
-  const rest = x + halvings * 0.6931471805599453 + halvings * 2.3190468138462996e-17;
+  // The last term is the part of ln 2 that a double cannot hold.
+  const rest = x + halvings * LN_2 + halvings * 2.3190468138462996e-17;
   let sum: f64 = 1.0;
   for (let k: f64 = 18; k > 0; k = k - 1.0) sum = 1.0 + (sum * rest) / k;
   for (let k: f64 = halvings; k > 0; k = k - 1.0) sum = sum * 0.5;

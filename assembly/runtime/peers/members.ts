@@ -53,15 +53,16 @@ export function dueBits(c: u32, list: u32, count: u32, periods: u32, what: u32):
 }
 /** The phase that is due now. All nodes that act in a tick need it, so it is cached. */
 function duePhase(c: u32, periods: u32, what: u32): u32 {
-  const turn = TURNS + mul32(what & 3, TURN_WORDS);
+  // Four caches are shared by the kinds of events.
+  const cache = TURNS + mul32(what & 3, TURN_WORDS);
   const now = getU32(c, TICK) + 1;
-  if (getU32(c, turn + TURN_TICK) != now || getU32(c, turn + TURN_PERIODS) != periods) {
-    const since = div32(now - 1, getU32(c, PERIOD)) % periods;
-    setU32(c, turn + TURN_TICK, now);
-    setU32(c, turn + TURN_PERIODS, periods);
-    setU32(c, turn + TURN_DUE, since == 0 ? 0 : periods - since);
+  if (getU32(c, cache + TURN_TICK) != now || getU32(c, cache + TURN_PERIODS) != periods) {
+    const periodInCycle = div32(now - 1, getU32(c, PERIOD)) % periods;
+    setU32(c, cache + TURN_TICK, now);
+    setU32(c, cache + TURN_PERIODS, periods);
+    setU32(c, cache + TURN_DUE, periodInCycle == 0 ? 0 : periods - periodInCycle);
   }
-  return getU32(c, turn + TURN_DUE);
+  return getU32(c, cache + TURN_DUE);
 }
 /** The random word that sets a node's phase for the event `what`. It is the same in every period. */
 export function phaseWord(c: u32, what: u32, node: u32): u32 {
@@ -80,13 +81,13 @@ export function ticksPerMs(c: u32, periodMs: f64): f64 {
 /** pushPullScale of memberlist's util.go: 1 up to 32 nodes, plus 1 for each doubling above that, rounded up. */
 export function pushPullFactor(nodes: u32): u32 {
   let factor: u32 = 1;
-  for (let reach: f64 = 32.0; reach < toF64(nodes); reach = reach * 2.0) factor++;
+  for (let nodesCovered: f64 = 32.0; nodesCovered < toF64(nodes); nodesCovered = nodesCovered * 2.0) factor++;
   return factor;
 }
 
 /** memberlist's util.go, retransmitLimit: multiplier * ceil(log10(n + 1)), the digits of n. */
 export function retransmitLimit(multiplier: u32, nodes: u32): u32 {
   let digits: u32 = 0;
-  for (let reach: f64 = 1.0; reach < toF64(nodes) + 1.0; reach = reach * 10.0) digits++;
+  for (let nodesCovered: f64 = 1.0; nodesCovered < toF64(nodes) + 1.0; nodesCovered = nodesCovered * 10.0) digits++;
   return mul32(multiplier, digits);
 }

@@ -25,9 +25,9 @@ import { firstKey, secondKey } from "../numbers/short-random";
 
 /** Address of the list of all contacts that are due in this shard. The caller frees its chunks. */
 export function dueContacts(c: u32): u32 {
-  const now = getU8(getU32(c, STRETCH_PLACES_AT), getU32(c, TICK) % getU32(c, STEP_TICKS));
-  if (now == 0) sortStretch(c);
-  return getU32(c, SCRATCH_AT) + SORTED_LISTS + (now << 4);
+  const tickInStretch = getU8(getU32(c, STRETCH_PLACES_AT), getU32(c, TICK) % getU32(c, STEP_TICKS));
+  if (tickInStretch == 0) sortStretch(c);
+  return getU32(c, SCRATCH_AT) + SORTED_LISTS + (tickInStretch << 4);
 }
 
 /** Address of a table with the offset of this and each following tick within its stretch. */
@@ -48,17 +48,17 @@ function sortStretch(c: u32): void {
   const row = getU32(c, WHEELS_AT) + listOffset(c, getU32(c, TICK), getU32(c, SHARD));
   for (let worker: u32 = 0; worker < getU32(c, WORKERS); worker++) {
     const list = row + mul32(worker, getU32(c, LISTS_BYTES));
-    const keeps = mayKeep(c, worker);
+    const keepsChunks = mayKeep(c, worker);
     let chunks: u32 = 0;
     for (let chunk = getU32(list, LIST_FIRST); chunk != 0; chunks++) {
       const next = getU32(chunk, CHUNK_NEXT);
       readLinesAhead(c, chunk, endOfChunk(c, list, chunk));
       sortRun(c, chunk + CHUNK_HEADER_BYTES, endOfChunk(c, list, chunk));
-      if (keeps) giveBack(c, chunk, chunk);
+      if (keepsChunks) giveBack(c, chunk, chunk);
       chunk = next;
     }
     addArrived(c, REDUNDANT, toF64(getU32(list, LIST_NOTE)));
-    if (!keeps) continue;
+    if (!keepsChunks) continue;
     clearList(list);
     const kept = keptAt(c, getU32(c, WORKER), worker);
     storeU32(kept, loadU32(kept) + chunks);
@@ -71,8 +71,8 @@ function sortStretch(c: u32): void {
  */
 function mayKeep(c: u32, from: u32): bool {
   const worker = getU32(c, WORKER);
-  const owed = div32(CHUNKS_OWED, getU32(c, WORKERS));
-  return loadU32(keptAt(c, worker, from)) <= loadU32(keptAt(c, from, worker)) + owed;
+  const allowedImbalance = div32(CHUNKS_OWED, getU32(c, WORKERS));
+  return loadU32(keptAt(c, worker, from)) <= loadU32(keptAt(c, from, worker)) + allowedImbalance;
 }
 /**
  * Address of the count of chunks that `worker` has kept from worker `from`. It reuses the cursors, which contacts
@@ -86,6 +86,7 @@ function keptAt(c: u32, worker: u32, from: u32): u32 {
 
 function sortRun(c: u32, start: u32, end: u32): void {
   const lists = getU32(c, SCRATCH_AT) + SORTED_LISTS;
+  // These bits hold the tick within the stretch, times 4. Shifted by 2, they are the byte offset of its list.
   const placeBits = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
   for (let m = sortUntilFull(lists, placeBits, start, end); m < end; m = sortUntilFull(lists, placeBits, m + CONTACT_BYTES, end)) {
     const sorted = append(c, lists + ((getU32(m, CONTACT_INFO) & placeBits) << 2), CONTACT_BYTES);

@@ -47,26 +47,29 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
   const shift = senderShift(c);
   const drafts = getU32(c, SCRATCH_AT);
   let draft = drafts;
-  let news = start;
+  let newsEnd = start;
   let copies: u32 = 0;
   for (let m = start; m < end; m += CONTACT_BYTES) {
     const node = getU32(m, CONTACT_TO);
     const word = getU32(m, CONTACT_INFO);
     const knows = getBit(informed, node);
-    const copy = (word >>> 1) & 1;
+    const carriesRumor = (word >>> 1) & 1;
+    // Each draft and each node is always written, but kept only if its cursor then advances.
     storeU32(draft + DRAFT_TO, word >>> shift);
     storeU32(draft + DRAFT_FROM, node);
+    // A caller that sent the rumor has it already, so its answer is only counted.
     storeU32(draft + DRAFT_KIND, ~word & CARRIES);
+    // ASKS is bit 0: an informed node answers a contact that asks.
     draft += (knows & word) << 2;
-    storeU32(news, node);
-    news += (copy & ~knows) << 2;
-    copies += copy;
+    storeU32(newsEnd, node);
+    newsEnd += (carriesRumor & ~knows) << 2;
+    copies += carriesRumor;
   }
   const answers = (draft - drafts) >>> 2;
   addArrived(c, REQUESTS_ARRIVED, toF64(((end - start) >>> 3) - copies));
-  addArrived(c, REDUNDANT, toF64(copies - ((news - start) >>> 2)));
+  addArrived(c, REDUNDANT, toF64(copies - ((newsEnd - start) >>> 2)));
   addSent(c, SENT, toF64(answers));
-  setU32(chunk, CHUNK_NEWS_END, news);
+  setU32(chunk, CHUNK_NEWS_END, newsEnd);
   post(c, answers);
 }
 
@@ -97,14 +100,14 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   const row = lateRow(c, 0);
   const end = getU32(row, PHASE_END);
   const nodes = getU32(c, PHASE_NODES_AT);
-  let known: u32 = 0;
+  let informedCount: u32 = 0;
   for (let index = getU32(row, PHASE_FIRST); index < end; index += DRAFTS) {
-    known += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, uninformedKind, informedKind);
+    informedCount += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, uninformedKind, informedKind);
   }
-  const uninformed = end - getU32(row, PHASE_FIRST) - known;
-  const calls = (informedKind == ASKS ? known : 0) + (uninformedKind == ASKS ? uninformed : 0);
+  const uninformed = end - getU32(row, PHASE_FIRST) - informedCount;
+  const calls = (informedKind == ASKS ? informedCount : 0) + (uninformedKind == ASKS ? uninformed : 0);
   addSent(c, REQUESTED, toF64(calls));
-  addSent(c, SENT, toF64((informedKind & CARRIES) != 0 ? known : 0));
+  addSent(c, SENT, toF64((informedKind & CARRIES) != 0 ? informedCount : 0));
 }
 
 /**
@@ -113,8 +116,8 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
  */
 function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
   const drafts = getU32(c, SCRATCH_AT);
-  const known = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, uninformedKind, informedKind);
-  const calls = uninformedKind == 0 ? known : count;
+  const informedCount = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, uninformedKind, informedKind);
+  const calls = uninformedKind == 0 ? informedCount : count;
   const end = drafts + (calls << 2);
   mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, calls, firstKey(c), secondKey(c));
   const others = getU32(c, NODES) - 1;
@@ -122,7 +125,7 @@ function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informed
     setPeer(draft, mixedBelow(firstKey(c), secondKey(c), loadU32(draft + DRAFT_FROM), EVENT_PEER, others));
   }
   post(c, calls);
-  return known;
+  return informedCount;
 }
 /**
  * Writes a draft for each node that calls. Until its peer is chosen, DRAFT_TO holds the number of the random stream.
@@ -131,17 +134,19 @@ function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informed
 function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
   const purpose = EVENT_PEER;
   let draft = drafts;
-  let known: u32 = 0;
+  let informedCount: u32 = 0;
   for (let index: u32 = 0; index < count; index++) {
     const node = getU32(nodes, index);
     const knows = getBit(informed, node);
     storeU32(draft + DRAFT_FROM, node);
+    // CARRIES is bit 1: only an informed node keeps it.
     storeU32(draft + DRAFT_KIND, informedKind & ((knows << 1) | ASKS));
     storeU32(draft + DRAFT_TO, purpose);
+    // Keep the draft if the node is informed, or if uninformed nodes pull.
     draft += (uninformedKind | knows) << 2;
-    known += knows;
+    informedCount += knows;
   }
-  return known;
+  return informedCount;
 }
 /**
  * Converts random words to peers, as mixedBelow does.

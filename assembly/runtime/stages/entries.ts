@@ -17,6 +17,7 @@ export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, paylo
   const entry = getU32(c, OUTBOX_AT) + (index << 2);
   const row = wordsOfPost(c, index);
   setU32(c, OUTBOX_COUNT, index + 1);
+  // A kind without COPY gets CONTROL, which is the bit below it.
   writeColumns(entry, from, to, kind | ((~kind & COPY) >>> 1) | (bytes == 0 ? 0 : SIZED));
   if (bytes != 0) storeU32(entry + POST_BYTES, bytes);
   setU32(row, MESSAGE_PAYLOAD, payload);

@@ -15,7 +15,7 @@ import { bytesOfPost, copyOwnWords, edgeOfPost, wordsOfPost } from "./entries";
 import { sendInStages } from "./stages";
 
 /** With fewer messages than this, stages are not faster. */
-const FEW: u32 = 8;
+const STAGED_MESSAGES_MIN: u32 = 8;
 
 /**
  * Sends the outbox when it has a full batch.
@@ -33,9 +33,9 @@ export function makeRoom(c: u32): u32 {
  * messages of this tick are sent one by one.
  */
 export function sendPostedFirst(c: u32): void {
-  const isFew = getU32(c, OUTBOX_COUNT) < FEW;
+  const isSmallBatch = getU32(c, OUTBOX_COUNT) < STAGED_MESSAGES_MIN;
   sendPosted(c);
-  if (!isFew) return;
+  if (!isSmallBatch) return;
   setU32(c, STAGING, 0);
   setU32(c, REPLY_STAGING, 0);
   setU32(c, STAGED_SLOTS, 0);

@@ -19,10 +19,10 @@ import { copyOwnWords, wordsOfPost } from "./entries";
 
 /**
  * Chooses the receivers. Until then, the receiver column of such an entry holds EVENT_PEER and its slot.
- * @param areAll whether all entries have ANY_PEER
+ * @param allNeedPeers whether all entries have ANY_PEER
  * @returns the new end of the entries
  */
-export function stagePeers(c: u32, first: u32, end: u32, areAll: bool): u32 {
+export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u32 {
   const isGraph = getU32(c, GRAPH) == 1;
   if (getU32(c, EVENT_CLOCK) == 1) {
     mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
@@ -33,9 +33,9 @@ export function stagePeers(c: u32, first: u32, end: u32, areAll: bool): u32 {
   }
   if (isGraph) {
     readEdgeRows(first, end, getU32(c, OFFSETS_AT));
-    const firstUnchosen = areAll && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
+    const firstUnchosen = allNeedPeers && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
     const newEnd = chooseEdges(c, firstUnchosen, end) ? end : dropSurplus(c, first, end);
-    if (areAll) readTargets(first, newEnd, getU32(c, TARGETS_AT));
+    if (allNeedPeers) readTargets(first, newEnd, getU32(c, TARGETS_AT));
     else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
     return newEnd;
   }
@@ -100,11 +100,12 @@ function choosePeerSlowly(c: u32, entry: u32, others: u32): void {
 }
 
 /**
- * A node with fewer neighbours than slots sends to all of them. Its other entries lose their kind.
- * @returns true when none did
+ * Chooses an edge for each entry; readEdgeRows has left the degree in POST_DELAY. A node with fewer neighbours than slots
+ * sends to all of them, and its surplus entries get the kind 0.
+ * @returns true when there is no surplus entry
  */
 function chooseEdges(c: u32, first: u32, end: u32): bool {
-  let isWhole = true;
+  let hasNoSurplus = true;
   const slots = getU32(c, SLOTS);
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
@@ -114,13 +115,13 @@ function chooseEdges(c: u32, first: u32, end: u32): bool {
     let edge = loadU32(entry + POST_ROW) + (degree <= slots ? slot : mulHigh(word, degree));
     if (slot >= degree) {
       storeU32(entry + POST_KIND, 0);
-      isWhole = false;
+      hasNoSurplus = false;
     } else if (degree > slots && (mul32(word, degree) < degree || isListed(entry - (slot << 2) + POST_EDGE, slot, edge))) {
       edge = chooseEdgeSlowly(c, entry, slot, degree);
     }
     storeU32(entry + POST_EDGE, edge);
   }
-  return isWhole;
+  return hasNoSurplus;
 }
 function chooseEdgeSlowly(c: u32, entry: u32, slot: u32, degree: u32): u32 {
   const from = loadU32(entry + POST_FROM);
@@ -137,6 +138,7 @@ function dropSurplus(c: u32, first: u32, end: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
     item = moveDeferred(c, item, entry, kept);
     if (loadU32(entry + POST_KIND) == 0) continue;
+    // Move the columns from POST_TO to POST_EDGE. POST_FROM, the second, is also the distance between two columns.
     for (let column = POST_TO; column <= POST_EDGE; column += POST_FROM) storeU32(kept + column, loadU32(entry + column));
     copyOwnWords(c, wordsOfPost(c, (kept - first) >>> 2), wordsOfPost(c, (entry - first) >>> 2));
     kept += 4;

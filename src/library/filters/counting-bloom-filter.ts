@@ -50,7 +50,7 @@ export class CountingBloomFilter extends Filter {
   removeMany(keys: FilterKeys): void {
     const buffer = keyBuffer(this.space);
     const { bits, probes } = this.shape;
-    buffer.each(keys, (count) => {
+    buffer.hashInChunks(keys, (count) => {
       this.space.kernels.countingRemove(this.#at, bits, probes, buffer.hashesAt, count);
     });
   }

@@ -19,7 +19,7 @@ export interface CuckooFilterOptions {
 }
 
 const ITEMS = { min: 1, max: 2 ** 28, integer: true };
-const BUCKET = 4;
+const BUCKET_SLOTS = 4;
 /** The load factor that insertions reach without failing (Fan et al., section 4). */
 const LOAD = 0.95;
 /** Scratch memory in which the kernel lists the slots that an insertion visits. */
@@ -43,13 +43,13 @@ export class CuckooFilter extends Filter {
     if (this.fingerprintBits !== 8 && this.fingerprintBits !== 16) {
       throw new InputError(`fingerprintBits must be 8 or 16, got ${String(this.fingerprintBits)}`);
     }
-    this.#buckets = Math.ceil(this.room / (LOAD * BUCKET));
+    this.#buckets = Math.ceil(this.room / (LOAD * BUCKET_SLOTS));
     this.#at = this.space.allocate(this, this.bytes);
     this.#pathAt = this.space.allocate(this, PATH_BYTES);
   }
 
   get bytes(): number {
-    return (this.#buckets * BUCKET * this.fingerprintBits) / 8;
+    return (this.#buckets * BUCKET_SLOTS * this.fingerprintBits) / 8;
   }
 
   /** The number of stored keys. A key that was added twice counts twice. */
@@ -59,19 +59,19 @@ export class CuckooFilter extends Filter {
 
   /** The load factor: the fraction of slots in use. */
   get load(): number {
-    return this.#held / (this.#buckets * BUCKET);
+    return this.#held / (this.#buckets * BUCKET_SLOTS);
   }
 
   /** The rate is 1 - (1 - 1 / (2^f - 1))^(8 * load) for non-zero f-bit fingerprints. Default: the current load. */
   expectedFalsePositiveRate(load: number = this.load): number {
-    return 1 - (1 - 1 / (2 ** this.fingerprintBits - 1)) ** (2 * BUCKET * load);
+    return 1 - (1 - 1 / (2 ** this.fingerprintBits - 1)) ** (2 * BUCKET_SLOTS * load);
   }
 
   /** Returns false, and changes nothing, when the filter is full. A key that is added twice takes two slots. */
   override add(key: FilterKey): boolean {
     const buffer = keyBuffer(this.space);
-    buffer.one(key);
-    return this.#inserted(buffer.hashesAt, 1) === 1;
+    buffer.hashOne(key);
+    return this.#insertUntilFull(buffer.hashesAt, 1) === 1;
   }
 
   /** Removes a key that was added; false when the filter does not contain it. */
@@ -86,7 +86,7 @@ export class CuckooFilter extends Filter {
   removeMany(keys: FilterKeys): number {
     const buffer = keyBuffer(this.space);
     const before = this.#held;
-    buffer.each(keys, (count) => {
+    buffer.hashInChunks(keys, (count) => {
       const { kernels } = this.space;
       const bits = this.fingerprintBits;
       this.#held -= kernels.cuckooRemove(this.#at, this.#buckets, bits, buffer.hashesAt, count);
@@ -122,12 +122,13 @@ export class CuckooFilter extends Filter {
 
   /** Adds keys in order. If the filter fills up, it keeps the earlier keys and remains valid. */
   protected override insertHashes(hashesAt: number, count: number): void {
-    if (this.#inserted(hashesAt, count) === count) return;
+    if (this.#insertUntilFull(hashesAt, count) === count) return;
     const load = this.load.toFixed(3);
     throw new InputError(`cuckoo filter: full with ${this.#held} keys, at a load of ${load}`);
   }
 
-  #inserted(hashesAt: number, count: number): number {
+  /** @returns the number of hashes inserted */
+  #insertUntilFull(hashesAt: number, count: number): number {
     const bits = this.fingerprintBits;
     const buckets = this.#buckets;
     const { kernels } = this.space;

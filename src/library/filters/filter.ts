@@ -47,38 +47,40 @@ export abstract class Filter {
 
   /** @throws InputError for a key of another type or range */
   add(key: FilterKey): void {
-    this.#keys.one(key);
+    this.#keys.hashOne(key);
     this.insertHashes(this.#keys.hashesAt, 1);
   }
 
   /** Returns false if the key was never added. True means that it was added, or is a false positive. */
   has(key: FilterKey): boolean {
-    this.#keys.one(key);
+    this.#keys.hashOne(key);
     this.queryHashes(this.#keys.hashesAt, 1, this.#keys.resultsAt);
     return this.space.u8[this.#keys.resultsAt] === 1;
   }
 
   /** Adds the key and returns whether it was unseen: deduplication in one step. */
   addUnseen(key: FilterKey): boolean {
-    this.#keys.one(key);
+    this.#keys.hashOne(key);
     this.addUnseenHashes(this.#keys.hashesAt, 1, this.#keys.resultsAt);
     return this.space.u8[this.#keys.resultsAt] === 1;
   }
 
   addMany(keys: FilterKeys): void {
-    keyBuffer(this.space).each(keys, (count) => this.insertHashes(this.#keys.hashesAt, count));
+    keyBuffer(this.space).hashInChunks(keys, (count) =>
+      this.insertHashes(this.#keys.hashesAt, count),
+    );
   }
 
   /** Returns 1 for each key that may be in the filter, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
-    return keyBuffer(this.space).answers(keys, (count) => {
+    return keyBuffer(this.space).collectAnswers(keys, (count) => {
       this.queryHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
     });
   }
 
   /** Adds all keys; returns 1 for each that was not in the filter before. */
   addUnseenMany(keys: FilterKeys): Uint8Array {
-    return keyBuffer(this.space).answers(keys, (count) => {
+    return keyBuffer(this.space).collectAnswers(keys, (count) => {
       this.addUnseenHashes(this.#keys.hashesAt, count, this.#keys.resultsAt);
     });
   }

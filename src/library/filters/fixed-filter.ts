@@ -89,7 +89,7 @@ export class FixedFilter {
   /** Returns false if the key is not in the set. True means that it is in the set, or is a false positive. */
   has(key: FilterKey): boolean {
     const buffer = keyBuffer(this.#space);
-    buffer.one(key);
+    buffer.hashOne(key);
     this.#query(buffer.hashesAt, 1, buffer.resultsAt);
     return this.#space.u8[buffer.resultsAt] === 1;
   }
@@ -97,7 +97,9 @@ export class FixedFilter {
   /** Returns 1 for each key that may be in the set, in the order of the keys. */
   hasMany(keys: FilterKeys): Uint8Array {
     const buffer = keyBuffer(this.#space);
-    return buffer.answers(keys, (count) => this.#query(buffer.hashesAt, count, buffer.resultsAt));
+    return buffer.collectAnswers(keys, (count) =>
+      this.#query(buffer.hashesAt, count, buffer.resultsAt),
+    );
   }
 
   /** Bytes for `FixedFilter.load`. */
@@ -142,6 +144,7 @@ export class FixedFilter {
     const { kernels } = this.#space;
     const { width, starts, places } = this.#shape;
     const count = this.items;
+    // Each key has three u32 slot numbers and a one-byte fingerprint. For the scratch size, see peelTriples.
     const placesAt = this.#space.allocate(scratch, count * 12);
     const printsAt = this.#space.allocate(scratch, count);
     const linksAt = this.#space.allocate(scratch, places * 12 + count * 4);
@@ -192,24 +195,24 @@ function distinctHashes(
 ): { readonly at: number; readonly count: number } {
   const buffer = keyBuffer(space);
   let hashes = new Uint32Array(0);
-  let given = 0;
-  buffer.each(keys, (count, from) => {
-    given = from + count;
-    if (2 * given > hashes.length) {
+  let keyCount = 0;
+  buffer.hashInChunks(keys, (count, from) => {
+    keyCount = from + count;
+    if (2 * keyCount > hashes.length) {
       const shorter = hashes;
-      hashes = new Uint32Array(4 * given);
+      hashes = new Uint32Array(4 * keyCount);
       hashes.set(shorter);
     }
     const { u32 } = space;
     for (let i = 0; i < 2 * count; i++) hashes[2 * from + i] = u32[buffer.hashesAt / 4 + i]!;
   });
-  const at = space.allocate(owner, given * 8);
-  space.u32.set(hashes.subarray(0, 2 * given), at / 4);
-  new BigUint64Array(space.u8.buffer, at, given).sort();
+  const at = space.allocate(owner, keyCount * 8);
+  space.u32.set(hashes.subarray(0, 2 * keyCount), at / 4);
+  new BigUint64Array(space.u8.buffer, at, keyCount).sort();
   const { u32 } = space;
-  const words = u32.subarray(at / 4, at / 4 + 2 * given);
+  const words = u32.subarray(at / 4, at / 4 + 2 * keyCount);
   let count = 0;
-  for (let i = 0; i < given; i++) {
+  for (let i = 0; i < keyCount; i++) {
     const low = words[2 * i]!;
     const high = words[2 * i + 1]!;
     if (count > 0 && words[2 * count - 2] === low && words[2 * count - 1] === high) continue;

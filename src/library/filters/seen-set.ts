@@ -22,6 +22,7 @@ export class SeenSet {
   constructor(options: { readonly backend?: BackendName } = {}) {
     warnOfUnknown("SeenSet", options, ["backend"]);
     this.#open = workspace(options.backend ?? "wasm");
+    // For each pair: two u32 and a u8 result.
     this.#itemsAt = this.#space.allocate(this, CHUNK * 9);
     this.#table = this.#newTable(PLACES_MIN);
   }
@@ -36,7 +37,7 @@ export class SeenSet {
 
   /** Adds all pairs; returns 1 for each that was not in the set before. */
   addUnseenMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
-    return this.#each(
+    return this.#forEachChunk(
       nodes,
       messages,
       (count, resultsAt) => {
@@ -51,7 +52,7 @@ export class SeenSet {
 
   /** Returns 1 for each pair that is in the set. */
   hasMany(nodes: Uint32Array, messages: Uint32Array): Uint8Array {
-    return this.#each(
+    return this.#forEachChunk(
       nodes,
       messages,
       (count, resultsAt) => {
@@ -94,11 +95,11 @@ export class SeenSet {
     this.#space.release(old.owner);
   }
 
-  #each(
+  #forEachChunk(
     nodes: Uint32Array,
     messages: Uint32Array,
     visit: (count: number, resultsAt: number) => void,
-    adds: boolean,
+    isAdding: boolean,
   ): Uint8Array {
     if (this.#open === undefined) throwDisposed("set");
     if (nodes.length !== messages.length) {
@@ -110,40 +111,40 @@ export class SeenSet {
     const resultsAt = this.#itemsAt + CHUNK * 8;
     for (let from = 0; from < nodes.length; from += CHUNK) {
       const count = Math.min(CHUNK, nodes.length - from);
-      const places = this.#place(nodes, messages, from, count, adds, results);
-      visit(places.length, resultsAt);
+      const inputIndexes = this.#copyPairs(nodes, messages, from, count, isAdding, results);
+      visit(inputIndexes.length, resultsAt);
       const { u8 } = this.#space;
-      places.forEach((index, place) => {
-        results[index] = u8[resultsAt + place]!;
+      inputIndexes.forEach((index, position) => {
+        results[index] = u8[resultsAt + position]!;
       });
     }
     return results;
   }
 
   /** Copies pairs into kernel memory and returns their input indexes. The pair (0, 0) is handled here instead. */
-  #place(
+  #copyPairs(
     nodes: Uint32Array,
     messages: Uint32Array,
     from: number,
     count: number,
-    adds: boolean,
+    isAdding: boolean,
     results: Uint8Array,
   ): number[] {
     const { u32 } = this.#space;
-    const places: number[] = [];
+    const inputIndexes: number[] = [];
     for (let index = from; index < from + count; index++) {
       const node = nodes[index]!;
       const message = messages[index]!;
       if (node === 0 && message === 0) {
-        results[index] = Number(adds ? !this.#hasZero : this.#hasZero);
-        if (adds && !this.#hasZero) this.#size++;
-        this.#hasZero ||= adds;
+        results[index] = Number(isAdding ? !this.#hasZero : this.#hasZero);
+        if (isAdding && !this.#hasZero) this.#size++;
+        this.#hasZero ||= isAdding;
         continue;
       }
-      u32[this.#itemsAt / 4 + 2 * places.length] = node;
-      u32[this.#itemsAt / 4 + 2 * places.length + 1] = message;
-      places.push(index);
+      u32[this.#itemsAt / 4 + 2 * inputIndexes.length] = node;
+      u32[this.#itemsAt / 4 + 2 * inputIndexes.length + 1] = message;
+      inputIndexes.push(index);
     }
-    return places;
+    return inputIndexes;
   }
 }

@@ -88,8 +88,13 @@ export class StableBloomFilter extends Filter {
     options: { readonly backend?: BackendName } = {},
   ): StableBloomFilter {
     const { numbers, body } = unpack(bytes, ["stable"]);
-    const [both, fade, seed, added] = numbers;
-    const settings = { probes: Math.floor(both / 256), most: both % 256, fade, seed };
+    const [probesAndMost, fade, seed, added] = numbers;
+    const settings = {
+      probes: Math.floor(probesAndMost / 256),
+      most: probesAndMost % 256,
+      fade,
+      seed,
+    };
     const filter = new StableBloomFilter({ ...options, ...settings, cells: body.length });
     filter.space.u8.set(body, filter.#at);
     filter.#added = checkNumber("filter: keys added", added, { min: 0, max: WORD_MAX });

@@ -9,7 +9,13 @@ import type { BackendName } from "../../shared/kernels/backend.js";
 import { FORM_WORDS } from "../../shared/kernels/merkle.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
-import { itemBuffer, ITEMS_MAX, readWhole, type MerkleKey, type MerkleVersion } from "./items.js";
+import {
+  itemBuffer,
+  ITEMS_MAX,
+  snapshotList,
+  type MerkleKey,
+  type MerkleVersion,
+} from "./items.js";
 import {
   keyPlacement,
   merkleShape,
@@ -102,10 +108,10 @@ export class MerklePopulation {
    * @throws InputError naming the entry that cannot be used; earlier blocks of 1024 stay applied
    */
   update(updates: PopulationUpdates): void {
-    const nodes = readWhole(updates.nodes);
-    const keys = readWhole(updates.keys);
-    const oldVersions = readWhole(updates.oldVersions);
-    const newVersions = readWhole(updates.newVersions);
+    const nodes = snapshotList(updates.nodes);
+    const keys = snapshotList(updates.keys);
+    const oldVersions = snapshotList(updates.oldVersions);
+    const newVersions = snapshotList(updates.newVersions);
     checkLength("keys", keys.length, nodes.length);
     checkLength("oldVersions", oldVersions.length, nodes.length);
     checkLength("newVersions", newVersions.length, nodes.length);
@@ -137,8 +143,8 @@ export class MerklePopulation {
    */
   diff(first: ArrayLike<number>, second: ArrayLike<number>): PopulationDiff {
     checkLength("second", second.length, first.length);
-    const firsts = readWhole(first);
-    const seconds = readWhole(second);
+    const firsts = snapshotList(first);
+    const seconds = snapshotList(second);
     const masks = new BigUint64Array(first.length);
     const maskBytes = new Uint8Array(masks.buffer);
     const hashesCompared = new Uint32Array(first.length);

@@ -50,31 +50,35 @@ const TOTAL_MIN = 1e-200;
 const TOTAL_MAX = 1e200;
 
 /**
- * Checks that there are `count` valid weights, of which at least `positives` are above 0.
+ * Checks that there are `count` valid weights, of which at least `positivesMin` are above 0.
  * @throws InputError naming `field`
  */
 export function checkWeights(
   field: string,
   weights: Float64Array,
   count: number,
-  positives: number,
+  positivesMin: number,
 ): void {
   checkLength(field, weights, count);
   let total = 0;
-  let above = 0;
+  let positiveCount = 0;
   for (let i = 0; i < count; i++) {
     const weight = weights[i]!;
     if (!(weight >= 0 && weight <= TOTAL_MAX)) {
       throw new InputError(`${field}[${i}] must be a number from 0 to ${TOTAL_MAX}, got ${weight}`);
     }
     total += weight;
-    if (weight > 0) above++;
+    if (weight > 0) positiveCount++;
   }
-  if (above < positives) {
-    throw new InputError(`${field} must have ${positives} or more weights above 0, got ${above}`);
+  if (positiveCount < positivesMin) {
+    throw new InputError(
+      `${field} must have ${positivesMin} or more weights above 0, got ${positiveCount}`,
+    );
   }
   if (total < TOTAL_MIN || total > TOTAL_MAX) {
-    throw new InputError(`${field} must add up to ${TOTAL_MIN} .. ${TOTAL_MAX}, got ${total}`);
+    throw new InputError(
+      `${field} must have a sum from ${TOTAL_MIN} to ${TOTAL_MAX}, got ${total}`,
+    );
   }
 }
 
@@ -182,14 +186,14 @@ export function groupRows(
 /** base^exponent for base > 0; relative error below 1e-13 where |exponent ln base| < 100. */
 function power(base: number, exponent: number): number {
   let mantissa = base;
-  let twos = 0;
-  for (; mantissa > Math.SQRT2; mantissa /= 2) twos++;
-  for (; mantissa < Math.SQRT1_2; mantissa *= 2) twos--;
+  let binaryExponent = 0;
+  for (; mantissa > Math.SQRT2; mantissa /= 2) binaryExponent++;
+  for (; mantissa < Math.SQRT1_2; mantissa *= 2) binaryExponent--;
   // ln m = 2 artanh(t), |t| <= 0.172; e^x = 2^whole e^rest, |rest| <= 0.35: both series by Horner.
   const t = (mantissa - 1) / (mantissa + 1);
   let series = 0;
   for (let k = 25; k > 0; k -= 2) series = series * t * t + 1 / k;
-  const exponentOf2 = exponent * (twos + (2 * t * series) / Math.LN2);
+  const exponentOf2 = exponent * (binaryExponent + (2 * t * series) / Math.LN2);
   const whole = Math.round(exponentOf2);
   const rest = (exponentOf2 - whole) * Math.LN2;
   let value = 1;

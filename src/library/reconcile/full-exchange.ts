@@ -25,12 +25,13 @@ export function fullExchange(
   const request = new MessageWriter().byte(checksumFirst ? UNLESS_EQUAL : UNCONDITIONAL);
   if (checksumFirst) writeSummary(request, a);
 
-  const asked = exchange.send("a", request);
-  const isEqual = asked.byte() === UNLESS_EQUAL && isSummaryOf(readSummary(asked), b);
+  const receivedRequest = exchange.send("a", request);
+  const isEqual =
+    receivedRequest.byte() === UNLESS_EQUAL && isSummaryOf(readSummary(receivedRequest), b);
   const answer = new MessageWriter().byte(isEqual ? EQUAL : DIFFERENT);
   if (!isEqual) answer.varint(b.ids.length).words64(b.ids);
 
-  const answered = exchange.send("b", answer);
-  if (answered.byte() === EQUAL) return NO_DIFFERENCE;
-  return differenceOf(a.ids, answered.words64(answered.varint()));
+  const receivedAnswer = exchange.send("b", answer);
+  if (receivedAnswer.byte() === EQUAL) return NO_DIFFERENCE;
+  return differenceOf(a.ids, receivedAnswer.words64(receivedAnswer.varint()));
 }

@@ -4,7 +4,7 @@
  * and decodes. If decoding fails, `a` requests a table with twice the cells and a new seed.
  */
 import { cellsFor, Iblt, PART_CELLS_MAX } from "./iblt.js";
-import { isProved, type Difference, type IdSet } from "./id-set.js";
+import { explainsChecksums, type Difference, type IdSet } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";
 import {
   DIFFERENT,
@@ -24,46 +24,52 @@ export interface IbltSettings {
   readonly seed: number;
 }
 
+/** Sent in place of a cell count when the request carries a strata estimator. */
+const STRATA_FOLLOW = 0;
+
 /** @returns undefined if the table would exceed the maximum size */
 export function ibltExchange(sides: Sides, settings: IbltSettings): Difference | undefined {
   const { a, exchange } = sides;
-  const answer = exchange.send(
-    "b",
-    firstAnswer(sides, exchange.send("a", request(sides, settings)), settings),
-  );
+  const receivedRequest = exchange.send("a", buildRequest(sides, settings));
+  const answer = exchange.send("b", buildFirstAnswer(sides, receivedRequest, settings));
   if (answer.byte() === EQUAL) return NO_DIFFERENCE;
   const { checksum } = readSummary(answer);
   let table = answer;
   for (let attempt = 0; ; attempt++) {
     const cells = table.varint();
-    const found = decoded(sides, table, cells, attempt, settings);
-    if (found !== undefined && isProved(sides.space, a.checksum, checksum, found)) return found;
+    const found = decodeTable(sides, table, cells, attempt, settings);
+    if (found !== undefined && explainsChecksums(sides.space, a.checksum, checksum, found))
+      return found;
     if (cells * 2 > PART_CELLS_MAX * settings.hashes) return undefined;
-    const again = exchange.send("a", new MessageWriter().varint(cells * 2));
-    const larger = new MessageWriter();
-    writeTable(larger, sides, again.varint(), attempt + 1, settings);
-    table = exchange.send("b", larger);
+    const retryRequest = exchange.send("a", new MessageWriter().varint(cells * 2));
+    const retryAnswer = new MessageWriter();
+    writeTable(retryAnswer, sides, retryRequest.varint(), attempt + 1, settings);
+    table = exchange.send("b", retryAnswer);
   }
 }
 
 /** Builds the request from `a`: a cell count if there is an estimate, otherwise a strata estimator. */
-function request({ a, space }: Sides, { estimate, seed }: IbltSettings): MessageWriter {
+function buildRequest({ a, space }: Sides, { estimate, seed }: IbltSettings): MessageWriter {
   const writer = writeSummary(new MessageWriter(), a);
   if (estimate !== undefined) return writer.varint(cellsFor(estimate));
   const strata = strataOf(a, { seed, backend: space.backend });
-  strata.write(writer.varint(0));
+  strata.write(writer.varint(STRATA_FOLLOW));
   strata.dispose();
   return writer;
 }
 
 /** Builds the reply from `b`: either EQUAL, or its summary and a table. */
-function firstAnswer(sides: Sides, asked: MessageReader, settings: IbltSettings): MessageWriter {
+function buildFirstAnswer(
+  sides: Sides,
+  receivedRequest: MessageReader,
+  settings: IbltSettings,
+): MessageWriter {
   const { b, space } = sides;
-  if (isSummaryOf(readSummary(asked), b)) return new MessageWriter().byte(EQUAL);
-  let cells = asked.varint();
-  if (cells === 0) {
+  if (isSummaryOf(readSummary(receivedRequest), b)) return new MessageWriter().byte(EQUAL);
+  let cells = receivedRequest.varint();
+  if (cells === STRATA_FOLLOW) {
     const options = { seed: settings.seed, backend: space.backend };
-    const theirs = StrataEstimator.read(asked, options);
+    const theirs = StrataEstimator.read(receivedRequest, options);
     const own = strataOf(b, options);
     cells = cellsFor(own.difference(theirs));
     theirs.dispose();
@@ -84,15 +90,20 @@ function strataOf(
 }
 
 /** Creates an empty table. Each attempt uses a different seed, so that colliding ids are separated. */
-function tableOf(
+function createTable(
   { space }: Sides,
   cells: number,
   attempt: number,
   { hashes, seed }: IbltSettings,
 ): Iblt {
-  const most = PART_CELLS_MAX * hashes;
-  const own = (seed + attempt) >>> 0;
-  return new Iblt({ cells: Math.min(cells, most), hashes, seed: own, backend: space.backend });
+  const cellsMax = PART_CELLS_MAX * hashes;
+  const attemptSeed = (seed + attempt) >>> 0;
+  return new Iblt({
+    cells: Math.min(cells, cellsMax),
+    hashes,
+    seed: attemptSeed,
+    backend: space.backend,
+  });
 }
 
 function writeTable(
@@ -102,22 +113,22 @@ function writeTable(
   attempt: number,
   settings: IbltSettings,
 ): void {
-  const table = tableOf(sides, cells, attempt, settings);
+  const table = createTable(sides, cells, attempt, settings);
   table.insertAt(sides.b.idsAt, sides.b.ids.length);
   table.writeCells(writer.varint(table.cells));
   table.dispose();
 }
 
 /** The difference between a's set and the received table; undefined when it could not be decoded. */
-function decoded(
+function decodeTable(
   sides: Sides,
   received: MessageReader,
   cells: number,
   attempt: number,
   settings: IbltSettings,
 ): Difference | undefined {
-  const own = tableOf(sides, cells, attempt, settings);
-  const theirs = tableOf(sides, cells, attempt, settings);
+  const own = createTable(sides, cells, attempt, settings);
+  const theirs = createTable(sides, cells, attempt, settings);
   own.insertAt(sides.a.idsAt, sides.a.ids.length);
   theirs.readCells(received);
   const { extra, missing, isComplete } = own.decodeDifference(theirs);

@@ -173,7 +173,7 @@ describe.each(BACKENDS)("rateless symbols on %s", (backend) => {
     const owner = {};
     const { idsAt } = placeIds(space, owner, ids);
     const symbols = new CodedSymbols(space, { at: idsAt, count }, 0);
-    const at = symbols.reach(400) >>> 2;
+    const at = symbols.encodeUpTo(400) >>> 2;
     const { u32 } = space;
     expect(u32[at]).toBe(count);
     // The sampler of the paper is an approximation: 0.64 instead of 0.667 for symbol 1.

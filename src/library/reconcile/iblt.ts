@@ -79,7 +79,7 @@ export class Iblt {
 
   /** Like `insert`, for a u64[count] array already in kernel memory. */
   insertAt(idsAt: number, count: number): void {
-    this.#space.kernels.ibltAdd(...this.#form(), idsAt, count, 1);
+    this.#space.kernels.ibltAdd(...this.#tableArguments(), idsAt, count, 1);
   }
 
   /**
@@ -87,7 +87,7 @@ export class Iblt {
    * @throws InputError unless both tables have the same options
    */
   subtract(other: Iblt): void {
-    this.#checkAlike(other);
+    this.#checkCompatible(other);
     this.#space.kernels.ibltSubtract(this.#tableAt, other.#tableAt, this.cells);
   }
 
@@ -98,7 +98,7 @@ export class Iblt {
 
   /** Equivalent to `subtract` followed by `decode`, but modifies neither table. */
   decodeDifference(other: Iblt): IbltDecoded {
-    this.#checkAlike(other);
+    this.#checkCompatible(other);
     return this.#decode(other);
   }
 
@@ -161,11 +161,13 @@ export class Iblt {
     return this.#open ?? throwDisposed("table");
   }
 
-  #checkAlike(other: Iblt): void {
+  #checkCompatible(other: Iblt): void {
     if (other.#open === undefined) throwDisposed("table");
     for (const field of ["backend", "cells", "hashes", "seed"] as const) {
       if (this[field] !== other[field]) {
-        throw new InputError(`${field} of both tables must be ${this[field]}, got ${other[field]}`);
+        throw new InputError(
+          `both tables must have the same ${field}, got ${this[field]} and ${other[field]}`,
+        );
       }
     }
   }
@@ -194,11 +196,11 @@ export class Iblt {
     const owner = {};
     const at = space.allocate(owner, list.byteLength);
     space.u8.set(new Uint8Array(list.buffer, list.byteOffset, list.byteLength), at);
-    space.kernels.ibltAdd(...this.#form(), at, list.length, sign);
+    space.kernels.ibltAdd(...this.#tableArguments(), at, list.length, sign);
     space.release(owner);
   }
 
-  #form(): [tableAt: number, partCells: number, hashes: number, seed: number] {
+  #tableArguments(): [tableAt: number, partCells: number, hashes: number, seed: number] {
     return [this.#tableAt, this.#partCells, this.hashes, this.seed];
   }
 

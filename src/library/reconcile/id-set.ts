@@ -95,7 +95,7 @@ export function checksumOf({ kernels }: Workspace, ids: BigUint64Array): bigint 
 }
 
 /** Whether applying the difference to a set with checksum `own` yields checksum `other`. */
-export function isProved(
+export function explainsChecksums(
   space: Workspace,
   own: bigint,
   other: bigint,

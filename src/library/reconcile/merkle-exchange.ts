@@ -29,9 +29,12 @@ export function merkleExchange(sides: Sides, settings: MerkleSettings): Differen
   const differing = new Set(diff.leaves);
   let found = NO_DIFFERENCE;
   if (differing.size > 0) {
-    const listed = idsIn(theirs, b.ids, differing);
-    const heard = exchange.send("b", new MessageWriter().varint(listed.length).words64(listed));
-    found = differenceOf(idsIn(own, a.ids, differing), heard.words64(heard.varint()));
+    const sentIds = idsIn(theirs, b.ids, differing);
+    const received = exchange.send(
+      "b",
+      new MessageWriter().varint(sentIds.length).words64(sentIds),
+    );
+    found = differenceOf(idsIn(own, a.ids, differing), received.words64(received.varint()));
   }
   own.dispose();
   theirs.dispose();

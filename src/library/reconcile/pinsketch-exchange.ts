@@ -4,11 +4,11 @@
  * 64 bits, the elements are salted hashes of the ids, so `a` must then request the full ids that it lacks.
  */
 import type { FieldBits } from "./field.js";
-import { isProved, wordsOf, type Difference, type IdSet } from "./id-set.js";
+import { explainsChecksums, wordsOf, type Difference, type IdSet } from "./id-set.js";
 import { MessageWriter } from "./message.js";
 import { CAPACITY_MAX, PinSketch, sketchBytes } from "./pinsketch.js";
 import {
-  agreeAtOnce,
+  handshakeFindsEqual,
   DIFFERENT,
   NO_DIFFERENCE,
   readSummary,
@@ -42,51 +42,51 @@ export function pinsketchExchange(
   sides: Sides,
   settings: PinSketchSettings,
 ): Difference | undefined {
-  if (agreeAtOnce(sides)) return NO_DIFFERENCE;
+  if (handshakeFindsEqual(sides)) return NO_DIFFERENCE;
   const salts = settings.bits === 64 ? 1 : SALTS;
   for (let salt = 0; salt < salts; salt++) {
     if (salt > 0) sides.exchange.send("a", new MessageWriter().byte(salt));
-    const found = underSalt(sides, settings, (settings.seed + salt) >>> 0);
+    const found = exchangeWithSalt(sides, settings, (settings.seed + salt) >>> 0);
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
 /** Sends sketches of growing capacity, until one gives a verified difference or a larger one cannot help. */
-function underSalt(
+function exchangeWithSalt(
   sides: Sides,
   { bits, capacity }: PinSketchSettings,
   salt: number,
 ): Difference | undefined {
   const { exchange } = sides;
-  const [own, theirs] = [sides.a, sides.b].map((set) => elementsOf(sides, set, bits, salt)) as [
-    Elements,
-    Elements,
-  ];
+  const own = elementsOf(sides, sides.a, bits, salt);
+  const theirs = elementsOf(sides, sides.b, bits, salt);
   const received: Part[] = [];
   const opening = writeSummary(new MessageWriter().byte(DIFFERENT), sides.b);
   opening.byte(Number(theirs.hasZero));
   let from = 0;
   let end = Math.min(capacity, capacityMax(bits));
-  let heard = exchange.send("b", opening.raw(partOf(sides, theirs, bits, from, end)));
-  heard.byte();
-  const summary = readSummary(heard);
-  const theyHaveZero = heard.byte() === 1;
+  let reader = exchange.send("b", opening.raw(encodeSyndromes(sides, theirs, bits, from, end)));
+  reader.byte(); // Skips DIFFERENT.
+  const summary = readSummary(reader);
+  const theyHaveZero = reader.byte() === 1;
   for (;;) {
-    received.push({ from, end, bytes: heard.raw(sketchBytes(bits, end - from)) });
-    const elements = decodedElements(sides, own, bits, received);
+    received.push({ from, end, bytes: reader.raw(sketchBytes(bits, end - from)) });
+    const elements = decodeElements(sides, own, bits, received);
     if (elements !== undefined) {
-      const found = difference(sides, own, theirs, theyHaveZero, bits, elements);
-      if (isProved(sides.space, sides.a.checksum, summary.checksum, found)) return found;
+      const found = resolveIds(sides, own, theirs, theyHaveZero, bits, elements);
+      if (explainsChecksums(sides.space, sides.a.checksum, summary.checksum, found)) return found;
       // A spare syndrome confirms the decoding, so the mismatch comes from colliding short ids. A larger sketch cannot
       // help.
       if (elements.length < end) return undefined;
     }
-    [from, end] = [end, end * 2];
+    from = end;
+    end *= 2;
+    // Give up when the sketch would be as large as all ids, at 8 bytes each.
     if (end > capacityMax(bits) || sketchBytes(bits, end) >= summary.count * 8) return undefined;
-    const asked = exchange.send("a", new MessageWriter().varint(end));
-    const part = partOf(sides, theirs, bits, from, asked.varint());
-    heard = exchange.send("b", new MessageWriter().raw(part));
+    const receivedRequest = exchange.send("a", new MessageWriter().varint(end));
+    const part = encodeSyndromes(sides, theirs, bits, from, receivedRequest.varint());
+    reader = exchange.send("b", new MessageWriter().raw(part));
   }
 }
 
@@ -102,7 +102,7 @@ function capacityMax(bits: FieldBits): number {
 }
 
 /** The syndromes that b sends for its set. */
-function partOf(
+function encodeSyndromes(
   { space }: Sides,
   { list }: Elements,
   bits: FieldBits,
@@ -117,7 +117,7 @@ function partOf(
 }
 
 /** Merges the received syndromes with side `a`'s own elements, and decodes the difference. */
-function decodedElements(
+function decodeElements(
   { space }: Sides,
   { list }: Elements,
   bits: FieldBits,
@@ -133,7 +133,7 @@ function decodedElements(
 }
 
 /** Maps decoded elements back to ids. Side a asks b for the full ids of short elements that it does not know. */
-function difference(
+function resolveIds(
   { exchange }: Sides,
   own: Elements,
   theirs: Elements,
@@ -147,14 +147,15 @@ function difference(
   if (bits !== 64 && unknown.length > 0) {
     const request = new MessageWriter().varint(unknown.length);
     for (const element of unknown) {
-      for (let byte = 0; byte < bits; byte += 8)
-        request.byte(Number((element >> BigInt(byte)) & 0xffn));
+      for (let shift = 0; shift < bits; shift += 8)
+        request.byte(Number((element >> BigInt(shift)) & 0xffn));
     }
     const answer = new MessageWriter();
-    const asked = exchange.send("a", request);
-    for (let left = asked.varint(); left > 0; left--) {
+    const receivedRequest = exchange.send("a", request);
+    for (let left = receivedRequest.varint(); left > 0; left--) {
       let element = 0n;
-      for (let byte = 0; byte < bits; byte += 8) element |= BigInt(asked.byte()) << BigInt(byte);
+      for (let shift = 0; shift < bits; shift += 8)
+        element |= BigInt(receivedRequest.byte()) << BigInt(shift);
       // An element that b does not know was decoded wrongly. The checksums will then differ.
       answer.word64(theirs.ids.get(element) ?? 0n);
     }

@@ -75,7 +75,7 @@ export class PinSketch {
     for (const option of ["backend", "bits", "capacity"] as const) {
       if (this[option] !== other[option]) {
         throw new InputError(
-          `${option} of both sketches must be ${this[option]}, got ${other[option]}`,
+          `both sketches must have the same ${option}, got ${this[option]} and ${other[option]}`,
         );
       }
     }

@@ -50,12 +50,12 @@ export function rangeExchange(
   let from: "a" | "b" = "a";
   let message: MessageWriter | undefined = peers.a.open();
   for (; message !== undefined; from = from === "a" ? "b" : "a") {
-    const heard = exchange.send(from, message);
+    const incoming = exchange.send(from, message);
     if (messagesToList === 0 && peers[from].lists > 0) {
       messagesToList = exchange.messages;
       firstListIds = peers[from].listedIds / peers[from].lists;
     }
-    message = peers[from === "a" ? "b" : "a"].answer(heard);
+    message = peers[from === "a" ? "b" : "a"].answer(incoming);
   }
   sets.a.dispose();
   sets.b.dispose();
@@ -71,54 +71,54 @@ export function rangeExchange(
 class RangePeer {
   readonly #set: FingerprintedSet;
   readonly #settings: RangeSettings;
-  readonly #asks: boolean;
+  readonly #isInitiator: boolean;
   readonly #found: Difference[] = [];
   fingerprints = 0;
   lists = 0;
   listedIds = 0;
 
-  constructor(set: FingerprintedSet, settings: RangeSettings, asks: boolean) {
+  constructor(set: FingerprintedSet, settings: RangeSettings, isInitiator: boolean) {
     this.#set = set;
     this.#settings = settings;
-    this.#asks = asks;
+    this.#isInitiator = isInitiator;
   }
 
   /** The first message: the whole set as one range. */
   open(): MessageWriter {
-    const row = new RangeMessage();
-    this.#split(row, 0, this.#set.ids.length, BOUND_END);
-    return row.writer;
+    const outgoing = new RangeMessage();
+    this.#appendSplit(outgoing, 0, this.#set.ids.length, BOUND_END);
+    return outgoing.writer;
   }
 
   /** The answer to a message. The asking side returns undefined when all ranges are reconciled. */
-  answer(heard: MessageReader): MessageWriter | undefined {
+  answer(incoming: MessageReader): MessageWriter | undefined {
     const set = this.#set;
-    const row = new RangeMessage();
+    const outgoing = new RangeMessage();
     let from = 0;
-    while (heard.left > 0) {
-      const bound = readBound(heard);
-      const mode = heard.byte();
+    while (incoming.left > 0) {
+      const bound = readBound(incoming);
+      const mode = incoming.byte();
       const end = set.indexOf(bound, from);
       if (mode === FINGERPRINT) {
-        const theirs = heard.raw(FINGERPRINT_BYTES);
+        const theirs = incoming.raw(FINGERPRINT_BYTES);
         const own = set.fingerprint(from, end);
-        if (own.every((byte, i) => byte === theirs[i])) row.skip(bound);
-        else this.#split(row, from, end, bound);
+        if (own.every((byte, i) => byte === theirs[i])) outgoing.skip(bound);
+        else this.#appendSplit(outgoing, from, end, bound);
       } else if (mode === ID_LIST) {
-        const theirs = heard.words64(heard.varint());
-        if (this.#asks) {
+        const theirs = incoming.words64(incoming.varint());
+        if (this.#isInitiator) {
           this.#found.push(differenceOf(set.ids.subarray(from, end), theirs));
-          row.skip(bound);
-        } else this.#list(row, from, end, bound);
-      } else row.skip(bound);
+          outgoing.skip(bound);
+        } else this.#appendIdList(outgoing, from, end, bound);
+      } else outgoing.skip(bound);
       from = end;
     }
-    return this.#asks && row.isEmpty ? undefined : row.writer;
+    return this.#isInitiator && outgoing.isEmpty ? undefined : outgoing.writer;
   }
 
   /** The difference found. It must be sorted, because ranges ascend only within one message. */
   difference(): Difference {
-    const joined = (side: keyof Difference): BigUint64Array => {
+    const collectSorted = (side: keyof Difference): BigUint64Array => {
       const parts = this.#found.map((each) => each[side]);
       const ids = new BigUint64Array(parts.reduce((sum, { length }) => sum + length, 0));
       let at = 0;
@@ -128,15 +128,15 @@ class RangePeer {
       }
       return ids.sort();
     };
-    return { missing: joined("missing"), extra: joined("extra") };
+    return { missing: collectSorted("missing"), extra: collectSorted("extra") };
   }
 
   /** Appends a range as a list, or as buckets whose sizes differ by one at most. */
-  #split(row: RangeMessage, from: number, end: number, bound: bigint): void {
+  #appendSplit(outgoing: RangeMessage, from: number, end: number, bound: bigint): void {
     const { buckets, idListBelow } = this.#settings;
     const count = end - from;
     if (count < idListBelow) {
-      this.#list(row, from, end, bound);
+      this.#appendIdList(outgoing, from, end, bound);
       return;
     }
     const { ids } = this.#set;
@@ -144,14 +144,14 @@ class RangePeer {
     for (let bucket = 0; bucket < buckets; bucket++) {
       const next = start + Math.floor(count / buckets) + (bucket < count % buckets ? 1 : 0);
       const until = bucket === buckets - 1 ? bound : boundBetween(ids[next - 1]!, ids[next]!);
-      row.range(until, FINGERPRINT).raw(this.#set.fingerprint(start, next));
+      outgoing.range(until, FINGERPRINT).raw(this.#set.fingerprint(start, next));
       this.fingerprints++;
       start = next;
     }
   }
 
-  #list(row: RangeMessage, from: number, end: number, bound: bigint): void {
-    row
+  #appendIdList(outgoing: RangeMessage, from: number, end: number, bound: bigint): void {
+    outgoing
       .range(bound, ID_LIST)
       .varint(end - from)
       .words64(this.#set.ids.subarray(from, end));

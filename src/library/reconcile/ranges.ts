@@ -22,19 +22,20 @@ export class FingerprintedSet {
   readonly #space: Workspace;
   /** Prefix sums of the id hashes: four words per index, 0 .. ids.length. */
   readonly #sums: Uint32Array;
-  readonly #hashedAt: number;
+  readonly #hashInputAt: number;
 
   constructor(space: Workspace, ids: BigUint64Array) {
     this.#space = space;
     this.ids = ids;
     this.#sums = prefixSums(space, ids);
-    this.#hashedAt = space.allocate(this, HASHED_BYTES);
+    this.#hashInputAt = space.allocate(this, HASHED_BYTES);
   }
 
   /** Fingerprint of ids[from .. end - 1]. */
   fingerprint(from: number, end: number): Uint8Array {
     const { u32, kernels } = this.#space;
-    const words = this.#hashedAt >>> 2;
+    const words = this.#hashInputAt >>> 2;
+    // Each of the range's two sums is a 64-bit difference of prefix sums, computed in 32-bit words.
     for (let half = 0; half < 4; half += 2) {
       const low = this.#sums[4 * from + half]!;
       const endLow = this.#sums[4 * end + half]!;
@@ -47,7 +48,7 @@ export class FingerprintedSet {
     u32[words + 5] = 0;
     const result = new Uint32Array(4);
     for (let half = 0; half < 4; half += 2) {
-      result[half] = kernels.xxh64(this.#hashedAt, HASHED_BYTES, half, 0);
+      result[half] = kernels.xxh64(this.#hashInputAt, HASHED_BYTES, half, 0);
       result[half + 1] = kernels.xxh64High();
     }
     return new Uint8Array(result.buffer);
@@ -75,6 +76,7 @@ function prefixSums({ kernels }: Workspace, ids: BigUint64Array): Uint32Array {
   const sums = new Uint32Array(4 * (ids.length + 1));
   for (let i = 0; i < ids.length; i++) {
     for (const half of [0, 1] as const) {
+      // A 64-bit addition with carry. The same sum for the next index is four words on.
       const at = 4 * i + 2 * half;
       const low = kernels.xxh64Of8(words[2 * i]!, words[2 * i + 1]!, 0, SEEDS_HIGH[half]) >>> 0;
       const sum = sums[at]! + low;

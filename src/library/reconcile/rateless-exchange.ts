@@ -3,11 +3,11 @@
  * has decoded the difference and tells it to stop, so no size estimate is needed. Symbols still in flight at that point
  * are not counted, because their number depends on the link.
  */
-import { isProved, type Difference } from "./id-set.js";
+import { explainsChecksums, type Difference } from "./id-set.js";
 import { MessageWriter } from "./message.js";
 import { CodedSymbols, RatelessDecoder } from "./rateless.js";
 import {
-  agreeAtOnce,
+  handshakeFindsEqual,
   DIFFERENT,
   EQUAL,
   NO_DIFFERENCE,
@@ -29,7 +29,7 @@ function symbolsMax(ids: number): number {
 
 /** @returns undefined when the symbols give no difference that matches the checksums */
 export function ratelessExchange(sides: Sides, settings: RatelessSettings): Difference | undefined {
-  if (agreeAtOnce(sides)) return NO_DIFFERENCE;
+  if (handshakeFindsEqual(sides)) return NO_DIFFERENCE;
   const { space, a, b, exchange } = sides;
   const { seed } = settings;
   const theirs = new CodedSymbols(space, { at: b.idsAt, count: b.ids.length }, seed);
@@ -38,22 +38,25 @@ export function ratelessExchange(sides: Sides, settings: RatelessSettings): Diff
   let message = writeSummary(new MessageWriter().byte(DIFFERENT), b);
   let summary: { count: number; checksum: bigint } | undefined;
   let difference: Difference | undefined;
-  for (let needed = 0; needed === 0;) {
+  // The decoder returns 0 until it has the whole difference.
+  for (let symbolsUsed = 0; symbolsUsed === 0;) {
     const from = decoder.taken;
     const count = Math.max(settings.symbolsPerMessage, from >>> 4);
     theirs.write(message, from, from + count);
     const reader = exchange.send("b", message);
     if (summary === undefined) {
-      reader.byte();
+      reader.byte(); // Skips DIFFERENT.
       summary = readSummary(reader);
     }
-    needed = decoder.read(reader, count, summary.count);
-    if (needed > 0) difference = decoder.found();
+    symbolsUsed = decoder.read(reader, count, summary.count);
+    if (symbolsUsed > 0) difference = decoder.found();
     else if (decoder.taken > symbolsMax(a.ids.length + summary.count)) break;
     message = new MessageWriter();
   }
-  exchange.send("a", new MessageWriter().byte(EQUAL)); // stop
+  exchange.send("a", new MessageWriter().byte(EQUAL)); // Tells b to stop.
   for (const each of [theirs, own, decoder]) each.dispose();
   if (summary === undefined || difference === undefined) return undefined;
-  return isProved(space, a.checksum, summary.checksum, difference) ? difference : undefined;
+  return explainsChecksums(space, a.checksum, summary.checksum, difference)
+    ? difference
+    : undefined;
 }

@@ -38,24 +38,24 @@ export class CodedSymbols {
   }
 
   /** Encodes at least `end` symbols and returns their address, which is valid until the buffer next grows. */
-  reach(end: number): number {
-    const { owner, at, end: had } = this.#cells;
-    if (end <= had) return at;
+  encodeUpTo(end: number): number {
+    const { owner, at, end: encodedCount } = this.#cells;
+    if (end <= encodedCount) return at;
     const space = this.#space;
-    const wanted = Math.max(end, had * 2, SYMBOLS_START);
+    const wanted = Math.max(end, encodedCount * 2, SYMBOLS_START);
     const grown = { owner: {}, at: 0, end: wanted };
     grown.at = space.allocate(grown.owner, wanted * CELL_BYTES);
-    space.u8.copyWithin(grown.at, at, at + had * CELL_BYTES);
+    space.u8.copyWithin(grown.at, at, at + encodedCount * CELL_BYTES);
     space.release(owner);
-    const fresh = grown.at + had * CELL_BYTES;
-    space.kernels.ratelessEncode(fresh, had, wanted, this.#sourcesAt, this.count, 1);
+    const fresh = grown.at + encodedCount * CELL_BYTES;
+    space.kernels.ratelessEncode(fresh, encodedCount, wanted, this.#sourcesAt, this.count, 1);
     this.#cells = grown;
     return grown.at;
   }
 
   /** Appends the symbols from .. end - 1 to a message. */
   write(writer: MessageWriter, from: number, end: number): void {
-    const at = this.reach(end) + from * CELL_BYTES;
+    const at = this.encodeUpTo(end) + from * CELL_BYTES;
     const expected = (i: number): number => expectedCount(this.count, from + i);
     writeCells(this.#space, writer, at, end - from, expected);
   }
@@ -106,7 +106,7 @@ export class RatelessDecoder {
    */
   read(reader: MessageReader, count: number, theirCount: number): number {
     const from = this.#taken;
-    const at = this.#room(count);
+    const at = this.#reserveCells(count);
     readCells(this.#space, reader, at, count, (i) => expectedCount(theirCount, from + i));
     return this.#decode(from, from + count);
   }
@@ -115,8 +115,8 @@ export class RatelessDecoder {
   take(theirs: CodedSymbols, count: number): number {
     const from = this.#taken;
     const end = from + count;
-    const at = this.#room(count);
-    const theirsAt = theirs.reach(end) + from * CELL_BYTES;
+    const at = this.#reserveCells(count);
+    const theirsAt = theirs.encodeUpTo(end) + from * CELL_BYTES;
     this.#space.u8.copyWithin(at, theirsAt, theirsAt + count * CELL_BYTES);
     return this.#decode(from, end);
   }
@@ -136,7 +136,7 @@ export class RatelessDecoder {
   }
 
   /** Address of zeroed cells for the next `count` symbols. */
-  #room(count: number): number {
+  #reserveCells(count: number): number {
     const old = this.#memory;
     const wanted = this.#taken + count;
     if (wanted > old.symbols) {
@@ -155,7 +155,7 @@ export class RatelessDecoder {
   /** The new cells hold the other set's symbols. Subtracts the local symbols, and the ids that were found before. */
   #decode(from: number, end: number): number {
     const { ibltSubtract, ratelessEncode, ratelessDecode } = this.#space.kernels;
-    const ownAt = this.#own.reach(end) + from * CELL_BYTES;
+    const ownAt = this.#own.encodeUpTo(end) + from * CELL_BYTES;
     const { cellsAt, missingAt, extraAt, stackAt } = this.#memory;
     const at = cellsAt + from * CELL_BYTES;
     const [missing, extra] = this.#foundCounts();

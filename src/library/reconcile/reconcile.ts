@@ -119,7 +119,7 @@ export function reconcile(a: Ids, b: Ids, options: ReconcileOptions): Reconcilia
 
 /** A method returns undefined when it finds no verified difference. */
 const METHODS: Readonly<
-  Record<ReconcileMethod, (sides: Sides, settings: Checked) => Difference | undefined>
+  Record<ReconcileMethod, (sides: Sides, settings: CheckedSettings) => Difference | undefined>
 > = {
   full: fullExchange,
   merkle: merkleExchange,
@@ -130,33 +130,33 @@ const METHODS: Readonly<
 };
 
 /** Settings with their defaults; undefined where the method decides. */
-type Checked = Required<Omit<ReconcileSettings, "estimate" | "leaves">> & {
+type CheckedSettings = Required<Omit<ReconcileSettings, "estimate" | "leaves">> & {
   readonly estimate: number | undefined;
   readonly leaves: number | undefined;
 };
 
-function checkedSettings(settings: ReconcileSettings): Checked {
+function checkedSettings(settings: ReconcileSettings): CheckedSettings {
   const { checksumFirst = true, leaves, fanout = 16, estimate, bits = 64 } = settings;
-  const whole = (
+  const checkWhole = (
     name: keyof ReconcileSettings,
     byDefault: number,
     min: number,
     max: number,
   ): number => checkNumber(name, settings[name] ?? byDefault, { min, max, integer: true });
   checkBits(bits);
-  const buckets = whole("buckets", 16, 2, 256);
+  const buckets = checkWhole("buckets", 16, 2, 256);
   return {
     checksumFirst,
     leaves,
     fanout,
-    levelsPerMessage: whole("levelsPerMessage", 1, 1, 25),
-    estimate: estimate === undefined ? undefined : whole("estimate", 0, 0, 2 ** 20),
-    hashes: whole("hashes", 4, 2, 8),
-    symbolsPerMessage: whole("symbolsPerMessage", 16, 1, 4096),
+    levelsPerMessage: checkWhole("levelsPerMessage", 1, 1, 25),
+    estimate: estimate === undefined ? undefined : checkWhole("estimate", 0, 0, 2 ** 20),
+    hashes: checkWhole("hashes", 4, 2, 8),
+    symbolsPerMessage: checkWhole("symbolsPerMessage", 16, 1, 4096),
     buckets,
-    idListBelow: whole("idListBelow", 2 * buckets, 2 * buckets, 2 ** 20),
+    idListBelow: checkWhole("idListBelow", 2 * buckets, 2 * buckets, 2 ** 20),
     bits,
-    capacity: whole("capacity", 32, 1, CAPACITY_MAX),
-    seed: whole("seed", 0, 0, 2 ** 32 - 1),
+    capacity: checkWhole("capacity", 32, 1, CAPACITY_MAX),
+    seed: checkWhole("seed", 0, 0, 2 ** 32 - 1),
   };
 }

@@ -35,9 +35,9 @@ export function isSummaryOf({ count, checksum }: Summary, set: IdSet): boolean {
 }
 
 /** Sends the summary of `a`. If the sets match, `b` replies EQUAL; otherwise the caller must send the reply. */
-export function agreeAtOnce({ a, b, exchange }: Sides): boolean {
-  const asked = exchange.send("a", writeSummary(new MessageWriter(), a));
-  if (!isSummaryOf(readSummary(asked), b)) return false;
+export function handshakeFindsEqual({ a, b, exchange }: Sides): boolean {
+  const receivedRequest = exchange.send("a", writeSummary(new MessageWriter(), a));
+  if (!isSummaryOf(readSummary(receivedRequest), b)) return false;
   exchange.send("b", new MessageWriter().byte(EQUAL));
   return true;
 }

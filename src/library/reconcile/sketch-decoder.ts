@@ -24,7 +24,7 @@ export function decodeSyndromes(
 ): number {
   const owner = {};
   try {
-    const degree = locatorOf(field, owner, syndromesAt, capacity, outAt);
+    const degree = findLocator(field, owner, syndromesAt, capacity, outAt);
     if (degree <= 1) return degree;
     return new RootFinder(field, owner, outAt, degree).split() ? degree : -1;
   } finally {
@@ -37,7 +37,7 @@ export function decodeSyndromes(
  * 1969; Berlekamp's binary case), so only every second step is taken.
  * @returns the degree of the polynomial written to `outAt`, or -1 if it would exceed the capacity
  */
-function locatorOf(
+function findLocator(
   field: Field,
   owner: object,
   syndromesAt: number,
@@ -45,25 +45,28 @@ function locatorOf(
   outAt: number,
 ): number {
   const { space } = field;
-  const room = capacity + 1;
-  const allAt = space.allocate(owner, (2 * capacity + 3 * room + 4) * ELEMENT_BYTES);
+  const polynomialCells = capacity + 1;
+  const powerSumsAt = space.allocate(
+    owner,
+    (2 * capacity + 3 * polynomialCells + 4) * ELEMENT_BYTES,
+  );
   for (let i = 0; i < 2 * capacity; i++) {
-    // all[i] is the sum of the powers i + 1.
-    if (i % 2 === 0) copy(field, cell(allAt, i), cell(syndromesAt, i / 2), 1);
-    else field.square(cell(allAt, i), cell(allAt, (i - 1) / 2), 1);
+    // Entry i is the sum of the elements to the power i + 1.
+    if (i % 2 === 0) copy(field, cell(powerSumsAt, i), cell(syndromesAt, i / 2), 1);
+    else field.square(cell(powerSumsAt, i), cell(powerSumsAt, (i - 1) / 2), 1);
   }
-  const connectionAt = cell(allAt, 2 * capacity);
-  const formerAt = cell(connectionAt, room);
-  const copyAt = cell(formerAt, room);
-  const discrepancyAt = cell(copyAt, room);
-  const formerDiscrepancyAt = cell(copyAt, room + 1);
-  const factorAt = cell(copyAt, room + 2);
+  const connectionAt = cell(powerSumsAt, 2 * capacity);
+  const formerAt = cell(connectionAt, polynomialCells);
+  const copyAt = cell(formerAt, polynomialCells);
+  const discrepancyAt = cell(copyAt, polynomialCells);
+  const formerDiscrepancyAt = cell(copyAt, polynomialCells + 1);
+  const factorAt = cell(copyAt, polynomialCells + 2);
   for (const at of [connectionAt, formerAt, formerDiscrepancyAt]) field.set(at, 1, 0);
   let length = 0;
   let formerLength = 0;
   let shift = 1;
   for (let n = 0; n < 2 * capacity; n += 2) {
-    field.dot(discrepancyAt, connectionAt, cell(allAt, n), length + 1);
+    field.dot(discrepancyAt, connectionAt, cell(powerSumsAt, n), length + 1);
     if (!field.isZero(discrepancyAt)) {
       const grows = 2 * length <= n;
       if (grows && n + 1 - length > capacity) return -1;
@@ -113,13 +116,13 @@ class RootFinder {
     this.#field = field;
     this.#at = at;
     this.#degree = degree;
-    const room = 2 * degree + 2;
-    const elements = field.bits * degree + 3 * room + 1;
+    const polynomialCells = 2 * degree + 2;
+    const elements = field.bits * degree + 3 * polynomialCells + 1;
     this.#powersAt = field.space.allocate(owner, elements * ELEMENT_BYTES);
     this.#traceAt = cell(this.#powersAt, field.bits * degree);
-    this.#leftAt = cell(this.#traceAt, room);
-    this.#rightAt = cell(this.#leftAt, room);
-    this.#elementAt = cell(this.#rightAt, room);
+    this.#leftAt = cell(this.#traceAt, polynomialCells);
+    this.#rightAt = cell(this.#leftAt, polynomialCells);
+    this.#elementAt = cell(this.#rightAt, polynomialCells);
   }
 
   /** False when the polynomial has fewer distinct roots than its degree. */
@@ -128,7 +131,9 @@ class RootFinder {
     let factors: Factor[] = [{ at: this.#at, degree: this.#degree }];
     for (let bit = 0; factors.some(({ degree }) => degree > 1); bit++) {
       this.#writeTrace(bit);
-      factors = factors.flatMap((factor) => (factor.degree > 1 ? this.#parts(factor) : [factor]));
+      factors = factors.flatMap((factor) =>
+        factor.degree > 1 ? this.#splitFactor(factor) : [factor],
+      );
     }
     return true;
   }
@@ -140,10 +145,10 @@ class RootFinder {
     field.set(cell(this.#powersAt, 1), 1, 0);
     for (let i = 1; i < field.bits; i++) {
       const powerAt = cell(this.#powersAt, i * degree);
-      this.#squareTo(cell(powerAt, -degree));
+      this.#squareIntoLeft(cell(powerAt, -degree));
       copy(field, powerAt, this.#leftAt, degree);
     }
-    this.#squareTo(cell(this.#powersAt, (field.bits - 1) * degree));
+    this.#squareIntoLeft(cell(this.#powersAt, (field.bits - 1) * degree));
     const bytes = degree * ELEMENT_BYTES;
     const { u8 } = field.space;
     const first = u8.subarray(this.#powersAt, this.#powersAt + bytes);
@@ -151,13 +156,14 @@ class RootFinder {
   }
 
   /** Squares the polynomial at `fromAt` modulo the one being factored, and writes the result to `#leftAt`. */
-  #squareTo(fromAt: number): void {
+  #squareIntoLeft(fromAt: number): void {
     const field = this.#field;
     const degree = this.#degree;
     field.square(this.#rightAt, fromAt, degree);
     const { u32 } = field.space;
     const left = this.#leftAt >>> 2;
     const right = this.#rightAt >>> 2;
+    // In characteristic 2, the square of coefficient i becomes coefficient 2 i, and the odd coefficients are 0.
     u32.fill(0, left, left + 4 * degree);
     for (let i = 0; i < degree; i++) {
       u32[left + 4 * i] = u32[right + 2 * i]!;
@@ -182,7 +188,7 @@ class RootFinder {
   }
 
   /** Splits the factor into two, if the trace separates some of its roots. */
-  #parts(factor: Factor): readonly Factor[] {
+  #splitFactor(factor: Factor): readonly Factor[] {
     const field = this.#field;
     const { at, degree } = factor;
     copy(field, this.#rightAt, this.#traceAt, this.#degree);
@@ -199,24 +205,24 @@ class RootFinder {
     return [{ at, degree: common.degree }, second];
   }
 
-  /** Euclid's algorithm on a factor and the polynomial of lower degree in `right`. */
+  /** Euclid's algorithm on a factor and the polynomial of lower degree at `#rightAt`. */
   #commonDivisor({ at, degree }: Factor): Factor {
     const field = this.#field;
-    let divided = this.#leftAt;
+    let dividend = this.#leftAt;
     let divisor = this.#rightAt;
-    let dividedDegree = degree;
-    copy(field, divided, at, degree);
+    let dividendDegree = degree;
+    copy(field, dividend, at, degree);
     for (;;) {
-      let divisorDegree = dividedDegree - 1;
+      let divisorDegree = dividendDegree - 1;
       while (divisorDegree >= 0 && field.isZero(cell(divisor, divisorDegree))) divisorDegree--;
-      if (divisorDegree < 0) return { at: divided, degree: dividedDegree };
+      if (divisorDegree < 0) return { at: dividend, degree: dividendDegree };
       if (divisorDegree === 0) return { at: divisor, degree: 0 };
       field.invert(this.#elementAt, cell(divisor, divisorDegree));
       field.scale(divisor, divisor, divisorDegree, this.#elementAt);
-      field.set(cell(divided, dividedDegree), 1, 0);
-      field.divide(divided, dividedDegree + 1, divisor, divisorDegree);
-      [divided, divisor] = [divisor, divided];
-      dividedDegree = divisorDegree;
+      field.set(cell(dividend, dividendDegree), 1, 0);
+      field.divide(dividend, dividendDegree + 1, divisor, divisorDegree);
+      [dividend, divisor] = [divisor, dividend];
+      dividendDegree = divisorDegree;
     }
   }
 }

@@ -40,9 +40,12 @@ export class StrataEstimator {
   /** Adds ids that are not yet in the estimator. */
   insert(ids: Ids): void {
     const strata = this.#strata;
-    for (const [i, own] of strataOf(workspace(this.backend), idArray("ids", ids)).entries()) {
-      if (own.length === 0) continue;
-      strata[i]!.insert(own);
+    for (const [i, stratumIds] of strataOf(
+      workspace(this.backend),
+      idArray("ids", ids),
+    ).entries()) {
+      if (stratumIds.length === 0) continue;
+      strata[i]!.insert(stratumIds);
       this.#holdsIds[i] = 1;
     }
   }
@@ -93,17 +96,20 @@ export class StrataEstimator {
 /** The ids of each stratum. */
 function strataOf({ kernels }: Workspace, ids: BigUint64Array): BigUint64Array[] {
   const words = wordsOf(ids);
-  const places = new Uint8Array(ids.length);
+  const stratumOfId = new Uint8Array(ids.length);
   const sizes = new Uint32Array(STRATA);
   for (let i = 0; i < ids.length; i++) {
     const hash = kernels.xxh64Of8(words[i * 2]!, words[i * 2 + 1]!, 0, PLACE_SEED_HIGH);
     // Counts the trailing zeros of the hash's low word, up to 31.
     const marked = hash | 0x80000000;
-    places[i] = 31 - Math.clz32(marked & -marked);
-    sizes[places[i]!]!++;
+    stratumOfId[i] = 31 - Math.clz32(marked & -marked);
+    sizes[stratumOfId[i]!]!++;
   }
   const strata = Array.from(sizes, (size) => new BigUint64Array(size));
   const filled = new Uint32Array(STRATA);
-  for (let i = 0; i < ids.length; i++) strata[places[i]!]![filled[places[i]!]!++] = ids[i]!;
+  for (let i = 0; i < ids.length; i++) {
+    const stratum = stratumOfId[i]!;
+    strata[stratum]![filled[stratum]!++] = ids[i]!;
+  }
   return strata;
 }

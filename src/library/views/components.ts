@@ -22,8 +22,9 @@ export function componentsOf(
   const parents = new Uint32Array(nodes);
   for (let node = 0; node < nodes; node++) parents[node] = node;
   const graph = { offsets, targets, parents };
-  const parts = join(graph, nodes, 0, FIRST_LINKS);
-  if (join(graph, parts, FIRST_LINKS, targets.length) === 1 && counted === undefined) {
+  const setsAfterFirstPass = unionLinks(graph, nodes, 0, FIRST_LINKS);
+  const sets = unionLinks(graph, setsAfterFirstPass, FIRST_LINKS, targets.length);
+  if (sets === 1 && counted === undefined) {
     return { count: 1, largest: nodes };
   }
   const sizes = new Uint32Array(nodes);
@@ -41,14 +42,14 @@ export function componentsOf(
  * Joins each node with the targets of its links `from` .. `to` - 1, until only one set is left.
  * @returns how many of the `sets` are left
  */
-function join(
+function unionLinks(
   { offsets, targets, parents }: Readonly<Record<"offsets" | "targets" | "parents", Uint32Array>>,
   sets: number,
   from: number,
   to: number,
 ): number {
-  let left = sets;
-  for (let node = 0; node < parents.length && left > 1; node++) {
+  let setsLeft = sets;
+  for (let node = 0; node < parents.length && setsLeft > 1; node++) {
     let root = rootOf(parents, node);
     const end = Math.min(offsets[node + 1]!, offsets[node]! + to);
     for (let entry = offsets[node]! + from; entry < end; entry++) {
@@ -57,10 +58,10 @@ function join(
       // The root of a set is its smallest node.
       parents[Math.max(root, other)] = Math.min(root, other);
       root = Math.min(root, other);
-      left--;
+      setsLeft--;
     }
   }
-  return left;
+  return setsLeft;
 }
 
 function rootOf(parents: Uint32Array, node: number): number {

@@ -116,12 +116,12 @@ export interface ViewSettings {
 /** @throws InputError that names the first option that cannot be used */
 export function checkOptions(options: PeerSamplingOptions): ViewSettings {
   const protocol = checkChoice("protocol", options.protocol, VIEW_PROTOCOLS);
-  const nodes = whole("nodes", options.nodes, 2, NODES_MAX);
+  const nodes = checkWhole("nodes", options.nodes, 2, NODES_MAX);
   const shared = {
     protocol,
     nodes,
-    nodesMax: whole("nodesMax", options.nodesMax ?? nodes, nodes, NODES_MAX),
-    seed: whole("seed", options.seed ?? 1, 0, 2 ** 32 - 1),
+    nodesMax: checkWhole("nodesMax", options.nodesMax ?? nodes, nodes, NODES_MAX),
+    seed: checkWhole("seed", options.seed ?? 1, 0, 2 ** 32 - 1),
     backend: checkChoice("backend", options.backend ?? "wasm", ["wasm", "ts"] as const),
   };
   const callee = `PeerSamplingService (${protocol})`;
@@ -165,15 +165,24 @@ type ProtocolViewSettings = Pick<ViewSettings, "view" | "start" | "parameters">;
 
 function cyclon(options: CyclonOptions): ProtocolViewSettings {
   const { view, start } = initialView(options, 20, 1);
-  const shuffle = whole("shuffle", options.shuffle ?? Math.min(8, view), 1, Math.min(view, 32));
-  return { view, start, parameters: [shuffle, whole("joinWalk", options.joinWalk ?? 5, 1, 64)] };
+  const shuffle = checkWhole(
+    "shuffle",
+    options.shuffle ?? Math.min(8, view),
+    1,
+    Math.min(view, 32),
+  );
+  return {
+    view,
+    start,
+    parameters: [shuffle, checkWhole("joinWalk", options.joinWalk ?? 5, 1, 64)],
+  };
 }
 
 function framework(options: FrameworkOptions): ProtocolViewSettings {
   const { view, start } = initialView(options, 30, 2);
   const half = Math.floor(view / 2);
-  const healer = whole("healer", options.healer ?? Math.min(1, half), 0, half);
-  const swapper = whole("swapper", options.swapper ?? half - healer, 0, Math.ceil(view / 2));
+  const healer = checkWhole("healer", options.healer ?? Math.min(1, half), 0, half);
+  const swapper = checkWhole("swapper", options.swapper ?? half - healer, 0, Math.ceil(view / 2));
   const selection = checkChoice("peerSelection", options.peerSelection ?? "tail", [
     "rand",
     "tail",
@@ -188,41 +197,46 @@ function framework(options: FrameworkOptions): ProtocolViewSettings {
 }
 
 function scamp(options: ScampOptions): ProtocolViewSettings {
-  const copies = whole("copies", options.copies ?? 1, 0, 64);
-  const leaseRounds = whole("leaseRounds", options.leaseRounds ?? 0, 0, 65_535);
+  const copies = checkWhole("copies", options.copies ?? 1, 0, 64);
+  const leaseRounds = checkWhole("leaseRounds", options.leaseRounds ?? 0, 0, 65_535);
   return { view: 0, start: null, parameters: [copies, leaseRounds] };
 }
 
 function hyparview(options: HyParViewOptions): ProtocolViewSettings {
-  const active = whole("active", options.active ?? 5, 1, 32);
-  const passive = whole("passive", options.passive ?? 30, 1, VIEW_MAX);
-  const activeWalk = whole("activeWalk", options.activeWalk ?? 6, 1, 64);
+  const active = checkWhole("active", options.active ?? 5, 1, 32);
+  const passive = checkWhole("passive", options.passive ?? 30, 1, VIEW_MAX);
+  const activeWalk = checkWhole("activeWalk", options.activeWalk ?? 6, 1, 64);
   const parameters = [
     active,
     passive,
     activeWalk,
-    whole("passiveWalk", options.passiveWalk ?? Math.min(3, activeWalk), 0, activeWalk),
-    whole("shuffleActive", options.shuffleActive ?? Math.min(3, active), 0, active),
-    whole("shufflePassive", options.shufflePassive ?? Math.min(4, passive), 0, passive),
+    checkWhole("passiveWalk", options.passiveWalk ?? Math.min(3, activeWalk), 0, activeWalk),
+    checkWhole("shuffleActive", options.shuffleActive ?? Math.min(3, active), 0, active),
+    checkWhole("shufflePassive", options.shufflePassive ?? Math.min(4, passive), 0, passive),
   ];
   return { view: active, start: null, parameters };
 }
 
 function initialView(
   options: { readonly nodes: number; readonly view?: number; readonly start?: ViewStart },
-  preset: number,
-  least: number,
+  defaultSize: number,
+  sizeMin: number,
 ): { readonly view: number; readonly start: ViewStart } {
   const start = checkChoice("start", options.start ?? "random", [
     "random",
     "lattice",
     "star",
   ] as const);
-  const most = Math.min(VIEW_MAX, options.nodes - 1);
-  const view = whole("view", options.view ?? Math.min(preset, most), Math.min(least, most), most);
+  const sizeMax = Math.min(VIEW_MAX, options.nodes - 1);
+  const view = checkWhole(
+    "view",
+    options.view ?? Math.min(defaultSize, sizeMax),
+    Math.min(sizeMin, sizeMax),
+    sizeMax,
+  );
   return { view, start };
 }
 
-function whole(field: string, value: unknown, min: number, max: number): number {
+function checkWhole(field: string, value: unknown, min: number, max: number): number {
   return checkNumber(field, value, { min, max, integer: true });
 }

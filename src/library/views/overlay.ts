@@ -52,7 +52,7 @@ export function buildOverlay(
   view: number | undefined,
   onRound?: OnRound,
 ): BuiltOverlay {
-  const options = { ...sized(name, nodes, view), nodes, seed } as PeerSamplingOptions;
+  const options = { ...resizePreset(name, nodes, view), nodes, seed } as PeerSamplingOptions;
   const service = new PeerSamplingService(options);
   try {
     for (let round = 0; round < ROUNDS; round++) {
@@ -79,7 +79,7 @@ export function buildOverlay(
 }
 
 /** Adapts a preset to a view size, including the parameters that depend on that size. */
-function sized(name: OverlayName, nodes: number, view: number | undefined): object {
+function resizePreset(name: OverlayName, nodes: number, view: number | undefined): object {
   const preset: Readonly<Record<string, unknown>> = OVERLAYS[name];
   const { protocol } = preset;
   if (protocol === "scamp") return preset;
@@ -87,6 +87,12 @@ function sized(name: OverlayName, nodes: number, view: number | undefined): obje
   const length = view ?? Math.min(Number(preset["view"] ?? 20), nodes - 1);
   if (protocol !== "framework") return { ...preset, view: length };
   const half = Math.floor(length / 2);
-  const kept = (field: "healer" | "swapper"): number => (preset[field] === 0 ? 0 : half);
-  return { ...preset, view: length, healer: kept("healer"), swapper: kept("swapper") };
+  // In the presets, H and S are either 0 or half a view.
+  const scaleToView = (field: "healer" | "swapper"): number => (preset[field] === 0 ? 0 : half);
+  return {
+    ...preset,
+    view: length,
+    healer: scaleToView("healer"),
+    swapper: scaleToView("swapper"),
+  };
 }

@@ -10,7 +10,7 @@ type WithoutNodes<T> = T extends unknown
 
 export type OverlaySettings = WithoutNodes<PeerSamplingOptions>;
 
-const corner = (healer: number, swapper: number): OverlaySettings => ({
+const frameworkPreset = (healer: number, swapper: number): OverlaySettings => ({
   protocol: "framework",
   view: 30,
   peerSelection: "rand",
@@ -25,9 +25,9 @@ export const OVERLAYS = {
   newscast: { protocol: "newscast" },
   scamp: { protocol: "scamp" },
   hyparview: { protocol: "hyparview" },
-  "framework-blind": corner(0, 0),
-  "framework-healer": corner(15, 0),
-  "framework-swapper": corner(0, 15),
+  "framework-blind": frameworkPreset(0, 0),
+  "framework-healer": frameworkPreset(15, 0),
+  "framework-swapper": frameworkPreset(0, 15),
 } as const satisfies Record<string, OverlaySettings>;
 
 export type OverlayName = keyof typeof OVERLAYS;

@@ -6,8 +6,8 @@
 import { f64, u32 } from "./memory.js";
 
 /** Thresholds are fixed-point fractions of a column, in units of 2^-32. */
-const WHOLE = 2 ** 32;
-const FULL = 0xffffffff;
+const COLUMN_UNITS = 2 ** 32;
+const FULL_COLUMN = 0xffffffff;
 
 /**
  * Builds the table of `count` weights: u32[2 * count], threshold and alias of each column.
@@ -33,48 +33,48 @@ export function aliasBuild(
   let heavyAt = lightAt + count - 1;
   // When no item is heavy, all are equal except for rounding errors, and each fills its own column.
   if (heavyAt < lightsEnd) {
-    for (let i = 0; i < count; i++) setColumn(table, i, FULL, i);
+    for (let i = 0; i < count; i++) setColumn(table, i, FULL_COLUMN, i);
     return;
   }
   let heavy = words[heavyAt]!;
   // The part of the heavy item that is not in a column yet, as a number of columns.
-  let rest = values[weights + heavy]! * columnsPerWeight;
+  let heavyLeft = values[weights + heavy]! * columnsPerWeight;
   while (lightAt < lightsEnd && heavyAt > lightsEnd) {
     // When the heavy item has less than a column left, the next heavy item fills this column up. Otherwise the heavy
     // item fills up the column of a light one. The code uses masks, because a processor cannot predict which case comes
-    // next.
-    const ends = +(rest < 1);
-    const mask = -ends;
+    // next: `a ^ ((a ^ b) & mask)` is b if the heavy item is spent, and a otherwise.
+    const isHeavySpent = +(heavyLeft < 1);
+    const mask = -isHeavySpent;
     const light = words[lightAt]!;
-    const next = words[heavyAt - 1]!;
-    const incoming = light ^ ((light ^ next) & mask);
+    const nextHeavy = words[heavyAt - 1]!;
+    const incoming = light ^ ((light ^ nextHeavy) & mask);
     const part = values[weights + incoming]! * columnsPerWeight;
     const column = light ^ ((light ^ heavy) & mask);
-    const restPart = thresholdOf(rest);
-    const lightPart = thresholdOf(part);
-    heavy ^= (heavy ^ next) & mask;
-    setColumn(table, column, lightPart ^ ((lightPart ^ restPart) & mask), heavy);
-    rest += part - 1;
-    heavyAt -= ends;
-    lightAt += 1 - ends;
+    const heavyThreshold = thresholdOf(heavyLeft);
+    const lightThreshold = thresholdOf(part);
+    heavy ^= (heavy ^ nextHeavy) & mask;
+    setColumn(table, column, lightThreshold ^ ((lightThreshold ^ heavyThreshold) & mask), heavy);
+    heavyLeft += part - 1;
+    heavyAt -= isHeavySpent;
+    lightAt += 1 - isHeavySpent;
   }
   for (; lightAt < lightsEnd; lightAt++) {
     const light = words[lightAt]!;
     setColumn(table, light, thresholdOf(values[weights + light]! * columnsPerWeight), heavy);
   }
   for (; heavyAt > lightsEnd; heavyAt--) {
-    const next = words[heavyAt - 1]!;
-    setColumn(table, heavy, rest < 1 ? thresholdOf(rest) : FULL, next);
-    rest += values[weights + next]! * columnsPerWeight - 1;
-    heavy = next;
+    const nextHeavy = words[heavyAt - 1]!;
+    setColumn(table, heavy, heavyLeft < 1 ? thresholdOf(heavyLeft) : FULL_COLUMN, nextHeavy);
+    heavyLeft += values[weights + nextHeavy]! * columnsPerWeight - 1;
+    heavy = nextHeavy;
   }
   // The last heavy item fills a whole column, except for rounding errors.
-  setColumn(table, heavy, FULL, heavy);
+  setColumn(table, heavy, FULL_COLUMN, heavy);
 }
 
 /** Converts a fraction of a column to a threshold, modulo 2^32. */
 function thresholdOf(part: number): number {
-  return (part * WHOLE) | 0;
+  return (part * COLUMN_UNITS) | 0;
 }
 
 /**

@@ -51,6 +51,7 @@ function replaceInBucket(
 
 /** 1 when one of the bucket's four slots contains the fingerprint. */
 function isInBucket(filterAt: number, bucket: number, bits: number, fingerprint: number): number {
+  // A matching slot is zero after the XOR. `(x - 1) & ~x` in each slot then sets a top bit only if some slot is zero.
   if (bits === 8) {
     const x = u32[(filterAt >>> 2) + bucket]! ^ Math.imul(fingerprint, 0x01010101);
     return ((x - 0x01010101) & ~x & 0x80808080) !== 0 ? 1 : 0;
@@ -85,17 +86,17 @@ export function cuckooInsert(
     if (replaceInBucket(filterAt, first, bits, 0, fingerprint) === 1) continue;
     const second = otherBucket(first, fingerprint, buckets);
     if (replaceInBucket(filterAt, second, bits, 0, fingerprint) === 1) continue;
-    if (kick(filterAt, buckets, bits, fingerprint, second, low, pathAt) === 0) return i;
+    if (insertByEviction(filterAt, buckets, bits, fingerprint, second, low, pathAt) === 0) return i;
   }
   return count;
 }
 
 /** Moves fingerprints to their other buckets until one finds a free slot. Undoes all moves when none does. */
-function kick(
+function insertByEviction(
   filterAt: number,
   buckets: number,
   bits: number,
-  homeless: number,
+  carried: number,
   start: number,
   seed: number,
   pathAt: number,
@@ -107,17 +108,17 @@ function kick(
     state = (Math.imul(state, 1664525) + 1013904223) | 0; // Numerical Recipes; only its two top bits are used
     const slot = bucket * 4 + (state >>> 30);
     const moved = slotValue(filterAt, slot, bits);
-    setSlot(filterAt, slot, bits, homeless);
+    setSlot(filterAt, slot, bits, carried);
     u32[path + step] = slot;
-    homeless = moved;
-    bucket = otherBucket(bucket, homeless, buckets);
-    if (replaceInBucket(filterAt, bucket, bits, 0, homeless) === 1) return 1;
+    carried = moved;
+    bucket = otherBucket(bucket, carried, buckets);
+    if (replaceInBucket(filterAt, bucket, bits, 0, carried) === 1) return 1;
   }
   for (let step = KICKS_MAX; step > 0; step--) {
     const slot = u32[path + step - 1]!;
     const moved = slotValue(filterAt, slot, bits);
-    setSlot(filterAt, slot, bits, homeless);
-    homeless = moved;
+    setSlot(filterAt, slot, bits, carried);
+    carried = moved;
   }
   return 0;
 }
@@ -174,14 +175,14 @@ export function cuckooQuery(
   return hits;
 }
 
-/** The high word of the last seeded() result. */
+/** The high word of the last seededHash() result. */
 let highWord = 0;
 
 /**
  * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
  * slots.
  */
-function seeded(hash: number, seed: number): number {
+function seededHash(hash: number, seed: number): number {
   const low = u32[hash]!;
   highWord = u32[hash + 1]!;
   if (seed === 0) return low;
@@ -222,7 +223,7 @@ export function xorPlaces(
 ): void {
   const hashes = hashesAt >>> 2;
   for (let i = 0; i < count; i++) {
-    const low = seeded(hashes + 2 * i, seed);
+    const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
     const at = (placesAt >>> 2) + 3 * i;
     u32[at] = xorPlace(low, high, third, 0);
@@ -247,7 +248,7 @@ export function fusePlaces(
 ): void {
   const hashes = hashesAt >>> 2;
   for (let i = 0; i < count; i++) {
-    const low = seeded(hashes + 2 * i, seed);
+    const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
     const start = scaled(high, starts);
     const at = (placesAt >>> 2) + 3 * i;
@@ -278,7 +279,7 @@ export function peelTriples(
   const links = scratchAt >>> 2;
   const queue = links + 2 * slots;
   const order = queue + slots;
-  for (let at = 0; at < 3 * count; at++) link(links, words[places + at]!, (at / 3) >>> 0, 1);
+  for (let at = 0; at < 3 * count; at++) updateSlot(links, words[places + at]!, (at / 3) >>> 0, 1);
   let waiting = 0;
   let peeled = 0;
   for (let slot = 0; slot < slots; slot++) {
@@ -294,7 +295,7 @@ export function peelTriples(
     peeled++;
     for (let at = places + 3 * key; at < places + 3 * key + 3; at++) {
       const other = words[at]!;
-      if (link(links, other, key, -1) === 1) words[queue + waiting++] = other;
+      if (updateSlot(links, other, key, -1) === 1) words[queue + waiting++] = other;
     }
   }
   if (peeled !== count) return 0;
@@ -302,7 +303,7 @@ export function peelTriples(
     const key = words[order + peeled - 1]!;
     const at = places + 3 * key;
     u8[filterAt + words[queue + peeled - 1]!] =
-      u8[printsAt + key]! ^ threeXored(filterAt, words[at]!, words[at + 1]!, words[at + 2]!);
+      u8[printsAt + key]! ^ xorOfSlots(filterAt, words[at]!, words[at + 1]!, words[at + 2]!);
   }
   return 1;
 }
@@ -311,7 +312,7 @@ export function peelTriples(
  * Adds or removes a key at a slot. The slot stores the number of its keys and their XOR.
  * @returns number of keys at the slot
  */
-function link(links: number, slot: number, key: number, by: number): number {
+function updateSlot(links: number, slot: number, key: number, by: number): number {
   const at = links + 2 * slot;
   const keys = u32[at]! + by;
   u32[at] = keys;
@@ -319,7 +320,7 @@ function link(links: number, slot: number, key: number, by: number): number {
   return keys;
 }
 
-function threeXored(filterAt: number, a: number, b: number, c: number): number {
+function xorOfSlots(filterAt: number, a: number, b: number, c: number): number {
   return u8[filterAt + a]! ^ u8[filterAt + b]! ^ u8[filterAt + c]!;
 }
 
@@ -338,15 +339,15 @@ export function xorQuery(
   const hashes = hashesAt >>> 2;
   let hits = 0;
   for (let i = 0; i < count; i++) {
-    const low = seeded(hashes + 2 * i, seed);
+    const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
-    const held = threeXored(
+    const stored = xorOfSlots(
       filterAt,
       xorPlace(low, high, third, 0),
       xorPlace(low, high, third, 1),
       xorPlace(low, high, third, 2),
     );
-    const hit = held === fingerprintOf(low, high) ? 1 : 0;
+    const hit = stored === fingerprintOf(low, high) ? 1 : 0;
     u8[resultAt + i] = hit;
     hits += hit;
   }
@@ -365,16 +366,16 @@ export function fuseQuery(
   const hashes = hashesAt >>> 2;
   let hits = 0;
   for (let i = 0; i < count; i++) {
-    const low = seeded(hashes + 2 * i, seed);
+    const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
     const start = scaled(high, starts);
-    const held = threeXored(
+    const stored = xorOfSlots(
       filterAt,
       start,
       fusePlace(low, high, start, length, 1),
       fusePlace(low, high, start, length, 2),
     );
-    const hit = held === fingerprintOf(low, high) ? 1 : 0;
+    const hit = stored === fingerprintOf(low, high) ? 1 : 0;
     u8[resultAt + i] = hit;
     hits += hit;
   }

@@ -22,7 +22,7 @@ export function gfTimesTable(tableAt: number, factorAt: number, bits: number): v
   high = u32[(factorAt >>> 2) + 1]!;
   for (let bit = 0; bit < bits; bit++) {
     addImage(tableAt, bit);
-    double(bits);
+    timesX(bits);
   }
 }
 
@@ -35,8 +35,8 @@ export function gfSquareTable(tableAt: number, bits: number): void {
   high = 0;
   for (let bit = 0; bit < bits; bit++) {
     addImage(tableAt, bit);
-    double(bits);
-    double(bits);
+    timesX(bits);
+    timesX(bits);
   }
 }
 
@@ -46,7 +46,7 @@ export function gfMap(toAt: number, fromAt: number, count: number, tableAt: numb
   let from = fromAt >>> 2;
   const end = (toAt >>> 2) + count * 2;
   for (let to = toAt >>> 2; to < end; to += 2) {
-    map(words[from]!, words[from + 1]!, tableAt);
+    applyMap(words[from]!, words[from + 1]!, tableAt);
     words[to] = low;
     words[to + 1] = high;
     from += 2;
@@ -59,7 +59,7 @@ export function gfMapAdd(toAt: number, fromAt: number, count: number, tableAt: n
   let from = fromAt >>> 2;
   const end = (toAt >>> 2) + count * 2;
   for (let to = toAt >>> 2; to < end; to += 2) {
-    map(words[from]!, words[from + 1]!, tableAt);
+    applyMap(words[from]!, words[from + 1]!, tableAt);
     words[to] = words[to]! ^ low;
     words[to + 1] = words[to + 1]! ^ high;
     from += 2;
@@ -103,16 +103,16 @@ export function gfInvert(outAt: number, aAt: number, bits: number, squareAt: num
   for (let shift = 30 - Math.clz32(last); shift >= 0; shift--) {
     const powerLow = low;
     const powerHigh = high;
-    for (let i = 0; i < k; i++) map(low, high, squareAt);
+    for (let i = 0; i < k; i++) applyMap(low, high, squareAt);
     multiply(powerLow, powerHigh, low, high, bits);
     k <<= 1;
     if (((last >>> shift) & 1) !== 0) {
-      map(low, high, squareAt);
+      applyMap(low, high, squareAt);
       multiply(low, high, aLow, aHigh, bits);
       k++;
     }
   }
-  map(low, high, squareAt);
+  applyMap(low, high, squareAt);
   u32[outAt >>> 2] = low;
   u32[(outAt >>> 2) + 1] = high;
 }
@@ -170,13 +170,13 @@ export function gfSyndromes(
     for (let p = syndromesAt >>> 2; p < end; p += 2) {
       words[p] = words[p]! ^ low;
       words[p + 1] = words[p + 1]! ^ high;
-      map(low, high, tableAt);
+      applyMap(low, high, tableAt);
     }
   }
 }
 
 /** Multiplies by x. The moduli are those of the AssemblyScript twin. */
-function double(bits: number): void {
+function timesX(bits: number): void {
   if (bits === 64) {
     const carry = high >>> 31;
     high = (high << 1) | (low >>> 31);
@@ -193,7 +193,7 @@ function multiply(aLow: number, aHigh: number, bLow: number, bHigh: number, bits
   low = 0;
   high = 0;
   for (let bit = bits - 1; bit >= 0; bit--) {
-    double(bits);
+    timesX(bits);
     const mask = -(((bit >= 32 ? bHigh : bLow) >>> (bit & 31)) & 1);
     low ^= aLow & mask;
     high ^= aHigh & mask;
@@ -216,7 +216,7 @@ function addImage(tableAt: number, bit: number): void {
 }
 
 /** Leaves the image of an element in `low` and `high`. */
-function map(elementLow: number, elementHigh: number, tableAt: number): void {
+function applyMap(elementLow: number, elementHigh: number, tableAt: number): void {
   const table = tableAt >>> 2;
   low = 0;
   high = 0;
@@ -227,6 +227,7 @@ function map(elementLow: number, elementHigh: number, tableAt: number): void {
 /** XORs in one table entry per nibble of a 32-bit half. Unrolled so that the loads overlap. */
 function addHalf(half: number, table: number): void {
   const words = u32;
+  // `& 30` leaves a nibble times 2, the word offset of its entry.
   const a = table + ((half << 1) & 30);
   const b = table + ((half >>> 3) & 30) + WINDOW_WORDS;
   const c = table + ((half >>> 7) & 30) + 2 * WINDOW_WORDS;

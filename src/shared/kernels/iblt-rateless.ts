@@ -10,6 +10,12 @@ import { xxh64High, xxh64Of8 } from "./xxhash.js";
 const MULTIPLIER_LOW = 0xe4dd58b5;
 const MULTIPLIER_HIGH = 0xda942042;
 const SOURCE_WORDS = 6;
+/** Word offsets of the fields of a source that follow its id. */
+const STATE_LOW = 2;
+const STATE_HIGH = 3;
+const NEXT_SYMBOL = 4;
+const CHECKSUM = 5;
+/** A cell holds one symbol: a count, the XOR of the checksums, and the XOR of the ids (2 words). */
 const CELL_WORDS = 4;
 /** Index of a symbol that no sequence reaches. */
 const NEVER = 0xffffffff;
@@ -30,10 +36,10 @@ export function ratelessPrepare(
     const hashLow = xxh64Of8(words[p]!, words[p + 1]!, seed, 0);
     words[source] = words[p]!;
     words[source + 1] = words[p + 1]!;
-    words[source + 2] = hashLow;
-    words[source + 3] = xxh64High();
-    words[source + 4] = 0;
-    words[source + 5] = hashLow;
+    words[source + STATE_LOW] = hashLow;
+    words[source + STATE_HIGH] = xxh64High();
+    words[source + NEXT_SYMBOL] = 0;
+    words[source + CHECKSUM] = hashLow;
     source += SOURCE_WORDS;
   }
 }
@@ -55,13 +61,13 @@ export function ratelessEncode(
   const base = (cellsAt >>> 2) - start * CELL_WORDS;
   const last = (sourcesAt >>> 2) + count * SOURCE_WORDS;
   for (let source = sourcesAt >>> 2; source < last; source += SOURCE_WORDS) {
-    let next = words[source + 4]!;
+    let next = words[source + NEXT_SYMBOL]!;
     if (next >= end) continue;
     const idLow = words[source]!;
     const idHigh = words[source + 1]!;
-    const check = words[source + 5]!;
-    let low = words[source + 2]!;
-    let high = words[source + 3]!;
+    const check = words[source + CHECKSUM]!;
+    let low = words[source + STATE_LOW]!;
+    let high = words[source + STATE_HIGH]!;
     do {
       const cell = base + next * CELL_WORDS;
       words[cell] = (words[cell]! + sign) | 0;
@@ -70,11 +76,11 @@ export function ratelessEncode(
       words[cell + 3] = words[cell + 3]! ^ idHigh;
       high = productHigh(low, high);
       low = Math.imul(low, MULTIPLIER_LOW) >>> 0;
-      next = after(next, low, high);
+      next = nextSymbol(next, low, high);
     } while (next < end);
-    words[source + 2] = low;
-    words[source + 3] = high;
-    words[source + 4] = next;
+    words[source + STATE_LOW] = low;
+    words[source + STATE_HIGH] = high;
+    words[source + NEXT_SYMBOL] = next;
   }
 }
 
@@ -101,11 +107,12 @@ export function ratelessDecode(
   const words = u32;
   const cells = cellsAt >>> 2;
   const stack = stackAt >>> 2;
-  for (let known = from + 1; known <= end; known++) {
-    words[stack] = known - 1;
+  for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
+    words[stack] = symbolsUsed - 1;
+    // Peel: remove the id of a pure symbol from all its symbols, and push those that become pure.
     for (let depth = 1; depth !== 0;) {
       const cell = cells + words[stack + --depth]! * CELL_WORDS;
-      if (!holdsOne(cell, seed)) continue;
+      if (!isPure(cell, seed)) continue;
       const count = words[cell]!;
       const isPlus = count === 1;
       const slot = (foundAt >>> 2) + (isPlus ? 0 : 1);
@@ -126,27 +133,28 @@ export function ratelessDecode(
         words[other + 2] = words[other + 2]! ^ idLow;
         words[other + 3] = words[other + 3]! ^ idHigh;
         // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
-        if (next < known && depth < end && holdsOne(other, seed)) words[stack + depth++] = next;
+        if (next < symbolsUsed && depth < end && isPure(other, seed)) words[stack + depth++] = next;
         high = productHigh(low, high);
         low = Math.imul(low, MULTIPLIER_LOW) >>> 0;
-        next = after(next, low, high);
+        next = nextSymbol(next, low, high);
       }
       const source = ((isPlus ? plusAt : minusAt) >>> 2) + found * SOURCE_WORDS;
       words[source] = idLow;
       words[source + 1] = idHigh;
-      words[source + 2] = low;
-      words[source + 3] = high;
-      words[source + 4] = next;
-      words[source + 5] = check;
+      words[source + STATE_LOW] = low;
+      words[source + STATE_HIGH] = high;
+      words[source + NEXT_SYMBOL] = next;
+      words[source + CHECKSUM] = check;
     }
     if ((words[cells]! | words[cells + 1]! | words[cells + 2]! | words[cells + 3]!) === 0) {
-      return known;
+      return symbolsUsed;
     }
   }
   return 0;
 }
 
-function holdsOne(cell: number, seed: number): boolean {
+/** A symbol is pure when it holds exactly one id. */
+function isPure(cell: number, seed: number): boolean {
   const words = u32;
   const count = words[cell]!;
   if (count !== 1 && count !== 0xffffffff) return false;
@@ -162,7 +170,7 @@ function productHigh(low: number, high: number): number {
 }
 
 /** The symbol after `index`: skips ceil((index + 1.5) * (2^32 / sqrt(state + 1) - 1)), at least one. */
-function after(index: number, low: number, high: number): number {
+function nextSymbol(index: number, low: number, high: number): number {
   const root = Math.sqrt(high * TWO_TO_32 + low + 1);
   const skip = Math.ceil((index + 1.5) * (TWO_TO_32 / root - 1));
   const next = index + (skip > 1 ? skip : 1);

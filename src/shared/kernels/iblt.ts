@@ -108,9 +108,10 @@ export function ibltPeel(
       const check = xxh64Of8(idLow, idHigh, seed, 0);
       const step = xxh64High();
       if (check !== words[cell + 1]!) continue;
+      // Guard against a chance match of the checksum: the id must also map to this cell.
       const part = (index / partCells) >>> 0;
-      const own = cellBelow((check + Math.imul(part, step)) | 0, partCells);
-      if (own + part * partCells !== index) continue;
+      const cellInPart = cellBelow((check + Math.imul(part, step)) | 0, partCells);
+      if (cellInPart + part * partCells !== index) continue;
       if (found === cells) return found;
       found++;
       words[out] = count;

@@ -10,9 +10,9 @@ import { threefry, threefrySecond } from "./random.js";
 const ORDER = 0xd0000000;
 /** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
 const ROUNDS = 8;
-const ROUNDS_OF_FEW = 16;
-/** Smaller sizes need ROUNDS_OF_FEW. */
-const FEW = 64;
+const SMALL_SIZE_ROUNDS = 16;
+/** Smaller sizes need SMALL_SIZE_ROUNDS. */
+const SMALL_SIZE = 64;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**
@@ -21,8 +21,8 @@ const TWO_TO_MINUS_32 = 2 ** -32;
  * @param index 0 .. size - 1
  */
 export function permute(index: number, size: number, key0: number, key1: number): number {
-  const lefts = leftsOf(size);
-  return walk(index, size, lefts, Math.ceil(size / lefts), key0, key1);
+  const leftRange = leftRangeOf(size);
+  return cycleWalk(index, size, leftRange, Math.ceil(size / leftRange), key0, key1);
 }
 
 /**
@@ -38,19 +38,19 @@ export function permuteRun(
   key0: number,
   key1: number,
 ): void {
-  const lefts = leftsOf(size);
-  const rights = Math.ceil(size / lefts);
+  const leftRange = leftRangeOf(size);
+  const rightRange = Math.ceil(size / leftRange);
   const words = u32;
   const out = outAt >>> 2;
   for (let k = 0; k < count; k++) {
-    words[out + k] = walk(first + k, size, lefts, rights, key0, key1);
+    words[out + k] = cycleWalk(first + k, size, leftRange, rightRange, key0, key1);
   }
 }
 
 /** The index whose image under the permutation of (key0, key1) is `image`. */
 export function permuteInverse(image: number, size: number, key0: number, key1: number): number {
-  const lefts = leftsOf(size);
-  return walkBack(image, size, lefts, Math.ceil(size / lefts), key0, key1);
+  const leftRange = leftRangeOf(size);
+  return cycleWalkBack(image, size, leftRange, Math.ceil(size / leftRange), key0, key1);
 }
 
 /**
@@ -69,14 +69,14 @@ export function orderedPeers(
   epoch: number,
   position: number,
 ): void {
-  const lefts = leftsOf(bound);
-  const rights = Math.ceil(bound / lefts);
+  const leftRange = leftRangeOf(bound);
+  const rightRange = Math.ceil(bound / leftRange);
   const words = u32;
   const out = outAt >>> 2;
   for (let i = 0; i < count; i++) {
     const node = from + i;
     const key0 = threefry(seed, ORDER, epoch, node);
-    const rank = walk(position, bound, lefts, rights, key0, threefrySecond());
+    const rank = cycleWalk(position, bound, leftRange, rightRange, key0, threefrySecond());
     words[out + i] = rank + +(rank >= node);
   }
 }
@@ -137,71 +137,78 @@ export function orderedNeighbours(
 }
 
 /** The range of the left half. A near-square split leaves few out-of-range pairs for cycle walking to skip. */
-function leftsOf(size: number): number {
+function leftRangeOf(size: number): number {
   return Math.ceil(Math.sqrt(size));
 }
 
-function walk(
+/** Applies the Feistel network until the result is below `size`. An index is left * rightRange + right. */
+function cycleWalk(
   index: number,
   size: number,
-  lefts: number,
-  rights: number,
+  leftRange: number,
+  rightRange: number,
   key0: number,
   key1: number,
 ): number {
   const step = key1 | 1;
-  const rounds = size < FEW ? ROUNDS_OF_FEW : ROUNDS;
+  const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   let value = index;
   do {
-    let left = (value / rights) | 0;
-    let right = (value - left * rights) | 0;
+    let left = (value / rightRange) | 0;
+    let right = (value - left * rightRange) | 0;
     let key = key0 | 0;
     for (let round = 0; round < rounds; round += 2) {
-      left = reduced((left + below((right + key) | 0, lefts)) | 0, lefts);
+      left = wrapAround((left + hashBelow((right + key) | 0, leftRange)) | 0, leftRange);
       key = (key + step) | 0;
-      right = reduced((right + below((left + key) | 0, rights)) | 0, rights);
+      right = wrapAround((right + hashBelow((left + key) | 0, rightRange)) | 0, rightRange);
       key = (key + step) | 0;
     }
-    value = left * rights + right;
+    value = left * rightRange + right;
   } while (value >= size);
   return value;
 }
 
-/** The steps of walk in reverse. */
-function walkBack(
+/** The steps of cycleWalk in reverse. */
+function cycleWalkBack(
   image: number,
   size: number,
-  lefts: number,
-  rights: number,
+  leftRange: number,
+  rightRange: number,
   key0: number,
   key1: number,
 ): number {
   const step = key1 | 1;
-  const rounds = size < FEW ? ROUNDS_OF_FEW : ROUNDS;
+  const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   let value = image;
   do {
-    let left = (value / rights) | 0;
-    let right = (value - left * rights) | 0;
+    let left = (value / rightRange) | 0;
+    let right = (value - left * rightRange) | 0;
     let key = (key0 + Math.imul(step, rounds - 1)) | 0;
     for (let round = 0; round < rounds; round += 2) {
-      right = reduced((right + rights - below((left + key) | 0, rights)) | 0, rights);
+      right = wrapAround(
+        (right + rightRange - hashBelow((left + key) | 0, rightRange)) | 0,
+        rightRange,
+      );
       key = (key - step) | 0;
-      left = reduced((left + lefts - below((right + key) | 0, lefts)) | 0, lefts);
+      left = wrapAround(
+        (left + leftRange - hashBelow((right + key) | 0, leftRange)) | 0,
+        leftRange,
+      );
       key = (key - step) | 0;
     }
-    value = left * rights + right;
+    value = left * rightRange + right;
   } while (value >= size);
   return value;
 }
 
 /** `sum` modulo `size`, for a sum below 2 * size, without a branch. */
-function reduced(sum: number, size: number): number {
+function wrapAround(sum: number, size: number): number {
   const less = (sum - size) | 0;
   return (less + (size & (less >> 31))) | 0;
 }
 
 /** A value below `bound`; the word is mixed by lowbias32 (Wellons 2018, Hash Prospector). */
-function below(word: number, bound: number): number {
+function hashBelow(word: number, bound: number): number {
   let mixed = Math.imul(word ^ (word >>> 16), 0x7feb352d);
   mixed = Math.imul(mixed ^ (mixed >>> 15), 0x846ca68b);
   return (((mixed ^ (mixed >>> 16)) >>> 0) * bound * TWO_TO_MINUS_32) | 0;

@@ -24,11 +24,11 @@ let secondWord = 0;
 
 /** First output word of Threefry-2x32-13 with key (key0, key1) and counter (counter0, counter1). */
 export function threefry(key0: number, key1: number, counter0: number, counter1: number): number {
-  return mixed(key0, key1, counter0, counter1) >>> 0;
+  return signedThreefry(key0, key1, counter0, counter1) >>> 0;
 }
 
 /** Like threefry, but signed. */
-function mixed(key0: number, key1: number, counter0: number, counter1: number): number {
+function signedThreefry(key0: number, key1: number, counter0: number, counter1: number): number {
   const key2 = 0x1bd11bda ^ key0 ^ key1;
   let x0 = (counter0 + key0) | 0;
   let x1 = (counter1 + key1) | 0;
@@ -110,7 +110,7 @@ export function drawBelow(
   bound: number,
 ): number {
   for (let attempt = 0; ; attempt++) {
-    const word = mixed(seed, purpose | (attempt << 8), tick, node);
+    const word = signedThreefry(seed, purpose | (attempt << 8), tick, node);
     const low = Math.imul(word, bound) >>> 0;
     // The threshold is always below `bound`, so testing `bound` first usually avoids a slow division.
     if (low >= bound || low >= rejectBelow(bound)) return mulHigh(word, bound);
@@ -168,9 +168,9 @@ export function rawLanes(
   for (let lane = 0; lane < 4; lane++) {
     if (((lanes >>> lane) & 1) === 0) continue;
     const counter = (stream << 3) | (lane << 1);
-    let a = mixed(seed, purpose, tick, counter) | 0;
+    let a = signedThreefry(seed, purpose, tick, counter) | 0;
     let b = secondWord | 0;
-    let c = mixed(seed, purpose, tick, counter | 1) | 0;
+    let c = signedThreefry(seed, purpose, tick, counter | 1) | 0;
     let d = secondWord | 0;
     for (let p = (first + lane) | 0; p < end; p = (p + 4) | 0) {
       const sum = (a + d) | 0;
@@ -207,14 +207,14 @@ export function peerBlock(
   const words = u32;
   const start = at >>> 2;
   const ratio = bound * TWO_TO_MINUS_32;
-  const doubtful = (reject + ROUNDING) >>> 0;
+  const slowPathBelow = (reject + ROUNDING) >>> 0;
   for (let i = 0; i < BLOCK_WORDS; i++) {
     const cell = (start + i) | 0;
     const node = (first + i) >>> 0;
     const word = words[cell]!;
     const low = Math.imul(word, bound);
     let peer = (word * ratio) >>> 0;
-    if ((low + ROUNDING) >>> 0 < doubtful) {
+    if ((low + ROUNDING) >>> 0 < slowPathBelow) {
       const isRejected = low >>> 0 < reject;
       peer =
         (isRejected ? drawBelow(seed, REDRAW | slot, tick, node, bound) : mulHigh(word, bound)) >>>

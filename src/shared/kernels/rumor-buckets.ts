@@ -48,11 +48,11 @@ export function sortCalls(at: number, calls: number, pushes: number): void {
   const head = at >>> 2;
   const shift = words[head + SHIFT]!;
   const contacts = words[head + CONTACTS_AT]! >>> 2;
-  const within = (1 << shift) - 1;
+  const indexMask = (1 << shift) - 1;
   for (let i = 0; i < 32; i++) {
     const peer = words[calls + i]!;
     const index = words[head + CURSORS + (peer >>> shift)]!++;
-    words[contacts + index] = (peer & within) | ((pushes >>> i) << 31);
+    words[contacts + index] = (peer & indexMask) | ((pushes >>> i) << 31);
   }
 }
 
@@ -85,6 +85,7 @@ function runContacts(informed: number, next: number, contacts: number, count: nu
     const contact = words[contacts + i]!;
     const word = (contact & 0x7fffffff) >>> 5;
     answers |= ((words[informed + word]! >>> contact) & 1) << i;
+    // The top bit is the push flag. A shift uses only the low five bits of `contact`: the bit within the word.
     words[next + word]! |= (contact >>> 31) << contact;
   }
   return answers;

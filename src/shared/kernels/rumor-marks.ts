@@ -32,11 +32,11 @@ export function markGroups(
   for (let word = from; word < to; word++) {
     let marks = 0;
     for (let bit = 0; bit < 32 && group < end; bit++) {
-      let other = 0;
+      let differingBits = 0;
       for (const stop = Math.min(group + size, end); group < stop; group++) {
-        other |= words[group]! ^ plain;
+        differingBits |= words[group]! ^ plain;
       }
-      if (other !== 0) marks |= 1 << bit;
+      if (differingBits !== 0) marks |= 1 << bit;
     }
     words[marksWord + HEADER_WORDS + word] = marks;
   }

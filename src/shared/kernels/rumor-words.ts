@@ -60,6 +60,7 @@ export function pickNeighbours(
   const words = u32;
   const peers = wordsAt >>> 2;
   const callers = callersAt >>> 2;
+  // The first loop replaces each word by the index of its neighbour, or of this zero word. The second loads from there.
   const zero = callers + 32;
   words[zero] = 0;
   for (let i = 0; i < 1024; i++) {
@@ -74,8 +75,8 @@ export function pickNeighbours(
     }
     let place = degree <= fanout ? slot : mulHigh(word, degree);
     // The rejection threshold is below `degree`, so testing `degree` first usually avoids a division.
-    const rest = Math.imul(word, degree) >>> 0;
-    if (degree > fanout && rest < degree && rest < rejectBelow(degree)) {
+    const lowProduct = Math.imul(word, degree) >>> 0;
+    if (degree > fanout && lowProduct < degree && lowProduct < rejectBelow(degree)) {
       place = drawBelow(seed, NEIGHBOUR | slot, round, first + i, degree);
     }
     words[peers + i] = (targetsAt >>> 2) + start + place;

@@ -45,12 +45,14 @@ function fail(place: string, text: string, isWrite: boolean): void {
   warn("read", place, `${text}; the result is wrong if the steps use that value`);
 }
 
+/** Fails if an index is out of bounds. */
 export function index(value: number, length: number, place: string, isWrite: boolean): number {
   if (!(value < length))
     fail(place, `must be below ${length}, got ${value === NULL ? "null" : value}`, isWrite);
   return value;
 }
 
+/** Fails if a value is null, which steps represent as `none`. */
 export function present(value: number, none: number, place: string, isWrite: boolean): number {
   if (value === none) fail(place, "is null", isWrite);
   return value;
@@ -68,7 +70,7 @@ export function number(value: number, none: number, place: string): number {
   return value;
 }
 
-/** Only a warning, because a hash may wrap on purpose. */
+/** Warns of a negative u32. It is not an error, because a hash may wrap on purpose. */
 export function unsigned(value: number, place: string): number {
   if (value < 0) {
     const advice = "declare an i32, or use Math.max(0, x); x >>> 0 wraps without this warning";
@@ -77,6 +79,7 @@ export function unsigned(value: number, place: string): number {
   return value;
 }
 
+/** Warns if a node id is out of range. */
 export function node(value: number, nodes: number, place: string): number {
   if (value >= nodes) warn("node", place, `is ${value}, but there are only ${nodes} nodes`);
   return value;
@@ -87,53 +90,60 @@ export function divisor(value: number, place: string): number {
   return value;
 }
 
+/** Warns if a minimum or maximum is taken of NaN. */
 export function extreme(value: number, place: string): number {
   if (Number.isNaN(value)) warn("NaN", place, "gives NaN, so min and max gauges ignore that node");
   return value;
 }
 
+/** Warns of a message to a node that is not a neighbour of its sender. */
 export function stranger(from: number, to: number, place: string): void {
   const text = `is not a neighbour of the sender (node ${from} sends to ${to}), but the message is delivered anyway`;
   warn("stranger", place, `${text}; use node.gossip or node.neighbours to follow the topology`);
 }
 
-function isRepeated(tick: number, of: number, which: number): boolean {
+function isRepeated(tick: number, nodeId: number, drawNumber: number): boolean {
   if (tick !== drawTick) draws.clear();
   drawTick = tick;
-  const key = of * 2 * DRAW_NUMBERS + which;
+  const key = nodeId * 2 * DRAW_NUMBERS + drawNumber;
   if (draws.has(key)) return true;
   if (draws.size < DRAWS_MAX) draws.add(key);
   return false;
 }
 
-export function drawn(tick: number, of: number, which: number, place: string): number {
-  if (which >= DRAW_NUMBERS)
-    warn("draw", place, `uses draw number ${which}; use 0 to 255, or node.random()`);
-  else if (isRepeated(tick, of, which)) {
-    const text = `repeats draw ${which} of its node in the same tick or round, so it gets the same random number`;
+/** Warns if a draw number is out of range, or if its node has used it in this tick. */
+export function drawn(tick: number, nodeId: number, drawNumber: number, place: string): number {
+  if (drawNumber >= DRAW_NUMBERS)
+    warn("draw", place, `uses draw number ${drawNumber}; use 0 to 255, or node.random()`);
+  else if (isRepeated(tick, nodeId, drawNumber)) {
+    const text = `repeats draw ${drawNumber} of its node in the same tick or round, so it gets the same random number`;
     warn("repeat", place, `${text}; node.random() gives a new one at each call`);
   }
-  return of;
+  return nodeId;
 }
 
-/** @param kind the message kind, or 0 for `choosePeers`. Different kinds may deliberately go to the same peers */
-export function chose(tick: number, of: number, kind: number, place: string): number {
-  if (isRepeated(tick, of, DRAW_NUMBERS + kind)) {
+/**
+ * Warns if a node chooses peers twice in one tick.
+ * @param kind the message kind, or 0 for `choosePeers`. Different kinds may deliberately go to the same peers
+ */
+export function chose(tick: number, nodeId: number, kind: number, place: string): number {
+  if (isRepeated(tick, nodeId, DRAW_NUMBERS + kind)) {
     const text = "chooses peers again in the same tick or round, so it gets the same ones";
     warn("repeat", place, `${text}; for independent ones, choose with node.random()`);
   }
-  return of;
+  return nodeId;
 }
 
 /** Records which node's handler is running; NULL outside handlers. */
-export function acting(of: number): void {
-  actor = of;
+export function acting(nodeId: number): void {
+  actor = nodeId;
 }
 
-export function changed(of: number, place: string): number {
-  if (actor !== NULL && of !== actor)
+/** Warns if a handler changes the state of another node. */
+export function changed(nodeId: number, place: string): number {
+  if (actor !== NULL && nodeId !== actor)
     warn("foreign", place, "changes the state of another node directly; send a message instead");
-  return of;
+  return nodeId;
 }
 
 /** The records between two addresses have moved, or were removed. */
@@ -146,7 +156,10 @@ export function movesSoFar(): number {
   return moveCount;
 }
 
-/** @param since `movesSoFar()` when the reference was taken */
+/**
+ * Warns if the record at `address` has moved.
+ * @param since `movesSoFar()` when the reference was taken
+ */
 export function unmoved(address: number, since: number, place: string): number {
   for (let move = Math.max(since, moveCount - MOVES_MAX); move < moveCount; move++) {
     const at = 2 * (move % MOVES_MAX);

@@ -24,7 +24,7 @@ export interface WatchedBundle extends Bundle {
  * @param built folder with the bundle of a user's protocol
  */
 export async function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {
-  return bound(await loadBundle("backend-ts.js", built), memory);
+  return bindBackend(await loadBundle("backend-ts.js", built), memory);
 }
 
 /** Like tsBackend with a separate bundle, for a trial that the microscope records. */
@@ -33,7 +33,7 @@ export async function watchedBackend(
   built?: string,
 ): Promise<{ readonly backend: Backend; readonly bundle: WatchedBundle }> {
   const bundle = (await loadBundle("backend-watched.js", built)) as WatchedBundle;
-  return { backend: bound(bundle, memory), bundle };
+  return { backend: bindBackend(bundle, memory), bundle };
 }
 
 async function loadBundle(name: string, built: string | undefined): Promise<Bundle> {
@@ -41,7 +41,7 @@ async function loadBundle(name: string, built: string | undefined): Promise<Bund
   return (await import(pathToFileURL(file).href)) as Bundle;
 }
 
-function bound(bundle: Bundle, memory: WebAssembly.Memory): Backend {
+function bindBackend(bundle: Bundle, memory: WebAssembly.Memory): Backend {
   bundle.bindMemory(memory.buffer);
   // Discard warnings left over from a failed trial.
   bundle.takeWarnings?.();

@@ -103,10 +103,12 @@ export function isAnySilent(
   for (let i = 0; i < count; i++) {
     const word = words[known + i]!;
     if (word >>> TIME_BITS === 0) continue;
+    // The time of the last version has its top six bits in `heard`, and its low 16 in `last`.
     const silence = (now - (((word & 0x3f) << 16) | halves[low + i]!)) & TIME_MASK;
     const window = words[intervals + i]!;
-    const mean = (window & SUM_MASK) + priorSum;
-    if (silence * ((window >>> SUM_BITS) + prior) > limit * mean) return 1;
+    const intervalSum = (window & SUM_MASK) + priorSum;
+    // silence > limit * mean interval, multiplied out to avoid a division.
+    if (silence * ((window >>> SUM_BITS) + prior) > limit * intervalSum) return 1;
   }
   return 0;
 }

@@ -48,8 +48,10 @@ export function sampleItems(
   for (let i = 0; i < STRIP_NODES; i++) {
     const word = words[randomWords + i]!;
     const low = Math.imul(word, columns);
+    // The high word of the product: subtracting the exact low word and rounding removes the error of the double.
     const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
     const item = aliasItem(tableAt, column, words[randomWords + i + STRIP_NODES]!);
+    // All ones (NO_PEER) if the sample is rejected, otherwise 0.
     const mark = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
     words[first + i] = item | mark;
     marks |= mark;
@@ -116,14 +118,14 @@ export function sampledMember(
   const low = Math.imul(word, groups) >>> 0;
   if (low < groups && low < rejectBelow(groups)) return NO_PEER;
   const column = ((word * groups - low) * TWO_TO_MINUS_32 + 0.5) >>> 0;
-  const own = words[(groupsAt >>> 2) + node]!;
-  const group = aliasItem(tablesAt + own * groups * 8, column, choice);
+  const ownGroup = words[(groupsAt >>> 2) + node]!;
+  const group = aliasItem(tablesAt + ownGroup * groups * 8, column, choice);
   const start = words[(startsAt >>> 2) + group]!;
-  const inOwn = +(group === own);
+  const inOwn = +(group === ownGroup);
   const size = words[(startsAt >>> 2) + group + 1]! - start - inOwn;
-  const rest = Math.imul(placeWord, size) >>> 0;
-  if (rest < size && rest < rejectBelow(size)) return NO_PEER;
-  const place = ((placeWord * size - rest) * TWO_TO_MINUS_32 + 0.5) >>> 0;
+  const lowProduct = Math.imul(placeWord, size) >>> 0;
+  if (lowProduct < size && lowProduct < rejectBelow(size)) return NO_PEER;
+  const place = ((placeWord * size - lowProduct) * TWO_TO_MINUS_32 + 0.5) >>> 0;
   const at = (membersAt >>> 2) + start + place;
   const peer = words[at]!;
   // Members are sorted, so skipping the node itself shifts all later members by one.

@@ -84,9 +84,10 @@ function withTls(flag: string, url: string): Tls {
   const authority = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
   const isOptional = mode === "allow" || mode === "prefer";
   // Without a user-supplied CA, any publicly signed certificate would pass, so the host name must be verified too.
-  const isFull = mode === "verify-ca" && authority === "";
+  const needsFullVerification = mode === "verify-ca" && authority === "";
+  const strictMode = needsFullVerification ? "verify-full" : mode;
   const added = new URLSearchParams({
-    sslmode: isOptional || mode === "no-verify" ? "prefer" : isFull ? "verify-full" : mode,
+    sslmode: isOptional || mode === "no-verify" ? "prefer" : strictMode,
     sslrootcert: authority,
     uselibpqcompat: "true",
   });

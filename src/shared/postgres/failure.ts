@@ -30,8 +30,8 @@ const REASONS: Readonly<Record<string, string>> = {
 /** Describes a failed statement. The server's own message is safe to show, because it names only tables. */
 export function statementFailure(error: unknown): string {
   const { code = "", message = "", syscall } = error as Partial<NodeJS.ErrnoException>;
-  const isOwnText = syscall === undefined && message !== "" && !/CERT|TLS|SSL/.test(code);
-  return REASONS[code] ?? (isOwnText ? message : connectionFailure(error));
+  const isServerMessage = syscall === undefined && message !== "" && !/CERT|TLS|SSL/.test(code);
+  return REASONS[code] ?? (isServerMessage ? message : connectionFailure(error));
 }
 
 /** Describes a failed connection attempt. */

@@ -15,26 +15,28 @@ export interface Login {
  * @returns undefined if no line matches or the file is missing. Like psql, ignores a file that others can access.
  */
 export function storedPassword({ host, port, database, user }: Login): string | undefined {
-  const wanted = [
+  const acceptedByField = [
     [host, ...(host.startsWith("/") ? ["localhost"] : [])],
     [`${port}`],
     [database],
     [user],
   ];
-  for (const line of privateText().split(/\r?\n/)) {
+  for (const line of readPasswordFile().split(/\r?\n/)) {
     if (line.startsWith("#")) continue;
     const fields = [...`${line}:`.matchAll(/((?:\\.|[^:\\])*):/gy)].map(([, field]) => field!);
     const isMatch =
       fields.length >= 5 &&
-      wanted.every((names, at) => fields[at] === "*" || names.includes(unescaped(fields[at]!)));
-    if (isMatch) return unescaped(fields[4]!);
+      acceptedByField.every(
+        (names, at) => fields[at] === "*" || names.includes(unescapeField(fields[at]!)),
+      );
+    if (isMatch) return unescapeField(fields[4]!);
   }
   return undefined;
 }
 
-const unescaped = (field: string): string => field.replace(/\\(.)/g, "$1");
+const unescapeField = (field: string): string => field.replace(/\\(.)/g, "$1");
 
-function privateText(): string {
+function readPasswordFile(): string {
   const isWindows = process.platform === "win32";
   const { PGPASSFILE, APPDATA = "" } = process.env;
   try {

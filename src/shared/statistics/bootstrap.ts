@@ -15,23 +15,23 @@ export function bcaInterval(
   statistic: (sample: readonly number[]) => number,
   { level, resamples, random }: BootstrapOptions,
 ): [number, number] {
-  const seen = statistic(values);
+  const observed = statistic(values);
   const samples = Array.from({ length: resamples }, () =>
     statistic(values.map(() => values[Math.floor(random() * values.length)]!)),
   ).sort((a, b) => a - b);
   if (samples[0] === samples.at(-1)) return [samples[0]!, samples[0]!];
-  const below = samples.filter((sample) => sample < seen).length;
-  const equal = samples.filter((sample) => sample === seen).length;
+  const below = samples.filter((sample) => sample < observed).length;
+  const equal = samples.filter((sample) => sample === observed).length;
   // Ties count half, because a resampled median often equals the original. Clamping keeps the quantile finite.
   const ratio = (below + equal / 2) / resamples;
-  const half = 0.5 / resamples;
-  const bias = normalQuantile(Math.min(1 - half, Math.max(half, ratio)));
+  const halfStep = 0.5 / resamples;
+  const bias = normalQuantile(Math.min(1 - halfStep, Math.max(halfStep, ratio)));
   const acceleration = skewOfJackknife(values, statistic);
-  const end = (probability: number): number => {
+  const adjustedQuantile = (probability: number): number => {
     const shift = bias + normalQuantile(probability);
     return quantile(samples, normalCdf(bias + shift / (1 - acceleration * shift)));
   };
-  return [end((1 - level) / 2), end((1 + level) / 2)];
+  return [adjustedQuantile((1 - level) / 2), adjustedQuantile((1 + level) / 2)];
 }
 
 /** The BCa acceleration, from the skewness of the leave-one-out estimates; 0 if they are all equal. */
@@ -39,9 +39,9 @@ function skewOfJackknife(
   values: readonly number[],
   statistic: (sample: readonly number[]) => number,
 ): number {
-  const left = values.map((_, out) => statistic(values.filter((_, index) => index !== out)));
-  const mean = left.reduce((sum, value) => sum + value, 0) / left.length;
-  const squares = left.reduce((sum, value) => sum + (mean - value) ** 2, 0);
-  const cubes = left.reduce((sum, value) => sum + (mean - value) ** 3, 0);
+  const leaveOneOut = values.map((_, out) => statistic(values.filter((_, index) => index !== out)));
+  const mean = leaveOneOut.reduce((sum, value) => sum + value, 0) / leaveOneOut.length;
+  const squares = leaveOneOut.reduce((sum, value) => sum + (mean - value) ** 2, 0);
+  const cubes = leaveOneOut.reduce((sum, value) => sum + (mean - value) ** 3, 0);
   return squares === 0 ? 0 : cubes / (6 * squares ** 1.5);
 }

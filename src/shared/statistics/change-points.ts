@@ -52,7 +52,8 @@ export function changePoints(
   for (;;) {
     const breaks = breaksOf(points, starts);
     const weak = breaks.filter(
-      (found) => !found.isLong || !(found.p <= WELCH_P_MAX) || Math.abs(found.size) < floor,
+      (found) =>
+        !found.hasEnoughPoints || !(found.p <= WELCH_P_MAX) || Math.abs(found.size) < floor,
     );
     if (weak.length === 0) {
       return breaks.map(({ index, size, p }) => ({ index: index + offset, size, p }));
@@ -68,18 +69,19 @@ export function changePoints(
 export function chosenFit(points: readonly SeriesPoint[]): Fit {
   const costs = segmentCosts(points);
   const count = points.length;
-  const whole = costs[0]![count - 1]!;
+  const costWithoutBreak = costs[0]![count - 1]!;
   // Exact fits of noiseless series cost 0, and rounding must not decide between them.
-  const least =
+  const negligibleCost =
     1e-12 * points.reduce((sum, { value, weight }) => sum + weight * Math.abs(value), 0);
-  if (whole <= least) return { starts: [0], cost: whole };
-  let best: Fit = { starts: [0], cost: whole };
-  let bestScore = Math.log(whole);
+  if (costWithoutBreak <= negligibleCost) return { starts: [0], cost: costWithoutBreak };
+  let best: Fit = { starts: [0], cost: costWithoutBreak };
+  let bestScore = Math.log(costWithoutBreak);
   for (let step = 0; step < GRID_VALUES; step++) {
-    const gamma = whole * GRID_LEAST ** (step / (GRID_VALUES - 1));
+    const gamma = costWithoutBreak * GRID_LEAST ** (step / (GRID_VALUES - 1));
     const fit = fitOf(costs, gamma);
     const jumps = fit.starts.length - 1;
-    const score = ((4 * Math.log(count)) / count) * jumps + Math.log(Math.max(fit.cost, least));
+    const score =
+      ((4 * Math.log(count)) / count) * jumps + Math.log(Math.max(fit.cost, negligibleCost));
     if (score < bestScore) [best, bestScore] = [fit, score];
   }
   return best;
@@ -117,14 +119,14 @@ function segmentCosts(points: readonly SeriesPoint[]): readonly Float64Array[] {
     const row = new Float64Array(count);
     const sorted: SeriesPoint[] = [];
     for (let right = left; right < count; right++) {
-      insert(sorted, points[right]!);
+      insertSorted(sorted, points[right]!);
       row[right] = costAround(sorted, weightedMedian(sorted));
     }
     return row;
   });
 }
 
-function insert(sorted: SeriesPoint[], point: SeriesPoint): void {
+function insertSorted(sorted: SeriesPoint[], point: SeriesPoint): void {
   const place = countBefore(sorted, ({ value }) => value < point.value);
   sorted.splice(place, 0, point);
 }
@@ -150,19 +152,19 @@ function costAround(points: readonly SeriesPoint[], level: number): number {
 function breaksOf(
   points: readonly SeriesPoint[],
   starts: readonly number[],
-): readonly (ChangePoint & { readonly isLong: boolean })[] {
+): readonly (ChangePoint & { readonly hasEnoughPoints: boolean })[] {
   const segments = starts.map((start, at) => points.slice(start, starts[at + 1]));
   return starts.slice(1).map((index, at) => {
-    const old = segments[at]!;
-    const young = segments[at + 1]!;
+    const before = segments[at]!;
+    const after = segments[at + 1]!;
     return {
       index,
-      size: levelOf(young) - levelOf(old),
+      size: levelOf(after) - levelOf(before),
       p: welchP(
-        old.map(({ value }) => value),
-        young.map(({ value }) => value),
+        before.map(({ value }) => value),
+        after.map(({ value }) => value),
       ),
-      isLong: Math.min(old.length, young.length) >= SIDE_POINTS_MIN,
+      hasEnoughPoints: Math.min(before.length, after.length) >= SIDE_POINTS_MIN,
     };
   });
 }

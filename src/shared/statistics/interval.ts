@@ -105,22 +105,23 @@ export function ratioOfMeans(
   );
   const ratio = sample.mean / base.mean;
   const parts: { variance: number; freedom: number }[] = [];
-  for (const [own, other] of [
+  for (const [current, other] of [
     [sample, base],
     [base, sample],
   ] as const) {
-    const { count, mean, stddev, ci95 } = own;
+    const { count, mean, stddev, ci95 } = current;
     if (stddev === null || count < 2) return { ratio, ci95: [null, null] };
-    const end = ci95?.[other.mean < mean ? 0 : 1] ?? mean;
-    const implied = (Math.abs(end - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
+    const boundTowardsOther = ci95?.[other.mean < mean ? 0 : 1] ?? mean;
+    const impliedStddev =
+      (Math.abs(boundTowardsOther - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
     // The 1 % margin allows for rounded interval bounds.
-    const spread = implied > 1.01 * stddev ? implied : stddev;
+    const spread = impliedStddev > 1.01 * stddev ? impliedStddev : stddev;
     parts.push({ variance: (spread / mean) ** 2 / count, freedom: count - 1 });
   }
   const variance = sum(parts, (part) => part.variance);
   if (variance === 0) return { ratio, ci95: [ratio, ratio] };
-  const spent = parts.map((part) => part.variance ** 2 / part.freedom);
-  const freedom = variance ** 2 / sum(spent, (each) => each);
+  const welchTerms = parts.map((part) => part.variance ** 2 / part.freedom);
+  const freedom = variance ** 2 / sum(welchTerms, (each) => each);
   const halfWidth = studentTQuantile(0.975, freedom) * Math.sqrt(variance);
   return { ratio, ci95: [ratio * Math.exp(-halfWidth), ratio * Math.exp(halfWidth)] };
 }

@@ -70,8 +70,9 @@ export function detectableMean(
   margin: number,
   { alpha, power }: { readonly alpha: number; readonly power: number },
 ): number {
-  const reach = studentTQuantile(1 - alpha, count - 1) + studentTQuantile(power, count - 1);
-  return margin + reach * standardError;
+  const standardErrors =
+    studentTQuantile(1 - alpha, count - 1) + studentTQuantile(power, count - 1);
+  return margin + standardErrors * standardError;
 }
 
 /**
@@ -80,9 +81,9 @@ export function detectableMean(
  */
 export function benjaminiHochberg(pValues: readonly number[], rate: number): boolean[] {
   const sorted = pValues.toSorted((a, b) => a - b);
-  let cut = -1;
+  let largestPassing = -1;
   for (const [index, p] of sorted.entries()) {
-    if (p <= ((index + 1) / sorted.length) * rate) cut = p;
+    if (p <= ((index + 1) / sorted.length) * rate) largestPassing = p;
   }
-  return pValues.map((p) => p <= cut);
+  return pValues.map((p) => p <= largestPassing);
 }

@@ -37,9 +37,12 @@ export function median(values: readonly number[]): number {
   );
 }
 
+/** In a normal distribution, sigma is this multiple of the median absolute deviation (MAD). */
+const MAD_TO_SIGMA = 1.4826;
+
 /** Standard error of the median: sqrt(pi / 2) times that of the mean, with sigma estimated from the MAD. */
 export function medianError(values: readonly number[]): number {
   const centre = median(values);
-  const deviation = 1.4826 * median(values.map((value) => Math.abs(value - centre)));
+  const deviation = MAD_TO_SIGMA * median(values.map((value) => Math.abs(value - centre)));
   return Math.sqrt(Math.PI / 2 / values.length) * deviation;
 }

@@ -25,32 +25,36 @@ export function hodgesLehmann(values: readonly number[]): number {
  * @param random uniform in [0, 1)
  */
 export function signFlipP(values: readonly number[], random: () => number): number {
-  const seen = sum(values);
+  const observedSum = sum(values);
   // The tolerance absorbs rounding errors, so that mathematically equal sums count as ties.
   const slack = sum(values, Math.abs) * 1e-12;
-  const reaches = (isFlipped: (index: number) => boolean): boolean => {
-    const all = values.reduce((acc, value, index) => acc + (isFlipped(index) ? -value : value), 0);
-    return all >= seen - slack;
+  const reachesObserved = (isFlipped: (index: number) => boolean): boolean => {
+    const flippedSum = values.reduce(
+      (acc, value, index) => acc + (isFlipped(index) ? -value : value),
+      0,
+    );
+    return flippedSum >= observedSum - slack;
   };
   let hits = 0;
   if (values.length <= EXACT_FLIPS_MAX) {
     const patterns = 2 ** values.length;
     for (let bits = 0; bits < patterns; bits++) {
-      if (reaches((index) => ((bits >>> index) & 1) === 1)) hits++;
+      if (reachesObserved((index) => ((bits >>> index) & 1) === 1)) hits++;
     }
     return hits / patterns;
   }
-  for (let sample = 0; sample < SAMPLED_FLIPS; sample++) if (reaches(() => random() < 0.5)) hits++;
+  for (let sample = 0; sample < SAMPLED_FLIPS; sample++)
+    if (reachesObserved(() => random() < 0.5)) hits++;
   return (hits + 1) / (SAMPLED_FLIPS + 1);
 }
 
 /** Signed ranks of the absolute values. A sign-flip test on them is Wilcoxon's signed-rank test (1945). */
 export function signedRanks(values: readonly number[]): number[] {
-  const far = values.map(Math.abs).sort((a, b) => a - b);
+  const sortedSizes = values.map(Math.abs).sort((a, b) => a - b);
   // Ties get the mean of their ranks.
   return values.map((value) => {
     const size = Math.abs(value);
-    return (Math.sign(value) * (far.indexOf(size) + far.lastIndexOf(size) + 2)) / 2;
+    return (Math.sign(value) * (sortedSizes.indexOf(size) + sortedSizes.lastIndexOf(size) + 2)) / 2;
   });
 }
 
@@ -62,15 +66,15 @@ export function ksDistance(first: readonly number[], second: readonly number[]):
   ];
   let i = 0;
   let j = 0;
-  let most = 0;
+  let largestGap = 0;
   while (i < a.length && j < b.length) {
     // Advance both samples past tied values before comparing their distributions.
     const value = Math.min(a[i]!, b[j]!);
     while (i < a.length && !(a[i]! > value)) i++;
     while (j < b.length && !(b[j]! > value)) j++;
-    most = Math.max(most, Math.abs(i / a.length - j / b.length));
+    largestGap = Math.max(largestGap, Math.abs(i / a.length - j / b.length));
   }
-  return most;
+  return largestGap;
 }
 
 /**

@@ -69,15 +69,15 @@ export function weightedLeastSquares(
   const meanX = meanOf(xs);
   const meanY = meanOf(ys);
   let spreadX = 0;
-  let common = 0;
+  let spreadXY = 0;
   for (let i = 0; i < points; i++) {
     const dx = xs[i]! - meanX;
     spreadX += weights[i]! * dx * dx;
-    common += weights[i]! * dx * (ys[i]! - meanY);
+    spreadXY += weights[i]! * dx * (ys[i]! - meanY);
   }
   // The squared deviations can underflow to zero even if the x values differ.
   if (spreadX === 0) return null;
-  const slope = common / spreadX;
+  const slope = spreadXY / spreadX;
   const intercept = meanY - slope * meanX;
   if (points === 2) {
     const open: Interval = [null, null];
@@ -90,14 +90,14 @@ export function weightedLeastSquares(
   }
   const chiSquare = squares / (points - 2);
   const t = studentTQuantile(0.975, points - 2);
-  const slopeReach = t * Math.sqrt(chiSquare / spreadX);
-  const interceptReach = t * Math.sqrt(chiSquare * (1 / total + meanX ** 2 / spreadX));
+  const slopeHalfWidth = t * Math.sqrt(chiSquare / spreadX);
+  const interceptHalfWidth = t * Math.sqrt(chiSquare * (1 / total + meanX ** 2 / spreadX));
   return {
     slope,
     intercept,
     chiSquare,
     points,
-    slopeCi95: [slope - slopeReach, slope + slopeReach],
-    interceptCi95: [intercept - interceptReach, intercept + interceptReach],
+    slopeCi95: [slope - slopeHalfWidth, slope + slopeHalfWidth],
+    interceptCi95: [intercept - interceptHalfWidth, intercept + interceptHalfWidth],
   };
 }

@@ -52,13 +52,15 @@ export function cellsOf(line: string, separator: Separator, isExact = false): st
 /** Detects the separator: the first candidate that occurs in every multi-cell line. */
 export function separatorOf(lines: readonly string[]): Separator {
   // A separator at the end of a line does not begin another cell.
-  const bare = (line: string): string => line.replace(/"[^"]*"|[\s;|,]+$/g, "");
+  const withoutQuotesAndEnd = (line: string): string => line.replace(/"[^"]*"|[\s;|,]+$/g, "");
   // An empty row of a spreadsheet (";;") and a row with one cell ("a;;") show no separator.
-  const parted = lines.filter((line) => /[\s;|,]/.test(bare(line)));
-  if (parted.length === 0) return "";
+  const multiCellLines = lines.filter((line) => /[\s;|,]/.test(withoutQuotesAndEnd(line)));
+  if (multiCellLines.length === 0) return "";
   const found = SEPARATORS.find((separator) =>
-    parted.every((line) => bare(line).includes(separator)),
+    multiCellLines.every((line) => withoutQuotesAndEnd(line).includes(separator)),
   );
   // "1 2 0,5": blanks separate the cells, and the comma is a decimal mark.
-  return found === "," && parted.every((line) => /^\s*\d+\s+\d+\s/.test(line)) ? "" : (found ?? "");
+  return found === "," && multiCellLines.every((line) => /^\s*\d+\s+\d+\s/.test(line))
+    ? ""
+    : (found ?? "");
 }

@@ -15,7 +15,7 @@ export function textOf(bytes: Uint8Array): string {
   const encoding = utf16Of(bytes);
   const decoded =
     encoding === undefined
-      ? singleBytes(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+      ? decodeByLine(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
       : new TextDecoder(encoding).decode(bytes);
   // Python's csv module writes "\r\r\n" on Windows. Concatenated files may contain several byte-order marks.
   const text = decoded.includes("\r") ? decoded.replace(/\r{0,2}\n|\r/g, "\n") : decoded;
@@ -28,12 +28,13 @@ export function lineText(bytes: Buffer): string {
 }
 
 /** Chooses the encoding per line, so that a truncated character or one Windows-1252 line does not garble the whole file. */
-function singleBytes(bytes: Buffer): string {
+function decodeByLine(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString("utf8");
   const middle = bytes.length >> 1;
+  // Split after the last newline before the middle, or else after the first one behind it. 0 means that there is none.
   const cut = bytes.lastIndexOf(NEWLINE, middle - 1) + 1 || bytes.indexOf(NEWLINE, middle) + 1;
   if (cut === 0 || cut === bytes.length) return WINDOWS.decode(bytes);
-  return singleBytes(bytes.subarray(0, cut)) + singleBytes(bytes.subarray(cut));
+  return decodeByLine(bytes.subarray(0, cut)) + decodeByLine(bytes.subarray(cut));
 }
 
 /** Normalises Unicode so that identical-looking names match. macOS writes "ü" as "u" plus a combining accent. */

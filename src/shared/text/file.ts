@@ -69,7 +69,7 @@ function readBytes(file: string, label: string, bytesMax: number): Buffer {
 }
 
 function contentOf(stored: Buffer, label: string, bytesMax: number): string {
-  const bytes = unpacked(stored, label, bytesMax);
+  const bytes = decompress(stored, label, bytesMax);
   const binary = binaryKind(bytes.subarray(0, HEAD_BYTES));
   if (binary !== undefined) throw new InputError(`${label} ${binary}`);
   const text = textOf(bytes);
@@ -77,7 +77,7 @@ function contentOf(stored: Buffer, label: string, bytesMax: number): string {
   return text.startsWith("```") ? text.replace(/^```.*/, "").replace(/\n```\s*$/, "\n") : text;
 }
 
-function unpacked(bytes: Buffer, label: string, bytesMax: number): Buffer {
+function decompress(bytes: Buffer, label: string, bytesMax: number): Buffer {
   const packing = packingOf(bytes);
   if (packing !== "gzip" && packing !== "zstd") return bytes;
   const maxOutputLength = Math.min(bytesMax, unpackedBytesMax(bytes.length));

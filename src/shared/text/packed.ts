@@ -2,7 +2,7 @@
 import { InputError } from "../errors.js";
 
 /** Any file may expand to this size, which takes less than a second. */
-const FREE_BYTES = 128 * 2 ** 20;
+const ALWAYS_ALLOWED_BYTES = 128 * 2 ** 20;
 /** Real tables compress by a factor of 3 to 50. Repeated lines reach 1,000 with gzip, and more with zstd. */
 const RATIO_MAX = 250;
 
@@ -11,15 +11,15 @@ const RATIO_MAX = 250;
  * 4.3.7.
  */
 export function packingOf(head: Uint8Array): "gzip" | "zstd" | "zip" | undefined {
-  const is = (...mark: number[]): boolean => mark.every((byte, at) => head[at] === byte);
-  if (is(0x1f, 0x8b)) return "gzip";
-  if (is(0x28, 0xb5, 0x2f, 0xfd)) return "zstd";
-  return is(0x50, 0x4b, 3, 4) ? "zip" : undefined;
+  const startsWith = (...mark: number[]): boolean => mark.every((byte, at) => head[at] === byte);
+  if (startsWith(0x1f, 0x8b)) return "gzip";
+  if (startsWith(0x28, 0xb5, 0x2f, 0xfd)) return "zstd";
+  return startsWith(0x50, 0x4b, 3, 4) ? "zip" : undefined;
 }
 
 /** Maximum number of bytes that this many packed bytes may expand to. */
 export function unpackedBytesMax(packedBytes: number): number {
-  return Math.max(FREE_BYTES, RATIO_MAX * packedBytes);
+  return Math.max(ALWAYS_ALLOWED_BYTES, RATIO_MAX * packedBytes);
 }
 
 export function expandsTooFar(label: string): InputError {

@@ -90,9 +90,11 @@ export function treeOf<Scalar>(
 }
 
 /** Budget of characters to reparse after indentation repairs, which keeps the running time linear. */
-const REPEATS_MAX = 2 ** 23;
+const REPARSED_CHARS_MAX = 2 ** 23;
+/** Each attempt also costs this much of the budget, which limits the attempts on a short text. */
+const ATTEMPT_COST_CHARS = 10_000;
 /** Spaces added to a repaired line: more than any block's indentation. */
-const BLANKS = 40;
+const REPAIR_INDENT = 40;
 
 /**
  * Parses YAML into events. Unlike the standard, the Go, Java and Python parsers accept any indentation inside brackets
@@ -100,19 +102,19 @@ const BLANKS = 40;
  */
 export function eventsOf(source: string, failure: Failure): Event[] {
   let text = source;
-  /** The offset of each added blank. */
-  let added: number[] = [];
-  const indexOf = (offset: number): number =>
-    offset - countBefore(added, (blank) => blank < offset);
-  for (let repeated = 0; ; repeated += text.length + 10_000) {
+  /** The offset in `text` of each added blank. */
+  let addedBlanks: number[] = [];
+  const toSourceOffset = (offset: number): number =>
+    offset - countBefore(addedBlanks, (blank) => blank < offset);
+  for (let reparsedChars = 0; ; reparsedChars += text.length + ATTEMPT_COST_CHARS) {
     try {
       const events = parseEvents(text, {});
-      if (added.length > 0) for (const event of events) moveEvent(event, indexOf);
+      if (addedBlanks.length > 0) for (const event of events) moveEvent(event, toSourceOffset);
       return events;
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;
-      const at = indexOf(error.mark?.position ?? 0);
-      if (error.reason !== "deficient indentation" || repeated > REPEATS_MAX) {
+      const at = toSourceOffset(error.mark?.position ?? 0);
+      if (error.reason !== "deficient indentation" || reparsedChars > REPARSED_CHARS_MAX) {
         const kind = /^\s*[{[]/.test(source) ? "JSON" : "YAML";
         // The parser's messages about tags and directives quote the file, so they are replaced.
         const cause = /\btag\b|directive/i.test(error.reason)
@@ -121,14 +123,18 @@ export function eventsOf(source: string, failure: Failure): Event[] {
         throw failure(`this is not valid ${kind} (${cause})`, at);
       }
       // Closing brackets are the usual cause, so the first repair indents all of them.
-      const earlier =
-        repeated > 0
-          ? added.map((blank, count) => blank - count)
+      const earlierInsertions =
+        reparsedChars > 0
+          ? addedBlanks.map((blank, count) => blank - count)
           : Array.from(source.matchAll(/^ *[\]}]/gm), ({ index }) => index);
-      const start = source.lastIndexOf("\n", at - 1) + 1;
-      const starts = [...earlier, ...Array<number>(BLANKS).fill(start)].sort((a, b) => a - b);
-      text = [0, ...starts].map((from, count) => source.slice(from, starts[count])).join(" ");
-      added = starts.map((index, count) => index + count);
+      const lineStart = source.lastIndexOf("\n", at - 1) + 1;
+      const newInsertions = Array<number>(REPAIR_INDENT).fill(lineStart);
+      // Each insertion is an offset in `source` that gets one blank.
+      const insertions = [...earlierInsertions, ...newInsertions].sort((a, b) => a - b);
+      text = [0, ...insertions]
+        .map((from, count) => source.slice(from, insertions[count]))
+        .join(" ");
+      addedBlanks = insertions.map((index, count) => index + count);
     }
   }
 }
@@ -143,7 +149,7 @@ const OFFSETS = [
   "tagEnd",
 ];
 
-function moveEvent(event: object, indexOf: (offset: number) => number): void {
+function moveEvent(event: object, toSourceOffset: (offset: number) => number): void {
   const offsets = event as Record<string, number>;
-  for (const name of OFFSETS) if (name in offsets) offsets[name] = indexOf(offsets[name]!);
+  for (const name of OFFSETS) if (name in offsets) offsets[name] = toSourceOffset(offsets[name]!);
 }
