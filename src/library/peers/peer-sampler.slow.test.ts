@@ -463,7 +463,7 @@ describe.each(BACKENDS)("PeerSampler on %s", (backend) => {
       expect(made.peers(2, 0, 1, { exclude: [0, 1, 3, 4] })).toEqual(new Uint32Array(0));
     });
     sampler({ nodes: 4, weights: Float64Array.of(1, 1, 0, 1) }, (made) => {
-      expect(() => made.round(0, { k: 3 })).toThrow(/node 0 did not find 3 at tick 0$/);
+      expect(() => made.round(0, { k: 3 })).toThrow(/node 0 did not find 3 peers at tick 0$/);
       expect(() => made.peers(0, 0, 3)).toThrow(InputError);
       expect(made.peers(0, 0, 2).toSorted()).toEqual(Uint32Array.of(1, 3));
     });
