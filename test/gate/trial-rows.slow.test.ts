@@ -38,5 +38,6 @@ it.each(millionNodeBenches)("$id gives the result of `run`, one round at a time"
     reply = await child.ask({ ask: "step-trial", roundsPerTurn: 1 });
     if (reply.next === "timed") turns++;
   }
+  expect(reply.pausedCpuShare).toBeGreaterThan(0);
   expect([reply.trial!.digest, turns]).toEqual([digest, Math.floor(rounds) + 1]);
 });

@@ -6,7 +6,7 @@ import { pairOf } from "./row.js";
 import { timeTrials } from "./trial-round.js";
 
 /** Each trial has two rounds of 1 s, and 10 % more in the head. The log has a letter for each round. */
-async function timed({ baseCanPause = true, headDigests = ["same"] }) {
+async function timed({ baseCanPause = true, headDigests = ["same"], pausedCpuShare = 0.05 }) {
   let log = "";
   const processOf = (letter: string, ms: number, supportsPacing: boolean, digests: string[]) => {
     const trial = { digest: digests.at(-1)!, elapsedMs: ms, rounds: 2 };
@@ -20,7 +20,8 @@ async function timed({ baseCanPause = true, headDigests = ["same"] }) {
       }
       const place = step++ % 4;
       if (place === 1 || place === 2) log += letter;
-      return place === 3 ? { next: "done", trial } : { next: place < 2 ? "timed" : "untimed" };
+      if (place === 3) return { next: "done", trial, pausedCpuShare };
+      return { next: place < 2 ? "timed" : "untimed" };
     };
     return { ask: (request: Request) => Promise.resolve(answer(request)) };
   };
@@ -41,6 +42,13 @@ it("lets the sides take turns by round, and each go first once", async () => {
 it("alternates whole trials on both sides when the base cannot pause", async () => {
   expect(await timed({ baseCanPause: false })).toEqual({
     log: "BBAAAABB".repeat(2),
+    ratios: ["1.100", "1.100"],
+  });
+});
+
+it("starts again with whole trials when a paused side keeps a core busy", async () => {
+  expect(await timed({ pausedCpuShare: 0.7 })).toEqual({
+    log: `BABAABAB${"BBAAAABB".repeat(2)}`,
     ratios: ["1.100", "1.100"],
   });
 });

@@ -4,7 +4,7 @@
  */
 import type { Quad } from "../../records/timing/record.js";
 import { runInLockstep, turnLength, type Step } from "../../shared/lockstep.js";
-import type { Sides, TimedTrial, VariantSource } from "../processes/messages.js";
+import type { Sides, TrialReply, VariantSource } from "../processes/messages.js";
 import type { VariantProcess } from "../processes/variant-process.js";
 
 type Processes = Sides<Pick<VariantProcess, "ask">>;
@@ -20,53 +20,73 @@ interface TrialRoundPlan {
 const QUADS_MS = 1000;
 /** Pairs of whole trials vary about twice as much as pairs in lockstep. */
 const WHOLE_QUADS_MIN = 2;
+/**
+ * A side that keeps a core busy while it is paused slows the other side as much as itself, which hides its cost. Above
+ * this share of a core, whole trials alternate instead.
+ */
+const PAUSED_CPU_SHARE_MAX = 0.25;
 const NS_PER_MS = 1e6;
 
 /** @returns no quads when the digests of the sides differ */
 export async function timeTrials(
   processes: Processes,
   sources: Sides<VariantSource>,
-  { quadsMax, random, now }: TrialRoundPlan,
+  plan: TrialRoundPlan,
 ) {
   const open = (side: SideName) =>
     processes[side].ask({ ask: "open-trial", source: sources[side] });
   const [base, head] = await Promise.all([open("base"), open("head")]);
   const digests = { base: base.trial!.digest, head: head.trial!.digest };
   const warmUp = { base: base.warmUp!, head: head.warmUp! };
-  const quads: Quad[] = [];
-  if (digests.base !== digests.head) return { digests, warmUp, quads };
+  if (digests.base !== digests.head) return { digests, warmUp, quads: [] };
 
   const canPause = base.supportsPacing === true && head.supportsPacing === true;
   const roundsPerTurn = canPause ? turnLength(base.trial!) : undefined;
+  const quads = await timeQuads(processes, digests.base, roundsPerTurn, plan);
+  return { digests, warmUp, quads };
+}
+
+/** @param roundsPerTurn undefined to run one whole trial after the other */
+async function timeQuads(
+  processes: Processes,
+  digest: string,
+  roundsPerTurn: number | undefined,
+  plan: TrialRoundPlan,
+): Promise<Quad[]> {
+  const { quadsMax, random, now } = plan;
   const quadsMin = roundsPerTurn === undefined ? WHOLE_QUADS_MIN : 1;
+  const quads: Quad[] = [];
   const start = now();
   while (quads.length < quadsMax && (quads.length < quadsMin || now() - start < QUADS_MS)) {
     const order = random() < 0.5 ? "ABBA" : "BAAB";
     const sides: SideName[] = order === "ABBA" ? ["base", "head"] : ["head", "base"];
-    const trials = [
+    const replies = [
       ...(await runPair(processes, sides, roundsPerTurn)),
       ...(await runPair(processes, sides.toReversed(), roundsPerTurn)),
     ];
-    if (trials.some(({ digest }) => digest !== digests.base))
+    const trials = replies.map(({ trial }) => trial!);
+    if (trials.some((trial) => trial.digest !== digest))
       throw new Error("a repeated trial gave a different digest");
+    if (replies.some(({ pausedCpuShare = 0 }) => pausedCpuShare > PAUSED_CPU_SHARE_MAX))
+      return timeQuads(processes, digest, undefined, plan);
     quads.push({ order, ns: trials.map(({ elapsedMs }) => elapsedMs * NS_PER_MS) as Quad["ns"] });
   }
-  return { digests, warmUp, quads };
+  return quads;
 }
 
-/** @param roundsPerTurn undefined: one whole trial after the other */
+/** @returns the last reply of each side */
 async function runPair(
   processes: Processes,
   order: readonly SideName[],
   roundsPerTurn: number | undefined,
-): Promise<TimedTrial[]> {
-  const trials: TimedTrial[] = [];
+): Promise<TrialReply[]> {
+  const replies: TrialReply[] = [];
   const steps = order.map((side, index): Step => async () => {
-    const { next, trial } = await processes[side].ask({ ask: "step-trial", roundsPerTurn });
-    if (trial !== undefined) trials[index] = trial;
-    return next!;
+    const reply = await processes[side].ask({ ask: "step-trial", roundsPerTurn });
+    replies[index] = reply;
+    return reply.next!;
   });
   if (roundsPerTurn === undefined) for (const step of steps) await step();
   else await runInLockstep(steps);
-  return trials;
+  return replies;
 }
