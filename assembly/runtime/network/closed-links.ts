@@ -31,9 +31,9 @@ function sendLinkControl(c: u32, to: u32, from: u32, kind: u32, link: u32): void
 }
 /**
  * Handles a timer, a request that returns, or a message about a link itself.
- * @returns true when the protocol must get it
+ * @returns whether to pass the message on to the protocol
  */
-export function tendLinks(c: u32, m: u32, kind: u32): bool {
+export function handleLinkEvent(c: u32, m: u32, kind: u32): bool {
   const node = messageTo(m);
   const peer = messageFrom(m);
   if (isUp(c, node) == 0) return kind != HELLO && kind != NO_SUCH_LINK;
@@ -49,7 +49,7 @@ export function tendLinks(c: u32, m: u32, kind: u32): bool {
   return kind != NO_SUCH_LINK;
 }
 /** Finds the receiver's end of the link. When there is none, it informs the sender and returns false. */
-export function comesOverLink(c: u32, m: u32): bool {
+export function resolveOrRejectLink(c: u32, m: u32): bool {
   const node = messageTo(m);
   const link = lastEndWith(c, node, messageFrom(m), messagePayload(m));
   if (link == NOWHERE_TO) {

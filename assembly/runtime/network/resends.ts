@@ -66,6 +66,7 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
   let window = windowSegments(c, roundTrip, gap);
   let deliveredAt: u32 = firstFate == ACK_LOST ? start : NO_TICK;
   let stopsSendingAt: u32 = NO_TICK;
+  // The send time of the last later segment whose acknowledgement was lost. It inflates the measured round trip.
   let timedSegmentAt: u32 = NO_TICK;
   let attempt = FIRST_ATTEMPT;
   let segmentSentAt = start;
@@ -124,6 +125,7 @@ function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, 
   const breaksAt = start + getU32(c, BREAK_TICKS);
   setU32(recovery, GETS_THROUGH, deliveredAt < breaksAt ? deliveredAt : NO_TICK);
   setU32(recovery, ACKNOWLEDGED, acknowledged < breaksAt ? acknowledged : NO_TICK);
+  // On a connection that breaks, the sender stops at the break, or at once if the segment never got through.
   setU32(recovery, STOPS_SENDING,
     acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlierTick(stopsSendingAt, breaksAt) : start);
   setU32(recovery, TIMED_SEGMENT, timedSegmentAt);

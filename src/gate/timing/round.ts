@@ -169,7 +169,7 @@ async function runRound(
   const calls = plan.calls ?? chooseCalls(calibrations!, pair.base.variant === pair.head.variant);
   const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
   const inspected = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
-  const findings = inspectionOf(...inspected);
+  const inspection = inspectionOf(...inspected);
   // From here on times are compared, so only one side runs at a time.
   const isPinned = await machine.shareCore([base.pid, head.pid], random());
   const log: Block[] = [];
@@ -182,15 +182,17 @@ async function runRound(
   const headGc = await head.ask({ ask: "collections" });
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
-  const deadCodeNote = deadReason(findings);
-  const mayResize = calibrations?.every(({ rare }) => rare === undefined) === true;
+  const deadCodeNote = deadReason(inspection);
+  const isFirstWithoutRareCalls = calibrations?.every(({ rare }) => rare === undefined) === true;
   return {
     status: deadCodeNote === null ? "measured" : "dead-code",
     note: deadCodeNote,
     digests,
     size,
-    ...storedCalls(mayResize ? callsAfterRound(calls, median(quads.map(quadLogRatio))) : calls),
-    ...findings,
+    ...storedCalls(
+      isFirstWithoutRareCalls ? callsAfterRound(calls, median(quads.map(quadLogRatio))) : calls,
+    ),
+    ...inspection,
     ...withFindings(tasks, calibrations, inspected),
     figures,
     round: {

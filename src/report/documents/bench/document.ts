@@ -176,7 +176,7 @@ function comparedWords(rows: readonly BenchRow[]): string {
   const compared = rows.filter(isCompared);
   if (compared.length === rows.length) return "All results were compared before timing.";
   if (compared.length === 0) return "Only one variant ran, so no results were compared.";
-  return `Results were compared in ${compared.length} of them before timing.`;
+  return `For ${compared.length} of them, the variants' results were compared before timing.`;
 }
 
 /** @param byFamily adds a ratio chart per kernel family, for reports whose top chart shows only the main kernels */

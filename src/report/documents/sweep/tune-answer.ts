@@ -26,7 +26,7 @@ export function tuneAnswer(
   const undecidedNotes = rivals === 0 ? [] : [`${who}: ${remedy} may decide`];
   if (rivals > 0 && unseen !== undefined) {
     undecidedNotes.push(
-      `To confirm the goal ${unseen.goal}, a setting needs ${plural(unseen.trials, "trial")} in which the event never occurs`,
+      `The goal ${unseen.goal} limits a rare event; confirming it takes ${plural(unseen.trials, "trial")} without that event`,
     );
   }
   if (best === undefined) {

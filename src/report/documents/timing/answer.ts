@@ -41,16 +41,15 @@ export function wordsOf(
   const isStepCounted = ({ row }: Measured): boolean =>
     row.kind === "count" || row.work !== undefined;
   const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
-  const needsCanaries =
-    canaries.length > 0 ||
-    !(isOfClusters || judged.some(isStepCounted)) ||
-    timedRows(all).some(
-      (one) =>
-        isTimed(one) &&
-        one.row.verdict.reason !== "counts" &&
-        one.row.verdict.state !== "regressed" &&
-        one.row.verdict.state !== "improved",
-    );
+  const isTimeOnly = !isOfClusters && !judged.some(isStepCounted);
+  const hasNoiseSensitiveRow = timedRows(all).some(
+    (one) =>
+      isTimed(one) &&
+      one.row.verdict.reason !== "counts" &&
+      one.row.verdict.state !== "regressed" &&
+      one.row.verdict.state !== "improved",
+  );
+  const needsCanaries = canaries.length > 0 || isTimeOnly || hasNoiseSensitiveRow;
   const counted = judged.filter(({ row }) => row.kind === "count");
   return {
     question: title ?? questionOf(headers),
@@ -125,6 +124,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     suspectWords(all),
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
+    // Accepted regressions rank below flaws.
     isAccepted && changeWords(slower, "slower"),
     grown &&
       `benchmark ${grown.id} needs more ${formatOf(grown) === "bytes" ? "memory" : "time"}: ${usageText(grown)}`,

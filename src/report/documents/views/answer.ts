@@ -54,7 +54,7 @@ export function answerOf(
   const healingText =
     best.value === null
       ? `dead links remain ${best.cutShortAt} after the crash${others.length > 0 ? ", in all overlays" : ""}`
-      : `${best.of} removes all dead links ${isAhead ? "first, " : ""}${value} after the crash`;
+      : `${best.of} ${isAhead ? "is the first to remove all dead links," : "removes all dead links"} ${value} after the crash`;
   const unhealed = best.value === null ? 0 : others.filter((each) => each.value === null).length;
   return {
     answer: asSentence(`${hasCrash ? healingText : evennessText}.`),
