@@ -42,11 +42,7 @@ export function trendContent(
   options: TrendOptions = {},
 ): PageContent {
   const named = namedSeries(trend.series);
-  // Sort the largest changes first.
-  const plotted = named
-    .filter(({ series }) => series.points.length > 1)
-    .toSorted((a, b) => largestChange(b) - largestChange(a));
-  const trends = plotted
+  const trends = inChartOrder(named)
     .slice(0, CHART_ROWS_MAX)
     .map(({ name, series }, index) => trendChart(series, `trend-${index + 1}`, name));
   const work = trend.figures.filter(isWork);
@@ -131,17 +127,29 @@ function largestChange({ series }: NamedSeries): number {
   return Math.max(...sizes.map(Math.abs));
 }
 
+/** The benchmark that the headline names, then the others by the size of their largest change. */
+function inChartOrder(named: readonly NamedSeries[]): NamedSeries[] {
+  const headline = (changesOf(named)[0] ?? unconfirmedChanges(named)[0])?.name;
+  const rank = (each: NamedSeries): number =>
+    each.name === headline ? Infinity : largestChange(each);
+  return named.filter(({ series }) => series.points.length > 1).sort((a, b) => rank(b) - rank(a));
+}
+
 /** @param size ln(new time / old time) */
 function timeText(size: number): string {
   return `${formatValue(Math.abs(Math.expm1(size)), "percent")} ${size > 0 ? "more" : "less"} time`;
 }
 
-/** One sentence per benchmark whose latest point deviates from the earlier ones, largest slowdown first. */
-function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
+/** The benchmarks whose latest point deviates from the earlier ones, largest slowdown first. */
+function unconfirmedChanges(named: readonly NamedSeries[]): { name: string; size: number }[] {
   return named
     .map(({ name, series }) => ({ name, size: unconfirmedChange(series) }))
     .filter(({ size }) => size !== 0)
-    .sort((a, b) => b.size - a.size)
+    .sort((a, b) => b.size - a.size);
+}
+
+function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
+  return unconfirmedChanges(named)
     .slice(0, FACTS_MAX)
     .map(({ name, size }) => `Unconfirmed: ${name} takes ${timeText(size)} in the latest commit.`);
 }

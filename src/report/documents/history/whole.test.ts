@@ -96,6 +96,19 @@ it("changes of times and of exact figures", () => {
   ).toMatchSnapshot();
 });
 
+it.each([
+  ["confirmed", 7],
+  ["unconfirmed", 13],
+])("the first chart shows the %s slowdown of the headline, not a larger speed-up", (_, from) => {
+  const { entries, trend } = history(14, {
+    faster: (at) => (at < from ? 0 : -0.5),
+    slower: (at) => (at < from ? 0 : 0.1),
+  });
+  const { answer, chart } = trendContent(trend, entries);
+  expect(answer).toMatch(/slower takes .* more time/);
+  expect(chart?.model.title).toBe("slower");
+});
+
 it("answers without a change report which rows could show one", () => {
   const short = (at: number): number | undefined => (at < 5 ? 0 : undefined);
   const flat = (): number => 0;
