@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readPairs, writeRepository } from "../../bench/corpus/pair.ts";
 import { runGate } from "../../bench/corpus/verdict.ts";
-import { sample } from "../sample.js";
+import { isFull } from "../sample.js";
 
 const PAIRS = readPairs();
 
@@ -19,10 +19,16 @@ test("the corpus has at least 30 pairs, and each truth agrees with its plain loo
   }
 });
 
-test.each(sample(PAIRS, 1))("$name gets no wrong verdict, with or without --count", (pair) => {
-  const folder = mkdtempSync(join(tmpdir(), "hearsay-corpus-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  writeRepository(pair, folder, "head");
-  expect(runGate(pair, folder, []).faults).toEqual([]);
-  expect(runGate(pair, folder, ["--count"]).faults).toEqual([]);
-});
+/** One pair that the gate decides quickly. Others take minutes. */
+const QUICK = PAIRS.filter(({ name }) => name === "twice");
+
+test.each(isFull ? PAIRS : QUICK)(
+  "$name gets no wrong verdict, with or without --count",
+  (pair) => {
+    const folder = mkdtempSync(join(tmpdir(), "hearsay-corpus-"));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    writeRepository(pair, folder, "head");
+    expect(runGate(pair, folder, []).faults).toEqual([]);
+    expect(runGate(pair, folder, ["--count"]).faults).toEqual([]);
+  },
+);
