@@ -61,7 +61,7 @@ const GOSSIP: readonly Shot[] = [
   { file: "gossip-curves.png", width: 900, height: 1000, scheme: "light", part: "#coverage-round" },
 ];
 
-const TREND: readonly Shot[] = [{ file: "trend.png", width: 1440, height: 640, scheme: "light" }];
+const TREND: readonly Shot[] = [{ file: "trend.png", width: 1440, height: 824, scheme: "light" }];
 
 const PLAYGROUND: readonly Shot[] = [
   { file: "playground-start.png", width: 1440, height: 824, scheme: "dark", address: "" },
