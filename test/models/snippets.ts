@@ -68,6 +68,11 @@ export const INPUTS = [
 ] as const;
 
 export const LISTED = `
+let p = node.a; if ((p = 2) && node.flag) node.b++; return p;
+let p = node.a; if ((p = 0) || node.flag) node.b++; return p;
+let p = node.a; const both = (p = 2) > 1 && node.flag; return p + Number(both);
+let p = node.a; while (!(p = 0) && node.b > 1) node.b--; return p;
+let p = node.a; const q = (p = 2) ? node.b : 1; return p + q + ((p = 0) || 3) + p;
 let sum = 0; node.list.forEach((x) => (sum = 3 * sum + x)); return sum;
 let sum = 0; node.view.forEach(({ age }, k) => { if (k == 1) return; sum += age * (k + 1); }); return sum;
 let n = 0; node.list.forEach((x) => { node.list.forEach((y, k) => { if (y < x) n += k; }); }); return n;

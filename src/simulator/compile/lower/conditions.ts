@@ -22,6 +22,19 @@ const bool = (code: string, ...from: Value[]): Value => ({
   acts: anyActs(...from),
 });
 
+/**
+ * `a && b` or `a || b` of two bools. If asc can compute `a` at compile time, it drops `a` with the assignments in it.
+ * It keeps those in the condition of `?:`.
+ */
+function shortCircuit(a: Value, sign: string, b: Value): Value {
+  if (a.acts !== true) return bool(`(${a.code} ${sign} ${b.code})`, a, b);
+  const branches = sign === "&&" ? `${b.code} : false` : `true : ${b.code}`;
+  return bool(`(${a.code} ? ${branches})`, a, b);
+}
+
+/** A test that may assign to a temporary. */
+const guardOf = (code: string): Value => ({ code, type: "bool", acts: true });
+
 /** true for a node, link, record or similar. All of them are truthy, even node 0. */
 const isObjectLike = (frame: Frame, type: string): boolean =>
   shapeOf(frame, type) !== undefined && !isEnumeration(frame, type);
@@ -51,7 +64,7 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
 export function condition(frame: Frame, node: Ast): Value {
   if (node.kind === "Logical" && node.sign !== "??") {
     const [a, b] = lowerEach(frame, [node.left, node.right], (each) => condition(frame, each));
-    return bool(`(${a!.code} ${node.sign} ${b!.code})`, a!, b!);
+    return shortCircuit(a!, node.sign, b!);
   }
   if (node.kind === "Unary" && node.sign === "!") {
     const value = condition(frame, node.operand);
@@ -59,14 +72,15 @@ export function condition(frame: Frame, node: Ast): Value {
   }
   if (node.kind !== "Chain") return truthOf(frame, node, valueOf(frame, node));
   const { guard, value } = chain(frame, node);
-  return { ...bool(`(${guard.code} && ${truthOf(frame, node, value).code})`), acts: true };
+  return shortCircuit(guard, "&&", truthOf(frame, node, value));
 }
 
 /** Lowers `a?.b` to a null guard, and the value to use if the guard passes. */
 export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
   const guards: string[] = [];
   const value = valueOf({ ...frame, guards }, node.expression);
-  return { guard: { code: `(${guards.join(" && ") || "true"})`, type: "bool", acts: true }, value };
+  const [first = guardOf("(true)"), ...others] = guards.map(guardOf);
+  return { guard: others.reduce((all, next) => shortCircuit(all, "&&", next), first), value };
 }
 
 /** Adds a null guard for the `a` in `a?.b`, and returns `a` with a non-null type. */
@@ -111,7 +125,7 @@ export function logical(frame: Frame, node: Ast): Value {
   const { left, right, sign } = node;
   if (sign === "??") return orElse(frame, node);
   const [a, b] = lowerEach(frame, [left, right], (each) => valueOf(frame, each)) as [Value, Value];
-  if (a.type === "bool" && b.type === "bool") return bool(`(${a.code} ${sign} ${b.code})`, a, b);
+  if (a.type === "bool" && b.type === "bool") return shortCircuit(a, sign, b);
   const failMixedTypes = (): never =>
     frame.file.fail(
       node,
@@ -144,9 +158,10 @@ function orElse(frame: Frame, node: Ast): Value {
   if (!value.type.endsWith("?")) return guard ? choose(frame, node, guard, value, other) : value;
   const before: string[] = [];
   const held = hold(frame, node, value, before);
-  const test = `(${guard ? `${guard.code} && ` : ""}${sequence(before, isPresent(frame, held).code)})`;
+  const isThere = guardOf(sequence(before, isPresent(frame, held).code));
+  const test = guard ? shortCircuit(guard, "&&", isThere) : isThere;
   const present = { ...held, type: withoutNull(held.type) };
-  return choose(frame, node, { code: test, type: "bool", acts: true }, present, other);
+  return choose(frame, node, test, present, other);
 }
 
 /** Rejects `a?.b` without a fallback, because steps cannot represent undefined. */
