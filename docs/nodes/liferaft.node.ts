@@ -42,6 +42,8 @@ export default defineNode({
     setInterval(async () => {
       if (raft.state !== Raft.LEADER) return;
       const { index } = await raft.log.getLastInfo();
+      // The node may have lost its leadership while it waited, and `command` would then throw.
+      if (raft.state !== Raft.LEADER) return;
       await raft.command({ index: index + 1, text: `node ${id} term ${raft.term}` });
     }, 1000);
     return () => ({ led, committed });
