@@ -19,7 +19,7 @@ test("the corpus has at least 30 pairs, and each truth agrees with its plain loo
   }
 });
 
-/** One pair that the gate decides quickly. Others take minutes. */
+/** One pair that the gate decides quickly. Some take minutes, so only HEARSAY_FULL=1 runs them all. */
 const QUICK = PAIRS.filter(({ name }) => name === "twice");
 
 test.each(isFull ? PAIRS : QUICK)(

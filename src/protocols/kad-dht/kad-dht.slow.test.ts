@@ -77,18 +77,16 @@ describe("after half of the nodes are gone", () => {
   });
 });
 
-// It needs two large networks, and half a minute.
-if (isFull) {
-  it("keeps the same tables when node ids need more bits", async () => {
-    const parameters = { k: 4, upkeep: 3, refreshMs: 30_000, lookups: 500 };
-    const few = await measured({ nodes: FEW_NODES - 1, parameters });
-    const many = await measured({ nodes: FEW_NODES, parameters });
-    expect(few.last.upkeep).toBeGreaterThan(0);
-    for (const name of ["upkeep", "contacts", "hops"]) {
-      expect(Math.abs(many.last[name]! / few.last[name]! - 1), name).toBeLessThan(0.05);
-    }
-  });
-}
+it("keeps the same tables when node ids need more bits", async ({ skip }) => {
+  if (!isFull) skip("two large networks take half a minute; HEARSAY_FULL=1 runs them");
+  const parameters = { k: 4, upkeep: 3, refreshMs: 30_000, lookups: 500 };
+  const few = await measured({ nodes: FEW_NODES - 1, parameters });
+  const many = await measured({ nodes: FEW_NODES, parameters });
+  expect(few.last.upkeep).toBeGreaterThan(0);
+  for (const name of ["upkeep", "contacts", "hops"]) {
+    expect(Math.abs(many.last[name]! / few.last[name]! - 1), name).toBeLessThan(0.05);
+  }
+});
 
 it("finds records until they expire", async () => {
   const parameters = { records: 10, after: 40_000, lookups: 200 };
