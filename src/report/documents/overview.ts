@@ -21,7 +21,7 @@ export function overviewContent(
     ...goals.map((goal) => goal.state),
   ];
   const worst = STATES.find((state) => parts.flatMap(stateOf).includes(state));
-  // The headline explains the state of the page.
+  // The headline comes from the report in the worst state, since that state is also the page's.
   const lead = parts.find((part) => worst && stateOf(part).includes(worst)) ?? parts[0]!;
   return {
     kind: "overview",

@@ -10,7 +10,7 @@ type Field = Pick<Setting, "field">;
 type Named = Pick<Setting, "field" | "name"> & { readonly unit?: string };
 
 export interface Result extends Measured {
-  /** By the field of the setting. */
+  /** The value of each setting, keyed by its field, such as "network.lossRatio". */
   readonly settings: ReadonlyMap<string, Value>;
 }
 
@@ -50,9 +50,8 @@ export function bareValue({ field, unit }: Named, value: Value): string {
   if (unit === "bytes") return `${value} B`;
   if (unit !== "ms") return String(value);
   // Use a larger unit only if no rounding is needed, so that distinct values stay distinct.
-  return value >= 1000 && value % (value < 60_000 ? 100 : value < 7_200_000 ? 1000 : 60_000) === 0
-    ? formatDuration(value)
-    : `${value} ms`;
+  const resolutionMs = value < 60_000 ? 100 : value < 7_200_000 ? 1000 : 60_000;
+  return value >= 1000 && value % resolutionMs === 0 ? formatDuration(value) : `${value} ms`;
 }
 
 /** "fanout 3", "5 % loss", "9,600 nodes"; with a second value "fanout 3 to 5". */

@@ -14,13 +14,15 @@ import { isNode, traceOf, type Trace } from "./trace.js";
 import { Drawing, END, START, type Colours } from "./drawing.js";
 import { storyOf, timeText } from "./words.js";
 
-/** Without scripts a page shows this many messages from the start. */
+/** With JavaScript disabled, the page shows a still image (SVG) of this many messages from the start. */
 const STILL_MESSAGES = 400;
+/** The size of the still image, in pixels. */
 const STILL = { width: 1152, height: 460 } as const;
 
+/** The largest cluster that can get the compact layout. */
 const COMPACT_NODES = 7;
 
-const SIGNS = `<p class="key-line"><span>· up</span><span>? suspected</span><span>✕ down</span><span>– left</span></p>`;
+const STATE_LEGEND = `<p class="key-line"><span>· up</span><span>? suspected</span><span>✕ down</span><span>– left</span></p>`;
 const LOG = `
 <div class="live-only log"><h2 id="log-title">Node output</h2><pre id="log" tabindex="0" role="group" aria-labelledby="log-title"></pre></div>`;
 
@@ -46,10 +48,10 @@ ${toolsOf()}
 <div>
 <p id="now" class="live-only" aria-live="polite"></p>
 ${kindsOf(trace)}
-${keyOf(trace)}
+${legendOf(trace)}
 <p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> zoom</p>
 </div>
-<div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div>${trace.names.some(isNode) ? SIGNS : ""}${trace.log.length === 0 ? "" : LOG}</div>
+<div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div>${trace.names.some(isNode) ? STATE_LEGEND : ""}${trace.log.length === 0 ? "" : LOG}</div>
 </div>
 <section id="files">
 <details><summary>All messages as a table</summary><div class="all-messages" tabindex="0" role="group" aria-label="All messages"><table id="messages"></table></div></details>
@@ -83,9 +85,9 @@ function kindsOf({ kinds, lines, heading }: Trace): string {
 }
 
 /** The key lists only colours that the picture uses. */
-function keyOf({ lines, changes, marks, spans }: Trace): string {
+function legendOf({ lines, changes, marks, spans }: Trace): string {
   const tones = new Set(lines.map(({ news }) => news));
-  // A packet may matter without a change of the view.
+  // A real packet may carry news without changing the receiver's view, so its labels mention only the view.
   const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
   const texts = [
     ["plain", hasPackets ? "view unchanged" : "no news", tones.has(undefined)],

@@ -38,6 +38,7 @@ interface Layout {
   readonly placed: readonly Placed[];
   /** The y position of each arrival, by message ID. */
   readonly arrivals: ReadonlyMap<number, number>;
+  /** The y position of the bottom of the diagram. */
   readonly end: number;
 }
 
@@ -48,8 +49,8 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
   const screenY = (y: number): number => y - top + ROW.labelled / 2;
   const screenX = (node: number): string =>
     `${(LINES.first + ((LINES.last - LINES.first) * node) / Math.max(1, nodes - 1)).toFixed(2)}%`;
-  const line = (look: string, from: number, y1: number, to: number, y2: number): string =>
-    `<line class="${look}" x1="${screenX(from)}" y1="${screenY(y1)}" x2="${screenX(to)}" y2="${screenY(y2)}"/>`;
+  const line = (cssClass: string, from: number, y1: number, to: number, y2: number): string =>
+    `<line class="${cssClass}" x1="${screenX(from)}" y1="${screenY(y1)}" x2="${screenX(to)}" y2="${screenY(y2)}"/>`;
   const arrows: string[] = [];
   const words: string[] = [];
   let lastTime = "";
@@ -67,26 +68,28 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
   function arrowOf(step: SeenMessage, y: number, arrival: number | undefined): string {
     const { from, to, lost } = step;
     const neverArrives = arrival === undefined;
+    // The arrow of a message that never arrives stops a little short of the receiver's line.
     const [target, last] = neverArrives
       ? [to + 0.35 * Math.sign(from - to), y + ROW.labelled / 2]
       : [to, arrival];
-    const look = lost !== undefined ? "lost" : neverArrives ? "late" : "arrow";
-    return `<g><title>${escape(stepText(trace, step))}</title>${line(look, from, y, target, last)}</g>`;
+    const cssClass = lost !== undefined ? "lost" : neverArrives ? "late" : "arrow";
+    return `<g><title>${escape(stepText(trace, step))}</title>${line(cssClass, from, y, target, last)}</g>`;
   }
 
   function labelOf(step: Step, y: number): string {
     const node = "message" in step ? step.from : "node" in step ? step.node : undefined;
     const isLeft = (node ?? 0) > (nodes - 1) / 2;
-    const [look, name, rest = ""] = wordsOf(step);
+    const [cssClass, name, rest = ""] = wordsOf(step);
     const whole = rest === "" ? name : `${name} ${withNodeNames(rest, nodes)}`;
     const cut = whole.length > LABEL_CHARS_MAX ? `${whole.slice(0, LABEL_CHARS_MAX - 1)}…` : whole;
     const place = `x="${screenX(node ?? 0)}" y="${screenY(y) + 4}" dx="${isLeft ? -8 : 8}"${isLeft ? ' text-anchor="end"' : ""}`;
+    // An event of the whole cluster gets a rule across all nodes instead of a dot.
     const dot =
       node === undefined
         ? line("bad", -0.1, y - 9, nodes - 0.9, y - 9)
-        : `<circle class="${look}" cx="${screenX(node)}" cy="${screenY(y)}" r="${"message" in step ? 2 : 4}"/>`;
+        : `<circle class="${cssClass}" cx="${screenX(node)}" cy="${screenY(y)}" r="${"message" in step ? 2 : 4}"/>`;
     const title = "label" in step ? step.sentence : stepText(trace, step);
-    return `<g><title>${escape(title)}</title>${dot}<text class="${look}" ${place}>${escape(cut.slice(0, name.length))}<tspan>${escape(cut.slice(name.length))}</tspan></text></g>`;
+    return `<g><title>${escape(title)}</title>${dot}<text class="${cssClass}" ${place}>${escape(cut.slice(0, name.length))}<tspan>${escape(cut.slice(name.length))}</tspan></text></g>`;
   }
 
   const nodeIds = Array.from({ length: nodes }, (_, node) => node);
@@ -97,8 +100,8 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
   const lanes = nodeIds.map((node) => line("lane", node, top - ROW.labelled, node, end));
   const faults = faultSpans(placed, nodes, end)
     .filter(({ until }) => until > top)
-    .map(({ look, node, from, until }) =>
-      line(look, node, Math.max(from, top - ROW.labelled), node, until),
+    .map(({ look: cssClass, node, from, until }) =>
+      line(cssClass, node, Math.max(from, top - ROW.labelled), node, until),
     );
   return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
 <svg class="names" width="100%" height="20" aria-hidden="true"><text class="time" x="0" y="14">node</text>${names.join("")}</svg>
@@ -112,7 +115,10 @@ export const SEQUENCE_MARKERS = `<svg class="markers" width="0" height="0" aria-
 <marker id="is-lost" markerWidth="10" markerHeight="10" refX="5" refY="5" markerUnits="userSpaceOnUse"><path d="M1.5 1.5l7 7m0-7l-7 7"/></marker>
 </defs></svg>`;
 
-/** The events to draw. Invariants are checked at the end of a step, so messages after the last state change played no part in a violation. */
+/**
+ * The events to draw, up to the first death of a node. Invariants are checked at the end of a step, so messages
+ * after the last state change played no part in a violation, and are left out if they are few.
+ */
 function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[] {
   const all = [
     ...marks.filter(({ at }) => at <= heading.until),
@@ -152,9 +158,9 @@ function layoutOf(steps: readonly Step[]): Layout {
 
 function isSameSend(last: Step | undefined, step: Step): boolean {
   if (last === undefined || !("message" in last) || !("message" in step)) return false;
-  const says = ({ at, from, kind, json, text, hex }: SeenMessage): string =>
+  const sendKey = ({ at, from, kind, json, text, hex }: SeenMessage): string =>
     JSON.stringify([at, from, kind, json, text, hex]);
-  return says(last) === says(step);
+  return sendKey(last) === sendKey(step);
 }
 
 /** @returns the event's CSS class, label and optional detail */
@@ -176,10 +182,10 @@ function wordsOf(step: Step): [look: string, name: string, rest?: string] {
 function faultSpans(placed: readonly Placed[], nodes: number, end: number) {
   const spans: { look: string; node: number; from: number; until: number }[] = [];
   const open = new Map<string, (typeof spans)[number]>();
-  const set = (look: string, node: number, isOn: boolean, y: number): void => {
-    const key = `${look} ${node}`;
+  const set = (cssClass: string, node: number, isOn: boolean, y: number): void => {
+    const key = `${cssClass} ${node}`;
     const span = open.get(key);
-    if (isOn && span === undefined) open.set(key, { look, node, from: y, until: end });
+    if (isOn && span === undefined) open.set(key, { look: cssClass, node, from: y, until: end });
     if (isOn || span === undefined) return;
     spans.push({ ...span, until: y });
     open.delete(key);

@@ -13,14 +13,14 @@ export function traceLines(
   faults: readonly { at: number; text: string }[],
 ): string[] {
   const { unit, nodes, until } = trace.heading;
-  const says = (message: SeenMessage): string => {
+  const payloadText = (message: SeenMessage): string => {
     const content = withNodeNames(contentText(message), nodes);
     return content === "" ? message.kind : content;
   };
   const textOf = (step: SeenEvent): string => {
     if ("knows" in step) return `node ${step.node} changes: ${knownText(step.knows)}`;
     if (!("message" in step)) return stepText(trace, step).replace(/^Node/, "node");
-    return `node ${step.from} sends to ${step.to}${connectionText(step)}${lossText(step)}: ${says(step)}`;
+    return `node ${step.from} sends to ${step.to}${connectionText(step)}${lossText(step)}: ${payloadText(step)}`;
   };
   const arrivals = trace.lines.flatMap(({ seen }) => {
     const { at, arrives = Infinity, lost, from, to, twice } = seen;
@@ -29,7 +29,7 @@ export function traceLines(
     return (twice ? ["", " (duplicate)"] : [""]).map((copy) => ({
       at: arrives,
       order: arrives > at ? ORDER.arrival : ORDER.instantArrival,
-      text: `node ${to} gets from ${from}${connectionText(seen)}${copy}: ${says(seen)}`,
+      text: `node ${to} gets from ${from}${connectionText(seen)}${copy}: ${payloadText(seen)}`,
     }));
   });
   return [

@@ -1,6 +1,6 @@
 /**
- * A recording prepared for the microscope: steps in order of time, messages to draw, and the nodes'
- * state at any step.
+ * A recording prepared for the microscope, the page that steps through a trial message by message: steps in order
+ * of time, messages to draw, and the nodes' state at any step.
  */
 import type {
   Known,
@@ -15,7 +15,7 @@ import type {
 /** Whether a value is good or bad news. It decides colour and symbol. */
 export type Tone = "plain" | "good" | "doubt" | "bad";
 
-const WORDS: Readonly<Record<string, Tone>> = {
+const TONE_BY_VALUE: Readonly<Record<string, Tone>> = {
   true: "good",
   leader: "good",
   suspected: "doubt",
@@ -25,17 +25,17 @@ const WORDS: Readonly<Record<string, Tone>> = {
   down: "bad",
 };
 /** The values before anything happens. They get a colour only when they arrive as news. */
-const USUAL = new Set(["alive", "up"]);
+const INITIAL_VALUES = new Set(["alive", "up"]);
 /** In ascending order of importance. */
 export const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 
 export function toneOf(value: Known[string] | undefined): Tone {
-  return Object.hasOwn(WORDS, String(value)) ? WORDS[String(value)]! : "plain";
+  return Object.hasOwn(TONE_BY_VALUE, String(value)) ? TONE_BY_VALUE[String(value)]! : "plain";
 }
 /** The tone of the most important thing that a node has learned. */
 export function toneOfNews(knows: Known): Tone {
   const tones = Object.values(knows).map((value) =>
-    USUAL.has(String(value)) ? "good" : toneOf(value),
+    INITIAL_VALUES.has(String(value)) ? "good" : toneOf(value),
   );
   return mostImportant(["good", ...tones]);
 }
@@ -50,7 +50,9 @@ function mostImportant(tones: readonly Tone[]): Tone {
 /** A message as a line: it ends where it is received, or where it is lost. */
 export interface Line {
   readonly seen: SeenMessage;
+  /** An index into `Trace.kinds`. */
   readonly kind: number;
+  /** The time at which the line ends. */
   readonly end: number;
   /** Where the line ends, as a node index. A message lost in transit stops half a node short of its receiver. */
   readonly target: number;
@@ -75,6 +77,7 @@ export interface Trace {
   readonly kinds: readonly string[];
   /** In order of sending. */
   readonly lines: readonly Line[];
+  /** The longest duration of any line. */
   readonly slowest: number;
   /** What each node knows before the first step. */
   readonly first: readonly Known[];
@@ -91,14 +94,14 @@ export interface Trace {
 
 export function traceOf({ heading, events }: Recording): Trace {
   const first: Known[] = Array.from({ length: heading.nodes }, () => ({}));
-  const isFirst = (event: SeenEvent): event is SeenChange =>
+  const isInitialState = (event: SeenEvent): event is SeenChange =>
     "knows" in event &&
     event.at === 0 &&
     event.after === undefined &&
     Object.keys(first[event.node]!).length === 0;
   const steps: SeenEvent[] = [];
   for (const event of events) {
-    if (isFirst(event)) first[event.node] = event.knows;
+    if (isInitialState(event)) first[event.node] = event.knows;
     else steps.push(event);
   }
   const messages = steps.filter((step) => "message" in step);
@@ -143,14 +146,14 @@ function linesOf(
   const delays = messages.flatMap(({ at, arrives }) =>
     arrives === undefined ? [] : [arrives - at],
   );
-  const usual = delays.sort((a, b) => a - b)[delays.length >>> 1] ?? 1;
+  const medianDelay = delays.sort((a, b) => a - b)[delays.length >>> 1] ?? 1;
   return messages.map((seen) => {
     const { at, arrives, from, to, message } = seen;
     const tone = news.get(message);
     return {
       seen,
       kind: kinds.indexOf(seen.kind),
-      end: arrives ?? at + usual / 2,
+      end: arrives ?? at + medianDelay / 2,
       target: arrives === undefined ? to + 0.5 * Math.sign(from - to) : to,
       ...(tone === undefined ? {} : { news: tone }),
     };

@@ -71,9 +71,12 @@ function packetText({ port, bytes }: SeenMessage): string {
 export function contentText({ hex = "", json, text, bytes = 0 }: SeenMessage): string {
   const binary = hex.replace(/..(?!$)/g, "$& ");
   const words = json === undefined ? (text ?? "") : JSON.stringify(json);
-  const kept = hex.length / 2 + new TextEncoder().encode(words).length;
+  const recordedBytes = hex.length / 2 + new TextEncoder().encode(words).length;
   const line = words.replace(/[\t\r\n]/g, (space) => JSON.stringify(space).slice(1, -1));
-  return [binary, line].filter(Boolean).join(" ") + (json === undefined && kept < bytes ? "…" : "");
+  return (
+    [binary, line].filter(Boolean).join(" ") +
+    (json === undefined && recordedBytes < bytes ? "…" : "")
+  );
 }
 
 /** A message's content without its type: "term 4" for {"type":"vote","term":4}. */
@@ -161,7 +164,7 @@ export function storyOf(trace: Trace): Story {
       deathText(trace) ??
       crashText(trace) ??
       spreadText(trace) ??
-      busyText(trace),
+      messageCountText(trace),
     facts,
     notes: [
       ...notes,
@@ -209,6 +212,7 @@ function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefin
     else learnedAt.delete(step.node);
   }
   const isTracked = steps.some((step) => "knows" in step && name in step.knows);
+  // If the nodes keep no state about the crashed node, report the next leader instead.
   if (!isTracked) {
     const next = steps
       .slice(steps.indexOf(crash))
@@ -237,18 +241,19 @@ function spreadText(trace: Trace): string | undefined {
     return shortTime(last?.at ?? 0, unit);
   };
   if (end.now.some((knows) => "informed" in knows)) {
-    const know = end.now.filter(({ informed }) => informed === true).length;
-    const who = know === nodes ? `All ${nodes}` : `${know} of ${nodes}`;
+    const knowingCount = end.now.filter(({ informed }) => informed === true).length;
+    const who = knowingCount === nodes ? `All ${nodes}` : `${knowingCount} of ${nodes}`;
     return `${who} nodes know the rumor after ${lastTime("informed", true)}.`;
   }
   const most = Math.max(...end.now.map(({ decided = 0 }) => Number(decided)));
   if (!(most > 0)) return undefined;
-  const know = end.now.filter(({ decided }) => decided === most).length;
-  const who = know === nodes ? `all ${nodes} nodes know` : `${know} of ${nodes} nodes know`;
+  const knowingCount = end.now.filter(({ decided }) => decided === most).length;
+  const who =
+    knowingCount === nodes ? `all ${nodes} nodes know` : `${knowingCount} of ${nodes} nodes know`;
   const what = most === 1 ? "1 entry is" : `${formatCount(most)} entries are`;
   return `After ${lastTime("decided", most)} ${who} that ${what} decided.`;
 }
 
-function busyText({ lines, heading: { nodes, until, unit } }: Trace): string {
+function messageCountText({ lines, heading: { nodes, until, unit } }: Trace): string {
   return `${plural(nodes, "node")} send ${plural(lines.length, "message")} in ${shortTime(until, unit)}.`;
 }

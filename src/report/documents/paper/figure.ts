@@ -48,6 +48,7 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   if (by.includes(x)) throw new InputError(`--x and --by must differ, got ${x.name} for both`);
   const chosen = distinguishingSettings(results, [x, ...by]);
   const isNumeric = all.every((each) => typeof each.settings.get(x.field) === "number");
+  // A numeric x gives a line chart. Otherwise the figure has labelled rows, and only --by separates the series.
   const lineSettings = isNumeric ? chosen.slice(1) : by;
   const rowSettings = chosen.filter((each) => !lineSettings.includes(each));
   const shown = all.filter((each) => typeof valueOf(each, name)?.mean === "number");
@@ -95,13 +96,13 @@ function measureOf(results: Results, asked: readonly string[] = []): string {
 function mainSetting(results: Results, by: readonly Setting[]): Setting {
   const valuesOf = ({ field }: Setting) => results.all.map(({ settings }) => settings.get(field));
   const count = (setting: Setting): number => new Set(valuesOf(setting)).size;
-  const free = distinguishingSettings(results, by).slice(by.length);
-  const [numeric] = free
+  const candidates = distinguishingSettings(results, by).slice(by.length);
+  const [numeric] = candidates
     .filter((each) => each.field !== "seed")
     .filter((each) => valuesOf(each).every((value) => typeof value === "number"))
     .sort((a, b) => count(b) - count(a));
   const named = results.settings.filter(({ field }) => /^(scenario|record)$/.test(field));
-  return numeric ?? free[0] ?? named.find((each) => !by.includes(each)) ?? by[0]!;
+  return numeric ?? candidates[0] ?? named.find((each) => !by.includes(each)) ?? by[0]!;
 }
 
 function checkUnits(shown: readonly Result[], name: string): void {

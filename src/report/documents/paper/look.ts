@@ -15,7 +15,7 @@ export interface Look {
 }
 
 /**
- * @returns the figure, and a line for points that a log axis cannot show
+ * @returns the figure, and a note if points were dropped because a log axis cannot show them
  * @throws InputError
  */
 export function withLook(given: Figure, look: Look): { figure: Figure; notes: string[] } {
@@ -48,13 +48,13 @@ function applyLegend(figure: Figure, legend: readonly string[]): Figure {
   const { along, series } = figure;
   const labels = [...series.map(({ label }) => label), ...("rows" in along ? along.rows : [])];
   // Labels may contain non-breaking spaces, which users type as plain spaces.
-  const plain = (text: string): string => text.replace(/\s+/g, " ").trim();
-  const whole = [...new Set(labels.map(plain))].filter((label) => label !== "");
+  const normaliseSpaces = (text: string): string => text.replace(/\s+/g, " ").trim();
+  const whole = [...new Set(labels.map(normaliseSpaces))].filter((label) => label !== "");
   const known = [...new Set([...whole, ...whole.flatMap((label) => label.split(", "))])];
   const names = new Map(
     legend.map((entry) => {
       const [, old = "", name = ""] = /^(.*?)=(.+)$/s.exec(entry) ?? [];
-      if (known.includes(plain(old))) return [plain(old), name];
+      if (known.includes(normaliseSpaces(old))) return [normaliseSpaces(old), name];
       const lines = whole.length === 0 ? "this figure has no labels" : whole.map(shown).join(", ");
       throw new InputError(
         `--legend must be OLD=NEW where OLD is a label in the figure (${lines}), got ${shown(entry)}${meantName(old, known)}`,
@@ -62,10 +62,10 @@ function applyLegend(figure: Figure, legend: readonly string[]): Figure {
     }),
   );
   const nameOf = (label: string): string =>
-    names.get(plain(label)) ??
+    names.get(normaliseSpaces(label)) ??
     label
       .split(", ")
-      .map((part) => names.get(plain(part)) ?? part)
+      .map((part) => names.get(normaliseSpaces(part)) ?? part)
       .join(", ");
   return {
     ...figure,

@@ -1,4 +1,4 @@
-/** `--x time`: a measure over time, as a figure or as CSV. */
+/** `hearsay report --x time`: a measure over time, as a figure or as CSV. A `Course` is one run's curve of a measure. */
 import { meantName } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { listInWords } from "../../../shared/words.js";
@@ -122,7 +122,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
   const faults = courses.flatMap(({ run }) => faultsOf(run.record.scenario));
   const marks = faults.flatMap(({ from, to }) => [from, ...(to === null ? [] : [to])]);
   const end = Math.max(...ends);
-  const named = new Set(
+  const faultNames = new Set(
     faults.flatMap(({ name: fault = "", from }) => (from < end && fault) || []),
   );
   const figure: Figure = {
@@ -144,7 +144,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
     marks: [...new Set(marks)].filter((at) => at <= end).map((at) => at / along.size),
     notes: [
       ...courseNotes(courses).filter((note) => note === ENDS || note === GAPS),
-      named.size === 0 ? "" : `Vertical lines: ${[...named].join("; ")}.`,
+      faultNames.size === 0 ? "" : `Vertical lines: ${[...faultNames].join("; ")}.`,
     ],
   };
   const notes = courseNotes(courses).map((note) => (note === BANDS && choice.mean ? MEANS : note));
@@ -160,6 +160,7 @@ function withMeans(course: Course<Result>): Course<Result> {
   return { ...course, curve: { ...course.curve, median: line } };
 }
 
+/** @throws InputError if the curves cannot share their axes: their clocks, units or meanings differ */
 function checkAlike(courses: readonly Course<Result>[], name: string, { yTitle }: Choice): void {
   if (new Set(courses.map(({ run }) => run.record.scenario.clock.kind)).size > 1)
     throw new InputError(
@@ -184,8 +185,8 @@ export function timeCsv(
   choice: Choice,
   isTidy: boolean,
 ): { csv: Csv; notes: string[] } {
-  const own = curveNames(results.all);
-  const names = choice.measure ?? (own.length > 0 ? own : [defaultName(results)]);
+  const customNames = curveNames(results.all);
+  const names = choice.measure ?? (customNames.length > 0 ? customNames : [defaultName(results)]);
   const groups = names.map((name) => chosenCourses(results, name, Infinity));
   const settings = settingsOf(results, choice);
   const clocks = [...new Set(groups.flat().map(({ run }) => run.record.scenario.clock.kind))];

@@ -84,7 +84,7 @@ function sweepResults(sweep: SweepRecord): Result[] {
   });
 }
 
-/** The name and the record distinguish results that are otherwise equal. */
+/** A scenario's settings, plus its name and the record's ID, which distinguish results that are otherwise equal. */
 function scenarioSettings(scenario: ScenarioRecord, id: string): (readonly [string, Value])[] {
   return [...settingsOf(scenario), ["scenario", scenario.name], ["record", id]];
 }

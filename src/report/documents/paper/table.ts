@@ -26,7 +26,7 @@ interface MeasureColumn {
   readonly text: (result: Result) => string;
 }
 
-/** With `x` each value of that setting has a column, and the table shows one measure. */
+/** With --x, the table shows a single measure, with one column per value of that setting. */
 export function paperTable(results: Results, choice: Choice): GroupedTable {
   const { all } = results;
   const by = (choice.by ?? []).map((each) => findSetting(results, "--by", each));
@@ -57,9 +57,9 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
     throw new InputError(
       "with --x, a table requires a single --measure that all runs report in the same unit",
     );
-  const columns = rowsOf(all, [x]).map((own) => ({
-    title: labelOf([x], own[0]!),
-    has: (result: Result) => own.includes(result),
+  const columns = rowsOf(all, [x]).map((columnResults) => ({
+    title: labelOf([x], columnResults[0]!),
+    has: (result: Result) => columnResults.includes(result),
     text: first.text,
   }));
   return { ...table(columns), group: { title: first.title, first: settings.length } };
@@ -94,6 +94,7 @@ function columnsOf(all: readonly Result[], name: string): MeasureColumn[] {
   });
 }
 
+/** The number of decimal places that shows `value` with this many significant digits. */
 function decimalsFor(value: number, digits: number): number {
   if (value === 0) return 0;
   return Math.min(20, Math.max(0, digits - 1 - Math.floor(Math.log10(Math.abs(value)))));

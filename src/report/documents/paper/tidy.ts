@@ -18,10 +18,10 @@ interface MeasureColumn {
  */
 export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
   const { all } = results;
-  const short = all.find(({ valuesOf }) => valuesOf === undefined);
-  if (short !== undefined) {
+  const withoutTrials = all.find(({ valuesOf }) => valuesOf === undefined);
+  if (withoutTrials !== undefined) {
     throw new InputError(
-      `--tidy needs trials, and sweep ${String(short.settings.get("record"))} has only summaries: ` +
+      `--tidy needs trials, and sweep ${String(withoutTrials.settings.get("record"))} has only summaries: ` +
         `run it again, with at most ${formatCount(TRIALS_KEPT_MAX)} trials in total, or omit --tidy`,
     );
   }
@@ -46,7 +46,7 @@ export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
     ]);
   });
   const heads = measures.map(headOf);
-  // A parameter may have the name of a measure.
+  // If a setting has the same name as a measure, its column uses the full field name.
   const settingHeads = settings.map((each) =>
     heads.includes(headOf(each)) ? headOf({ ...each, name: each.field }) : headOf(each),
   );

@@ -17,7 +17,8 @@ const BYTES = ["B", "KiB", "MiB", "GiB", "TiB"].map((name, power): UnitScale => 
   1024 ** power,
 ]);
 
-const STEPS: Readonly<Record<string, readonly UnitScale[]>> = {
+/** For each stored unit, its display units in ascending order. */
+const DISPLAY_UNITS: Readonly<Record<string, readonly UnitScale[]>> = {
   ms: [
     ["µs", 1e-3],
     ["ms", 1],
@@ -45,7 +46,7 @@ function inUnit(label: string, unit: string, values: readonly number[]): Shown {
     .filter((value) => value > 0)
     .sort((a, b) => a - b);
   const median = sizes[sizes.length >> 1] ?? 1;
-  const steps = Object.hasOwn(STEPS, unit) ? STEPS[unit]! : [[unit, 1] as const];
+  const steps = Object.hasOwn(DISPLAY_UNITS, unit) ? DISPLAY_UNITS[unit]! : [[unit, 1] as const];
   const [name, size] = steps.findLast((step) => step[1] <= median) ?? steps[0]!;
   const isNeeded = name !== "" && name !== label.toLowerCase();
   return { title: isNeeded ? `${label} (${name})` : label, size };

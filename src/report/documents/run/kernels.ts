@@ -21,6 +21,7 @@ import { PLAIN_GAIN } from "./plain-gain.js";
 import { speedupOf, variantOf, type Run } from "./runs.js";
 import { memoryNote } from "./speed.js";
 
+/** A part of a round, with a function that reads its time from a trial. */
 type Part = readonly [name: string, ms: (trial: TrialRecord) => number];
 
 const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => [
@@ -41,6 +42,7 @@ function geometricMean(times: readonly number[]): number {
   return Math.exp(mean(times.map(Math.log)));
 }
 
+/** Whether every trial of the run recorded its time per kernel. */
 export function timesKernels({ trials }: Run): boolean {
   return trials.length > 0 && trials.every(({ kernelMs }) => kernelMs !== undefined);
 }
@@ -156,23 +158,28 @@ export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
 
 /** The runs of a page that are not about the kernels. */
 export function otherRuns(lead: Run, runs: readonly Run[]): Run[] {
-  const alone = oneWorkerRun(lead, runs);
-  return runs.filter((run) => run !== lead && run !== alone);
+  const singleWorkerRun = oneWorkerRun(lead, runs);
+  return runs.filter((run) => run !== lead && run !== singleWorkerRun);
 }
 
 /** "2 worker threads are 1.8 times as fast as one (1.6 to 2.0), with equal digests." */
-export function threadsSentence(run: Run, alone: Run): string {
-  const ratio = ratioOf(WHOLE, trialsOf(alone, "wasm"), trialsOf(run, "wasm"));
+export function threadsSentence(run: Run, singleWorkerRun: Run): string {
+  const ratio = ratioOf(WHOLE, trialsOf(singleWorkerRun, "wasm"), trialsOf(run, "wasm"));
   if (ratio === undefined) return "";
   const times = speedupText(ratio).replace("×", " times");
   const interval = isSure(ratio) ? intervalText(ratio) : "may be chance";
   return `On WASM, ${run.variant!.workers} worker threads are ${times} as fast as one (${interval}), with equal digests.`;
 }
 
-export function threadsChart(run: Run, alone: Run | undefined): ChartWithTable | undefined {
-  if (alone === undefined) return undefined;
-  const sides = [alone, run].map((each) => trialsOf(each, "wasm"));
-  const rows = [alone, run].map(({ variant }) => plural(variant!.workers, "worker thread"));
+export function threadsChart(
+  run: Run,
+  singleWorkerRun: Run | undefined,
+): ChartWithTable | undefined {
+  if (singleWorkerRun === undefined) return undefined;
+  const sides = [singleWorkerRun, run].map((each) => trialsOf(each, "wasm"));
+  const rows = [singleWorkerRun, run].map(({ variant }) =>
+    plural(variant!.workers, "worker thread"),
+  );
   const total = (trials: readonly TrialRecord[]): number => geometricMean(trials.map(WHOLE[1]));
   const inKernels = (trials: readonly TrialRecord[]): number =>
     geometricMean(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
@@ -183,7 +190,7 @@ export function threadsChart(run: Run, alone: Run | undefined): ChartWithTable |
   const texts = {
     id: "threads-time",
     title: "Time per trial on WASM",
-    summary: threadsSentence(run, alone),
+    summary: threadsSentence(run, singleWorkerRun),
   };
   const x = zeroAxis("wall time per trial", "duration");
   return withTable({ ...texts, kind: "bars", x, rows, parts }, "Threads");

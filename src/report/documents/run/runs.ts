@@ -59,8 +59,8 @@ function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
 
 /**
  * Sorts runs of one name by their number of nodes, at the position of the first of them. File names
- * end in random ids, so the shell's order means nothing. Two records keep their order, as before
- * and after.
+ * end in random ids, so the shell's order means nothing. Exactly two records keep their order,
+ * because they are compared as "before" and "after".
  */
 function inOrderOfSize(records: readonly RunRecord[]): readonly RunRecord[] {
   if (records.length <= 2) return records;
@@ -91,12 +91,12 @@ const COVERAGE_MIN = 0.99;
 export function comparableCosts<T extends { readonly run: Run }>(
   rows: readonly T[],
 ): { readonly ranked: readonly T[]; readonly lead: string } {
-  const whole = rows.filter(
+  const fullyCovered = rows.filter(
     ({ run }) => spreadsNothing(run) || (meanOf(run, "coverage") ?? 1) >= COVERAGE_MIN,
   );
-  return whole.length === 0 || whole.length === rows.length
+  return fullyCovered.length === 0 || fullyCovered.length === rows.length
     ? { ranked: rows, lead: "" }
-    : { ranked: whole, lead: "Of the runs that informed 99 % of the nodes: " };
+    : { ranked: fullyCovered, lead: "Of the runs that informed 99 % of the nodes: " };
 }
 
 /** true for a model that detects which nodes are down. */

@@ -17,6 +17,7 @@ export function areSeriesLeftOut(records: readonly RunRecord[]): boolean {
   return numbers > NUMBERS_MAX;
 }
 
+/** The records to embed in a page: unchanged if they fit, otherwise with empty time series. */
 export function withinPage(records: readonly RunRecord[]): readonly RunRecord[] {
   if (!areSeriesLeftOut(records)) return records;
   const series = { time: [], coverage: [], messages: [] };

@@ -80,8 +80,8 @@ function oldAnswer(run: Measured): readonly string[] {
   const { scenario, measures = {} } = run.record;
   const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
   const names = isDetector ? ["allKnow", "falseAlarmsPerNodeHour"] : Object.keys(measures);
-  const own = names.map((name) => textOf(run.record, name));
-  const { calm, crash = calm } = undeclaredAnswers(own, scenario.endless === true);
+  const definitions = names.map((name) => textOf(run.record, name));
+  const { calm, crash = calm } = undeclaredAnswers(definitions, scenario.endless === true);
   const hasCrash = isDetector ? run.outage !== "none" : "outages" in scenario.network;
   return hasCrash ? crash : calm;
 }
@@ -108,8 +108,8 @@ export function shownNames(run: Measured): string[] {
 }
 
 /**
- * What a measure means, in the unit of the run's clock. For a measure that the record does not
- * describe, the name is the label.
+ * A measure's definition (label, meaning, unit), with times in the unit of the run's clock. If the record does not
+ * define the measure, its name serves as the label.
  */
 export function textOf(record: Pick<RunRecord, "scenario" | "measures">, name: string): Measure {
   return measureIn(record, name) ?? { name, unit: "number", meaning: name };
@@ -144,12 +144,17 @@ function mayBeMissing(run: Measured, name: string): boolean {
 /** The reasons for a missing value, with their words in a table. */
 const ABSENCES = {
   interrupted: "not yet",
+  /** The measured event did not have to happen: see `mayBeMissing`. */
   needless: "none",
+  /** The measure needs a node to go down, and none did. */
   calm: "no crash",
+  /** The measure needs a lasting crash, but the nodes came back. */
   returned: "returned",
+  /** The measure does not apply to this model. */
   omitted: "–",
   unmeasured: "no value",
   never: "never",
+  /** The round limit ended the trials first. */
   limit: "not within",
 } as const;
 
@@ -253,7 +258,10 @@ export function cellText(run: Measured, name: string): string {
   return `${text} (${least} to ${most})${trialsNote}`;
 }
 
-/** "all nodes know of a crash after 7.9 s". */
+/**
+ * A measure's value as a phrase: "all nodes know of a crash after 7.9 s".
+ * @param isFirst whether to prefer the measure's headline wording (`leads`)
+ */
 export function phraseOf(run: Measured, name: string, isFirst = false): string {
   const measure = textOf(run.record, name);
   if (meanOf(run, name) === null) return missingPhrase(run, measure);

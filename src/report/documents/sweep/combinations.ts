@@ -23,7 +23,7 @@ import {
 /** One combination of values, in the form that the functions for runs accept. */
 export interface Combination extends Result {
   readonly run: SweptRun;
-  /** Whether all goals are met, one is missed, or none is missed but one is open. */
+  /** Whether all goals are met, one is missed, or none is missed but one is undecided. */
   readonly state: "met" | "missed" | "undecided";
 }
 
@@ -63,7 +63,7 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
       arms: [],
     });
     const { goals = [] } = run;
-    // The record leaves out a measure that no trial has.
+    // The record omits a measure that no trial has. The headline and goal measures get an empty summary below.
     const asked = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
     const end = endOf(scenario, run);
     const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
@@ -127,6 +127,7 @@ function withOthers([first = "", ...others]: readonly string[]): string {
 
 export type Contest = ContestOf<Combination>;
 
+/** Groups the combinations into contests: sets of comparable combinations, run under the same conditions. */
 export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[]): Contest[] {
   const conditions = ranged.filter(({ isChoice }) => !isChoice);
   return groupedBy(conditions, all)
@@ -152,11 +153,11 @@ export function spansOf(
 ): string[] {
   const spans: Value[][] = [];
   const chosen = new Set(some.map(({ run }) => run));
-  let isOpen = false;
+  let isInSpan = false;
   for (const { run, settings } of inOrder(setting, line)) {
-    if (chosen.has(run) && !isOpen) spans.push([]);
-    isOpen = chosen.has(run);
-    if (isOpen) spans.at(-1)!.push(settings.get(setting.field)!);
+    if (chosen.has(run) && !isInSpan) spans.push([]);
+    isInSpan = chosen.has(run);
+    if (isInSpan) spans.at(-1)!.push(settings.get(setting.field)!);
   }
   return spans.map((span) => valueWords(setting, ...new Set([span[0]!, span.at(-1)!])));
 }

@@ -52,9 +52,9 @@ export function sweepContent(
     withNodeIncidents(answerOf(record, all, names), all, ({ run }) => [run]),
   );
   const { sentence, facts, notes, judged = [], chosen = [] } = answer;
-  const goals = judged.flatMap(({ run, goals: own }) => {
+  const goals = judged.flatMap(({ run, goals: combinationGoals }) => {
     const at = all.find((each) => each.run === run)!.label;
-    return own.map((goal) => ({ ...goal, at }));
+    return combinationGoals.map((goal) => ({ ...goal, at }));
   });
   const isPartial = record.status === "partial";
   // The page shows only the chosen combination's goals, but a missed goal in any combination causes exit code 1.
@@ -64,7 +64,7 @@ export function sweepContent(
   const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
   const ofSpeed = speedCharts(timed);
   const moreCharts = names.flatMap((name) => parameterCharts(record, all, name, chosen));
-  // The first chart belongs to the headline.
+  // Take out the headline's chart: the time per trial if the answer is about speed, otherwise the first measure.
   const chart = (facts[0]?.measure === "elapsedMs" && ofSpeed.pop()) || moreCharts.shift();
   const repeating = repeatBlocks(record);
   const results = resultsTable(record, all, names);

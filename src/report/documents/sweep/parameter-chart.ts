@@ -35,8 +35,8 @@ export function parameterCharts(
   const ranged = rangedOf(record);
   const along = mainSetting(ranged);
   if (along === undefined) return [];
-  const having = all.filter((each) => valueOf(each, name) !== undefined);
-  const groups = [...Map.groupBy(having, (each) => measureKey(each, name)).values()];
+  const withMeasure = all.filter((each) => valueOf(each, name) !== undefined);
+  const groups = [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()];
   const units = groups.map(([first]) => textOf(first!.record, name).unit);
   return groups.flatMap((group, at) => {
     const made = parameterChart(ranged, along, group, name);
@@ -159,8 +159,8 @@ function linesOf(
   const colour = colourSetting(others);
   const ofColour = colour ? [colour] : [];
   const ofPanel = others.filter((each) => each !== colour);
-  return groupedBy(ofPanel, all).flatMap((own) =>
-    groupedBy(ofColour, own)
+  return groupedBy(ofPanel, all).flatMap((panelCombinations) =>
+    groupedBy(ofColour, panelCombinations)
       .map((line): LineSeries => ({
         label: wordsOf(ofColour, line[0]!).join(", "),
         ...lookOf(colour, line[0]!),

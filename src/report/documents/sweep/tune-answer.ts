@@ -17,13 +17,13 @@ export function tuneAnswer(
 ): Answer<Combination> {
   const best = all.find(({ run }) => run.key === choice);
   const rivals = undecided.length;
-  const who =
+  const rivalsText =
     best === undefined
       ? `${plural(rivals, "setting")} may still succeed`
       : `${plural(rivals, "other setting")} may be better`;
   const isCut = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
   const remedy = isCut ? "a higher --max-rounds" : "more --trials or a longer --budget";
-  const undecidedNotes = rivals === 0 ? [] : [`${who}: ${remedy} may decide`];
+  const undecidedNotes = rivals === 0 ? [] : [`${rivalsText}: ${remedy} may decide`];
   if (rivals > 0 && unseen !== undefined) {
     undecidedNotes.push(
       `The goal ${unseen.goal} limits a rare event; confirming it takes ${plural(unseen.trials, "trial")} without that event`,
@@ -63,9 +63,12 @@ function faultNote(
   all: readonly Combination[],
   names: readonly string[],
 ): string[] {
-  const free = freeNames(best, names);
-  const { pool } = leastFaultyPool(all.filter(({ state }) => state === "met").concat(best), free);
-  const fault = free.find(
+  const unconstrained = freeNames(best, names);
+  const { pool } = leastFaultyPool(
+    all.filter(({ state }) => state === "met").concat(best),
+    unconstrained,
+  );
+  const fault = unconstrained.find(
     (name) => isFault(best, name) && meanOf(best, name) !== null && !isFlawless(best, name),
   );
   if (fault === undefined || pool.includes(best)) return [];

@@ -1,6 +1,6 @@
 /** Describes the conditions that affect a user's task, one sentence each: NODE_ENV and CPU pinning. */
 
-/** An undefined value means that it was not recorded. */
+/** In both parameters, undefined means "not recorded". In `nodeEnvs`, null means that NODE_ENV was not set. */
 export function conditionTexts(
   nodeEnvs: readonly (string | null | undefined)[],
   isPinned: boolean | undefined,

@@ -31,7 +31,7 @@ import {
 } from "./times.js";
 import { taskWarnings } from "./warnings.js";
 
-/** The document for timing records of any purpose. */
+/** Chooses the report for timing records: a list of tasks for `hearsay bench FILE`, otherwise head against base. */
 export function timingContent(
   records: readonly TimingRecord[],
   options: TimingOptions = {},
@@ -42,8 +42,8 @@ export function timingContent(
 /** true for a single record of `hearsay bench FILE`. Older ones lack the names of their tasks. */
 export function isOfTasks(records: readonly TimingRecord[]): boolean {
   const [first, ...others] = records;
-  const isOwn = first?.header.commits.base === FIRST_TASK && others.length === 0;
-  return isOwn && first.rows.every(({ tasks }) => tasks !== undefined);
+  const isTaskRecord = first?.header.commits.base === FIRST_TASK && others.length === 0;
+  return isTaskRecord && first.rows.every(({ tasks }) => tasks !== undefined);
 }
 
 export function tasksContent(
@@ -225,9 +225,9 @@ function terminalTable(tasks: readonly Task[], comparisons: readonly Comparison[
     const { title, name, time } = tasks[at]!;
     const after =
       tasks[at + 1]?.title === title ? [] : comparisons.filter((one) => one.title === title);
-    const own = name.length > NAME_MAX ? [remark(title, name), row.with(1, "")] : [row];
+    const taskRows = name.length > NAME_MAX ? [remark(title, name), row.with(1, "")] : [row];
     return [
-      ...(time === null ? [remark(title, `${name}: not timed`)] : own),
+      ...(time === null ? [remark(title, `${name}: not timed`)] : taskRows),
       ...after.map(({ sentence }) => remark(title, `→ ${sentence}`)),
     ];
   });

@@ -26,12 +26,16 @@ export function flawWarnings(
 ): (readonly [name: string, line: string])[] {
   const { id, tasks, flaws = [] } = row;
   // A `hearsay bench` row may compare two different tasks. Other rows compare one task across two builds.
-  const isTwo = tasks !== undefined && tasks.base.name !== tasks.head.name;
+  const comparesTwoTasks = tasks !== undefined && tasks.base.name !== tasks.head.name;
   return flaws.flatMap(({ side, kind, detail }) => {
-    const isBoth = !isTwo && flaws.some((other) => other.kind === kind && other.side !== side);
-    if (isBoth && side === "base") return [];
+    const affectsBothSides =
+      !comparesTwoTasks && flaws.some((other) => other.kind === kind && other.side !== side);
+    if (affectsBothSides && side === "base") return [];
     const name = tasks === undefined ? id : [...tasks[side].group, tasks[side].name].join(" > ");
-    const where = !hasSides || isTwo || isBoth || kind === "result" ? "" : ` in the ${side}`;
+    const where =
+      !hasSides || comparesTwoTasks || affectsBothSides || kind === "result"
+        ? ""
+        : ` in the ${side}`;
     return [[name + where, WARNINGS[kind](detail)] as const];
   });
 }

@@ -28,7 +28,7 @@ export function sizedTasks(tasks: readonly TimedTask[]): SizedTask[] {
   const families = Map.groupBy(tasks, (task) => labelOf(task).replace(NUMBER, "\0"));
   return [...families.values()].flatMap((family) => {
     const numbers = family.map((task) => [...labelOf(task).matchAll(NUMBER)].map(valueOf));
-    const columns = numbers[0]!.map((_, at) => numbers.map((own) => own[at]!));
+    const columns = numbers[0]!.map((_, at) => numbers.map((taskNumbers) => taskNumbers[at]!));
     const [sizes = []] = columns.toSorted((a, b) => new Set(b).size - new Set(a).size);
     if (new Set(sizes).size < SIZES_MIN) return [];
     return family.map((task, index) => {

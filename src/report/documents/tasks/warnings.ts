@@ -31,7 +31,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
       byTask.filter((samples) => samples.some(has)).map(([task]) => nameOf(task!)),
       line,
     );
-  // The first task of a group is in several rows.
+  // The first task of a group appears in several rows, so its warnings must be deduplicated.
   const flaws = new Map(
     rows
       .flatMap((row) => flawWarnings(row, hasSides))

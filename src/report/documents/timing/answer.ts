@@ -23,7 +23,7 @@ import { suspectsOf, suspectWords } from "./suspects.js";
 import { grownUsage, usageText } from "./usage.js";
 import { CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
 
-/** The opening sentences of every format. `findings` follow the answer, and `notes` are about the measuring. */
+/** The opening sentences of every format. `findings` follow the answer, and `notes` are about the measurement's quality. */
 export function wordsOf(
   records: readonly TimingRecord[],
   all: readonly Measured[],
@@ -70,7 +70,10 @@ export function wordsOf(
   };
 }
 
-/** A speed-up in the base's own commits looks like a regression of the head, and a slowdown there can hide one. */
+/**
+ * Warns that the base has commits that the head lacks. A speed-up in those commits looks like a regression of the
+ * head, and a slowdown in them can hide one.
+ */
 export function baseAheadWords({ name, commits }: NonNullable<TimingHeader["baseAhead"]>): string {
   return `the base has moved on: ${name} has ${plural(commits, "commit")} that the head lacks. Use --base ${name}... to measure only your own changes`;
 }
@@ -96,7 +99,7 @@ function shortTitle(title: string): string {
     : title;
 }
 
-/** One fact each, the most serious first. The first is the headline. */
+/** The findings, one sentence each, the most serious first. The first becomes the headline. */
 function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]): string[] {
   if (all.length === 0) return ["nothing was measured"];
   const rows = all.map(({ row }) => row);

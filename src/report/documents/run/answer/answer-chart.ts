@@ -37,7 +37,7 @@ export function answerChart(
   const customChart = customMeasureChart(runs, curves);
   if (customChart !== undefined && runs.every(({ goals }) => goals.length === 0))
     return customChart;
-  const usual = usualChart(runs, best);
+  const usual = defaultChart(runs, best);
   const [goal] = runs.flatMap(({ goals }) => goals);
   // If the user set a goal, the chart must show the goal's measure on an axis.
   const showsGoal = goal === undefined || (usual && goalLines(usual.model, runs).length > 0);
@@ -58,7 +58,7 @@ function customMeasureChart(
     : undefined;
 }
 
-function usualChart(runs: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
+function defaultChart(runs: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
   // If most runs have no baseline, a chart of the pairs would leave them out.
   const isCompared = hasBaselines(runs) && pairsOf(runs).length > runs.length / 3;
   return (
@@ -98,6 +98,7 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   );
   if (comparable.length === 0) return undefined;
   const shown = comparable.slice(0, CHART_ROWS_MAX);
+  // A pair is [baseline, run]. These are the distinct protocols on each side.
   const protocols = [0, 1].map((side) => [
     ...new Set(shown.map((pair) => pair[side]!.record.scenario.protocol)),
   ]);
@@ -132,16 +133,17 @@ function curvesOfPair(pair: readonly Run[]): ChartWithTable | undefined {
   return isSpread ? coverageChart(pair, clock!) : undefined;
 }
 
+/** One row per run, with its mean and interval. A single run is plotted trial by trial instead. */
 function rowsChart(
   runs: readonly Run[],
   name = answerNames(runs[0]!)[0]!,
 ): ChartWithTable | undefined {
-  const own = runs
+  const plotted = runs
     .filter((run) => meanOf(run, name) !== null && isSameMeasure(run, runs[0]!, name))
     .slice(0, CHART_ROWS_MAX);
-  if (own.length === 0) return undefined;
-  if (own.length === 1) return trialsChart(own[0]!, name);
-  return dotsChart(name, "Means over the trials, with their 95 % intervals.", [{ runs: own }]);
+  if (plotted.length === 0) return undefined;
+  if (plotted.length === 1) return trialsChart(plotted[0]!, name);
+  return dotsChart(name, "Means over the trials, with their 95 % intervals.", [{ runs: plotted }]);
 }
 
 /** @param series the first series provides the row labels; a series' label defaults to the measure's title */
@@ -154,10 +156,10 @@ function dotsChart(
   const { runs } = series[0]!;
   const measure = textOf(runs[0]!.record, name);
   const title = headOf(measure);
-  const values: DotsModel["series"] = series.map(({ label = title, runs: own }, style) => ({
+  const values: DotsModel["series"] = series.map(({ label = title, runs: plotted }, style) => ({
     label,
     style,
-    values: own.map((run) => {
+    values: plotted.map((run) => {
       const value = valueOf(run, name);
       if (value === undefined || value.mean === null) return null;
       const [low, high] = possibleInterval(value, measure.unit === "share");
@@ -181,7 +183,7 @@ function dotsChart(
   };
 }
 
-/** For a few runs: the share of nodes that know, over time. */
+/** For a few runs: the share of nodes that know the rumor, or know of a crash, over time. */
 function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const clocks = (["round", "event"] as const).map((clock) =>
     runs.filter(({ record }) => record.scenario.clock.kind === clock),

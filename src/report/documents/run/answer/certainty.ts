@@ -55,7 +55,10 @@ function isConstantInteger({ mean, stddev }: Known): boolean {
 /** The maximum standard deviation of a variable that takes two consecutive integer values. */
 const INTEGER_STDDEV_MAX = 0.5;
 
-/** The largest chance difference between two constant-integer runs. A difference of 1 is significant from four trials each. */
+/**
+ * The largest difference that chance can explain between two runs that each gave the same integer in every trial.
+ * A difference of 1 is significant once each run has four trials.
+ */
 function integerChanceMargin(trials: number, others: number): number {
   const t = studentTQuantile(0.975, trials + others - 2);
   return t * INTEGER_STDDEV_MAX * Math.sqrt(1 / trials + 1 / others);
@@ -71,6 +74,7 @@ function meansDiffer(a: Known, b: Known): boolean {
 
 const NAMES_MAX = 3;
 
+/** Lists the first names and counts the rest: "a, b, c and 2 more". */
 export function firstInWords(names: readonly string[], most = NAMES_MAX): string {
   const shown = names.slice(0, most);
   if (names.length > most) shown.push(`${names.length - most} more`);
@@ -93,13 +97,13 @@ const TRIALS_MAX = 1000;
  * trials.
  */
 export function moreTrials(a: Known, b: Known): string {
-  const half = ({ ci95: [low, high] }: Summary): number =>
+  const halfWidth = ({ ci95: [low, high] }: Summary): number =>
     low === null || high === null ? NaN : (high - low) / 2;
   const margin = [a, b].every(isConstantInteger)
     ? integerChanceMargin(a.count, b.count)
-    : Math.hypot(half(a), half(b));
+    : Math.hypot(halfWidth(a), halfWidth(b));
   const trials = Math.ceil(a.count * (margin / Math.abs(a.mean - b.mean)) ** 2);
-  // Means that are close by chance do not show that the true difference is small.
+  // A huge estimate is not worth quoting: the means may be close by chance, and the true difference larger.
   if (!(trials <= TRIALS_MAX)) return "more trials would narrow the intervals";
   return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would decide`;
 }

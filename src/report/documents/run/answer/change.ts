@@ -21,6 +21,7 @@ export interface Change<T extends Measured> {
   readonly conditions?: readonly string[];
 }
 
+/** Whether both runs have a value for the measure, and differ significantly in it. */
 const isProven = (a: Measured, b: Measured, name: string): boolean =>
   meanOf(a, name) !== null &&
   meanOf(b, name) !== null &&
@@ -41,7 +42,7 @@ export function changeAnswer<T extends Measured>(
   // If no run reached the target, compare the shares of unreached nodes (the residue) instead.
   const isByResidue = unreachable.length === runs.length && proven.includes("residue");
   if (!isByResidue && runs.some((run) => valueless.includes(run) || lacks(run, main))) {
-    const namedRuns = runsToName(runs, main, { without: valueless, ended: unreachable });
+    const namedRuns = runsToName(runs, main, { valueless, unreachable });
     // Describe the run with the shortest round limit, so that the headline holds for every run it names.
     const end = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
     const described = namedRuns.reduce((a, b) => (end(b) < end(a) ? b : a));
@@ -60,7 +61,7 @@ export function changeAnswer<T extends Measured>(
   const isMainDecided =
     verdictOf(first, last, main) !== "undecided" ||
     largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
-  // A gain in speed must not hide more faults.
+  // Choose the headline's measure. Unreached nodes and worse faults come first, so that a speed-up cannot hide them.
   const name =
     proven.find((each) => each === "residue" && isResidueHidden) ??
     proven.find((each) => isFault(last, each) && verdictOf(first, last, each) === "worse") ??
@@ -90,9 +91,9 @@ function runsToName<T extends Measured>(
   runs: readonly T[],
   main: string,
   {
-    without: valueless,
-    ended: unreachable,
-  }: { readonly without: readonly T[]; readonly ended: readonly T[] },
+    valueless,
+    unreachable,
+  }: { readonly valueless: readonly T[]; readonly unreachable: readonly T[] },
 ): readonly T[] {
   if (unreachable.length > 0) return unreachable;
   const lacking = runs.filter((run) => lacks(run, main));
@@ -110,7 +111,7 @@ function turningPoint<T extends Measured>(runs: readonly T[], name: string): T |
   );
 }
 
-/** A difference below this does not matter. */
+/** A relative change up to this size counts as negligible. */
 const NEGLIGIBLE_CHANGE = 0.15;
 
 /**

@@ -42,6 +42,7 @@ export function goalLines(model: ChartModel, runs: readonly Run[]): GoalLine[] {
   return [...new Map(lines.map((line) => [line.axis + line.label, line])).values()];
 }
 
+/** The position of the circle that marks the run with this label. */
 function placeOf(model: ChartModel, label: string): readonly [number, number] | undefined {
   if (model.kind === "lines") {
     const points = model.series.find((series) => series.label === label)?.points;

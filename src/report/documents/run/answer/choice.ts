@@ -45,9 +45,9 @@ export function scoreOf(run: Measured, name: string): number {
 /** The runs that have a score for one measure, the best first. */
 function rankedBy<T extends Measured>(runs: readonly T[], name: string): T[] {
   return runs
-    .map((run) => ({ run, place: scoreOf(run, name) }))
-    .filter(({ place: score }) => score < Infinity)
-    .sort((a, b) => a.place - b.place)
+    .map((run) => ({ run, score: scoreOf(run, name) }))
+    .filter(({ score }) => score < Infinity)
+    .sort((a, b) => a.score - b.score)
     .map(({ run }) => run);
 }
 
@@ -73,6 +73,7 @@ interface Pool<T> {
   readonly rest: readonly string[];
 }
 
+/** Narrows the runs down to the candidates for the best: those that no other run beats on a fault measure. */
 export function leastFaultyPool<T extends Measured>(
   runs: readonly T[],
   names: readonly string[],
@@ -118,6 +119,7 @@ export function bestOf<T extends Measured>(
     const sentence = `in ${allOf(runs.length, noun)}: ${statementOf(best, names)}`;
     return { sentence, facts: factsOf(best, names), notes: [], chosen: [best] };
   }
+  // Rivals are statistically tied with the best run. Losers were excluded for their faults.
   const rivals = others.filter((other) => !areApart(best, other, main));
   const losers = runs.filter((run) => !pool.includes(run));
   const runnerUp = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
@@ -154,14 +156,15 @@ function noBest<T extends Measured>(
   noun: string,
 ): Answer<T> {
   const main = names[0]!;
-  const having = runs.filter((run) => meanOf(run, main) !== null);
+  const runsWithValue = runs.filter((run) => meanOf(run, main) !== null);
   const sentence =
-    having.length === 0
+    runsWithValue.length === 0
       ? `in ${allOf(runs.length, noun)}: ${lackText(runs[0]!, main)}`
       : runs.every((run) => isTooShort(run, main))
         ? `the trials are too short to tell which ${noun} is best`
         : `no ${noun} is best in every respect`;
-  const shown = rankedBy(runs, main)[0] ?? having[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
+  const shown =
+    rankedBy(runs, main)[0] ?? runsWithValue[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
   return { sentence, facts: factsOf(shown, names, shown.label), notes: [] };
 }
 

@@ -12,13 +12,15 @@ export function clusterNotes(runs: readonly Run[]): string[] {
       (cause) => `${runs.length > 1 ? `${label}: ` : ""}${causeText(cause, trials.length)}`,
     ),
   );
-  const omissions = [...Map.groupBy(runs, ({ record }) => record.outsideDomain)].flatMap(
-    ([text, hit]) => {
+  const limitations = [...Map.groupBy(runs, ({ record }) => record.outsideDomain)].flatMap(
+    ([text, affected]) => {
       if (text === undefined) return [];
       const where =
-        hit.length === runs.length ? "" : ` (${hit.map(({ label }) => label).join("; ")})`;
+        affected.length === runs.length
+          ? ""
+          : ` (${affected.map(({ label }) => label).join("; ")})`;
       return [`Model limitation${where}: ${text}.`];
     },
   );
-  return [...causes.slice(0, CAUSES_MAX), ...omissions];
+  return [...causes.slice(0, CAUSES_MAX), ...limitations];
 }

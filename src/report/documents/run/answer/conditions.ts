@@ -6,7 +6,7 @@ import { listInWords } from "../../../../shared/words.js";
 import { measureKey } from "../questions/wording.js";
 import { answerNames, meanOf, textOf, valueOf, type Measured } from "../values.js";
 
-/** Settings of the network that are conditions, not design choices. */
+/** Network settings that describe the conditions a protocol faces, as opposed to choices that its operator makes. */
 const CONDITION_SETTINGS = [
   "lossRatio",
   "duplicateRatio",

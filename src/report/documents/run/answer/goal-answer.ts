@@ -13,12 +13,13 @@ import { exceptionOf } from "./statement.js";
 /** A group of comparable runs, and the text that distinguishes it from other groups. */
 export interface Contest<T> {
   readonly condition: string;
-  /** Each is labelled by what sets it apart within the group. */
+  /** The runs, each labelled by what sets it apart within the group. */
   readonly group: readonly T[];
 }
 
 export interface Judging<T> {
   readonly all: readonly T[];
+  /** The names of the measures to report, the main one first. */
   readonly names: readonly string[];
   /** The measure that orders the runs which meet the goals. */
   readonly cost: string;
@@ -43,14 +44,15 @@ function cheapestOf<T extends Measured>(
   { condition, group }: Contest<T>,
   { names, cost, noun }: Judging<T>,
 ) {
-  const by = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
+  const byScore = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
   // Among equal costs the first measure decides, not the order of the records.
-  const order = group.toSorted(by(names[0]!)).sort(by(cost));
+  const order = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
   const met = order.filter((run) => stateOf(run) === "met");
   const leastFaulty =
     met.length === 0 ? undefined : leastFaultyPool(met, freeNames(met[0]!, names));
   const [best, ...others] = leastFaulty?.pool.length ? leastFaulty.pool : met;
   const cheaper = best === undefined ? order : order.slice(0, order.indexOf(best));
+  // Undecided runs that would win on cost if they turned out to meet the goals.
   const open = cheaper.filter((run) => stateOf(run) === "undecided");
   const isTied = others.some((run) => !areApart(run, best!, cost));
   const isOnly = met.length === 1;

@@ -28,12 +28,12 @@ export function vacancyText({ trials }: Run): string {
 }
 
 function untrackedText({ trials }: Run): string {
-  const blind = trials.filter(({ untrackedRoles }) => untrackedRoles !== undefined);
-  if (blind.length === 0) return "";
-  const roles = [...new Set(blind.flatMap(({ untrackedRoles = [] }) => untrackedRoles))].join(
-    " or ",
-  );
-  return `in ${blind.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the "subjects" parameter`;
+  const untrackedTrials = trials.filter(({ untrackedRoles }) => untrackedRoles !== undefined);
+  if (untrackedTrials.length === 0) return "";
+  const roles = [
+    ...new Set(untrackedTrials.flatMap(({ untrackedRoles = [] }) => untrackedRoles)),
+  ].join(" or ");
+  return `in ${untrackedTrials.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the "subjects" parameter`;
 }
 
 function unsureText({ trials }: Run): string {
@@ -62,10 +62,10 @@ function idleText({ trials }: Run): string {
 export function incidentNotes(runs: readonly Run[]): string[] {
   return [unsureText, vacancyText, untrackedText, dropsText, closedText, idleText].flatMap(
     (textOf) => {
-      const having = runs.filter((run) => textOf(run) !== "");
+      const affected = runs.filter((run) => textOf(run) !== "");
       const texts = new Set(runs.map(textOf));
-      if (texts.size === 1) return having.length === 0 ? [] : [...texts];
-      const notes = having.map((run) => `${run.label}: ${textOf(run)}`);
+      if (texts.size === 1) return affected.length === 0 ? [] : [...texts];
+      const notes = affected.map((run) => `${run.label}: ${textOf(run)}`);
       if (notes.length <= NOTES_MAX) return notes;
       return [`${notes[0]}; the same applies to ${notes.length - 1} more runs`];
     },

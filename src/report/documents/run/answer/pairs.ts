@@ -25,7 +25,7 @@ export function pairsOf(runs: readonly Run[]): Pair[] {
   return isOneClock ? [[first, second]] : [];
 }
 
-/** Notes below the headline; all changes are in the chart and the table. */
+/** At most this many further pairs get a note below the headline. The chart and the table show the rest. */
 const NOTES_MAX = 3;
 
 /** The measures that both runs have, with a result in at least one. */
@@ -76,14 +76,16 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
 function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
   const sides = sidesOf(pair);
   const runs = pair.map((run, at) => ({ ...run, label: sides?.[at] ?? run.label }));
-  const isNamed = sides === undefined && pair[1].record.scenario.against !== undefined;
-  const unnamed = sides === undefined && !isNamed ? unnamedConditions(pair) : [];
+  const namesBaseline = sides === undefined && pair[1].record.scenario.against !== undefined;
+  const unnamed = sides === undefined && !namesBaseline ? unnamedConditions(pair) : [];
   const size = (at: number): string =>
     unnamed.includes("nodes") ? ` with ${sideText(pair[at]!, "nodes")}` : "";
   const [from, to] = sides ?? pair.map(({ label }, at) => `${quoted(label)}${size(at)}`);
-  const cause = isNamed ? to! : `going from ${from} to ${to}`;
-  const nameOf = (some: readonly Run[]): string =>
-    some.length > 1 ? (isAlone ? "" : `${from} and ${to}`) : some[0] === runs[0] ? from! : to!;
+  const cause = namesBaseline ? to! : `going from ${from} to ${to}`;
+  const nameOf = (some: readonly Run[]): string => {
+    if (some.length > 1) return isAlone ? "" : `${from} and ${to}`;
+    return some[0] === runs[0] ? from! : to!;
+  };
   const answer = changeAnswer({ runs, cause, nameOf }, namesOf(pair));
   const changes = unnamed.map((name) => pair.map((run) => sideText(run, name)).join(" → "));
   const note = `The runs have different conditions: ${[...new Set(changes)].join("; ")}`;
@@ -113,7 +115,7 @@ function unnamedConditions(pair: Pair): string[] {
 function sidesOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
   const changed = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
-  // Two protocols have different parameters anyway.
+  // When the protocols differ, ignore the parameters that only one of them has.
   const relevant = changed.filter(
     (name) =>
       a["protocol"] === b["protocol"] || CONDITIONS.includes(name) || (name in a && name in b),
@@ -127,6 +129,7 @@ function sidesOf(pair: Pair): string[] | undefined {
   return pair.map((run) => sideText(run, name));
 }
 
+/** A run's value of one setting, in words: "20 % loss", "fanout 3". */
 function sideText(run: Run, name: string): string {
   const value = settingsOf(run)[name];
   // A preset has its name as its title.

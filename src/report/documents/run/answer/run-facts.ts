@@ -46,8 +46,7 @@ export function isCutShort(run: Measured, name: string): boolean {
   if (lacks(run, name)) return true;
   if (isFlawless(run, name) || textOf(run.record, name).condition?.part === "first") return false;
   if (run.record.scenario.endless !== true) return !name.startsWith("timeTo");
-  // Work that is unfinished when a short trial ends looks like a fault.
-
+  // In a run of fixed duration, work that is still unfinished when a short trial ends looks like a fault.
   const isRate = textOf(run.record, name).unit === "per hour";
   return isFault(run, name) && !isRate && run.limit.tryMaxRounds !== undefined;
 }
@@ -104,7 +103,8 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     // A missing value counts against a run only if it had at least as much time as the other.
     const isFair = (valueless.limit?.at ?? Infinity) >= (other.limit?.at ?? (baseMean ?? runMean)!);
     const isSure = isFair && !lacks(other, name) && valueless.trials.length > 1;
-    return !isSure ? "undecided" : valueless === run ? "worse" : "better";
+    if (!isSure) return "undecided";
+    return valueless === run ? "worse" : "better";
   }
   const baseBound = unseenRate(base, name);
   const runBound = unseenRate(run, name);
@@ -126,8 +126,8 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   if (!areApart(base, run, name) || lowerEnd <= (baseBound ?? runBound ?? -Infinity))
     return "undecided";
   // The shorter time may be shorter only because the slow work never finished.
-  const isFlattered = unfinishedText(runMean < baseMean ? run : base, name) !== undefined;
-  if (better === undefined || isFlattered) return "changed";
+  const isBiased = unfinishedText(runMean < baseMean ? run : base, name) !== undefined;
+  if (better === undefined || isBiased) return "changed";
   const hasImproved = better === "higher" ? runMean > baseMean : runMean < baseMean;
   return hasImproved ? "better" : "worse";
 }
@@ -165,7 +165,10 @@ export function tileNames(runs: readonly Measured[], requested: readonly string[
   return names.filter((name) => kept.includes(name));
 }
 
-/** The facts of a run. Its goals come first, the missed ones before the others. */
+/**
+ * The facts of a run. Its goals come first, the missed ones before the others.
+ * @param of the label that tells which run the facts belong to
+ */
 export function factsOf(run: Measured, names: readonly string[], of?: string): Fact[] {
   const order = ["missed", "undecided", "met"];
   const goals = run.goals
@@ -218,11 +221,11 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
       meanOf(least, name)! > (meanOf(other, name) ?? Infinity) &&
       areApart(least, other, name);
     // Even a lower bound can prove that a run is slower.
-    const bound = isProvenLonger(base, run)
+    const lowerBoundVerdict = isProvenLonger(base, run)
       ? "better"
       : isProvenLonger(run, base)
         ? "worse"
         : undefined;
-    return { ...fact, before, verdict: bound ?? verdictOf(base, run, name) };
+    return { ...fact, before, verdict: lowerBoundVerdict ?? verdictOf(base, run, name) };
   });
 }

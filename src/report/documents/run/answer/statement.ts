@@ -25,7 +25,10 @@ export function isTooShort(run: Measured, name: string): boolean {
   return lacks(run, name) && run.limit?.tryMaxRounds !== undefined;
 }
 
-/** Whether the value of a measure would hide that nodes were not reached. "99 % know after 9 rounds" does not. */
+/**
+ * Whether stating only the main measure would hide the residue, the share of nodes that were not reached. A
+ * statement such as "99 % know after 9 rounds" gives the coverage, so it hides nothing.
+ */
 export function hidesResidue(run: Measured, names: readonly string[]): boolean {
   const [main = ""] = names;
   const statesCoverage = main.startsWith("timeTo") ? !lacks(run, main) : main === "coverage";
@@ -43,9 +46,9 @@ export function lackText(run: Measured, name: string): string {
   if (some === "") return phraseOf(run, name, true);
   if (!lacks(run, name) || run.record.status === "partial")
     return `${some}, ${phraseOf(run, name, true)}`;
-  const having = valueOf(run, name)!.count;
+  const trialsWithValue = valueOf(run, name)!.count;
   const all = run.trials.length;
-  return `in ${all - having} of ${all} trials, ${missingPhrase(run, textOf(run.record, name))}`;
+  return `in ${all - trialsWithValue} of ${all} trials, ${missingPhrase(run, textOf(run.record, name))}`;
 }
 
 /** Whether something that the run needed did not happen, although the trials were long enough. */
@@ -63,11 +66,11 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   const isAnswered = textOf(run.record, main).condition !== undefined && !lacks(run, main);
   if (isAnswered && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
     return phraseOf(run, main, true) + exceptionOf([run], names);
-  // "No new leader is elected" tells more than the share of nodes without all entries.
+  // If the main measure has no value, its reason ("No new leader is elected") says more than the residue would.
   const why = meanOf(run, main) === null ? absenceOf(run, main) : undefined;
   const mainExplainsItself =
     why === "interrupted" || (why !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
-  // A failover that fails matters more than the time in which the crash was noticed.
+  // A failure in any measure outranks the main one: a failed failover matters more than the detection time.
   const failed = names.find((each) => meanOf(run, each) === null && isFailure(run, each));
   const name = mainExplainsItself ? main : hidesResidue(run, names) ? "residue" : (failed ?? main);
   if (meanOf(run, name) === null || someTrials(run, name) !== "") return lackText(run, name);
@@ -100,8 +103,8 @@ export function isCut(run: Measured, names: readonly string[]): boolean {
 export function exceptionOf(runs: readonly Measured[], names: readonly string[]): string {
   if (runs.some((run) => isCut(run, names))) return CUT_SHORT;
   if (runs[0]!.isLate === true) return `, but ${LATE}`;
-  const [loss] = runs.flatMap((run) => stopsHoldingText(run, names[0] ?? "", false) || []);
-  if (loss !== undefined) return loss;
+  const [stopsHolding] = runs.flatMap((run) => stopsHoldingText(run, names[0] ?? "", false) || []);
+  if (stopsHolding !== undefined) return stopsHolding;
   const isHidden = names[0] !== "residue" && hidesResidue(runs[0]!, names);
   const hidden = isHidden
     ? phraseOf(runs[0]!, "residue")

@@ -1,4 +1,4 @@
-/** The report's text about the state of its runs. */
+/** The status line of a run report: how many runs are complete, and whether the two backends agree. */
 import type { RunRecord } from "../../../../records/run/record.js";
 import { plural } from "../../../format.js";
 import { isOfNodes, type Run } from "../runs.js";
@@ -9,10 +9,6 @@ import { stateOf } from "./goal-answer.js";
 export function statusText(runs: readonly Run[]): string {
   if (runs.length === 0) return "No run records were given. Create some with hearsay run demo.";
   const partial = runs.filter(({ record }) => record.status === "partial");
-  const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
-  const compared = runs.filter(
-    ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
-  );
   const missed = runs.filter((run) => stateOf(run) === "missed");
   const parts = [plural(runs.length, "run")];
   if (partial.length === 0) parts.push(runs.length === 1 ? "complete" : "all complete");
@@ -20,18 +16,25 @@ export function statusText(runs: readonly Run[]): string {
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);
   const caveat =
     partial.length === 0 ? "" : ". The results of an interrupted run are valid but incomplete";
-  const state =
-    differing.length > 0
-      ? `. WRONG OUTPUT: the backends' digests differ in ${names(differing)}`
-      : compared.length > 0
-        ? `. Both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`
-        : runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
-          ? ". Only one backend ran, so there was nothing to compare"
-          : "";
-  return `${parts.join(", ")}${caveat}${state}.`;
+  return `${parts.join(", ")}${caveat}${agreementText(runs)}.`;
 }
 
-/** Older records have "equal" even when only one backend ran. */
+/** Whether the backends' digests agree, as a sentence to append; "" if there is nothing to say. */
+function agreementText(runs: readonly Run[]): string {
+  const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
+  if (differing.length > 0)
+    return `. WRONG OUTPUT: the backends' digests differ in ${names(differing)}`;
+  const compared = runs.filter(
+    ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
+  );
+  if (compared.length > 0)
+    return `. Both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`;
+  return runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
+    ? ". Only one backend ran, so there was nothing to compare"
+    : "";
+}
+
+/** Whether both backends ran. `digestsEqual` cannot tell: older records set it even when only one backend ran. */
 export function hasBothBackends({ arms: variants }: Pick<RunRecord, "arms">): boolean {
   return variants.filter(({ trials }) => trials.length > 0).length > 1;
 }

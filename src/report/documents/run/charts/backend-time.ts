@@ -6,6 +6,7 @@ import type { ChartWithTable } from "../../../chart.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { variantOf, type Run } from "../runs.js";
 
+/** Per chart: the metric, its number format, the chart's ID and its title. */
 const CHARTS = [
   ["nsPerNodeRound", "nanoseconds", "time-per-node", "Time per node per round"],
   ["elapsedMs", "duration", "time-per-trial", "Time per trial"],

@@ -7,17 +7,18 @@ import { comparableCosts, type Run } from "../runs.js";
 import { meanOf } from "../values.js";
 
 /** true for runs with a fixed duration. Only their rates are comparable. */
-function lastsSetTime({ record: { scenario }, trials }: Run): boolean {
+function hasFixedDuration({ record: { scenario }, trials }: Run): boolean {
   if (scenario.clock.kind !== "event" || trials.length === 0) return false;
   return scenario.endless === true || trials.every(({ stopped }) => stopped === "round-limit");
 }
 
 export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const isTimed =
-    runs.some(lastsSetTime) && runs.every(({ record }) => record.scenario.clock.kind === "event");
-  const per = isTimed ? "per node per second" : "per node";
+  const showsRate =
+    runs.some(hasFixedDuration) &&
+    runs.every(({ record }) => record.scenario.clock.kind === "event");
+  const per = showsRate ? "per node per second" : "per node";
   const rows = runs.flatMap((run) => {
-    const value = meanOf(run, isTimed ? "bytesPerNodeSecond" : "bytesPerNode");
+    const value = meanOf(run, showsRate ? "bytesPerNodeSecond" : "bytesPerNode");
     return value === null ? [] : [{ run, label: run.label, value }];
   });
   if (rows.length === 0) return undefined;

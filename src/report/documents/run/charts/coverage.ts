@@ -10,19 +10,19 @@ import { meanOf } from "../values.js";
 import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
 export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
-  const own = finishedRuns(runs, clock);
-  if (own.length === 0) return undefined;
-  const series: LineSeries[] = own.map((run) => ({
+  const finished = finishedRuns(runs, clock);
+  if (finished.length === 0) return undefined;
+  const series: LineSeries[] = finished.map((run) => ({
     label: run.label,
     style: run.index,
     ...seriesCurve(run.trials),
   }));
   const isRound = clock === "round";
-  const { covered, reached } = reachWords(own);
-  return timeChart(own, clock, series, {
+  const { covered, reached } = reachWords(finished);
+  return timeChart(finished, clock, series, {
     id: `coverage-${clock}`,
     title: `${reached}, by ${isRound ? "round" : "simulated time"}`,
-    summary: coverageSummary(own, clock),
+    summary: coverageSummary(finished, clock),
     y: shareAxis(covered),
   });
 }

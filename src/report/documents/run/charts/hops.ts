@@ -59,30 +59,30 @@ function chartOf(
   runs: readonly Run[],
   { id, title, x, y, histogram }: Distribution,
 ): ChartWithTable | undefined {
-  const own = runs.flatMap((run) => {
+  const plotted = runs.flatMap((run) => {
     const counts = histogram(run) ?? [];
     const total = sum(counts);
     if (total === 0) return [];
     const shares = counts.map((count) => count / total);
     return { run, shares, mean: sum(shares.map((share, value) => share * value)) };
   });
-  if (own.length === 0) return undefined;
+  if (plotted.length === 0) return undefined;
   // The chart ends one step after the largest value.
-  const end = Math.max(...own.map(({ shares }) => shares.findLastIndex(Boolean))) + 2;
-  const series = own.map(({ run, shares }): LineSeries => {
+  const end = Math.max(...plotted.map(({ shares }) => shares.findLastIndex(Boolean))) + 2;
+  const series = plotted.map(({ run, shares }): LineSeries => {
     const points = shares
       .slice(0, end)
       .map((share, value) => [value, roundForPlot(share)] as const);
     return { label: run.label, style: run.index, points };
   });
-  const sorted = own.toSorted((a, b) => a.mean - b.mean);
+  const sorted = plotted.toSorted((a, b) => a.mean - b.mean);
   const [least, most] = [sorted[0]!, sorted.at(-1)!].map(
     ({ run, mean }) => `${trimmed(mean)} (${quoted(run.label)})`,
   );
-  const amount = own.length === 1 ? trimmed(own[0]!.mean) : `between ${least} and ${most}`;
+  const amount = plotted.length === 1 ? trimmed(plotted[0]!.mean) : `between ${least} and ${most}`;
   const summary = `The mean number of ${x} is ${amount}.`;
   const axes = { x: zeroAxis(x, "count"), y: zeroAxis(y, "percent") };
-  const shown = own.map(({ run }) => run);
+  const shown = plotted.map(({ run }) => run);
   return withTable(
     highlightFewLines({ id, title, summary, kind: "lines", ...axes, series }, shown),
   );

@@ -14,19 +14,19 @@ const SKEW = 50;
  * depend on the bin width, and its log axis shows the tail.
  */
 export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const own = runs.flatMap((run) => {
+  const plotted = runs.flatMap((run) => {
     const load = run.record.observed?.load;
     return load === undefined || load.bins.length === 0 ? [] : [{ run, load }];
   });
-  if (own.length === 0) return undefined;
+  if (plotted.length === 0) return undefined;
   // If a few hubs do most of the work, only a log axis can show both them and the other nodes.
-  const isSkewed = own.some(({ load }) => load.max > SKEW * Math.max(1, load.p50));
-  const series: LineSeries[] = own.map(({ run, load: { edges, bins } }) => ({
+  const isSkewed = plotted.some(({ load }) => load.max > SKEW * Math.max(1, load.p50));
+  const series: LineSeries[] = plotted.map(({ run, load: { edges, bins } }) => ({
     label: run.label,
     style: run.index,
     points: atLeast(edges, bins).filter(([x]) => !isSkewed || x > 0),
   }));
-  const heaviest = own.reduce((a, b) => (b.load.max > a.load.max ? b : a));
+  const heaviest = plotted.reduce((a, b) => (b.load.max > a.load.max ? b : a));
   const count = (value: number): string => formatValue(value, "count");
   const model: LinesModel = {
     id: "load",
@@ -41,13 +41,13 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
     y: { label: "share of nodes with at least that load", format: "percent", scale: "log" },
     series,
   };
-  const shown = own.map(({ run }) => run);
+  const shown = plotted.map(({ run }) => run);
   return {
     model: highlightFewLines(model, shown),
     table: {
       caption: "Messages sent and received per node over one traced trial",
       columns: figureColumns("Run", "Mean", "p50", "p99", "Max"),
-      rows: own.map(({ run, load }) => [
+      rows: plotted.map(({ run, load }) => [
         run.label,
         formatValue(load.mean, "number"),
         ...[load.p50, load.p99, load.max].map(count),
@@ -56,6 +56,7 @@ export function loadChart(runs: readonly Run[]): ChartWithTable | undefined {
   };
 }
 
+/** For each bin of the histogram: its lower edge, and the share of nodes in that bin or above. */
 function atLeast(edges: readonly number[], bins: readonly number[]): [number, number][] {
   const nodes = sum(bins);
   const points: [number, number][] = [];

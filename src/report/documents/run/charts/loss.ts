@@ -10,6 +10,7 @@ import type { Run } from "../runs.js";
 import { lacks, meanOf, textOf } from "../values.js";
 import type { Clock } from "./over-time.js";
 
+/** Per chart: a part of its ID, the measure that it plots, and its title. */
 const CHARTS = [
   ["time", "timeTo100", "Time by loss rate"],
   ["copies", "messagesPerNode", "Messages by loss rate"],
@@ -21,27 +22,27 @@ const meanOfAllTrials = (run: Run, name: string): number | null =>
   lacks(run, name) ? null : meanOf(run, name);
 
 export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTable[] {
-  const found = sweeps.filter(
+  const lossSweeps = sweeps.filter(
     ({ field, runs }) =>
       field === "network.lossRatio" && runs[0]!.record.scenario.clock.kind === clock,
   );
   return CHARTS.flatMap(([id, name, title]) => {
-    const series = found.flatMap(({ field, label, runs }, style) => {
+    const series = lossSweeps.flatMap(({ field, label, runs }, style) => {
       const points = pointsAlong({ field }, runs, (run) => meanOfAllTrials(run, name));
       // There is nothing to plot if the value is 0 at every rate.
       return points.every(([, value]) => value === 0) ? [] : [{ label, style, points }];
     });
     if (series.length === 0) return [];
-    const { label, format } = axisOf(textOf(found[0]!.runs[0]!.record, name));
+    const { label, format } = axisOf(textOf(lossSweeps[0]!.runs[0]!.record, name));
     const axes = { x: zeroAxis("share of messages lost", "percent"), y: zeroAxis(label, format) };
-    const summary = lossSummary(found, name);
+    const summary = lossSummary(lossSweeps, name);
     return withTable({ id: `loss-${id}-${clock}`, title, summary, kind: "lines", ...axes, series });
   });
 }
 
 /** Compares the largest loss rate of each line with its smallest, which is 0 if the suite has such a run. */
-function lossSummary(found: readonly Sweep[], name: string): string {
-  const texts = found.flatMap(({ label, runs }) => {
+function lossSummary(lossSweeps: readonly Sweep[], name: string): string {
+  const texts = lossSweeps.flatMap(({ label, runs }) => {
     const [from = null, to = null] = [runs[0]!, runs.at(-1)!].map((run) =>
       meanOfAllTrials(run, name),
     );

@@ -48,6 +48,7 @@ const SETTLED = 1.3;
 
 /** Trims the flat tail after the last change or fault, so that the interesting part fills the chart. */
 export function untilSettled(series: readonly LineSeries[], runs: readonly Run[]): LineSeries[] {
+  // A row is [time, ...values]. Returns the time of the last row whose values differ from the previous row's.
   const lastChange = (rows: readonly (readonly number[])[] = []): number =>
     rows.findLast(
       (row, at) => at > 0 && row.slice(1).join() !== rows[at - 1]!.slice(1).join(),

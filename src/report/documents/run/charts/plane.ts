@@ -20,7 +20,7 @@ import {
 
 /** With fewer runs, a chart with one row per run is clearer. */
 export const POINTS_MIN = 4;
-/** More points get small marks without names. */
+/** A chart with more points than this draws small marks without labels. */
 const NAMED_MAX = 24;
 /** Padding around the "no value" position, as a share of the axis. Roughly the width of that label. */
 const GUTTER = 0.08;
@@ -140,6 +140,7 @@ function yAxis(runs: readonly Measured[], measure: Measure): Axis {
 function ringsOf(runs: readonly Measured[], fault: string | undefined): number[] {
   const amounts = runs.map((run) => {
     if (fault === undefined || isFlawless(run, fault)) return 0;
+    // The fault-free value: 1 for a measure where higher is better, otherwise 0.
     const best = Number(textOf(run.record, fault).better === "higher");
     return Math.log1p(Math.abs(best - (meanOf(run, fault) ?? best)));
   });

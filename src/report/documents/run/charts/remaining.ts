@@ -9,8 +9,8 @@ import { lacks, meanOf } from "../values.js";
 import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
 export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
-  const own = finishedRuns(runs, clock);
-  const series = own.map((run): LineSeries => {
+  const finished = finishedRuns(runs, clock);
+  const series = finished.map((run): LineSeries => {
     const { points, band } = remainingCurve(run.trials);
     // A log axis cannot show 0: the line ends with the last uninformed node.
     return {
@@ -23,11 +23,11 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
   const shares = series.flatMap(({ points }) => points.map(([, share]) => share));
   if (shares.length === 0 || Math.min(...shares) > 0.5) return undefined;
   const isRound = clock === "round";
-  const { left, uncovered } = reachWords(own);
-  return timeChart(own, clock, series, {
+  const { left, uncovered } = reachWords(finished);
+  return timeChart(finished, clock, series, {
     id: `remaining-${clock}`,
     title: `${left}, by ${isRound ? "round" : "simulated time"}`,
-    summary: remainingSummary(own, clock),
+    summary: remainingSummary(finished, clock),
     y: { ...logAxis(uncovered, "percent", shares), max: 1 },
   });
 }

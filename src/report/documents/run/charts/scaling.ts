@@ -13,7 +13,7 @@ import { timeOf } from "./backend-time.js";
 
 const BACKENDS = ["wasm", "ts"] as const;
 
-/** A smaller rise does not count as a step. */
+/** The summary reports a rise between two sizes only if the time grows by at least this factor. */
 const GROWTH_MIN = 1.1;
 
 type Backend = (typeof BACKENDS)[number];
@@ -35,22 +35,22 @@ interface Curve {
 }
 
 /**
- * @param sweeps the sweeps over nodes
- * @returns undefined if none has two timed sizes
+ * @param sweeps only those that vary the number of nodes are used
+ * @returns undefined if no sweep has timings for two sizes
  */
 export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
-  const own = sweeps.filter(({ field }) => field === "nodes");
-  const curves = own.flatMap((sweep) =>
+  const sizeSweeps = sweeps.filter(({ field }) => field === "nodes");
+  const curves = sizeSweeps.flatMap((sweep) =>
     BACKENDS.flatMap((backend) => {
       const name = BACKEND_LOOKS[backend].label;
       const points = sweep.runs.flatMap((run) => pointOf(run, backend) ?? []);
-      const label = own.length === 1 ? name : `${sweep.label}, ${name}`;
+      const label = sizeSweeps.length === 1 ? name : `${sweep.label}, ${name}`;
       return new Set(points.map(({ nodes }) => nodes)).size < 2 ? [] : [{ label, backend, points }];
     }),
   );
   if (curves.length === 0) return undefined;
   const series = curves.map((curve, index) =>
-    lineOf(curve, own.length === 1 ? BACKEND_LOOKS[curve.backend].style : index),
+    lineOf(curve, sizeSweeps.length === 1 ? BACKEND_LOOKS[curve.backend].style : index),
   );
   const sizes = curves.flatMap(({ points }) => points.map(({ nodes }) => nodes));
   const times = curves.flatMap(({ points }) => points.flatMap(({ low, high }) => [low, high]));

@@ -34,6 +34,8 @@ export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined
     "slowAlarmsPerNodeHour",
     "flapsPerNodeHour",
   ];
-  const own = runs.filter((run) => detects(run) && run.record.scenario.clock.kind === "event");
-  return planeChart(own, { id: "detectors", names });
+  const detectors = runs.filter(
+    (run) => detects(run) && run.record.scenario.clock.kind === "event",
+  );
+  return planeChart(detectors, { id: "detectors", names });
 }

@@ -7,16 +7,16 @@ import { quoted, type Run } from "../runs.js";
 import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
 export function trafficChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
-  const own = finishedRuns(runs, clock);
-  if (own.length === 0) return undefined;
+  const finished = finishedRuns(runs, clock);
+  if (finished.length === 0) return undefined;
   const isRound = clock === "round";
-  const series: LineSeries[] = own.map((run) => ({
+  const series: LineSeries[] = finished.map((run) => ({
     label: run.label,
     style: run.index,
     ...trafficCurve(run.trials, { nodes: run.record.scenario.nodes, perSecond: !isRound }),
   }));
   const unit = `per node per ${isRound ? "round" : "second"}`;
-  return timeChart(own, clock, series, {
+  return timeChart(finished, clock, series, {
     id: `traffic-${clock}`,
     title: `Rumor messages, by ${isRound ? "round" : "simulated time"}`,
     summary: trafficSummary(series, isRound),

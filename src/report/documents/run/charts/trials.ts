@@ -7,7 +7,7 @@ import { axisOf, headOf, unitText } from "../../../measure-words.js";
 import { figureColumns } from "../../../table.js";
 import type { Run } from "../runs.js";
 
-/** More trials get small marks. */
+/** A chart with more trials than this draws small marks. */
 const LARGE_MAX = 60;
 
 export function trialsChart({ record, trials }: Run, name: string): ChartWithTable | undefined {

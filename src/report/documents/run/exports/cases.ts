@@ -15,20 +15,17 @@ export function runCases(runs: readonly Run[]): JunitCase[] {
         : missed.map(({ text }) => `missed: ${text}`).join("; ");
     const open = goals.filter(({ state }) => state === "undecided");
     const isPartial = status === "partial";
-    const [outcome, message] =
-      failure !== ""
-        ? (["failure", failure] as const)
-        : isPartial
-          ? (["error", "interrupted: trials are missing"] as const)
-          : open.length > 0
-            ? (["skipped", `undecided: ${open.map(({ text }) => text).join("; ")}`] as const)
-            : (["passed", ""] as const);
-    return {
+    const caseWith = (outcome: JunitCase["outcome"], message: string): JunitCase => ({
       suite: scenario.protocol,
       name: label,
       seconds: sum(ms) / 1000,
       outcome,
       message,
-    };
+    });
+    if (failure !== "") return caseWith("failure", failure);
+    if (isPartial) return caseWith("error", "interrupted: trials are missing");
+    if (open.length > 0)
+      return caseWith("skipped", `undecided: ${open.map(({ text }) => text).join("; ")}`);
+    return caseWith("passed", "");
   });
 }

@@ -24,9 +24,9 @@ export function eventsIn(runs: readonly Measured[]): Events {
   if (alike.length === 0) return { text: "" };
   const faults = alike.map((group): Shade => {
     const { fault, run } = group[0]!;
-    const having = new Set(group.map((each) => each.run)).size;
-    if (fault.name === "" || having === runs.length) return fault;
-    const where = having === 1 ? quoted(run.label) : `${having} of ${runs.length} runs`;
+    const affectedRuns = new Set(group.map((each) => each.run)).size;
+    if (fault.name === "" || affectedRuns === runs.length) return fault;
+    const where = affectedRuns === 1 ? quoted(run.label) : `${affectedRuns} of ${runs.length} runs`;
     return { ...fault, name: `${fault.name}, in ${where}` };
   });
   const named = faults.filter(({ name }) => name !== "");

@@ -4,16 +4,16 @@ import { timeToName } from "../../../../simulator/metrics/coverage.js";
 import { meanOf, type Measured } from "../values.js";
 
 /** With more lines than this a reader cannot distinguish them. */
-const CROWD = 8;
+const LINES_MAX = 8;
 /** The number of labels that fit beside their lines. */
-const FOCUS = 6;
+const HIGHLIGHTED_LINES = 6;
 
 /**
  * Puts the highlighted lines first, greys out the others, and notes this in the summary.
  * @param runs the runs that the lines represent
  */
 export function highlightFewLines(model: LinesModel, runs: readonly Measured[]): LinesModel {
-  if (runs.length <= CROWD) return model;
+  if (runs.length <= LINES_MAX) return model;
   const { series, summary } = model;
   const focus = focusOf(runs);
   const chosen = focus.flatMap((label, style) => {
@@ -35,7 +35,10 @@ function focusOf(runs: readonly Measured[]): string[] {
       at: meanOf(run, timeToName(run.record.scenario.clock.kind, 99)) ?? Infinity,
     }))
     .sort((a, b) => (a.at === b.at ? 0 : a.at - b.at));
-  const step = (ranked.length - 1) / (FOCUS - 1);
-  const chosen = Array.from({ length: FOCUS }, (_, index) => ranked[Math.round(index * step)]!);
+  const step = (ranked.length - 1) / (HIGHLIGHTED_LINES - 1);
+  const chosen = Array.from(
+    { length: HIGHLIGHTED_LINES },
+    (_, index) => ranked[Math.round(index * step)]!,
+  );
   return [...new Set(chosen.map(({ label }) => label))];
 }

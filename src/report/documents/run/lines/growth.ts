@@ -37,14 +37,14 @@ const PERCENTS = [100, 99.9, 99] as const;
 
 /** Fits a line per cluster-size sweep. Uses the coverage level that yields the most lines, preferring higher levels. */
 export function growthOf(sweeps: readonly Sweep[], clock: "round" | "event"): Growth[] {
-  const own = sweeps.filter(
+  const sizeSweeps = sweeps.filter(
     ({ field, runs }) => field === "nodes" && runs[0]!.record.scenario.clock.kind === clock,
   );
-  const found = PERCENTS.map((percent) =>
-    own.flatMap((sweep, style) => fitGrowth(sweep, { style, clock, percent }) ?? []),
+  const fitsByLevel = PERCENTS.map((percent) =>
+    sizeSweeps.flatMap((sweep, style) => fitGrowth(sweep, { style, clock, percent }) ?? []),
   );
-  const most = Math.max(...found.map(({ length }) => length));
-  return found.find(({ length }) => length === most) ?? [];
+  const most = Math.max(...fitsByLevel.map(({ length }) => length));
+  return fitsByLevel.find(({ length }) => length === most) ?? [];
 }
 
 function fitGrowth(

@@ -44,6 +44,6 @@ export function knownRounds(scenario: ScenarioRecord): KnownRounds | undefined {
   const { fanout, activeRounds = 0, fanoutMean = 0 } = parameters;
   const isPlain = fanout === 1 && activeRounds === 0 && fanoutMean === 0;
   const { topology, lossRatio = 0 } = network;
-  const isFree = topology === "complete" && lossRatio === 0 && clock.kind === "round";
-  return isPlain && isFree && Object.hasOwn(KNOWN, protocol) ? KNOWN[protocol] : undefined;
+  const isIdealNetwork = topology === "complete" && lossRatio === 0 && clock.kind === "round";
+  return isPlain && isIdealNetwork && Object.hasOwn(KNOWN, protocol) ? KNOWN[protocol] : undefined;
 }

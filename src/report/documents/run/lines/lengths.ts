@@ -9,11 +9,11 @@ const LENGTH_RATIO_MAX = 10;
 
 /** Groups the runs that use this clock, shortest group first. Runs keep their order within a group. */
 export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[] {
-  const own = finishedRuns(runs, clock);
-  const ends = new Map(own.map((run) => [run, endOf(run)]));
+  const finished = finishedRuns(runs, clock);
+  const ends = new Map(finished.map((run) => [run, endOf(run)]));
   const groups: Run[][] = [];
   let shortest = 0;
-  for (const run of own.toSorted((a, b) => ends.get(a)! - ends.get(b)!)) {
+  for (const run of finished.toSorted((a, b) => ends.get(a)! - ends.get(b)!)) {
     const end = ends.get(run)!;
     if (groups.length === 0 || end > LENGTH_RATIO_MAX * shortest) {
       groups.push([]);
@@ -21,7 +21,7 @@ export function byLength(runs: readonly Run[], clock: Clock): (readonly Run[])[]
     }
     groups.at(-1)!.push(run);
   }
-  return groups.map((group) => own.filter((run) => group.includes(run)));
+  return groups.map((group) => finished.filter((run) => group.includes(run)));
 }
 
 function endOf({ trials }: Run): number {

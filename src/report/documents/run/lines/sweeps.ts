@@ -22,9 +22,9 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
   const fields = new Set(all.flatMap(({ settings }) => [...settings.keys()]));
   const settings = [...fields].filter((field) => field !== "seed").map((field) => ({ field }));
   const sweeps = settings.flatMap((along) => {
-    const having = all.filter((run) => typeof run.settings.get(along.field) === "number");
+    const withSetting = all.filter((run) => typeof run.settings.get(along.field) === "number");
     const others = settings.filter((setting) => setting !== along);
-    return groupedBy(others, having)
+    return groupedBy(others, withSetting)
       .filter((line) => groupedBy([along], line).length >= valuesMin)
       .map((line) => ({ ...along, runs: inOrder(along, line) }));
   });

@@ -31,7 +31,7 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
     throw new InputError(`${field}.lost must contain ${nodes} bytes, got ${lost.length}`);
   }
   const cut = new Array<number>(steps + 1).fill(0);
-  // Partitions may overlap, and a node counts once.
+  // Partitions may overlap. To count each node once, track per step the end of the node range counted so far.
   const countedEnd = new Array<number>(steps + 1).fill(0);
   for (const { first, end, from, until } of losses.cuts.toSorted((a, b) => a.first - b.first)) {
     if (first > end || end > nodes || until > steps + 1) {

@@ -25,6 +25,10 @@ export function networkSection(runs: readonly Run[]): Section[] {
   return section("network", ["Network", "The network"], [{ kind: "html", html }]);
 }
 
+/**
+ * @param links a flat list with two node IDs per link
+ * @param informed per node, 1 plus the step at which it was informed, or 0 if it never was
+ */
 function drawing(links: readonly number[], informed: readonly number[], text: string): string {
   const last = informed.reduce((max, step) => Math.max(max, step), 1);
   const places = informed.map((_, node) => {
@@ -42,6 +46,6 @@ function drawing(links: readonly number[], informed: readonly number[], text: st
     const name = step === 0 ? `node ${node}: never` : `node ${node}: step ${step - 1}`;
     return `<circle cx="${x}" cy="${y}" r="${radius}" fill-opacity="${shade.toFixed(2)}"><title>${name}</title></circle>`;
   });
-  const many = links.length > 600 ? 0.2 : 0.45;
-  return `<svg viewBox="0 0 ${SIZE} ${SIZE}" role="img" aria-label="${escape(text)}"><path d="${lines.join("")}" fill="none" stroke="currentColor" stroke-opacity="${many}"/><g fill="currentColor" stroke="currentColor">${dots.join("")}</g></svg>`;
+  const linkOpacity = links.length > 600 ? 0.2 : 0.45;
+  return `<svg viewBox="0 0 ${SIZE} ${SIZE}" role="img" aria-label="${escape(text)}"><path d="${lines.join("")}" fill="none" stroke="currentColor" stroke-opacity="${linkOpacity}"/><g fill="currentColor" stroke="currentColor">${dots.join("")}</g></svg>`;
 }

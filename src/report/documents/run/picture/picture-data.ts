@@ -79,11 +79,13 @@ function checkPlaces(run: Run, { places, nodes }: Picture): void {
   const field = `observed.picture of ${run.label}.places`;
   const bytes = unpack(field, places, PLACE_BYTES * nodes);
   const count = bytes.length / PLACE_BYTES;
-  let held = 0;
-  for (let place = 0; place < Math.floor(count); place++) held += bytes.readUInt32LE(4 * place);
-  if (!Number.isInteger(count) || held !== nodes) {
+  // The data starts with the node counts of all places, as one u32 each.
+  let placedNodes = 0;
+  for (let place = 0; place < Math.floor(count); place++)
+    placedNodes += bytes.readUInt32LE(4 * place);
+  if (!Number.isInteger(count) || placedNodes !== nodes) {
     throw new InputError(
-      `${field} must consist of 8-byte entries whose node counts add up to ${nodes}, got ${held}`,
+      `${field} must consist of 8-byte entries whose node counts add up to ${nodes}, got ${placedNodes}`,
     );
   }
 }

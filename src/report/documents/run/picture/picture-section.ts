@@ -43,7 +43,7 @@ export function pictureMarkup({ shown, leftOut }: Pictures, isFirst = false): st
 <div class="picture-frames">
 <div class="picture-frame"><canvas id="picture-canvas" width="1000" height="1000" role="img" aria-label="${escape(pictureSummary(first))}" aria-details="picture-table-${first.run.index}"></canvas>
 <p class="picture-legend" id="picture-legend"></p></div>
-${SECOND}
+${LOSS_PICTURE}
 </div>
 ${CONTROLS}
 </div>
@@ -52,7 +52,7 @@ ${CONTROLS}
 ${shown.map(pictureDetails).join("\n")}
 <details class="data"><summary>How to read the picture</summary>
 <p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor arrived early, dark when it arrived late. The bars under it count the nodes that each step informs.</p>
-${hasPlaces ? PLACES : `<p class="note">The nodes are ordered by ID. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
+${hasPlaces ? LAYOUT_NOTES : `<p class="note">The nodes are ordered by ID. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
 </details>
 <button type="button" class="live-only" id="picture-save">Save as PNG</button> <button type="button" class="live-only" id="losses-save">Save the second picture</button>
 ${omitted}
@@ -61,11 +61,11 @@ ${omitted}
 }
 
 /** Notes for runs whose nodes have places, one for each layout. */
-const PLACES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel, which shows their median (the second picture shows the worst).</p>
+const LAYOUT_NOTES = `<p class="note map-note">Each city, with the towns around it, is a disc of its nodes. The first informed nodes are in the middle, so a lighter city was informed earlier. With more than 100,000 nodes several nodes share a pixel, which shows their median (the second picture shows the worst).</p>
 <p class="note plain-note">The nodes follow a Hilbert curve: neighbours on the map are neighbours here. In each city the first informed nodes come first.</p>`;
 
 /** The picture of outages and losses. It shares the main picture's slider. */
-const SECOND = `<div class="picture-second"><canvas id="losses-canvas" width="1000" height="1000" role="img" aria-label="Nodes that were down, cut off or never informed, at the time shown"></canvas>
+const LOSS_PICTURE = `<div class="picture-second"><canvas id="losses-canvas" width="1000" height="1000" role="img" aria-label="Nodes that were down, cut off or never informed, at the time shown"></canvas>
 <ul class="picture-legend" id="losses-legend"></ul></div>`;
 
 /** The play button, and a time slider overlaid on the histogram of steps. */
@@ -90,16 +90,16 @@ function pictureSummary({ run, picture, stepCounts }: RunPicture): string {
   const { nodes, stepUnit } = picture;
   const missed = stepCounts[0]!;
   let informed = 0;
-  let half = 0;
-  for (let step = 1; step < stepCounts.length && half === 0; step++) {
+  let halfStep = 0;
+  for (let step = 1; step < stepCounts.length && halfStep === 0; step++) {
     informed += stepCounts[step]!;
-    if (informed * 2 >= nodes) half = step;
+    if (informed * 2 >= nodes) halfStep = step;
   }
   const last = stepCounts.findLastIndex((count, step) => step > 0 && count > 0);
   const by =
-    half === 0
+    halfStep === 0
       ? "fewer than half were informed"
-      : `half were informed by ${stepText(half, stepUnit)}`;
+      : `half were informed by ${stepText(halfStep, stepUnit)}`;
   const end = last < 1 ? "" : `, the last by ${stepText(last, stepUnit)}`;
   const rest = missed === 0 ? "none was missed" : `${formatCount(missed)} were never informed`;
   return `${run.label}, ${formatCount(nodes)} nodes: ${by}${end}; ${rest}.`;
@@ -135,21 +135,21 @@ function pictureTable({
   const stride = Math.ceil(steps / TABLE_ROWS);
   const rows: string[][] = [];
   let informed = 0;
-  let fresh = 0;
+  let newlyInformed = 0;
   for (let step = 1; step <= steps; step++) {
     informed += stepCounts[step]!;
-    fresh += stepCounts[step]!;
+    newlyInformed += stepCounts[step]!;
     if (step > 1 && step < steps && (step - 1) % stride !== 0) continue;
     rows.push([
       stepText(step, stepUnit),
-      formatCount(fresh),
+      formatCount(newlyInformed),
       formatCount(informed),
       formatValue(informed / nodes, "percent"),
       ...(lossCounts === undefined
         ? []
         : [formatCount(lossCounts.down[step]!), formatCount(lossCounts.cut[step]!)]),
     ]);
-    fresh = 0;
+    newlyInformed = 0;
   }
   const lossColumns = lossCounts === undefined ? [] : ["Down", "Cut off"];
   rows.push(["never", formatCount(stepCounts[0]!), "–", "–", ...lossColumns.map(() => "–")]);

@@ -7,7 +7,10 @@ import { wordingNotes } from "./wording.js";
 
 type Condition = NonNullable<Measure["condition"]>;
 
-/** `falseAtEnd` counts trials in which a condition held but is false at the end. `isLost`: it stopped holding in some trial. */
+/**
+ * How a condition fared over the trials. `falseAtEnd` counts the trials in which it held once but is false at the
+ * end. `isLost` is true if it stopped holding in any trial. `lasting` names the measure of when it holds for good.
+ */
 function courseOf(run: Measured, { name }: Condition) {
   const { lasting, lost } = conditionNames(name);
   const reached = valueOf(run, name)?.count ?? 0;
@@ -32,8 +35,10 @@ export function isRepetition(run: Measured, name: string): boolean {
   if (condition.part !== "first") return !courseOf(run, condition).isLost;
   // With `sameAs`, the time at which it first holds is reported under two names.
   return (run.record.scenario.answer ?? []).some((other) => {
-    const own = textOf(run.record, other).condition;
-    return other !== name && own?.part === "first" && own.name === condition.name;
+    const otherCondition = textOf(run.record, other).condition;
+    return (
+      other !== name && otherCondition?.part === "first" && otherCondition.name === condition.name
+    );
   });
 }
 

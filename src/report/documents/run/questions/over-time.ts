@@ -15,6 +15,7 @@ const LINES_MAX = 40;
 /** A gauge that falls or grows by more than this factor is exponential, and gets a log axis. */
 const EXPONENTIAL = 1000;
 
+/** The course of one measure over time, in one run. */
 export interface Course<T extends Measured> {
   readonly run: T;
   readonly curve: TimeCurve;

@@ -10,12 +10,14 @@ export interface ReachWords {
   /** The titles of their charts. */
   readonly reached: string;
   readonly left: string;
-  /** The section, and the table of times. */
+  /** The title of the section, followed by the wording of its table of times. */
   readonly section: string;
   readonly otherTimes: string;
   readonly until: string;
   readonly atEnd: string;
+  /** The chart summary if no run reached this share of its nodes. */
   readonly noneHas: (share: string) => string;
+  /** Completes the sentence "On average, … between round 9 and round 12". */
   readonly between: string;
 }
 
@@ -34,8 +36,9 @@ const OF_RUMOR: ReachWords = {
 
 /** Falls back to neutral wording if the runs define coverage differently. */
 export function reachWords(runs: readonly Measured[]): ReachWords {
-  const isOwn = ({ record }: Measured): boolean => Object.hasOwn(record.measures ?? {}, "coverage");
-  if (!runs.some(isOwn)) return OF_RUMOR;
+  const definesCoverage = ({ record }: Measured): boolean =>
+    Object.hasOwn(record.measures ?? {}, "coverage");
+  if (!runs.some(definesCoverage)) return OF_RUMOR;
   const sharedLabel = (name: string): string | undefined => {
     const [label, ...others] = new Set(runs.map(({ record }) => labelOf(textOf(record, name))));
     return others.length === 0 ? label : undefined;

@@ -11,8 +11,8 @@ export function isBorrowed({ name, condition }: Measure): boolean {
 function wordingOf({ record }: Measured, name: string): string {
   const measure = textOf(record, name);
   const { meaning, condition, isDeclared } = measure;
-  const isOwn = condition === undefined ? isDeclared === true : !isBorrowed(measure);
-  return isOwn ? `${meaning.trim().toLowerCase()} ${condition?.share ?? ""}` : "";
+  const isUserDefined = condition === undefined ? isDeclared === true : !isBorrowed(measure);
+  return isUserDefined ? `${meaning.trim().toLowerCase()} ${condition?.share ?? ""}` : "";
 }
 
 /** Equal for runs whose values of a measure can be compared, or share an axis. */
@@ -38,8 +38,8 @@ export function measureColumns<T extends Measured>(
   names: readonly string[],
 ): MeasureColumn<T>[] {
   return names.flatMap((name) => {
-    const having = runs.filter((run) => valueOf(run, name) !== undefined);
-    const groups = Map.groupBy(having, (run) => wordingOf(run, name));
+    const runsWithMeasure = runs.filter((run) => valueOf(run, name) !== undefined);
+    const groups = Map.groupBy(runsWithMeasure, (run) => wordingOf(run, name));
     return [...groups].map(([words, [first]]) => ({
       name,
       measure: textOf(first!.record, name),

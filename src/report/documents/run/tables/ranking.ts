@@ -22,10 +22,10 @@ import {
 
 /** The measures of the first table: those of the answers and of the goals. */
 export function firstNames(runs: readonly Run[]): string[] {
-  const own = runs.flatMap(answerNames);
+  const headlineNames = runs.flatMap(answerNames);
   const goals = runs.flatMap((run) => run.goals.map(({ measure }) => measure));
-  return [...new Set([...own, ...comparedNames(runs, own), ...goals])].filter((name) =>
-    runs.some((run) => valueOf(run, name) !== undefined),
+  return [...new Set([...headlineNames, ...comparedNames(runs, headlineNames), ...goals])].filter(
+    (name) => runs.some((run) => valueOf(run, name) !== undefined),
   );
 }
 

@@ -27,16 +27,16 @@ export function spreadTable(
   clock: "round" | "event",
   shown: readonly string[] = [],
 ): Table {
-  const own = runs.filter(({ record }) => record.scenario.clock.kind === clock);
+  const clockRuns = runs.filter(({ record }) => record.scenario.clock.kind === clock);
   const percents = COVERAGE_PERCENTS.filter(
     (percent) =>
       !shown.includes(`timeTo${percent}`) &&
-      own.some((run) => valueOf(run, timeToName(clock, percent)) !== undefined),
+      clockRuns.some((run) => valueOf(run, timeToName(clock, percent)) !== undefined),
   );
   const format = clock === "round" ? "number" : "duration";
   const unit = clock === "round" ? "Rounds" : "Simulated time";
-  const { until, atEnd } = reachWords(own);
-  return tableOf(`${unit} until ${until}: mean over trials, with its 95 % interval`, own, [
+  const { until, atEnd } = reachWords(clockRuns);
+  return tableOf(`${unit} until ${until}: mean over trials, with its 95 % interval`, clockRuns, [
     ["Run", ({ label }) => label],
     ...percents.map((percent): Cell<Run> => [
       `${percent} %`,
@@ -66,6 +66,7 @@ function meanText(summary: Summary | undefined, format: Format, trials: number):
   return `${formatMean(summary.mean, half, format)}${summary.count < trials ? ` (${summary.count} of ${trials})` : ""}`;
 }
 
+/** A column of the cost table. `name` is its measure, so that the column is omitted if another table shows it. */
 type Cost = readonly [title: string, cell: (run: Run) => string, name?: string];
 
 const metricCost = (title: string, name: string, format?: Format): Cost => [
@@ -193,7 +194,7 @@ const isCommon = (name: string): boolean =>
 export function detailNames(run: Run): string[] {
   const { measures = {} } = run.record;
   const first = firstNames([run]);
-  const own = shownNames(run).filter(
+  const candidates = shownNames(run).filter(
     (name) =>
       (STANDARD_DETAILS.includes(name) ||
         (Object.hasOwn(measures, name) && (!isCommon(name) || isUserDeclared(run, name)))) &&
@@ -203,7 +204,7 @@ export function detailNames(run: Run): string[] {
     isUserDeclared(run, name)
       ? !isRepetition(run, name)
       : valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
-  return own.filter(isShown);
+  return candidates.filter(isShown);
 }
 
 /** Whether the user declared this measure. Such measures are shown even when they are 0. */
