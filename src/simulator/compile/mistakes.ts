@@ -10,9 +10,13 @@ import { errorsIn } from "./lower/lower.js";
 import { loweredFiles } from "./readable.js";
 import type { Vocabulary } from "./vocabulary/shapes.js";
 
-/** @throws Error whose message names the file and the first error */
+/**
+ * Validates a declaration.
+ * @throws Error whose message names the file and the first error
+ */
 export type Check = (declared: Mapping) => Vocabulary | undefined;
 
+/** One value of a declaration, with the keys that lead to it. */
 interface Part {
   readonly path: readonly string[];
   readonly value: unknown;
@@ -72,11 +76,11 @@ function largestValidDeclaration(
   };
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
-    // A part may need a later one, so all are tried again.
-    const left = refused.filter((part) => !tryAdd(part));
+    // A part may depend on a later one, so each pass retries all rejected parts.
+    const stillRefused = refused.filter((part) => !tryAdd(part));
     // Once no whole part can be added, the parts are split into their entries.
-    const isStuck = left.length === refused.length;
-    const smaller = left.flatMap((part) =>
+    const isStuck = stillRefused.length === refused.length;
+    const smaller = stillRefused.flatMap((part) =>
       isStuck && canSplit(part) && tryAdd({ ...part, value: EMPTY }) ? partsOf(part) : [part],
     );
     if (smaller.length === refused.length && smaller.every((part, at) => part === refused[at]))

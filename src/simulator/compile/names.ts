@@ -5,7 +5,7 @@
 import type { ElementType } from "../../shared/memory/layout.js";
 import type { Protocol, ProtocolSettings } from "../../protocols/protocol.js";
 
-/** Names for each enumeration. */
+/** The member names of each enumeration, keyed by the enumeration's name. */
 export type Declared = Readonly<Record<string, readonly string[]>>;
 
 const COLUMNS = 100;
@@ -94,7 +94,10 @@ const ACCESS: Readonly<Record<Exclude<ElementType, "i16">, readonly [string, str
   bits: ["getBit", "writeBit"],
 };
 
-/** Functions that read parameters, and that read and write the values of a node: `heard(c, node)`, `setHeard(...)`. */
+/**
+ * Generates a getter for each parameter, and a getter and setter for each field, such as `heard` and `setHeard`.
+ * @param shared the names of fields that get no accessors
+ */
 export function accessors(protocol: Declaration, shared: readonly string[]): string {
   const used = new Set<string>();
   const use = (name: string): string => {
@@ -105,17 +108,17 @@ export function accessors(protocol: Declaration, shared: readonly string[]): str
     const [type, read] = integer ? ["u32", use("setting")] : ["f64", use("parameter")];
     return `export function ${name}(c: u32): ${type} {\n  return ${read}(c, Parameter.${name});\n}\n`;
   });
-  const own = fieldsOf(protocol.id, protocol.fields, protocol.parameters).filter(
+  const ownFields = fieldsOf(protocol.id, protocol.fields, protocol.parameters).filter(
     ({ name, type }) => !shared.includes(name) && type !== "i16",
   );
-  const fields = own.map(({ name, type }) => {
+  const fields = ownFields.map(({ name, type }) => {
     const [read, write] = ACCESS[type as keyof typeof ACCESS];
     const value = type === "f64" ? "f64" : "u32";
     const setter = `set${name.charAt(0).toUpperCase()}${name.slice(1)}`;
-    const at = `${use("field")}(c, Field.${name})`;
+    const address = `${use("field")}(c, Field.${name})`;
     return (
-      `export function ${name}(c: u32, node: u32): ${value} {\n  return ${use(read)}(${at}, node);\n}\n` +
-      `export function ${setter}(c: u32, node: u32, value: ${value}): void {\n  ${use(write)}(${at}, node, value);\n}\n`
+      `export function ${name}(c: u32, node: u32): ${value} {\n  return ${use(read)}(${address}, node);\n}\n` +
+      `export function ${setter}(c: u32, node: u32, value: ${value}): void {\n  ${use(write)}(${address}, node, value);\n}\n`
     );
   });
   if (used.size === 0) return "";

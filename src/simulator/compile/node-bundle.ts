@@ -20,7 +20,7 @@ import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sour
 
 /** esbuild namespaces for the virtual modules that this file generates. */
 const NAMESPACE = { host: "host", native: "native", own: "hearsay" } as const;
-/** Marks a call of `resolve` by the plugin itself. */
+/** Marks the plugin's own calls of `resolve`, so that its resolve hooks do not recurse. */
 const INNER = { isInner: true };
 const KEY_LENGTH = 32;
 /** Matches a JavaScript or TypeScript extension, case-insensitively, or no extension. */
@@ -29,7 +29,8 @@ const NO_METADATA =
   "emitDecoratorMetadata is not supported, so decorators get no types; compile with tsc, and import its output";
 
 /**
- * @param entryOf writes the code that passes the definition to `__loaded`. It gets a function that gives a file's specifier
+ * @param entryOf generates the entry module, which passes the node's definition to `__loaded`. Its argument converts a
+ * file path to a quoted import specifier
  * @throws InputError with the file, line and cause of the first error
  */
 export async function bundleNode(
@@ -54,7 +55,7 @@ export async function bundleNode(
   const refusals = new Set<string>();
   const { outputFiles } = await build({
     stdin: { contents: entry, resolveDir: folder },
-    // The code names its files relative to this folder. So it is the same in each copy of a project.
+    // Paths in the bundle are relative to this folder, so the bundle is the same in every copy of a project.
     absWorkingDir: folder,
     outfile: "bundle.js",
     bundle: true,
@@ -62,7 +63,7 @@ export async function bundleNode(
     format: "esm",
     platform: "node",
     target: `node${process.versions.node}`,
-    // Without a list, esbuild adds the condition "module", which Node does not have.
+    // Without explicit conditions, esbuild adds the condition "module", which Node does not have.
     conditions: ["module-sync"],
     supported: { "dynamic-import": false, hashbang: false },
     keepNames: true,
@@ -174,11 +175,11 @@ async function resolveImport(
   { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
 ): Promise<Esbuild.OnResolveResult | undefined> {
   if (isBuiltin(path)) return { path, namespace: NAMESPACE.host };
-  // esbuild would leave the import in the bundle.
+  // Reject a URL here, because esbuild would leave it in the bundle as an external import.
   if (kind === "import-statement" && /^https?:/.test(path))
     return { errors: [{ text: "Node cannot import a URL; programs for Deno do not run" }] };
   const isBare = !path.startsWith(".");
-  // Most imports are of a file beside the importer. They need no second search.
+  // Most imports are relative and static. Leave them to esbuild, to avoid resolving them twice.
   if (!isBare && kind === "import-statement" && !path.endsWith(".node")) return undefined;
   const found = await bundler.resolve(path, { kind, importer, resolveDir, pluginData: INNER });
   if (found.errors.length > 0) {

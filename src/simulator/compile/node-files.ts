@@ -1,6 +1,6 @@
 /**
- * Copies the project's files that a node lists in `files`. Modules may read them while they load, before the definition
- * exists, so the list is taken from the source of the node's file.
+ * Reads the project files that a TypeScript node lists in `files`, for its virtual disk. Modules may read them at load
+ * time, before the node's definition exists, so the list is parsed from the node's source.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
@@ -79,7 +79,7 @@ async function readList(path: string): Promise<string[] | undefined> {
     const { code } = await transform(source, { loader: "ts", target: "es2024" });
     return findList(parseJavaScript(code));
   } catch {
-    // The bundler reports a syntax error with its place.
+    // The bundler reports a syntax error with its location.
     return undefined;
   }
 }

@@ -16,13 +16,15 @@ export const PLACE_NAMES = {
   __filename: `${META}.filename`,
 };
 
+/** A quick test for source code that may need rewriting. */
 const MAY_CHANGE = /\b(?:__dirname|__filename|import\.meta|require\(String\.raw)\b/;
 /** Matches a data file name in a string, and any preceding path segments, as in join(here, "..", "a.json"). */
 const DATA_FILE =
   /((?:["'][\w@./-]+["']\s*,\s*){0,6})["'`}]([\w@./-]+\.(?:wasm|json|proto|types|txt|ya?ml|toml|html|sql|graphql))["'`]/g;
-/** The bundler follows a `require` only if the module has not declared that name. */
+/** Matches `const require = createRequire(…)`. It is removed, because the bundler ignores a redeclared `require`. */
 const OWN_REQUIRE =
   /\b(?:const|let|var)\s+require\s*=\s*(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=[ \t]*[;\r\n])/g;
+/** Matches a `createRequire(…)` whose result is called immediately. */
 const REQUIRE_AT_ONCE = /\b(?:\w+\.)?createRequire\(\s*import\.meta\.url\s*\)(?=\()/g;
 /** wasm-bindgen wraps plain module names in String.raw, which the bundler cannot follow. */
 const RAW_REQUIRE = /(?<=\brequire\()String\.raw(?=`[^`\\$]*`\))/g;
@@ -68,19 +70,19 @@ export function preparedSource(
     .replace(RAW_REQUIRE, replacePadded(""));
   // The virtual path does not depend on where the project is checked out.
   const segments = relative(folder, file).split(/[/\\]/);
-  const place = posix.join(
+  const virtualPath = posix.join(
     isProject ? "/" : "/project",
     ...segments.map((segment) => (segment === ".." ? "_" : segment)),
   );
   const names = namedFiles(text).filter((name) => isFile(join(dirname(file), name)));
   for (const name of names) {
     const bytes = readFileSync(join(dirname(file), name), "base64");
-    files.set(posix.join(posix.dirname(place), name), bytes);
+    files.set(posix.join(posix.dirname(virtualPath), name), bytes);
   }
   // Create an empty file, so that the module's folder exists and `realpath` succeeds.
-  if (isMain || isProject) files.set(place, "");
+  if (isMain || isProject) files.set(virtualPath, "");
   else if (names.length === 0) return text === source ? undefined : text;
-  return text.replace(PROLOGUE, (start) => start + placeText(place, isMain));
+  return text.replace(PROLOGUE, (start) => start + placeText(virtualPath, isMain));
 }
 
 /** A replacer that pads `text` to the length of the match, so that lines and columns stay the same. */

@@ -1,7 +1,7 @@
 /**
- * Optimises the package's module and those of users' protocols. V8 inlines too few of the small functions of steps, so
- * Binaryen does it. The -O3 of asc takes three times as long, because it optimises a function again after each call
- * that it inlines. Here all calls are inlined first.
+ * Optimises hearsay's WebAssembly module and those of users' protocols with Binaryen, mainly by inlining: V8 inlines
+ * too few of the small functions in steps. `asc -O3` takes three times as long, because it re-optimises a function
+ * after each call that it inlines, whereas these passes inline all calls first.
  */
 import type Binaryen from "assemblyscript/binaryen";
 
@@ -31,8 +31,8 @@ const STAGES = [
 ];
 
 /**
- * asc always inlines a function with the decorator `@inline`. TypeScript allows no decorator on a function. So portable
- * code ends the function's comment with this tag, and it becomes the decorator here. Lines keep their numbers.
+ * Turns an `@inline` tag at the end of a function's doc comment into asc's `@inline` decorator, keeping line numbers.
+ * Portable code cannot use the decorator directly, because TypeScript allows none on a function.
  */
 export function withInlineDecorators(source: string): string {
   return source.replace(/@inline(\s+)\*\/(?=\r?\n(?:export )?function )/g, "$1*/ @inline");

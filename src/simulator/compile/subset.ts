@@ -35,7 +35,7 @@ const RULES: readonly Rule[] = [
   },
 ];
 
-/** The first use of something outside the subset: line and rule. */
+/** Finds the first line that breaks a rule of the portable subset. */
 export function outsideSubset(
   source: string,
 ): { readonly line: number; readonly rule: string } | undefined {

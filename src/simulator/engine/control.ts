@@ -12,17 +12,17 @@ export const CONTROL_WORDS = {
   trials: 3,
   /** Incremented whenever thread 0 offers a job to the helpers, which wait on this word. */
   offers: 48,
-  /** Workers whose part of the offered job is not done. Thread 0 waits for this word. */
+  /** The number of workers that have not finished their part of the offered job. Thread 0 waits on this word. */
   pending: 49,
   /** Time that helpers spent on the offered job. */
   helpedUs: 50,
   /** Counts all jobs, offered or not. */
   jobs: 51,
-  /** Number of the offered job, and its three arguments. */
+  /** Four words: the index of the offered job, and its three arguments. */
   job: 52,
   /** A 64-bit mask of the workers whose part of the job is still unclaimed. */
   open: 56,
-  /** Count the pauses that thread 0 has begun, and those that the host has ended. All threads sleep while they differ. */
+  /** How many pauses thread 0 has begun, and how many the host has ended. All threads sleep while these differ. */
   pauses: 58,
   resumes: 59,
   /** 1 if the work after the current pause is timed. */

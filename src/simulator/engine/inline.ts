@@ -12,11 +12,11 @@ export interface InlineSetup extends Prepared {
   readonly backend: Backend;
 }
 
-/** @param other overrides for the task, such as its origin, clock or per-round digests */
+/** @param overrides values for the task, such as its origin, clock or per-round digests */
 export function runInline(
   { settings, plan, backend, memory }: InlineSetup,
   seed: number,
-  other: Partial<Omit<TrialTask, "plan" | "seed" | "worker">> = {},
+  overrides: Partial<Omit<TrialTask, "plan" | "seed" | "worker">> = {},
 ): TrialResult {
   if (!isOfTrial(settings.network, seed)) {
     throw new Error(`hearsay bug: seed ${seed} has its own graph, so it needs prepareGraph`);
@@ -29,7 +29,7 @@ export function runInline(
     digestEachRound: false,
     now: () => 0,
     ...pickOrigin(settings.network, seed),
-    ...other,
+    ...overrides,
   };
   return executeTrial(task, settings.protocol, backend, memory);
 }

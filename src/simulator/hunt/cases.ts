@@ -33,7 +33,7 @@ export const isContinued = (index: number): boolean =>
  * fault.
  */
 const EVEN_EVERY = 4;
-/** A partition, a cut, loss and a slow link only delay the bytes of a connection. Only a reset loses them. */
+/** Resets are favoured because only they lose a connection's bytes. Partitions, loss and slow links just delay them. */
 const RESET_WEIGHT = 3;
 
 export const isWeighted = (index: number): boolean =>
@@ -55,7 +55,7 @@ export function withWeightedKinds(space: Space, untested: readonly Untested[] | 
   return kinds.length === 0 ? space : { ...space, kinds };
 }
 
-/** Short seeds are easier to read and to type. */
+/** The exclusive upper bound of a case's seed. Short seeds are easier to read and to type. */
 const SEEDS = 100_000;
 /** The shortest fault, as a fraction of the liveness deadline (6 ms for a deadline of one minute). */
 const SHORTEST = 1e-4;
@@ -223,8 +223,10 @@ class Schedule {
     for (let from = 1 + this.#stream.below(gap); from <= end;) {
       const next = from + 1 + this.#logUniform(gap / 2, 2 * gap);
       const length = isShort ? this.#logUniform(gap / 100, gap / 3) : next - 1 - from;
-      const who = isSingle ? { first: this.#stream.below(this.case.nodes), count: 1 } : undefined;
-      this.#addIfAllowed(kind, who ?? this.#pickNodes(kind), from, length);
+      const targets = isSingle
+        ? { first: this.#stream.below(this.case.nodes), count: 1 }
+        : undefined;
+      this.#addIfAllowed(kind, targets ?? this.#pickNodes(kind), from, length);
       from = next;
     }
   }
@@ -238,7 +240,8 @@ class Schedule {
 
   /**
    * Ends the previous fault and hits the next node that changes state, for example to cut off each new leader in turn.
-   * @param chainStream is the same in all cases of a chain, so they choose the same fault, and mostly the same part
+   * @param chainStream the same in all cases of a chain, so that they choose the same fault, and mostly target the same
+   * part of the state
    * @returns false when no change is left, or the fault does not fit
    */
   pursue(changes: readonly Change[], chainStream: SeededStream): boolean {
@@ -313,18 +316,18 @@ class Schedule {
   /** Adds a fault to the case. Returns undefined if it conflicts with the others. */
   #addIfAllowed(
     kind: FaultKind,
-    who: Pick<Fault, "first" | "count">,
+    targets: Pick<Fault, "first" | "count">,
     from: number,
     length: number,
     details = this.#pickDetails(kind),
   ): Fault | undefined {
     const fault: Fault = {
       kind,
-      ...(hitsAllLinks({ kind }) ? ALL_LINKS : who),
+      ...(hitsAllLinks({ kind }) ? ALL_LINKS : targets),
       from,
       ...(hasEnd({ kind }) && { until: from + length }),
       ...details,
-      ...this.#pickOthers(kind, who),
+      ...this.#pickOthers(kind, targets),
     };
     const next = { ...this.case, faults: inOrder([...this.case.faults, fault]) };
     if (!isAllowed(this.#space, next)) return undefined;
@@ -360,6 +363,7 @@ class Schedule {
       (others === "possible" && this.#stream.below(2) === 0)
     )
       return {};
+    // An index among the nodes outside the first group.
     const place = this.#stream.below(outside);
     const [start, end] = place < first ? [place, first] : [place + count, this.case.nodes];
     const most = Math.min(end - start, outside - 1);

@@ -68,6 +68,7 @@ export interface Outcome extends NodeNotes {
   /** The properties that the trial checked. WebAssembly programs only report theirs at run time. */
   readonly eventually: readonly string[];
   readonly sometimes: readonly { readonly law: string; readonly at: number | null }[];
+  /** The simulated time, in the case's unit. */
   readonly simulated: number;
   readonly messages: number;
   /** When the last fault ended or, if later, when the TCP data that it delayed arrived. */
@@ -88,7 +89,7 @@ const PATIENCE = [10, 3];
 const HELD_PATIENCE = 256;
 /** How long a brief trial runs after its last fault, as a fraction of the deadline. */
 export const BRIEF = 1 / 4;
-/** The interval between property checks on an event clock. */
+/** The interval between property checks on an event clock, in rounds. */
 const STEP_ROUNDS = 0.1;
 /** The CPU time limit per round while shrinking a case that hangs. */
 const HURRIED_MS = 1500;
@@ -147,6 +148,7 @@ const plainFinding = (kind: FindingKind, message: string): Finding => ({
 });
 
 class CaseTrials {
+  /** What the latest checked trial showed, apart from its findings. */
   seen: Omit<Outcome, "findings"> = {
     changes: [],
     eventually: [],
@@ -163,9 +165,9 @@ class CaseTrials {
   readonly #depth: Depth;
   readonly #station: Station;
 
-  constructor({ protocol, case: one, depth }: Examination, station: Station) {
-    this.#settings = { ...settingsOf(one), protocol };
-    this.#firstFault = one.faults[0]?.from ?? 0;
+  constructor({ protocol, case: testCase, depth }: Examination, station: Station) {
+    this.#settings = { ...settingsOf(testCase), protocol };
+    this.#firstFault = testCase.faults[0]?.from ?? 0;
     this.#depth = depth;
     this.#station = station;
   }
@@ -208,7 +210,7 @@ class CaseTrials {
     const watchTime = staying.length === 0 ? within : 2 * within;
     let end = this.#faultsEnd + watchTime;
     let { trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(given, end));
-    // Bytes held by TCP may use up half of `within`. If they take longer, rerun with a longer trial.
+    // Data that TCP delivers after the last fault may use up half of `within`. If it takes longer, rerun for longer.
     for (
       let more = watchTime;
       findings.length === 0 && more <= HELD_PATIENCE * watchTime;
@@ -236,7 +238,7 @@ class CaseTrials {
   async #runAndCheck(scenario: Scenario): Promise<{ trial: FinishedTrial; findings: Finding[] }> {
     const { compares, watchesStates, laws } = this.#depth;
     const watches = laws === "given" ? undefined : watchesStates === true ? "states" : "laws";
-    // TypeScript runs first, because it reports an index outside a list. WebAssembly could fail in any way.
+    // TypeScript runs first, because it reports an out-of-range index, on which WebAssembly could fail in any way.
     // A program is the same code on both backends, so it only runs twice.
     const backend = scenario.protocol.program === undefined ? "ts" : "wasm";
     const other = compares === true ? await this.#run(scenario, backend, { watches }) : undefined;

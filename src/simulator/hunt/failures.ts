@@ -15,8 +15,9 @@ import { keyOf, shrink, type Broken } from "./shrink.js";
 import { stagesFor } from "./simpler.js";
 import { isAllowed, type Space } from "./space.js";
 
+/** The maximum number of candidates that shrinking tries. */
 const TRIES_MAX = 500;
-/** Each try of a case that still hangs takes seconds. */
+/** The same limit for a case that hangs. It is lower because each such try takes seconds. */
 const HANG_TRIES_MAX = 30;
 /** The maximum number of long trials spent on a slow property, looking for a case in which it is stuck. */
 const WAITS_MAX = 12;
@@ -57,12 +58,12 @@ export class Failures {
   }
 
   /**
-   * Records the findings of a kept case, which ran at full depth.
+   * Records the findings of a "kept" case (one saved by an earlier hunt), which ran at full depth.
    * @returns the index of its first failure
    */
-  addKept({ index, case: one, outcome }: Examined, protocol: string): number {
+  addKept({ index, case: testCase, outcome }: Examined, protocol: string): number {
     const found = {
-      case: one,
+      case: testCase,
       number: index + 1,
       isKept: true,
       elapsedMs: this.#setup.elapsedMs(),
@@ -73,7 +74,7 @@ export class Failures {
       this.#setup.onEvent?.({ kind: "found", finding, number: found.number });
       const facts = { found, count: 1, isSmallest: true, repeats: true };
       this.#all.set(key, {
-        ...this.#describe({ case: one, finding }, outcome, protocol),
+        ...this.#describe({ case: testCase, finding }, outcome, protocol),
         ...facts,
       });
     }
@@ -81,32 +82,45 @@ export class Failures {
   }
 
   /** Records a finding of a random case, and shrinks it if it is new. */
-  async add({ index, case: one, outcome }: Examined, first: Finding): Promise<void> {
+  async add({ index, case: testCase, outcome }: Examined, first: Finding): Promise<void> {
     const { onEvent, elapsedMs } = this.#setup;
-    const found = { case: one, number: index + 1, isKept: false, elapsedMs: elapsedMs() };
+    const found = { case: testCase, number: index + 1, isKept: false, elapsedMs: elapsedMs() };
     const isNewLate =
       isLate(first) && !this.all.some((each) => isLate(each) && each.law === first.law);
     if (isNewLate) onEvent?.({ kind: "found", finding: first, number: found.number });
-    let shrunk = isNewLate ? await this.#shrinkIfStuck({ case: one, finding: first }) : undefined;
+    let shrunk = isNewLate
+      ? await this.#shrinkIfStuck({ case: testCase, finding: first })
+      : undefined;
     if (shrunk === undefined) {
-      const finding = isLate(first) ? await this.#slowOrStuck(one, first) : first;
+      const finding = isLate(first) ? await this.#slowOrStuck(testCase, first) : first;
       const key = keyOf(finding);
-      if (this.#countIfKnown(key)) return this.#shrinkAgain(key, { case: one, finding }, outcome);
+      if (this.#countIfKnown(key))
+        return this.#shrinkAgain(key, { case: testCase, finding }, outcome);
       if (!isNewLate) onEvent?.({ kind: "found", finding, number: found.number });
-      shrunk = await this.#shrinkAndConfirm({ case: one, finding }, outcome);
+      shrunk = await this.#shrinkAndConfirm({ case: testCase, finding }, outcome);
     }
     const failure = { ...shrunk, found, count: 1 };
     this.#all.set(keyOf(failure), failure);
     onEvent?.({ kind: "shrunk", failure });
   }
 
-  /** Shrinks with short trials, in which a stuck property is false too, and confirms only the result with a long one. */
+  /**
+   * Shrinks a late property with short trials, and uses one long trial to confirm that the result is stuck.
+   * @returns undefined if it is not
+   */
   async #shrinkIfStuck(first: Broken): Promise<Shrunk | undefined> {
-    const { case: one, isSmallest } = await this.#shrink(first, { laws: "all", isHurried: true });
-    const again = await this.#examine(one, FULL);
-    const finding = again?.findings.find((each) => keyOf(each) === keyOf(first.finding));
+    const { case: testCase, isSmallest } = await this.#shrink(first, {
+      laws: "all",
+      isHurried: true,
+    });
+    const rerun = await this.#examine(testCase, FULL);
+    const finding = rerun?.findings.find((each) => keyOf(each) === keyOf(first.finding));
     return (
-      finding && { ...this.#describe({ case: one, finding }, again!), isSmallest, repeats: true }
+      finding && {
+        ...this.#describe({ case: testCase, finding }, rerun!),
+        isSmallest,
+        repeats: true,
+      }
     );
   }
 
@@ -118,19 +132,20 @@ export class Failures {
   }
 
   /**
-   * Long trials are expensive, so once a property is known to be stuck, or was slow often enough, that verdict is
-   * reused.
+   * Classifies a late property as slow or stuck with a long trial. These are expensive, so once a property is known to
+   * be stuck, or was slow often enough, that verdict is reused.
    */
-  async #slowOrStuck(one: Case, finding: Finding): Promise<Finding> {
+  async #slowOrStuck(testCase: Case, finding: Finding): Promise<Finding> {
     const { law } = finding;
     const waits = this.#waits.get(law) ?? 0;
     if (this.#all.has(keyOf(finding))) return finding;
     if (waits === WAITS_MAX) return { ...finding, kind: "slow" };
     this.#waits.set(law, waits + 1);
-    const outcome = await this.#examine(one, { laws: "waiting" });
+    const outcome = await this.#examine(testCase, { laws: "waiting" });
     return outcome?.findings.find((each) => each.law === law) ?? outcome?.findings[0] ?? finding;
   }
 
+  /** Shrinks another case of a known failure, and replaces the reported case if the result is smaller. */
   async #shrinkAgain(key: string, broken: Broken, outcome: Outcome): Promise<void> {
     const known = this.#all.get(key)!;
     const restarts = this.#restarts.get(key) ?? 0;
@@ -171,14 +186,14 @@ export class Failures {
       const simplest = await candidate();
       // A slow property looks stuck in a cheap trial.
       if (simplest.finding.kind === finding.kind) last = simplest;
-      const again = await this.#examine(simplest.case, FULL);
-      if (again === undefined || again.limit !== undefined)
+      const rerun = await this.#examine(simplest.case, FULL);
+      if (rerun === undefined || rerun.limit !== undefined)
         return { ...this.#describe(last, outcome), isSmallest: false, repeats: true };
-      const same = again.findings.find((each) => keyOf(each) === key);
+      const same = rerun.findings.find((each) => keyOf(each) === key);
       if (same === undefined) continue;
       const { isSmallest } = simplest;
       return {
-        ...this.#describe({ case: simplest.case, finding: same }, again),
+        ...this.#describe({ case: simplest.case, finding: same }, rerun),
         isSmallest,
         repeats: true,
       };
@@ -193,8 +208,8 @@ export class Failures {
     const key = keyOf(
       isLate(finding) && depth.laws === "all" ? { ...finding, kind: "stuck" } : finding,
     );
-    const test = async (one: Case): Promise<Finding | undefined> =>
-      (await this.#examine(one, depth))?.findings.find((each) => keyOf(each) === key);
+    const test = async (testCase: Case): Promise<Finding | undefined> =>
+      (await this.#examine(testCase, depth))?.findings.find((each) => keyOf(each) === key);
     const failsWithoutFaults = async (nodes: number): Promise<boolean> =>
       (await test({ ...first.case, nodes, faults: [] })) !== undefined;
     // Do not shrink to a cluster that is too small to work at all, because that is a different failure.
@@ -206,7 +221,8 @@ export class Failures {
       !(await failsWithoutFaults(smallestSize));
     return shrink(first, {
       stages: stagesFor(findProtocol(this.#setup.protocol)!),
-      isAllowed: (one) => isAllowed(space, one) && !(isTooFew && one.nodes < smallestSize),
+      isAllowed: (testCase) =>
+        isAllowed(space, testCase) && !(isTooFew && testCase.nodes < smallestSize),
       test,
       width: examiner.width,
       triesMax: finding.kind === "hangs" ? HANG_TRIES_MAX : TRIES_MAX,
@@ -215,27 +231,31 @@ export class Failures {
   }
 
   /** Returns undefined once the time budget has run out. */
-  #examine(one: Case, depth: Depth): Promise<Outcome | undefined> {
+  #examine(testCase: Case, depth: Depth): Promise<Outcome | undefined> {
     const { examiner, protocol, signal } = this.#setup;
     if (signal.aborted) return Promise.resolve(undefined);
-    return unlessAborted(examiner.examine({ protocol, case: one, depth }), signal);
+    return unlessAborted(examiner.examine({ protocol, case: testCase, depth }), signal);
   }
 
-  #describe({ case: one, finding }: Broken, { stop }: Outcome, protocol = this.#setup.protocol) {
+  #describe(
+    { case: testCase, finding }: Broken,
+    { stop }: Outcome,
+    protocol = this.#setup.protocol,
+  ) {
     const { subject } = this.#setup;
-    const settings = { ...settingsOf(one), protocol, stop };
+    const settings = { ...settingsOf(testCase), protocol, stop };
     const { excludedFaults } = this.#setup.space.laws;
-    const excluded = [...new Set(one.faults.map(({ kind }) => kind))].filter((kind) =>
+    const excluded = [...new Set(testCase.faults.map(({ kind }) => kind))].filter((kind) =>
       excludedFaults.includes(kind),
     );
     return {
       ...finding,
       ...(excluded.length > 0 && { excluded }),
-      case: one,
+      case: testCase,
       settings,
       repeat: replayArguments(
         subject,
-        { ...settingsOf(one), protocol },
+        { ...settingsOf(testCase), protocol },
         needsComparison(finding, protocol),
       ),
     };

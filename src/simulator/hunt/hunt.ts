@@ -155,9 +155,9 @@ class Hunt {
   }
 
   /** @throws LimitReached */
-  #count({ case: one, outcome }: Examined, isKept: boolean): void {
+  #count({ case: testCase, outcome }: Examined, isKept: boolean): void {
     checkWithinLimits(outcome);
-    this.#tally.add(one, outcome, isKept);
+    this.#tally.add(testCase, outcome, isKept);
     const message = outcome.clients?.warning;
     if (message === undefined || this.#hasWarned) return;
     this.#hasWarned = true;
@@ -173,8 +173,8 @@ class Hunt {
       chainLength: 1,
       ahead: 2 * this.#lanes.width,
       caseAt: (index) => first[index]!,
-      examine: (one, index) =>
-        this.#lanes.examine({ protocol: protocolAt(index), case: one, depth: FULL }, index),
+      examine: (testCase, index) =>
+        this.#lanes.examine({ protocol: protocolAt(index), case: testCase, depth: FULL }, index),
       signal,
     })) {
       const { refused, findings } = each.outcome;
@@ -209,7 +209,8 @@ class Hunt {
       chainLength: 1,
       ahead: this.#lanes.width,
       caseAt: (later) => ({ ...kept, seed: (kept.seed + 1 + later) % 2 ** 32 }),
-      examine: (one) => this.#lanes.examine({ protocol, case: one, depth: { laws: "waiting" } }),
+      examine: (testCase) =>
+        this.#lanes.examine({ protocol, case: testCase, depth: { laws: "waiting" } }),
       signal,
     })) {
       this.#count(each, true);
@@ -249,9 +250,9 @@ class Hunt {
       chainLength: CHAIN_LENGTH,
       ahead: 3 * examiner.width,
       caseAt: async (index, earlier) => randomCase(await spaceAt(index), seed, index, earlier),
-      examine: async (one, index) => {
+      examine: async (testCase, index) => {
         const outcome = await examiner.examine(
-          { protocol, case: one, depth: depthOf(index) },
+          { protocol, case: testCase, depth: depthOf(index) },
           index,
         );
         if (index === 0) firstOutcome.resolve(outcome);

@@ -27,7 +27,7 @@ export class Lanes implements Examiner {
   readonly #lanes: Slots<Lane>;
   #isClosed = false;
 
-  /** @param threads per lane; they work on the same trial */
+  /** @param threads the number of threads per lane, which all work on the same trial */
   constructor(width: number, threads = 1) {
     this.width = width;
     this.#threads = threads;

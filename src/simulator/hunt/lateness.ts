@@ -15,13 +15,16 @@ export interface Gap {
 
 /**
  * The gap that contains `time`, or undefined if the property held at that time.
- * @param calm when the faults ended; the gap's start is clamped to this time
+ * @param faultsEnd when the faults ended; the gap's start is clamped to this time
  */
-export function gapAt(spans: Spans, time: number, calm: number): Gap | undefined {
+export function gapAt(spans: Spans, time: number, faultsEnd: number): Gap | undefined {
   const last = spans.findLast(([from]) => from <= time);
-  const lost = last === undefined ? 0 : last[1];
-  if (lost === null || lost > time) return undefined;
-  return { from: Math.max(calm, lost), until: spans.find(([from]) => from > time)?.[0] ?? null };
+  const lostAt = last === undefined ? 0 : last[1];
+  if (lostAt === null || lostAt > time) return undefined;
+  return {
+    from: Math.max(faultsEnd, lostAt),
+    until: spans.find(([from]) => from > time)?.[0] ?? null,
+  };
 }
 
 /** The times at which a property went from true to false. */

@@ -27,7 +27,7 @@ import { needsComparison, replayArguments, trialArguments } from "./repeat.js";
 import { search } from "./search.js";
 import { keyOf, shrink, type Broken } from "./shrink.js";
 
-/** Each try runs up to four trials. */
+/** The maximum number of candidates that shrinking tries. Each runs up to four trials. */
 const TRIES_MAX = 60;
 /** Threads that share one trial. */
 const WORKERS = 2;
@@ -38,7 +38,7 @@ type Settings = Partial<ScenarioSettings>;
 interface CheckOptions {
   readonly seed: number;
   readonly cases: number;
-  /** Is called after each case, whether it passes or fails. */
+  /** Called after each case, whether it passes or fails. */
   readonly onNotes?: (notes: NodeNotes) => void;
 }
 
@@ -104,7 +104,8 @@ async function checkCases(
   { seed, cases, onNotes }: CheckOptions,
 ): Promise<number> {
   const lanes = new Lanes(1, WORKERS);
-  const examine = (one: Case) => lanes.examine({ protocol: protocol.id, case: one, depth: DEPTH });
+  const examine = (testCase: Case) =>
+    lanes.examine({ protocol: protocol.id, case: testCase, depth: DEPTH });
   const caseAt = (index: number): Case => {
     const {
       nodes,
@@ -129,8 +130,8 @@ async function checkCases(
         {
           stages: [fewerSettings],
           isAllowed: () => true,
-          test: async (one) =>
-            (await examine(one)).findings.find((f) => keyOf(f) === keyOf(finding)),
+          test: async (testCase) =>
+            (await examine(testCase)).findings.find((f) => keyOf(f) === keyOf(finding)),
           width: 1,
           triesMax: TRIES_MAX,
           isOver: () => false,
@@ -144,10 +145,14 @@ async function checkCases(
   }
 }
 
-function failedCase(protocol: Protocol, { case: one, finding }: Broken, seed: number): FailedCase {
+function failedCase(
+  protocol: Protocol,
+  { case: testCase, finding }: Broken,
+  seed: number,
+): FailedCase {
   const { kind, message } = finding;
   const isError = kind === "error" || kind === "hangs";
-  const settings = settingsOf(one);
+  const settings = settingsOf(testCase);
   const replay = replayArguments(
     subjectOf(protocol),
     settings,

@@ -28,19 +28,20 @@ export class Relapses {
     this.#setup = setup;
   }
 
-  async add(one: Case, { findings, losses = [], settled = 0 }: Outcome): Promise<void> {
+  async add(testCase: Case, { findings, losses = [], settled = 0 }: Outcome): Promise<void> {
     const triesMax = TRIES.first + ++this.#cases / TRIES.cases;
-    if (findings.length > 0 || one.faults.length === 0) return;
+    if (findings.length > 0 || testCase.faults.length === 0) return;
     for (const { law, times } of losses) {
       const tries = this.#tries.get(law) ?? 0;
       const isSuspect = times.some((at) => at > settled + BRIEF * this.#setup.space.within);
       if (!isSuspect || this.#decided.has(law) || tries + 1 > triesMax) continue;
       this.#tries.set(law, tries + 1);
-      await this.#test(one, law, settled);
+      await this.#test(testCase, law, settled);
     }
   }
 
-  async #test(one: Case, law: string, settled: number): Promise<void> {
+  /** Reruns the case for much longer, and records a doubt if the property keeps flapping only when there are faults. */
+  async #test(testCase: Case, law: string, settled: number): Promise<void> {
     const { subject, protocol, space, examiner, signal } = this.#setup;
     const { within } = space;
     const length = settled + PATIENCE * within;
@@ -49,14 +50,14 @@ export class Relapses {
       return (await unlessAborted(outcome, signal))?.losses?.find((lost) => lost.law === law)
         ?.times;
     };
-    const times = (await lossesIn(one))?.filter((at) => at > settled + within) ?? [];
+    const times = (await lossesIn(testCase))?.filter((at) => at > settled + within) ?? [];
     const last = times.at(-1) ?? 0;
     if (times.length < RELAPSES || last < (settled + length) / 2) return;
-    const calm = await lossesIn({ ...one, faults: [] });
-    if (calm === undefined) return;
+    const lossesWithoutFaults = await lossesIn({ ...testCase, faults: [] });
+    if (lossesWithoutFaults === undefined) return;
     this.#decided.add(law);
-    if (calm.some((at) => at > within)) return;
-    const repeat = replayArguments(subject, { ...settingsOf(one), protocol });
-    this.doubts.push({ kind: "lost again", law, case: one, settled, last, repeat });
+    if (lossesWithoutFaults.some((at) => at > within)) return;
+    const repeat = replayArguments(subject, { ...settingsOf(testCase), protocol });
+    this.doubts.push({ kind: "lost again", law, case: testCase, settled, last, repeat });
   }
 }

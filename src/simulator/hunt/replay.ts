@@ -36,20 +36,26 @@ export interface Replay {
 export async function replay(
   subject: string,
   protocol: Protocol,
-  one: Case,
+  testCase: Case,
   { compares, records, ...options }: ReplayOptions,
 ): Promise<Replay> {
-  const pool = new ReplayPool(compares ? 2 : 1, records && one.nodes <= RECORDED_NODES_MAX);
+  const pool = new ReplayPool(compares ? 2 : 1, records && testCase.nodes <= RECORDED_NODES_MAX);
   const station = { pool };
   const examiner: Examiner = {
     width: 1,
     examine: ({ depth, ...others }) => {
-      const laws = "stop" in one.settings ? "given" : depth.laws;
+      const laws = "stop" in testCase.settings ? "given" : depth.laws;
       return examine({ ...others, depth: { ...depth, laws, compares } }, station);
     },
     close: () => pool.close(),
   };
-  const singleCase = { seed: one.seed, nodes: [one.nodes], first: [one], cases: 0, faults: [] };
+  const singleCase = {
+    seed: testCase.seed,
+    nodes: [testCase.nodes],
+    first: [testCase],
+    cases: 0,
+    faults: [],
+  };
   const result = await huntIn(subject, protocol, { ...options, ...singleCase, examiner });
   const [kept] = result.kept;
   if (kept?.outcome === "refused") throw new InputError(kept.reason);

@@ -21,7 +21,7 @@ export interface Search {
   readonly ahead: number;
   /** @param earlier undefined for the first case of a chain */
   readonly caseAt: (index: number, earlier: Earlier | undefined) => Case | Promise<Case>;
-  readonly examine: (one: Case, index: number) => Promise<Outcome>;
+  readonly examine: (testCase: Case, index: number) => Promise<Outcome>;
   /** Ends the search without waiting for the cases that run. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -31,8 +31,11 @@ export async function* search(plan: Search): AsyncGenerator<Examined> {
   const waiting: Promise<Examined>[] = [];
   const start = async (index: number, before?: Promise<Examined>): Promise<Examined> => {
     const last = await before;
-    const one = await caseAt(index, last && { case: last.case, changes: last.outcome.changes });
-    return { index, case: one, outcome: await examine(one, index) };
+    const testCase = await caseAt(
+      index,
+      last && { case: last.case, changes: last.outcome.changes },
+    );
+    return { index, case: testCase, outcome: await examine(testCase, index) };
   };
   for (let next = 0; signal?.aborted !== true;) {
     while (next < cases && waiting.length <= (ahead - 1) * chainLength) {

@@ -20,7 +20,10 @@ export interface Shrinking {
   readonly isOver: () => boolean;
 }
 
-/** `isSmallest` is false if the attempts or the time ran out first. */
+/**
+ * Cycles through the stages, adopting each simpler case that still fails, until no stage makes progress. `isSmallest`
+ * is false if the attempts or the time ran out first.
+ */
 export async function shrink(
   first: Broken,
   { stages, isAllowed, test, width, triesMax, isOver }: Shrinking,

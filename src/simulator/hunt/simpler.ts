@@ -10,7 +10,7 @@ export type ShrinkStage = (current: Case, finding: Finding) => Iterable<Case>;
 
 /** Seeds per candidate. A new size or schedule changes the random latencies, which a failure may depend on. */
 const SEEDS = 3;
-/** Times are rounded to these, the roundest first. */
+/** Times are rounded to multiples of these values, the coarsest first. */
 const GRAINS = { ms: [1000, 100, 10], rounds: [1] } as const;
 const MILDER: Readonly<Partial<Record<FaultKind, FaultKind>>> = {
   wipe: "crash",
@@ -31,16 +31,19 @@ export const SCHEDULE_STAGES: readonly ShrinkStage[] = [
 /** The shrinking stages for a protocol. A workload adds a stage that reduces the client load. */
 export function stagesFor({ program, parameters }: Protocol): readonly ShrinkStage[] {
   if (program?.declared?.workload === undefined) return SCHEDULE_STAGES;
-  const usual = { rate: parameters["rate"]!.default, timeLimit: parameters["timeLimit"]!.default };
-  return [...SCHEDULE_STAGES, withSeeds((current) => lessLoad(current, usual))];
+  const defaults = {
+    rate: parameters["rate"]!.default,
+    timeLimit: parameters["timeLimit"]!.default,
+  };
+  return [...SCHEDULE_STAGES, withSeeds((current) => lessLoad(current, defaults))];
 }
 
 type Load = Readonly<Record<"rate" | "timeLimit", number>>;
 const loadOf = ({ parameters }: Case["settings"]): Partial<Load> => parameters ?? {};
 
 /** Shortens the load first, which keeps its early operations, and then lowers the rate, which changes them all. */
-function* lessLoad(current: Case, usual: Load): Generator<Case> {
-  const load = { ...usual, ...loadOf(current.settings) };
+function* lessLoad(current: Case, defaults: Load): Generator<Case> {
+  const load = { ...defaults, ...loadOf(current.settings) };
   for (const name of ["timeLimit", "rate"] as const) {
     for (const value of [1, 2, 5, 10, Math.ceil(load[name] / 2)].filter(
       (each) => each < load[name],
@@ -67,7 +70,7 @@ function costsOf({ nodes, faults, unit, settings }: Case): number[] {
   const { rate = Infinity, timeLimit = Infinity } = loadOf(settings);
   return [
     faults.length,
-    // Infinity × 0 is NaN.
+    // `|| 0` handles Infinity × 0, which is NaN.
     rate * timeLimit || 0,
     JSON.stringify(settings).length,
     nodes,

@@ -48,7 +48,7 @@ function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
   };
 }
 
-/** With several faults, the most severe one decides. */
+/** The headline measures for these faults. With several kinds of fault, the most severe one decides. */
 function answerFor(answers: Answers, faults: Faults): readonly string[] {
   const { calm, crash = calm, pause = calm, restart = pause, churn = pause } = answers;
   if (faults.churn) return churn;
@@ -57,7 +57,7 @@ function answerFor(answers: Answers, faults: Faults): readonly string[] {
   return faults.pause ? pause : calm;
 }
 
-/** Whether the event that a measure is about takes place. */
+/** Whether the run has the kind of fault that a measure needs, such as a crash for a detection time. */
 function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean {
   if (needs === undefined || faults.churn) return true;
   return needs === "crash" ? faults.crash : faults.restart;
@@ -111,9 +111,9 @@ export function answerOfRun(run: AnsweredRun): string[] {
     .map((name) =>
       name === "bytesPerNodeSecond" && run.clock.kind === "round" ? "bytesPerNode" : name,
     )
-    // A trial that is set to stop early leaves nodes out on purpose.
+    // `residue` (the share not reached) is meaningless if the trial is set to stop before full coverage.
     .filter((name) => runsToFullCoverage || name !== "residue");
-  // Under a workload, a node that dies fails the run.
+  // Programs also report dead nodes, except under a workload, where a node's death fails the run anyway.
   const { program } = run.protocol;
   const deathMeasures = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
   return [...declared, ...deathMeasures].filter((name) => whyAbsent(name, run) === undefined);

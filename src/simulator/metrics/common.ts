@@ -129,6 +129,7 @@ interface CommonMeasure extends Measure {
 /** A cost: it accumulates over a trial, and lower is better. */
 const COST = { better: "lower", total: true } as const;
 
+/** In the texts, `#` stands for the value. The fields are described in MeasureText. */
 export const COMMON: readonly CommonMeasure[] = [
   ...spreadMeasures().map((measure) => ({
     ...measure,

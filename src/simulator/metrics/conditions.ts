@@ -53,7 +53,7 @@ function conditionsOf({ measures }: Pick<Protocol, "measures">) {
   );
 }
 
-/** With several faults each has a measure of its own: doneAfterFault1, doneAfterFault2. */
+/** The texts of the per-fault measures, such as doneAfterFault1 and doneAfterFault2, in a run with several faults. */
 export function faultTexts(run: MeasuredRun): Record<string, MeasureText> {
   const conditions = conditionsOf(run.protocol).filter(({ measure, name }) => measure === name);
   const spans = conditions.length === 0 ? [] : spansOf(run);
@@ -68,14 +68,14 @@ export function faultTexts(run: MeasuredRun): Record<string, MeasureText> {
           ? `the fault at ${text(from)}`
           : `the fault from ${text(from)} to ${text(until)}`;
       const words = `after ${fault} until ${meaning}`;
-      const own = {
+      const measureText = {
         ...run.protocol.measures!.named![afterFault]!,
         meaning: words,
         label: `time ${words}`,
         says: `${meaning} # after ${fault}`,
         never: `after ${fault}, “${meaning}” is not reached`,
       };
-      return [`${afterFault}${index + 1}`, own] as const;
+      return [`${afterFault}${index + 1}`, measureText] as const;
     }),
   );
   return Object.fromEntries(entries);

@@ -12,7 +12,7 @@ export interface TrialCounts {
   readonly informed: readonly number[];
   /** On an event clock: the times at which coverage changed, with the counts of `informed` and `live` then. */
   readonly spread?: Readonly<Record<"time" | "informed" | "live", readonly number[]>>;
-  /** Nodes that were up at time[i], or were to return. Coverage is a share of these. Without this array all nodes were up. */
+  /** Nodes that were up or temporarily down at time[i]. Coverage is a share of these. Absent if all nodes were up. */
   readonly live?: readonly number[];
   /** Rumor copies sent in step i: pushes and replies, lost ones included. */
   readonly sent: readonly number[];

@@ -4,7 +4,7 @@ import type { ClockKind, Metrics, TrialCounts } from "./counts.js";
 /** Shares of nodes, in percent, whose times are reported. */
 export const COVERAGE_PERCENTS: readonly number[] = [50, 90, 99, 99.9, 100];
 
-/** Shares are exact to a tenth of a percent, so 99.9 becomes a whole number. */
+/** Percentages are compared in tenths, so that 99.9 becomes a whole number. */
 const TENTHS = 10;
 
 /** Name of the measure "time to `percent` % of nodes": roundsTo99, latencyMsTo99_9. */

@@ -35,11 +35,12 @@ interface Observations {
 
 /** An outcome never seen in this many trials has a probability below 10 %, with 95 % confidence. */
 export const UNANIMOUS_TRIALS_MIN = 30;
-/** A larger estimate only means that the value is indistinguishable from the goal's limit. */
+/** The limit for `trialsNeeded`. A larger estimate only means that the value is indistinguishable from the goal's limit. */
 const TRIALS_NEEDED_MAX = 1_000_000;
 
 export const PROBABILITIES = { min: 0, p50: 0.5, p90: 0.9, p99: 0.99, max: 1 } as const;
 
+/** Whether the goal's limit is an upper bound, as with `<` and `<=`. */
 export function isUpper({ comparison }: Pick<Goal, "comparison">): boolean {
   return comparison.startsWith("<");
 }
@@ -208,7 +209,7 @@ function meansByExceptions(values: readonly number[], median: number, level: num
   );
 }
 
-/** Finds the smallest sufficient number of trials by bisection. */
+/** An undecided verdict, with the smallest number of trials that would decide it, found by bisection. */
 function undecided(trials: number, isEnough: (count: number) => boolean): Decision {
   let tooFew = trials;
   let enough = 2 * trials;

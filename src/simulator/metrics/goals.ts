@@ -45,6 +45,7 @@ export interface GoalResult extends Goal, Decision {
 /** Limits on these measures require a unit, because a bare "10" is ambiguous. */
 const UNIT_NEEDED = ["ms", "ns"];
 
+/** Captures a statistic and its measure, or else a bare measure, followed by the comparison, number and unit. */
 const FORM =
   /^\s*(?:(\w+)\s*\(\s*(\w+)\s*\)|(\w+))\s*(<=|>=|<|>|≤|≥)\s*([-+\d._e]+)\s*((?!,)\S*(?:\s+[\d.]+\s*[a-zµ]+)*)\s*$/;
 
@@ -53,9 +54,9 @@ const FORM =
  * @throws InputError for an invalid goal, and for a measure that such a run cannot have
  */
 export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
-  const [, statistic = "mean", inner, alone, sign = "", digits = "", unit = ""] =
+  const [, statistic = "mean", wrappedMeasure, bareMeasure, sign = "", digits = "", unit = ""] =
     FORM.exec(text) ?? [];
-  const name = inner ?? alone;
+  const name = wrappedMeasure ?? bareMeasure;
   const limit = Number(digits.replace(/(?<=\d)_(?=\d)/g, ""));
   if (name === undefined || !Number.isFinite(limit)) {
     const example = '"coverage >= 99.9%" or "p90(allKnow) <= 10 s"';
@@ -237,7 +238,7 @@ export function lacksOnlyTrials(goal: GoalResult): boolean {
   return goal.of !== "mean" || stateWithin(goal, goal.ci95) === "met";
 }
 
-/** true when no number of further trials decides the goal. */
+/** Whether the goal would stay undecided however many more trials ran. */
 export function isBeyondTrials(
   goal: Pick<GoalResult, "cutShort" | "unsure" | "lowerBound">,
 ): boolean {

@@ -1,6 +1,7 @@
 /**
- * The context in which steps are lowered (scopes, variables and errors), and the rules for type
- * compatibility and conversion.
+ * The context (scopes, variables and errors) in which a protocol's steps are lowered to portable code (see lower.ts),
+ * and the rules for type compatibility and conversion. Types are strings, and a trailing `?` marks a nullable type.
+ * "Checked steps" are steps that are lowered with the runtime checks of checks.ts.
  */
 import { NONE, withoutNull, type Shape, type Vocabulary } from "../vocabulary/shapes.js";
 import { forTypes } from "./advice.js";
@@ -18,11 +19,11 @@ export interface Frame {
   readonly functions: Map<string, string>;
   /** Whether to emit the runtime checks of checks.ts. */
   readonly checksIndexes: boolean;
-  /** Result of the function that is being lowered; undefined outside functions. */
+  /** The return type of the function that is being lowered; undefined outside functions. */
   result: string | undefined;
   /** Lowers the operand of a `return`. By default it is converted to `result`. */
   readonly returned?: ((frame: Frame, node: Ast) => string) | undefined;
-  /** The types of the variables that order.ts has added to this function. */
+  /** The types of the temporary variables that order.ts has added to this function. */
   readonly held?: string[] | undefined;
   /** The current output line. Absent for generated code that is appended to the file. */
   readonly cursor?: { line: number } | undefined;
@@ -40,6 +41,7 @@ export interface Frame {
 
 export const valueOf = (frame: Frame, node: Ast): Value => frame.lower(frame, node);
 export const shownType = (type: string): string => type.replace(/\?$/, " | null");
+/** Whether any of the values may have side effects. */
 export const anyActs = (...values: readonly Value[]): boolean => values.some(({ acts }) => acts);
 
 /** Runs `lower`. A StepError is recorded and returned, so that lowering can continue and find further errors. */
@@ -76,13 +78,17 @@ export function lowerEach<A, B>(
 export const valuesOf = (frame: Frame, nodes: readonly Ast[]): Value[] =>
   lowerEach(frame, nodes, (node) => valueOf(frame, node));
 
-export function learn({ guesses }: Frame, guess: Guess, news: Partial<Guess>): void {
-  if (Object.entries(news).some(([key, each]) => guess[key as keyof Guess] !== each))
+/** Updates an inferred type. Any change increments the version, which causes another lowering pass. */
+export function learn({ guesses }: Frame, guess: Guess, changes: Partial<Guess>): void {
+  if (Object.entries(changes).some(([key, each]) => guess[key as keyof Guess] !== each))
     guesses.version++;
-  Object.assign(guess, news);
+  Object.assign(guess, changes);
 }
 
-/** Marks the variables whose exact value this code needs, rather than only their low 32 bits. */
+/**
+ * Marks the variables whose exact value this code needs, rather than only their low 32 bits. They appear in the code
+ * as the placeholder `§id§`; see `read` in variables.ts.
+ */
 export function demand(frame: Frame, code: string): void {
   for (const [, id] of code.matchAll(/\u00a7(\d+)\u00a7/g))
     learn(frame, frame.guesses.all[Number(id)]!, { isRead: true });
@@ -129,6 +135,7 @@ export function fits(frame: Frame, given: string, wanted: string): boolean {
   return from !== "f64" && from !== "bool" && fits(frame, shape?.base ?? "u32", to);
 }
 
+/** Code for null in this type: 0 for an address, otherwise 0xffffffff. */
 export function nullOf(frame: Frame, type: string): string {
   return shapeOf(frame, type)?.isAddress === true ? "(0 as u32)" : NONE;
 }
@@ -159,11 +166,11 @@ export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
   let owner = access.isNullable
     ? given
     : checkedValue(frame, node, given, isChanged(frame, access));
-  const through = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
+  const withCode = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
   if (local?.isReference === true && local.isOuter !== true)
-    owner = through(withWarning(frame, node, "unmoved", owner.code, `${given.code}$$since`));
+    owner = withCode(withWarning(frame, node, "unmoved", owner.code, `${given.code}$$since`));
   if (isChanged(frame, access) && fits(frame, type, "Node"))
-    owner = through(withWarning(frame, frame.changed!, "changed", owner.code));
+    owner = withCode(withWarning(frame, frame.changed!, "changed", owner.code));
   return owner;
 }
 
@@ -204,7 +211,7 @@ function unsigned(frame: Frame, node: Ast, value: Value): string {
 export function convert(frame: Frame, node: Ast, value: Value, wanted: string): string {
   const { code, type } = value;
   const number = type === "f64" && wanted !== "f64" ? constantOf(value) : undefined;
-  // 1e3 is a whole number.
+  // A float constant with an integer value, such as 1e3, is accepted as an integer.
   if (Number.isInteger(number) && isWithin(value.range!, limitsOf("u32")))
     return convert(frame, node, literal(number!), wanted);
   if (type === "i32" && withoutNull(wanted) === "u32" && rangeOf(value)[0] >= 0)
@@ -225,6 +232,7 @@ export function indexCode(frame: Frame, node: Ast, value: Value): string {
   return value.type === "u32" ? value.code : convert(frame, node, value, "u32");
 }
 
+/** Lowers an expression and converts it to the type `wanted`. */
 export function codeAs(frame: Frame, node: Ast, wanted: string): string {
   return convert(frame, node, valueOf(frame, node), wanted);
 }

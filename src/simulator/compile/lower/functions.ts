@@ -30,7 +30,7 @@ type Result = Pick<Local, "type" | "guess">;
 /** The result of a function whose type has an error. Its body is still searched for other errors. */
 const UNKNOWN: Result = { type: "" };
 
-/** true for a function in readable steps that receives the context as an implicit parameter. */
+/** Whether the lowering adds the context parameter `c$` to this function, because its source does not declare one. */
 export function hidesContext({ file, node }: Declaration): boolean {
   const [first] = node.parameters;
   const isCallableFromPortable = file.wraps || file.source(node).startsWith("export");
@@ -38,7 +38,7 @@ export function hidesContext({ file, node }: Declaration): boolean {
   return file.words !== undefined && !(isCallableFromPortable && declaresContext);
 }
 
-/** Without a declared type, the result follows from the `return` statements. */
+/** A function's return type: the declared one, or else the one inferred from its `return` statements. */
 export function resultOf(frame: Frame, { file, node }: Declaration): Result {
   if (node.returnType !== null) return { type: file.typeOf(node.returnType) };
   if (!contains(node.body, (each) => each.kind === "Return" && each.value !== null))
@@ -51,7 +51,7 @@ export function resultOf(frame: Frame, { file, node }: Declaration): Result {
   return { type: guess.type, guess };
 }
 
-/** Lowers a function only to learn from its `return` statements, and drops the text. */
+/** Lowers a function only to infer its return type, and discards the generated code. */
 function inferResult(frame: Frame, node: Ast, guess: Guess): void {
   Object.assign(guess, { state: "open", isRead: true });
   const draft: Frame = { ...frame, functions: new Map(), errors: [] };
@@ -67,7 +67,7 @@ export function functionText(frame: Frame, node: Ast, prologue?: (name: string) 
   const result = attempt(frame, () => resultOf(frame, { file: frame.file, node })) ?? UNKNOWN;
   const start = { ...frame.cursor! };
   return lowerUntilStable(frame, () => {
-    // Each pass writes the function anew.
+    // Each pass emits the whole function again, so rewind the output line.
     Object.assign(frame.cursor!, start);
     return textOf(frame, node, result, prologue);
   });
@@ -120,7 +120,8 @@ function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prolo
 /**
  * Lifts a callback to a top-level function. Captured variables become extra parameters.
  * @param takes the types of the callback's own parameters
- * @returns the function's name, and the captured variables as parameter and argument lists
+ * @returns the function's name and three lists of the captured variables: `parameters` declares them in the generated
+ * loop function, `passed` forwards them from there to the callback, and `given` supplies them at the call site
  */
 export function callback(frame: Frame, given: Ast, takes: readonly string[], result: string) {
   const { file } = frame;

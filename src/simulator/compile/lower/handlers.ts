@@ -125,8 +125,8 @@ export function checkHooks(frame: Frame, code: string): void {
 }
 
 /**
- * The engine starts all nodes of a batch before it calls the hook. Batches of messages differ with the number of
- * workers, so the sends of an `onStart` would change their order.
+ * Generates the function with which the engine starts all nodes of a batch before it calls a batch hook. `onStart` is
+ * rejected with `handleMessages`: message batches depend on the worker count, and so would the order of its sends.
  * @returns the source of the function that starts a node, or "" if none is needed
  */
 export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => boolean): string {
@@ -173,19 +173,22 @@ export function startStatement(frame: Frame, node: string): string {
 }
 
 /**
- * Text of `deliver$`. A timer has no effect at a node that is down, or that has restarted since it set the timer, unless
- * it is in `whileDown`.
+ * Generates `deliver$`, which dispatches a message or timer to its handler. Unless a timer is listed in `whileDown`, it
+ * has no effect at a node that is down, or that has restarted since it set the timer.
  */
 export function deliverText(frame: Frame): string {
   const started = startedAt(frame)?.get.replace("%0", "node");
-  const cases = frame.words.letters.map(({ name, kind, shape, needsUp, startedAt: then }) => {
-    const isAlive = then === undefined ? "" : ` && ${started} == ${then}`;
-    const { code } = engineCall(frame, `on${capitalised(name)}`, "void", [
-      "node: Node",
-      `m: ${shape}`,
-    ]);
-    return `if (kind == ${kind}) { ${needsUp ? `if ($isUp(c$, node) == 1${isAlive}) ` : ""}${code}; }`;
-  });
+  const cases = frame.words.letters.map(
+    ({ name, kind, shape, needsUp, startedAt: timerStartedAt }) => {
+      const notRestarted =
+        timerStartedAt === undefined ? "" : ` && ${started} == ${timerStartedAt}`;
+      const { code } = engineCall(frame, `on${capitalised(name)}`, "void", [
+        "node: Node",
+        `m: ${shape}`,
+      ]);
+      return `if (kind == ${kind}) { ${needsUp ? `if ($isUp(c$, node) == 1${notRestarted}) ` : ""}${code}; }`;
+    },
+  );
   const body = `const kind = $messageKind(m);\n  ${cases.join("\n  else ")}`;
   return `function deliver$(c$: u32, node: u32, m: u32): void {\n  ${body}\n}`;
 }

@@ -46,6 +46,7 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
     return [member, hold(frame, name, { code, type: member.type }, before).code] as const;
   });
   const entry = hold(frame, call, { code: fill(frame, call, grows!, list, []), type }, before);
+  // A member without a setter is a record, list or set, and is copied into the new entry.
   const writes = given.map(([{ get, set, type: inner }, code]) =>
     set === undefined
       ? fill(
@@ -69,19 +70,21 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
 export function pick(frame: Frame, call: Ast, member: Member, self: Value): Value {
   const { file } = frame;
   const [first, second] = call.args;
-  const wrong = (): never =>
+  const failUsage = (): never =>
     file.fail(
       call,
       `${file.source(call.expression)} takes (number: u32, list), as in node.pick(0, node.neighbours)`,
     );
-  if (call.args.length !== 2) wrong();
+  if (call.args.length !== 2) failUsage();
   const before: string[] = [];
   const number = codeAs(frame, first!, "u32");
-  const [node, which, list] = [self, { code: number, type: "u32" }, valueOf(frame, second!)].map(
-    (each) => hold(frame, call, each, before),
-  );
+  const [node, drawNumber, list] = [
+    self,
+    { code: number, type: "u32" },
+    valueOf(frame, second!),
+  ].map((each) => hold(frame, call, each, before));
   const { [INDEX]: entry, length } = shapeOf(frame, list!.type)?.members ?? {};
-  if (entry === undefined || length === undefined) return wrong();
+  if (entry === undefined || length === undefined) return failUsage();
   if (["f64", "i32", "bool"].includes(withoutNull(entry.type))) {
     const name = file.source(second!);
     file.fail(
@@ -95,7 +98,7 @@ export function pick(frame: Frame, call: Ast, member: Member, self: Value): Valu
     frame,
     call,
     {
-      code: fill(frame, call, getterOf(frame, call, member), node!, [which!.code, count]),
+      code: fill(frame, call, getterOf(frame, call, member), node!, [drawNumber!.code, count]),
       type: "u32",
     },
     drawn,

@@ -10,6 +10,7 @@ import { ANY, bitsOf, floatOf, fromFloat, isWithin, limitsOf, literal } from "./
 import { rangeOf, whole, wordOf } from "./whole.js";
 import type { Range } from "./values.js";
 
+/** Lowers a call of one function, given its lowered arguments. */
 type Rule = (frame: Frame, values: readonly Value[], node: Ast) => Value;
 
 const floatFunction =
@@ -105,7 +106,7 @@ const predicate =
     return after(before, { code: template.replaceAll("%1", () => x), type: "bool" });
   };
 
-/** Each function, with the number of its arguments. 0 stands for one or more. */
+/** The supported functions, each as [argument count, rule]. A count of 0 means one or more. */
 const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.floor": [1, rounding("floor")],
   "Math.ceil": [1, rounding("ceil")],
@@ -169,7 +170,10 @@ const CONSTANTS: Readonly<Record<string, number>> = {
   "Number.POSITIVE_INFINITY": Infinity,
 };
 
-/** @param name such as `Math.floor` */
+/**
+ * Lowers a constant or a call of `Math` or `Number`.
+ * @param name such as `Math.floor`
+ */
 export function math(frame: Frame, node: Ast, name: string, call: Ast | undefined): Value {
   const { file } = frame;
   if (call === undefined && Object.hasOwn(CONSTANTS, name)) return literal(CONSTANTS[name]!, true);

@@ -62,6 +62,7 @@ function clearedSamples(frame: Frame, { gauges = {} }: Model): string {
   return `for (let node = $getU32(c$, $FIRST); node < end$$; node++) { ${clears.join(" ")} }`;
 }
 
+/** Statements that count, for each `until` condition, the nodes that satisfy it. */
 function conditionParts(frame: Frame, { until = {} }: Model): string[] {
   const cells = frame.words.numbered.cell;
   const parts = Object.keys(until)
@@ -73,12 +74,13 @@ function conditionParts(frame: Frame, { until = {} }: Model): string[] {
   return cells.includes(ASKED) ? [addToCell(cells.indexOf(ASKED)), ...parts] : parts;
 }
 
+/** The header of a loop over the shard's nodes that are up. */
 const EACH_UP =
   "for (let node = $nextUp(c$, $getU32(c$, $FIRST), end$$); node < end$$; node = $nextUp(c$, node + 1, end$$))";
 
 /**
- * Before its `onStart` a node's state is all zeros, and all nodes would seem to agree. So a measure that reads the
- * state starts the nodes first. The engine sends what `start` posts.
+ * Generates code that starts all nodes before a measure reads their state. Until `onStart` runs, a node's state is all
+ * zeros, so the nodes would seem to agree. The generated `start` does so too, and the engine sends its messages.
  * @returns the generated start functions, and the call to insert in `measure`
  */
 function startParts(frame: Frame, model: Model): readonly [functions: string, call: string] {
@@ -107,6 +109,7 @@ export { start$ as start };
   return [functions, "beginAll$(c$); "];
 }
 
+/** Statements that record each gauge for one node: as a per-node sample, or in a sum, minimum or maximum. */
 function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
   const cells = frame.words.numbered.cell;
   const parts = Object.entries(gauges).map(([name, given]) => {

@@ -53,6 +53,7 @@ export function fill(
       });
     }
     if (placeholder !== "@") return given[Number(placeholder) - 1]!;
+    // `%@` is a row address. For a variable that is never reassigned, it is computed once, at the declaration.
     if (self.local?.isFixed !== true) return withSelf(row!.address);
     self.local.rows.set(row!.name, withSelf(row!.address));
     return `${self.code}$${row!.name}`;
@@ -69,7 +70,7 @@ export function getterOf(frame: Frame, node: Ast, { get, checkedSelf }: Member):
 export function apply(frame: Frame, node: Ast, member: Member, operands: readonly Value[]): Value {
   const before: string[] = [];
   const template = getterOf(frame, node, member);
-  // Only checked steps use the bound, but all steps must have the same variables.
+  // Only checked steps use the bound, but checked and unchecked steps must get the same temporaries.
   const [self, ...given] = inOrder(frame, node, template + (member.bound ?? ""), operands, before);
   const code = fill(
     frame,
@@ -91,11 +92,11 @@ export function argumentsOf(
 ): Value[] {
   const { file } = frame;
   const list = takes.map(({ name, type }) => `${name}: ${shownType(type)}`).join(", ");
-  const wrong = (): never => file.fail(call, `${file.source(call.expression)} takes (${list})`);
-  if (nodes.length > takes.length) wrong();
+  const failUsage = (): never => file.fail(call, `${file.source(call.expression)} takes (${list})`);
+  if (nodes.length > takes.length) failUsage();
   return lowerEach(frame, takes, ({ name, type, otherwise }, index) => {
     const node = nodes[index];
-    if (node === undefined) return { code: otherwise ?? wrong(), type };
+    if (node === undefined) return { code: otherwise ?? failUsage(), type };
     const value = valueOf(frame, node);
     const isIndex = name === PLACE && type === "u32";
     const code = isIndex ? indexCode(frame, node, value) : convert(frame, node, value, type);

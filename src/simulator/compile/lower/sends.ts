@@ -25,7 +25,7 @@ const OPTIONS: readonly Argument[] = [
   { name: "isLossless", type: "bool" },
 ];
 
-/** The entries of an object literal, in the order in which they are written. */
+/** Lowers the entries of an object literal in source order. A key is required only if `isOptional` is false. */
 function entriesOf(
   frame: Frame,
   call: Ast,
@@ -34,22 +34,24 @@ function entriesOf(
 ): (Argument & { readonly code: string })[] {
   const { file } = frame;
   const list = known.map(({ name, isOptional }) => `${name}${isOptional === false ? "" : "?"}`);
-  const wrong = (): never =>
+  const failUsage = (): never =>
     file.fail(node ?? call, `${file.source(call.expression)} takes { ${list.join(", ")} }`);
   if (node !== undefined && node.kind === "ObjectExpression") file.refuse(node);
-  if (node !== undefined && node.kind !== "ObjectLiteral") wrong();
+  if (node !== undefined && node.kind !== "ObjectLiteral") failUsage();
   const names = node?.names.map(({ text }) => text) ?? [];
-  const lacks = known.some(({ name, isOptional }) => isOptional === false && !names.includes(name));
-  if (lacks || new Set(names).size < names.length) wrong();
+  const lacksRequired = known.some(
+    ({ name, isOptional }) => isOptional === false && !names.includes(name),
+  );
+  if (lacksRequired || new Set(names).size < names.length) failUsage();
   return lowerEach(frame, names, (name, index) => {
-    const { type } = known.find((each) => each.name === name) ?? wrong();
+    const { type } = known.find((each) => each.name === name) ?? failUsage();
     return { name, type, code: codeAs(frame, node!.values[index]!, type) };
   });
 }
 
 /** Generates the runtime call that posts a message or sets a timer. */
 function postCode(
-  { letter, route, bytes: usual, connection }: Sending,
+  { letter, route, bytes: defaultBytes, connection }: Sending,
   payload: string,
   options: readonly string[],
 ): string {
@@ -64,7 +66,7 @@ function postCode(
     ...flag("inOrder", "$IN_ORDER", "0"),
     ...flag("isLossless", "$SPARED", "0"),
   ].join(" | ");
-  const bytes = options.includes("bytes") ? "bytes" : usual;
+  const bytes = options.includes("bytes") ? "bytes" : defaultBytes;
   const after = options.includes("after") ? "after" : "0";
   if (letter.isOverLink) return `$postOverLink(c$, from, to, ${kind}, ${bytes}, ${after})`;
   if (route === "gossip") return `$postToPeers(c$, from, ${kind}, ${payload}, ${bytes})`;
@@ -73,7 +75,7 @@ function postCode(
   return after === "0" ? `$post(${first})` : `$postAfter(${first}, after)`;
 }
 
-/** In checked steps: the statement that checks the receivers of a send, and the place that it reports. */
+/** In checked steps: the statement that checks the receivers of a send, and the source location that it reports. */
 function checkOf(frame: Frame, call: Ast, { route, letter }: Sending) {
   if (!frame.checksIndexes) return undefined;
   if (route === "gossip") {

@@ -50,7 +50,7 @@ export function block(
   const scope = new Map<string, Local>();
   const inner = { ...frame, scopes: [...frame.scopes, given, scope] };
   // Split `let a, b` into two statements, because `b` may use the row addresses declared after `a`.
-  const single = statements.flatMap((each) =>
+  const splitStatements = statements.flatMap((each) =>
     each.kind === "Variable"
       ? each.declarations.map((one, i) => ({
           ...each,
@@ -59,11 +59,11 @@ export function block(
         }))
       : each,
   );
-  const codes = single.map(
+  const codes = splitStatements.map(
     (each) =>
       moveTo(frame, each.range.start) + (attempt(frame, () => statement(inner, each)) ?? ""),
   );
-  const lines = single.map((each, index) => {
+  const lines = splitStatements.map((each, index) => {
     const name = each.kind === "Variable" ? each.declarations[0]!.name.text : "";
     return codes[index] + (scope.has(name) ? rowDeclarations(name, scope.get(name)!) : "");
   });
@@ -188,7 +188,7 @@ function breaks(node: Ast): boolean {
   );
 }
 
-/** true for `if (condition) count++;` with a whole number in a variable. */
+/** Whether the statement has the form `if (condition) count++;`, where `count` is a u32 variable. */
 function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
   if (ifFalse || ifTrue.kind !== "Expression" || ifTrue.expression.sign !== "++") return false;
   const { operand } = ifTrue.expression;
@@ -241,7 +241,7 @@ function forOfLoop(frame: Frame, node: Ast): string {
   const initialiser = `${owner}${end}: u32 = ${fillTemplate(each.end)}, ${at}: u32 = ${fillTemplate(each.from)}`;
   const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(each.type)} = ${fillTemplate(each.item ?? "%1")};`;
   const body = block(frame, node.body, new Map([[name, newLocal(each.type, isFixed)]]), item);
-  // forEach does not visit the entries that it adds to a list.
+  // As in JavaScript, forEach does not visit entries that are appended during the loop.
   const limit = node.sign === "forEach" && each.isLive && !each.isOpen ? `${end} > ${at} && ` : "";
   const test = `${at} ${each.isOpen ? "!=" : "<"} ${each.isLive ? fillTemplate(each.end) : end}`;
   const step = `${at} = ${fillTemplate(each.next ?? "%1 + 1")}`;

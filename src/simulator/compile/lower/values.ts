@@ -52,16 +52,19 @@ export interface Guess {
   /** For a function: the first error in its body. */
   error?: StepError | undefined;
 }
+/** All inferred types, by declaration (`of`) and by id (`all`). */
 export interface Guesses {
   readonly of: Map<Ast, Guess>;
   readonly all: Guess[];
   /** Incremented whenever a guess changes. */
   version: number;
 }
+/** A variable or parameter in scope. */
 export interface Local {
   readonly type: string;
   /** Set if the variable's declaration has an error, which leaves its type unknown. */
   readonly error?: StepError;
+  /** Whether the variable is never reassigned. */
   readonly isFixed: boolean;
   readonly guess?: Guess;
   readonly range?: Range;

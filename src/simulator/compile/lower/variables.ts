@@ -46,7 +46,7 @@ export function guessOf({ guesses }: Frame, node: Ast): Guess {
   return guesses.of.get(node)!;
 }
 
-/** Lowers until the guesses are stable. Only the errors of the last pass count. */
+/** Repeats `lower` until the inferred types stop changing. Only the errors of the last pass are kept. */
 export function lowerUntilStable(frame: Frame, lower: () => string): string {
   for (const errors = frame.errors.length; ; frame.errors.length = errors) {
     const { version } = frame.guesses;
@@ -69,7 +69,10 @@ const tracksLowBits = (guess: Guess): boolean => isWide(guess) && guess.wraps ==
 const lowBits = (name: string, value: Value): string =>
   value.acts === true ? `word$(${name})` : wordOf(value);
 
-/** The assignment to a variable without a declared type. */
+/**
+ * Code that assigns to a variable without a declared type.
+ * @param counts whether the assignment is an increment with `++`
+ */
 export function assignmentCode(
   frame: Frame,
   node: Ast,
@@ -134,7 +137,7 @@ export function widenAndStore(
 const upperBoundOf = ({ most, counts }: Guess): number =>
   most + (counts === true ? INCREMENTS_MAX : 0);
 
-/** The value of a variable, or of a call whose type is guessed. */
+/** The value of a variable or a function call, with its inferred range if it has one. */
 export function read(
   frame: Frame,
   code: string,

@@ -111,7 +111,7 @@ export const NUMBER_FUNCTIONS = {
   return (quarter < 2.0 ? sum : -sum) * (isCosine ? 1.0 : r);
 }`,
   distance$: "function distance$(a: f64, b: f64): f64 { return Math.sqrt(a * a + b * b); }",
-  // A power of the base must give a whole number, because Math.ceil often follows.
+  // The result is exact for a power of the base, because a following Math.ceil would turn a rounding error into 1.
   logarithm$: `function logarithm$(x: f64, base: f64): f64 {
   const near = $log_f64(x) / $log_f64(base);
   return power$(base, Math.round(near)) == x ? Math.round(near) : near;

@@ -51,7 +51,7 @@ function neighbours(hasLinks: boolean): Shape {
   return { ...scope({ length, [INDEX]: entry }), each };
 }
 
-/** Nodes or messages that a function of the engine returns one by one. */
+/** An iterable over nodes or messages that the engine returns one by one, until the sentinel `end`. */
 function stream(type: string, from: string, next: string, end: string): Shape {
   return { ...scope(), each: { type, from, next, end, isOpen: true } };
 }
@@ -83,7 +83,7 @@ function nodesAtPhase(): Shape {
   return { ...scope(), each };
 }
 
-/** The parameters of hooks; see entry.ts. A model may use these names for types of its own. */
+/** The types of the batches that hooks receive; see entry.ts. A model's own types may shadow these names. */
 export function batchShapes(): Record<string, Shape> {
   const end = contextWord("TAKEN_END");
   const length = value("u32", `((${end} - %0) >>> 2)`);
@@ -157,7 +157,7 @@ export function builtInShapes(hasLinks: boolean): Record<string, Shape> {
   };
 }
 
-/** Values whose members come from the declaration. */
+/** Globals whose members come from the protocol's declaration. */
 const DECLARED = "settings sizes world count scratch cells firstCells lastCells".split(" ");
 
 export function builtInGlobals(): Record<string, Member> {

@@ -5,6 +5,7 @@
 import type { Draft } from "./memory.js";
 import { INDEX, contextWord, method, scope, type Member } from "./shapes.js";
 
+/** Maps each global that exposes cells to the context word that holds the address of its table. */
 const TABLES = { cells: "CELLS_AT", firstCells: "FIRST_CELLS_AT", lastCells: "LAST_CELLS_AT" };
 
 export function addCells(draft: Draft): void {

@@ -17,7 +17,7 @@ import { addAll, addEnumeration, type Argument, type Sending } from "./shapes.js
 
 type Letter = Layout["letters"][number];
 
-/** A kind has six bits, and 0 is the turn of a node. */
+/** A message kind has six bits. Kind 0 is reserved for a node's turn. */
 const KIND_MAX = 63;
 
 type Transport = Pick<Protocol, "overTcp" | "inOrder" | "onBreak">;
@@ -93,6 +93,7 @@ function checkLetter({ letters }: Draft, { name, kind, members }: Letter): void 
     throw new Error(`${name}.${taken}: every message already has a member with this name`);
 }
 
+/** Adds the methods that send a message (`send`, `gossip`, `reply`) or set a timer (`later`, `inTicks`). */
 function addSending(draft: Draft, letter: Letter, shape: string, transport: Transport): void {
   const slots = namedSlots(letter.type);
   const members = slots.map(({ name, type, isView }) => {

@@ -14,12 +14,13 @@ export interface Draft extends Vocabulary {
   readonly sizesMembers: boolean;
 }
 
+/** Code for a size or offset: a constant, or a run-time lookup if it depends on the settings. */
 export function extentCode({ numbered }: Draft, extent: Extent): string {
   if (typeof extent === "number") return `(${extent} as u32)`;
   return `$modelSize(c$, ${numbered.modelSize.indexOf(extent.key)})`;
 }
 
-/** Nullable values are stored plus 1, so that zeroed memory reads as null. */
+/** Code that decodes a stored number. Nullable values are stored plus 1, so that zeroed memory reads as null. */
 export function decodeCode({ name, isNullable }: NumberType, word: string): string {
   if (name === "bool") return `(${word} != 0)`;
   if (name === "i32") return `((${word} as i32) | 0)`;
@@ -58,6 +59,7 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
     type.start === 0 ? address : `(${address} + ${type.start})`;
   const entry = entryOf(draft, type.entry, entriesAt("%0"), "%1");
   if (type.length === undefined) return { members: { [INDEX]: entry } };
+  // A bounded list starts with a length word, so its entries begin at a nonzero offset.
   const isBounded = type.start > 0;
   const capacity = extentCode(draft, type.length);
   const end = isBounded ? "$getU32(%0, 0)" : capacity;
@@ -138,6 +140,7 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
   return { members, each: { type, from: from!, next: next!, end: NONE, isOpen: true } };
 }
 
+/** The suffix of the accessor for this type, such as "U16" in `getU16`. */
 function unitOf({ name, bytes }: NumberType): string {
   return `${name === "f64" ? "F" : "U"}${(bytes as number) * 8}`;
 }
@@ -156,7 +159,10 @@ export function entryOf(draft: Draft, type: Type, address: string, index: string
   };
 }
 
-/** @param wordBits the width of each memory access, which is 8 or 16 for a record of that size */
+/**
+ * Accesses one member of the record at the address `record`. A number that is not aligned is shifted and masked.
+ * @param wordBits the width of each memory access, which is 8 or 16 for a record of that size
+ */
 export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 32): Member {
   const { type, base, bit } = slot;
   const address = base === 0 ? record : `(${record} + ${extentCode(draft, base)})`;
@@ -178,7 +184,7 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   };
 }
 
-/** Members whose names begin with _ are padding. */
+/** The record's slots without padding, whose names begin with `_`. */
 export function namedSlots({ slots }: RecordType): Slot[] {
   return slots.filter(({ name }) => !name.startsWith("_"));
 }

@@ -72,12 +72,14 @@ interface Walk {
   readonly item?: string;
 }
 export interface Shape {
+  /** The type whose members this one inherits. */
   readonly base?: string;
   /** Whether the type is only a namespace for its members, and cannot be stored or passed. */
   readonly isScope?: boolean;
   /** Whether values are addresses, so that null is represented by 0. */
   readonly isAddress?: boolean;
   readonly members: Record<string, Member>;
+  /** Set if the type is iterable. */
   readonly each?: Walk;
 }
 export interface Vocabulary {
@@ -93,7 +95,7 @@ export interface Vocabulary {
   readonly globals: Record<string, Member>;
   /**
    * Messages and timers, each with the name of its type. For a timer `m`, `startedAt` is code that
-   * reads when the node that set it had started.
+   * reads the start tick of the node that set it, which reveals whether that node has restarted since.
    */
   readonly letters: (Layout["letters"][number] & {
     readonly shape: string;
@@ -111,6 +113,7 @@ export interface Vocabulary {
 export const INDEX = "[index: number]";
 /** The name of an argument that is an index, and so may be an i32. */
 export const PLACE = "index";
+/** Code for null, in every type that is not an address. */
 export const NONE = "(0xffffffff as u32)";
 export const PLAIN = ["u32", "i32", "f64", "bool", "void"];
 
@@ -128,7 +131,7 @@ export function method(type: string, get: string, ...takes: string[]): Member {
   return { type, get, takes: list };
 }
 
-/** Numbers from `from` to `end`, as values of a type. */
+/** A read-only list of the numbers in [from, end), each typed as `type`. */
 export function range(type: string, from: string, end: string): Shape {
   const length = { type: "u32", get: from === "0" ? end : `(${end} - ${from})` };
   const entry = { type, get: from === "0" ? "%1" : `(${from} + %1)`, bound: length.get };

@@ -1,7 +1,7 @@
 /** Generates model.ts, the type declarations that tsc and editors use for steps. The lowering removes its import. */
 import { PLAIN, withoutNull, type Member, type Vocabulary } from "./shapes.js";
 
-/** First line of model.ts. A file of that name without it is the user's own. */
+/** First line of model.ts. A model.ts without this line was written by the user. */
 export const WRITTEN =
   "/** Written by hearsay from the model of the declaration; do not edit. */\n";
 
@@ -55,6 +55,7 @@ export function typesText({ shapes, aliases, globals }: Vocabulary, steps: strin
       if (member.refusal !== undefined) return "";
       return `  ${member.set || member.takes ? "" : "readonly "}${name}${signature(member)};\n`;
     });
+    // Values are branded numbers, so that tsc keeps their types apart.
     const head = isScope
       ? "{\n"
       : `${base ?? "number"} & {\n  readonly $${typeScriptName(type)}: true;\n`;

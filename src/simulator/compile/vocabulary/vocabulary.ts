@@ -94,6 +94,7 @@ function draftOf(declaration: Declaration): Draft {
   return draft;
 }
 
+/** Adds an enumeration, converting each name to an identifier: "push-pull" becomes `pushPull`. */
 function addNames(draft: Draft, type: string, names: readonly string[]): void {
   const identifier = (name: string): string =>
     name

@@ -1,7 +1,7 @@
 /**
- * Tracks which nodes are up during a round on the bit path (see bit-rounds.ts). A round has three moments: calls leave,
- * calls arrive, and answers arrive. Each moment has its own context and bit field of live nodes. See
- * assembly/runtime/rumor/bit-calls.ts.
+ * Tracks which nodes are up during a round on the bit path, which stores one bit per node (see bit-rounds.ts). A round
+ * has three moments: calls leave, calls arrive, and answers arrive. Each moment has its own context and bit field of
+ * live nodes. See assembly/runtime/rumor/bit-calls.ts.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -57,7 +57,7 @@ export class BitLives {
     });
   }
 
-  /** Call it before the calls of a round. */
+  /** Updates the live bits of all three moments. Runs before the nodes make their calls in this round. */
   update(round: number): void {
     const { roundTicks, environment } = this.#run.task.plan;
     [0, 1, roundTicks].forEach((offset, moment) => {
@@ -77,14 +77,17 @@ export class BitLives {
     });
   }
 
-  /** Call it after the calls, and before the merge: a node that has lost its state may get an answer in the same round. */
+  /**
+   * Clears the informed bits of nodes that have lost their state. Runs after the calls but before their results are
+   * merged, because such a node may still get an answer in the same round.
+   */
   forgetBeforeAnswers(): void {
     const { churnForgets } = this.#run.task.plan.environment;
     const outages = this.#forgetting[CALLS_ARRIVE];
     if (churnForgets || outages !== 0) this.#forgetAll(outages);
   }
 
-  /** Call it after the merge: a node may be informed by a call, and lose its state as the round ends. */
+  /** Does the same after the merge, because a node may be informed by a call and then lose its state as the round ends. */
   forgetAtEnd(): void {
     const outages = this.#forgetting[ANSWERS_ARRIVE];
     if (outages !== 0) this.#forgetAll(outages);
@@ -92,7 +95,7 @@ export class BitLives {
 
   /**
    * Copies the bits of the nodes that are up as the calls of this round leave.
-   * @param at bits[nodes]
+   * @param at the address of the destination, which has one bit per node
    */
   noteAwake(at: number): void {
     const first = this.#run.at("upBits") / 4;
@@ -108,7 +111,8 @@ export class BitLives {
       [CONTEXT.SEED, seed],
       [CONTEXT.ORIGIN, origin],
       [CONTEXT.AWAKE_AT, this.#field("upBits", moment).byteOffset],
-      // Churn clears the bit of a node that comes back. At the last moment the calls still need the old bit.
+      // Churn clears a returning node's bit in this field. At the last moment, the calls still need the old `informed`
+      // bit, so churn clears `keptBits` instead, and #forget applies that mask later.
       [CONTEXT.FIELD_COUNT, 1],
       [CONTEXT.FIELDS, address(moment === ANSWERS_ARRIVE ? "keptBits" : "informed")],
     ] as const;

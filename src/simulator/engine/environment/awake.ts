@@ -1,5 +1,6 @@
 /**
- * Decides when to update the bits of awake nodes, and when nodes lose their state; see assembly/runtime/nodes/awake.ts.
+ * Decides when to update the bit field of awake nodes (neither down nor paused), and when nodes lose their state; see
+ * assembly/runtime/nodes/awake.ts.
  * An outage of an id range updates only that range, so a rolling restart may have any number of batches.
  */
 import { END, FIRST } from "../../../../assembly/runtime/layout/context.js";
@@ -32,7 +33,7 @@ export class AwakeMarks {
   }
 
   /**
-   * Call it once the active faults of the tick are in the context.
+   * Updates a shard's awake bits. The tick's active faults must already be in the context.
    * @param mayChange false if no outage begins or ends now
    */
   update(shard: number, tick: number, mayChange: boolean): void {

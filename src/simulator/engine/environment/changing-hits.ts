@@ -1,6 +1,6 @@
 /**
- * Marks the nodes of outages that are resolved during a trial: outages of a role, and the batches of a long rolling
- * restart.
+ * Marks the nodes that an outage hits, where these are known only during the trial: for outages that target a role
+ * (such as the leader), and for the batches of a long rolling restart. A mark is bit i of `outageHits`, for outage i.
  *
  * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0 marks them before the
  * stretch (the ticks between two synchronisations) that contains that tick, so a role is read early by less than the
@@ -29,7 +29,7 @@ export class ChangingHits {
   readonly #outages: readonly PlannedOutage[];
   /** The next start of each outage, or Infinity if it needs no further marking. */
   readonly #begins: number[];
-  /** The nodes of each rolling restart by role, by the index of the outage that serves its first batch. */
+  /** The nodes of each role-based rolling restart, keyed by the index of the outage that runs its first batch. */
   readonly #rolling = new Map<number, readonly number[]>();
 
   constructor(run: TrialRun, protocol: RoleReader) {
@@ -69,6 +69,7 @@ export class ChangingHits {
     this.due = this.#nextDue();
   }
 
+  /** Whether the outage's downtime must be written to `downSpans`. */
   #isRecorded(outage: PlannedOutage): boolean {
     // After a process is killed, its operating system still sends the data buffered in its connections.
     if (outage.isKill) return false;
@@ -150,7 +151,7 @@ export class ChangingHits {
     const hits = this.#hits;
     const bit = 1 << index;
     const { task, backend, words } = this.#run;
-    // Outages that begin in the same tick do not hide nodes from each other.
+    // Only crashes that began before this tick exclude a node, so simultaneous outages may choose the same one.
     const down =
       outagesAt(task.plan.environment, "crash", tick - 1) &
       outagesAt(task.plan.environment, "crash", tick);

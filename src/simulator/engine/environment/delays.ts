@@ -10,9 +10,9 @@ export interface DelayTables {
   /** One of LATENCY_KINDS. */
   readonly kind: number;
   readonly constant: number;
-  /** u16 ticks by quantile, edge or dot product. */
+  /** Delays in ticks, indexed by quantile, by edge, or by the dot product of two nodes' positions. */
   readonly table: Uint16Array;
-  /** u16 factors in 1/256. */
+  /** Factors that lengthen a distance-based delay, in units of 1/256. */
   readonly inflation: Uint16Array;
   /** Finer-grained u16 tables for the distribution's tail, stored after the quantile table. */
   readonly tail?: Uint16Array;
@@ -83,11 +83,11 @@ function tailOf(
   tickMs: number,
 ): Uint16Array {
   const tail = new Uint16Array(TAIL_LEVELS * tables.length);
-  for (let at = 0; at < tail.length; at++) {
-    const level = Math.floor(at / tables.length);
-    const zone = Math.floor((at % tables.length) / QUANTILES);
-    const ms = tailsMs[zone]?.[level * QUANTILES + (at % QUANTILES)];
-    tail[at] =
+  for (let index = 0; index < tail.length; index++) {
+    const level = Math.floor(index / tables.length);
+    const zone = Math.floor((index % tables.length) / QUANTILES);
+    const ms = tailsMs[zone]?.[level * QUANTILES + (index % QUANTILES)];
+    tail[index] =
       ms === undefined
         ? tables[(zone + 1) * QUANTILES - 1]!
         : Math.min(DELAY_TICKS_MAX, Math.max(1, Math.round(ms / tickMs)));
@@ -104,21 +104,21 @@ function tableOf(
   const sources =
     latency.kind === "quantiles" ? [latency.quantilesMs] : [latency.withinMs, latency.acrossMs];
   const table = new Uint16Array(sources.length * QUANTILES);
-  for (let at = 0; at < table.length; at++) {
-    const source = sources[Math.floor(at / QUANTILES)]!;
-    const middleOfQuantile = ((at % QUANTILES) + 0.5) / QUANTILES;
-    table[at] = ticks(source[Math.floor(middleOfQuantile * source.length)] ?? 0);
+  for (let index = 0; index < table.length; index++) {
+    const source = sources[Math.floor(index / QUANTILES)]!;
+    const middleOfQuantile = ((index % QUANTILES) + 0.5) / QUANTILES;
+    table[index] = ticks(source[Math.floor(middleOfQuantile * source.length)] ?? 0);
   }
   return table;
 }
 
 /**
- * A plain loop is 28 times as fast as Uint16Array.from (measured), and there may be millions of
- * values.
+ * Converts delays from ms to ticks. There may be millions, and a plain loop is 28 times as fast as Uint16Array.from
+ * (measured).
  */
 function inTicks(values: Float32Array | Float64Array, ticks: (ms: number) => number): Uint16Array {
   const table = new Uint16Array(values.length);
-  for (let at = 0; at < values.length; at++) table[at] = ticks(values[at]!);
+  for (let index = 0; index < values.length; index++) table[index] = ticks(values[index]!);
   return table;
 }
 
@@ -132,11 +132,11 @@ function edgeLatencies(network: Network): Float32Array {
 
 function largest(values: Uint16Array): number {
   let max = 1;
-  for (let at = 0; at < values.length; at++) max = Math.max(max, values[at]!);
+  for (let index = 0; index < values.length; index++) max = Math.max(max, values[index]!);
   return max;
 }
 function smallest(values: Uint16Array): number {
   let min = DELAY_TICKS_MAX;
-  for (let at = 0; at < values.length; at++) min = Math.min(min, values[at]!);
+  for (let index = 0; index < values.length; index++) min = Math.min(min, values[index]!);
   return min;
 }

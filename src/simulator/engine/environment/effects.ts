@@ -18,7 +18,7 @@ interface Applied {
   readonly paths: { readonly bits: boolean; readonly batches: boolean };
 }
 
-/** See lossy.ts. */
+/** Loss and duplication affect all links, and lossy.ts applies them. The amount is the ratio times 2^32. */
 const OF_LINKS: Applied = {
   activeWord: null,
   amount: ({ ratio }) => Math.round(ratio! * 2 ** 32),
@@ -66,7 +66,7 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
   slowdisk: { ...OF_HOST, amount: ({ delay }) => amount(delay!) },
 };
 
-/** `cut`: the outage only marks the nodes of a partition. */
+/** An effect, or "cut" for a placeholder outage that only marks the nodes of a partition. */
 export type PlannedEffect = Effect | "cut";
 
 type Rule = "stopsNodes" | "endsProcess" | "holdsMessages" | "actsOnDeparture";

@@ -63,11 +63,11 @@ export function writeRatios(
 ): void {
   const withEffect = (wanted: PlannedOutage["effect"]) =>
     active.filter(([{ effect }]) => effect === wanted);
-  const combinedThreshold = (usual: number, spans: typeof active): number =>
+  const combinedThreshold = (baseline: number, spans: typeof active): number =>
     Math.round(
       U32_RANGE *
         chanceOfAny(
-          usual / U32_RANGE,
+          baseline / U32_RANGE,
           spans.map(([{ amount }]) => amount! / U32_RANGE),
         ),
     );
@@ -82,7 +82,7 @@ export function writeRatios(
   words[CONTEXT.LOSS_UNTIL] = Math.max(0, ...lossy.map(([, until]) => until));
   words[CONTEXT.LATER_LOSS_BELOW] = lossBelow;
   words[CONTEXT.LATER_UNACKED_BELOW] = unackedBelow(lossBelow);
-  // The runtime computes this logarithm again when it is 0.
+  // Zero the cached logarithm (an f64, so two words), which makes the runtime recompute it for the new loss ratio.
   words.fill(0, 2 * CONTEXT.LOG_KEPT, 2 * CONTEXT.LOG_KEPT + 2);
   const { connections } = environment;
   if (connections !== undefined)

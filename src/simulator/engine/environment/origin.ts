@@ -1,4 +1,4 @@
-/** Where a trial's rumor starts, and how far it can get. */
+/** Picks the node at which a trial's rumor starts, and counts the nodes that it can reach. */
 import { InputError } from "../../../shared/errors.js";
 import { mulHigh } from "../../../shared/kernels/memory.js";
 import { threefry } from "../../../shared/kernels/random.js";

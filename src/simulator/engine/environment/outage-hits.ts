@@ -22,21 +22,21 @@ export interface ClusterShape {
  */
 export function eachHit(
   cluster: ClusterShape,
-  who: Outage["nodes"],
+  selector: Outage["nodes"],
   index: number,
   seed: number,
   hit: (node: number) => void,
 ): void {
   const { nodes } = cluster;
-  // Who has a role is known only when the outage begins; see changing-hits.ts.
-  if (who.kind === "role") return;
-  if (who.kind === "range") {
-    for (let node = who.first; node < who.end; node++) hit(node);
+  // The holders of a role are known only when the outage begins; see changing-hits.ts.
+  if (selector.kind === "role") return;
+  if (selector.kind === "range") {
+    for (let node = selector.first; node < selector.end; node++) hit(node);
     return;
   }
-  const starts = unitStarts(cluster, who.of);
+  const starts = unitStarts(cluster, selector.of);
   const units = starts?.length ?? nodes;
-  let wanted = Math.max(Math.ceil(who.share), Math.round(who.share * units));
+  let wanted = Math.max(Math.ceil(selector.share), Math.round(selector.share * units));
   for (let unit = 0; unit < units && wanted > 0; unit++) {
     if (mulHigh(threefry(seed, OUTAGE_STREAM | index, 0, unit), units - unit) >= wanted) continue;
     wanted--;

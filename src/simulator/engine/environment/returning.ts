@@ -43,7 +43,7 @@ export class ReturningNodes {
   }
 
   /**
-   * Call it as each step closes.
+   * Counts the temporarily down nodes at the end of a step.
    * @param time the end of the step, in rounds or ticks
    */
   count(time: number): Returning {

@@ -85,8 +85,7 @@ export class Sleepers {
   }
 
   /**
-   * Call it before `areIdle`, after each silent step. Under churn, it records which nodes stay up
-   * long enough for a turn.
+   * Under churn, records which nodes stay up long enough for a turn. Must run after each silent step, before `areIdle`.
    */
   noteSilentStep(tick: number): void {
     const { churn, churnForgets } = this.#run.task.plan.environment;

@@ -26,14 +26,14 @@ export class Surroundings {
   #forgetting = 0;
   readonly #environment: EnvironmentPlan;
   readonly #plan: TrialPlan;
-  readonly #ofLinks: readonly PlannedOutage[];
+  readonly #linkOutages: readonly PlannedOutage[];
   readonly #words: Uint32Array;
 
   /** @param context address of the worker's context */
   constructor(run: TrialRun, context: number) {
     this.#environment = run.task.plan.environment;
     this.#plan = run.task.plan;
-    this.#ofLinks = this.#environment.outages.filter(
+    this.#linkOutages = this.#environment.outages.filter(
       ({ effect }) => effect !== "cut" && isOfLinks(effect),
     );
     this.#words = run.words.subarray(context >>> 2);
@@ -52,8 +52,10 @@ export class Surroundings {
       const { activeWord } = APPLIED[effect];
       if (activeWord !== null) words[activeWord] = outagesAt(environment, effect, tick);
     }
-    if (this.#ofLinks.length > 0) {
-      const ends = this.#ofLinks.map((outage) => [outage, tick + ticksLeft(outage, tick)] as const);
+    if (this.#linkOutages.length > 0) {
+      const ends = this.#linkOutages.map(
+        (outage) => [outage, tick + ticksLeft(outage, tick)] as const,
+      );
       writeRatios(
         this.#plan,
         words,

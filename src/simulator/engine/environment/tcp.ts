@@ -113,7 +113,7 @@ export function stopsTransfers({ protocol, parameters, network, clock }: TrialSe
   );
 }
 
-/** A connection delivers or breaks within this time. */
+/** The longest time for which a connection can hold a message, after which it breaks. 0 if none is ever held. */
 export function heldTicksMax(settings: TrialSettings): number {
   const holds = planBreaks(settings)?.hasCuts === true || planResends(settings).first > 0;
   return holds ? breakTicks(settings) : 0;
@@ -128,8 +128,8 @@ export function breakTicks({ protocol, parameters, network, clock }: TrialSettin
   const { breakAfterMs = BREAK.ms } = protocol;
   const declared = typeof breakAfterMs === "function" ? breakAfterMs(parameters) : breakAfterMs;
   const ms = checkNumber(`${protocol.id}: breakAfterMs`, declared, { min: 0, max: 1e12 });
-  const usual = clock.kind === "round" ? { rounds: BREAK.rounds } : { ms };
-  const ticks = Math.round(inTicks(network.environment?.breakAfter ?? usual, clock));
+  const defaultTimeout = clock.kind === "round" ? { rounds: BREAK.rounds } : { ms };
+  const ticks = Math.round(inTicks(network.environment?.breakAfter ?? defaultTimeout, clock));
   return Math.min(Math.max(1, ticks), BREAK_TICKS_MAX);
 }
 
@@ -161,7 +161,7 @@ export function plannedHolds(settings: TrialSettings): { share: number; ticks: n
   });
 }
 
-/** Flags of the messages that a partition does not drop. */
+/** Flags for the traffic that a partition lets through: one direction, or connections. */
 export function passesOf({ direction, isOfDatagrams }: PlannedPartition): number {
   return (
     (direction === "in" ? PASSES_OUT : 0) |
@@ -170,7 +170,7 @@ export function passesOf({ direction, isOfDatagrams }: PlannedPartition): number
   );
 }
 
-/** The table at ALL_CUTS_AT. */
+/** The table at ALL_CUTS_AT: each partition that cuts connections, with its start and end tick, sorted by start. */
 export function cutTable({ breaks, partitions }: CutPlan): number[] {
   return (breaks?.hasCuts === true ? partitions : [])
     .filter(cutsConnections)
@@ -178,7 +178,7 @@ export function cutTable({ breaks, partitions }: CutPlan): number[] {
     .flatMap((cut) => [...cutWords(cut), cut.from, Math.max(cut.from, cut.until)]);
 }
 
-/** The CUT_WORDS of a partition. */
+/** Encodes a partition as the CUT_WORDS words that the runtime reads. */
 export function cutWords(cut: PlannedPartition): number[] {
   const { first, end, outage, others } = cut;
   return [

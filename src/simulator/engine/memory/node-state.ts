@@ -15,7 +15,10 @@ const VIEWS = {
   f64: Float64Array,
 } as const;
 
-/** @param values all values of a field, as `valuesOf` returns them */
+/**
+ * Creates the functions `member`, `row` and `value`, which read one node's state by name.
+ * @param values all values of a field, as `valuesOf` returns them
+ */
 export function readersOf(
   model: Model | undefined,
   {

@@ -136,7 +136,7 @@ function inRounds({ network, clock, protocol }: TrialSettings): Partial<TrialSet
   };
 }
 
-/** The value halved, or else doubled, until the trial fits; undefined when it never does. */
+/** Halves or doubles a parameter's value until the trial fits. Returns undefined if no value fits. */
 function nearestFitting(
   { min, max, integer, choices, distinctPeers }: ParameterSpec,
   value: number,

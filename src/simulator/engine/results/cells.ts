@@ -166,7 +166,7 @@ export class Cells implements Question {
     return true;
   }
 
-  /** Values nearly always come in the same order, so their series need not be looked up. */
+  /** Appends each value to its series. The order of names rarely changes, so the series are cached by position. */
   #addToSeries(values: Readonly<Record<string, number>>): void {
     let index = 0;
     for (const name in values) {
@@ -189,11 +189,11 @@ export class Cells implements Question {
     const table = this.#table;
     for (const { index, column } of this.#kept) column.add((table[index] = cells[index]!));
     let hasChanged = false;
-    for (let place = 0; place < indexes.length; place++) {
-      const index = indexes[place]!;
+    for (let position = 0; position < indexes.length; position++) {
+      const index = indexes[position]!;
       const value = cells[index]!;
       if (value === table[index]) continue;
-      // NaN has many bit patterns. The literal always has the same one.
+      // The table is hashed into the digest, so store the canonical NaN instead of an arbitrary bit pattern.
       if (Number.isNaN(value)) table[index] = NaN;
       else table[index] = value;
       this.#last[index] = value;
@@ -203,9 +203,9 @@ export class Cells implements Question {
   }
 
   #combineShards([first, ...others]: readonly Float64Array[]): Float64Array {
-    return first!.map((own, index) => {
+    return first!.map((firstValue, index) => {
       const { combine } = this.#measures.cells[index]!;
-      let value = own;
+      let value = firstValue;
       for (const row of others) {
         if (combine === "sum") value += row[index]!;
         else value = Math[combine](value, row[index]!);

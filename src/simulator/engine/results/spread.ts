@@ -30,7 +30,7 @@ export class OutageTicks {
     this.#next = nextChange(this.#environment, -1);
   }
 
-  /** Moves on to the step that ends before the tick `end`. */
+  /** Advances to the step that ends before the tick `end`, and sets `first` and `last` for it. */
   pass(end: number): void {
     this.first = this.last = undefined;
     for (; this.#next < end; this.#next = nextChange(this.#environment, this.#next)) {
@@ -54,7 +54,7 @@ export class Spread {
   }
 
   /**
-   * Adds a step. Call it after the step's counts have been recorded in the run.
+   * Adds a step, whose counts must already be recorded in the run.
    * @param gained nodes that the step informed
    * @param reported for a model that does not count these nodes: the last tick at which an item arrived, or -1
    */

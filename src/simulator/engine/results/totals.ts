@@ -79,7 +79,7 @@ export class Totals {
     const time = isEventClock ? (step + 1) * this.#stepTicks : step + 1;
     const before = run.reach;
     if (plan.environment.mortal) run.live = total(LIVE);
-    const known = plan.environment.mortal && run.isRumor ? total(LIVE_INFORMED) : covered;
+    const informedNodes = plan.environment.mortal && run.isRumor ? total(LIVE_INFORMED) : covered;
     const counts: StepCounts = {
       sent,
       requests,
@@ -90,7 +90,7 @@ export class Totals {
       crossDcBytes: total(CROSS_DC),
       crossRackBytes: total(CROSS_RACK),
     };
-    run.note(time, known ?? run.informed + gained, gained, counts);
+    run.note(time, informedNodes ?? run.informed + gained, gained, counts);
     if (isEventClock) {
       this.outages.pass(time);
       this.spread.note(step, before, gained, this.#reportedTick);
