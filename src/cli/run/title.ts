@@ -3,8 +3,8 @@ import type { LoadedSuite } from "../../simulator/scenario/load.js";
 import type { SettingsLayer } from "../../simulator/scenario/layer.js";
 
 /**
- * With --set, the title leaves out the preset's values, which may be replaced, and names the given
- * ones.
+ * With --set, uses the short title, because the full one names preset values that may be overridden. The single
+ * values from --set are appended in parentheses.
  */
 export function titleOf({ title, shortTitle = title }: LoadedSuite, flags: SettingsLayer): string {
   const given = Object.entries(flags.settings.parameters ?? {});

@@ -16,8 +16,8 @@ export function refuseCodeMeasurement(flags: RunFlags, other: string): void {
 }
 
 /**
- * The scenarios, with the flag in each that runs TypeScript nodes.
- * @throws InputError where none does
+ * Applies --profile or --count to each scenario that runs TypeScript nodes.
+ * @throws InputError if a flag is given and no scenario runs such nodes
  */
 export function withCodeMeasurement(
   scenarios: readonly Scenario[],

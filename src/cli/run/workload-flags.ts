@@ -13,7 +13,7 @@ export interface WorkloadFlags {
   readonly topology?: string;
 }
 
-const LOAD = ["rate", "timeLimit", "topology"] as const;
+const SET_SHORTHANDS = ["rate", "timeLimit", "topology"] as const;
 
 export function addWorkloadFlags(command: Command): Command {
   return command
@@ -30,12 +30,14 @@ export function workloadChoice({ workload, arg, log }: WorkloadFlags): WorkloadC
   return undefined;
 }
 
-/** The flags of the load as values of `--set`, such as "rate=100". */
+/** Converts --rate, --time-limit and --topology to values of `--set`, such as "rate=100". */
 export function loadAssignments(flags: WorkloadFlags): string[] {
-  return LOAD.flatMap((name) => (flags[name] === undefined ? [] : `${name}=${flags[name]}`));
+  return SET_SHORTHANDS.flatMap((name) =>
+    flags[name] === undefined ? [] : `${name}=${flags[name]}`,
+  );
 }
 
-/** The same flags as arguments of another command. */
+/** Converts the workload flags back to arguments, to pass them on to another command. */
 export function workloadArguments(flags: WorkloadFlags): string[] {
   return [
     ...(flags.workload === undefined ? [] : ["--workload", flags.workload]),

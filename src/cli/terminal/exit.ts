@@ -12,7 +12,7 @@ export const EXIT = {
   /** A bug in hearsay: HEARSAY_DEBUG=1 prints where. */
   bug: 70,
   input: 2,
-  /** With --strict: canaries moved, or a row could not be decided. Also when hearsay reaches one of its own limits. */
+  /** With --strict: a verdict is undecided, or the noise checks (canaries) failed. Also when hearsay hits a limit. */
   undecided: 3,
   /** Wrong output or none: digests differ, a worker died, a user's task threw. */
   wrong: 4,
@@ -31,7 +31,10 @@ export function exitCodeOf(error: unknown): number {
   return EXIT.bug;
 }
 
-/** One line without its line break, or those of `inLines`; "" for help and version, which are not failures. */
+/**
+ * The text to print for an error, without a final line break. It is one line, unless the error has a `lines` array.
+ * Returns "" for --help and --version, which Commander also reports by throwing.
+ */
 export function errorLine(error: unknown): string {
   if (error instanceof CommanderError) {
     return error.exitCode === 0 ? "" : `hearsay: ${oneLine(error.message.replace(/^error: /, ""))}`;
@@ -40,8 +43,8 @@ export function errorLine(error: unknown): string {
     const { message, lines = [message] } = error as Error & { lines?: readonly string[] };
     return `hearsay: ${lines.map(oneLine).join("\n  ")}`;
   }
-  const refused = systemText(error);
-  if (refused !== undefined) return `hearsay: ${oneLine(refused)}`;
+  const systemMessage = systemText(error);
+  if (systemMessage !== undefined) return `hearsay: ${oneLine(systemMessage)}`;
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   return `hearsay: unexpected: ${oneLine(text)} (set HEARSAY_DEBUG=1 for a stack trace)`;
 }

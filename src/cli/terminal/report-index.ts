@@ -13,8 +13,7 @@ const INDEX = "index.html";
 /**
  * Writes a page and lists it. If an earlier page of that name has a different answer, it is kept,
  * with its time added to its name.
- * @returns the file; it has a number when `wanted` is taken by something that is not a page of
- * hearsay
+ * @returns the path written: `wanted`, or a numbered variant of it if a file that hearsay did not write has that name
  */
 export function writePage(wanted: string, html: string): string {
   const folder = dirname(wanted);
@@ -31,7 +30,7 @@ export function writePage(wanted: string, html: string): string {
   });
 }
 
-/** `wanted`, unless that is the index, or a file that is not a page of hearsay. */
+/** Returns `wanted`, or a variant of it if the page would overwrite index.html or a file that hearsay did not write. */
 export function pageName(wanted: string): string {
   const name =
     basename(wanted).toLowerCase() === INDEX ? wanted.replace(/\.html$/, "-page.html") : wanted;
@@ -45,7 +44,7 @@ export function writeIndex(folder: string): void {
   withFolderLock(folder, () => listPages(folder));
 }
 
-/** true for the index of an earlier run. */
+/** Whether the file is an index page that hearsay wrote. */
 export function isIndex(file: string): boolean {
   return readHead(file).includes(`<title>${INDEX_TITLE}</title>`);
 }

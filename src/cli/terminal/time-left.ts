@@ -3,7 +3,7 @@
  * trial does not help: it may end at any coverage, and its rounds differ in cost.
  */
 
-/** Two periods with the same number of trials agree when the longer one is at most this many times the shorter one. */
+/** A forecast needs a steady pace: the earlier and the later half of the trials may differ by this factor in time. */
 const AGREEMENT_RATIO = 1.5;
 
 export interface Begun {

@@ -42,9 +42,9 @@ import type { Result } from "../frame/result.js";
 import { sweepResult } from "../run/sweep/result.js";
 import { withRunners } from "../run/sweep/runners.js";
 
-/** A setting that is not decided by then is too close to a goal for its difference to matter. */
+/** Trials per setting. A setting that is still undecided then is too close to a goal for the difference to matter. */
 const TRIALS_MAX = 200;
-/** Default number of trials for the choice. A failure in 1 of 10 trials is then missed in 4 % of all cases. */
+/** Default minimum of trials for the winner. A failure that hits 1 trial in 10 then has a 4 % chance to go unseen. */
 const TRIALS_MIN = 30;
 
 export async function runTune(name: string, flags: TuneFlags, context: Context): Promise<Result> {
@@ -135,16 +135,16 @@ function withRateText(
 
 /** Keeps only the values that the real system accepts. */
 function withoutRefusedValues({ ranges, variants }: Sweep, context: Context): Sweep {
-  const kept = variants.filter(({ scenario }) => scenario.refusal === undefined);
-  const refusal = variants.find((variant) => !kept.includes(variant))?.scenario.refusal;
+  const accepted = variants.filter(({ scenario }) => scenario.refusal === undefined);
+  const refusal = variants.find((variant) => !accepted.includes(variant))?.scenario.refusal;
   if (refusal === undefined) return { ranges, variants };
-  if (kept.length === 0) throw new InputError(`tune has nothing to search: ${refusal}`);
-  context.note(`${plural(variants.length - kept.length, "combination")} left out: ${refusal}`);
+  if (accepted.length === 0) throw new InputError(`tune has nothing to search: ${refusal}`);
+  context.note(`${plural(variants.length - accepted.length, "combination")} left out: ${refusal}`);
   const keptRanges = ranges.map(({ field, values }, index) => ({
     field,
-    values: values.filter((value) => kept.some((variant) => variant.values[index] === value)),
+    values: values.filter((value) => accepted.some((variant) => variant.values[index] === value)),
   }));
-  return { ranges: keptRanges, variants: kept };
+  return { ranges: keptRanges, variants: accepted };
 }
 
 /** @param undecided settings that may still be better than the choice */
@@ -162,7 +162,7 @@ function objectiveOf(name: string, tasks: readonly SweepTask[]): Measure {
   const all = measuresOf(scenario);
   const found = all.find((measure) => measure.name === name);
   if (found?.better !== undefined) return found;
-  // The flag gives the direction that a user's count or gauge lacks.
+  // A count or gauge that the user declared has no better direction, so --least minimises it.
   if (found?.isDeclared === true) return { ...found, better: "lower" };
   const measures = all.filter(({ better, isDeclared }) => better !== undefined || isDeclared);
   const names = measures.map((measure) => measure.name);

@@ -36,7 +36,7 @@ function runAllTrials({ names, trials, seed, backends, heal, ...plan }: ViewsWor
         settings: OVERLAYS[name],
         seed: trialSeed,
         healRounds: heal,
-        // A B, B A, …: a drift of the machine's speed affects both equally.
+        // Alternate the order of the backends, so that a drift in the machine's speed affects both equally.
         backends: trial % 2 === 0 ? backends : backends.toReversed(),
         now: () => performance.now(),
         onStep: (backend, step) =>

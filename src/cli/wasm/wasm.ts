@@ -61,8 +61,8 @@ export const SAMPLER = {
 export type Sampler = typeof SAMPLER;
 
 /**
- * With shorter warm-ups the TypeScript of Merkle diff stays unoptimised on a busy machine, and
- * seems ten times as slow.
+ * How much is measured with and without --quick. Do not shorten the warm-ups: on a busy machine, the TypeScript
+ * version of Merkle diff would stay unoptimised and seem ten times as slow.
  */
 const EFFORTS = {
   quick: { samples: 3, rounds: 2, startMs: 200, coldMs: 250, warmMs: 5, quads: 2, blockMs: 0.3 },
@@ -119,9 +119,11 @@ export async function runWasm(
 interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "seed"> {
   readonly samples: number;
   readonly blockMs: number;
-  /** Shortest warm-up of a start, of the first row of a process, and of a later one. */
+  /** Minimum warm-up in a start-up measurement. */
   readonly startMs: number;
+  /** Minimum warm-up of the first benchmark in a process. */
   readonly coldMs: number;
+  /** Minimum warm-up of each later benchmark in that process. */
   readonly warmMs: number;
 }
 
@@ -174,13 +176,12 @@ async function measureSizes(
   against: string | undefined,
   sampler: Sampler,
 ): Promise<NonNullable<WasmRecord["size"]>> {
-  // First, because a wrong file must be refused before the seconds that compressing takes.
+  // Read --against first, so that a wrong file is reported before compression, which takes seconds.
   const other = against === undefined ? null : await readAgainst(against, sampler);
   const file = artifact("hearsay.wasm");
   const named = `${packageRoot}/dist/hearsay.named.wasm`;
   return {
-    // The module with names comes from the same build. A package without it still has the names of
-    // exports.
+    // hearsay.named.wasm is the same build with function names. Without it, only exported functions have names.
     module: sampler.moduleSize(
       "dist/hearsay.wasm",
       readFileSync(file),
@@ -191,7 +192,7 @@ async function measureSizes(
 }
 
 /**
- * Reads the file as a module if its first bytes match, else as a record of this command with sizes.
+ * Reads the file of --against: a JSON record of `hearsay wasm` that contains sizes, or else a WebAssembly module.
  */
 export async function readAgainst(file: string, { moduleSize }: Sampler): Promise<ModuleSize> {
   let bytes: Buffer;

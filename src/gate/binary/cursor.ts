@@ -55,7 +55,8 @@ export class Cursor {
 
   /**
    * Reads a length, and skips that many bytes.
-   * @returns a cursor for them
+   * @param what names the part in an error message
+   * @returns a cursor over the skipped bytes
    */
   part(what: string): Cursor {
     const length = this.#count();

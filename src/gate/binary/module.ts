@@ -152,7 +152,10 @@ function sectionsOf(bytes: Uint8Array): Section[] {
   return sections;
 }
 
-/** @returns its kind */
+/**
+ * Skips one entry of the import section.
+ * @returns the kind of the import, a value of KINDS
+ */
 function skipImport(cursor: Cursor): number {
   cursor.part("a name");
   cursor.part("a name");

@@ -18,14 +18,14 @@ const TEXT_CHARS_MAX = 30;
 
 /** @param neutral removes the checkout's path from a string, since it differs between base and head */
 function leavesOf(result: unknown, neutral: (text: string) => string): Leaves {
-  const waiting: (readonly [string, unknown])[] = [["result", result]];
+  const queue: (readonly [string, unknown])[] = [["result", result]];
   const leaves: [string, string][] = [];
-  for (const [path, value] of waiting) {
+  for (const [path, value] of queue) {
     const [text, parts = []] = describe(typeof value === "string" ? neutral(value) : value);
     leaves.push([path, text]);
     for (const [step, part] of parts) {
-      if (waiting.length === LEAVES_MAX) break;
-      waiting.push([path + step, part]);
+      if (queue.length === LEAVES_MAX) break;
+      queue.push([path + step, part]);
     }
   }
   return leaves;
@@ -45,7 +45,7 @@ function describe(value: unknown): [text: string, parts?: Iterable<readonly [str
     return [`a list of ${value.length}`, items];
   }
   if (types.isMap(value) || types.isSet(value)) return [`a collection of ${value.size}`];
-  // Getters are not called. The fields of a class may change with its implementation, so only common ones count.
+  // Getters are not called. A class's fields may change with its implementation, so its text does not list them.
   const keys = Object.keys(value)
     .filter((key) => !key.startsWith("_"))
     .sort();
@@ -95,10 +95,11 @@ export async function resultsOfCalls(
 /** @returns a description of the first difference, or null if all common parts are equal */
 export function changedResult(base: readonly Leaves[], head: readonly Leaves[]): string | null {
   for (const [call, leaves] of base.entries()) {
-    const newer = new Map(head[call]);
-    const [path, was] = leaves.find(([at, text]) => (newer.get(at) ?? text) !== text) ?? [];
+    const headTexts = new Map(head[call]);
+    const [path, baseText] =
+      leaves.find(([at, text]) => (headTexts.get(at) ?? text) !== text) ?? [];
     if (path !== undefined)
-      return `in call ${call + 1}, ${path} changed from ${was} to ${newer.get(path)}`;
+      return `in call ${call + 1}, ${path} changed from ${baseText} to ${headTexts.get(path)}`;
   }
   return null;
 }

@@ -9,8 +9,8 @@ import { median } from "../../shared/statistics/quantile.js";
  */
 const PARTS = 4;
 /**
- * Minimum slowdown from part to part, and overall if only one process shows it: a busy core alone can almost double a
- * time.
+ * Minimum slowdown factors. `part` applies from one part to the next. `alone` applies to the whole round if only one
+ * process shows the slowdown, because a busy core can almost double a time.
  */
 const RISE_MIN = { part: 1.1, alone: 2.2 };
 

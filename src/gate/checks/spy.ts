@@ -15,8 +15,8 @@ export interface SpiedTask {
 }
 
 /**
- * Makes the first call.
- * @param unnoted keeps the code of the loop out of the counts
+ * Wraps the task with the spy and prepares it, which makes the first call.
+ * @param unnoted compiles the calling loop so that its code is left out of the step counts
  */
 export async function spiedTask(
   task: SuiteTask,

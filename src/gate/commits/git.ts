@@ -8,7 +8,7 @@ import { topOf } from "../count/folder.js";
 
 const run = promisify(execFile);
 
-/** Git before version 2.31 reads no settings from the environment. */
+/** Passed as arguments, because git before version 2.31 reads no settings from the environment. */
 const NO_HOOKS = ["-c", `core.hooksPath=${devNull}`];
 
 /**

@@ -43,6 +43,7 @@ export interface InstallPlan {
 export interface Install {
   /** Relative to the repository root. */
   readonly folder: string;
+  /** The shell command that installs the packages. */
   readonly line: string;
   /** The project's own install scripts. They run afterwards, because they may patch packages. */
   readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
@@ -73,7 +74,10 @@ const SETTINGS =
   /^(\.npmrc|\.yarnrc(\.yml)?|\.pnpmfile\.[cm]js|pnpm-workspace\.yaml|bunfig\.toml)$/;
 const PATCH = /\.(patch|diff)$/;
 
-/** @throws InputError for a project with Plug'n'Play */
+/**
+ * Lists the installs that must run in the commit's folder. Other projects get a copy of the user's packages.
+ * @throws InputError for a project with Plug'n'Play
+ */
 export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
   const { repository, root, used, buildInstalls } = plan;
   const projects = Map.groupBy(await packageFolders(root), (folder) => projectOf(root, folder));
@@ -142,7 +146,8 @@ async function changedLock(
 }
 
 /**
- * Files other than lockfiles are compared with HEAD, because CI jobs add their tokens to .npmrc.
+ * Finds a changed manifest, setting or patch that affects the install. These files are compared with HEAD and not with
+ * the working tree, because CI jobs add their tokens to .npmrc.
  * @param changed the paths in which the commit differs from HEAD
  */
 async function changedInput(
@@ -204,7 +209,7 @@ function inputsOf(manifest: Manifest, hasLock: boolean): string {
   return JSON.stringify([installScripts(manifest), hasLock ? [] : wanted]);
 }
 
-/** `prepare` mostly builds the project or installs git hooks, so it counts only if it patches. */
+/** The scripts that may change installed packages. `prepare` usually does not, so it counts only if it patches. */
 function installScripts({ scripts = {} }: Manifest): [name: string, text: string][] {
   return ["postinstall", "prepare"]
     .map((name): [string, string] => [name, scripts[name] ?? ""])

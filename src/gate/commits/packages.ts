@@ -120,7 +120,7 @@ export function shareBuildCache({ repository, root }: Folders): void {
   if (isFolder(join(repository, cache))) linkTo(join(repository, cache), join(root, cache));
 }
 
-/** A link among the commit's own files may name the checkout by its absolute path. */
+/** Redirects symbolic links that point from the commit's files into the user's checkout to the commit's own folder. */
 export function redirectLinks({ repository, root }: Folders, folder = root): void {
   // The option `recursive` would follow the links.
   for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
@@ -179,7 +179,10 @@ function copyFile(source: string, copy: string, { isBuilt }: CopyOptions): void 
   fs.copyFileSync(source, copy, fs.constants.COPYFILE_FICLONE);
 }
 
-/** Yarn and pnpm install a copy of a `file:` folder. That copy has neither the commit's source nor its build. */
+/**
+ * Links each `file:` dependency to its folder in the commit. Yarn and pnpm install a copy of such a folder, and that
+ * copy has neither the commit's source nor its build.
+ */
 function linkFileDependencies(root: string, folder: string): void {
   for (const [name, range] of Object.entries(dependenciesOf(manifestIn(join(root, folder))))) {
     const place = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];

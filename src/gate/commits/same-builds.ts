@@ -16,12 +16,13 @@ const PATTERNS = [
 
 export function areSameBuilds(base: string, head: string): boolean {
   if (!existsSync(join(head, "dist", "cli", "main.js"))) return false;
-  const [old, newer] = [base, head].map((root) =>
+  const [baseFiles, headFiles] = [base, head].map((root) =>
     globSync(PATTERNS, { cwd: root })
       .filter((file) => statSync(join(root, file)).isFile())
       .sort(),
   );
   const isSame = (file: string, at: number): boolean =>
-    file === old![at] && readFileSync(join(base, file)).equals(readFileSync(join(head, file)));
-  return old!.length === newer!.length && newer!.every(isSame);
+    file === baseFiles![at] &&
+    readFileSync(join(base, file)).equals(readFileSync(join(head, file)));
+  return baseFiles!.length === headFiles!.length && headFiles!.every(isSame);
 }

@@ -1,6 +1,6 @@
 /**
- * The files in the folder of a side, each with a digest. Folders are compared instead of commits, so that built files,
- * submodules and edits that are not committed count too.
+ * Lists the files in the folder of one side (base or head), each with a digest. Folders are compared instead of
+ * commits, so that built files, submodules and uncommitted edits count too.
  */
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, lstatSync, readFileSync, readlinkSync } from "node:fs";
@@ -18,22 +18,22 @@ interface Entry {
 /** By the path below the top folder. */
 export type Snapshot = ReadonlyMap<string, Entry>;
 
-/** Larger files are not searched for the path of their side. */
+/** Files up to this size are hashed without the side's own path, which differs between base and head. */
 const SEARCHED_BYTES_MAX = 2 ** 25;
 
-const kept = new Map<string, Snapshot>();
+const snapshotsByFolder = new Map<string, Snapshot>();
 
 /**
  * Takes the snapshot right after a build, so that files which benchmarks write later do not count as changes.
  * @returns a function that forgets the snapshot
  */
 export async function keepSnapshot(top: string): Promise<() => void> {
-  kept.set(top, await takeSnapshot(top));
-  return () => void kept.delete(top);
+  snapshotsByFolder.set(top, await takeSnapshot(top));
+  return () => void snapshotsByFolder.delete(top);
 }
 
 export async function snapshotOf(top: string): Promise<Snapshot> {
-  return kept.get(top) ?? takeSnapshot(top);
+  return snapshotsByFolder.get(top) ?? takeSnapshot(top);
 }
 
 /** Skips build caches, and also node_modules, which lockfiles and patches already describe. */
@@ -51,11 +51,12 @@ async function takeSnapshot(top: string): Promise<Snapshot> {
         entries.set(path, await entryOf(join(top, path), side));
         continue;
       }
-      const isMade = isBuilt || ignored.has(`${path}/`);
+      const isBuildOutput = isBuilt || ignored.has(`${path}/`);
       // Cargo and others mark their caches: https://bford.info/cachedir/
       const isCache =
-        isMade && (found.name.startsWith(".") || existsSync(join(top, path, "CACHEDIR.TAG")));
-      if (!isCache) await visit(`${path}/`, isMade);
+        isBuildOutput &&
+        (found.name.startsWith(".") || existsSync(join(top, path, "CACHEDIR.TAG")));
+      if (!isCache) await visit(`${path}/`, isBuildOutput);
     }
   };
   await visit("", false);

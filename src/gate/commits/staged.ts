@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { git, gitList } from "./git.js";
 
-/** The user may have set no identity. */
+/** `git commit-tree` needs an author, and the user may have configured none. */
 const IDENTITY = {
   GIT_AUTHOR_NAME: "hearsay",
   GIT_AUTHOR_EMAIL: "hearsay@localhost",
@@ -26,35 +26,38 @@ export interface Staged {
 export async function stagedCommit(folder: string): Promise<Staged | null> {
   const index = await indexOfHook(folder);
   if (index === null) return null;
-  const ask = async (args: readonly string[], env?: NodeJS.ProcessEnv): Promise<string> =>
+  const gitOutput = async (args: readonly string[], env?: NodeJS.ProcessEnv): Promise<string> =>
     (await git(folder, args, env)).trim();
   const scratch = await mkdtemp(join(tmpdir(), "hearsay-index-"));
   try {
     // write-tree also writes to the index, so it gets a copy.
     const copy = join(scratch, "index");
     await copyFile(index, copy);
-    const tree = await ask(["write-tree"], { GIT_INDEX_FILE: copy });
-    const parent = await ask(["rev-parse", "--verify", "HEAD"]).catch(() => null);
-    if (parent !== null && tree === (await ask(["rev-parse", "HEAD^{tree}"]))) {
+    const tree = await gitOutput(["write-tree"], { GIT_INDEX_FILE: copy });
+    const parent = await gitOutput(["rev-parse", "--verify", "HEAD"]).catch(() => null);
+    if (parent !== null && tree === (await gitOutput(["rev-parse", "HEAD^{tree}"]))) {
       return { parent, commit: parent };
     }
     const parents = parent === null ? [] : ["-p", parent];
     const args = ["commit-tree", "--no-gpg-sign", ...parents, "-m", "staged changes", tree];
-    return { parent, commit: await ask(args, IDENTITY) };
+    return { parent, commit: await gitOutput(args, IDENTITY) };
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }
 }
 
-/** Git starts a hook in the top folder. The hook may then have moved to a subfolder, or to another repository. */
+/**
+ * The index file that git gave a commit hook, or null if it is not from the repository of `folder`. A relative path
+ * starts at the top folder, where git starts hooks, even if the hook has since changed directory.
+ */
 async function indexOfHook(folder: string): Promise<string | null> {
-  const named = process.env["GIT_INDEX_FILE"];
-  if (!named) return null;
+  const indexVariable = process.env["GIT_INDEX_FILE"];
+  if (!indexVariable) return null;
   try {
-    const asked = ["rev-parse", "--show-toplevel", "--absolute-git-dir"];
-    const [top = "", own = ""] = await gitList(folder, asked);
-    const index = await realpath(resolve(top, named));
-    return dirname(index) === (await realpath(own)) ? index : null;
+    const revParseArgs = ["rev-parse", "--show-toplevel", "--absolute-git-dir"];
+    const [top = "", gitFolder = ""] = await gitList(folder, revParseArgs);
+    const index = await realpath(resolve(top, indexVariable));
+    return dirname(index) === (await realpath(gitFolder)) ? index : null;
   } catch {
     // There is no repository, or the index is not one of its files.
     return null;

@@ -29,7 +29,7 @@ async function fillSubmodules(repository: string, root: string): Promise<string[
 
 /**
  * Makes `target` a checkout of a local repository, with its submodules.
- * @returns as `fillSubmodules`
+ * @returns the paths of submodules that could not be checked out
  */
 export async function cloneAt(local: string, target: string, commit: string): Promise<string[]> {
   await checkOut(local, target, commit);

@@ -11,7 +11,10 @@ export interface CopiedTree {
 /** The open working copies, by the folder in which their processes run. */
 export const openCopies = new Map<string, readonly CopiedTree[]>();
 
-/** A side that is not a working copy is a commit of the current repository. */
+/**
+ * The original and the copy of each project for the side that runs in `root`. If `root` is not a working copy, it is
+ * taken to be a checked-out commit of the current repository.
+ */
 export function copiedTrees(root: string): readonly CopiedTree[] {
   const original = topOf(process.cwd());
   const copy = topOf(root);

@@ -22,7 +22,7 @@ export interface TreeEntry {
 
 /** The repository that contains a folder, or else its outermost package, or else the folder itself. */
 export function projectTop(folder: string): string {
-  // A repository of dotfiles or a stray package.json does not make these a project.
+  // The home and temporary folders are never a project, even with a dotfiles repository or a stray package.json.
   const boundaries = [homedir(), tmpdir()].filter(existsSync).map((path) => realpathSync(path));
   const repository = topOf(folder);
   let top = folder;
@@ -35,7 +35,7 @@ export function projectTop(folder: string): string {
 
 /** @returns the entries to copy, each folder before its content */
 export function listTree(top: string): TreeEntry[] {
-  // An installed package may import a workspace package. Through a link it would find the original.
+  // Link to installed packages, except in a workspace: there a linked package would import the original sources.
   const sharesPackages =
     manifestIn(top).workspaces === undefined && !existsSync(join(top, "pnpm-workspace.yaml"));
   const entries: TreeEntry[] = [{ path: top, kind: "folder" }];

@@ -75,6 +75,7 @@ async function copySide(root: string, suites: readonly string[], mirror: string)
   return mirrored(root);
 }
 
+/** Fills each parent folder of the copy with symbolic links to the other entries of the original parent. */
 function linkSurroundings(folder: string, mirrored: (path: string) => string): void {
   const parent = dirname(folder);
   if (parent === folder) return;
@@ -85,7 +86,7 @@ function linkSurroundings(folder: string, mirrored: (path: string) => string): v
   linkSurroundings(parent, mirrored);
 }
 
-/** Benchmarks often label their results with the output of `git rev-parse`. */
+/** Gives the copy a `.git`, because benchmarks often label their results with the output of `git rev-parse`. */
 async function copyRepository(original: string, copy: string): Promise<void> {
   try {
     await git(copy, ["read-tree", await borrowRepository(original, copy, "HEAD")]);

@@ -32,7 +32,7 @@ const WRITERS = {
 const ON_LINKS = ["rename", "rm", "rmdir", "unlink"];
 /** These variables name the system's folders, even if they are inside the project. */
 const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+)$/i;
-/** A task may write a new file in every call. */
+/** The limit on recorded paths, because a task may write a new file in every call. */
 const RECORDED_MAX = 1000;
 
 export const writes = {
@@ -44,7 +44,7 @@ export const writes = {
 
 let isGuarding = false;
 
-/** Makes `root` the working directory, before any of the user's code is loaded. */
+/** Makes `root` the working directory and installs the write guard. Call it before any user code is loaded. */
 export function enterSide(root: string, trees: readonly CopiedTree[] = []): void {
   process.chdir(root);
   if (isGuarding || trees.length === 0) return;

@@ -35,6 +35,7 @@ export class FunctionText {
   /**
    * @param ranges as V8 reports them: the function first, and each block before the blocks inside it
    * @param inner functions inside this one, which have counts of their own
+   * @returns the steps, the number of tokens that never ran (`skipped`), and a digest of the tokens (`code`)
    */
   weigh(
     ranges: readonly (Span & { readonly count: number })[],

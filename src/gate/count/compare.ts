@@ -1,4 +1,7 @@
-/** Compares a benchmark's step counts between base and head, function by function. */
+/**
+ * Compares a benchmark's step counts between base and head, function by function. A step is one executed JavaScript
+ * token or WebAssembly instruction.
+ */
 import type { FunctionWork, RowWork } from "../../records/timing/work.js";
 import type { Sides } from "../processes/messages.js";
 import {
@@ -16,11 +19,14 @@ const FILES_MAX = 10;
 
 type Match = Sides<FunctionCount | undefined>;
 
-/** Line numbers shift between commits, so functions are matched by each of these keys in turn, and ties by source order. */
+/**
+ * Line numbers shift between commits, so functions are matched by each of these keys in turn. Functions with the same
+ * key are paired in source order.
+ */
 const KEYS: readonly ((one: FunctionCount) => string)[] = [
   ({ file, name, code }) => `${file} ${name} ${code}`,
   ({ file, name }) => `${file} ${name}`,
-  // It was renamed, or moved to another file.
+  // Matches a function that was renamed, or moved to another file.
   ({ code }) => code,
 ];
 
@@ -77,19 +83,22 @@ function matches(sides: Sides<Counts>): Match[] {
   const inOrder = ({ functions }: Counts): FunctionCount[] =>
     functions.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0) || a.offset - b.offset);
   const found: Match[] = [];
-  let old = inOrder(sides.base);
-  let newer = inOrder(sides.head);
+  let unmatchedBase = inOrder(sides.base);
+  let unmatchedHead = inOrder(sides.head);
   for (const keyOf of KEYS) {
-    const waiting = Map.groupBy(old, keyOf);
-    const pairs = newer.map((head) => ({ base: waiting.get(keyOf(head))?.shift(), head }));
+    const baseByKey = Map.groupBy(unmatchedBase, keyOf);
+    const pairs = unmatchedHead.map((head) => ({
+      base: baseByKey.get(keyOf(head))?.shift(),
+      head,
+    }));
     found.push(...pairs.filter(({ base }) => base !== undefined));
-    newer = pairs.flatMap(({ base, head }) => (base === undefined ? [head] : []));
-    old = [...waiting.values()].flat();
+    unmatchedHead = pairs.flatMap(({ base, head }) => (base === undefined ? [head] : []));
+    unmatchedBase = [...baseByKey.values()].flat();
   }
   return [
     ...found,
-    ...old.map((base) => ({ base, head: undefined })),
-    ...newer.map((head) => ({ base: undefined, head })),
+    ...unmatchedBase.map((base) => ({ base, head: undefined })),
+    ...unmatchedHead.map((head) => ({ base: undefined, head })),
   ];
 }
 
@@ -117,14 +126,17 @@ function functionWork({ base, head }: Match, calls: number): FunctionWork {
   };
 }
 
-/** An edited function is kept also when the functions that it calls do the additional work. */
+/**
+ * Selects the functions whose steps grew or shrank most. Edited functions are included even with equal steps, because
+ * the extra work may be in the functions that they call.
+ */
 function mostChanged(all: readonly FunctionWork[]): FunctionWork[] {
   const growth = ({ base, head }: FunctionWork): number => head - base;
   const sorted = all.toSorted((a, b) => growth(b) - growth(a));
-  const kept = new Set([
+  const selected = new Set([
     ...sorted.filter((one) => growth(one) > 0).slice(0, FUNCTIONS_MAX),
     ...sorted.filter((one) => growth(one) < 0).slice(-FUNCTIONS_MAX),
     ...sorted.filter(({ isEdited }) => isEdited).slice(0, FUNCTIONS_MAX),
   ]);
-  return sorted.filter((one) => kept.has(one));
+  return sorted.filter((one) => selected.has(one));
 }

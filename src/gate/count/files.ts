@@ -35,12 +35,14 @@ const VARIABLES = "(environment variables)";
 
 export class FileLog {
   readonly #folder: SideFolder;
-  readonly #files = new Map<string, readonly [string, string]>();
+  readonly #files = new Map<string, readonly [name: string, digest: string]>();
+  /** Digest -> absolute path. */
   readonly #paths = new Map<string, string>();
+  /** Reads that are already recorded, as "KIND PATH". */
   readonly #known = new Set<string>();
   /** The repository's scripts, whose comments do not count. */
   readonly #scripts: { readonly name: string; readonly source: string }[] = [];
-  /** Texts of functions that the code has asked for, and whether each has been recorded. They include comments. */
+  /** Results of Function.prototype.toString, which expose comments to the code, and whether each has been recorded. */
   readonly #functionTexts = new Map<string, boolean>();
   #unseen: string | null = null;
   #uncounted: string | null = null;
@@ -107,7 +109,7 @@ export class FileLog {
     this.#paths.set(digest, file);
   }
 
-  /** The running code may differ from its file: vite inserts constants, and text of other files. */
+  /** Records a script by its running source, which may differ from its file: Vite inserts constants and other files. */
   noteScript(script: Script): void {
     const file = fileOf(script.url);
     const name = file === null ? null : this.#folder.nameOf(file);
@@ -147,7 +149,7 @@ export class FileLog {
     }
   }
 
-  /** All files so far, and what was missed since the last call. */
+  /** Returns all files recorded so far, and any work since the last call that could not be counted. */
   take(): Omit<Counts, "functions"> {
     const uncounted = this.#uncounted;
     this.#uncounted = null;

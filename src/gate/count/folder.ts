@@ -15,7 +15,10 @@ export class SideFolder {
     this.#tops = [realpathSync(this.top), this.top];
   }
 
-  /** @returns the relative name, or null for a file outside the repository and node_modules, which both sides share */
+  /**
+   * @returns the path relative to the repository, or from "node_modules/" on. Null for any other file, since base and
+   * head share those.
+   */
   nameOf(file: string): string | null {
     for (const top of this.#tops) {
       const place = below(top, file);

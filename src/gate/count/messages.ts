@@ -3,7 +3,7 @@ import type { VariantSource, SuiteLoader } from "../processes/messages.js";
 import type { UsageRequest } from "../usage/messages.js";
 import { sum } from "../../shared/statistics/sum.js";
 
-/** V8 does not count the calls of a function that its optimising compilers have inlined. */
+/** Turns off V8's optimising compilers, because V8 does not count the calls of an inlined function. */
 export const COUNT_FLAGS: readonly string[] = ["--no-opt", "--no-maglev", "--no-flush-bytecode"];
 
 export interface SourceLocation {
@@ -17,9 +17,9 @@ export interface SourceLocation {
   readonly line: number | null;
 }
 
-/** A step is a token of JavaScript in a block that ran, or an instruction of WebAssembly. */
+/** The work of one function, in steps. A step is one executed JavaScript token or WebAssembly instruction. */
 export interface FunctionCount extends SourceLocation {
-  /** Distinguishes functions with the same place, within one commit. */
+  /** Tells apart functions with the same file, line and name, within one commit. */
   readonly offset: number;
   /** Digest of its code, without comments, layout and names of variables. */
   readonly code: string;
@@ -60,7 +60,7 @@ export type VariantRequest =
   | { readonly ask: "try"; readonly source: VariantSource }
   | { readonly ask: "profile"; readonly source: VariantSource; readonly repository: string };
 
-/** isAlone: no other variant follows in this process. */
+/** A request as the child receives it. `isAlone` means that no other variant follows in this process. */
 export type OpenRequest = VariantRequest & {
   readonly loader: SuiteLoader;
   readonly isAlone: boolean;

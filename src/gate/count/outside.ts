@@ -15,11 +15,13 @@ export interface Phases {
   readonly early: readonly Counts[];
   /** The last half of the calls, until they returned. */
   readonly late: Counts;
+  /** Deferred work, such as promises and timers, that ran after the calls had returned. */
   readonly after: readonly Counts[];
 }
 
 /** With fewer calls, a function that is missing in the last half may only be rare. */
 const CALLS_MIN = 16;
+/** The most functions that are reported for the first calls, and for deferred work. */
 const NAMED_MAX = 5;
 
 export function outsideOf({ early, late, after }: Phases, calls: number): Outside {

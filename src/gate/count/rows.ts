@@ -4,8 +4,8 @@ import { isSameWork, workDelta } from "../../records/timing/work.js";
 
 /** Whether timing can be skipped, because the work is identical or a flaw in the base rules out a verdict. */
 export function isSettled({ kind, status, work, flaws = [] }: TimingRow): boolean {
-  const isVoid = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
-  return kind === "wall" && status === "measured" && (isSameWork(work) || isVoid);
+  const hasFlawedBase = flaws.some((flaw) => flaw.side === "base" && flaw.kind !== "slowing");
+  return kind === "wall" && status === "measured" && (isSameWork(work) || hasFlawedBase);
 }
 
 /** @returns null if counts do not decide this row */
@@ -19,17 +19,17 @@ export function countVerdict(
     return { state: "equivalent", reason: "same-work", note: "the same work", delta };
   }
   if (kind !== "count") return null;
-  const open = (note: string) => ({ state: "inconclusive", note, delta }) as const;
-  if (!work.isRepeatable) return open("its counts are not repeatable");
-  if (work.uncounted !== null) return open(`it ${work.uncounted}`);
-  if (delta === null) return open("one side runs only built-in functions");
+  const inconclusive = (note: string) => ({ state: "inconclusive", note, delta }) as const;
+  if (!work.isRepeatable) return inconclusive("its counts are not repeatable");
+  if (work.uncounted !== null) return inconclusive(`it ${work.uncounted}`);
+  if (delta === null) return inconclusive("one side runs only built-in functions");
   const margin = Math.log1p(verdict.floor);
   const state = delta > margin ? "regressed" : delta < -margin ? "improved" : "equivalent";
-  const isBlind = state === "equivalent" && work.isEqual && work.changedFileCount > 0;
+  const mayMissChange = state === "equivalent" && work.isEqual && work.changedFileCount > 0;
   return {
     state,
     reason: "counts",
-    note: isBlind ? "equal counts, but files changed" : null,
+    note: mayMissChange ? "equal counts, but files changed" : null,
     delta,
   };
 }

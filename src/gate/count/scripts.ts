@@ -12,10 +12,10 @@ import { cacheFolder } from "../../shared/cache-folder.js";
 import { fileOf, type SideFolder } from "./folder.js";
 import type { SourceLocation } from "./messages.js";
 
-/** The file of code from `eval` and `new Function`. */
+/** Shown as the file name of code from `eval` and `new Function`. */
 const GENERATED = "(generated code)";
 
-/** The path of bindings in the cache changes with their source, and means nothing on another machine. */
+/** Generated bindings get a fixed name, because their path in the cache depends on their source and the machine. */
 const BINDINGS = { folder: cacheFolder("wasm", "") + sep, name: "(AssemblyScript bindings)" };
 
 const HARNESS = ["measure", "chunks"].map((name) => join(packageRoot, "dist", name) + sep);
@@ -27,7 +27,7 @@ export function isHarness(url: string): boolean {
   return HARNESS.some((folder) => file.startsWith(folder));
 }
 
-/** Within one thread the inspector answers at once. */
+/** Calls an inspector method synchronously. This works because a session in the same thread answers at once. */
 export function post<Result>(session: Session, method: string, params: object = {}): Result {
   let outcome: { error: Error | null; result: unknown } | undefined;
   session.post(method, params, (error, result) => (outcome = { error, result }));
@@ -154,7 +154,7 @@ export class Scripts {
     this.#isPaused = false;
   }
 
-  /** Scripts that `work` compiles belong to the harness. */
+  /** Runs `work` and ignores the scripts that it compiles, which belong to the harness. */
   unnoted<T>(work: () => T): T {
     this.#isPaused = true;
     try {

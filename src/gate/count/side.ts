@@ -60,7 +60,7 @@ export async function countRow(
     const first = await countCalls(() => call(1));
     const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
     const deferred = await countDeferredWork(timers);
-    // Timers make deferred work unrepeatable. So only its files count.
+    // Deferred work depends on timers, so its steps are not repeatable. Keep only its files.
     const parts = [
       first.all,
       ...middle,

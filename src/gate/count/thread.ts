@@ -11,6 +11,7 @@ import { WasmCounts } from "./wasm-counts.js";
 interface ScriptFunctions {
   /** Every function of the script that V8 has reported so far. */
   readonly spans: Map<string, Span>;
+  /** The tokens and location of each function that has run, by its span. */
   readonly read: Map<string, { readonly text: FunctionText; readonly place: SourceLocation }>;
 }
 

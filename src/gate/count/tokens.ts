@@ -2,7 +2,7 @@
 import { parse, tokTypes, type Options } from "acorn";
 import { shortDigest } from "./blocks.js";
 
-/** V8 reads comments such as `//# allFunctionsCalledOnLoad`. The names of a source and its map change no work. */
+/** Comments that affect V8, such as `//# allFunctionsCalledOnLoad`. `sourceURL` and `sourceMappingURL` do not. */
 const FOR_THE_ENGINE = /^[#@] (?!source(Mapping)?URL=)/;
 
 /**
@@ -22,7 +22,7 @@ function tokensOf(text: string, sourceType: "module" | "script"): string[] | nul
     sourceType,
     allowReturnOutsideFunction: true,
     onToken({ type, start, end }) {
-      // The first line may name a program with its flags.
+      // Include the shebang line, which may carry flags for Node.
       if (type === tokTypes.eof) tokens.push(/^#!.*/.exec(text)?.[0] ?? "");
       else tokens.push(text.slice(start, end));
     },

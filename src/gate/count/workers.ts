@@ -28,7 +28,7 @@ function openChannel(): threads.BroadcastChannel {
 }
 
 /**
- * Makes all workers of this thread count.
+ * Patches `Worker`, so that every worker that this thread starts counts its steps.
  * @param entry path of a module that calls `countWorker`
  */
 function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {

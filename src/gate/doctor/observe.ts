@@ -89,7 +89,7 @@ function memoryOf(read: Read): Observed["memory"] {
   };
 }
 
-/** The version in the project's own packages; null when none is pinned. */
+/** The Node version that tools/runtime/package.json pins; null if there is none. */
 function pinnedNode(root: string, read: Read): string | null {
   const manifest = read(join(root, "tools/runtime/package.json"));
   return /"node-[^"]+"\s*:\s*"(\d+\.\d+\.\d+)"/.exec(manifest ?? "")?.[1] ?? null;

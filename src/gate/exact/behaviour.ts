@@ -36,7 +36,7 @@ const FAULTS = {
     partitions: [{ from: 3, until: 9, share: 0.3 }],
   },
 } as const;
-/** The same for programs, with a later crash that a failure detector has to notice. */
+/** The faults for node programs (WASM modules). They add a later crash that a failure detector has to notice. */
 const PROGRAM_FAULTS = { ...FAULTS, crash: ["17@30s"], stop: { maxRounds: 90 } } as const;
 /**
  * One seed shows whether a protocol changed. Estimating the mean change takes SEEDS seeds and about two CPU seconds per
@@ -97,7 +97,7 @@ interface RunOutput {
   }[];
 }
 
-/** Protocols that a built folder lists by its own command line, or those of a user's repository. */
+/** Whose protocols are compared: those built into a hearsay checkout, or those in a user's repository. */
 type Owner = "ours" | "a user's";
 
 /**
@@ -119,7 +119,7 @@ export function ownProtocols(root: string): readonly string[] {
   return [...folders, ...found("**/*.wasm").filter((file) => isNode(join(root, file)))];
 }
 
-/** true for a module that imports the functions of a node. Other modules are ignored. */
+/** Whether a WASM module is a node program, which is the case if it imports hearsay's host functions. */
 function isNode(file: string): boolean {
   try {
     const module = new WebAssembly.Module(readFileSync(file));
@@ -147,10 +147,10 @@ export async function behaviourRows(
     runBehaviours({ root, owner, ask }, 1, async (main) =>
       (owner === "ours" ? await listProtocols(main, ask) : ownProtocols(root)).filter(isSelected),
     );
-  const [old, newer] = await Promise.all([runOneSeed(base), runOneSeed(head)]);
-  const names = new Set([...old.found.keys(), ...newer.found.keys()]);
+  const [baseSide, headSide] = await Promise.all([runOneSeed(base), runOneSeed(head)]);
+  const names = new Set([...baseSide.found.keys(), ...headSide.found.keys()]);
   const changed = [...names].filter((name) => {
-    const [before, after] = [old, newer].map(({ found }) => found.get(name)?.[0]);
+    const [before, after] = [baseSide, headSide].map(({ found }) => found.get(name)?.[0]);
     return before && after && hasChanged(before, after);
   });
   const runAllSeeds = (root: string): Promise<Side> =>
@@ -159,10 +159,10 @@ export async function behaviourRows(
     );
   const [baseSeeds, headSeeds] = await Promise.all([runAllSeeds(base), runAllSeeds(head)]);
   // A head whose command line fails must not look like an unchanged head.
-  if (newer.failure !== null && names.size === 0) names.add("none");
+  if (headSide.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
     const seeds = [baseSeeds, headSeeds].map(({ found }) => found.get(name) ?? []);
-    return rowsOf(name, old, newer, seeds[0]!, seeds[1]!);
+    return rowsOf(name, baseSide, headSide, seeds[0]!, seeds[1]!);
   });
 }
 
@@ -261,26 +261,27 @@ function programValues(metrics: Behaviour["values"]): Behaviour["values"] {
 
 function hasChanged(before: Behaviour, after: Behaviour): boolean {
   if (before.digestKind === after.digestKind) return !isDeepStrictEqual(before, after);
-  const [old, newer] = [before, after].map(({ values }) => ({ ...values, digest: 0 }));
-  return !isDeepStrictEqual(old, newer);
+  // The digests cover different data, so compare everything else.
+  const [baseValues, headValues] = [before, after].map(({ values }) => ({ ...values, digest: 0 }));
+  return !isDeepStrictEqual(baseValues, headValues);
 }
 
 function rowsOf(
   name: string,
-  { found: old }: Side,
-  newer: Side,
+  baseSide: Side,
+  headSide: Side,
   baseSeeds: readonly Behaviour[],
   headSeeds: readonly Behaviour[],
 ): readonly TimingRow[] {
-  const before = old.get(name)?.[0];
-  const head = newer.found.get(name)?.[0];
+  const before = baseSide.found.get(name)?.[0];
+  const head = headSide.found.get(name)?.[0];
   const hasSameDigestKind = !before || !head || before.digestKind === head.digestKind;
   const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
     // When the digests of base and head cover different data, they are not compared.
     const base = isDigest && !hasSameDigestKind ? undefined : before;
-    const status = statusOf(base, head, newer.failure);
+    const status = statusOf(base, head, headSide.failure);
     const baseValue = base?.values[metric] ?? null;
     const headValue = head?.values[metric] ?? null;
     const bare = {
@@ -291,7 +292,7 @@ function rowsOf(
       unit: isDigest ? digestUnit(head ?? base) : ALL_UNITS[metric]!,
       note:
         status === "failed"
-          ? newer.failure
+          ? headSide.failure
           : status === "measured"
             ? unreachedNote(baseValue, headValue)
             : null,
@@ -315,7 +316,7 @@ function statusOf(
   head: Behaviour | undefined,
   failure: string | null,
 ): TimingRow["status"] {
-  // A base that is older than this command line is not the head's fault.
+  // Only the head can fail. The base may simply be too old for these flags, so it counts as missing.
   if (head === undefined) return failure === null ? "missing-head" : "failed";
   return base === undefined ? "missing-base" : "measured";
 }
@@ -335,13 +336,13 @@ function digestUnit(behaviour: Behaviour | undefined): string {
 
 /** One round per seed. Empty if either side lacks a trial or has a value that is not positive. */
 function pairsOf(
-  old: readonly Behaviour[],
-  newer: readonly Behaviour[],
+  baseSeeds: readonly Behaviour[],
+  headSeeds: readonly Behaviour[],
   metric: string,
 ): MeasuredRound[] {
-  const pairs = old.flatMap(({ values }, place) => {
+  const pairs = baseSeeds.flatMap(({ values }, place) => {
     const base = values[metric] ?? 0;
-    const head = newer[place]?.values[metric] ?? 0;
+    const head = headSeeds[place]?.values[metric] ?? 0;
     return base > 0 && head > 0 ? [{ base, head }] : [];
   });
   return pairs.length < SEEDS

@@ -24,7 +24,7 @@ const LOOKS = [8, 24] as const;
 /** A smaller change of a cluster's cost is seldom intended, or worth a failed job. */
 const FLOOR_MIN = 0.05;
 const OUTPUT_BYTES_MAX = 2 ** 28;
-/** Some changes show only with losses and a failure. Node 0 is often the one that all others join, so it stays up. */
+/** Some changes show only with packet loss and a crash. Node 1 crashes, because the others often join through node 0. */
 const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
 const LOSS = ["--loss", "0.01"];
 const LATENCY = ["--latency", "uniform:5:50"];
@@ -60,7 +60,10 @@ export function holdsNode(path: string): boolean {
   );
 }
 
-/** Divides the values of --suite into the nodes that they name, and the patterns of benchmarks. With a workload, any file or folder is a cluster. */
+/**
+ * Splits the values of --suite into files of cluster nodes and patterns of benchmarks. With a workload, any existing
+ * file or folder counts as a cluster.
+ */
 export function splitSuites(
   { base, head }: Roots,
   suites: readonly string[],
@@ -74,12 +77,12 @@ export function splitSuites(
 }
 
 export interface ClusterPlan {
-  /** Below each root. */
+  /** The node's file, relative to each side's root. */
   readonly file: string;
   /** Flags of `run` for both sides, such as those of a workload. */
   readonly flags?: readonly string[];
   readonly seed: number;
-  /** 0.02 is 2 %. */
+  /** The smallest change that counts: 0.02 is 2 %. */
   readonly floor: number;
   /** Aborts at an interrupt, and when the budget ends. */
   readonly signal: AbortSignal;
@@ -117,6 +120,7 @@ async function compareSides(
   hasBase: boolean,
   onLook: (rows: TimingRow[]) => void,
 ): Promise<TimingRow[]> {
+  // A run of one round, only to learn which measures the cluster has.
   const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
   const crash = "falseAlarmsPerNodeHour" in measures ? CRASH.withDetector : CRASH.withoutDetector;
   // Few workload programs survive a crash, and many cannot handle packet loss. Faults are left to `hearsay hunt`.
@@ -220,7 +224,7 @@ function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): st
 }
 
 function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterPlan): TimingRow[] {
-  // A lower bound must not be compared with a true time. Stable latency means the same on both sides.
+  // Without probe reads, spreadMs is only a lower bound. Compare stableMs instead, which means the same on both sides.
   const lacksProbes = valuesOf([...base, ...head], "withoutProbes").includes(1);
   const namesIn = (record: RunRecord): string[] =>
     measuresIn(record).map((name) => (lacksProbes ? name.replace(/^spreadMs/, "stableMs") : name));

@@ -79,7 +79,7 @@ const METRICS = [
   ["gzip", "gzipBytes"],
   ["brotli", "brotliBytes"],
 ] as const;
-/** Rows of whole files. Parts of a module have rows only when they changed. */
+/** The metrics of a whole file. Sections and functions of a module get rows only if their size changed. */
 export const SIZE_METRICS: readonly string[] = METRICS.map(([metric]) => metric);
 
 /** Compressed sizes (gzip, brotli) by content, because most files are the same on both sides. */
@@ -87,8 +87,8 @@ type Compressed = Map<string, Promise<readonly [gzip: number, brotli: number]>>;
 
 async function compress(bytes: Buffer): Promise<readonly [number, number]> {
   const packed = [promisify(gzip)(bytes, { level: 9 }), promisify(brotliCompress)(bytes)] as const;
-  const [small, smaller] = await Promise.all(packed);
-  return [small.length, smaller.length];
+  const [gzipped, brotlied] = await Promise.all(packed);
+  return [gzipped.length, brotlied.length];
 }
 
 /** Returns null if there is no such file. */
@@ -120,8 +120,8 @@ async function readSizes(
 }
 
 /**
- * null for anything but a core module, such as a component. Its bytes count, but its parts are
- * unknown.
+ * The sizes of a module's parts. Null if the file is not a core module (a WASM component, for example). Such a file is
+ * measured only as a whole.
  */
 function moduleOf(pattern: string, file: string): ModuleSize | null {
   const named = file.replace(/\.wasm$/, ".named.wasm");
@@ -155,10 +155,14 @@ function withImports(files: readonly string[]): ReadonlySet<string> {
 function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly TimingRow[] {
   const sections = (module: ModuleSize): ReadonlyMap<string, number> =>
     new Map(module.sections.map(({ name, bytes }) => [name, bytes]));
-  const old = sections(before);
-  const newer = sections(after);
-  const moved = [...new Set([...old.keys(), ...newer.keys()])]
-    .map((name) => ({ name, before: old.get(name) ?? 0, after: newer.get(name) ?? 0 }))
+  const baseSections = sections(before);
+  const headSections = sections(after);
+  const moved = [...new Set([...baseSections.keys(), ...headSections.keys()])]
+    .map((name) => ({
+      name,
+      before: baseSections.get(name) ?? 0,
+      after: headSections.get(name) ?? 0,
+    }))
     .filter((section) => section.before !== section.after);
   return [
     ...moved.map((one) => sizeRow(id, `section ${one.name}`, one.before, one.after, null)),

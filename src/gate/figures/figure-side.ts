@@ -1,4 +1,4 @@
-/** Measures figures other than time in the child: usage, latency under load, growth with size. */
+/** Runs in the child process, and measures CPU and heap usage, latency under load, and growth of time with size. */
 import { LatencyHistogram } from "../../shared/statistics/latency-histogram.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
@@ -27,12 +27,12 @@ export interface HeldVariant {
 
 const USAGE_BLOCKS = 24;
 const SIZES = 5;
-/** Times at one size: this many blocks of this many milliseconds, and a warm-up before the first. */
+/** Each size is timed in BLOCKS blocks of at least BLOCK_MS, after a warm-up of WARM_UP_MS. */
 const BLOCKS = 5;
 const BLOCK_MS = 2;
 const WARM_UP_MS = 30;
 
-/** State of one process: streams add up, and each size is prepared once. */
+/** Answers the requests for one variant. Latencies accumulate across requests, and each size is prepared only once. */
 export class FigureSide {
   readonly #variant: HeldVariant;
   readonly #clock: Clock;
@@ -105,7 +105,7 @@ export function growthSizes({
 interface Sized {
   readonly size: number;
   readonly digest: string | null;
-  /** Nanoseconds of one call. */
+  /** Times one block, and returns the nanoseconds per call. */
   readonly block: () => number;
 }
 

@@ -127,7 +127,7 @@ export type FigureValues = Readonly<
 type Ask = (request: FigureRequest) => Promise<FigureReply>;
 
 /**
- * The sides also take turns here: ABBA or BAAB.
+ * Measures the figures for one round. Base (A) and head (B) take turns, as in timing: ABBA or BAAB.
  * @returns values by metric, without those that either side could not measure
  */
 export async function measureFigures(
@@ -159,7 +159,7 @@ export async function measureFigures(
   return values;
 }
 
-/** Other sizes must give equal results on both sides, too. */
+/** Throws if base and head give different results at any size of a growth measurement. */
 function checkDigests(replies: Readonly<Record<"base" | "head", readonly FigureReply[]>>): void {
   const digests = ({ growth }: FigureReply): readonly SizedTime[] => growth ?? [];
   const heads = digests(replies.head[0]!);
@@ -226,7 +226,7 @@ function missingValueNote(metric: string): string {
   return metrics.find((one) => one.metric === metric)!.missingNote;
 }
 
-/** A round with one value for each side, stored as a quad that contains each value twice. */
+/** Wraps one value per side as a round. Rounds consist of quads (four blocks, ABBA), so each value appears twice. */
 export function valueRound(
   { seed, confirms }: Pick<MeasuredRound, "seed" | "confirms">,
   { base, head }: FigureValues[string],

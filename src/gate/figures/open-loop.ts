@@ -13,7 +13,8 @@ export interface Stream {
 
 /**
  * Serves a stream and records each latency.
- * @param now milliseconds of a monotonic clock; it is read again and again while nothing is due
+ * @param now milliseconds of a monotonic clock; it is polled in a busy loop until a message is due
+ * @returns a checksum of the results, so that V8 cannot optimise the calls away
  */
 export function serveStream(
   serve: () => unknown,

@@ -1,4 +1,4 @@
-/** Everything that runs the code of two sides in other processes. Commands get it from their host, and tests replace it. */
+/** The functions that run base and head in child processes, in one object so that tests can replace them. */
 import { behaviourRows } from "../exact/behaviour.js";
 import { alignBenches } from "../commits/bench-forms.js";
 import { checkTargets } from "../checks/pair.js";

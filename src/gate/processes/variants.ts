@@ -1,6 +1,6 @@
 /**
- * Opens a variant in a child process. It belongs to a kernel's benchmark, a canary, a program, or a
- * user's suite.
+ * Loads a variant (one timed function of a benchmark) in a child process. It may come from one of hearsay's kernels, a
+ * canary (a noise check), a WASM node program, or a user's suite.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

@@ -43,11 +43,11 @@ export async function profileVariants(
       found.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
     }
-    // Some file systems are case-insensitive.
     const plain = name
       .replace(/[^\p{L}\p{N}.]+/gu, "-")
       .replace(/^[.-]+/, "")
       .slice(-NAME_CHARS_MAX);
+    // Compare in lower case, because some file systems are case-insensitive.
     const unique = taken.has(plain.toLowerCase()) ? `${plain}-${found.length + 1}` : plain;
     taken.add(unique.toLowerCase());
     const file = join(folder, `${unique}.cpuprofile`);

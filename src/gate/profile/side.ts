@@ -56,7 +56,7 @@ export async function profileVariant(
     const start = moment();
     let calls = 0;
     let end = start;
-    // Reading the waiting time is a system call, which would show in the profile.
+    // Keep moment() out of the inner loop: it makes a system call, which would show in the profile.
     for (let leftMs = ms; leftMs > 0; leftMs = ms - (end.ms - start.ms) * ranShare(start, end)) {
       for (let now = end.ms, until = now + leftMs; now < until;) {
         await loop(variant.run, block.calls);
@@ -68,7 +68,7 @@ export async function profileVariant(
     }
     return (1e6 * (end.ms - start.ms) * ranShare(start, end)) / calls;
   };
-  // Only code that V8 optimises while it samples reveals which of its inlined functions ran.
+  // Profile the warm-up too: V8 attributes samples to inlined functions only in code optimised during profiling.
   post(session, "Profiler.start");
   await runFor(WARM_UP_MS);
   post(session, "Profiler.stop");
@@ -106,7 +106,10 @@ function placeOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
   return script.placeAt(script.offsetOf(lineNumber, Math.max(0, columnNumber)), name);
 }
 
-/** V8 knows only the names of the name section. The column of a frame is an offset in its module. */
+/**
+ * Makes a function that finds the source location of a WASM frame, whose column is a byte offset in its module. V8
+ * itself knows only the names from the module's name section.
+ */
 function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => SourceLocation {
   const read = (scriptId: string): ((offset: number) => SourceLocation | undefined) => {
     const source = post<{ bytecode: string }>(session, "Debugger.getScriptSource", { scriptId });

@@ -17,7 +17,7 @@ const NEVER_QUICK: readonly (readonly [owner: object, names: string])[] = [
   [Number, "parseFloat parseInt"],
 ];
 
-/** V8 replaces these calls with a few instructions. */
+/** Whether the arguments let V8 replace the call with a few instructions, as in Math.pow(x, 2). */
 function isQuick(name: string, [first, second]: readonly unknown[]): boolean {
   if (name === "pow") return [0, 0.5, 1, 2].includes(second as number);
   return name.startsWith("parse") && typeof first !== "string";

@@ -23,9 +23,9 @@ export interface Collector {
 }
 
 /** Options of tinybench that only set how long to measure. */
-const EFFORT = ["time", "iterations", "warmup", "warmupTime", "warmupIterations"];
+const DURATION_OPTIONS = ["time", "iterations", "warmup", "warmupTime", "warmupIterations"];
 /** Options that have an effect in tinybench and none here, with what happens instead. */
-const OTHERS: Readonly<Record<string, string>> = {
+const IGNORED_OPTIONS: Readonly<Record<string, string>> = {
   concurrency: "calls run one at a time",
   now: "hearsay reads its own clock",
   timestampProvider: "hearsay reads its own clock",
@@ -35,11 +35,11 @@ const OTHERS: Readonly<Record<string, string>> = {
 /** Adds a note for each option of a Bench that hearsay ignores. */
 export function noteIgnored(options: object, collector: Collector): void {
   const valueOf = (name: string): unknown => Reflect.get(options, name);
-  const effort = EFFORT.filter((name) => valueOf(name) !== undefined);
+  const effort = DURATION_OPTIONS.filter((name) => valueOf(name) !== undefined);
   if (effort.length > 0) {
     collector.note(`ignored: ${effort.join(", ")} (hearsay decides how long to measure)`);
   }
-  for (const [name, instead] of Object.entries(OTHERS)) {
+  for (const [name, instead] of Object.entries(IGNORED_OPTIONS)) {
     if (valueOf(name)) collector.note(`ignored: ${name} (${instead})`);
   }
 }

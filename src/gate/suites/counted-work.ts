@@ -23,7 +23,7 @@ function callsToCount(callNs: number): number {
   return Math.min(COUNTED.callsMax, 2 ** exponent);
 }
 
-/** @returns the rows with their flaws. Their tasks have `counted`, unless they are slow. */
+/** @returns the rows with their flaws added, and with `counted` set on each task that is fast enough to count */
 export async function withCountedWork(
   rows: readonly TimingRow[],
   benches: readonly ListedBench[],

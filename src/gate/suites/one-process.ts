@@ -21,8 +21,9 @@ import type { TimedTask, Placed } from "./timed.js";
 interface Timer {
   readonly variant: TaskVariant;
   readonly timed: TimedTask;
-  readonly blocks: [Placed, Placed][];
-  /** Nanoseconds of one call. */
+  /** One pair of blocks per pass. */
+  readonly blocks: [forward: Placed, reverse: Placed][];
+  /** Times one block, and returns the nanoseconds per call. */
   block(): Promise<number>;
 }
 
@@ -59,7 +60,7 @@ export async function timeInOneProcess(
       await work();
     } catch (error) {
       timers.delete(task);
-      // The first error is the one to report.
+      // Ignore errors from the cleanup, so that the original error is reported.
       await variants
         .get(task)
         ?.dispose()

@@ -1,9 +1,9 @@
-/** Plans how tasks of one process are timed together, and names benchmarks and pairs. */
+/** Limits for timing a user's benchmark tasks, and the rules that pair the tasks and give them ids. */
 import { posix } from "node:path";
 
 /** Number of rounds with new processes. It is enough for an estimate; a gate needs 8 or more. */
 export const ROUNDS = 5;
-/** Maximum number of quads in a round, or of passes over all tasks of one process. */
+/** Maximum number of quads (four timed blocks, ABBA or BAAB) per round, or of passes over the tasks of one process. */
 export const QUADS = 20;
 /** Time limit of the passes in one process. */
 export const PASSES_MS_MAX = 1000;

@@ -25,7 +25,7 @@ import { timeInOneProcess } from "./one-process.js";
 
 export interface ProviderOptions {
   /**
-   * Folder for a record of each file, which `hearsay report` and `explain` can read. Left out: no record is written.
+   * Folder for a record of each file, which `hearsay report` and `explain` can read. By default none is written.
    */
   readonly out?: string;
   /** The number of rounds with new processes for each pair. With 0, everything runs in vitest's own process. */
@@ -241,7 +241,7 @@ function resultsOf(names: readonly string[], rows: readonly TimingRow[]): Paired
   return [{ ...resultOf(first!, firstMs, centre), paired: null }, ...otherResults];
 }
 
-/** All blocks of one side, milliseconds of one call. */
+/** The milliseconds per call in each block of one side. */
 function msOf(row: TimingRow, side: "A" | "B"): number[] {
   return blocksOfSide(row, side).flatMap((blocks) => blocks.map((ns) => ns / 1e6));
 }

@@ -70,8 +70,8 @@ export function statisticsOf(samples: readonly number[]): Statistics {
   const variance = df === 0 ? 0 : (average(sorted, (each) => (each - mean) ** 2) * count) / df;
   const sem = Math.sqrt(variance / count);
   const critical = df === 0 ? 0 : studentTQuantile(0.975, df);
-  const at = (probability: number): number => quantile(sorted, probability);
-  const far = sorted.map((each) => Math.abs(each - at(0.5))).sort((a, b) => a - b);
+  const quantileAt = (probability: number): number => quantile(sorted, probability);
+  const deviations = sorted.map((each) => Math.abs(each - quantileAt(0.5))).sort((a, b) => a - b);
   return {
     mean,
     variance,
@@ -83,13 +83,13 @@ export function statisticsOf(samples: readonly number[]): Statistics {
     rme: (100 * critical * sem) / Math.abs(mean),
     min: sorted[0]!,
     max: sorted.at(-1)!,
-    mad: quantile(far, 0.5),
+    mad: quantile(deviations, 0.5),
     aad: average(sorted, (each) => Math.abs(each - mean)),
-    p50: at(0.5),
-    p75: at(0.75),
-    p99: at(0.99),
-    p995: at(0.995),
-    p999: at(0.999),
+    p50: quantileAt(0.5),
+    p75: quantileAt(0.75),
+    p99: quantileAt(0.99),
+    p995: quantileAt(0.995),
+    p999: quantileAt(0.999),
     samples: undefined,
     samplesCount: count,
   };

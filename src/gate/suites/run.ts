@@ -1,5 +1,5 @@
 /**
- * Times the benchmarks of one folder. Each task alternates with the first working task of its group.
+ * Times the benchmarks of one folder. Each task is compared with the first task of its group that does not fail.
  */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { TaskFacts } from "../../records/timing/task-facts.js";
@@ -89,7 +89,7 @@ async function timeInRounds(
     }
     const allFailedAtOnce = round === 0 && rows.every(({ status }) => status === "failed");
     if (!allFailedAtOnce || names.length === 1) continue;
-    // Either the first task fails, or all others do.
+    // Every pair failed, so either the first task fails or all others do. Time the first alone to find out.
     const firstAlone = await timeInRounds(bench, plan, [names[0]!]);
     const firstWorks = firstAlone.every(({ status }) => status !== "failed");
     return [

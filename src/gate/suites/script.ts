@@ -1,7 +1,7 @@
 /** Detects the end of a benchmark script: an idle event loop, an uncaught error, or `process.exit`. */
 import { format } from "node:util";
 
-/** Thrown to end the file at this line. */
+/** Thrown into the user's benchmark file to stop it. It is not a failure. */
 export class Stop extends Error {}
 
 /** The real process.exit. A suite gets a replacement. */
@@ -68,7 +68,7 @@ export class Script {
       process.channel?.ref();
       resolve(isIdle);
     };
-    // Node emits the event again only after another turn of its loop.
+    // Go through setImmediate: Node emits "beforeExit" again only after another turn of its event loop.
     const onIdle = (): void => void setImmediate(end, true);
     process.once("beforeExit", onIdle);
     this.#quiet = setTimeout(end, QUIET_MS, false).unref();

@@ -27,7 +27,7 @@ export function shapeOf(value: unknown, ancestors: readonly unknown[] = []): Sha
   if (typeof value !== "object" || value === null) return String(value);
   if (ancestors.includes(value)) return `(cycle ${ancestors.length - ancestors.indexOf(value)})`;
   const path = [...ancestors, value];
-  return shapeOfObject(value, (shapeOfPart) => shapeOf(shapeOfPart, path));
+  return shapeOfObject(value, (part) => shapeOf(part, path));
 }
 
 function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): Shape {
@@ -49,6 +49,7 @@ function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): S
       "Map",
       [...value].map(([k, v]) => [keyOf(k), shapeOfPart(v)]),
     );
+  // A set has only keys, so each item is a placeholder.
   if (types.isSet(value))
     return sortedContainer(
       "Set",

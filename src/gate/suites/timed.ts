@@ -3,8 +3,9 @@ import type { WarmUp } from "../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
 
 export interface Inspected {
-  /** Time of half a block, and of a block of empty calls, each relative to a whole block. */
+  /** The time of half as many calls, relative to a whole block. Near 1 if V8 has removed the work. */
   readonly halving: number;
+  /** The time of a block of empty calls, relative to a real block. */
   readonly overhead: number;
   /** Bytes that one call allocates on the heap. */
   readonly allocated: number;
@@ -22,6 +23,7 @@ export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
   readonly blocks: readonly (readonly [Placed, Placed])[];
 }
 
+/** One timed block (a batch of calls): its position in the pass, and its nanoseconds per call. */
 export interface Placed {
   readonly place: number;
   readonly ns: number;

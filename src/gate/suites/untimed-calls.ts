@@ -13,7 +13,7 @@ const COMPILERS = {
   off: "--no-sparkplug --maglev-filter=~ --turbo-filter=~",
   on: "--sparkplug --maglev-filter=* --turbo-filter=*",
 };
-/** The interpreter can be 50 times as slow. After this time another thread lets V8 compile again. */
+/** The interpreter can be 50 times as slow, so after this time a watchdog thread turns the compilers back on. */
 const INTERPRETED_MS_MAX = 2000;
 const WATCHDOG = `setTimeout(() => require("node:v8").setFlagsFromString("${COMPILERS.on}"), ${INTERPRETED_MS_MAX})`;
 

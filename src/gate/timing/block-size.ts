@@ -10,9 +10,9 @@ export type SideCalls = Readonly<Record<"base" | "head", number>>;
  * If one side is this many times as slow, each side has its own number of calls. Otherwise the slow side would take
  * very long.
  */
-const UNLIKE = 4;
+const SPEED_GAP = 4;
 /** A round must confirm that the sides differ by this factor. Sizing can end before V8 has compiled one side. */
-const UNLIKE_CONFIRMED = 2;
+const SPEED_GAP_CONFIRMED = 2;
 
 /**
  * @param found the calibrated calls per block of each side
@@ -20,7 +20,9 @@ const UNLIKE_CONFIRMED = 2;
  */
 export function callsOfSides(found: SideCalls, { base, head } = found): SideCalls {
   const most = Math.max(found.base, found.head);
-  return Math.max(base, head) >= UNLIKE * Math.min(base, head) ? found : { base: most, head: most };
+  return Math.max(base, head) >= SPEED_GAP * Math.min(base, head)
+    ? found
+    : { base: most, head: most };
 }
 
 /** The calls in a block of default length, given the nanoseconds per call. */
@@ -29,12 +31,13 @@ export function callsOfTime(ns: number): number {
 }
 
 /**
- * The sizes for later rounds. The first calls of a block are slower, so similar sides need equal blocks.
+ * The calls per block for later rounds. Sides of similar speed get equal blocks: the first calls of a block are slower,
+ * which would bias the side with fewer calls.
  * @param logRatio ln(head / base) of the first round
  */
 export function callsAfterRound(calls: SideCalls, logRatio: number): SideCalls {
   const most = Math.max(calls.base, calls.head);
-  return Math.abs(logRatio) >= Math.log(UNLIKE_CONFIRMED) ? calls : { base: most, head: most };
+  return Math.abs(logRatio) >= Math.log(SPEED_GAP_CONFIRMED) ? calls : { base: most, head: most };
 }
 
 export function callsOfRow({

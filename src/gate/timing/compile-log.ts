@@ -9,9 +9,9 @@ import { join } from "node:path";
 /** File descriptor of the log in a probe. Number 3 is the channel to the parent. */
 const DESCRIPTOR = 4;
 /** V8 needs a path for the log. Only Linux has a path for an open file. */
-const isKnown = process.platform === "linux";
+const isSupported = process.platform === "linux";
 
-export const compileLogFlags = isKnown
+export const compileLogFlags = isSupported
   ? [
       "--trace-opt",
       "--trace-deopt",
@@ -22,7 +22,7 @@ export const compileLogFlags = isKnown
 
 /** Calls `fork` with the log's descriptor for the child's stdio. The file is unlinked, so it disappears once closed. */
 export function withCompileLog<T>(fork: (stdio: readonly number[]) => T): T {
-  if (!isKnown) return fork([]);
+  if (!isSupported) return fork([]);
   const folder = mkdtempSync(join(tmpdir(), "hearsay-log-"));
   const log = openSync(join(folder, "log"), "w");
   rmSync(folder, { recursive: true });
@@ -35,5 +35,5 @@ export function withCompileLog<T>(fork: (stdio: readonly number[]) => T): T {
 
 /** Size of the log in bytes, read in the probe. */
 export function compileLogBytes(): number {
-  return isKnown ? fstatSync(DESCRIPTOR).size : 0;
+  return isSupported ? fstatSync(DESCRIPTOR).size : 0;
 }

@@ -67,7 +67,7 @@ export function coresOf(list: string): number[] {
   });
 }
 
-/** Counters that only grow; null where the system has none. */
+/** Cumulative counters of CPU steal and throttling. A counter is null if the system does not provide it. */
 export interface Disturbance {
   readonly stealJiffies: number | null;
   readonly allJiffies: number;
@@ -86,8 +86,8 @@ export function readDisturbance(read: Read = readText): Disturbance {
 /** Time for which a CPU quota stopped this process's group: control groups of version 2, then 1. */
 function throttledMs(read: Read): number | null {
   const group = /^0::(\/\S*)$/m.exec(read("/proc/self/cgroup") ?? "")?.[1] ?? "/";
-  const second = read(`/sys/fs/cgroup${group}/cpu.stat`) ?? read("/sys/fs/cgroup/cpu.stat");
-  const usec = /^throttled_usec (\d+)$/m.exec(second ?? "")?.[1];
+  const version2Stats = read(`/sys/fs/cgroup${group}/cpu.stat`) ?? read("/sys/fs/cgroup/cpu.stat");
+  const usec = /^throttled_usec (\d+)$/m.exec(version2Stats ?? "")?.[1];
   if (usec !== undefined) return Number(usec) / 1e3;
   const nsec = /^throttled_time (\d+)$/m.exec(read("/sys/fs/cgroup/cpu/cpu.stat") ?? "")?.[1];
   return nsec === undefined ? null : Number(nsec) / 1e6;

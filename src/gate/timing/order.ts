@@ -1,4 +1,4 @@
-/** Checks that the blocks of both processes really took turns. */
+/** Checks that the timed blocks of the base and head processes never ran at the same time. */
 import type { Block } from "../processes/messages.js";
 
 /** Number of blocks that began before the previous block had finished, by the same monotonic clock. */

@@ -46,7 +46,7 @@ const ROUNDS_FACTOR_MAX = 3;
 const ROUND_MS_MAX = 250;
 /** The compiler counts as idle when other threads add less than this share to the CPU time. */
 const COMPILING_SHARE = 0.15;
-/** The threads of the garbage collector may never become idle. */
+/** The longest wait for the compiler to become idle. Garbage collector threads look the same, and may never stop. */
 const COMPILING_MS_MAX = 1500;
 
 /** The items in random order and then in reverse, so that linear drift cancels for every pair: ABBA or BAAB. */

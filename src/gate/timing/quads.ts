@@ -9,8 +9,9 @@ import type { SideCalls } from "./block-size.js";
 import { mirrored } from "./paired.js";
 
 /**
- * A round ends early once the standard error of its median is a quarter of the default floor. More quads barely help:
- * over 276 rounds of identical code, the median error was 0.41 % with about 12 quads, and 0.38 % with 18.
+ * A round ends early once the standard error of its median is a quarter of the default floor (2 %, the smallest change
+ * that counts). More quads barely help: over 276 rounds of identical code, the median error was 0.41 % with about 12
+ * quads, and 0.38 % with 18.
  */
 export const ERROR_MAX = 0.005;
 export const QUADS_MIN = 8;

@@ -20,11 +20,11 @@ const SHARE_MIN = 0.15;
 /** An event is a run of consecutive long parts. The search ends once it has seen this many. */
 const EVENTS_WANTED = 12;
 /**
- * The target and maximum duration of an enlarged block. If long calls come at irregular intervals, a block needs
- * several for a stable time.
+ * The target and maximum duration of an enlarged block.
  */
 const BLOCK_NS_WANTED = 1e7;
 const BLOCK_NS_MAX = 3e8;
+/** The long calls that a block must contain if their intervals are irregular. */
 const UNEVEN_EVENTS = 8;
 /** Gaps are even if `share` of them lie within `tolerance` of the median gap, as a ratio. */
 const EVEN_GAPS = { share: 0.7, tolerance: 0.2 };
@@ -32,7 +32,7 @@ const EVEN_GAPS = { share: 0.7, tolerance: 0.2 };
 interface LongCall {
   /** The index of the part. */
   readonly at: number;
-  /** Time above the median, in nanoseconds of one call of the part. */
+  /** Nanoseconds per call above the median, summed over the event's parts. */
   excess: number;
 }
 

@@ -41,6 +41,7 @@ import { mean } from "../../shared/statistics/sum.js";
 
 export interface RoundPlan {
   readonly seed: number;
+  /** Whether this is an extra round to confirm an apparent slowdown. */
   readonly confirms: boolean;
   /** Maximum number of quads. There are fewer when the round's median is known well enough. */
   readonly quads: number;
@@ -66,10 +67,13 @@ export interface RoundPlan {
 
 /** How long a round prepares its sides. */
 export interface Effort {
-  /** Default: as in a gate, where blocks are also made long enough for rare long calls. */
+  /** The length of a block. By default it is the gate's, and blocks are enlarged to include rare long calls. */
   readonly length?: BlockLength;
   readonly warmUpMs: number;
-  /** Set when WASM is compared with TypeScript, where a plateau of half-optimised code does not cancel out. */
+  /**
+   * How long the speed must stay steady before the warm-up ends. Set when WASM is compared with TypeScript, because
+   * half-optimised JavaScript would then slow only one side.
+   */
   readonly holdMs?: number;
   /** Whether a first round checks for dead-code elimination, and counts allocations. */
   readonly inspects: boolean;

@@ -9,9 +9,11 @@ import { childSeed } from "./random.js";
 import type { Pair } from "../processes/pair.js";
 import type { RoundPlan, RoundResult } from "./round.js";
 
+/** A benchmark to compare: where base and head find it, and how its row of results starts out. */
 export interface Target extends Pair {
   readonly id: string;
   readonly scope: TimingRow["scope"];
+  /** The smallest change that counts: 0.02 is 2 %. */
   readonly floor: number;
   /**
    * The fields of its row that are known before timing. A row with a status other than "measured"

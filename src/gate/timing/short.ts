@@ -62,7 +62,7 @@ async function withNextRound(
   try {
     const next = { seed, signal, quads: QUADS_MIN, effort: SHORT_EFFORT };
     const added = await addRound(row, next, (plan) => world.measureRound(target, plan));
-    // The counts belong to the smallest size of the bench.
+    // Keep the size at which the steps were counted, which is the benchmark's smallest.
     return { ...added.row, size: row.size };
   } catch (error) {
     if (signal.aborted) return row;

@@ -30,17 +30,19 @@ export function watchInstances(): void {
   const Instance = WebAssembly.Instance;
   WebAssembly.Instance = new Proxy(Instance, {
     construct(target, args: [WebAssembly.Module, WebAssembly.Imports?]) {
-      const made = new target(...args);
-      instances.push(made);
-      return made;
+      const created = new target(...args);
+      instances.push(created);
+      return created;
     },
   });
   const instantiate = WebAssembly.instantiate as (...args: unknown[]) => Promise<unknown>;
   WebAssembly.instantiate = (async (...args: unknown[]) => {
-    const made = await instantiate(...args);
-    const isPair = !(made instanceof Instance);
-    instances.push(isPair ? (made as WebAssembly.WebAssemblyInstantiatedSource).instance : made);
-    return made;
+    const created = await instantiate(...args);
+    const isPair = !(created instanceof Instance);
+    instances.push(
+      isPair ? (created as WebAssembly.WebAssemblyInstantiatedSource).instance : created,
+    );
+    return created;
   }) as typeof WebAssembly.instantiate;
 }
 
@@ -137,7 +139,7 @@ export async function probeTiers(
   variant: { readonly run: () => unknown },
   loop: unknown,
   calls: number,
-  block: (intrinsic: () => unknown) => Promise<unknown>,
+  block: (run: () => unknown) => Promise<unknown>,
   emptyBlock: () => Promise<unknown>,
   watch = { now: (): number => performance.now(), logBytes: compileLogBytes },
 ): Promise<VariantTiers | null> {
@@ -147,7 +149,7 @@ export async function probeTiers(
   const isBaseline = native<Test>("IsLiftoffFunction");
   const isTop = native<Test>("IsTurboFanFunction");
   const exports = exportedFunctions();
-  // Natives need the function itself. It is never called unbound.
+  // The intrinsics need the original function, not a bound copy. It is only inspected, never called.
   const variantFunction: unknown = variant.run;
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
   let call = 0;

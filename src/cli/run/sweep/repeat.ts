@@ -14,8 +14,8 @@ import { flagOf } from "../options.js";
 const DROPPED_FLAGS = ["--least", "--budget", "--trials", "--queue"];
 
 /**
- * @param args of `tune`
- * @returns undefined where a range is in a file and has no flag
+ * @param args the command line of `tune`
+ * @returns undefined if a range comes from a scenario file and no flag can replace it
  */
 export function repeatCommand(
   args: readonly string[],
@@ -36,18 +36,18 @@ export function repeatCommand(
   // A list of faults in a flag looks like "3@5s,4@5s".
   const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
   if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
-  const kept: string[] = [];
+  const keptArgs: string[] = [];
   for (let at = 0; at < args.length; at++) {
     const [name = "", inline] = args[at]!.split(/=(.*)/s);
     const value = inline ?? args[at + 1] ?? "";
     const isSwept = ranges.some((range) => setsRange(name, value, range));
-    if (!isSwept && !DROPPED_FLAGS.includes(name)) kept.push(args[at]!);
+    if (!isSwept && !DROPPED_FLAGS.includes(name)) keptArgs.push(args[at]!);
     else if (inline === undefined) at++;
   }
   const uniqueFlags = new Map(flags.map((flag) => [flag!.join(" "), flag!]));
   return commandText([
     "run",
-    ...kept.slice(1),
+    ...keptArgs.slice(1),
     ...[...uniqueFlags.values()].flat(),
     "--trials",
     `${trials}`,
@@ -63,6 +63,7 @@ function setsRange(name: string, value: string, { field }: Range): boolean {
   return !isFault || value.includes(",");
 }
 
+/** The arguments that set `field` to `value`; undefined if the field has no flag. */
 function flagWith(
   field: string,
   value: Value,

@@ -7,10 +7,10 @@ import { renderTerminal } from "../../../report/formats/terminal.js";
 import type { ReportContent } from "../../../report/content.js";
 
 /**
- * Stores the record. When that fails, the result is still printed, and ends with the error.
- * @param wanted the file of the record; see storeSweep()
+ * Stores the record. If that fails, the result is still printed, and the command then exits with the error.
+ * @param preferredFile the file of the record; see storeSweep()
  */
-export function sweepResult(record: SweepRecord, wanted: string, context: Context): Result {
+export function sweepResult(record: SweepRecord, preferredFile: string, context: Context): Result {
   const content = async (): Promise<ReportContent> =>
     (await import("../../../report/documents/sweep/document.js")).sweepContent([record]);
   const printed: Result = {
@@ -18,7 +18,7 @@ export function sweepResult(record: SweepRecord, wanted: string, context: Contex
     json: async () => jsonText({ ...record, facts: (await content()).facts }),
   };
   try {
-    const file = storeSweep(wanted, record);
+    const file = storeSweep(preferredFile, record);
     const createdAt = context.now().toISOString();
     const page = { file: file.replace(/\.json$/, ".html"), content, createdAt };
     return { ...printed, written: [file], pages: [page] };

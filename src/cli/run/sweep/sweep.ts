@@ -115,7 +115,10 @@ interface Running extends Watched {
   readonly wasmHash: string;
 }
 
-/** @returns why it stopped early: an exit code, or an error that leaves results to print */
+/**
+ * Runs the tasks that are not yet in `done`, and adds their results to it.
+ * @returns undefined if all finished; otherwise the exit code of an interrupt, or an error that came after some results
+ */
 async function runRemaining(
   sweep: Sweep,
   tasks: readonly SweepTask[],

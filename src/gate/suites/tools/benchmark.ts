@@ -56,7 +56,7 @@ class Runs {
   readonly #collector: Collector;
   readonly #unrunSuites = new Set<Suite>();
   #defaultSetup: Code | undefined;
-  /** Suites with `async` would take turns. Here one ends before the next begins. */
+  /** Chains the `async` suites, so that one ends before the next begins. benchmark.js would interleave them. */
   #lastAsyncRun: Promise<void> = Promise.resolve();
 
   constructor(collector: Collector) {
@@ -157,7 +157,10 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
   return { ...task, start };
 }
 
-/** For a `setup` that prepares `this.count` calls. It runs before each block, as it does before each sample. */
+/**
+ * Times one block of a benchmark whose `setup` prepares `this.count` calls. That `setup` must run before each block, as
+ * it does before each sample in benchmark.js.
+ */
 async function sampleMs(benchmark: Benchmark, calls: number): Promise<number> {
   // `prepare` may try one call.
   Object.assign(benchmark, { count: calls + 1 });

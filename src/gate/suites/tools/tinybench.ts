@@ -64,7 +64,8 @@ export function reportingBench(
     }
 
     override add(name: string, run: () => unknown, options: TaskOptions = {}): unknown {
-      // tinybench calls a function when it is added, to see whether it is async. That would use up its first input.
+      // tinybench calls a function when it is added, to see whether it is async. That would use up the task's first
+      // input, so this wrapper ignores the call.
       let isAdded = false;
       const pending = this.#pending;
       function unprobed(this: unknown): unknown {

@@ -60,10 +60,11 @@ export async function setUpEnvironment(
   const text = readFileSync(file, "utf8");
   const name = /@(?:vitest|jest)-environment\s+([\w-]+)/.exec(text)?.[1] ?? settings.environment;
   if (name === "node") return;
-  const own = /@(?:vitest|jest)-environment-options\s+(\{.*\})/.exec(text)?.[1];
+  const inlineOptions = /@(?:vitest|jest)-environment-options\s+(\{.*\})/.exec(text)?.[1];
   const key = name === "happy-dom" ? "happyDOM" : name;
   try {
-    const options = own === undefined ? {} : { [key]: JSON.parse(own) as unknown };
+    const options =
+      inlineOptions === undefined ? {} : { [key]: JSON.parse(inlineOptions) as unknown };
     const environment = await findEnvironment(name, file, importFile);
     await environment.setup(globalThis, { ...settings.environmentOptions, ...options });
   } catch (error) {

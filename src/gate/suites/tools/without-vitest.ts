@@ -91,7 +91,7 @@ export function withoutVitest(): VitestRuntime {
   };
 }
 
-/** A hook may return a function that cleans up. */
+/** Runs a test or a group with its hooks. As in Vitest, a `before` hook may return a cleanup function. */
 async function runTask(task: Task, groups: readonly Task[]): Promise<void> {
   if (task.mode !== "run") return;
   const { tasks, hooks, context } = task;

@@ -52,6 +52,7 @@ interface TestConfig extends Partial<Pick<TestSettings, "env" | "environmentOpti
   readonly browser?: { readonly enabled?: boolean };
 }
 
+/** Options below `test` that would change a run in Vitest, but have no effect here. */
 const IGNORED = ["globalSetup", "workspace", "execArgv", "provide", "runner"];
 
 async function importVite(folder: string): Promise<Vite> {
@@ -93,10 +94,10 @@ export class ModuleGraph {
     };
   }
 
-  /** @param own the options of one of `test.projects` */
-  static async start(parent: ViteProject, own?: TestProject): Promise<ModuleGraph> {
+  /** @param testProject the options of an entry of `test.projects`; without them, the root configuration is used */
+  static async start(parent: ViteProject, testProject?: TestProject): Promise<ModuleGraph> {
     const { vite: folder, mode } = parent;
-    const options = own ?? { root: parent.root, configFile: parent.config ?? false };
+    const options = testProject ?? { root: parent.root, configFile: parent.config ?? false };
     const vite = await importVite(folder);
     const asVitest = {
       name: "hearsay",

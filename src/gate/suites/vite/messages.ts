@@ -16,7 +16,7 @@ export interface FoundBenches {
 export interface ViteRequest {
   /** The suite's path relative to the server's folder. It determines which configuration applies. */
   readonly suite: string;
-  /** An import to resolve; left out: asks for the settings. */
+  /** An import to resolve. Without one, the request asks for the settings. */
   readonly link?: Link;
 }
 

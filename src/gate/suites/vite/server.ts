@@ -13,12 +13,12 @@ import { viteProjectOf } from "./project.js";
 process.env["VITEST"] = "true";
 process.env["NODE_ENV"] ??= "test";
 
-/** By the folder of their configuration. */
+/** The module graphs, by the folder of their configuration. */
 const graphs = new Map<string, Promise<ModuleGraph>>();
 /** By suite: the imports that its processes asked for. */
 const followed = new Map<string, Map<string, Linked>>();
 
-const ofSuites = new Map<string, ReturnType<typeof graphOf>>();
+const graphsBySuite = new Map<string, ReturnType<typeof graphOf>>();
 
 async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
   const project = viteProjectOf(process.cwd(), suite)!;
@@ -27,8 +27,8 @@ async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
 }
 
 async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
-  if (!ofSuites.has(suite)) ofSuites.set(suite, graphOf(suite));
-  const { graph, settings } = await ofSuites.get(suite)!;
+  if (!graphsBySuite.has(suite)) graphsBySuite.set(suite, graphOf(suite));
+  const { graph, settings } = await graphsBySuite.get(suite)!;
   const links = followed.get(suite) ?? new Map<string, Linked>();
   followed.set(suite, links);
   if (link !== undefined) {

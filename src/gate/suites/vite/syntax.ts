@@ -65,7 +65,10 @@ export function isCommonJs(source: string, body: readonly SyntaxNode[]): boolean
   return !isModule && /\bmodule\.exports\b|\bexports[.[,]/.test(source);
 }
 
-/** @param namesOf gives the exports of an imported module, or null if they are unknown */
+/**
+ * Blanks out each import or re-export of a name that its module lacks, and declares the name as undefined at the end.
+ * @param namesOf gives the exports of an imported module, or null if they are unknown
+ */
 export async function withoutMissingImports(
   source: string,
   body: readonly SyntaxNode[],
@@ -95,9 +98,9 @@ export function commonNamesImport(
   body: readonly SyntaxNode[],
   url: string,
 ): string {
-  const own = new Set(body.flatMap(boundNames));
+  const declaredNames = new Set(body.flatMap(boundNames));
   const names = ["require", "__filename", "__dirname"].filter(
-    (name) => !own.has(name) && new RegExp(`\\b${name}\\b`).test(source),
+    (name) => !declaredNames.has(name) && new RegExp(`\\b${name}\\b`).test(source),
   );
   if (names.length === 0) return "";
   return `\nimport { ${names.join(", ")} } from ${JSON.stringify(COMMON_NAMES + url)};`;
